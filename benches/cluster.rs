@@ -61,11 +61,13 @@ fn measure() -> anyhow::Result<()> {
         let folder = Path::new(env!("CARGO_TARGET_TMPDIR"));
         runtime.block_on(BenchCluster::start(folder))
     };
+
     // A store gets slower as it fills. So each goal is measured first on a fresh cluster.
     let cluster = start()?;
     let (put, cost) = measure_presealed_blocks(&mut criterion, &runtime, &cluster)?;
     measure_sealing_and_storing(&mut criterion, &runtime, &cluster)?;
     drop(cluster);
+
     let measurement = while_members_ask(&runtime, &start()?)?;
     criterion.final_summary();
     put.print();
@@ -158,6 +160,7 @@ fn measure_presealed_blocks(
         "durable put of sealed blocks of 1,000, 3 nodes, 4 lanes",
         40_000.0,
     );
+
     let client = cluster.as_edge()?;
     let identity = cluster.sealing_identity()?;
     let mut group = benchmark_group(criterion, "put sealed blocks of 1,000 on 3 nodes");
@@ -168,11 +171,13 @@ fn measure_presealed_blocks(
             let blocks = lanes.seal_ahead(BLOCKS)?;
             runtime.block_on(lanes.put(blocks))
         });
+
         let vaults = rounds.finish((count == 4).then_some(&mut goal))?;
         if count == 4 {
             cost = vaults;
         }
     }
+
     group.finish();
     Ok((goal, cost))
 }
@@ -182,10 +187,12 @@ fn measure_presealed_blocks(
 /// because indexing happens a day after writing.
 fn print_indexed(cost: f64) -> anyhow::Result<()> {
     const INDEXED: u64 = 200;
+
     // A benchmark filter skipped the measurement of `cost`, or there is no `/proc`.
     if !cost.is_finite() || cost <= 0.0 {
         return Ok(());
     }
+
     let folder = tempfile::tempdir_in(env!("CARGO_TARGET_TMPDIR")).context("make a folder")?;
     let disk: Arc<dyn Disk> = Arc::new(OsDisk::new(folder.path().to_owned()));
     let of_a_store = |round| {
@@ -200,10 +207,12 @@ fn print_indexed(cost: f64) -> anyhow::Result<()> {
                 .write(|tables| apply(tables, &commands[0]))
                 .expect("the block is its session's next");
         });
+
         let before = Reading::take();
         blocks.index(&store);
         Reading::take().since(&before, "client", INDEXED as usize * BATCH)
     };
+
     let durations: Vec<f64> = (0..3).map(of_a_store).collect();
     let index = VAULTS * median(&durations).context("no store")?;
     println!(
@@ -211,6 +220,7 @@ fn print_indexed(cost: f64) -> anyhow::Result<()> {
          us of processor, and its index {index:.1})",
         cost / (cost + index)
     );
+
     Ok(())
 }
 
@@ -228,6 +238,7 @@ fn while_members_ask(runtime: &Runtime, cluster: &BenchCluster) -> anyhow::Resul
         request: Some(RequestId([9; 32])),
         size: 0,
     };
+
     // Check that the query succeeds. Otherwise the benchmark would measure nothing.
     let call = member.call(Some(shard()), Operation::CompareReplica, &query);
     let _: OwnReplica = runtime.block_on(call)?;
@@ -236,11 +247,13 @@ fn while_members_ask(runtime: &Runtime, cluster: &BenchCluster) -> anyhow::Resul
     let mut lanes = runtime.block_on(Lanes::open(&client, &identity, 4))?;
     let records = 4 * BLOCKS * BATCH;
     let mut baseline = Vec::new();
+
     let mut with_feature = Vec::new();
     for round in 0..40 {
         let is_asked = matches!(round % 4, 1 | 2);
         let blocks = lanes.seal_ahead(BLOCKS)?;
         let count = if is_asked { ASKING } else { 0 };
+
         let ask = |_| {
             let member = member.clone();
             runtime.spawn(async move {
@@ -251,15 +264,18 @@ fn while_members_ask(runtime: &Runtime, cluster: &BenchCluster) -> anyhow::Resul
                 }
             })
         };
+
         let askers: Vec<_> = (0..count).map(ask).collect();
         let took = runtime.block_on(lanes.put(blocks))?;
         askers.iter().for_each(tokio::task::JoinHandle::abort);
+
         if is_asked {
             with_feature.push(took)
         } else {
             baseline.push(records as f64 / took.as_secs_f64())
         }
     }
+
     let least = 0.9 * median(&baseline).context("no round")?;
     let mut goal = Goal::new("put while members ask voters what they froze", least);
     with_feature
@@ -279,6 +295,7 @@ fn measure_sealing_and_storing(
     let entered = runtime.enter();
     let sealing = Sealing::start(client, shard(), identity, 1);
     drop(entered);
+
     let mut group = benchmark_group(criterion, "seal and put 1,000 on 3 nodes");
     let mut rounds = Rounds::new(format!("{CALLS} calls"), CALLS);
     rounds.run(&mut group, || {
@@ -293,6 +310,7 @@ fn measure_sealing_and_storing(
             Ok(started_at.elapsed())
         })
     });
+
     rounds.finish(None)?;
     group.finish();
     Ok(())

@@ -56,6 +56,7 @@ fn seal(criterion: &mut Criterion, world: &mut World, committee: &str, goal: &mu
                 if sealer.is_exhausted(NOW) {
                     (_, sealer) = world.open_session();
                 }
+
                 let started_at = Instant::now();
                 let block = sealer
                     .seal(&records, 1, NOW)
@@ -63,9 +64,11 @@ fn seal(criterion: &mut Criterion, world: &mut World, committee: &str, goal: &mu
                 took += started_at.elapsed();
                 drop(block);
             }
+
             if committee.starts_with("2-of-3") {
                 goal.note(BATCH * rounds as usize, took);
             }
+
             took
         });
     });
@@ -83,6 +86,7 @@ fn measure_disclosure(criterion: &mut Criterion, world: &mut World, committee: &
     let records = selected(&header, &block);
     let mut group = criterion.benchmark_group("disclosure");
     group.throughput(Throughput::Elements(BATCH as u64));
+
     let mut part = world.part(&header, Role::Workflow, 1);
     let inputs = inputs(&records);
     group.bench_function(
@@ -91,11 +95,13 @@ fn measure_disclosure(criterion: &mut Criterion, world: &mut World, committee: &
             bencher.iter(|| part.values(0, &inputs));
         },
     );
+
     let partials = world.partials(&header, &records);
     let opening = world
         .open(&records, &partials)
         .expect("honest members open");
     assert_eq!((opening.records.len(), opening.unopened.len()), (BATCH, 0));
+
     group.bench_function(format!("open 1,000/{committee}"), |bencher| {
         bencher.iter(|| world.open(&records, &partials));
     });
@@ -111,6 +117,7 @@ fn measure_manifest_check(criterion: &mut Criterion, world: &mut World) {
     let key = IdentityKey::of(&world.edge_key);
     let edge = EDGE.parse().expect("a valid name");
     assert!(world.verify_block(block.clone(), &key, &edge));
+
     let mut group = criterion.benchmark_group("manifest");
     group.throughput(Throughput::Elements(BATCH as u64));
     group.bench_function("verify a block of 1,000", |bencher| {

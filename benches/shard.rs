@@ -49,6 +49,7 @@ fn measure_applying(criterion: &mut Criterion, folder: &Path) {
             })
         });
     });
+
     let disk: Arc<dyn Disk> = Arc::new(OsDisk::new(folder.to_owned()));
     let default = RecordStoreOptions::default().overlay_bytes;
     for (name, at_once, overlay_bytes) in [
@@ -64,6 +65,7 @@ fn measure_applying(criterion: &mut Criterion, folder: &Path) {
         };
         let store = blocks.store(&disk, &path, &options);
         group.throughput(Throughput::Elements((BATCH * at_once) as u64));
+
         group.bench_function(name, |bencher| {
             bencher.iter_custom(|rounds| {
                 let writing = blocks.time(rounds, at_once, |_, commands| {
@@ -75,6 +77,7 @@ fn measure_applying(criterion: &mut Criterion, folder: &Path) {
                         })
                         .expect("the blocks are their session's next");
                 });
+
                 // Data that is still only in memory has yet to be written to the file, so count
                 // that too.
                 let started_at = Instant::now();
@@ -84,6 +87,7 @@ fn measure_applying(criterion: &mut Criterion, folder: &Path) {
             });
         });
     }
+
     group.finish();
 }
 
@@ -100,6 +104,7 @@ fn measure_authentication(folder: &Path) {
         let store = blocks.store(&disk, &path, &RecordStoreOptions::default());
         (blocks, store)
     });
+
     let mut ratios = Vec::new();
     let mut writing = 0.0;
     for _ in 0..TURNS {
@@ -114,10 +119,12 @@ fn measure_authentication(folder: &Path) {
         ratios.push(baseline / with_feature);
         writing += with_feature;
     }
+
     let median_ratio = median(&ratios).expect("there are rounds");
     println!(
         "rate of applying blocks that the log authenticates, of the rate without: median {median_ratio:.3} of {TURNS} turns"
     );
+
     let [_, (blocks, store)] = &mut stores;
     let indexing = blocks.index(store).as_secs_f64();
     println!(
@@ -145,6 +152,7 @@ fn measure_log_appends(criterion: &mut Criterion, folder: &Path) {
             ..WalOptions::new(NodeId(1))
         };
         let wal = Wal::open(disk, options).expect("a new log opens");
+
         let payload = Bytes::from(vec![7; bytes]);
         let mut index = 0;
         group.bench_function(name, |bencher| {
@@ -155,6 +163,7 @@ fn measure_log_appends(criterion: &mut Criterion, folder: &Path) {
             });
         });
     }
+
     group.finish();
 }
 
@@ -168,6 +177,7 @@ fn append(wal: &Wal, payload: &Bytes, index: &mut u64, count: u64, under_way: u6
             payload: payload.clone(),
         };
         *index += 1;
+
         let done = Box::new(move |result: Result<(), _>| {
             result.expect("the disk is well");
             // The send cannot fail, because the benchmark waits for every answer.
@@ -175,11 +185,13 @@ fn append(wal: &Wal, payload: &Bytes, index: &mut u64, count: u64, under_way: u6
         });
         group.append(vec![record], done);
     };
+
     let first = count.min(under_way);
     (0..first).for_each(|_| append());
     for _ in 0..count - first {
         receiver.recv().expect("answered");
         append();
     }
+
     (0..first).for_each(|_| receiver.recv().expect("answered"));
 }

@@ -68,6 +68,7 @@ fn packages() -> Vec<Value> {
         "{}",
         String::from_utf8_lossy(&output.stderr)
     );
+
     let metadata: Value = serde_json::from_slice(&output.stdout).unwrap();
     metadata["packages"].as_array().unwrap().clone()
 }
@@ -89,6 +90,7 @@ fn dependencies() -> Arrows {
                 .iter()
                 .filter(|dependency| dependency["kind"].is_null())
                 .map(|dependency| dependency["name"].as_str().unwrap().to_owned());
+
             (
                 package["name"].as_str().unwrap().replace("bailiwick-", ""),
                 names.collect(),
@@ -112,6 +114,7 @@ fn drawing() -> Arrows {
         .lines()
         .map(str::trim)
         .filter(|line| !line.starts_with("subgraph ") && *line != "end");
+
     let mut arrows = Arrows::new();
     for line in lines {
         let (users, used) = line.split_once(" --> ").unwrap_or((line, ""));
@@ -122,10 +125,12 @@ fn drawing() -> Arrows {
                 .or_default()
                 .extend(used.clone());
         }
+
         for name in used {
             arrows.entry(name).or_default();
         }
     }
+
     arrows
 }
 
@@ -150,15 +155,18 @@ fn the_crates_use_each_other_as_drawn() {
         Vec::from_iter(dependencies.keys()),
         "the drawing has every crate, and no other"
     );
+
     for (name, libraries) in &dependencies {
         let ours: BTreeSet<&str> = libraries
             .iter()
             .filter_map(|library| library.strip_prefix("bailiwick-"))
             .collect();
+
         let allowed = reachable(&drawing, name);
         for used in &ours {
             assert!(allowed.contains(used), "{name} must not use {used}");
         }
+
         for drawn in &drawing[name] {
             assert!(ours.contains(drawn.as_str()), "{name} does not use {drawn}");
         }
@@ -347,6 +355,7 @@ fn assert_layers(package: &str) {
         Vec::from_iter(arrows.keys()),
         "the layers in the lib.rs of {package} have every module, and no other"
     );
+
     for (module, imports) in &arrows {
         for used in imports {
             assert!(
@@ -368,6 +377,7 @@ fn module_imports(package: &str) -> Arrows {
         if path.iter().any(|part| part == "tests") {
             continue;
         }
+
         // A link in a comment is not an import.
         let mut text: String = std::fs::read_to_string(&file)
             .unwrap()
@@ -377,8 +387,10 @@ fn module_imports(package: &str) -> Arrows {
         if path == Path::new(module) || path == Path::new(module).join("mod") {
             text = text.replace("super::", "crate::");
         }
+
         code.entry(module.to_owned()).or_default().push_str(&text);
     }
+
     let imports = |text: &str| -> BTreeSet<String> {
         text.split("crate::")
             .skip(1)
@@ -395,12 +407,14 @@ fn module_imports(package: &str) -> Arrows {
             .map(str::to_owned)
             .collect()
     };
+
     let mut arrows = Arrows::new();
     for (module, text) in &code {
         let mut used = imports(text);
         used.remove(module);
         arrows.insert(module.clone(), used);
     }
+
     arrows
 }
 
@@ -412,6 +426,7 @@ fn crate_paths(code: &str) -> Vec<String> {
         if code[..start].ends_with('"') {
             continue;
         }
+
         let mut prefixes = Vec::new();
         let mut path = String::new();
         for character in code[start..].chars() {
@@ -433,6 +448,7 @@ fn crate_paths(code: &str) -> Vec<String> {
             }
         }
     }
+
     paths.retain(|path| !path.ends_with("::"));
     paths
 }
@@ -457,6 +473,7 @@ fn reexported(code: &str, name: &str) -> Option<String> {
             .split([' ', ',', ':', '{', '}'])
             .any(|word| word == name)
     });
+
     code.split("\npub use ")
         .skip(1)
         .flat_map(|rest| crate_paths(rest.split_inclusive(';').next().unwrap()))
@@ -488,6 +505,7 @@ fn items_are_imported_from_the_crate_that_defines_them() {
         if file.starts_with(root().join("crates/compat")) || file.ends_with(file!()) {
             continue;
         }
+
         let code: String = std::fs::read_to_string(&file)
             .unwrap()
             .split_inclusive('\n')
@@ -503,6 +521,7 @@ fn items_are_imported_from_the_crate_that_defines_them() {
                 .map(|path| (path, file.clone())),
         );
     }
+
     assert!(users.len() > 1000, "the imports were read");
 
     let mut detours = Vec::new();
@@ -521,6 +540,7 @@ fn items_are_imported_from_the_crate_that_defines_them() {
                 .map(|source| format!("{}: {path} comes from {source}", file.display())),
         );
     }
+
     assert!(detours.is_empty(), "{detours:#?}");
 }
 
@@ -535,6 +555,7 @@ fn pure_crates_are_pure() {
             );
         }
     }
+
     for name in PURE {
         for file in sources(&root().join("crates").join(name).join("src")) {
             // Test modules may read a clock to time what they test.
@@ -543,6 +564,7 @@ fn pure_crates_are_pure() {
             if is_test {
                 continue;
             }
+
             let text = std::fs::read_to_string(&file).unwrap();
             let code = text.split("#[cfg(test)]").next().unwrap();
             for word in [
@@ -570,6 +592,7 @@ fn randomness_comes_only_from_the_operating_system() {
             "{name} must draw from the crate `random`"
         );
     }
+
     // AWS-LC makes these two elliptic curve keys itself, as it does those of TLS.
     // It also draws the nonces of the signatures on answers, whose key is never erased.
     let own_generator = [
@@ -577,16 +600,19 @@ fn randomness_comes_only_from_the_operating_system() {
         "devcluster/src/passkeys.rs",
         "disclose/signer.rs",
     ];
+
     for file in sources(&root().join("crates")) {
         let name = file.strip_prefix(root()).unwrap().to_str().unwrap();
         if !name.contains("/src/") || name.contains("test") || name.contains("simulation") {
             continue;
         }
+
         let text = std::fs::read_to_string(&file).unwrap();
         let code = text.split("#[cfg(test)]").next().unwrap();
         for word in ["rand::rng(", "rand::random", "ThreadRng", "SeedableRng"] {
             assert!(!code.contains(word), "{name} uses {word}");
         }
+
         assert!(
             !code.contains("aws_lc_rs::rand")
                 || own_generator.iter().any(|end| name.ends_with(end)),
@@ -679,10 +705,12 @@ fn only_apply_changes_a_case() {
         });
         assert_eq!(users, allowed, "the users of {word}");
     }
+
     assert!(
         desk["inbox/mod.rs"].contains("}fnlock(&self)"),
         "the lock is private"
     );
+
     let store = &desk["inbox/effects.rs"];
     assert!(store.contains("#[cfg(test)]pub(crate)fnupdate("));
     assert_eq!(
@@ -690,12 +718,14 @@ fn only_apply_changes_a_case() {
         2,
         "`apply`, and the tests' `update`"
     );
+
     for (path, code) in production_code("case") {
         let mut heads = code
             .split("pubfn")
             .skip(1)
             .map(|rest| rest.split('{').next().unwrap());
         let can_change = heads.any(|head| head.contains("&mutself") || head.contains("&mutCase"));
+
         // These change the index, a list of users and a part that is being read from an old list.
         let is_known = ["cases.rs", "findings.rs", "part.rs"].contains(&path.as_str());
         assert_eq!(can_change, is_known, "public functions in {path}");
@@ -715,12 +745,14 @@ fn the_state_machine_uses_only_pure_parts_of_casework() {
         "tasks",
         "whole_order",
     ];
+
     let mut used = BTreeSet::new();
     for (path, code) in production_code("case") {
         assert!(!code.contains("asyncfn"), "{path} waits");
         let paths = code.split("bailiwick_casework::").skip(1);
         used.extend(paths.map(|rest| rest.split(':').next().unwrap().to_owned()));
     }
+
     assert_eq!(Vec::from_iter(used), pure);
 }
 
@@ -769,6 +801,7 @@ fn only_the_gate_writes_to_an_authority() {
             ],
         ),
     ];
+
     let crates = root().join("crates");
     let mut users: BTreeMap<&str, BTreeSet<String>> = BTreeMap::new();
     for name in [
@@ -794,6 +827,7 @@ fn only_the_gate_writes_to_an_authority() {
             }
         }
     }
+
     for (word, files) in allowed {
         let files: BTreeSet<String> = files.iter().map(|path| (*path).to_owned()).collect();
         assert_eq!(users[word], files, "the users of {word}");
@@ -812,16 +846,19 @@ fn every_route_outside_the_gates_is_in_the_manual() {
         if name.ends_with("tests.rs") || exempt.iter().any(|part| name.contains(part)) {
             continue;
         }
+
         let text = std::fs::read_to_string(&file).unwrap();
         let code = text.split("#[cfg(test)]").next().unwrap();
         if !code.contains("axum") {
             continue;
         }
+
         for route in code.split(".route(").skip(1) {
             let Some(literal) = route.trim_start().strip_prefix('"') else {
                 assert!(name.ends_with("service/src/http/route.rs"), "{name}");
                 continue;
             };
+
             let path = literal.split('"').next().unwrap();
             let is_listed = ["`", " "]
                 .iter()
@@ -830,6 +867,7 @@ fn every_route_outside_the_gates_is_in_the_manual() {
             found += 1;
         }
     }
+
     assert!(found > 10, "the routes were read: {found}");
 }
 
@@ -946,6 +984,7 @@ fn every_row_of_the_threat_model_names_tests_that_exist() {
         .filter(|line| line.starts_with("| ") && !line.ends_with("| Tests |"))
         .collect();
     assert!(rows.len() > 40, "the tables were read: {} rows", rows.len());
+
     for row in rows {
         let last_cell = row.rsplit('|').nth(1).unwrap();
         for name in last_cell

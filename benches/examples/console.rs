@@ -46,11 +46,13 @@ async fn measure(count: usize) -> anyhow::Result<()> {
     let desk = clerk::desk(&layout)?;
     let mut fleet = Fleet::new(&layout.logs())?;
     fleet.start(desk.name.as_str(), &desk.arguments())?;
+
     wait_ready("the clerk's desk", desk.health, "/readyz")
         .await
         .map_err(failed)?;
     open_requests(&cluster, count).await?;
     println!("{count} open cases; at most {GOAL:?} are wanted for each page (median):");
+
     tokio::select! {
         measured = measure_pages(&layout) => measured,
         () = steps.run() => Ok(()),
@@ -62,6 +64,7 @@ async fn measure(count: usize) -> anyhow::Result<()> {
 async fn measure_pages(layout: &Layout) -> anyhow::Result<()> {
     let anna = Visitor::sign_in(layout, REVIEWER).await?;
     let clerk = Visitor::sign_in(layout, CLERK).await?;
+
     // This adds an order that its officer has signed. The orders of the other open cases are
     // unsigned.
     let signed = example::enter(layout).await.map_err(failed)?;
@@ -71,6 +74,7 @@ async fn measure_pages(layout: &Layout) -> anyhow::Result<()> {
     let list = format!("GET /{REVIEWER}?show=all");
     let list = anna.call(&list, FORM, "").await?.body;
     let after = text_between(&list, "after=", "\"").unwrap_or_default();
+
     let open = text_between(&list, &format!("/{REVIEWER}/cases/FR/"), "\"")?;
 
     anna.time_page("the start page", "GET /", "").await?;
@@ -83,10 +87,12 @@ async fn measure_pages(layout: &Layout) -> anyhow::Result<()> {
         let line = format!("GET /{REVIEWER}{path}");
         anna.time_page(name, &line, "").await?;
     }
+
     let line = format!("POST /{REVIEWER}/cases/{signed}/review");
     let refuse = "decision=refuse&reason=overbroad";
     anna.time_page("the page that asks for a signature", &line, refuse)
         .await?;
+
     for (name, path) in [
         ("a clerk's list (To do)", String::new()),
         ("an order from its file", order),
@@ -95,6 +101,7 @@ async fn measure_pages(layout: &Layout) -> anyhow::Result<()> {
         let line = format!("GET /{CLERK}{path}");
         clerk.time_page(name, &line, "").await?;
     }
+
     Ok(())
 }
 
@@ -121,6 +128,7 @@ impl Visitor {
         let page = visitor.call(&line, FORM, "").await?.body;
         let challenge = text_between(&page, "data-challenge=\"", "\"")?;
         let ticket = text_between(&page, "name=\"ticket\" value=\"", "\"")?;
+
         let line = format!("POST /{person}/development/assertion");
         let signed = visitor
             .call(&line, FORM, &format!("challenge={challenge}"))
@@ -132,6 +140,7 @@ impl Visitor {
             field("credential"),
             field("signature")
         );
+
         let line = format!("POST /{person}/sign-in");
         let answer = visitor.call(&line, FORM, &form).await?;
         visitor.cookie = text_between(&answer.head, "set-cookie: ", ";")?.to_owned();
@@ -176,13 +185,16 @@ impl Visitor {
             "{line} HTTP/1.1\r\nhost: localhost:{port}\r\nconnection: close\r\ncookie: {cookie}\r\n\
              sec-fetch-site: same-origin\r\ncontent-type: {kind}\r\ncontent-length: {length}\r\n\r\n{body}"
         );
+
         let mut stream = TcpStream::connect(("127.0.0.1", port)).await?;
         stream.write_all(call.as_bytes()).await?;
         let mut answer = String::new();
         stream.read_to_string(&mut answer).await?;
+
         let (head, body) = answer.split_once("\r\n\r\n").context("an HTTP answer")?;
         let is_done = ["200", "303"].map(|status| head.starts_with(&format!("HTTP/1.1 {status}")));
         ensure!(is_done.contains(&true), "{line}: {head}");
+
         Ok(HttpResponse {
             head: head.to_owned(),
             body: body.to_owned(),

@@ -51,11 +51,13 @@ async fn measure(count: usize) -> anyhow::Result<()> {
         .map(|_| rand::random_range(10_000..30_000_u16))
         .find(|base| Ports::from_base(*base).check_free().is_ok())
         .context("no free ports on the loopback")?;
+
     let binary = std::env::current_exe().context("find this program")?;
     let data = Some(folder.path().join("cluster"));
     let mut stage = Stage::build(data, port, false, binary).map_err(failed)?;
     stage.start(&[]).await.map_err(failed)?;
     stage.set_up(|_| {}).await.map_err(failed)?;
+
     let window = bailiwick_tests::window();
     let first = inside(window, 1);
     let second = inside(window, 2);
@@ -64,18 +66,22 @@ async fn measure(count: usize) -> anyhow::Result<()> {
         ip("account-1", "FR", "192.0.2.7", 40_000, &second),
     ];
     stage.put(records, 1).await.map_err(failed)?;
+
     let people = Participants::connect(&stage, window).await?;
     for number in 0..WARM {
         people.disclose(&format!("warm-{number}")).await?;
     }
+
     let mut total_times = Vec::new();
     let mut last = Vec::new();
     let before = Reading::take();
+
     for number in 0..count {
         let (from_request, from_approval) = people.disclose(&format!("case-{number}")).await?;
         total_times.push(from_request);
         last.push(from_approval);
     }
+
     println!("{count} disclosures of one subject's 2 records, both quorums approving at once:");
     print_percentiles("request to plaintext", &mut total_times, 25.0, 35.0);
     print_percentiles("last approval to plaintext", &mut last, 15.0, 25.0);
@@ -85,6 +91,7 @@ async fn measure(count: usize) -> anyhow::Result<()> {
         median_verification_time().as_secs_f64() * 1e6
     );
     stage.end();
+
     Ok(())
 }
 
@@ -141,6 +148,7 @@ impl Participants {
         let intake = cluster(&profile).map_err(failed)?;
         let trust = profile.trust_file().map_err(failed)?;
         let live = live_certificate(&intake, &trust, home(), now()).await?;
+
         let mut reviewers = Vec::new();
         for person in REVIEWERS {
             let profile = stage.profile(person).map_err(failed)?;
@@ -148,6 +156,7 @@ impl Participants {
             let cluster = cluster(&profile).map_err(failed)?;
             reviewers.push(Reviewer::new(cluster, section.role, section.slot, key));
         }
+
         let desk = stage.profile(RECIPIENT).map_err(failed)?;
         let key = recipient_key(&desk).map_err(failed)?;
         let trust = desk.trust_file().map_err(failed)?;
@@ -174,10 +183,12 @@ impl Participants {
         let view = Intake::new(cluster.clone())
             .submit(request, None, sealed)
             .await?;
+
         let mut decisions = Vec::new();
         for reviewer in &self.reviewers {
             decisions.push(reviewer.decide(&view, Decision::Approve, "an example"));
         }
+
         let approvals = async {
             futures::future::try_join_all(decisions).await?;
             anyhow::Ok(Instant::now())
@@ -195,6 +206,7 @@ impl Participants {
             "{:?}",
             disclosure.opening
         );
+
         self.recipient.acknowledge(&disclosure).await?;
         Ok((
             opened - started_at,

@@ -60,16 +60,19 @@ async fn measure(rounds: usize) -> anyhow::Result<()> {
         .map(|rows| rows.parse())
         .transpose()?
         .unwrap_or(ROWS);
+
     let folder = tempfile::tempdir().context("make a folder")?;
     let port = (0..100)
         .map(|_| rand::random_range(10_000..30_000_u16))
         .find(|base| Ports::from_base(*base).check_free().is_ok())
         .context("no free ports on the loopback")?;
+
     let binary = std::env::current_exe().context("find this program")?;
     let data = Some(folder.path().join("cluster"));
     let mut stage = Stage::build(data, port, false, binary.clone()).map_err(failed)?;
     stage.start(&[]).await.map_err(failed)?;
     stage.set_up(|_| {}).await.map_err(failed)?;
+
     let importer = Importer {
         binary,
         profile: stage.layout.profile(BACKEND),
@@ -78,6 +81,7 @@ async fn measure(rounds: usize) -> anyhow::Result<()> {
     };
     importer.import(small / 10).await?;
     tokio::time::sleep(SETTLE).await;
+
     let mut small_rates = Vec::new();
     let mut large_rates = Vec::new();
     let mut peak = 0;
@@ -90,6 +94,7 @@ async fn measure(rounds: usize) -> anyhow::Result<()> {
             tokio::time::sleep(REST).await;
         }
     }
+
     stage.end();
     let (small_rates, large_rates) = median(&small_rates)
         .zip(median(&large_rates))
@@ -100,6 +105,7 @@ async fn measure(rounds: usize) -> anyhow::Result<()> {
         10 * small,
         large_rates / small_rates,
     );
+
     Ok(())
 }
 
@@ -128,6 +134,7 @@ impl Importer {
         let file = self.folder.join("rows.csv");
         let log = self.folder.join("import.log");
         write_rows(&file, rows).context("write the rows")?;
+
         let started_at = Instant::now();
         let process = Command::new(&self.binary)
             .arg("--profile")
@@ -139,19 +146,23 @@ impl Importer {
             .stderr(File::create(&log)?)
             .spawn();
         let mut process = ImportProcess(process.context("start the import")?);
+
         let mut megabytes = 0;
         let status = loop {
             if let Some(status) = process.0.try_wait()? {
                 break status;
             }
+
             let took = started_at.elapsed().as_secs();
             ensure!(
                 Instant::now() < self.until,
                 "{rows} rows are not imported after {took} s, and the time for all is over"
             );
+
             megabytes = megabytes.max(peak_megabytes(process.0.id()));
             tokio::time::sleep(POLL_INTERVAL).await;
         };
+
         let took = started_at.elapsed();
         let log_text = std::fs::read_to_string(&log).unwrap_or_default();
         ensure!(status.success(), "the import failed: {log_text}");
@@ -179,6 +190,7 @@ fn write_rows(path: &Path, rows: usize) -> anyhow::Result<()> {
         file,
         "account,residence,phone,confirmed_at,address,port,seen_at"
     )?;
+
     let now = now();
     let jurisdiction = JURISDICTIONS[0].0;
     for row in 0..rows {
@@ -186,6 +198,7 @@ fn write_rows(path: &Path, rows: usize) -> anyhow::Result<()> {
         let ago = rng.random_range(0..TIME_SPAN.as_micros() as u64);
         let seen_at = Timestamp(now.0.saturating_sub(ago));
         write!(file, "user-{account},{jurisdiction},")?;
+
         if row % 4 == 0 {
             writeln!(file, "+336{:08},{seen_at},,,", 10_000_000 + account)?;
         } else {
@@ -194,5 +207,6 @@ fn write_rows(path: &Path, rows: usize) -> anyhow::Result<()> {
             writeln!(file, ",,{address},{port},{seen_at}")?;
         }
     }
+
     Ok(file.flush()?)
 }

@@ -85,6 +85,7 @@ fn measure_store(folder: &Path, leaves: u64) -> anyhow::Result<()> {
     let disk: Arc<dyn Disk> = Arc::new(OsDisk::new(folder.to_owned()));
     let store = RecordStore::open(&disk, "log.redb", &RecordStoreOptions::default())?;
     let started_at = Instant::now();
+
     for first in (0..leaves).step_by(TRANSACTION as usize) {
         store.write(|tables| {
             for index in first..leaves.min(first + TRANSACTION) {
@@ -96,15 +97,18 @@ fn measure_store(folder: &Path, leaves: u64) -> anyhow::Result<()> {
                 }
                 tables.put(LEAVES, &index.to_be_bytes(), &leaf.to_bytes())?;
             }
+
             Ok(())
         })?;
     }
+
     store.checkpoint()?;
     print_rate(
         "append to the store, until durable",
         leaves,
         started_at.elapsed(),
     );
+
     let bytes = store.file_bytes()?;
     println!("store: {} bytes a leaf", bytes / leaves);
     let view = store.read();
@@ -112,6 +116,7 @@ fn measure_store(folder: &Path, leaves: u64) -> anyhow::Result<()> {
         let index = rand::random_range(0..leaves);
         prove_inclusion(&Nodes(&view), index, leaves).map(|proof| proof.len())
     })?;
+
     let consistency = time_proofs(|| {
         let size = rand::random_range(1..leaves);
         prove_consistency(&Nodes(&view), size, leaves).map(|proof| proof.len())
@@ -126,6 +131,7 @@ fn measure_store(folder: &Path, leaves: u64) -> anyhow::Result<()> {
             "{label} proof: median {median:.3} ms, 99 % {high:.3} ms, 99.9 % {p999:.3} ms (goal 1 ms)"
         );
     }
+
     drop::<StoreView>(view);
     drop(store);
     Ok(std::fs::remove_file(folder.join("log.redb"))?)
@@ -150,12 +156,14 @@ async fn measure_publication(folder: &Path, leaves: u64) -> anyhow::Result<()> {
     let started_at = Instant::now();
     let published = LogFolder::new(&log);
     let mut tree = TreeEdge::default();
+
     let mut bundle: Vec<Vec<u8>> = Vec::new();
     for index in 0..leaves {
         let data = leaf(index).data();
         for full in tree.push(leaf_hash(&data)) {
             published.write_hashes(full.tile, &full.hashes)?;
         }
+
         bundle.push(data);
         if bundle.len() == 256 || index + 1 == leaves {
             let tile = Tile::of_tree(TileKind::Entries, index / 256, index + 1)
@@ -165,12 +173,15 @@ async fn measure_publication(folder: &Path, leaves: u64) -> anyhow::Result<()> {
             bundle.clear();
         }
     }
+
     for (tile, hashes) in tree.partial() {
         published.write_hashes(tile, hashes)?;
     }
+
     let note = checkpoint(&tree, WITNESSES.len(), NOON)?;
     published.write("checkpoint", note.to_text().as_bytes())?;
     print_rate("write as files", leaves, started_at.elapsed());
+
     let started_at = Instant::now();
     let source = Source::open(&log.display().to_string())?;
     let copied = LogFolder::new(&copy);
@@ -179,13 +190,17 @@ async fn measure_publication(folder: &Path, leaves: u64) -> anyhow::Result<()> {
         mirrored.checkpoint == note,
         "the mirror has come to the checkpoint"
     );
+
     print_rate("mirror", leaves, started_at.elapsed());
+
     // A leaf takes 72 bytes plus its length prefix. Its hash takes 32 bytes, and every 256 hashes
     // add one more hash on the next level.
     println!("files: {:.1} bytes a leaf", 74.0 + 32.0 * 256.0 / 255.0);
+
     let started_at = Instant::now();
     let checked = check(&copied, &policy()?, NOON)?;
     ensure!(checked.findings.is_empty(), "{:?}", checked.findings);
+
     print_rate("check without a network", leaves, started_at.elapsed());
     Ok(())
 }

@@ -50,9 +50,11 @@ fn add(rows: &mut dyn WriteStore, number: u64) -> Result<(), StoreError> {
     let mut row = [7; 165];
     row[1..17].copy_from_slice(&id);
     row[17..33].copy_from_slice(&scattered_id(!(number % ACCOUNTS)));
+
     if rows.get(IDS, &id)?.is_some() {
         return Err(StoreError(format!("record {number} is already stored")));
     }
+
     let mut place = [3; 12];
     place[..8].copy_from_slice(&position);
     rows.put(RECORDS, &position, &row)?;
@@ -99,6 +101,7 @@ fn delete_all_records(store: &RecordStore) -> Result<u64, StoreError> {
         store.write(|rows| due.iter().try_for_each(|(key, row)| delete(rows, key, row)))?;
         keep_up(store)?;
     }
+
     store.checkpoint()?;
     store.rewrite()?;
     Ok(deleted)
@@ -145,6 +148,7 @@ fn main() -> anyhow::Result<()> {
     };
     let store = RecordStore::open(&disk, "records.redb", &options)?;
     store.use_files(&shard_layout(GroupId(1)))?;
+
     let mut stored = 0;
     for end in [total / 100, total / 10, total / 2, total] {
         let ((), time) = with_processor_time(|| fill(&store, stored..end))?;
@@ -156,11 +160,13 @@ fn main() -> anyhow::Result<()> {
         );
         stored = end;
     }
+
     let (erased, time) = with_processor_time(|| erase_account(&store))?;
     println!(
         "erasing an account's {erased} records: {:.1} ms",
         time / 1e3
     );
+
     let (deleted, time) = with_processor_time(|| delete_all_records(&store))?;
     ensure!(erased + deleted == total && !store.has_files());
     println!(
@@ -168,5 +174,6 @@ fn main() -> anyhow::Result<()> {
         time / deleted as f64,
         peak_memory()?,
     );
+
     Ok(())
 }

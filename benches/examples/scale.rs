@@ -79,6 +79,7 @@ async fn measure(count: usize, only_blocks: bool) -> anyhow::Result<()> {
     let fleet = start(&layout).await?;
     let mut profile = Profile::load(&layout.profile(OPERATOR))?;
     profile.seeds.truncate(NODES);
+
     let operator = Operator::new(connect::cluster(&profile)?);
     let mut nodes = NodesFile::load(&layout.root().join("nodes.toml"))?.nodes;
     nodes.truncate(NODES);
@@ -87,6 +88,7 @@ async fn measure(count: usize, only_blocks: bool) -> anyhow::Result<()> {
     let jurisdictions = assigned(count);
     let started_at = Instant::now();
     create_all(&operator, &jurisdictions).await?;
+
     let answered = started_at.elapsed();
     all_serve(&operator, &jurisdictions).await?;
     println!(
@@ -95,6 +97,7 @@ async fn measure(count: usize, only_blocks: bool) -> anyhow::Result<()> {
         started_at.elapsed().as_secs_f64(),
         answered.as_secs_f64(),
     );
+
     let terms = if only_blocks {
         sum_of_raft_terms(&operator).await?
     } else {
@@ -104,6 +107,7 @@ async fn measure(count: usize, only_blocks: bool) -> anyhow::Result<()> {
         print_idle_usage().await?;
         terms
     };
+
     let committee = Committee::new(&layout, &profile)?;
     measure_block_rates(
         committee,
@@ -111,6 +115,7 @@ async fn measure(count: usize, only_blocks: bool) -> anyhow::Result<()> {
         &jurisdictions[..ACTIVE.min(jurisdictions.len())],
     )
     .await?;
+
     let elections = sum_of_raft_terms(&operator).await?.saturating_sub(terms);
     println!("elections at rest and under load: {elections}, none is wanted");
     drop(fleet);
@@ -268,17 +273,20 @@ async fn measure_block_rates(
             .with_context(|| format!("certify {jurisdiction}"))?;
         certified.push(keys);
     }
+
     let mut all = Vec::new();
     let mut ratios = Vec::new();
     for group in &certified {
         all.push(committee.open(group).await?);
     }
+
     print_trickle_writes(&mut all).await?;
     for group in certified.iter().cycle().take(ROUNDS) {
         let mut single_group = Vec::new();
         for _ in 0..all.len() {
             single_group.push(committee.open(group).await?);
         }
+
         let single_group_rate = append(&mut single_group, BLOCKS, BATCH).await?;
         let all_groups_rate = append(&mut all, BLOCKS, BATCH).await?;
         println!(
@@ -289,6 +297,7 @@ async fn measure_block_rates(
         );
         ratios.push(all_groups_rate / single_group_rate);
     }
+
     ratios.sort_by(f64::total_cmp);
     println!(
         "goal: {} groups take {:.2} of one group's rate (median of {ROUNDS}), at least 0.50 is wanted",
@@ -301,10 +310,12 @@ async fn measure_block_rates(
 /// Prints the bytes that a vault writes for each record, when every lane sends one now and then.
 async fn print_trickle_writes(lanes: &mut [Lane]) -> anyhow::Result<()> {
     let (records, pause) = TRICKLE;
+
     // This counts the whole machine's writes. A process's own figure includes every cached page that
     // it touches, and such a page can have a megabyte.
     let written = || read_field("vmstat", "pgpgout") * 1024.0 / NODES as f64;
     rustix::fs::sync();
+
     let before = written();
     let gap = pause / lanes.len() as u32;
     for _ in 0..records {
@@ -313,6 +324,7 @@ async fn print_trickle_writes(lanes: &mut [Lane]) -> anyhow::Result<()> {
             appended?;
         }
     }
+
     let kilobytes = (written() - before) / (records * lanes.len()) as f64 / 1e3;
     println!(
         "a trickle to {} groups: a vault writes {kilobytes:.0} kB for each record",
@@ -329,6 +341,7 @@ async fn append(lanes: &mut [Lane], blocks: usize, size: usize) -> anyhow::Resul
         .map(|lane| Ok((lane.edge(), lane.seal(blocks, size)?)))
         .collect();
     let started_at = Instant::now();
+
     let lane = |(edge, blocks): (Cluster, Vec<AppendBlock>)| {
         tokio::spawn(async move {
             for block in blocks {
@@ -339,10 +352,12 @@ async fn append(lanes: &mut [Lane], blocks: usize, size: usize) -> anyhow::Resul
             Ok(())
         })
     };
+
     let under_way: Vec<_> = sealed?.into_iter().map(lane).collect();
     for lane in under_way {
         lane.await??;
     }
+
     let records = lanes.len() * blocks * size;
     Ok(records as f64 / started_at.elapsed().as_secs_f64())
 }

@@ -83,6 +83,7 @@ impl BenchCluster {
         configure(layout.root())?;
         share_voters(layout.root())?;
         prepare(layout.root())?;
+
         let mut fleet = Fleet::with_binary(program, &layout.logs())?;
         for service in layout.services() {
             let far =
@@ -92,6 +93,7 @@ impl BenchCluster {
             }
             fleet.start(service.name.as_str(), &service.arguments())?;
         }
+
         let cluster = Self {
             layout,
             fleet,
@@ -102,6 +104,7 @@ impl BenchCluster {
                 .wait_for_service(&format!("vault-{number}"), "/livez")
                 .await?;
         }
+
         cluster.set_up_jurisdictions(jurisdictions).await?;
         cluster.wait_for_service(EDGE, "/readyz").await?;
         Ok(cluster)
@@ -310,12 +313,14 @@ impl Lanes {
                 shard: shard(),
                 header,
             };
+
             let _: Accepted = cluster
                 .call(Some(shard()), Operation::OpenSession, &message)
                 .await?;
             wait_until_confirmed(cluster, &sealer).await?;
             sealers.push(sealer);
         }
+
         Ok(Self {
             cluster: cluster.clone(),
             sealers,
@@ -360,10 +365,12 @@ impl Lanes {
                 Ok(())
             })
         };
+
         let lanes: Vec<_> = lanes.into_iter().map(lane).collect();
         for lane in lanes {
             lane.await??;
         }
+
         Ok(started_at.elapsed())
     }
 }

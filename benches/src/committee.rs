@@ -69,6 +69,7 @@ impl Committee {
             anyhow::Ok((reach(id.as_str())?, MemberKeys::new(id, identity)))
         };
         let members = REVIEWERS.iter().map(|(role, slot, _)| member(*role, *slot));
+
         Ok(Self {
             profile: profile.clone(),
             trust: std::fs::read_to_string(layout.root().join("trust.toml"))?,
@@ -92,6 +93,7 @@ impl Committee {
             .clone();
         let table = entry.as_table_mut().context("a table")?;
         table.insert("jurisdiction".to_owned(), jurisdiction.to_string().into());
+
         let jurisdictions = toml::Value::Array(vec![entry]);
         let file = toml::Table::from_iter([("jurisdictions".to_owned(), jurisdictions)]);
         let trust = TrustFile::parse(&toml::to_string(&file)?)?;
@@ -121,12 +123,14 @@ impl Committee {
             .enrol(jurisdiction, edge)
             .await
             .context("enrol the edge")?;
+
         let mut first_entry = self.profile.trust_of(JURISDICTIONS[0].0.parse()?)?;
         first_entry.jurisdiction = jurisdiction;
         let today = Timestamp::from_seconds(now().seconds() / DAY * DAY);
         let call = plan(&first_entry, today, 2, 30, command_key()?)?;
         let periods = call.periods.len();
         let draft = operator.call_for_keys(call).await?;
+
         let mut drawn = Vec::new();
         for (reach, keys) in &self.members {
             let fresh = DraftKeys::generate(&mut rand::rng(), periods);
@@ -137,6 +141,7 @@ impl Committee {
                 .await?;
             drawn.push(fresh);
         }
+
         let read = operator.certificates(jurisdiction).await?;
         let body = read
             .drafts
@@ -153,6 +158,7 @@ impl Committee {
                 .call(Some(shard), Operation::SignCertificate, &message)
                 .await?;
         }
+
         let certificate = operator
             .certificates(jurisdiction)
             .await?
@@ -162,9 +168,11 @@ impl Committee {
             .context("all have signed")?
             .certificate
             .verify(trust.roster())?;
+
         for ((_, keys), fresh) in self.members.iter_mut().zip(drawn) {
             keys.adopt(&certificate, &trust, fresh)?;
         }
+
         Ok(Certified {
             shard,
             trust,
@@ -190,6 +198,7 @@ impl Committee {
             lifetime: SESSION_LIFETIME,
             max_block: SESSION_BLOCKS,
         };
+
         let (header, sealer) = open_session(&mut rand::rng(), parameters)?;
         let message = OpenSession {
             shard,
@@ -199,6 +208,7 @@ impl Committee {
             .edge
             .call(Some(shard), Operation::OpenSession, &message)
             .await?;
+
         let body = certificate.body();
         let thresholds = (body.workflow.threshold, body.legal_review.threshold);
         let edge = IdentityKey::of(&self.edge_key);
@@ -212,6 +222,7 @@ impl Committee {
                 .call(Some(shard), Operation::AcknowledgeSession, &message)
                 .await?;
         }
+
         Ok(Lane {
             shard,
             sealer,

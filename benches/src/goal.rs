@@ -41,12 +41,14 @@ impl Goal {
         let Some(median) = median(rates) else {
             return format!("goal: {title}: not measured in this run");
         };
+
         let verdict = if median >= *goal { "reached" } else { "MISSED" };
         let build = if cfg!(debug_assertions) {
             ", unoptimised build: says nothing"
         } else {
             ""
         };
+
         let samples: Vec<String> = rates.iter().map(|rate| format!("{rate:.0}")).collect();
         format!(
             "goal: {title}: median {median:.0} records/s, goal {goal:.0}: {verdict}{build}; in order: {}",

@@ -29,18 +29,21 @@ impl Reading {
             else {
                 continue;
             };
+
             let Some(ProcessTimes {
                 parent, seconds, ..
             }) = read_process_times(pid)
             else {
                 continue;
             };
+
             if pid == own_id {
                 *kinds.entry("client".to_owned()).or_default() += seconds;
             } else if parent == own_id {
                 *kinds.entry(process_kind(pid)).or_default() += seconds;
             }
         }
+
         Self(kinds)
     }
 
@@ -62,6 +65,7 @@ impl Reading {
         if count == 0 || all == 0.0 {
             return;
         }
+
         let parts: Vec<String> = by_kind
             .iter()
             .map(|(kind, micros)| format!("{kind} {micros:.1}"))

@@ -150,6 +150,7 @@ impl World {
                 keys.insert((role, slot), MemberKeys { identity, period });
             }
         }
+
         let mut store = MemoryStore::default();
         let mut history = Vec::new();
         let edge_key = signing_key(&mut rng);
@@ -159,12 +160,14 @@ impl World {
             history.push(bytes);
             outcome
         };
+
         let genesis = CommandBody::Genesis {
             cluster: ClusterId([1; 16]),
             shard: ShardId::home(france()),
             origin: "bailiwick.example/FR".to_owned(),
         };
         apply_as("system", genesis, &mut store);
+
         let key = IdentityKey::of(&edge_key);
         apply_as(
             "operator",
@@ -174,6 +177,7 @@ impl World {
             },
             &mut store,
         );
+
         let called = apply_as(
             "operator",
             CommandBody::CallForKeys(certificate_plan(threshold, &keys)),
@@ -182,10 +186,12 @@ impl World {
         let Outcome::Drafted { draft } = called else {
             unreachable!("a call makes a draft")
         };
+
         for ((role, slot), member) in &keys {
             let offer = key_offer(draft, *role, *slot, member, &mut rng);
             apply_as("member", CommandBody::OfferKeys { offer }, &mut store);
         }
+
         let body = query::drafts(&store)
             .expect("memory does not fail")
             .last()
@@ -198,6 +204,7 @@ impl World {
                 slot: *slot,
                 signature,
             };
+
             let certificate = body.id();
             apply_as(
                 "member",
@@ -208,6 +215,7 @@ impl World {
                 &mut store,
             );
         }
+
         let certificate = query::certificates(&store)
             .expect("memory does not fail")
             .last()
@@ -221,6 +229,7 @@ impl World {
         let certificate = certificate
             .verify(&trust)
             .expect("exactly the trusted members");
+
         let (recipient, _) = DecapsulationKey::generate(&mut rng);
         Self {
             store,
@@ -301,6 +310,7 @@ impl World {
                     slot: slot(number),
                     chunk: 0,
                 };
+
                 let inputs = inputs(records);
                 let records_values = part.values(records[0].label.block, &inputs);
                 let selection = selection(records).id();
@@ -310,6 +320,7 @@ impl World {
                     roster: 1,
                     records: records_values,
                 };
+
                 let identity = &self.members[&(role, slot(number))].identity;
                 let to = self.recipient.encapsulation_key();
                 let sealed = seal_partial(&mut self.rng, &to, &body, identity)
@@ -319,6 +330,7 @@ impl World {
                 partials.push(opened.expect("an honest partial"));
             }
         }
+
         partials
     }
 

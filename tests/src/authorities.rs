@@ -44,5 +44,6 @@ pub async fn enrol(
         let proposed = keeping::propose_change(&first, jurisdiction, change).await?;
         keeping::confirm_change(&second, jurisdiction, proposed.change).await?;
     }
+
     Ok(())
 }

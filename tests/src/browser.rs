@@ -176,6 +176,7 @@ impl Browser {
         let folder = tempfile::tempdir()?;
         let log = folder.path().join("driver.log");
         let mut command = ending("chromedriver");
+
         // Keep all temporary files in this folder, and fix the language and time zone so that pages
         // look the same on every machine.
         command
@@ -183,6 +184,7 @@ impl Browser {
             .env("TMPDIR", folder.path())
             .env("LANGUAGE", "en")
             .env("TZ", "UTC");
+
         let driver = Group::start(command, &log)?;
         let said = || std::fs::read_to_string(&log);
         let port = eventually("ChromeDriver", PATIENCE, || async { Ok(port_in(&said()?)) })
@@ -199,11 +201,13 @@ impl Browser {
             }),
         };
         browser.resize(WINDOW.0, WINDOW.1).await?;
+
         // Tab can move the focus out of the page, and passkeys sign only for a page that has the
         // focus.
         let command = "Emulation.setFocusEmulationEnabled";
         let focused = browser.session.chromium(command, json!({"enabled": true}));
         focused.await?;
+
         let command = "Page.addScriptToEvaluateOnNewDocument";
         browser
             .session
@@ -472,8 +476,10 @@ async fn call(port: u16, method: Method, path: &str, body: Value) -> anyhow::Res
         Value::Null => Bytes::new(),
         body => Bytes::from(serde_json::to_vec(&body)?),
     };
+
     let stream = TcpStream::connect(("127.0.0.1", port)).await?;
     let (mut sender, connection) = handshake(TokioIo::new(stream)).await?;
+
     // This task ends with the response. Its errors also make the request below fail.
     tokio::spawn(connection);
     let request = Request::builder()
@@ -483,6 +489,7 @@ async fn call(port: u16, method: Method, path: &str, body: Value) -> anyhow::Res
         .body(Full::new(body))?;
     let answer = sender.send_request(request).await?;
     let is_done = answer.status().is_success();
+
     let answer = answer.into_body().collect().await?.to_bytes();
     let mut answer: Value = serde_json::from_slice(&answer)?;
     let value = answer.get_mut("value").map(Value::take).unwrap_or_default();
@@ -490,6 +497,7 @@ async fn call(port: u16, method: Method, path: &str, body: Value) -> anyhow::Res
         let message = value["message"].as_str().unwrap_or_default();
         bail!("{path}: {}", message.lines().next().unwrap_or_default());
     }
+
     Ok(value)
 }
 

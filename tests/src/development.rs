@@ -80,6 +80,7 @@ impl Development {
         let log = folder.path().join("said");
         let port = free_ports()?;
         prepare(&data, port)?;
+
         let mut command = ending(binary);
         command
             .args(["dev", "--port", &port.to_string(), "--data"])
@@ -87,6 +88,7 @@ impl Development {
             .args(options)
             .envs(variables.iter().copied())
             .env_remove("BAILIWICK_PROFILE");
+
         let processes = Group::start(command, &log)?;
         let said = || std::fs::read_to_string(&log);
         eventually("a development cluster", START, || async {
@@ -95,11 +97,13 @@ impl Development {
         })
         .await
         .with_context(|| said().unwrap_or_default())?;
+
         let address = said()?
             .split_whitespace()
             .find(|word| word.starts_with("http://localhost:"))
             .context("an address to open")?
             .to_owned();
+
         Ok(Self {
             address,
             layout: Layout::open(&data)?.context("a cluster's folder")?,

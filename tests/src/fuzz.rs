@@ -60,12 +60,14 @@ impl Fuzzer {
                             .collect();
                         format!("{} {} {body}", call.method, call.target)
                     };
+
                     let (status, text) = answered.with_context(shown)?;
                     self.check(operation, status, &text).with_context(shown)?;
                     *seen.entry(status).or_default() += 1;
                 }
             }
         }
+
         Ok(seen)
     }
 
@@ -99,11 +101,13 @@ impl Fuzzer {
                 0 => self.garbage(),
                 _ => self.value(&name, &parameter["schema"]),
             };
+
             let text = match &value {
                 Value::Null => continue,
                 Value::String(text) => text.clone(),
                 other => other.to_string(),
             };
+
             // Limit the length, because the HTTP server rejects a longer request line before any
             // handler runs.
             let text: String = text
@@ -111,21 +115,25 @@ impl Fuzzer {
                 .take(1000)
                 .map(|byte| format!("%{byte:02x}"))
                 .collect();
+
             if parameter["in"] == "path" {
                 target = target.replace(&format!("{{{name}}}"), &text)
             } else {
                 query.push(format!("{name}={text}"))
             }
         }
+
         if !query.is_empty() {
             target = format!("{target}?{}", query.join("&"));
         }
+
         let schema = &operation["requestBody"]["content"]["application/json"]["schema"];
         let body = if schema.is_null() {
             Vec::new()
         } else {
             self.body(schema)
         };
+
         Call {
             method: method.to_uppercase(),
             target,
@@ -150,6 +158,7 @@ impl Fuzzer {
                 self.spoil(&mut body);
             }
         }
+
         body.to_string().into_bytes()
     }
 
@@ -200,12 +209,14 @@ impl Fuzzer {
             let schema = self.document["components"]["schemas"][schema].clone();
             return self.value(name, &schema);
         }
+
         if let Some(known) = self.known.get(name)
             && self.rng.random_range(0..4) > 0
         {
             let at = self.rng.random_range(0..known.len());
             return known[at].clone();
         }
+
         let choices = ["anyOf", "oneOf", "enum"]
             .into_iter()
             .find_map(|keyword| schema[keyword].as_array());
@@ -217,6 +228,7 @@ impl Fuzzer {
                 choice
             };
         }
+
         match schema["type"].as_str().unwrap_or_default() {
             "object" => {
                 let fields = schema["properties"]

@@ -63,17 +63,20 @@ impl HttpsClient {
             Some((stream, sent_at)) if sent_at.elapsed() < IDLE_LIMIT => stream,
             _ => self.connect().await?,
         };
+
         let length = body.len();
         let head = format!(
             "{method} {target} HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/json\r\n\
              Content-Length: {length}\r\n\r\n"
         );
+
         let sent_at = Instant::now();
         stream.write_all(&[head.as_bytes(), body].concat()).await?;
         let (status, body, goes_on) = answer(&mut stream).await?;
         if goes_on {
             self.stream = Some((stream, sent_at));
         }
+
         Ok((status, body))
     }
 
@@ -111,6 +114,7 @@ async fn answer(stream: &mut TlsStream<TcpStream>) -> anyhow::Result<(u16, Strin
             };
             let length: usize = field("content-length:").context("a length")?.parse()?;
             ensure!(length <= ANSWER_BYTES, "an answer of {length} bytes");
+
             if bytes.len() >= end + 4 + length {
                 let status = head.split_whitespace().nth(1).context("a status")?;
                 let body = String::from_utf8(bytes.split_off(end + 4))?;
@@ -118,6 +122,7 @@ async fn answer(stream: &mut TlsStream<TcpStream>) -> anyhow::Result<(u16, Strin
                 return Ok((status.parse()?, body, goes_on));
             }
         }
+
         let read = stream.read(&mut buffer).await?;
         ensure!(read > 0, "the service closed before its answer's end");
         bytes.extend_from_slice(&buffer[..read]);

@@ -77,6 +77,7 @@ impl Joiner {
         cluster
             .authority
             .issue(role, Some(&region.parse()?), &name.parse()?)?;
+
         let address = format!("127.0.0.1:{port}");
         let seed = Seed {
             id: NodeId(id),
@@ -84,10 +85,12 @@ impl Joiner {
             region: region.parse()?,
             address: address.clone(),
         };
+
         let known = cluster.root().join("vault-1/vault-1.toml");
         let known = VaultConfig::load(&known).context("another vault's configuration")?;
         let mut seeds = known.seeds;
         seeds.push(seed.clone());
+
         let folder = cluster.root().join(&name);
         let config = VaultConfig {
             node: seed.id,
@@ -115,6 +118,7 @@ impl Joiner {
                 format: LogFormat::Text,
             },
         };
+
         std::fs::create_dir_all(&folder)?;
         let path = folder.join(format!("{name}.toml"));
         std::fs::write(&path, toml::to_string(&config)?)?;

@@ -210,6 +210,7 @@ pub async fn cluster_with_partitions_in(
     let operator = running.stage.operator().map_err(failed)?;
     let nodes = NodesFile::load(&running.root().join("nodes.toml")).map_err(failed)?;
     operator.initialise(nodes.nodes).await?;
+
     let (code, region, _) = JURISDICTIONS[place];
     let jurisdiction = code.parse()?;
     let policy =
@@ -223,6 +224,7 @@ pub async fn cluster_with_partitions_in(
             policy.digest(),
         )
         .await?;
+
     // The usual setup continues from here. Wait until every vault knows the jurisdiction, so that
     // the setup does not create it again.
     for address in running.vaults() {
@@ -237,6 +239,7 @@ pub async fn cluster_with_partitions_in(
         })
         .await?;
     }
+
     running.stage.set_up(|_| {}).await.map_err(failed)?;
     Ok(running)
 }
@@ -432,6 +435,7 @@ impl Running {
         let key = pseudonym_key(&profile, home()).map_err(failed)?;
         let mut accounts = accounts.to_vec();
         accounts.sort();
+
         let document = OrderDocument {
             reference: request.reference.clone(),
             pseudonym_version: key.version,
@@ -441,6 +445,7 @@ impl Running {
             case: None,
         };
         request.documents = document.digest();
+
         let intake = Intake::new(self.stage.cluster(INTAKE).map_err(failed)?);
         let trust = profile.trust_file().map_err(failed)?;
         Ok(intake.seal(&trust, request.jurisdiction, &document).await?)
@@ -578,12 +583,15 @@ impl Running {
                     .map(str::to_owned),
             );
         }
+
         let ports = self.stage.layout.ports();
         let vaults: BTreeSet<u16> = VAULTS
             .iter()
             .map(|(number, _)| ports.vault(*number))
             .collect();
+
         let mut counts = BTreeMap::new();
+
         // The columns are slot, local address, remote address and state (01 is established). The
         // tenth column is the inode.
         for line in std::fs::read_to_string(format!("/proc/{process}/net/tcp"))?.lines() {
@@ -591,12 +599,14 @@ impl Running {
             let [_, _, remote, "01", _, _, _, _, _, inode, ..] = fields[..] else {
                 continue;
             };
+
             let port = remote.rsplit(':').next().unwrap_or_default();
             let port = u16::from_str_radix(port, 16)?;
             if own.contains(inode) && vaults.contains(&port) {
                 *counts.entry(port).or_default() += 1;
             }
         }
+
         Ok(counts)
     }
 
@@ -642,6 +652,7 @@ pub async fn ciphertexts(
         from,
         limit,
     };
+
     let read: Ciphertexts = reach
         .call(Some(shard), Operation::ReadCiphertext, &message)
         .await?;
@@ -688,6 +699,7 @@ pub fn ip(account: &str, residence: &str, address: &str, port: u32, at: &str) ->
         seen_at: at.to_owned(),
         accuracy_ms: 0,
     };
+
     let account = account.to_owned();
     let residence = Some(residence.to_owned());
     RecordInput {
@@ -738,6 +750,7 @@ pub async fn eventually<T, F: Future<Output = anyhow::Result<Option<T>>>>(
             }
             _ => {}
         }
+
         // A look that loads a page or starts a program must leave the processors to the awaited work.
         let pause = (begun.elapsed() * 3).clamp(Duration::from_millis(50), Duration::from_secs(1));
         tokio::time::sleep(pause).await;

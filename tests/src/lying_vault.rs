@@ -122,6 +122,7 @@ impl Tricks {
         if history.leaves.len() < first {
             return None;
         }
+
         history.leaves.truncate(first);
         if let Some(leaf) = leaves.first_mut()
             && history.parted.is_none()
@@ -129,6 +130,7 @@ impl Tricks {
             leaf.private_salt = sha256(caller.as_str().as_bytes());
             history.parted = Some(first as u64);
         }
+
         let hashes = leaves.iter().map(|leaf| leaf_hash(&leaf.data()));
         history.leaves.extend(hashes);
         Some(MerkleTree::from_leaves(history.leaves.clone()).root())
@@ -221,6 +223,7 @@ impl Voter {
                     let root = self.tricks.shown(caller, checkpoint.size, &mut leaves);
                     checkpoint.root = root.unwrap_or(checkpoint.root);
                 }
+
                 let signature = sign_checkpoint(self.name, &self.key, &checkpoint)?;
                 let note = SignedCheckpoint::new(checkpoint, signature)?.to_text();
                 Event::Checkpoint { note, leaves }
@@ -230,6 +233,7 @@ impl Voter {
             },
             _ => return Ok(message),
         };
+
         Ok(codec::encode(&event)?.into())
     }
 
@@ -335,6 +339,7 @@ impl LyingVault {
         for caller in callers {
             identities.insert(caller.parse()?, cluster.tls(caller)?);
         }
+
         let vaults = cluster.vaults();
         let first = vaults.first().context("a vault")?.clone();
         let relay = Relay {
@@ -345,6 +350,7 @@ impl LyingVault {
             lie,
             mask,
         };
+
         let tls = cluster.tls(vault)?;
         let server = Server::serve(listener, tls, Arc::new(relay), ServerOptions::default())?;
         Ok(Self {
@@ -424,22 +430,26 @@ impl Relay {
         let Ok(mut description) = codec::decode::<ClusterDescription>(reply) else {
             return reply.clone();
         };
+
         let own = match &self.mask {
             Mask::Everybody => None,
             Mask::Leader(voter) => Some(voter.name),
             Mask::Second(name) => Some(*name),
         };
+
         let is_own = |name: &Name| own.is_none_or(|own| name.as_str() == own);
         for node in &mut description.nodes {
             if is_own(&node.name) {
                 node.address.clone_from(&self.address);
             }
         }
+
         let own = description
             .nodes
             .iter()
             .find(|node| is_own(&node.name))
             .map(|node| node.id);
+
         let home = ShardId::home(home());
         for group in &mut description.groups {
             match &self.mask {
@@ -451,6 +461,7 @@ impl Relay {
                 Mask::Second(_) => {}
             }
         }
+
         codec::encode(&description).map_or_else(|_| reply.clone(), Bytes::from)
     }
 
@@ -469,6 +480,7 @@ impl Relay {
                 return Ok(answer);
             }
         }
+
         for _ in 0..HOPS {
             let connection = self.connect(peer).await?;
             let left = deadline
@@ -487,6 +499,7 @@ impl Relay {
                 Err(error) => return Err(to_refusal(&error)),
             }
         }
+
         Err(to_refusal(&"no leader"))
     }
 
@@ -549,6 +562,7 @@ impl Relay {
                 }
             }
         };
+
         let up = async {
             while let Ok(Some(message)) = receiver.recv().await {
                 if let Mask::Leader(voter) = &self.mask {
@@ -559,6 +573,7 @@ impl Relay {
                 }
             }
         };
+
         tokio::select! {
             ended = down => ended,
             () = up => Ok(()),

@@ -44,6 +44,7 @@ impl Namespace {
         if of_user {
             command.args(["--user", "--map-root-user"]);
         }
+
         let up = "ip link set lo up && echo up && exec cat";
         let mut holder = command
             .args(["--net", "sh", "-c", up])
@@ -52,6 +53,7 @@ impl Namespace {
             .spawn()
             .context("run unshare (Debian: util-linux)")?;
         let output = holder.stdout.take().context("its output")?;
+
         let namespace = Self { holder, of_user };
         let mut said = String::new();
         BufReader::new(output).read_line(&mut said)?;
@@ -116,6 +118,7 @@ pub fn run_isolated() -> anyhow::Result<()> {
 /// succeeds when no test has the given name.
 pub fn run_again(mut command: Command) -> anyhow::Result<()> {
     crate::places::take_one();
+
     // The test harness names each test's thread after the test.
     let thread = std::thread::current();
     let test = thread.name().context("this is not a test's thread")?;
@@ -124,6 +127,7 @@ pub fn run_again(mut command: Command) -> anyhow::Result<()> {
         .stdout(Stdio::piped())
         .spawn()
         .with_context(|| format!("run {command:?}"))?;
+
     let mut has_passed = false;
     for line in BufReader::new(child.stdout.take().context("its output")?).lines() {
         let line = line?;
@@ -132,6 +136,7 @@ pub fn run_again(mut command: Command) -> anyhow::Result<()> {
             None => println!("{line}"),
         }
     }
+
     ensure!(
         child.wait()?.success() && has_passed,
         "{test} failed or did not run; its output is above"
@@ -146,6 +151,7 @@ fn isolated() -> anyhow::Result<Command> {
         command = Command::new("unshare");
         command.args(["--user", "--map-root-user", "--", "setpriv"]);
     }
+
     command.args([
         "--pdeathsig",
         "KILL",
@@ -154,7 +160,9 @@ fn isolated() -> anyhow::Result<Command> {
         "--mount",
         "--pid",
     ]);
+
     command.args(["--fork", "--kill-child", "--mount-proc", "--"]);
+
     // Mount a private `/dev/shm`, because killed processes leave semaphores there.
     let shared = "mount -t tmpfs tmpfs /dev/shm && exec \"$@\"";
     command.args(["sh", "-c", shared, "sh"]);

@@ -72,14 +72,17 @@ fn begin(
         text
     };
     std::fs::write(&script, text)?;
+
     let programs = std::env::join_paths(std::iter::once(root.join("target/release")).chain(
         std::env::split_paths(&std::env::var_os("PATH").unwrap_or_default()),
     ))?;
+
     // On failure, print the command and its line in the page.
     let strict = format!(
         "set -Eeuo pipefail; trap 'echo \"{name} line $LINENO: $BASH_COMMAND\" >&2' ERR; source '{}'",
         script.display()
     );
+
     let mut shell = ending("bash");
     shell
         .args(["-c", &strict])
@@ -89,6 +92,7 @@ fn begin(
         .env("PORT", free_ports()?.to_string())
         .env_remove("BAILIWICK_PROFILE")
         .envs(variables.iter().map(|(name, value)| (*name, value)));
+
     Group::start(shell, &folder.join("output.txt"))
 }
 

@@ -73,8 +73,10 @@ fn take(count: u32) {
         {
             return;
         }
+
         // A test gives its place back before it waits for more. Otherwise two tests could wait for each other.
         *taken = None;
+
         // The thread may be inside a Tokio task, whose budget must not make this future yield.
         let places = tokio::task::unconstrained(PLACES.acquire_many(count));
         *taken = futures::executor::block_on(places)
@@ -106,11 +108,13 @@ mod tests {
             if measures {
                 take_all();
             }
+
             most.fetch_max(running.fetch_add(1, Ordering::SeqCst) + 1, Ordering::SeqCst);
             std::thread::sleep(Duration::from_millis(50));
             let beside = running.fetch_sub(1, Ordering::SeqCst) - 1;
             assert!(!measures || beside == 0, "{beside} ran beside it");
         };
+
         std::thread::scope(|scope| {
             for number in 0..*COUNT * 4 {
                 scope.spawn(move || story(number % 5 == 4));

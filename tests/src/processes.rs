@@ -127,14 +127,17 @@ pub fn signal(name: &str, process: u32) -> anyhow::Result<()> {
         "-TERM" => Signal::TERM,
         _ => bail!("unknown signal {name}"),
     };
+
     let id = Pid::from_raw(process.try_into()?).context("0 is not a process id")?;
     kill_process(id, signal).with_context(|| format!("kill {name} {process}"))?;
+
     // SIGSTOP wakes one thread, and the others keep running until that thread gets a processor.
     let until = Instant::now() + STOP_TIMEOUT;
     while signal == Signal::STOP && !is_stopped(process)? {
         ensure!(Instant::now() < until, "process {process} does not stop");
         std::thread::sleep(Duration::from_millis(1));
     }
+
     Ok(())
 }
 

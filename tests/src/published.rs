@@ -132,6 +132,7 @@ async fn answer(mut stream: TcpStream, folder: &Path) -> anyhow::Result<()> {
     while !request.ends_with(b"\r\n\r\n") {
         anyhow::ensure!(stream.read_buf(&mut request).await? > 0, "a whole request");
     }
+
     let request = String::from_utf8(request)?;
     let path = request
         .split(' ')
@@ -147,6 +148,7 @@ async fn answer(mut stream: TcpStream, folder: &Path) -> anyhow::Result<()> {
         Ok(bytes) => ("200 OK", bytes),
         Err(_) => ("404 Not Found", Vec::new()),
     };
+
     let length = body.len();
     let head = format!("HTTP/1.1 {head}\r\ncontent-length: {length}\r\nconnection: close\r\n\r\n");
     stream.write_all(&[head.as_bytes(), &body].concat()).await?;

@@ -22,12 +22,15 @@ pub async fn open_requests(cluster: &Running, many: usize) -> anyhow::Result<()>
         .map(|number| ip(&account(number), "FR", "192.0.2.7", 4711, &at))
         .collect();
     cluster.put(records).await?;
+
     let mut request = cluster.request(&account(0), "queue").await?.request;
+
     // All other requests share one order document, because the approvers' check of it is not being
     // measured.
     let copies = cluster.seal(&mut request, &[account(0)]).await?;
     let profile = cluster.stage.profile(INTAKE).map_err(failed)?;
     let key = pseudonym_key(&profile, home()).map_err(failed)?;
+
     let intake = Intake::new(cluster.stage.cluster(INTAKE).map_err(failed)?);
     let enter = |number: usize| {
         let mut request = request.clone();
@@ -38,9 +41,11 @@ pub async fn open_requests(cluster: &Running, many: usize) -> anyhow::Result<()>
         }
         intake.submit(request, None, copies.clone())
     };
+
     for begin in (0..many).step_by(AT_ONCE) {
         let batch = (begin..many.min(begin + AT_ONCE)).map(enter);
         futures::future::try_join_all(batch).await?;
     }
+
     Ok(())
 }

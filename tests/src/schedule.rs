@@ -70,6 +70,7 @@ pub async fn next_month(binary: &str, jurisdictions: usize) -> anyhow::Result<Ne
     let codes = assigned(jurisdictions);
     let known = codes.len();
     ensure!(known == jurisdictions, "there are codes for {known}");
+
     let members = REVIEWERS.map(|(role, slot, _)| approver(role, slot).to_string());
     let absent: Vec<String> = VAULTS
         .iter()
@@ -77,6 +78,7 @@ pub async fn next_month(binary: &str, jurisdictions: usize) -> anyhow::Result<Ne
         .map(|(number, _)| format!("vault-{number}"))
         .chain([EDGE.to_owned()])
         .collect();
+
     // The approvers start later, once their jurisdictions exist.
     let except: Vec<&str> = absent.iter().chain(&members).map(String::as_str).collect();
     let mut cluster = started(binary, &except, |root| prepare(root, &codes)).await?;
@@ -117,22 +119,27 @@ async fn settle_all(
     let operator = cluster.stage.operator().map_err(failed)?;
     let nodes = NodesFile::load(&cluster.root().join("nodes.toml")).map_err(failed)?;
     operator.initialise(nodes.nodes).await?;
+
     let reach = cluster.stage.cluster(OPERATOR).map_err(failed)?;
     let layout = cluster.stage.layout.clone();
     let created = futures::stream::iter(codes)
         .map(|jurisdiction| create(&layout, &reach, &operator, jurisdiction.as_str(), REGION))
         .buffer_unordered(AT_ONCE);
     created.try_collect::<Vec<()>>().await.map_err(failed)?;
+
     for member in members {
         cluster.stage.start_one(member).map_err(failed)?;
     }
+
     let settled = futures::stream::iter(codes)
         .map(|jurisdiction| settle(&layout, &operator, *jurisdiction))
         .buffer_unordered(AT_ONCE);
     settled.try_collect::<Vec<()>>().await.map_err(failed)?;
+
     for member in members {
         cluster.ready(member).await?;
     }
+
     Ok(())
 }
 
@@ -172,6 +179,7 @@ fn prepare(root: &Path, codes: &[Jurisdiction]) -> anyhow::Result<()> {
             }
         }
     }
+
     for path in files(root)? {
         if path.ends_with("trust.toml") {
             rewrite(&path, |trust| believe(trust, root, codes))?;
@@ -179,6 +187,7 @@ fn prepare(root: &Path, codes: &[Jurisdiction]) -> anyhow::Result<()> {
             rewrite(&path, |config| serve(config, codes))?;
         }
     }
+
     Ok(())
 }
 
@@ -190,15 +199,18 @@ fn serve(config: &mut Table, codes: &[Jurisdiction]) -> anyhow::Result<()> {
             nodes.truncate(NODES);
         }
     }
+
     if let Some(Value::Table(public)) = config.get_mut("public") {
         public.insert("period_seconds".to_owned(), PUBLISHED_SECONDS.into());
     }
+
     if let Some(Value::Array(served)) = config.get_mut("jurisdictions") {
         *served = codes
             .iter()
             .map(|jurisdiction| jurisdiction.as_str().into())
             .collect();
     }
+
     if let Some(Value::Table(keys)) = config.get_mut("pseudonym_keys") {
         let key = keys.get("FR").context("the French key")?.clone();
         keys.extend(
@@ -207,6 +219,7 @@ fn serve(config: &mut Table, codes: &[Jurisdiction]) -> anyhow::Result<()> {
                 .map(|jurisdiction| (jurisdiction.to_string(), key.clone())),
         );
     }
+
     Ok(())
 }
 
@@ -223,6 +236,7 @@ fn believe(trust: &mut Table, root: &Path, codes: &[Jurisdiction]) -> anyhow::Re
         .context("an origin")?
         .strip_suffix("FR")
         .context("a French log")?;
+
     let mut all = Vec::new();
     for jurisdiction in codes {
         let path = format!("policies/{jurisdiction}.toml");
@@ -233,12 +247,14 @@ fn believe(trust: &mut Table, root: &Path, codes: &[Jurisdiction]) -> anyhow::Re
             "origin".to_owned(),
             format!("{domain}{jurisdiction}").into(),
         );
+
         let policy = &mut own["policies"][0];
         policy["jurisdiction"] = jurisdiction.as_str().into();
         policy["path"] = path.into();
         policy["digest"] = digest.to_string().into();
         all.push(Value::Table(own));
     }
+
     trust.insert("jurisdictions".to_owned(), Value::Array(all));
     Ok(())
 }

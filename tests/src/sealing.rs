@@ -69,6 +69,7 @@ impl ActingEdge {
             .filter(|certificate| !certificate.body().is_lasting())
             .find_map(|certificate| Some((certificate, certificate.period_at(now)?)))
             .context("no keys are certified for then")?;
+
         let shard = ShardId::home(home());
         let parameters = SessionParameters {
             certificate,
@@ -81,12 +82,14 @@ impl ActingEdge {
             lifetime: SESSION_LIFETIME,
             max_block: SESSION_BLOCKS,
         };
+
         let (header, sealer) = open_session(&mut rand::rng(), parameters)?;
         let message = OpenSession { shard, header };
         let _: Accepted = self
             .reach
             .call(Some(shard), Operation::OpenSession, &message)
             .await?;
+
         let message = ReadSession {
             shard,
             sid: sealer.sid(),
@@ -102,6 +105,7 @@ impl ActingEdge {
             )
             .await?;
         ensure!(state == SessionState::Confirmed, "the session is {state:?}");
+
         Ok(Session {
             sealer,
             pseudonym_version: self.pseudonym_version,

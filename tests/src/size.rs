@@ -25,6 +25,7 @@ impl Size {
             Self::Full => return Ok(()),
         };
         layout.keep_jurisdictions(served);
+
         let vaults = layout.vaults().count();
         let lists = [
             ("seeds", vaults),
@@ -35,18 +36,22 @@ impl Size {
             if path.extension().is_none_or(|end| end != "toml") {
                 continue;
             }
+
             rewrite(&path, |file| {
                 for (name, kept) in lists {
                     if let Some(Value::Array(list)) = file.get_mut(name) {
                         list.truncate(kept);
                     }
                 }
+
                 if let Some(Value::Table(keys)) = file.get_mut("pseudonym_keys") {
                     keys.retain(|key, _| layout.jurisdictions().any(|(code, ..)| key == code));
                 }
+
                 Ok(())
             })?;
         }
+
         Ok(())
     }
 }

@@ -81,13 +81,16 @@ pub fn steal(data: &Path, trust: &Path) -> anyhow::Result<Vec<StolenShard>> {
         let disk: Arc<dyn Disk> = Arc::new(OsDisk::new(entry?.path()));
         let store = RecordStore::open(&disk, "records.redb", &RecordStoreOptions::default())?;
         let view = store.read();
+
         // The directory group has no shard.
         let Some(info) = query::shard_info(&view)? else {
             continue;
         };
+
         let now = bailiwick_client::now();
         let (requests, more) = query::requests(&view, None, 100, false, now)?;
         ensure!(!more, "all requests are read");
+
         let jurisdiction = info.shard.jurisdiction;
         let trust = trust.jurisdiction(jurisdiction).context("its trust")?;
         let ciphertexts = ciphertexts(&view)?;
@@ -100,6 +103,7 @@ pub fn steal(data: &Path, trust: &Path) -> anyhow::Result<Vec<StolenShard>> {
             loot: loot.collect::<Result<_, _>>()?,
         });
     }
+
     Ok(stolen)
 }
 
@@ -118,13 +122,16 @@ fn ciphertexts(store: &StoreView) -> anyhow::Result<BTreeMap<Digest, Vec<u8>>> {
                         .or_insert(record.sealed().to_vec());
                 }
             }
+
             match rows.last() {
                 Some((key, _)) => last = key.clone(),
                 None => break,
             }
+
             from = Bound::Excluded(&last[..]);
         }
     }
+
     Ok(found)
 }
 
@@ -142,12 +149,14 @@ pub fn private_keys(
         .map(|master| Wrapping::open(data, master, &mut rand::rng()))
         .transpose()?;
     let wrapped = KeyFolder::new(data, of);
+
     let mut found = Vec::new();
     for path in files(&data.join(of.as_str()))? {
         let kind = path.extension().unwrap_or_default();
         if kind != "keys" && kind != "certificate" {
             continue;
         }
+
         // A running approver may create and delete files at any time.
         let bytes = std::fs::read(&path).unwrap_or_default();
         if kind == "keys" {
@@ -167,6 +176,7 @@ pub fn private_keys(
             }
         }
     }
+
     // Erased keys have been overwritten with zeros.
     found.retain(|seed| *seed != [0; 32]);
     Ok(found)
@@ -187,6 +197,7 @@ impl Loot {
             .into_iter()
             .map(|header| (header.id(), header))
             .collect();
+
         let mut records = Vec::new();
         for record in page.records {
             let ciphertext = ciphertexts.get(&record.alpha);
@@ -198,6 +209,7 @@ impl Loot {
                 alpha: record.alpha,
             });
         }
+
         let mut certificates = Vec::new();
         for logged in query::certificates(view)? {
             let certificate = logged.certificate.verify(trust.roster())?;
@@ -208,6 +220,7 @@ impl Loot {
                 certificates.push(certificate);
             }
         }
+
         Ok(Self {
             jurisdiction,
             request,
@@ -247,6 +260,7 @@ impl Loot {
                 }) else {
                     continue;
                 };
+
                 let all = self
                     .records
                     .iter()
@@ -261,6 +275,7 @@ impl Loot {
                 }
             }
         }
+
         Ok(known)
     }
 
@@ -299,11 +314,13 @@ impl Loot {
                         let values = own
                             .iter()
                             .map(|set| Some((*set, value(index, *role, *set)?)));
+
                         Some(RecordValues {
                             index,
                             values: values.collect::<Option<Vec<_>>>()?,
                         })
                     });
+
                 let place = PartialPlace {
                     request: self.request,
                     leaf_index: 0,
@@ -321,8 +338,10 @@ impl Loot {
                 let sealed = seal_partial(&mut rand::rng(), &thief.1, &body, key)?;
                 partials.push(open_partial(&thief.0, &sealed, &IdentityKey::of(key))?);
             }
+
             masked.insert(kid, certificate);
         }
+
         let certificates = masked.iter().map(|(kid, mask)| (*kid, mask)).collect();
         let opened = open_records(
             &certificates,
@@ -361,6 +380,7 @@ impl Loot {
             matches!(opened, Err(OpeningError::NotEnough { .. })),
             "what the stolen keys say is not enough: {opened:?}"
         );
+
         for guess in guesses(&known) {
             let opened = self.open(|index, role, set| {
                 Some(known.get(&(index, role, set)).copied().unwrap_or(guess))
@@ -370,6 +390,7 @@ impl Loot {
                 "a guess opens nothing: {opened:?}"
             );
         }
+
         Ok(known.len())
     }
 }
@@ -404,11 +425,13 @@ fn mask(certificate: &VerifiedCertificate) -> anyhow::Result<Masks> {
             Role::Workflow => &mut body.workflow,
             Role::LegalReview => &mut body.legal_review,
         };
+
         let mut members = Vec::new();
         for member in &mut committee.members {
             let key = SigningKey::from_bytes(&rand::random());
             member.identity = IdentityKey::of(&key);
             keys.insert((role, member.slot), key);
+
             let reviewers = member.reviewers.iter().map(|key| TrustedReviewer {
                 person: name("nobody"),
                 key: *key,
@@ -421,9 +444,11 @@ fn mask(certificate: &VerifiedCertificate) -> anyhow::Result<Masks> {
                 reviewers: reviewers.collect(),
             });
         }
+
         let needed = committee.threshold.needed();
         rosters.push(TrustedCommittee { needed, members });
     }
+
     let signatures = keys.iter().map(|((role, slot), key)| MemberSignature {
         role: *role,
         slot: *slot,
@@ -433,6 +458,7 @@ fn mask(certificate: &VerifiedCertificate) -> anyhow::Result<Masks> {
         signatures: signatures.collect(),
         body,
     };
+
     let legal_review = rosters.pop().context("two committees")?;
     let workflow = rosters.pop().context("two committees")?;
     let roster = TrustRoster {

@@ -147,6 +147,7 @@ async fn campaign(plan: &Plan) -> anyhow::Result<()> {
         "{:6.1} s  the cluster is ready",
         begun.elapsed().as_secs_f64()
     );
+
     let memory = Arc::new(Memory::default());
     let over = Over::default();
     let mut tasks = Vec::new();
@@ -160,6 +161,7 @@ async fn campaign(plan: &Plan) -> anyhow::Result<()> {
             &over,
         )?);
     }
+
     let reader = Reader::new(&people, &codes)?;
     tasks.push(tokio::spawn(reader.watch(
         home(),
@@ -176,13 +178,16 @@ async fn campaign(plan: &Plan) -> anyhow::Result<()> {
     };
     let (figures, ()) = tokio::join!(strike, people::disclose(&people, &memory, &over));
     let figures = figures.with_context(|| plan.command())?;
+
     for task in tasks {
         task.await?;
     }
+
     checks::check(&people, &codes, &memory)
         .await
         .with_context(|| plan.command())?;
     report(&figures, &memory, begun.elapsed());
+
     let violations = memory.violations();
     ensure!(
         violations.is_empty(),
@@ -209,6 +214,7 @@ async fn strike(
     };
     let mut kinds: Vec<Fault> = Fault::ALL.into_iter().filter(is_chosen).collect();
     ensure!(!kinds.is_empty(), "no fault is called {}", plan.faults);
+
     let mut calm_term = None;
     loop {
         kinds.shuffle(&mut rng);
@@ -223,6 +229,7 @@ async fn strike(
                     fault.name()
                 ));
             }
+
             let struck = fault
                 .strike(machines, &leader, lasts, &mut rng)
                 .await
@@ -230,6 +237,7 @@ async fn strike(
             recover(machines, memory, struck.mended)
                 .await
                 .with_context(|| fault.name())?;
+
             let after = term(people).await?;
             if plan.round_trip_ms.is_some() && fault.spares_leader() && after != before {
                 memory.violation(format!(
@@ -237,12 +245,14 @@ async fn strike(
                     fault.name()
                 ));
             }
+
             calm_term = Some(after);
             let since = if fault.leaves_quorum() {
                 struck.begun
             } else {
                 struck.mended
             };
+
             let pause = memory.longest_pause(home(), since);
             println!(
                 "{:6.1} s  {} for {:.1} s, {leader} led: {:.1} s without a record",
@@ -251,21 +261,26 @@ async fn strike(
                 (struck.mended - struck.begun).as_secs_f64(),
                 pause.as_secs_f64()
             );
+
             if pause > fault.longest_pause() {
                 memory.violation(format!("{}: no record for {pause:.1?}", fault.name()));
             }
+
             let figure = figures.entry(*fault).or_default();
             figure.count += 1;
             figure.longest = figure.longest.max(pause);
+
             let is_over = begun.elapsed() >= plan.time.unwrap_or(SHORT);
             if is_over {
                 return Ok(figures);
             }
+
             tokio::time::sleep(Duration::from_millis(
                 rng.random_range(plan.rest_ms.clone()),
             ))
             .await;
         }
+
         if plan.time.is_none() {
             return Ok(figures);
         }
@@ -310,10 +325,12 @@ fn report(figures: &BTreeMap<Fault, Figure>, memory: &Memory, took: Duration) {
         } else {
             "its end"
         };
+
         let name = fault.name();
         let seconds = figure.longest.as_secs_f64();
         println!("| {name} | {} | {seconds:.1} | {from} |", figure.count);
     }
+
     let (finished, interrupted) = memory.disclosures();
     println!(
         "\n{:.0} s: {} records acknowledged, {} disclosures finished and {interrupted} interrupted, {} leaves logged; violations {}",

@@ -19,10 +19,12 @@ async fn the_first_pages_work_and_their_program_survives_kills() -> anyhow::Resu
             format!("127.0.0.1:{}", cluster.layout.ports().clerk()),
         ),
     ];
+
     tokio::task::block_in_place(|| {
         for name in ["README.md", PAGE] {
             run_as_shown(name, BINARY, &variables)?;
         }
+
         let status = ending("python3")
             .arg("-B")
             .arg(repository().join("tests/stories/case_system/restarts.py"))

@@ -152,10 +152,12 @@ async fn pages_are_for_every_reader() -> anyhow::Result<()> {
         };
         let told = Box::pin(team.legal_team(cluster)).await;
         story.faults.append(&mut team.faults);
+
         if let Err(error) = told {
             let shown = browser.script(SHOWN_PAGE, json!([])).await?;
             return Err(error.context(format!("the browser shows {shown}")));
         }
+
         drop(browser);
         story.readers(cluster).await
     })
@@ -169,9 +171,11 @@ async fn in_a_browser(
     let binary = env!("CARGO_BIN_EXE_bailiwick-process");
     let (cluster, browser) =
         tokio::try_join!(Development::start_with(binary, variables), Browser::start())?;
+
     // The start page still reloads itself for a moment after the services have become ready.
     browser.open(&cluster.address).await?;
     browser.find(SEND_ORDER).await?;
+
     let mut story = Story {
         browser: &browser,
         faults: Vec::new(),
@@ -185,6 +189,7 @@ async fn in_a_browser(
             "in {folder}: {faults:#?}; the browser shows {shown:?}"
         )));
     }
+
     ensure!(story.faults.is_empty(), "{:#?}", story.faults);
     Ok(())
 }
@@ -194,6 +199,7 @@ impl Story<'_> {
         let browser = self.browser;
         browser.open(&cluster.address).await?;
         self.inspect("start").await?;
+
         let view = example::enter(&cluster.layout).await?;
         let [first, second, third, last] =
             &mailed::REVIEWERS.map(|reviewer| case_of(cluster, reviewer, &view));
@@ -205,11 +211,13 @@ impl Story<'_> {
             self.approve(case, SIGN).await?;
             authenticator.remove().await?;
         }
+
         self.approve(last, DEVELOPMENT).await?;
 
         let view = example::look(&cluster.layout, &view).await?;
         let records = example::open(&cluster.layout, &view).await?;
         ensure!(matches!(&records[..], [record] if record.value == NUMBER));
+
         self.clerk(cluster).await?;
         Box::pin(self.mailed_order(cluster)).await
     }
@@ -221,6 +229,7 @@ impl Story<'_> {
         let layout = &cluster.layout;
         let file = layout.root().join("order.json");
         std::fs::write(&file, example::file(layout).await?)?;
+
         let file = file.to_str().context("a path")?;
 
         browser
@@ -233,12 +242,15 @@ impl Story<'_> {
         self.use_by_keys(READ).await?;
         browser.find(READY).await?;
         self.inspect("intake").await?;
+
         for finding in FINDINGS {
             browser.find(finding).await?.click().await?;
         }
+
         self.use_by_keys(ENTER_FILE).await?;
         browser.find(REQUEST).await?;
         self.inspect("entered").await?;
+
         let requests = browser.script(ADDRESSES, json!([REQUEST])).await?;
         let request = requests[0].as_str().context("a request's address")?;
 
@@ -254,11 +266,13 @@ impl Story<'_> {
         self.use_by_keys(TAKE_ANSWER).await?;
         browser.find(PACKAGE).await?;
         self.inspect("case with its answer").await?;
+
         let package = browser.script(DOWNLOAD, json!([PACKAGE])).await?;
         let package = package.as_str().context("a file")?;
         for text in [NUMBER, "example-", "answer.pdf"] {
             ensure!(package.contains(text), "the answer lacks {text}");
         }
+
         self.court_annuls(request).await?;
 
         browser
@@ -366,6 +380,7 @@ impl Story<'_> {
             self.reach(OPEN_YES).await?;
             self.browser.press(" ").await?;
         }
+
         // The rights panel signs on a page of its own.
         if self
             .browser
@@ -375,6 +390,7 @@ impl Story<'_> {
         {
             self.use_by_keys(APPROVE).await?;
         }
+
         self.browser.find(SIGN).await.map(drop)
     }
 

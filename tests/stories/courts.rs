@@ -31,9 +31,11 @@ fn allow_many_emergencies(root: &Path) -> anyhow::Result<()> {
         "emergencies_per_officer_day = 2",
         "emergencies_per_officer_day = 200",
     );
+
     let old = Policy::parse(&usual)?.digest();
     let new = Policy::parse(&changed)?.digest();
     ensure!(old != new, "the policy has another limit");
+
     for path in files(root)? {
         if path.ends_with("policies/DE.toml") {
             fs::write(&path, &changed)?;
@@ -42,6 +44,7 @@ fn allow_many_emergencies(root: &Path) -> anyhow::Result<()> {
             fs::write(&path, trust.replace(&old.to_string(), &new.to_string()))?;
         }
     }
+
     Ok(())
 }
 
@@ -52,6 +55,7 @@ async fn the_desk_follows_every_conversation_as_the_model_does() -> anyhow::Resu
 
     // A second authority with an e-mail address can write about the cases of the first.
     cluster.register_new_court()?;
+
     // The script starts and kills the desk and its mail service by itself.
     let outbox = mailbox::folder(&cluster.layout).join("outbox");
     for argument in [

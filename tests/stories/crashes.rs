@@ -50,6 +50,7 @@ fn write_file(folder: &Path, name: &str) -> anyhow::Result<PathBuf> {
             0 => format!("marked-{name}"),
             _ => format!("{name}-{number}"),
         };
+
         let host = number % 250 + 1;
         let port = 1024 + number;
         let ip = format!(
@@ -60,6 +61,7 @@ fn write_file(folder: &Path, name: &str) -> anyhow::Result<PathBuf> {
             r#"{{"account":"{account}","residence":"FR","ip":{ip}}}"#
         )?;
     }
+
     file.flush()?;
     Ok(path)
 }
@@ -106,8 +108,10 @@ async fn kill_and_go_on(cluster: &mut Running, name: &str, victim: &str) -> anyh
     })
     .await?;
     ensure!(import.runs()?, "{name} was over before {victim} was killed");
+
     if victim == "importer" {
         drop(import);
+
         // Each time, the importer dies with calls in flight whose outcome it never learns.
         for sixth in 2..=5 {
             let there = before + sixth * RECORDS as u64 / 6;
@@ -122,9 +126,11 @@ async fn kill_and_go_on(cluster: &mut Running, name: &str, victim: &str) -> anyh
         cluster.stage.kill(victim).map_err(failed)?;
         tokio::time::sleep(Duration::from_millis(300)).await;
         cluster.stage.start_one(victim).map_err(failed)?;
+
         // The import may give up while the cluster or edge is down. It is resumed below.
         import.end(Duration::from_secs(60)).await?;
     }
+
     let at_rest = count_records(cluster).await?;
     ensure!(at_rest >= midst, "{victim}: acknowledged records are gone");
     let again = || async {
@@ -133,6 +139,7 @@ async fn kill_and_go_on(cluster: &mut Running, name: &str, victim: &str) -> anyh
             .await?;
         Ok(done.then_some(()))
     };
+
     let log = file.with_extension("log");
     eventually("the import's good end", Duration::from_secs(60), again)
         .await
@@ -144,6 +151,7 @@ async fn kill_and_go_on(cluster: &mut Running, name: &str, victim: &str) -> anyh
         new == RECORDS as u64,
         "{victim}: {new} of {RECORDS} records"
     );
+
     let marked = ids(cluster, &format!("marked-{name}")).await?;
     ensure!(
         marked == MARKED,
@@ -175,15 +183,18 @@ async fn kill_any_process_during_an_import_and_it_resumes() -> anyhow::Result<()
             let reference = format!("over-{name}");
             let over = cluster.request(&marked, &reference).await;
             ensure!(over.is_err(), "{MARKED} are over the cap of 100");
+
             let account = format!("{name}-{}", RECORDS - 1);
             let request = cluster.request(&account, &format!("case-{name}")).await?.id;
             cluster
                 .approve(request, &["anna", "ben", "dora", "emil"])
                 .await?;
+
             let expected = format!("192.0.2.{}", (RECORDS - 1) % 250 + 1);
             let values = cluster.values(request).await?;
             ensure!(values == [expected], "{values:?}");
         }
+
         Ok(())
     })
     .await
@@ -238,11 +249,13 @@ impl Questions {
             unless: None,
             wait_ms: 0,
         };
+
         let read_log = ReadLog {
             shard,
             from: 0,
             limit: 1000,
         };
+
         let from: Minute = window().from.minute();
         let to: Minute = window().to.minute();
         let list = ListLabels {
@@ -257,12 +270,14 @@ impl Questions {
             ask::<_, LogPage>(&self.node, Operation::ReadLog, &read_log),
             ask::<_, LabelList>(&self.node, Operation::ListLabels, &list),
         );
+
         let recall = |page: LogPage| {
             page.leaves
                 .iter()
                 .map(|proven| &proven.leaf.content)
                 .any(|c| c.kind() == LeafKind::Recall && c.request() == Some(self.request))
         };
+
         Ok(Answers {
             state: view?.map(|view| view.state),
             recall_in_log: page?.map(recall),
@@ -311,6 +326,7 @@ async fn a_paused_old_leader_serves_nothing_stale() -> anyhow::Result<()> {
         let leader = cluster.stage.leader().await.map_err(failed)?;
         let number: usize = leader.trim_start_matches("vault-").parse()?;
         let address = cluster.vaults().swap_remove(number - 1);
+
         // The queries are a reviewer's and an auditor's, but the intake certificate may ask all
         // three.
         let tls = cluster.tls(INTAKE)?;
@@ -323,6 +339,7 @@ async fn a_paused_old_leader_serves_nothing_stale() -> anyhow::Result<()> {
             subject,
         };
         let before = questions.ask().await?;
+
         let awake = Answers {
             state: Some(RequestState::InReview),
             recall_in_log: Some(false),
@@ -339,6 +356,7 @@ async fn a_paused_old_leader_serves_nothing_stale() -> anyhow::Result<()> {
                 tokio::spawn(async move { questions.ask().await })
             })
             .collect();
+
         let recalled = Intake::new(cluster.stage.cluster(INTAKE).map_err(failed)?)
             .recall(home(), request, "annulled")
             .await?;
@@ -346,6 +364,7 @@ async fn a_paused_old_leader_serves_nothing_stale() -> anyhow::Result<()> {
             recalled.state == RequestState::Withdrawn,
             "by the new leader"
         );
+
         cluster.put(vec![record(2)]).await?;
         ensure!(
             waiting.iter().all(|asked| !asked.is_finished()),
@@ -357,13 +376,16 @@ async fn a_paused_old_leader_serves_nothing_stale() -> anyhow::Result<()> {
         for asked in waiting {
             asked.await??.check_fresh("asked while it slept")?;
         }
+
         for _ in 0..20 {
             questions.ask().await?.check_fresh("asked afterwards")?;
             tokio::time::sleep(Duration::from_millis(20)).await;
         }
+
         // Control: the new leader has new answers to all three queries. The approvers have also
         // left the old leader, and cosign the new one's log.
         recall_is_logged(cluster, request).await?;
+
         let list = ids(cluster, "paused").await?;
         ensure!(list == 2, "both records are listed: {list}");
         let state = cluster.view(request).await?.state;

@@ -13,12 +13,15 @@ fn new_files_go_to_the_folders_owner_and_no_link_is_followed() -> io::Result<()>
     let root = tempfile::tempdir()?;
     let path = |name: &str| root.path().join(name);
     let owner = |name: &str| fs::metadata(path(name)).map(|metadata| metadata.uid());
+
     for name in ["state", "outside"] {
         fs::create_dir(path(name))?;
     }
+
     fs::write(path("outside/one"), "")?;
     fs::write(path("outside/two"), "")?;
     assert_eq!(owner("outside")?, 0, "this test needs root");
+
     chown(path("state"), Some(SERVICE_USER), Some(SERVICE_USER))?;
     let outcome = keeping_owner::<()>(&path("state/data"), || {
         fs::create_dir_all(path("state/data/group"))
@@ -29,11 +32,14 @@ fn new_files_go_to_the_folders_owner_and_no_link_is_followed() -> io::Result<()>
         Err(Failure::refused("stopped", "half-way", "try again"))
     });
     assert_eq!(outcome.expect_err("the command's failure").why, "half-way");
+
     for name in ["state/data", "state/data/group", "state/data/group/rows"] {
         assert_eq!(owner(name)?, SERVICE_USER, "{name}");
     }
+
     for name in ["outside", "outside/one", "outside/two"] {
         assert_eq!(owner(name)?, 0, "{name}");
     }
+
     Ok(())
 }

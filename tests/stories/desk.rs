@@ -100,11 +100,13 @@ async fn decisions(cluster: &Running, id: RequestId) -> anyhow::Result<()> {
         status == 200 && queue["open"] == 1 && queue["overdue"] == 0,
         "{queue}"
     );
+
     let entry = &queue["requests"][0];
     ensure!(
         entry["id"] == json!(id) && entry["category"] == "traffic",
         "{entry}"
     );
+
     let six = entry["undecided"].as_array().context("seats")?.len();
     ensure!(six == 6, "{entry}");
 
@@ -116,6 +118,7 @@ async fn decisions(cluster: &Running, id: RequestId) -> anyhow::Result<()> {
         let count = after["decisions"].as_array().map(Vec::len);
         ensure!(status == 200 && count == Some(1), "{status}: {after}");
     }
+
     let text = anna["signed"].as_str().context("hexadecimal")?;
     let last = if text.ends_with('0') { "1" } else { "0" };
     let forged = json!({ "signed": format!("{}{last}", &text[..text.len() - 1]) });
@@ -134,11 +137,13 @@ async fn decisions(cluster: &Running, id: RequestId) -> anyhow::Result<()> {
         queue["open"] == 1 && queue["requests"] == json!([]),
         "{queue}"
     );
+
     for person in ["ben", "dora", "emil"] {
         let body = signed(cluster, person, id).await?;
         let (status, after) = team.json("POST", &decisions, &body).await?;
         ensure!(status == 200, "{person}: {after}");
     }
+
     let watch = format!("{path}?unless=in-review");
     let (status, after) = team.json("GET", &watch, &Value::Null).await?;
     ensure!(status == 200 && after["state"] != "in-review", "{after}");
@@ -160,12 +165,14 @@ async fn entered(cluster: &Running) -> anyhow::Result<()> {
         first["entered_by"] == BACKEND,
         "in the caller's name, not the desk's: {first}"
     );
+
     let (_, again) = team.json("POST", "/v1/requests/FR", &body).await?;
     ensure!(
         again["id"] == first["id"] && again["entered_before"] == true,
         "{again}"
     );
     ensure!(again["warnings"] == first["warnings"], "{again}");
+
     let mut secret = order();
     secret["gag_until"] = secret["valid_until"].clone();
     let changed = json!({ "package": { "order": secret.to_string() }, "recipient": "desk-1" });
@@ -174,6 +181,7 @@ async fn entered(cluster: &Running) -> anyhow::Result<()> {
         kept["id"] == first["id"] && kept["warnings"][0]["code"] == "not_applied",
         "a dropped change must be reported: {kept}"
     );
+
     // Entering the same order in another jurisdiction reports the first request, because the desk
     // has both pseudonym keys.
     let (status, next) = team.json("POST", "/v1/requests/DE", &body).await?;
@@ -181,16 +189,19 @@ async fn entered(cluster: &Running) -> anyhow::Result<()> {
         .as_array()
         .is_some_and(|found| found.iter().any(|request| request["id"] == first["id"]));
     ensure!(status == 200 && known, "{status}: {next}");
+
     body["generation"] = json!(2);
     body["kinds"] = json!(["ip"]);
     let (status, narrower) = team.json("POST", "/v1/requests/FR", &body).await?;
     ensure!(status == 200 && narrower["id"] != first["id"], "{narrower}");
+
     let path = format!("/v1/requests/FR/{}", first["id"].as_str().context("an id")?);
     let (_, first) = team.json("GET", &path, &Value::Null).await?;
     ensure!(
         first["state"] == "recalled",
         "its decisions are void: {first}"
     );
+
     body["subjects"] = json!(["somebody-else"]);
     let (status, refused) = team.json("POST", "/v1/requests/FR", &body).await?;
     let overbroad = ("order.subjects".to_owned(), "overbroad".to_owned());
@@ -213,6 +224,7 @@ async fn people_are_kept_apart(cluster: &Running) -> anyhow::Result<()> {
         .await?
         .id;
     let path = format!("/v1/requests/FR/{id}");
+
     let mut team = client(cluster, BACKEND)?;
     let own = signed(cluster, "anna", id).await?;
     let decisions = format!("{path}/decisions");
@@ -226,6 +238,7 @@ async fn people_are_kept_apart(cluster: &Running) -> anyhow::Result<()> {
         .map_err(failed)?
         .reviewer()
         .map_err(failed)?;
+
     let by = "ben".parse()?;
     let now = bailiwick_client::now();
     let forged = CaseStatement::sign(id, Stated::Withdrawn, by, now, &key);
@@ -247,6 +260,7 @@ async fn enter_signed(
     let package = sign_order(&order.to_string(), [7; 32], &key, bailiwick_client::now())?;
     let file = cluster.root().join("signed-order.json");
     std::fs::write(&file, serde_json::to_string(&package)?)?;
+
     let options = EnterOptions {
         file,
         jurisdictions,
@@ -275,19 +289,24 @@ async fn entered_where_the_records_are(cluster: &Running) -> anyhow::Result<()> 
     let at = inside(window(), 4);
     let record = ip("abroad", "DE", "192.0.2.9", 4713, &at);
     cluster.put(vec![record]).await?;
+
     let mut order = order();
     order["reference"] = json!("case 2026/0815");
     order["scope"]["subjects"] = json!(["abroad"]);
     enter_signed(cluster, &order, Vec::new()).await?;
+
     let anna = cluster.stage.cluster("anna").map_err(failed)?;
     let typed = "CASE 2026-0815".parse()?;
+
     // France leads the order, so it has a request without records too.
     let lead = find_request(&anna, &typed, Some(home()), None).await?;
     let found = find_request(&anna, &typed, Some("DE".parse()?), None).await?;
     ensure!(found.0.as_str() == "DE" && found.1 != lead.1, "{found:?}");
+
     let id = found.1.into();
     let same = find_request(&anna, &id, None, Some(home())).await?;
     ensure!(same == found, "{same:?}");
+
     let digits = found.1.to_string()[..8].parse()?;
     let same = find_request(&anna, &digits, None, None).await?;
     ensure!(same == found, "{same:?}");
@@ -320,6 +339,7 @@ async fn a_secret_without_records(cluster: &Running) -> anyhow::Result<()> {
     order["gag_until"] = json!(until.to_string());
     order["scope"]["subjects"] = json!(["nobody-here"]);
     enter_signed(cluster, &order, vec![home()]).await?;
+
     let reach = cluster.stage.cluster(INTAKE).map_err(failed)?;
     let typed = "case 2026/0816".parse()?;
     let (code, id) = find_request(&reach, &typed, Some(home()), None).await?;
@@ -329,6 +349,7 @@ async fn a_secret_without_records(cluster: &Running) -> anyhow::Result<()> {
         Ok(view.case.and_then(|case| case.secret_until()))
     })
     .await?;
+
     let anna = cluster.stage.caller("anna").map_err(failed)?;
     let key = anna.profile.statement_key().map_err(failed)?;
     let early = Speaker::new(anna.cluster, anna.profile.name, key)
@@ -346,6 +367,7 @@ async fn linked(cluster: &Running) -> anyhow::Result<()> {
     let custodies = ["FR".parse()?, "DE".parse()?];
     let order = order();
     enter_signed(cluster, &order, custodies.to_vec()).await?;
+
     let reach = cluster.stage.cluster(INTAKE).map_err(failed)?;
     let mut orders = Vec::new();
     for custody in custodies {
@@ -359,11 +381,14 @@ async fn linked(cluster: &Running) -> anyhow::Result<()> {
         ensure!(view.request.jurisdiction == custody);
         orders.push(view.case.context("an order behind it")?.ticket.order);
     }
+
     ensure!(orders[0] == orders[1], "one order: {orders:?}");
+
     // A reviewer has no pseudonym key, but can still see where else the order was entered.
     let anna = cluster.stage.cluster("anna").map_err(failed)?;
     let found = find_requests(&anna, custodies[1], Vec::new(), Some(orders[0])).await?;
     ensure!(found.requests.len() == 1, "{found:?}");
+
     let path = format!("/v1/requests/DE/{}", found.requests[0].id);
     let (_, shown) = client(cluster, BACKEND)?
         .json("GET", &path, &Value::Null)
@@ -378,6 +403,7 @@ async fn entered_again(cluster: &Running, order: &Value, signed: Digest) -> anyh
     let anna = cluster.stage.cluster("anna").map_err(failed)?;
     let known = async || find_requests(&anna, home(), Vec::new(), Some(signed)).await;
     enter_signed(cluster, order, vec![home()]).await?;
+
     let first = known().await?.requests;
     ensure!(first.len() == 1, "the clerk made a second one: {first:?}");
     let package = std::fs::read_to_string(cluster.root().join("signed-order.json"))?;
@@ -389,6 +415,7 @@ async fn entered_again(cluster: &Running, order: &Value, signed: Digest) -> anyh
         status == 200 && same["id"] == json!(first[0].id) && same["entered_by"] == INTAKE,
         "{same}"
     );
+
     body["again"] = json!(true);
     let (_, second) = team.json("POST", "/v1/requests/FR", &body).await?;
     ensure!(
@@ -413,6 +440,7 @@ async fn refusals(cluster: &Running) -> anyhow::Result<()> {
         !good.to_string().contains("asked"),
         "a summary names nobody: {good}"
     );
+
     let mut broad = order();
     broad["scope"]["subjects"] = json!(["*"]);
     let (status, refused) = check(&mut team, &broad).await?;
@@ -429,11 +457,13 @@ async fn refusals(cluster: &Running) -> anyhow::Result<()> {
         status == 403 && error_of(&refused).1 == "not_a_caller",
         "{refused}"
     );
+
     // A recipient may only ask about unread mail.
     let (status, refused) = client(cluster, "desk-1")?
         .json("GET", "/v1/policies", &Value::Null)
         .await?;
     ensure!(status == 403, "{refused}");
+
     let (status, refused) = client(cluster, "auditor-1")?
         .json("GET", "/v1/policies", &Value::Null)
         .await?;
@@ -467,14 +497,17 @@ async fn fuzz(cluster: &Running, id: RequestId) -> anyhow::Result<()> {
             vec![json!({"number": "+33612345678", "confirmed_at": inside(window(), 1)})],
         ),
     ]);
+
     let edge = cluster.stage.layout.ports().edge();
     let of_edge = HttpsClient::new(edge, cluster.tls(BACKEND)?, ExpectedPeer::edge());
+
     // The desk's replies may have no field that the document lacks.
     let mut closed = bailiwick_desk::openapi();
     let schemas = closed["components"]["schemas"].as_object_mut();
     for schema in schemas.context("schemas")?.values_mut() {
         schema["additionalProperties"] = false.into();
     }
+
     for (service, document, mut client) in [
         ("desk", closed, client(cluster, BACKEND)?),
         ("edge", bailiwick_edge::openapi(), of_edge),
@@ -488,6 +521,7 @@ async fn fuzz(cluster: &Running, id: RequestId) -> anyhow::Result<()> {
         let refused: usize = seen.range(400..500).map(|(_, count)| count).sum();
         ensure!(done > 0 && refused > 0, "{service}: {seen:?}");
     }
+
     Ok(())
 }
 
@@ -510,6 +544,7 @@ async fn routed(cluster: &Running) -> anyhow::Result<()> {
             ensure!(listed == (status != 405), "{method} {path}: {status}");
         }
     }
+
     let (status, _) = team.send("GET", "/v1/nothing", b"").await?;
     ensure!(status == 404);
     Ok(())
@@ -522,11 +557,14 @@ async fn the_response_team_works_with_the_desk() -> anyhow::Result<()> {
     cluster
         .put(vec![ip("asked", "FR", "192.0.2.7", 4711, &at)])
         .await?;
+
     let id = cluster.request("asked", "desk-1").await?.id;
+
     // The subject then moves. New records belong to Germany, and appear in no French request.
     cluster
         .put(vec![ip("asked", "DE", "192.0.2.8", 4712, &at)])
         .await?;
+
     let desk = start_desk(&cluster, binary()).await?;
     decisions(&cluster, id).await?;
     refusals(&cluster).await?;
@@ -536,6 +574,7 @@ async fn the_response_team_works_with_the_desk() -> anyhow::Result<()> {
     entered_where_the_records_are(&cluster).await?;
     a_secret_without_records(&cluster).await?;
     plans::a_period_is_halved(&cluster).await?;
+
     let _desk = plans::an_entry_survives_a_kill(&cluster, desk).await?;
     routed(&cluster).await?;
     let open = cluster.request("asked", "desk-2").await?.id;
@@ -567,12 +606,14 @@ async fn long_queue(cluster: &Running) -> anyhow::Result<()> {
         Err(_) => (OPEN, QUEUE_WITHIN * 10),
     };
     open_requests(cluster, many).await?;
+
     let reach = cluster.stage.cluster("anna").map_err(failed)?;
     let ask = QueueAsk {
         jurisdictions: vec![home()],
         limit: 100,
         ..QueueAsk::default()
     };
+
     let mut team = client(cluster, BACKEND)?;
     let mut took = [Vec::new(), Vec::new()];
     for _ in 0..QUEUE_SAMPLES {
@@ -580,6 +621,7 @@ async fn long_queue(cluster: &Running) -> anyhow::Result<()> {
         let queue = review_queue(&reach, &ask).await?;
         took[0].push(begun.elapsed());
         ensure!(queue.open as usize >= many && queue.entries.len() == 100);
+
         let begun = Instant::now();
         let (status, page) = team
             .json("GET", "/v1/queue?limit=100", &Value::Null)
@@ -587,6 +629,7 @@ async fn long_queue(cluster: &Running) -> anyhow::Result<()> {
         took[1].push(begun.elapsed());
         ensure!(status == 200 && page["requests"].as_array().map(Vec::len) == Some(100));
     }
+
     for (whom, mut took) in ["the cluster", "the desk"].into_iter().zip(took) {
         took.sort();
         let median = took[QUEUE_SAMPLES / 2];
@@ -594,6 +637,7 @@ async fn long_queue(cluster: &Running) -> anyhow::Result<()> {
         println!("{many} open requests, a page of 100 from {whom}: at most {last:?}");
         crate::benchmark::report("the median", median, within)?;
     }
+
     Ok(())
 }
 
@@ -613,6 +657,7 @@ fn api_page_mentions_only_existing_calls_and_fields() -> anyhow::Result<()> {
         .iter()
         .map(|name| page(&format!("docs/{name}.md")))
         .collect::<anyhow::Result<_>>()?;
+
     let documents = [bailiwick_edge::openapi(), bailiwick_desk::openapi()];
     let calls: Vec<(&str, &str)> = page
         .split('`')
@@ -620,6 +665,7 @@ fn api_page_mentions_only_existing_calls_and_fields() -> anyhow::Result<()> {
         .filter(|(_, path)| path.starts_with("/v1/"))
         .collect();
     ensure!(!calls.is_empty(), "no call is found");
+
     for (method, path) in calls {
         let name = method.to_lowercase();
         let is_it = |document: &Value| !document["paths"][path][name.as_str()].is_null();
@@ -628,10 +674,12 @@ fn api_page_mentions_only_existing_calls_and_fields() -> anyhow::Result<()> {
             "the manual mentions {method} {path}, which does not exist"
         );
     }
+
     let (_, examples) = page.split_once("```json\n").context("examples")?;
     let (examples, _) = examples.split_once("\n```").context("their end")?;
     for example in examples.lines() {
         serde_json::from_str::<RecordInput>(example).with_context(|| example.to_owned())?;
     }
+
     Ok(())
 }

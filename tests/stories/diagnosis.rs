@@ -126,6 +126,7 @@ async fn healthy_service_passes_diagnosis() -> anyhow::Result<()> {
                     ensure!(line.level == "ok" || of_machine || slow, "{name}: {line:?}");
                     ensure!((line.level == "ok") == line.remedy.is_empty(), "{line:?}");
                 }
+
                 for check in [
                     "permissions",
                     "files",
@@ -141,11 +142,13 @@ async fn healthy_service_passes_diagnosis() -> anyhow::Result<()> {
                         "{name}: no line of {check}"
                     );
                 }
+
                 let peers = lines.iter().filter(|line| line.check == "peers").count();
                 ensure!(peers >= 3, "{name}: {lines:?}");
                 let (code, said) = check(&config_of(cluster, name))?;
                 ensure!(code == Some(0), "{name}: {said}");
             }
+
             let (_, lines) = diagnose(&config_of(cluster, "vault-1"))?;
             ensure!(level(&lines, "write-ahead log", "segments") == Some("ok"));
             ensure!(
@@ -165,6 +168,7 @@ async fn diagnosis_reports_each_problem() -> anyhow::Result<()> {
             // A peer is down.
             let address = format!("127.0.0.1:{}", cluster.stage.layout.ports().vault(3));
             cluster.stage.stop("vault-3").map_err(failed)?;
+
             let (code, lines) = diagnose(&config_of(cluster, "vault-1"))?;
             ensure!(code == Some(1), "{code:?}: {lines:?}");
             ensure!(
@@ -178,6 +182,7 @@ async fn diagnosis_reports_each_problem() -> anyhow::Result<()> {
                 .next()
                 .context("a segment")??
                 .path();
+
             let aside = wal.with_file_name("aside");
             std::fs::rename(&segment, &aside)?;
             let (_, lines) = diagnose(&config_of(cluster, "vault-3"))?;
@@ -185,6 +190,7 @@ async fn diagnosis_reports_each_problem() -> anyhow::Result<()> {
                 level(&lines, "write-ahead log", "no segment") == Some("fail"),
                 "{lines:?}"
             );
+
             std::fs::rename(&aside, &segment)?;
             cluster.stage.start_one("vault-3").map_err(failed)?;
             cluster.ready("vault-3").await?;
@@ -192,6 +198,7 @@ async fn diagnosis_reports_each_problem() -> anyhow::Result<()> {
             // A private key is readable by other users.
             let key = cluster.root().join("tls/vault-1.key");
             std::fs::set_permissions(&key, PermissionsExt::from_mode(0o644))?;
+
             let (code, said) = check(&config_of(cluster, "vault-1"))?;
             std::fs::set_permissions(&key, PermissionsExt::from_mode(0o600))?;
             ensure!(
@@ -220,6 +227,7 @@ async fn a_clock_that_differs_from_the_others_is_named() -> anyhow::Result<()> {
                 let found = level(&lines, "clock", "this machine's clock is wrong");
                 ensure!(found == Some("fail"), "{name}: {lines:?}");
             }
+
             let (_, lines) = diagnose(&config_of(cluster, "edge-1"))?;
             let found = level(
                 &lines,
@@ -243,6 +251,7 @@ fn leader_settings_are_checked_at_startup(cluster: &Running) -> anyhow::Result<(
         let text = text.replace("data = \"data\"", &format!("data = {:?}", data.path()));
         format!("{text}\n[[witnesses]]\nurl = \"nowhere\"\nkey = \"{key}\"\n")
     })?;
+
     // If the vault did start, it would exit successfully as soon as its standard input closes.
     let options = ["vault", "--exit-with-parent", "--config", path(&unusable)?];
     let ran = run(&options)?;
@@ -276,6 +285,7 @@ async fn a_wrong_configuration_is_not_run() -> anyhow::Result<()> {
                 write_changed_config(cluster, "edge-1", |text| format!("lane = 3\n{text}"))?;
             let (code, said) = check(&unknown)?;
             ensure!(code == Some(2) && said.contains("lane"), "{code:?}: {said}");
+
             let missing = write_changed_config(cluster, "workflow-1", |text| {
                 text.replace("trust.toml", "no-such-trust.toml")
             })?;
@@ -296,6 +306,7 @@ async fn a_wrong_configuration_is_not_run() -> anyhow::Result<()> {
                 code == Some(1) && said.contains("another program"),
                 "{code:?}: {said}"
             );
+
             // A port that the service itself is using is no error.
             let (code, said) = check(&config_of(cluster, "edge-1"))?;
             ensure!(
@@ -357,10 +368,12 @@ async fn no_canary_in_a_bundle() -> anyhow::Result<()> {
                 ip(ACCOUNT, "FR", ADDRESS, 4040, &at),
             ];
             cluster.put(records).await?;
+
             let log = cluster.root().join("logs/edge-1.log");
             let copy = cluster.root().join("edge-1-copy.log");
             let text = std::fs::read_to_string(&log)?;
             std::fs::write(&copy, format!("{text}{FOREIGN}\n"))?;
+
             let vault = write_changed_config(cluster, "vault-1", |text| {
                 format!("# password: {COMMENT}\n{text}")
             })?;
@@ -389,6 +402,7 @@ async fn no_canary_in_a_bundle() -> anyhow::Result<()> {
             let secrets = secrets(cluster)?;
             let written = files(&bundle)?;
             ensure!(written.len() >= 18, "{written:?}");
+
             let mut all = String::new();
             for file in &written {
                 let mode = std::fs::metadata(file)?.permissions().mode() & 0o777;
@@ -401,8 +415,10 @@ async fn no_canary_in_a_bundle() -> anyhow::Result<()> {
                         file.display()
                     );
                 }
+
                 all.push_str(&text);
             }
+
             // Control: the bundle has useful content, and the search does find secrets in the
             // original log.
             for wanted in [
@@ -417,6 +433,7 @@ async fn no_canary_in_a_bundle() -> anyhow::Result<()> {
             ] {
                 ensure!(all.contains(wanted), "the bundle lacks {wanted}");
             }
+
             let log = std::fs::read_to_string(&copy)?;
             ensure!(secrets.iter().any(|secret| log.contains(secret.as_str())));
 

@@ -82,6 +82,7 @@ async fn a_drill_goes_from_order_to_receipt_and_a_failed_one_is_loud() -> anyhow
     let mut cluster = cluster_of(Size::Europe, BINARY, |_| Ok(())).await?;
     let root = cluster.root().to_owned();
     plan(&root, 60)?;
+
     let dry = drill(&root, &["--dry-run"])?;
     ensure!(
         dry.status.success() && !root.join(METRICS).exists(),
@@ -91,9 +92,11 @@ async fn a_drill_goes_from_order_to_receipt_and_a_failed_one_is_loud() -> anyhow
     let good = drill(&root, &[])?;
     ensure!(good.status.success(), "{good:?}");
     ensure!(metric(&root, OK)? == Some(1.0));
+
     let seconds = metric(&root, QUORUM)?.context("a time to quorum")?;
     ensure!(seconds > 0.0 && seconds < 60.0, "{seconds}");
     println!("time to quorum in a drill: {seconds:.3} s");
+
     let success = metric(&root, SUCCESS)?;
     ensure!(success.is_some());
     is_marked(&cluster).await?;
@@ -101,6 +104,7 @@ async fn a_drill_goes_from_order_to_receipt_and_a_failed_one_is_loud() -> anyhow
     for member in ["workflow-2", "workflow-3"] {
         cluster.stage.stop(member).map_err(failed)?;
     }
+
     plan(&root, 8)?;
     let bad = drill(&root, &[])?;
     ensure!(!bad.status.success(), "one of three opens nothing: {bad:?}");

@@ -39,6 +39,7 @@ fn read_memory(process: u32) -> anyhow::Result<Vec<u8>> {
         if !rights.starts_with("rw") {
             continue;
         }
+
         let start = u64::from_str_radix(start, 16)?;
         let end = u64::from_str_radix(end, 16)?;
         for address in (start..end).step_by(PAGE) {
@@ -49,6 +50,7 @@ fn read_memory(process: u32) -> anyhow::Result<Vec<u8>> {
             }
         }
     }
+
     Ok(copy)
 }
 
@@ -96,6 +98,7 @@ fn session_keys(header: &SessionHeader, private: &[DecapsulationKey]) -> anyhow:
             .find_map(|key| hpke::open(key, &info, &part.sealed).ok())
             .context("an approver opens its part")?;
         let mut decoder = Decoder::new(&opened);
+
         while let Ok(holders) = decoder.u8("holders") {
             let key: Key = decoder.array("key")?;
             let context = hash(HashTag::Context, |e| {
@@ -112,6 +115,7 @@ fn session_keys(header: &SessionHeader, private: &[DecapsulationKey]) -> anyhow:
                     .any(|stated| stated.value == commitment),
                 "the header commits to the key"
             );
+
             keys.extend([key, derive(MacTag::Search)]);
             let mut chain = derive(MacTag::Root);
             for _ in 0..4 {
@@ -120,6 +124,7 @@ fn session_keys(header: &SessionHeader, private: &[DecapsulationKey]) -> anyhow:
             }
         }
     }
+
     Ok(keys)
 }
 
@@ -149,6 +154,7 @@ async fn an_edges_memory_yields_no_key_of_an_ended_session() -> anyhow::Result<(
         table.insert("session_seconds".to_owned(), seconds.into());
         Ok(())
     })?;
+
     cluster.restart(EDGE).await?;
     let at = inside(window(), 3);
     for port in 1..=SESSIONS {
@@ -157,6 +163,7 @@ async fn an_edges_memory_yields_no_key_of_an_ended_session() -> anyhow::Result<(
             .await?;
         tokio::time::sleep(SESSION + Duration::from_secs(1)).await;
     }
+
     let paused = cluster.pause(EDGE)?;
     tokio::time::sleep(Duration::from_millis(200)).await;
     let memory = read_memory(cluster.process(EDGE)?)?;
@@ -167,6 +174,7 @@ async fn an_edges_memory_yields_no_key_of_an_ended_session() -> anyhow::Result<(
     for service in cluster.stage.layout.services() {
         cluster.stage.stop(service.name.as_str()).map_err(failed)?;
     }
+
     let mut headers = Vec::new();
     for vault in cluster.stage.layout.vaults() {
         let shards = steal(
@@ -177,11 +185,13 @@ async fn an_edges_memory_yields_no_key_of_an_ended_session() -> anyhow::Result<(
             headers = loot.sessions.into_values().collect();
         }
     }
+
     ensure!(
         headers.len() == SESSIONS as usize,
         "{} sessions",
         headers.len()
     );
+
     let mut private = Vec::new();
     for part in &headers[0].parts {
         let data = root
@@ -190,6 +200,7 @@ async fn an_edges_memory_yields_no_key_of_an_ended_session() -> anyhow::Result<(
         let seeds = private_keys(&data, "FR".parse()?, None)?;
         private.extend(seeds.iter().map(DecapsulationKey::from_bytes));
     }
+
     let mut keys = BTreeSet::new();
     for header in &headers {
         keys.extend(session_keys(header, &private)?);
@@ -199,6 +210,7 @@ async fn an_edges_memory_yields_no_key_of_an_ended_session() -> anyhow::Result<(
     let identity = EdgeConfig::load(&config)?.signing_key;
     let identity = BTreeSet::from([read_signing_key(&identity)?.to_bytes()]);
     ensure!(count_keys(&memory, &identity) == 1, "the memory was read");
+
     let left = count_keys(&memory, &keys);
     let recomputed = count_keys(&replay_generators(&memory), &keys);
     ensure!(

@@ -96,16 +96,19 @@ fn rows(version: u32) -> Vec<Row> {
         for (number, rows) in (0..).zip(CHECKPOINTS) {
             latest.extend(rows.map(|row| (scattered(row), vec![number])));
         }
+
         rows.extend(
             latest
                 .into_iter()
                 .map(|(key, value)| (SCATTERED, key, value)),
         );
     }
+
     if version >= WITH_PATCHES {
         let kept = (0..100).filter(|row| *row != ERASED);
         rows.extend(kept.map(|row| (PATCHED, vec![row], vec![row; 30])));
     }
+
     rows.sort();
     rows
 }
@@ -153,11 +156,13 @@ fn write(version: u32) -> anyhow::Result<()> {
     // Tests run in their package's folder.
     let to = PathBuf::from(format!("fixtures/{version}"));
     ensure!(!to.exists(), "fixtures are never written anew");
+
     std::fs::create_dir_all(&to)?;
     let disk: Arc<dyn Disk> = Arc::new(OsDisk::new(to.clone()));
     let wal = Wal::open(disk.clone(), wal_options())?;
     let log = wal.group(GROUP);
     durably(|done| log.save_vote(Bytes::from_static(b"vote"), done))?;
+
     let first = (1..=3)
         .map(|index| entry(index, "dropped or purged"))
         .collect();
@@ -168,6 +173,7 @@ fn write(version: u32) -> anyhow::Result<()> {
     log.save_committed(Bytes::from_static(b"committed"));
     durably(|done| log.append(vec![entry(5, "five")], done))?;
     wal.close();
+
     let store = RecordStore::open(&disk, "records.redb", &RecordStoreOptions::default())?;
     store.use_files(&layout())?;
     store.write_durably(|store| {
@@ -175,6 +181,7 @@ fn write(version: u32) -> anyhow::Result<()> {
             .into_iter()
             .try_for_each(|(table, key, value)| store.put(table, &key, &value))
     })?;
+
     if version >= IN_PIECES {
         for (number, mut rows) in (0..).zip(CHECKPOINTS) {
             store.write(|store| {
@@ -183,6 +190,7 @@ fn write(version: u32) -> anyhow::Result<()> {
             store.checkpoint()?;
         }
     }
+
     if version >= WITH_PATCHES {
         store.allow_patches();
         store.write_durably(|store| {
@@ -191,6 +199,7 @@ fn write(version: u32) -> anyhow::Result<()> {
         store.write_durably(|store| store.delete(PATCHED, &[ERASED]))?;
         store.rewrite()?;
     }
+
     write_snapshot(&*disk, "group.snapshot", METADATA, &store.read())?;
     let snapshot = std::fs::read(to.join("group.snapshot"))?;
     let (mut encoder, mut bytes) = BackupEncoder::begin(HEADER, snapshot.len() as u64)?;
@@ -198,6 +207,7 @@ fn write(version: u32) -> anyhow::Result<()> {
     bytes.extend_from_slice(&snapshot);
     bytes.extend_from_slice(&encoder.finish());
     std::fs::write(to.join("group.bwsave"), bytes)?;
+
     Ok(())
 }
 
@@ -206,6 +216,7 @@ fn files_of_every_version_are_read() -> anyhow::Result<()> {
     if let Ok(version) = std::env::var("BAILIWICK_WRITE_FIXTURES") {
         return write(version.parse()?);
     }
+
     for version in versions()? {
         let (folder, disk) = copy(version)?;
         let wal = Wal::open(disk.clone(), wal_options())?;
@@ -215,9 +226,11 @@ fn files_of_every_version_are_read() -> anyhow::Result<()> {
         ensure!(state.purged == Some((2, Bytes::from_static(b"marker"))));
         ensure!(state.vote == Some(Bytes::from_static(b"vote")));
         ensure!(state.committed == Some(Bytes::from_static(b"committed")));
+
         let read = log.read(3..6, usize::MAX)?;
         let expected = [entry(3, "three"), entry(4, "four"), entry(5, "five")];
         ensure!(read == expected, "{read:?}");
+
         wal.close();
         let store = RecordStore::open(&disk, "records.redb", &RecordStoreOptions::default())?;
         let view = store.read();
@@ -225,32 +238,38 @@ fn files_of_every_version_are_read() -> anyhow::Result<()> {
             let found = view.get(table, &key)?;
             ensure!(found == Some(value), "{table}: {found:?}");
         }
+
         let file = std::fs::read(folder.path().join("records.redb"))?;
         let last_piece = format!("{SCATTERED}+{}", CHECKPOINTS.len() - 1);
         let is_in_pieces = file
             .windows(last_piece.len())
             .any(|bytes| bytes == last_piece.as_bytes());
         ensure!(is_in_pieces == (version == IN_PIECES), "{last_piece}");
+
         let mark = b"patches, which has format version 4";
         let has_patches = file.windows(mark.len()).any(|bytes| bytes == mark);
         ensure!(has_patches == (version >= WITH_PATCHES));
         ensure!(store.has_files() == (version > IN_PIECES));
+
         // Converting the store changes none of its rows.
         drop(view);
         store.use_files(&layout())?;
         while store.maintain()? {}
         ensure!(store.pin()?.rows().last(SCATTERED)?.is_none());
+
         write_snapshot(&*disk, "converted.snapshot", METADATA, &store.read())?;
         check_snapshot(
             &SnapshotReader::open(&*disk, "converted.snapshot")?,
             version,
         )?;
+
         let snapshot = SnapshotReader::open(&*disk, "group.snapshot")?;
         check_snapshot(&snapshot, version)?;
         let backup = BackupFile::open(&folder.path().join("group.bwsave"))?;
         ensure!(backup.header() == HEADER);
         check_snapshot(&backup.snapshot()?, version)?;
     }
+
     Ok(())
 }
 
@@ -286,6 +305,7 @@ fn files_of_a_newer_version_are_refused_by_name() -> anyhow::Result<()> {
     let segments = bailiwick_tests::files(&folder.path().join("wal"))?;
     let segment = segments.first().context("a segment")?;
     make_newer(segment, Some(0..28))?;
+
     let refused = Wal::open(disk.clone(), wal_options());
     ensure!(
         matches!(
@@ -294,6 +314,7 @@ fn files_of_a_newer_version_are_refused_by_name() -> anyhow::Result<()> {
         ),
         "{refused:?}"
     );
+
     let path = folder.path().join("group.snapshot");
     make_newer(&path, None)?;
     let refused = SnapshotReader::open(&*disk, "group.snapshot").map(drop);
@@ -304,6 +325,7 @@ fn files_of_a_newer_version_are_refused_by_name() -> anyhow::Result<()> {
         ),
         "{refused:?}"
     );
+
     let path = folder.path().join("group.bwsave");
     make_newer(&path, None)?;
     let refused = BackupFile::open(&path).map(drop);

@@ -53,6 +53,7 @@ fn call(cluster: &Running, folder: &Path, program: &Path, client: &Path) -> anyh
         .env("PYTHONPATH", folder)
         .output()
         .with_context(|| program.display().to_string())?;
+
     let wrong = String::from_utf8_lossy(&output.stderr);
     ensure!(
         output.status.success() && output.stdout == b"done\n",
@@ -95,6 +96,7 @@ pub(crate) fn desk(cluster: &Running, binary: &str, account: &str) -> anyhow::Re
         folder.join("desk.json"),
         bailiwick_desk::openapi().to_string(),
     )?;
+
     let port = cluster.stage.layout.ports().desk();
     let output = Command::new(generate_python(&folder, "desk")?)
         .arg(own("desk.py"))
@@ -122,9 +124,11 @@ fn typescript(cluster: &Running, folder: &Path) -> anyhow::Result<()> {
         .context("run .ci/tools first")?;
     std::os::unix::fs::symlink(&modules, folder.join("node_modules"))?;
     std::fs::write(folder.join("package.json"), r#"{"type": "module"}"#)?;
+
     for file in ["client.ts", "tsconfig.json", "openapi-ts.config.mjs"] {
         std::fs::copy(own(file), folder.join(file))?;
     }
+
     let bin = modules.join(".bin");
     run(folder, bin.join("openapi-ts"), &[])?;
     run(folder, bin.join("tsc"), &[])?;

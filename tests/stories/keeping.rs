@@ -49,6 +49,7 @@ fn ask(cluster: &Running, who: &str, arguments: &[&str]) -> anyhow::Result<Resul
     if !ran.status.success() {
         return Ok(Err(String::from_utf8(ran.stderr)?));
     }
+
     let text = String::from_utf8(ran.stdout)?;
     let value = if text.is_empty() {
         Value::Null
@@ -133,6 +134,7 @@ fn two_persons_change_register_and_policy(cluster: &Running) -> anyhow::Result<(
     ];
     let unheard = [&propose[..], &["--yes"]].concat();
     refused(cluster, OPERATOR, &unheard, "callback")?;
+
     let called = [
         &propose[..],
         &["--called-back", "the registry confirmed the key"],
@@ -140,11 +142,13 @@ fn two_persons_change_register_and_policy(cluster: &Running) -> anyhow::Result<(
     .concat();
     let dry = done(cluster, OPERATOR, &[&called[..], &["--dry-run"]].concat())?;
     ensure!(text(&dry, "dry_run")?.contains("tribunal-lyon"), "{dry}");
+
     let listed = done(cluster, AUDITOR, &["authority", "list", "FR"])?;
     ensure!(
         listed == Value::Array(Vec::new()),
         "a dry run proposes nothing: {listed}"
     );
+
     let proposed = done(cluster, OPERATOR, &[&called[..], &["--yes"]].concat())?;
     let change = text(&proposed, "change")?;
     let confirm = ["authority", "confirm", "FR", &change, "--yes"];
@@ -154,6 +158,7 @@ fn two_persons_change_register_and_policy(cluster: &Running) -> anyhow::Result<(
         &confirm,
         "another person must confirm it",
     )?;
+
     let confirmed = done(cluster, SECOND_OPERATOR, &confirm)?;
     let takes_effect = Timestamp::parse_rfc3339(&text(&confirmed, "takes effect")?)?;
     let day = Duration::from_secs(23 * 3600);
@@ -172,6 +177,7 @@ fn two_persons_change_register_and_policy(cluster: &Running) -> anyhow::Result<(
         OPERATOR,
         &["policy", "propose", "FR", &next, "--yes"],
     )?;
+
     let confirm = ["policy", "confirm", "FR", &next, "--yes"];
     refused(
         cluster,
@@ -180,6 +186,7 @@ fn two_persons_change_register_and_policy(cluster: &Running) -> anyhow::Result<(
         "another person must confirm it",
     )?;
     done(cluster, SECOND_OPERATOR, &confirm)?;
+
     let status = done(cluster, AUDITOR, &["policy", "status", "FR"])?;
     ensure!(
         text(&status, "version")? == "1",
@@ -198,6 +205,7 @@ async fn a_hold_stands_with_its_quorum(cluster: &Running, held: &str) -> anyhow:
     let month = bailiwick_client::now().minus(Duration::from_secs(40 * 86_400));
     let month = Timestamp::from_seconds(month.seconds()).to_string();
     cluster.put(vec![record(held, 0xa0, &month).0]).await?;
+
     let place = [
         "hold",
         "place",
@@ -212,6 +220,7 @@ async fn a_hold_stands_with_its_quorum(cluster: &Running, held: &str) -> anyhow:
         &["terms, section 4", "--case", "mod-4711", "--yes"],
     ]
     .concat();
+
     let hold = text(&done(cluster, INTAKE, &place)?, "hold")?;
     let agree = ["hold", "agree", &hold, "--jurisdiction", "FR", "--yes"];
     let first = done(cluster, "anna", &agree)?;
@@ -219,6 +228,7 @@ async fn a_hold_stands_with_its_quorum(cluster: &Running, held: &str) -> anyhow:
         text(&first, "state")? == "received",
         "one person is no quorum: {first}"
     );
+
     let second = done(cluster, "dora", &agree)?;
     ensure!(text(&second, "state")? == "active", "{second}");
     Ok(())
@@ -247,6 +257,7 @@ fn record(account: &str, number: u8, at: &str) -> (RecordInput, [u8; 16]) {
         .try_into()
         .expect("16 bytes");
     id[6] = 0x47;
+
     let text = hex::encode(id);
     let parts = [
         &text[..8],
@@ -255,6 +266,7 @@ fn record(account: &str, number: u8, at: &str) -> (RecordInput, [u8; 16]) {
         &text[16..20],
         &text[20..],
     ];
+
     let mut record = ip(account, "FR", "192.0.2.44", 4400 + u32::from(number), at);
     record.id = Some(parts.join("-"));
     (record, id)
@@ -288,6 +300,7 @@ async fn due_records_are_swept(
         .start();
     let old = due_at.minus(Duration::from_secs(365 * 86_400)).to_string();
     let (gone, gone_id) = record(due, 0xa1, &old);
+
     let (kept_back, held_id) = record(held, 0xa2, &old);
     let (fresh, fresh_id) = record(due, 0xa3, &inside(window(), 1));
     cluster.put(vec![gone, kept_back, fresh]).await?;
@@ -295,6 +308,7 @@ async fn due_records_are_swept(
         !with_bytes(cluster, &gone_id)?.is_empty(),
         "the search finds a record"
     );
+
     tokio::time::sleep(due_at.since(bailiwick_client::now())).await;
     eventually("the sweep of the due record", FORGOTTEN, || async {
         Ok((kept(cluster, due).await? == 1).then_some(()))
@@ -333,12 +347,14 @@ async fn a_subject_is_answered(cluster: &Running, [due, held]: [&str; 2]) -> any
             subject,
         ]
     };
+
     let answer = done(cluster, INTAKE, &request(held))?;
     ensure!(
         answer[0]["erased"] == 0 && answer[0]["kept"] == 2,
         "{answer}"
     );
     ensure!(text(&answer[0], "reason")?.contains("a hold"), "{answer}");
+
     let answer = done(cluster, INTAKE, &request(due))?;
     ensure!(
         text(&answer[0], "reason")?.contains("a legal duty"),
@@ -360,7 +376,9 @@ async fn each_custody_answers_a_subject(cluster: &Running) -> anyhow::Result<()>
     cluster
         .put(vec![record("DE", 4501), record("FR", 4502)])
         .await?;
+
     let request = ["erase", "request", "--yes", "--subject", "moved"];
+
     // The French policy requires the record to be kept for a month.
     for (named, expected) in [
         (&[][..], json!([["FR", 0, 1]])),
@@ -374,6 +392,7 @@ async fn each_custody_answers_a_subject(cluster: &Running) -> anyhow::Result<()>
             .map(|receipt| json!([receipt["jurisdiction"], receipt["erased"], receipt["kept"]]));
         ensure!(expected == each.collect::<Value>(), "{answer}");
     }
+
     receipts_survive_a_full_disk(cluster).await
 }
 
@@ -385,6 +404,7 @@ async fn receipts_survive_a_full_disk(cluster: &Running) -> anyhow::Result<()> {
         cluster
             .put(vec![ip(&account, "DE", "192.0.2.46", 4601, &at)])
             .await?;
+
         let ran = Command::new(binary())
             .args(["--output", form, "--profile"])
             .arg(cluster.stage.layout.profile(INTAKE))
@@ -398,12 +418,14 @@ async fn receipts_survive_a_full_disk(cluster: &Running) -> anyhow::Result<()> {
             ran.status.code() == Some(1) && said.contains("their receipts were not saved"),
             "{said}"
         );
+
         let receipts = said.lines().find(|line| line.starts_with("[{"));
         let receipts: Value = serde_json::from_str(receipts.context(said.clone())?)?;
         ensure!(receipts[0]["erased"] == 1, "{receipts}");
         ensure!(text(&receipts[0], "receipt")?.len() == 64);
         ensure!(!text(&receipts[0], "salt")?.is_empty());
     }
+
     Ok(())
 }
 
@@ -430,24 +452,29 @@ async fn in_several_partitions_holds_and_retention_are_the_same() -> anyhow::Res
             let subject = cluster.subject(name);
             subject.is_ok_and(|subject| partition_of(&subject, PARTITIONS) == wanted)
         };
+
         (0..)
             .map(|number| format!("subject-{number}"))
             .find(lives)
             .context("a subject")
     };
+
     let due = in_partition(1)?;
     let held = in_partition(2)?;
     let accounts = [due.as_str(), held.as_str()];
     a_hold_stands_with_its_quorum(&cluster, &held).await?;
     due_records_are_swept(&cluster, accounts).await?;
+
     let after_sweeps = confirmations(&cluster).await?;
     ensure!(after_sweeps >= 1.0, "a partition swept without asking");
     a_subject_is_answered(&cluster, accounts).await?;
+
     let after_erasures = confirmations(&cluster).await?;
     ensure!(
         after_erasures >= after_sweeps + 2.0,
         "a partition erased without asking"
     );
+
     let free = (0..)
         .map(|number| format!("free-{number}"))
         .find(|name| {

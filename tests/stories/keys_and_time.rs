@@ -186,20 +186,24 @@ impl Story {
             .into_iter()
             .map(str::to_owned)
             .collect();
+
         let until = Instant::now() + PATIENCE;
         loop {
             let arguments: Vec<&str> = put.iter().map(String::as_str).collect();
             let Err(failure) = self.ask(BACKEND, &arguments)? else {
                 return Ok(());
             };
+
             let (_, id) = failure
                 .split_once("repeat the same command with --id ")
                 .with_context(|| failure.clone())?;
             ensure!(Instant::now() < until, "{failure}");
+
             if !put.iter().any(|argument| argument == "--id") {
                 let id = id.split_whitespace().next().context("an id")?;
                 put.extend(["--id".to_owned(), id.to_owned()]);
             }
+
             std::thread::sleep(Duration::from_millis(500));
         }
     }
@@ -326,10 +330,12 @@ async fn a_period_ends_on_time(story: &mut Story) -> anyhow::Result<()> {
     let backup = tempfile::tempdir()?;
     story.cluster.stage.stop(RESTORED).map_err(failed)?;
     copy(&story.data(RESTORED), backup.path())?;
+
     let seed = first_seed(backup.path())?;
     story.cluster.stage.start_one(RESTORED).map_err(failed)?;
     story.cluster.ready(RESTORED).await?;
     ensure!(is_anywhere(&story.data(RESTORED), &seed)?);
+
     let log = story.cluster.root().join(format!("logs/{RESTORED}.log"));
     let warned = std::fs::read_to_string(log)?.contains("private keys are stored unencrypted");
     ensure!(warned, "{RESTORED} does not say that a copy has its keys");
@@ -349,9 +355,11 @@ async fn a_period_ends_on_time(story: &mut Story) -> anyhow::Result<()> {
         "{ended:?}"
     );
     ensure!(story.listed("early")? == 0, "its records are gone");
+
     for member in [RESTORED, "workflow-2", OTHER] {
         ensure!(story.rests(member)? == Ok("erased".to_owned()), "{member}");
     }
+
     ensure!(
         !is_anywhere(story.cluster.root(), &seed)?,
         "no disk has the key"
@@ -360,6 +368,7 @@ async fn a_period_ends_on_time(story: &mut Story) -> anyhow::Result<()> {
     story.cluster.stage.stop(RESTORED).map_err(failed)?;
     std::fs::remove_dir_all(story.data(RESTORED))?;
     copy(backup.path(), &story.data(RESTORED))?;
+
     let complaint = story.rests(RESTORED)?;
     ensure!(complaint.is_err(), "the backup has the key: {complaint:?}");
     story.cluster.stage.start_one(RESTORED).map_err(failed)?;

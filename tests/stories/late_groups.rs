@@ -30,6 +30,7 @@ async fn late_partition(cluster: &Running) -> anyhow::Result<()> {
         .map(|number| format!("abcdef00-0000-4000-8000-{number:012}"))
         .find(|id| (partition(id), partition(&id.to_uppercase())) == (Some(0), Some(1)))
         .context("a UUID in both partitions")?;
+
     let at = |minutes| inside(window(), minutes);
     cluster
         .put(vec![phone(
@@ -39,6 +40,7 @@ async fn late_partition(cluster: &Running) -> anyhow::Result<()> {
             &at(9),
         )])
         .await?;
+
     declare_theft(cluster, 0).await?;
     cluster
         .put(vec![phone(&account, "FR", "+33612345601", &at(3))])
@@ -89,11 +91,13 @@ async fn silent_region(cluster: &Running) -> anyhow::Result<()> {
             .to_vec()
     };
     cluster.put(logins(4000)).await?;
+
     let _paused = [
         cluster.pause("vault-4")?,
         cluster.pause("vault-5")?,
         cluster.pause("vault-6")?,
     ];
+
     let edge = cluster.edge_client()?;
     let begun = Instant::now();
     let reply = edge
@@ -106,6 +110,7 @@ async fn silent_region(cluster: &Running) -> anyhow::Result<()> {
         statuses == [RecordStatus::Stored, RecordStatus::Unknown],
         "{reply:?}"
     );
+
     let goal = Duration::from_secs(10);
     crate::benchmark::report("a call with a silent region", begun.elapsed(), goal)
 }

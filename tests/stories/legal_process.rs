@@ -100,9 +100,11 @@ async fn disclosed(people: &People<'_>, window: Window) -> anyhow::Result<()> {
     let intake = people.cluster.stage.cluster(INTAKE).map_err(failed)?;
     let linked = keeping::hold(&intake, people.code(), step).await?;
     ensure!(linked.phase == PreservationPhase::Linked && linked.request == Some(request));
+
     let waited = people.clear(request).await?;
     ensure!(waited == people.country.history_waits_for, "{waited:?}");
     reading::is_read(people, request, &people.country.account("disclosed")).await?;
+
     let values = people.disclose(request).await?;
     ensure!(
         values == ["+33612345678", "192.0.2.1", "192.0.2.2"],
@@ -145,6 +147,7 @@ async fn refused(people: &People<'_>, window: Window) -> anyhow::Result<()> {
     })?;
     let request = people.enter(&order, None).await?.id;
     people.reaches(request, RequestState::Escalated).await?;
+
     let expression = RefusalCode::PressOrExpression;
     people.panel(request, Decision::Refuse(expression)).await?;
     people.is_refused(request, expression).await
@@ -160,13 +163,16 @@ async fn refusal_lasts(people: &People<'_>, window: Window) -> anyhow::Result<()
     })?;
     let refused = people.enter(&order, None).await?.id;
     people.reaches(refused, RequestState::Escalated).await?;
+
     let order = people.order(&fraud("political", window))?;
     let meanwhile = people.enter(&order, None).await?.id;
     people.reaches(meanwhile, RequestState::InReview).await?;
+
     let expression = RefusalCode::PressOrExpression;
     people.panel(refused, Decision::Refuse(expression)).await?;
     people.reaches(meanwhile, RequestState::Escalated).await?;
     people.clear(meanwhile).await?;
+
     let values = people.disclose(meanwhile).await?;
     ensure!(values.len() == 3, "{values:?}");
     Ok(())
@@ -258,6 +264,7 @@ async fn every_shipped_policy_from_order_to_end() -> anyhow::Result<()> {
         .iter()
         .flat_map(|people| records(people.country, window));
     cluster.put(known.collect()).await?;
+
     let told = all.iter().map(|people| tell(people, window));
     let urgent = futures::future::try_join_all(told).await?;
     report::counts(&cluster).await?;
@@ -274,5 +281,6 @@ async fn every_shipped_policy_from_order_to_end() -> anyhow::Result<()> {
         let state = people.view(validated).await?.state;
         ensure!(state == RequestState::Disclosed, "{country}: {state:?}");
     }
+
     Ok(())
 }

@@ -98,6 +98,7 @@ fn refused_with(decided: Result<RequestView, ReviewError>, code: &str) -> anyhow
 async fn a_record_opens_only_when_both_quorums_act() -> anyhow::Result<()> {
     story(async |cluster| {
         let at = |minutes| inside(window(), minutes);
+
         // Store both kinds of records in three jurisdictions. One of alice's records is outside the
         // order's window.
         cluster
@@ -110,6 +111,7 @@ async fn a_record_opens_only_when_both_quorums_act() -> anyhow::Result<()> {
                 phone("dan", "US", "+14155552671", &at(2)),
             ])
             .await?;
+
         let request = cluster.request("alice", "main-1").await?;
         let found = request.selection.count;
         ensure!(found == 2, "the window is exact: {found}");
@@ -121,6 +123,7 @@ async fn a_record_opens_only_when_both_quorums_act() -> anyhow::Result<()> {
         cluster.opens_nothing(request.id).await?;
         cluster.approve(request.id, &["dora"]).await?;
         cluster.opens_nothing(request.id).await?;
+
         let view = cluster.view(request.id).await?;
         ensure!(view.releases.is_empty(), "nobody released anything");
 
@@ -143,6 +146,7 @@ async fn the_log_shows_every_step(cluster: &Running, request: RequestId) -> anyh
         Ok((view.releases.len() == 5).then_some(()))
     })
     .await?;
+
     let auditor = cluster.stage.profile(AUDITOR).map_err(failed)?;
     let trust = auditor.trust_file().map_err(failed)?;
     let reach = cluster.stage.cluster(AUDITOR).map_err(failed)?;
@@ -157,6 +161,7 @@ async fn the_log_shows_every_step(cluster: &Running, request: RequestId) -> anyh
                 counts[kind] += 1;
             }
         }
+
         Ok((counts[2] == 5).then_some(counts))
     })
     .await?;
@@ -177,12 +182,14 @@ async fn mix_two_requests_releases_nothing_end_to_end() -> anyhow::Result<()> {
         let second = cluster.request("mixed", "mix-2").await?.id;
         cluster.approve(first, &WORKFLOW).await?;
         cluster.approve(second, &LEGAL).await?;
+
         for request in [first, second] {
             cluster.opens_nothing(request).await?;
             let view = cluster.view(request).await?;
             ensure!(view.releases.is_empty(), "nobody released anything");
             ensure!(view.state == RequestState::InReview, "{:?}", view.state);
         }
+
         // Control: the missing committee's approval opens the first request, and only that one.
         cluster.approve(first, &["dora", "emil"]).await?;
         ensure!(cluster.values(first).await? == ["192.0.2.21"], "the first");
@@ -202,6 +209,7 @@ async fn a_recall_before_release_stops_it() -> anyhow::Result<()> {
         // late.
         let request = cluster.request("recalled", "recall-1").await?.id;
         cluster.approve(request, &BOTH_QUORUMS[..3]).await?;
+
         let state = intake.recall(home(), request, "annulled").await?.state;
         ensure!(state == RequestState::Withdrawn, "{state:?}");
         let view = cluster.view(request).await?;
@@ -217,6 +225,7 @@ async fn a_recall_before_release_stops_it() -> anyhow::Result<()> {
         intake.recall(home(), request, "annulled").await?;
         operator.freeze(home(), false, "over").await?;
         cluster.opens_nothing(request).await?;
+
         let view = cluster.view(request).await?;
         ensure!(view.releases.is_empty(), "nobody released anything");
         Ok(())
@@ -234,9 +243,11 @@ async fn a_freeze_stops_releases_until_it_ends() -> anyhow::Result<()> {
         operator.freeze(home(), true, "a drill").await?;
         cluster.approve(request, &BOTH_QUORUMS).await?;
         cluster.opens_nothing(request).await?;
+
         let view = cluster.view(request).await?;
         ensure!(view.releases.is_empty(), "nobody released anything");
         ensure!(view.state == RequestState::Approved, "both quorums stand");
+
         operator.freeze(home(), false, "over").await?;
         let out = cluster.values(request).await?;
         ensure!(out == ["192.0.2.41"], "{out:?}");
@@ -244,6 +255,7 @@ async fn a_freeze_stops_releases_until_it_ends() -> anyhow::Result<()> {
         // A recipient that already has its shares gets no ciphertext during a later freeze.
         let recipient = cluster.stage.cluster("desk-1").map_err(failed)?;
         operator.freeze(home(), true, "a second drill").await?;
+
         let withheld = bailiwick_tests::ciphertexts(&recipient, 0, request).await;
         operator.freeze(home(), false, "over").await?;
         let refused = withheld.err().context("ciphertext during a freeze")?;
@@ -264,6 +276,7 @@ async fn decision_of_another_slots_reviewer_is_refused() -> anyhow::Result<()> {
         // Anna's key is refused for Ben's slot, and for a slot of the other committee.
         let other_slot = decide(cluster, "anna", "ben", "anna", &view).await?;
         refused_with(other_slot, "decision-not-reviewer")?;
+
         let other_role = decide(cluster, "anna", "dora", "anna", &view).await?;
         refused_with(other_role, "decision-not-reviewer")?;
 
@@ -275,6 +288,7 @@ async fn decision_of_another_slots_reviewer_is_refused() -> anyhow::Result<()> {
         // A slot counts only once, whatever its second decision is.
         let again = decide(cluster, "ben", "anna", "anna", &view).await?;
         refused_with(again, "decision-slot-decided")?;
+
         let view = cluster.view(view.id).await?;
         ensure!(view.decisions.len() == 1, "only Anna's own decision stands");
         Ok(())
@@ -290,6 +304,7 @@ async fn requester_cannot_approve_end_to_end() -> anyhow::Result<()> {
     story(async |cluster| {
         one_record(cluster, "asked", 61).await?;
         let view = cluster.request("asked", "own-1").await?;
+
         // An intake service may forward reviewers' signed decisions, but its own signature does not
         // count.
         let reach = cluster.stage.cluster(INTAKE).map_err(failed)?;
@@ -304,6 +319,7 @@ async fn requester_cannot_approve_end_to_end() -> anyhow::Result<()> {
         let operator = cluster.stage.operator().map_err(failed)?;
         let enrolment = bailiwick_envelope::enrolment::Enrolment::Intake { name };
         operator.enrol(home(), enrolment).await?;
+
         let mut request = view.request.clone();
         request.entered_by = "anna".parse()?;
         let copies = cluster.seal(&mut request, &["asked".to_owned()]).await?;
@@ -312,6 +328,7 @@ async fn requester_cannot_approve_end_to_end() -> anyhow::Result<()> {
             .await?;
         let decided = decide(cluster, "anna", "anna", "anna", &own).await?;
         refused_with(decided, "decision-own-request")?;
+
         // Control: Ben, who did not enter the request, may approve it.
         cluster.approve(own.id, &["ben"]).await?;
 
@@ -319,6 +336,7 @@ async fn requester_cannot_approve_end_to_end() -> anyhow::Result<()> {
         // person.
         let mut request = view.request.clone();
         request.entered_by = "ben".parse()?;
+
         let copies = cluster.seal(&mut request, &["asked".to_owned()]).await?;
         let entered = Intake::new(cluster.stage.cluster(INTAKE).map_err(failed)?)
             .submit(request, None, copies)
@@ -336,14 +354,17 @@ async fn ticketed(cluster: &Running, account: &str) -> anyhow::Result<(RequestVi
     let mut request = cluster.request(account, "template").await?.request;
     request.reference = format!("order-{account}");
     request.salt = rand::random();
+
     let asleep = ["workflow", "legal"]
         .into_iter()
         .flat_map(|role| (1..=3).map(move |n| format!("{role}-{n}")))
         .map(|approver| cluster.pause(&approver))
         .collect::<anyhow::Result<Vec<_>>>()?;
+
     let copies = cluster.seal(&mut request, &[account.to_owned()]).await?;
     let intake = Intake::new(cluster.stage.cluster(INTAKE).map_err(failed)?);
     request.not_after = bailiwick_client::now().plus(Duration::from_secs(3600));
+
     let ticket = OrderTicket {
         forum: request.forum,
         instrument: "requisition".parse()?,
@@ -380,6 +401,7 @@ async fn expiring(
         "scope": {"subjects": [account], "kinds": ["phone", "ip"], "purpose": "history",
             "from": line.from.start().to_string(), "to": line.to.start().to_string()},
     });
+
     let order = order.to_string().into_bytes();
     let order_salt = rand::random();
     let key = cluster.root().join("keys").join(format!("{officer}.key"));
@@ -393,6 +415,7 @@ async fn expiring(
         priority: TicketPriority::Routine,
         signature: None,
     };
+
     let ticket = unsigned.sign(&key, bailiwick_client::now());
     let document = OrderDocument {
         reference: request.reference.clone(),
@@ -409,10 +432,12 @@ async fn expiring(
         }),
     };
     (request.documents, request.salt) = (document.digest(), rand::random());
+
     let intake = Intake::new(cluster.stage.cluster(INTAKE).map_err(failed)?);
     let profile = cluster.stage.profile(INTAKE).map_err(failed)?;
     let trust = profile.trust_file().map_err(failed)?;
     let copies = intake.seal(&trust, request.jurisdiction, &document).await?;
+
     // Set the expiry as late as possible, because the steps above take time.
     request.not_after = bailiwick_client::now().plus(lives);
     Ok(intake.submit(request, Some(ticket), copies).await?)
@@ -426,6 +451,7 @@ async fn assess(cluster: &Running, who: &str, id: RequestId) -> anyhow::Result<R
     let read = ReadOrder { shard, request: id };
     let order: OrderForMember = reach.call(Some(shard), Operation::ReadOrder, &read).await?;
     let key = bailiwick_daemon::files::read_signing_key(&cluster.stage.layout.key(who))?;
+
     let unsigned = Assessment {
         request: order.request.id(),
         role: order.sealed.role,
@@ -438,6 +464,7 @@ async fn assess(cluster: &Running, who: &str, id: RequestId) -> anyhow::Result<R
         at: bailiwick_client::now(),
         signature: Signature([0; 64]),
     };
+
     let message = Assess {
         shard,
         assessment: Assessment::sign(unsigned, &key),
@@ -457,12 +484,14 @@ async fn an_order_is_assessed_before_it_is_reviewed() -> anyhow::Result<()> {
         let id = view.id;
         ensure!(view.state == RequestState::Triage, "{:?}", view.state);
         ensure!(view.awaited.len() == 6, "{:?}", view.awaited);
+
         let early = decide(cluster, "anna", "anna", "anna", &view).await?;
         refused_with(early, "decision-not-in-review")?;
         for who in ["workflow-1", "workflow-3", "legal-1"] {
             let view = assess(cluster, who, id).await?;
             ensure!(view.state == RequestState::Triage, "after {who}");
         }
+
         let view = assess(cluster, "legal-2", id).await?;
         ensure!(view.state == RequestState::InReview, "{:?}", view.state);
         cluster.approve(id, &["anna"]).await?;
@@ -474,6 +503,7 @@ async fn an_order_is_assessed_before_it_is_reviewed() -> anyhow::Result<()> {
             let speaker = Speaker::new(reach, person.parse()?, key);
             Ok(speaker.state(home(), id, Stated::Withdrawn).await)
         };
+
         for person in ["gina", INTAKE] {
             let refused = withdraw(person).await?.err().context("accepted")?;
             ensure!(
@@ -481,6 +511,7 @@ async fn an_order_is_assessed_before_it_is_reviewed() -> anyhow::Result<()> {
                 "{refused}"
             );
         }
+
         let view = withdraw("ben").await??;
         ensure!(view.state == RequestState::Withdrawn, "{:?}", view.state);
         let late = decide(cluster, "dora", "dora", "dora", &view).await?;
@@ -489,6 +520,7 @@ async fn an_order_is_assessed_before_it_is_reviewed() -> anyhow::Result<()> {
 
         let lives = Duration::from_secs(10);
         let view = expiring(cluster, "ordered", lives).await?;
+
         // The approvers run, and the request must expire whether or not they have assessed it yet.
         let end = eventually("its expiry", lives + PATIENCE, || async {
             let state = cluster.view(view.id).await?.state;
@@ -496,6 +528,7 @@ async fn an_order_is_assessed_before_it_is_reviewed() -> anyhow::Result<()> {
         })
         .await?;
         ensure!(end == RequestState::Lapsed, "{end:?}");
+
         let auditor = cluster.stage.profile(AUDITOR).map_err(failed)?;
         let trust = auditor.trust_file().map_err(failed)?;
         let reach = cluster.stage.cluster(AUDITOR).map_err(failed)?;

@@ -60,21 +60,26 @@ impl Needles {
             needles.add_encodings(text, text.as_bytes());
             needles.add_encodings(&format!("SHA-256 of {text}"), &sha256(text.as_bytes()).0);
         }
+
         let plus = format!("+{PHONE}");
         needles.add_encodings("SHA-256 of the number", &sha256(plus.as_bytes()).0);
         let number: u64 = PHONE.parse()?;
         needles.add("the number, big-endian", &number.to_be_bytes());
         needles.add("the number, little-endian", &number.to_le_bytes());
+
         let six: Ipv6Addr = ADDRESS_6.parse()?;
         let four: Ipv4Addr = ADDRESS_4.parse()?;
         needles.add_encodings("the IPv6 address", &six.octets());
+
         let mut backwards = six.octets();
         backwards.reverse();
         needles.add_encodings("the IPv6 address backwards", &backwards);
+
         // Four bytes alone could occur by chance, so search for them together with the port.
         for port in [PORT.to_be_bytes(), PORT.to_le_bytes()] {
             needles.add("address and port", &[&four.octets()[..], &port].concat());
         }
+
         Ok(needles)
     }
 
@@ -115,6 +120,7 @@ impl Needles {
             let start = usize::from(text[0]) << 8 | usize::from(text[1]);
             by_start[start].get_or_insert_default().push(needle);
         }
+
         let by_start = by_start.as_slice();
         let mut rest = bytes;
         while let [first, after @ ..] = rest
@@ -127,6 +133,7 @@ impl Needles {
             }
             rest = after;
         }
+
         None
     }
 
@@ -161,18 +168,22 @@ async fn post(cluster: &Running, path: &str, body: &str) -> anyhow::Result<Vec<u
     let tls = cluster.tls(BACKEND)?;
     let mut config = (*tls.client_config_http_for(&ExpectedPeer::edge())).clone();
     config.alpn_protocols = vec![b"http/1.1".to_vec()];
+
     let stream = TcpStream::connect(("127.0.0.1", cluster.stage.layout.ports().edge())).await?;
     let connector = tokio_rustls::TlsConnector::from(Arc::new(config));
     let mut stream = connector
         .connect(ServerName::try_from("localhost")?, stream)
         .await?;
+
     let length = body.len();
     let request = format!(
         "POST {path} HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/json\r\n\
          Content-Length: {length}\r\nConnection: close\r\n\r\n{body}"
     );
     stream.write_all(request.as_bytes()).await?;
+
     let mut answer = Vec::new();
+
     // Some servers close without a TLS `close_notify`, so ignore the error and use what has
     // arrived.
     let _ = stream.read_to_end(&mut answer).await;
@@ -191,6 +202,7 @@ async fn refused_bodies(cluster: &Running, needles: &Needles) -> anyhow::Result<
         format!(r#"{{"account":"{ACCOUNT}" +{PHONE}"#),
         format!("+{PHONE} {ADDRESS_6}"),
     ];
+
     for body in &bodies {
         for (path, body) in [
             ("/v1/record", body.clone()),
@@ -201,6 +213,7 @@ async fn refused_bodies(cluster: &Running, needles: &Needles) -> anyhow::Result<
             ensure!(found.is_none(), "the answer to {body} repeats {found:?}");
         }
     }
+
     // An identifier in the path must not be echoed either.
     let answer = post(cluster, &format!("/v1/record/+{PHONE}/{ACCOUNT}"), "{}").await?;
     ensure!(needles.found_in(&answer).is_none(), "an unknown path");
@@ -216,6 +229,7 @@ async fn hand_in(cluster: &Running, needles: &Needles) -> anyhow::Result<()> {
         ip(ACCOUNT, "FR", ADDRESS_4, u32::from(PORT), &at),
     ];
     cluster.put(good).await?;
+
     let backend = cluster.stage.profile(BACKEND).map_err(failed)?;
     let client = edge(&backend).map_err(failed)?;
     let bad = PutRecords {
@@ -230,6 +244,7 @@ async fn hand_in(cluster: &Running, needles: &Needles) -> anyhow::Result<()> {
     let refused = client.put(&bad).await?;
     let errors = refused.results.iter().all(|result| result.error.is_some());
     ensure!(errors, "all are refused: {:?}", refused.results);
+
     let answer = serde_json::to_vec(&refused)?;
     ensure!(needles.found_in(&answer).is_none(), "{refused:?}");
     refused_bodies(cluster, needles).await
@@ -246,9 +261,11 @@ fn import(cluster: &Running, needles: &Needles) -> anyhow::Result<()> {
             r#"{{"account":"{ACCOUNT}","residence":"FR","phone":{{"number":"+{number}","confirmed_at":"{at}"}}}}"#
         )
     };
+
     let broken = format!(r#"{{"account":"{ACCOUNT}","phone":"+{PHONE}"}}"#);
     let lines = [line(PHONE), line(REFUSED_PHONE), broken].join("\n");
     std::fs::write(&file, lines + "\n")?;
+
     let ran = Command::new(binary())
         .arg("--profile")
         .arg(cluster.stage.layout.profile(BACKEND))
@@ -258,19 +275,23 @@ fn import(cluster: &Running, needles: &Needles) -> anyhow::Result<()> {
         .output()?;
     let said = [ran.stdout, ran.stderr].concat();
     ensure!(!said.is_empty(), "it says something");
+
     let found = needles.found_in(&said);
     ensure!(found.is_none(), "the import prints {found:?}");
+
     // The file of refused rows keeps them as written, so that they can be fixed. The reasons next
     // to them must quote no value.
     let refused = folder.join("records.ndjson.refused.ndjson");
     let rows = std::fs::read_to_string(&refused)?;
     ensure!(rows.lines().count() == 2, "two rows were refused");
+
     for row in rows.lines() {
         let row: serde_json::Value = serde_json::from_str(row)?;
         let reason = row["refused"].as_str().context("a reason")?;
         let found = needles.found_in(reason.as_bytes());
         ensure!(found.is_none(), "a reason repeats {found:?}");
     }
+
     std::fs::remove_file(&refused)?;
     needles.in_no_file(&folder, &file)?;
     std::fs::remove_file(&file)?;
@@ -330,19 +351,23 @@ async fn no_identifier_in_logs() -> anyhow::Result<()> {
             page(service.health, "/metrics").await?,
         );
     }
+
     for (name, metrics) in &metrics {
         ensure!(metrics.len() > 200, "{name} has metrics");
         let found = spoken.found_in(metrics);
         ensure!(found.is_none(), "metrics of {name} hold {found:?}");
     }
+
     // Stop gracefully, so that every store and log is on disk.
     for service in &services {
         cluster.stage.stop(service.name.as_str()).map_err(failed)?;
     }
+
     let root = cluster.root().to_owned();
     let none = Path::new("");
     let logs = spoken.in_no_file(&root.join("logs"), none)?;
     ensure!(logs == services.len(), "every process has a log: {logs}");
+
     let edge_log = std::fs::read_to_string(root.join("logs/edge-1.log"))?;
     ensure!(edge_log.contains("DEBUG"), "the edge was talkative");
     let searched = needles.in_no_file(&root, none)?;
@@ -351,14 +376,17 @@ async fn no_identifier_in_logs() -> anyhow::Result<()> {
     // Controls: the search finds the pseudonym where it must be, and a planted address.
     let on_disk = spoken.in_no_file(&root.join("vault-1/data"), none);
     ensure!(on_disk.is_err(), "vaults have the pseudonym on disk");
+
     let six: Ipv6Addr = ADDRESS_6.parse()?;
     let planted = [&[1, 2, 3][..], &six.octets(), &[4]].concat();
     std::fs::write(root.join("vault-1/data/planted"), planted)?;
+
     let hit = needles.in_no_file(&root, none);
     ensure!(
         hit.is_err_and(|error| error.to_string().contains("planted")),
         "the search can fail"
     );
+
     let text = format!("a line about {PHONE}, in the midst of a log");
     let encoded = base64(text.as_bytes(), 0);
     ensure!(needles.found_in(&encoded).is_some(), "base64 is found");

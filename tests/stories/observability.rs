@@ -81,21 +81,25 @@ async fn before_the_ceremony(cluster: &Running) -> anyhow::Result<()> {
         })
         .await?;
     }
+
     let vault = cluster.health_port("vault-1")?;
     ensure!(get(vault, "/livez").await?.0 == 200, "it lives");
     let (status, report) = health(vault, "").await?;
     ensure!(status == 501, "{status}: {report:?}");
     ensure!(report.standing == HealthState::Uninitialised && !report.initialized);
     ensure!(health(vault, "?uninitcode=200").await?.0 == 200);
+
     let refused = get(vault, "/v1/sys/health?uninitcode=100").await?;
     ensure!(refused.0 == 400, "{refused:?}");
     let (status, report) = health(cluster.health_port("workflow-1")?, "").await?;
     ensure!(status == 503 && !report.missing.is_empty(), "{report:?}");
+
     let (status, report) = health(cluster.health_port("edge-1")?, "?sealedcode=418").await?;
     ensure!(
         status == 418 && report.standing == HealthState::NotReady,
         "{report:?}"
     );
+
     let ready = cluster.get("edge-1", "/readyz").await?;
     ensure!(ready.0 == 503 && !ready.1.trim().is_empty(), "{ready:?}");
     Ok(())
@@ -113,11 +117,13 @@ async fn at_work(cluster: &Running) -> anyhow::Result<()> {
         ensure!(get(service.health, "/readyz").await?.0 == 200, "{report:?}");
         seen.insert(service.name.to_string(), (status, report.standing));
     }
+
     let leader = cluster.stage.leader().await.map_err(failed)?;
     ensure!(
         seen[&leader] == (200, HealthState::Active),
         "{leader}: {seen:?}"
     );
+
     let (standby, _) = seen
         .iter()
         .find(|(_, seen)| **seen == (429, HealthState::Standby))
@@ -125,12 +131,14 @@ async fn at_work(cluster: &Running) -> anyhow::Result<()> {
     let standby = cluster.health_port(standby)?;
     ensure!(health(standby, "?standbyok=true").await?.0 == 200);
     ensure!(health(standby, "?standbyok=false").await?.0 == 429);
+
     let refused = get(standby, "/v1/sys/health?standbyok=perhaps").await?;
     ensure!(
         refused.0 == 400 && refused.1.contains("standbyok"),
         "{refused:?}"
     );
     ensure!(health(standby, "?standbycode=473").await?.0 == 473);
+
     let head = ask("HEAD", standby, "/v1/sys/health").await?;
     ensure!(head == (429, String::new()), "{head:?}");
     Ok(())
@@ -142,10 +150,12 @@ async fn work(cluster: &Running) -> anyhow::Result<()> {
     cluster
         .put(vec![ip("watched", "FR", "192.0.2.9", 4000, &at)])
         .await?;
+
     let request = cluster.request("watched", "watch-1").await?.id;
     let people = ["anna", "ben", "chloe", "dora", "emil", "fay"];
     cluster.approve(request, &people).await?;
     ensure!(cluster.values(request).await?.len() == 1);
+
     // Two approvers per committee are enough to open it, and the watched one may release last.
     eventually("the watched approver's release", PATIENCE, async || {
         Ok(cluster
@@ -155,6 +165,7 @@ async fn work(cluster: &Running) -> anyhow::Result<()> {
             .filter(|count| *count >= 1.0))
     })
     .await?;
+
     Ok(())
 }
 
@@ -177,6 +188,7 @@ async fn over_budget(cluster: &Running) -> anyhow::Result<()> {
     let request = cluster.request("watched", "watch-2").await?.id;
     let people = ["anna", "ben", "chloe", "dora", "emil", "fay"];
     cluster.approve(request, &people).await?;
+
     let are_waiting = async |count: f64| {
         eventually("releases that wait for a budget", PATIENCE, async || {
             let scrape = cluster.scrape("workflow-1").await?;
@@ -188,6 +200,7 @@ async fn over_budget(cluster: &Running) -> anyhow::Result<()> {
         })
         .await
     };
+
     are_waiting(1.0).await?;
     eventually("`request show` to name the member", PATIENCE, async || {
         let shown = operated(
@@ -200,6 +213,7 @@ async fn over_budget(cluster: &Running) -> anyhow::Result<()> {
         Ok(reason.starts_with("workflow-1: its budget").then_some(()))
     })
     .await?;
+
     // Once the recipient has acknowledged the others' shares, the held-back release is no longer
     // needed.
     let (recipient, opened) = cluster
@@ -208,6 +222,7 @@ async fn over_budget(cluster: &Running) -> anyhow::Result<()> {
         .await
         .map_err(failed)?;
     recipient.acknowledge(&opened?).await?;
+
     are_waiting(0.0).await
 }
 
@@ -240,6 +255,7 @@ async fn scrapes(
             cluster.stage.layout.ports().desk_health(),
         ),
     ];
+
     for (kind, port) in places {
         let name = kind.as_str();
         let (status, text) = get(port, "/metrics").await?;
@@ -249,6 +265,7 @@ async fn scrapes(
         );
         scrapes.insert(kind.as_str(), (kind, Scrape::parse(&text)?));
     }
+
     Ok(scrapes)
 }
 
@@ -266,6 +283,7 @@ fn check_promises(scrapes: &BTreeMap<&str, (ServiceKind, Scrape)>) -> anyhow::Re
                 _ => (name.clone(), of.clone()),
             })
             .collect();
+
         let names = |of: &BTreeMap<String, String>| of.keys().cloned().collect::<BTreeSet<_>>();
         let listed_names = names(&listed);
         let scraped_names = names(&scraped);
@@ -274,6 +292,7 @@ fn check_promises(scrapes: &BTreeMap<&str, (ServiceKind, Scrape)>) -> anyhow::Re
             missing.is_empty(),
             "{service}: not in metrics.txt: {missing:?}"
         );
+
         let gone: Vec<_> = listed_names.difference(&scraped_names).collect();
         ensure!(
             gone.is_empty(),
@@ -281,6 +300,7 @@ fn check_promises(scrapes: &BTreeMap<&str, (ServiceKind, Scrape)>) -> anyhow::Re
         );
         ensure!(listed == scraped, "{service}: another type");
     }
+
     Ok(())
 }
 
@@ -292,6 +312,7 @@ fn check_names(scrape: &Scrape) -> anyhow::Result<()> {
         let prefixed = name.starts_with("bailiwick_") || name.starts_with("process_");
         ensure!(prefixed, "{name} has no prefix of ours");
         ensure!(!name.ends_with("_total"), "{name}: {kind}");
+
         let parts: Vec<&str> = name.split('_').collect();
         for unit in [
             "ms",
@@ -303,8 +324,10 @@ fn check_names(scrape: &Scrape) -> anyhow::Result<()> {
         ] {
             ensure!(!parts.contains(&unit), "{name} is in no base unit");
         }
+
         ensure!(kind != "histogram" || name.ends_with("_seconds"), "{name}");
     }
+
     let known: BTreeSet<&str> = LABELS.into_iter().collect();
     for (name, labels, _) in &scrape.samples {
         for (label, value) in labels {
@@ -312,6 +335,7 @@ fn check_names(scrape: &Scrape) -> anyhow::Result<()> {
                 known.contains(label.as_str()) || label == "version",
                 "{name}: {label}"
             );
+
             let word = |c: char| c.is_ascii_lowercase() || c == '-';
             let fine = match label.as_str() {
                 "member" if name.starts_with("bailiwick_member_") => {
@@ -326,9 +350,11 @@ fn check_names(scrape: &Scrape) -> anyhow::Result<()> {
                 "version" => value == env!("CARGO_PKG_VERSION"),
                 _ => value.chars().all(word),
             };
+
             ensure!(fine, "{name}: {label}={value}");
         }
     }
+
     Ok(())
 }
 
@@ -388,23 +414,29 @@ fn check_uses(scrapes: &BTreeMap<&str, (ServiceKind, Scrape)>) -> anyhow::Result
         });
         known.extend(dates.cloned());
     }
+
     known.extend(PROMETHEUS_BUILT_INS.map(str::to_owned));
+
     // These metrics come from processes that this cluster lacks: an outside monitor and witness,
     // and the drill's file. Other tests check them.
     for other in ["log monitor", "witness", "drill"] {
         known.extend(promised(other)?.into_keys());
     }
+
     // An expression that continued on another line would not be checked.
     for expression in keyed(&rules, "expr") {
         ensure!(!words(expression).is_empty(), "no metric in {expression}");
     }
+
     let named = words(&keyed(&rules, "expr").collect::<Vec<_>>().join(" "));
     ensure!(named.len() > 20, "the rules name metrics: {named:?}");
     let unknown: Vec<_> = named.difference(&known).collect();
     ensure!(unknown.is_empty(), "the rules name {unknown:?}");
+
     let dashboard = serde_json::from_str(&text("deploy/grafana/bailiwick.json")?)?;
     let mut found = Vec::new();
     expressions(&dashboard, &mut found);
+
     let named = words(&found.join(" "));
     ensure!(named.len() > 20, "the dashboard names metrics: {named:?}");
     let unknown: Vec<_> = named.difference(&known).collect();
@@ -433,6 +465,7 @@ fn check_figures(scrapes: &BTreeMap<&str, (ServiceKind, Scrape)>) -> anyhow::Res
     at_least(vault, "bailiwick_key_periods_ahead", &french, 3.0)?;
     at_least(vault, "bailiwick_attending_approvers", &french, 3.0)?;
     at_least(vault, "bailiwick_committee_threshold", &french, 2.0)?;
+
     let contact = vault.value("bailiwick_group_last_contact_seconds", &french);
     ensure!(contact.is_some_and(|seconds| seconds < 2.0), "{contact:?}");
     let saved = vault.value("bailiwick_snapshot_last_success_timestamp_seconds", &french);
@@ -440,11 +473,13 @@ fn check_figures(scrapes: &BTreeMap<&str, (ServiceKind, Scrape)>) -> anyhow::Res
         saved == Some(0.0),
         "this cluster has no snapshot: {saved:?}"
     );
+
     let violations = vault.value("bailiwick_placement_violations", &[]);
     ensure!(violations == Some(0.0), "{violations:?}");
     let now = bailiwick_client::now().seconds() as f64;
     let end = "bailiwick_tls_certificate_expiry_timestamp_seconds";
     at_least(vault, end, &[], now + 86_400.0)?;
+
     let (_, edge) = &scrapes["edge"];
     at_least(
         edge,
@@ -453,6 +488,7 @@ fn check_figures(scrapes: &BTreeMap<&str, (ServiceKind, Scrape)>) -> anyhow::Res
         1.0,
     )?;
     at_least(edge, "bailiwick_edge_put_seconds_count", &[], 1.0)?;
+
     let (_, approver) = &scrapes["approver"];
     at_least(approver, "bailiwick_approver_followed_leaves", &french, 5.0)?;
     at_least(approver, "bailiwick_approver_cosigned_total", &[], 1.0)?;
@@ -479,7 +515,9 @@ async fn health_and_metrics_match_a_real_cluster() -> anyhow::Result<()> {
     over_budget(&cluster).await?;
     confirmed(&cluster).await?;
     ensure!(home().as_str() == "FR", "the stage's home");
+
     let _desk = start_desk(&cluster, binary()).await?;
+
     // Some figures are about the last seconds, such as the leader's contact with its followers.
     let scrapes = eventually("the figures of a calm cluster", PATIENCE, async || {
         let scrapes = scrapes(&cluster).await?;
@@ -488,9 +526,11 @@ async fn health_and_metrics_match_a_real_cluster() -> anyhow::Result<()> {
     })
     .await?;
     check_promises(&scrapes)?;
+
     for (_, scrape) in scrapes.values() {
         check_names(scrape)?;
     }
+
     check_uses(&scrapes)?;
     running::status_shows_a_healthy_system(&cluster).await?;
     running::sighup_reloads(&cluster).await?;
@@ -518,6 +558,7 @@ fn pages_name_metrics_that_exist() -> anyhow::Result<()> {
         ensure!(unknown.is_empty(), "{page} names {unknown:?}");
         named += words.len();
     }
+
     ensure!(named > 10, "{named} metrics were found");
     Ok(())
 }
@@ -529,12 +570,14 @@ fn every_alert_has_a_runbook_and_tests() -> anyhow::Result<()> {
     let rules = text("deploy/prometheus/bailiwick.rules.yml")?;
     let alerts: Vec<&str> = keyed(&rules, "alert").collect();
     ensure!(alerts.len() >= 20, "{alerts:?}");
+
     let runbooks: BTreeSet<&str> = keyed(&rules, "runbook_url").collect();
     let document = text("docs/runbooks.md")?;
     let sections: BTreeSet<&str> = document
         .lines()
         .filter_map(|line| line.strip_prefix("## alert-"))
         .collect();
+
     let tests = text("deploy/prometheus/bailiwick.test.yml")?;
     let tested: Vec<&str> = keyed(&tests, "alertname").collect();
     for alert in &alerts {
@@ -544,12 +587,15 @@ fn every_alert_has_a_runbook_and_tests() -> anyhow::Result<()> {
             "{alert} links no runbook"
         );
         ensure!(sections.contains(alert), "docs/runbooks.md lacks {alert}");
+
         let cases = tested.iter().filter(|tested| *tested == alert).count();
         ensure!(cases >= 2, "{alert} has {cases} tests");
     }
+
     let severe = keyed(&rules, "labels")
         .filter(|labels| ["{severity: page}", "{severity: ticket}"].contains(labels));
     ensure!(severe.count() == alerts.len(), "each alert has a severity");
+
     let others: Vec<&str> = sections
         .into_iter()
         .filter(|name| !alerts.contains(name))
@@ -581,6 +627,7 @@ fn no_label_can_carry_text() -> anyhow::Result<()> {
     ]
     .map(|name| project().join("crates").join(name).join("src"))
     .to_vec();
+
     while let Some(folder) = folders.pop() {
         for entry in std::fs::read_dir(&folder)? {
             let path = entry?.path();
@@ -588,6 +635,7 @@ fn no_label_can_carry_text() -> anyhow::Result<()> {
                 folders.push(path);
                 continue;
             }
+
             let source = std::fs::read_to_string(&path)?;
             for (begin, end) in [("EncodeLabelSet)]", '}'), (": Family<", '\n')] {
                 for after in source.split(begin).skip(1) {
@@ -605,6 +653,7 @@ fn no_label_can_carry_text() -> anyhow::Result<()> {
             }
         }
     }
+
     ensure!(labels >= 20, "{labels} labels were looked at");
     Ok(())
 }

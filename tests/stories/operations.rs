@@ -41,11 +41,13 @@ fn every_log_line_that_is_explained_exists() -> anyhow::Result<()> {
         "the table has {} phrases",
         phrases.len()
     );
+
     let mut sources = String::new();
     read_sources(&repository().join("crates"), &mut sources)?;
     for phrase in phrases {
         ensure!(sources.contains(phrase), "no code says {phrase:?}");
     }
+
     Ok(())
 }
 

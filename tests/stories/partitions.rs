@@ -144,6 +144,7 @@ async fn one_subject_of_another_partition(cluster: &Running) -> anyhow::Result<(
     let number = subjects[&2];
     let request = cluster.request(&account(number), "part-1").await?;
     ensure!(request.selection.count == 2, "{}", request.selection.count);
+
     cluster.opens_nothing(request.id).await?;
     cluster
         .approve(request.id, &["anna", "ben", "chloe"])
@@ -151,9 +152,11 @@ async fn one_subject_of_another_partition(cluster: &Running) -> anyhow::Result<(
     cluster.opens_nothing(request.id).await?;
     cluster.approve(request.id, &["dora"]).await?;
     cluster.opens_nothing(request.id).await?;
+
     let desk = cluster.stage.cluster(RECIPIENT).map_err(failed)?;
     let early = ciphertexts(&desk, 2, request.id).await;
     ensure!(early.is_err(), "no ciphertext before a release: {early:?}");
+
     cluster.approve(request.id, &["emil"]).await?;
     let out = cluster.values(request.id).await?;
     ensure!(out == values_of(&[number]), "{out:?}");
@@ -170,28 +173,34 @@ async fn subjects_of_all_partitions(cluster: &Running) -> anyhow::Result<()> {
         .request;
     let line = request.scope[0].clone();
     request.scope.clear();
+
     for number in &subjects {
         let mut line = line.clone();
         line.subject = cluster.subject(&account(*number))?;
         request.scope.push(line);
     }
+
     // A request's scope must be sorted by subject.
     request.scope.sort_by_key(|line| line.subject);
     request.reference = "part-3".to_owned();
     request.salt = rand::random();
+
     let accounts: Vec<String> = subjects.iter().map(|number| account(*number)).collect();
     let copies = cluster.seal(&mut request, &accounts).await?;
     let intake = Intake::new(cluster.stage.cluster(INTAKE).map_err(failed)?);
     let view = intake.submit(request.clone(), None, copies.clone()).await?;
     ensure!(view.selection.count == 6, "{}", view.selection.count);
+
     let again = intake.submit(request, None, copies).await?;
     ensure!(
         again.selection == view.selection,
         "sent again, it is the same"
     );
+
     cluster.approve(view.id, &["anna", "ben"]).await?;
     cluster.opens_nothing(view.id).await?;
     cluster.approve(view.id, &["dora", "emil"]).await?;
+
     let out = cluster.values(view.id).await?;
     ensure!(out == values_of(&subjects), "{out:?}");
     Ok(())
@@ -202,6 +211,7 @@ async fn a_freeze_and_a_recall_reach_every_partition(cluster: &Running) -> anyho
     let operator = cluster.stage.operator().map_err(failed)?;
     let request = cluster.request(&account(number), "part-4").await?.id;
     operator.freeze(home(), true, "a drill").await?;
+
     let (_, frozen) = groups(cluster).await?;
     ensure!(frozen, "the answer came when every group was frozen");
     cluster.approve(request, &BOTH_QUORUMS).await?;
@@ -216,6 +226,7 @@ async fn a_freeze_and_a_recall_reach_every_partition(cluster: &Running) -> anyho
     ensure!(ciphertexts(&desk, 1, request).await? == 2, "released");
     let intake = Intake::new(cluster.stage.cluster(INTAKE).map_err(failed)?);
     intake.recall(home(), request, "withdrawn").await?;
+
     let after = ciphertexts(&desk, 1, request).await;
     ensure!(after.is_err(), "no ciphertext after a recall: {after:?}");
     Ok(())
@@ -228,6 +239,7 @@ async fn a_lost_leader_of_a_partition(cluster: &mut Running) -> anyhow::Result<(
         jurisdiction: home(),
         partition: 2,
     };
+
     let operator = cluster.stage.operator().map_err(failed)?;
     let leader = eventually("a leader of the partition", PATIENCE, || async {
         for (node, status) in operator.status().await? {
@@ -240,12 +252,14 @@ async fn a_lost_leader_of_a_partition(cluster: &mut Running) -> anyhow::Result<(
     })
     .await?;
     cluster.stage.kill(&leader).map_err(failed)?;
+
     let request = cluster.request(&account(number), "part-5").await?.id;
     cluster.approve(request, &BOTH_QUORUMS).await?;
     ensure!(
         cluster.values(request).await? == values_of(&[number]),
         "whole"
     );
+
     cluster.stage.start_one(&leader).map_err(failed)?;
     cluster.ready(&leader).await
 }
@@ -259,24 +273,29 @@ async fn a_vault_that_shows_an_unlogged_block_is_refused(
     let lies = Arc::new(AtomicBool::new(true));
     let told = Arc::new(AtomicUsize::new(0));
     let lying = lies.clone();
+
     let telling = told.clone();
     let lie = move |operation, reply: bytes::Bytes| {
         if operation != Operation::ReadPart || !lying.load(Ordering::Relaxed) {
             return reply;
         }
+
         let mut page: PartPage = codec::decode(&reply).expect("a vault's answer");
         for block in &mut page.blocks {
             block.leaf.private_salt.0[0] ^= 1;
         }
+
         telling.fetch_add(1, Ordering::Relaxed);
         codec::encode(&page).expect("encodes").into()
     };
+
     let members = ["workflow-1", "workflow-2", "workflow-3"];
     let tricks = Arc::new(Tricks::default());
     let liar = LyingVault::start_voter(cluster, &members, Arc::new(lie), tricks).await?;
     let misled = liar.mislead(cluster, &members).await?;
     let request = cluster.request(&account(number), "part-6").await?.id;
     cluster.approve(request, &BOTH_QUORUMS).await?;
+
     let view = eventually("workflow's refusals", PATIENCE, || async {
         let view = cluster.view(request).await?;
         Ok((view.member_refusals.len() >= 2).then_some(view))
@@ -289,6 +308,7 @@ async fn a_vault_that_shows_an_unlogged_block_is_refused(
             "{reason}"
         );
     }
+
     ensure!(told.load(Ordering::Relaxed) >= 2, "they were lied to");
     cluster.opens_nothing(request).await?;
 
@@ -314,6 +334,7 @@ async fn new_sessions_after_restarts(cluster: &mut Running) -> anyhow::Result<()
         let at = inside(window(), 4);
         records.push(ip(&account(number), "FR", &address, port, &at));
     }
+
     cluster.put(records).await?;
     let (after, _) = groups(cluster).await?;
     let one_more = before
@@ -342,6 +363,7 @@ async fn the_log_commits_to_the_partitions(cluster: &Running) -> anyhow::Result<
                 _ => {}
             }
         }
+
         ensure!(count == Some(COUNT), "{count:?}");
         Ok((last.len() == usize::from(COUNT) - 1).then_some(last))
     })
@@ -357,26 +379,31 @@ async fn every_partition_erases_without_a_retention(cluster: &Running) -> anyhow
         let accounts = newcomers.entry(partition(cluster, number)?).or_default();
         accounts.push(account(number));
     }
+
     ensure!(newcomers.len() == usize::from(COUNT), "{newcomers:?}");
     let intake = cluster.stage.cluster(INTAKE).map_err(failed)?;
     for accounts in newcomers.values() {
         let [nobody, account, ..] = accounts.as_slice() else {
             anyhow::bail!("a partition has fewer than two of the accounts");
         };
+
         let nobody = cluster.subject(nobody)?;
         let subject = cluster.subject(account)?;
         eventually("the partition's first list", 3 * PATIENCE, || async {
             Ok(Some(erase_subject(&intake, home(), nobody).await?))
         })
         .await?;
+
         let at = inside(window(), 5);
         cluster
             .put(vec![ip(account, "FR", "203.0.113.2", 5000, &at)])
             .await?;
+
         let receipts = erase_subject(&intake, home(), subject).await?;
         let erased: u32 = receipts.iter().map(|receipt| receipt.erased).sum();
         ensure!(erased == 1, "{receipts:?}");
     }
+
     Ok(())
 }
 
@@ -416,11 +443,13 @@ async fn leaders_of_partitions_hand_over(cluster: &Running, binary: &str) -> any
             peers.iter().all(|peer| peer["group"] == "FR/2"),
             "{peers:?}"
         );
+
         let found = peers.iter().find(|peer| peer["role"] == "leader");
         Ok(found
             .and_then(|peer| peer["name"].as_str())
             .map(str::to_owned))
     };
+
     let before = eventually("a leader of FR/2", PATIENCE, leader).await?;
     let verb = [&["operator", "step-down"][..], &group].concat();
     let handed = operated(cluster, binary, &verb).await?;
@@ -428,12 +457,15 @@ async fn leaders_of_partitions_hand_over(cluster: &Running, binary: &str) -> any
         handed["group"] == "FR/2" && handed["leader"] != before.as_str(),
         "{handed}"
     );
+
     let verb = [&["operator", "transfer", "--to", &before][..], &group].concat();
     let handed = operated(cluster, binary, &verb).await?;
     ensure!(handed["leader"] == before.as_str(), "{handed}");
+
     let verb = ["operator", "raft", "promote", "vault-4", "--yes"];
     let why = refused(cluster, binary, &[&verb[..], &group].concat()).await?;
     ensure!(why.contains("does not allow"), "{why}");
+
     let none = [
         "operator",
         "step-down",
@@ -462,19 +494,24 @@ async fn a_revoked_edge_stores_nothing_anywhere(
         let at = inside(window(), 6);
         vec![ip(&account(*number), "FR", "203.0.113.1", port, &at)]
     };
+
     let revoke = ["operator", "revoke", "edge", "FR", EDGE];
     let dry = operated(cluster, binary, &[&revoke[..], &["--dry-run"]].concat()).await?;
     ensure!(dry["dry_run"].is_string(), "{dry}");
+
     for number in subjects.values() {
         cluster.put(record(number, 6000)).await?;
     }
+
     let revoke = [&revoke[..], &["--yes"]].concat();
     let revoked = operated(cluster, binary, &revoke).await?;
     ensure!(revoked["revoked"] == "edge", "{revoked}");
+
     for number in subjects.values() {
         let put = cluster.put(record(number, 6001)).await;
         ensure!(put.is_err(), "a revoked edge stored a record of {number}");
     }
+
     let why = refused(cluster, binary, &revoke).await?;
     ensure!(why.contains(EDGE), "{why}");
     Ok(())

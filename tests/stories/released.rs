@@ -63,6 +63,7 @@ impl ReleasedCluster {
             .status()
             .context("run tar")?;
         ensure!(unpacked.success(), "tar and xz unpack the folder");
+
         let (clocks, program) = Clocks::around(env!("CARGO_BIN_EXE_bailiwick-process"))?;
         clocks.set(now)?;
         let mut released = Self {
@@ -73,6 +74,7 @@ impl ReleasedCluster {
             _clocks: clocks,
         };
         released.start().await?;
+
         Ok(released)
     }
 
@@ -109,12 +111,14 @@ impl ReleasedCluster {
             .stderr(log)
             .spawn();
         self.cluster = Some(cluster.context("start the cluster")?);
+
         eventually("the released cluster", START, || async {
             let said = self.text("said")?;
             Ok(said.contains("all services are ready").then_some(()))
         })
         .await
         .with_context(|| self.text("said").unwrap_or_default())?;
+
         let said = self.text("said")?;
         ensure!(said.contains("Open http://localhost:"), "{said}");
         Ok(())
@@ -137,9 +141,11 @@ impl ReleasedCluster {
         if !ran.status.success() {
             return Ok(Err(String::from_utf8_lossy(&ran.stderr).into_owned()));
         }
+
         if ran.stdout.is_empty() {
             return Ok(Ok(Value::Null));
         }
+
         serde_json::from_slice(&ran.stdout)
             .map(Ok)
             .with_context(|| format!("{verb:?} prints JSON"))
@@ -302,10 +308,12 @@ async fn holds_back_the_same(released: &ReleasedCluster) -> anyhow::Result<()> {
         }
         anyhow::Ok(held)
     };
+
     let before = held().await?;
     ensure!(before.len() == 4, "only {before:?} are held back");
     let read = format!("POST /v1/arrivals/{}/changes", released.id("unexplained")?);
     call(read, r#"{"changes": "read", "content": "new-order"}"#).await?;
+
     let after = held().await?;
     ensure!(after == ["unread", "empty"], "{after:?} are held back");
     Ok(())
@@ -332,6 +340,7 @@ fn continues_where_it_stopped(released: &ReleasedCluster, record_count: u64) -> 
         let request = released.done(INTAKE, &show)?;
         ensure!(request["state"] == state, "{name}: {request}");
     }
+
     let show = [
         "hold",
         "show",
@@ -341,14 +350,17 @@ fn continues_where_it_stopped(released: &ReleasedCluster, record_count: u64) -> 
     ];
     let hold = released.done(INTAKE, &show)?;
     ensure!(hold["state"] == "active", "{hold}");
+
     released.done(AUDITOR, &["receipt", "verify", "receipt-delivered"])?;
 
     // The release froze US. Most records have no id, so the edge must derive the same ones.
     let unfreeze = ["operator", "unfreeze", "US", "--reason", "a test", "--yes"];
     released.done(OPERATOR, &unfreeze)?;
+
     let records = lines(&released.text("records.ndjson")?)?;
     let import = released.done(BACKEND, &["record", "import", "records.ndjson"])?;
     ensure!(import["duplicate"] == records.len(), "{import}");
+
     let counts = released.leading()?;
     ensure!(counts.values().sum::<u64>() == record_count, "{counts:?}");
 
@@ -359,6 +371,7 @@ fn continues_where_it_stopped(released: &ReleasedCluster, record_count: u64) -> 
         .iter()
         .map(|record| record["value"].to_string())
         .collect();
+
     let mut expected: Vec<String> = records
         .iter()
         .filter(|record| record["account"] == "fr-2")
@@ -391,6 +404,7 @@ fn opens_whole(released: &ReleasedCluster) -> anyhow::Result<()> {
     let stored = released.records()?;
     let again = released.done(BACKEND, &["record", "import", "records.ndjson"])?;
     ensure!(again["duplicate"] == stored.len(), "{again}");
+
     let leading = released.leading()?;
     let counts: BTreeSet<_> = leading.values().copied().collect();
     ensure!(
@@ -402,6 +416,7 @@ fn opens_whole(released: &ReleasedCluster) -> anyhow::Result<()> {
     let requests = released.text("requests")?;
     let (first, second) = requests.trim().split_once(' ').context("two requests")?;
     ensure!(released.state(first)? == "delivered");
+
     released.done(AUDITOR, &["receipt", "verify", "receipt-1"])?;
 
     // Its subject has yet to be notified.
@@ -431,6 +446,7 @@ fn follows_its_policy(
         .rev()
         .find(|record| record["residence"] == "DE")
         .context("a German record")?;
+
     let mut order: Value = serde_json::from_str(include_str!("../../config/order.json"))?;
     let scope = &mut order["scope"];
     scope["subjects"] = json!([subject["account"]]);
@@ -438,11 +454,13 @@ fn follows_its_policy(
     scope["from"] = json!("2026-12-22T03:00:00Z");
     scope["to"] = json!("2026-12-22T04:00:00Z");
     std::fs::write(released.path("order.json"), order.to_string())?;
+
     let findings = include_str!("../../config/findings.json");
     std::fs::write(released.path("findings.json"), findings)?;
     let key = "dev/keys/officer-amtsgericht-berlin.key";
     let sign = ["order", "sign", "order.json", "--key", key];
     released.done(INTAKE, &[&sign[..], &["--out", "signed.json"]].concat())?;
+
     let card = "dev/keys/desk-1.card.toml";
     let enter = ["order", "enter", "signed.json", "--jurisdiction", "DE"];
     let with = ["--recipient", card, "--findings", "findings.json"];
@@ -457,6 +475,7 @@ fn follows_its_policy(
         .context("one person cleared it")?;
     ensure!(said.contains("has not been notified yet"), "{said}");
     ensure!(released.state(request)? == "held-for-authority");
+
     released.done("anna", &state("notified"))?;
     released.done("ben", &state("enforcing-cleared"))?;
     released.reaches(request, "in-review")?;
@@ -475,6 +494,7 @@ fn is_answered(
         let id = record["record"].as_str().context("an id")?;
         opened.insert(id.to_owned(), record["value"].clone());
     }
+
     let (first, _) = opened.first_key_value().context("it asks for records")?;
     let subject = stored.get(first).context("a record that went in")?;
     let same = |record: &Value| {

@@ -44,6 +44,7 @@ fn run(cluster: &Running, block: &str, folder: &Path) -> anyhow::Result<(Option<
         .env("BAILIWICK_PROFILE", cluster.stage.layout.profile(OPERATOR))
         .stdin(Stdio::null())
         .output()?;
+
     let said = [output.stdout, output.stderr].concat();
     Ok((
         output.status.code(),
@@ -99,25 +100,30 @@ async fn a_split_jurisdiction_is_named_at_the_first_start_and_mended() -> anyhow
     let folder = folder.path();
     std::fs::create_dir(folder.join("bin"))?;
     std::os::unix::fs::symlink(binary(), folder.join("bin/bailiwick"))?;
+
     let file = import_file(&cluster.root().join("records.ndjson"), RECORDS)?;
     ensure!(
         Import::start(binary(), &cluster, &file)?
             .end(PATIENCE)
             .await?
     );
+
     let (code, said) = run(&cluster, "replicas-check", folder)?;
     ensure!(code == Some(0), "all have the same: {said}");
 
     for vault in VAULTS {
         cluster.stage.stop(vault).map_err(failed)?;
     }
+
     // The other two vaults lose records that only the first still has.
     for vault in VAULTS {
         as_earlier(&cluster, vault, vault != "vault-1")?;
     }
+
     for vault in VAULTS {
         cluster.stage.start_one(vault).map_err(failed)?;
     }
+
     eventually("the first vault to name itself", PATIENCE, || async {
         let lacks = lacks(&cluster, "vault-1").await?;
         Ok(lacks
@@ -125,6 +131,7 @@ async fn a_split_jurisdiction_is_named_at_the_first_start_and_mended() -> anyhow
             .then_some(()))
     })
     .await?;
+
     let (code, said) = run(&cluster, "replicas-check", folder)?;
     ensure!(
         code == Some(1) && said.contains("FR/0 on vault-1: differs at entry"),
@@ -135,6 +142,7 @@ async fn a_split_jurisdiction_is_named_at_the_first_start_and_mended() -> anyhow
     ensure!(code == Some(0), "{said}");
     let (code, said) = run(&cluster, "replicas-compare", folder)?;
     ensure!(code == Some(0), "{said}");
+
     let only = std::fs::read(folder.join("saved/only.json"))?;
     let only: Vec<serde_json::Value> = serde_json::from_slice(&only)?;
     let is_lost = |line: &&serde_json::Value| {
@@ -151,11 +159,13 @@ async fn a_split_jurisdiction_is_named_at_the_first_start_and_mended() -> anyhow
     for vault in VAULTS {
         cluster.ready(vault).await?;
     }
+
     ensure!(
         Import::start(binary(), &cluster, &file)?
             .end(PATIENCE)
             .await?
     );
+
     let (code, said) = run(&cluster, "replicas-check", folder)?;
     ensure!(code == Some(0), "{said}");
 
@@ -168,6 +178,7 @@ async fn wrong_leader_makes_nothing_final(cluster: &mut Running) -> anyhow::Resu
     const WRONG: &str = "vault-2";
     let record = ip("hidden", "FR", "192.0.2.171", 4171, &inside(window(), 2));
     cluster.put(vec![record]).await?;
+
     let subject = cluster.subject("hidden")?;
     let operator = async |cluster: &Running, words: &str| {
         let words: Vec<&str> = words.split(' ').collect();
@@ -176,6 +187,7 @@ async fn wrong_leader_makes_nothing_final(cluster: &mut Running) -> anyhow::Resu
         })
         .await
     };
+
     let transfer = format!("operator transfer --jurisdiction FR --to {WRONG}");
     let intake = Intake::new(cluster.stage.cluster(INTAKE).map_err(failed)?);
     let days = (window().from.minute(), window().to.minute());
@@ -187,9 +199,11 @@ async fn wrong_leader_makes_nothing_final(cluster: &mut Running) -> anyhow::Resu
     // The vault has applied the record once it can answer as the leader.
     operator(cluster, &transfer).await?;
     ensure!(eventually("a look-up", PATIENCE, look_up).await? == 1);
+
     cluster.stage.stop(WRONG).map_err(failed)?;
     let found = eventually("a look-up with one vault down", PATIENCE, look_up).await?;
     ensure!(found == 1);
+
     open_store(cluster, WRONG)?.write_durably(|rows| {
         for table in rows.tables()?.into_iter().filter(|table| table.kind == 25) {
             for (key, _) in rows.scan_prefix(table, &subject.0[..16], usize::MAX)? {
@@ -198,6 +212,7 @@ async fn wrong_leader_makes_nothing_final(cluster: &mut Running) -> anyhow::Resu
         }
         Ok(())
     })?;
+
     cluster.stage.start_one(WRONG).map_err(failed)?;
     cluster.ready(WRONG).await?;
     operator(cluster, &transfer).await?;
@@ -210,6 +225,7 @@ async fn wrong_leader_makes_nothing_final(cluster: &mut Running) -> anyhow::Resu
     )?;
     ensure!(found == 1, "the look-up found {found} records");
     ensure!(request.selection.count == 1, "it is {:?}", request.state);
+
     let log = std::fs::read_to_string(cluster.root().join(format!("logs/{WRONG}.log")))?;
     ensure!(log.contains("a voter contradicts"), "it never led");
     ensure!(lacks(cluster, WRONG).await?.contains("differs from most"));
@@ -218,11 +234,13 @@ async fn wrong_leader_makes_nothing_final(cluster: &mut Running) -> anyhow::Resu
         .approve(request.id, &["anna", "ben", "dora", "emil"])
         .await?;
     ensure!(cluster.values(request.id).await? == ["192.0.2.171"]);
+
     for committee in ["workflow", "legal"] {
         for slot in 1..=3 {
             let evidence = format!("{committee}-{slot}/data/FR/fork-evidence");
             ensure!(!cluster.root().join(&evidence).exists(), "{evidence}");
         }
     }
+
     Ok(())
 }

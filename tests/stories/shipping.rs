@@ -35,6 +35,7 @@ async fn a_backend_and_its_log_shipper_lose_no_record() -> anyhow::Result<()> {
     moves::only_a_named_former_custody_hears_of_a_number(&cluster)
         .await
         .context("a user who moves")?;
+
     entries::a_call_is_one_raft_entry(&cluster)
         .await
         .context("the Raft entries of a call")?;
@@ -44,6 +45,7 @@ async fn a_backend_and_its_log_shipper_lose_no_record() -> anyhow::Result<()> {
     number_as_account(&cluster)
         .await
         .context("a number as an account id")?;
+
     numbers::the_latest_row_wins(&cluster).await?;
     concealed::stored_values_cannot_be_tested(&mut cluster)
         .await
@@ -96,6 +98,7 @@ fn first_call(cluster: &Running) -> anyhow::Result<()> {
         page.contains(&format!("```text\n{answer}\n```")),
         "{answer}"
     );
+
     // Python verifies certificates in this way from version 3.13 on.
     let strict = [
         "verify",
@@ -112,12 +115,14 @@ async fn one_bad_line(cluster: &Running) -> anyhow::Result<()> {
     let bad = good.replacen('{', r#"{"host":"web-1","#, 1);
     let (status, answer) = ingest(cluster, &format!("{bad}\n{good}\n")).await?;
     ensure!(status == 200 && answer["stored"] == 1, "{answer}");
+
     let refusal = &answer["refusals"][0];
     ensure!(refusal["record"] == 1, "{answer}");
     ensure!(
         refusal["error"]["message"] == "unknown field host",
         "{answer}"
     );
+
     let (status, answer) = ingest(cluster, &format!("[{bad}]")).await?;
     ensure!(status == 422 && answer["refused"] == 1, "{answer}");
     let scrape = cluster.scrape("edge-1").await?;
@@ -152,6 +157,7 @@ async fn dead_feed(cluster: &Running) -> anyhow::Result<()> {
         })
         .await?;
     }
+
     Ok(())
 }
 
@@ -162,6 +168,7 @@ async fn endings_and_deletions(cluster: &Running) -> anyhow::Result<()> {
         let phone = json!({ "number": "+493023125010", "confirmed_at": start + second });
         json!({ "account": "leaver", "residence": "DE", "phone": phone })
     };
+
     let ending =
         |second: u64| json!({ "account": "leaver", "residence": "DE", "ended_at": start + second });
     let lines = format!("{}\n{}\n{}\n", ending(105), number(5), number(65));
@@ -171,11 +178,13 @@ async fn endings_and_deletions(cluster: &Running) -> anyhow::Result<()> {
     let deletion = json!({ "account": "leaver", "deleted_at": start + 180 });
     let (status, answer) = ingest(cluster, &format!("{deletion}\n{}\n", ending(120))).await?;
     ensure!(status == 200 && answer["stored"] == 2, "{answer}");
+
     let (_, answer) = ingest(cluster, &number(150).to_string()).await?;
     ensure!(
         answer["refusals"][0]["error"]["code"] == "erased",
         "{answer}"
     );
+
     let (_, answer) = ingest(cluster, &number(181).to_string()).await?;
     ensure!(answer["stored"] == 1, "{answer}");
 
@@ -186,9 +195,11 @@ async fn endings_and_deletions(cluster: &Running) -> anyhow::Result<()> {
     });
     let (status, answer) = ingest(cluster, &endings.collect::<Vec<_>>().join("\n")).await?;
     ensure!(status == 200 && answer["stored"] == 1_001, "{answer}");
+
     let show = ["operator", "endings", "FR"];
     let shown = done_as(cluster, BINARY, OPERATOR, &show).await?;
     ensure!(shown["unconfirmed"] == "1", "{shown}");
+
     let newest = shown["newest"].as_str().context("the time of arrival")?;
     let accept = [&show[..], &["--accept-until", newest, "--yes"]].concat();
     for (operator, state) in [(OPERATOR, "waiting"), (SECOND_OPERATOR, "accepted")] {
@@ -196,6 +207,7 @@ async fn endings_and_deletions(cluster: &Running) -> anyhow::Result<()> {
         let printed = shown["state"].as_str().unwrap_or_default();
         ensure!(printed.starts_with(state), "{operator}: {shown}");
     }
+
     eventually("the confirmation", Duration::from_secs(60), || async {
         let shown = done_as(cluster, BINARY, OPERATOR, &show).await?;
         let leaves = done_as(cluster, BINARY, OPERATOR, &["log", "tail", "FR"]).await?;
@@ -210,6 +222,7 @@ async fn number_as_account(cluster: &Running) -> anyhow::Result<()> {
     let account = "+33612345678";
     let (status, answer) = ingest(cluster, &login(account, "FR", &inside(window(), 3))).await?;
     ensure!(status == 200, "{answer}");
+
     let listed = done_as(
         cluster,
         BINARY,
@@ -218,6 +231,7 @@ async fn number_as_account(cluster: &Running) -> anyhow::Result<()> {
     )
     .await?;
     ensure!(listed[0]["kind"] == "ip", "{listed}");
+
     let request = cluster.request(account, "number-1").await?.id;
     cluster
         .approve(request, &["anna", "ben", "dora", "emil"])

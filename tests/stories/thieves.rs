@@ -87,11 +87,13 @@ fn steal_all(root: &Path) -> anyhow::Result<Vec<StolenShard>> {
             }
         }
     }
+
     for (jurisdiction, region, _) in JURISDICTIONS {
         let shard = ShardId::home(jurisdiction.parse()?);
         let lies = places.get(&shard).context("each shard is stolen")?;
         ensure!(lies == &[region; 3], "{jurisdiction} lies in {lies:?}");
     }
+
     Ok(shards.into_values().collect())
 }
 
@@ -110,10 +112,12 @@ async fn root_reads_nothing() -> anyhow::Result<()> {
         }
     });
     cluster.put(records.collect()).await?;
+
     let mut selected = 0;
     for (place, account) in [(0, "alice"), (0, "bob"), (1, "carol"), (2, "dave")] {
         selected += ask(&cluster, place, account).await?;
     }
+
     ensure!(selected as usize == RECORDS.len(), "{selected} selected");
 
     operator_reads_no_ciphertext(&cluster).await?;
@@ -122,10 +126,12 @@ async fn root_reads_nothing() -> anyhow::Result<()> {
     for service in cluster.stage.layout.services() {
         cluster.stage.stop(service.name.as_str()).map_err(failed)?;
     }
+
     let root = cluster.root().to_owned();
     let copies = steal_all(&root)?;
     let held: u64 = copies.iter().map(|copy| copy.records).sum();
     ensure!(held as usize == RECORDS.len(), "{held} records are held");
+
     let all: Vec<&Loot> = copies.iter().flat_map(|copy| &copy.loot).collect();
     let found: usize = all.iter().map(|loot| loot.records.len()).sum();
     ensure!(
@@ -139,6 +145,7 @@ async fn root_reads_nothing() -> anyhow::Result<()> {
             Role::Workflow => Role::LegalReview,
             Role::LegalReview => Role::Workflow,
         };
+
         for number in 1..=3 {
             let mut stolen: Vec<_> = (1..=3).map(|of| (whole, of)).collect();
             stolen.push((other, number));
@@ -146,12 +153,14 @@ async fn root_reads_nothing() -> anyhow::Result<()> {
                 let what = format!("all of {whole} and {other} slot {number}");
                 let keys = stolen_keys(&root, loot.jurisdiction, &stolen)?;
                 let known = loot.opens_nothing(&keys).with_context(|| what.clone())?;
+
                 // The keys cover all three holder sets of one committee, and two of the other's
                 // three.
                 ensure!(known == 5 * loot.records.len(), "{what} say {known}");
             }
         }
     }
+
     both_quorums_open_everything(&root, &all)
 }
 
@@ -164,6 +173,7 @@ fn both_quorums_open_everything(root: &Path, all: &[&Loot]) -> anyhow::Result<()
         (Role::LegalReview, 1),
         (Role::LegalReview, 2),
     ];
+
     let mut out = Vec::new();
     for loot in all {
         let keys = stolen_keys(root, loot.jurisdiction, &one_more)?;
@@ -180,6 +190,7 @@ fn both_quorums_open_everything(root: &Path, all: &[&Loot]) -> anyhow::Result<()
         })?;
         ensure!(right.is_ok(), "the right guess would be noticed");
     }
+
     out.sort();
     let mut went_in: Vec<_> = RECORDS.iter().map(|(_, _, value)| *value).collect();
     went_in.sort_unstable();

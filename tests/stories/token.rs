@@ -46,6 +46,7 @@ impl Token {
                 "directories.tokendir = {tokens}\nobjectstore.backend = file\nlog.level = ERROR\n"
             ),
         )?;
+
         std::fs::write(folder.join("pin"), "4321-token\n")?;
         let token = Self {
             folder,
@@ -53,6 +54,7 @@ impl Token {
             tools,
         };
         token.initialise()?;
+
         Ok(token)
     }
 
@@ -93,6 +95,7 @@ impl Token {
             .path()
             .join("token.object");
         let mut bytes = std::fs::read(&file)?;
+
         let mark = FLAGS.map(u64::to_be_bytes).concat();
         let at = bytes
             .windows(mark.len())
@@ -102,6 +105,7 @@ impl Token {
         let value: [u8; 8] = bytes[at..at + 8].try_into()?;
         let value = u64::from_be_bytes(value) & !clear | set;
         bytes[at..at + 8].copy_from_slice(&value.to_be_bytes());
+
         Ok(std::fs::write(&file, bytes)?)
     }
 
@@ -163,6 +167,7 @@ async fn story(folder: PathBuf) -> anyhow::Result<()> {
         .await?;
     running.stage.stop(OFF).map_err(failed)?;
     running.stage.stop(HOLDER).map_err(failed)?;
+
     let path = running.root().join(HOLDER).join(format!("{HOLDER}.toml"));
     let data = ApproverConfig::load(&path)?.data;
 
@@ -180,6 +185,7 @@ async fn story(folder: PathBuf) -> anyhow::Result<()> {
         "wrapping = {{ pkcs11 = {{ module = \"{module}\", token = \"bailiwick\", key = \"wrapping\", \
          pin-file = \"{pin}\" }} }}\n"
     );
+
     let config = std::fs::read_to_string(&path)?;
     std::fs::write(&path, format!("{line}{config}"))?;
     running.stage.start_one(HOLDER).map_err(failed)?;
@@ -192,11 +198,14 @@ async fn story(folder: PathBuf) -> anyhow::Result<()> {
     // Remove the token, as for a stolen disk or a machine without its token.
     std::fs::rename(token.folder.join("tokens"), token.folder.join("taken"))?;
     std::fs::create_dir(token.folder.join("tokens"))?;
+
     let (_, text) = token.refused(&path)?;
     ensure!(text.contains("0 tokens have the label bailiwick"), "{text}");
+
     // Another token with the same label does not work, because a new key could not unwrap these
     // keys.
     token.initialise()?;
+
     let (_, text) = token.refused(&path)?;
     ensure!(
         text.contains("0 secret keys on the token have the label wrapping"),
@@ -211,11 +220,13 @@ fn spares_the_last_attempts(token: &Token, config: &Path) -> anyhow::Result<()> 
     const USER_PIN_FINAL_TRY: u64 = 0x2_0000;
     const USER_PIN_LOCKED: u64 = 0x4_0000;
     token.write_pin("0000")?;
+
     let (code, text) = token.refused(config)?;
     ensure!(
         code == Some(5) && text.contains("refused the PIN"),
         "{text}"
     );
+
     let (code, text) = token.refused(config)?;
     ensure!(
         code == Some(5) && text.contains("not tried again"),
@@ -226,11 +237,13 @@ fn spares_the_last_attempts(token: &Token, config: &Path) -> anyhow::Result<()> 
     // trying it.
     token.write_pin("4321-token")?;
     token.set_flags(USER_PIN_FINAL_TRY, 0)?;
+
     let (code, text) = token.refused(config)?;
     ensure!(
         code == Some(5) && text.contains("one more wrong PIN"),
         "{text}"
     );
+
     token.set_flags(USER_PIN_LOCKED, USER_PIN_FINAL_TRY)?;
     let (code, text) = token.refused(config)?;
     ensure!(code == Some(5) && text.contains("is locked"), "{text}");

@@ -47,6 +47,7 @@ impl Backend<'_> {
         queue.extend(earlier.filter(|_| self.random.percent(8)).cloned());
         queue.retain(|event| !self.story.is_overtaken(event));
         self.random.shuffle(&mut queue);
+
         let after_flood = queue.len() * 2 / 3;
         while !queue.is_empty() {
             if let Some((place, count)) = flood.take_if(|_| queue.len() <= after_flood) {
@@ -55,6 +56,7 @@ impl Backend<'_> {
             let size = *self.random.pick(&[1, 10, 30, 40]);
             self.send(&queue.split_off(queue.len().saturating_sub(size)))?;
         }
+
         Ok(())
     }
 
@@ -65,6 +67,7 @@ impl Backend<'_> {
         if batch.is_empty() {
             return Ok(());
         }
+
         let refusals = match self.random.index(10) {
             0..4 => ship(self.cluster, &batch)?,
             4..6 => {
@@ -76,11 +79,13 @@ impl Backend<'_> {
             }
             _ => post(self.cluster, &batch)?,
         };
+
         let is_over_budget = |event: &Event| {
             event
                 .ends_in
                 .is_some_and(|place| self.exhausted.contains(&place))
         };
+
         let world = &mut self.story.world;
         for event in events.iter().filter(|event| is_over_budget(event)) {
             let account = &mut world.accounts[event.account];
@@ -88,16 +93,19 @@ impl Backend<'_> {
             let text = "(this ending was sent over the budget)".to_owned();
             account.history.push((event.at, text));
         }
+
         for (event, reason) in refusals {
             if world.conceals_numbers && event.body["phone"].is_object() {
                 world.accounts[event.account]
                     .unmatched_reports
                     .push(event.at);
             }
+
             let is_allowed = match reason.as_str() {
                 "over_budget" => is_over_budget(event),
                 reason => may_refuse(world, event, reason),
             };
+
             self.tally.require(is_allowed, Class::RefusedEvent, || {
                 let second = Window {
                     from: event.at,
@@ -107,6 +115,7 @@ impl Backend<'_> {
                 format!("{} was refused: {reason}\n{history}", event.body)
             });
         }
+
         Ok(())
     }
 
@@ -148,6 +157,7 @@ fn may_refuse(world: &World, event: &Event, reason: &str) -> bool {
             let results = reply["jurisdictions"].as_array().into_iter().flatten();
             let missed = results.filter(|result| result["status"] != "accepted");
             let causes = missed.map(|result| (&result["jurisdiction"], &result["error"]["code"]));
+
             // A shipper's line gets only one error.
             reply["code"] == "unserved" || causes.eq([(&json!("US"), &json!("unserved"))])
         }
@@ -174,6 +184,7 @@ fn ship<'a>(cluster: &Cluster, batch: &[&'a Event]) -> Result<Vec<Refusal<'a>>> 
         matches!(status, 200 | 422),
         "/v1/ingest answered {status}: {reply}"
     );
+
     let refusals = reply["refusals"].as_array().into_iter().flatten();
     refusals
         .map(|refusal| {
@@ -201,6 +212,7 @@ fn post<'a>(cluster: &Cluster, batch: &[&'a Event]) -> Result<Vec<Refusal<'a>>> 
         if events.is_empty() {
             continue;
         }
+
         let (status, reply) =
             cluster.post_to_edge(path, &json!({"records": bodies}).to_string())?;
         let results = reply["results"]
@@ -215,11 +227,13 @@ fn post<'a>(cluster: &Cluster, batch: &[&'a Event]) -> Result<Vec<Refusal<'a>>> 
             }
         }
     }
+
     for event in batch.iter().filter(|event| event.route == Route::Deletions) {
         let (status, reply) = cluster.post_to_edge("/v1/deletions", &event.body.to_string())?;
         if status != 200 {
             refusals.push((event, reply.to_string()));
         }
     }
+
     Ok(refusals)
 }

@@ -35,6 +35,7 @@ impl Browser {
             path: String::new(),
             page: String::new(),
         };
+
         let mut sessions = SESSIONS.lock().expect("no thread has panicked");
         if let Some(cookies) = sessions.get(person).cloned() {
             browser.cookies = cookies;
@@ -43,6 +44,7 @@ impl Browser {
                 return Ok(browser);
             }
         }
+
         browser.load(&format!("/{person}/sign-in"))?;
         browser.sign("/sign-in")?;
         sessions.insert(person, browser.cookies.clone());
@@ -57,6 +59,7 @@ impl Browser {
             .iter()
             .map(|(name, value)| format!("{name}={value}"))
             .collect();
+
         let (method, content) = body.map_or(("GET", String::new()), |(kind, _)| {
             ("POST", format!("Content-Type: {kind}\r\n"))
         });
@@ -69,11 +72,13 @@ impl Browser {
             &head,
             body.map_or(&[], |(_, bytes)| bytes),
         )?;
+
         let set = response
             .headers("set-cookie")
             .filter_map(|cookie| cookie.split(';').next()?.split_once('='));
         self.cookies
             .extend(set.map(|(name, value)| (name.to_owned(), value.to_owned())));
+
         let next = response
             .headers("location")
             .next()
@@ -124,6 +129,7 @@ impl Browser {
                 "--cut\r\nContent-Disposition: form-data; name=\"{name}\"{file}\r\n\r\n{value}\r\n"
             );
         }
+
         body += "--cut--\r\n";
         let response = self.fetch(
             path,
@@ -176,6 +182,7 @@ impl Browser {
             )
         })?;
         let path = attribute(form, "action").unwrap_or_default();
+
         let mut fields = default_values(form);
         fields.retain(|(name, _)| given.iter().all(|(other, _)| other != name));
         fields.extend(
@@ -186,6 +193,7 @@ impl Browser {
         if form.contains("multipart/form-data") {
             return self.upload(&path, &fields);
         }
+
         let response = self.post(&path, &fields)?;
         self.show(&response)
     }
@@ -258,6 +266,7 @@ fn default_values(form: &str) -> Fields {
             attribute(tag, "type").as_deref(),
             Some("checkbox" | "radio")
         );
+
         match (tag.split_whitespace().next(), name) {
             (Some("input"), Some(name)) if is_chosen || !needs_choice => {
                 fields.push((name, value.unwrap_or_default()))
@@ -275,5 +284,6 @@ fn default_values(form: &str) -> Fields {
             _ => {}
         }
     }
+
     fields
 }

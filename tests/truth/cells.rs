@@ -53,6 +53,7 @@ pub(crate) fn parse_end(text: &str) -> Result<StatedEnd> {
     if text == "no end was reported in this jurisdiction" {
         return Ok(StatedEnd::NotReported);
     }
+
     let mut clauses = text.split("; ");
     let first = clauses.next().unwrap_or(text);
     let mut ended_by = None;
@@ -69,6 +70,7 @@ pub(crate) fn parse_end(text: &str) -> Result<StatedEnd> {
             ended_by = Some(time::parse(bound.trim_end_matches(" at the latest"))?);
         }
     }
+
     let again = "the account confirmed a number again on ";
     for (before, after, cause) in [
         (again, " (may be forged)", Doubt::MayHaveMoved),
@@ -92,6 +94,7 @@ pub(crate) fn parse_end(text: &str) -> Result<StatedEnd> {
             });
         }
     }
+
     Ok(match text.strip_prefix("at least ") {
         Some(at) => StatedEnd::AtLeast(time::parse(at)?),
         None => StatedEnd::At(time::parse(text)?),

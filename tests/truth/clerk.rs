@@ -116,6 +116,7 @@ impl Clerk<'_> {
                 ""
             },
         ];
+
         let is_reached = self.order.place(&request.place).is_ok();
         let answers: String = CHECKLIST
             .lines()
@@ -123,6 +124,7 @@ impl Clerk<'_> {
             .collect();
         let checklist = format!("--checklist {}", self.write("checklist", &answers)?);
         let mut reviewers = vec!["emil", "dora", "ben", "anna"];
+
         let mut awaits_consent = self.is_notified();
         loop {
             match self.state_after(request, &passing)?.as_str() {
@@ -225,6 +227,7 @@ impl Clerk<'_> {
         } else {
             "tribunal-paris"
         };
+
         for (field, value) in [
             ("forum", order.forum.to_owned()),
             ("authority", court.to_owned()),
@@ -236,6 +239,7 @@ impl Clerk<'_> {
         ] {
             document[field] = value.into();
         }
+
         let mut scope = json!({
             "subjects": order.targets.iter().map(Target::subject).collect::<Vec<_>>(),
             "kinds": if order.asks_for_logins { json!(["phone", "ip"]) } else { json!(["phone"]) },
@@ -245,12 +249,14 @@ impl Clerk<'_> {
             (scope["from"], scope["to"]) =
                 (iso(order.window.from).into(), iso(order.window.to).into());
         }
+
         if let Some(last) = order.last_address {
             scope["last_address"] = true.into();
             if let Some(end) = last.day_end {
                 scope["day_end"] = iso(end).into();
             }
         }
+
         let connections: Vec<Value> = order
             .targets
             .iter()
@@ -262,6 +268,7 @@ impl Clerk<'_> {
         if !connections.is_empty() {
             scope["connections"] = connections.into();
         }
+
         document["scope"] = scope;
         let unsigned = self.write("unsigned", &document.to_string())?;
         let signed = self.file("json");
@@ -269,6 +276,7 @@ impl Clerk<'_> {
             "intake-1",
             &format!("order sign {unsigned} --key dev/keys/officer-{court}.key --out {signed}"),
         )?;
+
         let findings = self.write("findings", FINDINGS)?;
         let options = format!("--recipient dev/keys/desk-1.card.toml --findings {findings}");
         Ok((signed, options))
@@ -296,6 +304,7 @@ impl Clerk<'_> {
                 "these searches were entered: {searches:?}"
             );
         }
+
         for search in &searches {
             if self.review_search(search)? {
                 let file = self.file(&format!("{}.found", search.place));
@@ -303,7 +312,9 @@ impl Clerk<'_> {
                 found += &format!(" --found {file}");
             }
         }
+
         let mut command = format!("order enter {signed} {options} {found} --cap 1000");
+
         // A search among no records leaves no file, so only the order's accounts remain.
         let is_fruitless = self.order.needs_search() && found.is_empty();
         for target in self.order.targets.iter().filter(|_| is_fruitless) {
@@ -311,6 +322,7 @@ impl Clerk<'_> {
                 command += &format!(" --subject {name}");
             }
         }
+
         let (entered, choices) = if is_fruitless && !command.contains("--subject") {
             (Vec::new(), Choices::new())
         } else {
@@ -321,6 +333,7 @@ impl Clerk<'_> {
         if self.order.is_refused {
             return self.refuse(&entered, &signed);
         }
+
         let mut opened = Vec::new();
         let mut packages = Vec::new();
         for request in &entered {
@@ -329,6 +342,7 @@ impl Clerk<'_> {
                 opened.push(request);
             }
         }
+
         let whole = format!("--order {signed} --whole-order {found}");
         let letter = match opened.split_first() {
             Some((first, others)) => self.letter_with_records(first, others, &whole)?,
@@ -337,6 +351,7 @@ impl Clerk<'_> {
                 self.letter(any.context("nothing was entered")?, &whole, "pdf")?
             }
         };
+
         Ok(Answer {
             packages,
             letter,
@@ -367,10 +382,12 @@ impl Clerk<'_> {
                 _ => {}
             }
         }
+
         let early_letter = Some(self.letter(any, &whole, "early.pdf")?);
         for request in waiting {
             self.refuse_request(request)?;
         }
+
         Ok(Answer {
             packages: Vec::new(),
             letter: self.letter(any, &whole, "pdf")?,
@@ -395,6 +412,7 @@ impl Clerk<'_> {
                 .split("subject ")
                 .nth(1)
                 .and_then(|rest| rest.get(..16));
+
             match person {
                 Some(person) if entered.is_empty() && reason.contains("--person") => {
                     let mut subjects = self.order.targets.iter().map(Target::subject);
@@ -414,6 +432,7 @@ impl Clerk<'_> {
                 _ => return Ok((entered, choices)),
             }
         }
+
         bail!("`{command}` still asks for a person")
     }
 

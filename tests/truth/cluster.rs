@@ -88,12 +88,14 @@ impl Cluster {
         let is_free = |first: &u16| {
             (*first..first + PORTS).all(|port| TcpListener::bind(("127.0.0.1", port)).is_ok())
         };
+
         // Several test programs may search at once, so each starts at another place.
         let places = FREE_PORTS.step_by(PORTS.into());
         let skipped = std::process::id() as usize % places.len();
         let port = port
             .or_else(|| places.clone().skip(skipped).chain(places).find(is_free))
             .context("no free ports")?;
+
         let mut folder = tempfile::tempdir()?;
         folder.disable_cleanup(std::env::var_os("BAILIWICK_TESTS_KEEP").is_some());
         let clock = Clock::starting_at(folder.path().join("clock"), now)?;
@@ -106,6 +108,7 @@ impl Cluster {
             folder,
         };
         cluster.wait_until_ready()?;
+
         Ok(cluster)
     }
 
@@ -179,6 +182,7 @@ impl Cluster {
             vault.wait()?;
             return Ok(());
         }
+
         let config = format!("{name}.toml");
         let own_folder = self.folder.path().canonicalize()?;
         let folder = |process: Pid| PathBuf::from(format!("/proc/{}", process.as_raw_nonzero()));
@@ -193,6 +197,7 @@ impl Cluster {
             })
             .with_context(|| format!("{name} is not running"))?;
         kill_process(vault, Signal::KILL)?;
+
         wait_for(|| Ok((!folder(vault).exists()).then_some(())))
     }
 
@@ -227,6 +232,7 @@ impl Cluster {
             .lock()
             .expect("no panic holds it")
             .insert(name.to_owned(), service);
+
         Ok(())
     }
 
@@ -247,6 +253,7 @@ impl Cluster {
             .current_dir(self.folder.path())
             .stdin(Stdio::null())
             .output()?;
+
         Ok(Output {
             is_success: output.status.success(),
             stdout: String::from_utf8(output.stdout)?,
@@ -269,6 +276,7 @@ impl Cluster {
         for authority in CertificateDer::pem_file_iter(self.path("dev/tls/authority.pem"))? {
             roots.add(authority?)?;
         }
+
         let chain = CertificateDer::pem_file_iter(self.path("dev/tls/backend-1.pem"))?
             .collect::<Result<_, _>>()?;
         let key = PrivateKeyDer::from_pem_file(self.path("dev/tls/backend-1.key"))?;
@@ -279,10 +287,12 @@ impl Cluster {
                 .with_root_certificates(roots)
                 .with_client_auth_cert(chain, key)?,
         );
+
         let head = format!(
             "{method} {path} HTTP/1.1\r\nHost: 127.0.0.1\r\nContent-Type: application/json\r\n"
         );
         let mut last_reply = String::new();
+
         wait_for(|| {
             let tls = rustls::ClientConnection::new(config.clone(), "127.0.0.1".try_into()?)?;
             let response = exchange(
@@ -295,6 +305,7 @@ impl Cluster {
                 last_reply = text;
                 return Ok(None);
             }
+
             Ok(Some((
                 response.status,
                 serde_json::from_str(&text).context(text)?,
@@ -380,6 +391,7 @@ pub(crate) fn exchange(mut stream: impl Read + Write, head: &str, body: &[u8]) -
         body.len()
     );
     stream.write_all(&[head.as_bytes(), body].concat())?;
+
     let mut bytes = Vec::new();
     stream.read_to_end(&mut bytes)?;
     let end = find(&bytes, b"\r\n\r\n").context("the response has no head")?;
@@ -391,6 +403,7 @@ pub(crate) fn exchange(mut stream: impl Read + Write, head: &str, body: &[u8]) -
         .context("the response has no status")?
         .parse()?;
     let mut response = Response { status, head, body };
+
     if response
         .headers("transfer-encoding")
         .any(|coding| coding == "chunked")
@@ -403,5 +416,6 @@ pub(crate) fn exchange(mut stream: impl Read + Write, head: &str, body: &[u8]) -
             rest = &rest[line + length + 4..];
         }
     }
+
     Ok(response)
 }

@@ -47,6 +47,7 @@ impl Twins {
             key: key(keyed(&key(&secret), "record", "edge-1").as_ref()),
             unused: HashMap::new(),
         };
+
         let mut pair = None;
         for (place, prefix) in COUNTRIES {
             for number in (0..CANDIDATES).map(|index| format!("{prefix}{index:06}")) {
@@ -55,6 +56,7 @@ impl Twins {
                 pair = pair.or(other.map(|other| [other, number]));
             }
         }
+
         let at = iso(cluster.clock.now());
         let mut statuses = Vec::new();
         for number in pair.into_iter().flatten() {
@@ -63,6 +65,7 @@ impl Twins {
                 json!({"account": "twins", "phone": {"number": number, "confirmed_at": at}});
             statuses.push(cluster.post_to_edge("/v1/record", &record.to_string())?.0);
         }
+
         ensure!(statuses.last() == Some(&200), "two twins got {statuses:?}");
         Ok(twins)
     }
@@ -111,6 +114,7 @@ fn replace_number(story: &mut Story, old: &str, new: &str) {
             *text = text.replace(old, new);
         }
     }
+
     for event in &mut story.events {
         for pointer in ["/phone/number", "/number"] {
             if let Some(number) = event.body.pointer_mut(pointer)

@@ -51,6 +51,7 @@ pub(crate) fn upgrade_backend(story: &mut Story, twins: &Twins) {
             event.body["id"] = random.uuid().into();
         }
     }
+
     let mut confirmations = story.events.clone();
     confirmations.retain(|event| confirmed_number(event).is_some());
     let accounts = &mut story.world.accounts;
@@ -58,6 +59,7 @@ pub(crate) fn upgrade_backend(story: &mut Story, twins: &Twins) {
         event.route != Route::Endings
             || upgrade_ending(event, &confirmations, &mut accounts[event.account])
     });
+
     for (index, account) in accounts.iter_mut().enumerate() {
         let is_tagged = |at| {
             let mut own = confirmations.iter().filter(|event| event.account == index);
@@ -68,6 +70,7 @@ pub(crate) fn upgrade_backend(story: &mut Story, twins: &Twins) {
             .iter()
             .flat_map(|holding| divide(holding, is_tagged))
             .collect();
+
         let mut tagged = account.holdings.clone();
         tagged.retain(|holding| holding.is_tagged);
         for own in account.holdings.iter_mut().filter(|own| own.is_tagged) {
@@ -85,6 +88,7 @@ fn upgrade_ending(ending: &mut Event, confirmations: &[Event], account: &mut Acc
     let at = ending.at;
     let mut earlier = confirmations.to_vec();
     earlier.retain(|event| event.account == ending.account && event.at < at);
+
     let is_after_change = account
         .holdings
         .iter()
@@ -96,12 +100,14 @@ fn upgrade_ending(ending: &mut Event, confirmations: &[Event], account: &mut Acc
     let Some(number) = digits(&ending.body["number"]) else {
         return true;
     };
+
     let named = earlier
         .iter()
         .rfind(|event| confirmed_number(event).as_ref() == Some(&number));
     if is_early(ending) && named.is_none_or(is_early) && earlier.last().is_none_or(is_early) {
         return true;
     }
+
     let id = named.map_or(Value::Null, |event| event.body["id"].clone());
     let is_sent = !id.is_null() || !is_after_change;
     account.history.push((
@@ -111,10 +117,12 @@ fn upgrade_ending(ending: &mut Event, confirmations: &[Event], account: &mut Acc
     if ending.body["residence"].is_null() {
         ending.body["residence"] = ending.ends_in.into();
     }
+
     ending.body["id"] = id;
     if let Some(fields) = ending.body.as_object_mut() {
         fields.retain(|name, value| name != "number" && !value.is_null());
     }
+
     is_sent
 }
 

@@ -18,6 +18,7 @@ struct Court<'a> {
 /// Returns the orders about a world. The users of `changed_today` have acted during the test.
 pub(crate) fn invent(story: &Story, changed_today: &[usize], random: &mut Random) -> Vec<Order> {
     let mut court = Court { story, random };
+
     // Two consecutive seeds leave the period empty in every way, on paper and in a signed order.
     let is_odd = story.seed % 2 == 1;
     let mut orders = vec![
@@ -27,6 +28,7 @@ pub(crate) fn invent(story: &Story, changed_today: &[usize], random: &mut Random
         court.about_last_addresses(!is_odd),
         court.without_any_time(is_odd),
     ];
+
     // With searches abroad, most orders take twice as many reviews.
     if story.world.searches_abroad {
         orders.push(match court.random.percent(60) {
@@ -51,11 +53,13 @@ pub(crate) fn invent(story: &Story, changed_today: &[usize], random: &mut Random
             court.about_known_limits(),
         ]);
     }
+
     for (index, order) in orders.iter_mut().enumerate() {
         order.reference = format!("{}/{index}/26", story.seed);
         court.add_hard_accounts(order);
         court.choose_zone(order, index + story.seed as usize);
     }
+
     orders.retain(|order| !order.targets.is_empty());
     orders
 }
@@ -76,15 +80,18 @@ pub(crate) fn invent_about(
         targets: names.map(Target::Account).collect(),
         ..court.order(Window { from, to })
     };
+
     let (from, length) = match story.seed % 2 {
         0 => (to - 10 * MINUTE, 10 * MINUTE),
         _ => (story.moments[2], 3 * DAY),
     };
+
     let to = from + length;
     let mut by_number = court.order(Window { from, to });
     let holdings = accounts.iter().flat_map(|account| &account.holdings);
     let numbers = holdings.map(|holding| Target::Number(holding.number.clone()));
     court.fill(&mut by_number, numbers.collect(), 10);
+
     [("accounts", by_account), ("numbers", by_number)].map(|(name, order)| Order {
         reference: format!("{}/{name}/26", story.seed),
         offset: german_offset(order.issued_at),
@@ -103,6 +110,7 @@ impl Court<'_> {
             .last_address
             .is_some_and(|last| last.day_end.is_some());
         order.offset = *self.random.pick(if is_east { &east } else { &west });
+
         if has_day || !has_only_date && self.random.percent(50) {
             order.offset = german_offset(order.issued_at);
         } else if has_only_date {
@@ -116,6 +124,7 @@ impl Court<'_> {
                     -time
                 };
             }
+
             order.issued_at -= (order.issued_at + order.offset) % DAY;
             if let Some(last) = &mut order.last_address {
                 last.day_end = Some(order.issued_at + DAY);
@@ -129,6 +138,7 @@ impl Court<'_> {
         if !order.is_current {
             return;
         }
+
         let world = &self.story.world;
         let mut others: Vec<&Account> = world
             .accounts
@@ -136,6 +146,7 @@ impl Court<'_> {
             .filter(|account| !order.names(account))
             .collect();
         self.random.shuffle(&mut others);
+
         let newest = |account: &Account, place| {
             let logins = account
                 .logins
@@ -143,6 +154,7 @@ impl Court<'_> {
                 .filter(|login| login.place == place && order.covers(world, account, login));
             logins.map(|login| login.at).max()
         };
+
         let has_left = |account: &Account| {
             newest(account, "DE").is_some_and(|at| Some(at) < newest(account, "FR"))
         };
@@ -152,11 +164,13 @@ impl Court<'_> {
                     .current()
                     .is_some_and(|held| order.places.contains(&held.place))
         };
+
         let (abroad, mut hard): (Vec<&Account>, Vec<&Account>) =
             others.into_iter().partition(|account| has_left(account));
         hard.retain(|account| is_reused(account));
         hard.truncate(3);
         hard.extend(abroad.first());
+
         let ordinary = order.targets.iter_mut().filter(|target| {
             world
                 .account(&target.subject())
@@ -174,6 +188,7 @@ impl Court<'_> {
         } else {
             &["DE"]
         };
+
         Order {
             reference: String::new(),
             issued_at: self.story.world.during(next).from - HOUR,
@@ -229,6 +244,7 @@ impl Court<'_> {
                 .iter()
                 .all(|holding| holding.place != forum)
         });
+
         let written = chosen.iter().take(count).map(|index| {
             let name = &all[*index].name;
             Target::Account(match self.random.index(25) {
@@ -263,6 +279,7 @@ impl Court<'_> {
             .iter()
             .map(|index| accounts[*index].name.clone());
         order.targets.extend(names.map(Target::Account));
+
         let others = if self.random.percent(50) {
             self.numbers_around(order.window)
         } else {
@@ -279,6 +296,7 @@ impl Court<'_> {
             last_address: Some(LastAddress { day_end: None }),
             ..self.order_without_period(is_typed)
         };
+
         let now = self.story.world.now;
         match self.random.index(4) {
             0 | 1 => {
@@ -297,6 +315,7 @@ impl Court<'_> {
                 self.fill(&mut order, numbers, 3);
             }
         }
+
         let accounts = self.accounts(10, "DE", &[]);
         self.fill(&mut order, accounts, 10);
         order
@@ -345,6 +364,7 @@ impl Court<'_> {
             asks_for_logins: true,
             ..self.order(Window { from, to })
         };
+
         let mut candidates = Vec::new();
         for account in &world.accounts {
             let holdings = account.holdings.iter().filter(|holding| {
@@ -356,6 +376,7 @@ impl Court<'_> {
             });
             candidates.extend(holdings.map(|holding| Target::Number(holding.number.clone())));
         }
+
         self.fill(&mut order, candidates, 10);
         order
     }
@@ -385,6 +406,7 @@ impl Court<'_> {
                 false => Target::Account(account.name.clone()),
             }));
         }
+
         self.fill(&mut order, candidates, 10);
         order
     }
@@ -393,6 +415,7 @@ impl Court<'_> {
     /// two.
     fn fill(&mut self, order: &mut Order, mut candidates: Vec<Target>, count: usize) {
         self.random.shuffle(&mut candidates);
+
         // One target of each kind comes first, so that rare kinds are in many orders.
         let world = &self.story.world;
         let mut seen = BTreeMap::<_, usize>::new();
@@ -401,6 +424,7 @@ impl Court<'_> {
             *count += 1;
             *count
         });
+
         let mut choices = 0;
         for target in candidates {
             let is_choice = order.may_need_choice(world, &target);
@@ -457,6 +481,7 @@ impl Court<'_> {
                     3 => ((login.at - 3).max(rush.start), 1),
                     _ => (login.at, 1),
                 };
+
                 let at = Some(Window {
                     from,
                     to: from + length,
@@ -468,6 +493,7 @@ impl Court<'_> {
                     5..7 => (login.port, None),
                     _ => (login.port, at),
                 };
+
                 let mut uses = vec![Use { port, at }];
                 if port.is_some() && port != unused && self.random.percent(15) {
                     let other = rush
@@ -481,6 +507,7 @@ impl Court<'_> {
                         }),
                     });
                 }
+
                 Target::Address {
                     address: login.address,
                     uses,
@@ -501,6 +528,7 @@ impl Court<'_> {
             asks_for_logins: self.random.percent(60),
             ..self.order(window)
         };
+
         let mut candidates = self.addresses(rush);
         if is_current {
             order = self.order_without_period(is_typed);
@@ -510,6 +538,7 @@ impl Court<'_> {
             order.targets = self.accounts(2, "DE", &[]);
             candidates.extend(self.numbers_around(order.window));
         }
+
         // If nobody had the order's port, the letter must not count a moved user as two.
         let world = &self.story.world;
         let counted = candidates
@@ -524,6 +553,7 @@ impl Court<'_> {
                 }],
             });
         }
+
         self.fill(&mut order, candidates, 10);
         order
     }
@@ -577,11 +607,13 @@ impl Order {
                 })
             })
         };
+
         let links: Vec<Link> = world
             .accounts
             .iter()
             .flat_map(|account| self.all_links(world, account, target))
             .collect();
+
         [
             possible.len() > 1,
             self.is_in_two_places(world, target),

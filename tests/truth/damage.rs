@@ -75,12 +75,14 @@ impl<'a> BadDisk<'a> {
             })
             .with_context(|| format!("{} never noticed the damage in {}", self.vault, group.0))?;
         }
+
         for group in [GERMANY, FRANCE] {
             wait_for(|| {
                 Ok((self.has_logged(group, REPAIRED)? && self.is_sound(group)?).then_some(()))
             })
             .with_context(|| format!("{} never repaired the damage in {}", self.vault, group.0))?;
         }
+
         Ok(())
     }
 

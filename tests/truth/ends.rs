@@ -67,6 +67,7 @@ pub(crate) fn ends_so(
         else {
             return false;
         };
+
         return match cause {
             Doubt::MayBeForged => holding.forged_end.is_some() && at == forged,
             Doubt::MayHaveMoved => holding.forged_move.is_some() && at == forged,
@@ -79,14 +80,17 @@ pub(crate) fn ends_so(
             Doubt::Unmatched => may_be_doubted(world, account, holding, cause, at),
         };
     }
+
     if stops_at_erased_record(world, account, holding, stated) {
         return true;
     }
+
     let mut later = account
         .holdings
         .iter()
         .filter(|later| later.start() > holding.start());
     let next = later.clone().next();
+
     // An answer states whole minutes, so it need not show a break within one.
     let resumed = later.find(|later| {
         (&later.number, later.place) == (&holding.number, holding.place)
@@ -98,6 +102,7 @@ pub(crate) fn ends_so(
     {
         return true;
     }
+
     let is_unprovable = world.proof_of_move(account, holding).is_none();
     match (holding.end, stated) {
         (
@@ -164,6 +169,7 @@ fn may_be_doubted(
 ) -> bool {
     let is_in = |times: &[Time]| times.iter().any(|time| minute(*time) == at);
     let is_end = minute(holding.until()) == at;
+
     // Once the record of a move is gone, any later report can seem to concern this holding.
     let is_after_move = matches!(holding.end, End::Moved(moved) if moved < at)
         && world.proof_of_move(account, holding).is_none();

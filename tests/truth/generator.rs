@@ -123,8 +123,10 @@ pub(crate) fn generate(seed: u64, now: Time, searches_abroad: bool, random: &mut
         .map(|_| minute(yesterday - random.between(0, 170 * DAY)))
         .collect();
     moments[0] -= moments[0] % DAY;
+
     // The new pseudonym keys are in use in this minute.
     moments[1] = now - 55 * MINUTE;
+
     // The retention of this minute passes between the first delivery and the orders.
     moments[3] = minute(now - KEPT_IN_DE - random.between(2 * HOUR, DAY));
     let mut generator = Generator {
@@ -146,12 +148,15 @@ pub(crate) fn generate(seed: u64, now: Time, searches_abroad: bool, random: &mut
         numbers_issued: 0,
         residences: Vec::new(),
     };
+
     for _ in 0..ACCOUNTS {
         generator.add_life(yesterday);
     }
+
     for moment in 0..4 {
         generator.add_rush(moment);
     }
+
     generator.add_other_logins(yesterday);
     generator.choose_preserved();
     generator.story
@@ -165,17 +170,20 @@ impl Generator<'_> {
             1 => self.random.uuid().to_uppercase(),
             _ => format!("user-{}-{account}", self.story.seed),
         };
+
         self.story.world.accounts.push(Account {
             has_two_spellings: !name.starts_with("user-") && self.random.percent(40),
             name,
             ..Account::default()
         });
         self.residences.push(Vec::new());
+
         let in_germany = if self.story.world.searches_abroad {
             60
         } else {
             80
         };
+
         let mut life = Life {
             account,
             place: if self.random.percent(in_germany) {
@@ -187,6 +195,7 @@ impl Generator<'_> {
             names_custody: self.random.percent(50),
             record_id: None,
         };
+
         let mut episodes = vec![yesterday - self.random.between(100 * DAY, 6 * 365 * DAY)];
         for _ in 0..self.random.between(0, 6) {
             episodes.push(match self.random.index(10) {
@@ -195,6 +204,7 @@ impl Generator<'_> {
                 _ => yesterday - self.random.between(0, 3 * 365 * DAY),
             });
         }
+
         episodes.sort_unstable();
         let mut at = 0;
         for episode in episodes {
@@ -215,6 +225,7 @@ impl Generator<'_> {
             self.take_number(life, at);
             return at;
         };
+
         let abroad = if life.place == "DE" { "FR" } else { "DE" };
         match self.random.index(100) {
             0..28 => self.take_number(life, at),
@@ -254,10 +265,12 @@ impl Generator<'_> {
                     to: at + 1,
                 });
                 self.residences[life.account].push((at, None));
+
                 let body = json!({"deleted_at": self.write_time(at)});
                 self.report(life.account, at, Route::Deletions, "deletion", body);
             }
         }
+
         at
     }
 
@@ -289,17 +302,20 @@ impl Generator<'_> {
                     })
             })
         };
+
         let pool = if self.random.percent(30) {
             &accounts[life.account..]
         } else {
             &accounts[..]
         };
+
         let used: Vec<&String> = pool
             .iter()
             .flat_map(|account| account.holdings.iter().rev().take(2))
             .map(|holding| &holding.number)
             .filter(|number| number.starts_with(prefix) && is_available(number))
             .collect();
+
         let chance = if is_latecomer(life.account) { 90 } else { 25 };
         let number = if !used.is_empty() && self.random.percent(chance) {
             (*self.random.pick(&used)).clone()
@@ -312,6 +328,7 @@ impl Generator<'_> {
                 self.numbers_issued
             )
         };
+
         let is_reported = !is_latecomer(life.account) && self.random.percent(65);
         for other in 0..life.account {
             if let Some(holding) = self
@@ -329,11 +346,13 @@ impl Generator<'_> {
                 }
             }
         }
+
         self.confirm(life, &number, at);
     }
 
     fn confirm(&mut self, life: &mut Life, number: &str, at: Time) {
         let place = life.place;
+
         // A backend may name the former custody with every number.
         let former = self.story.world.accounts[life.account].holdings.last();
         let former = former
@@ -351,20 +370,24 @@ impl Generator<'_> {
                         End::Moved(at)
                     };
                 }
+
                 let stored = if is_latecomer(life.account) {
                     Stage::Late
                 } else {
                     Stage::Present
                 };
+
                 let holdings = &mut self.story.world.accounts[life.account].holdings;
                 holdings.push(Holding::new(number, place, at, stored));
             }
         }
+
         self.residences[life.account].push((at, Some(place)));
         let mut body = json!({"phone": {"number": self.write_number(number), "confirmed_at": self.write_time(at)}});
         if life.states_residence {
             body["residence"] = place.into();
         }
+
         life.record_id = self.random.percent(30).then(|| self.random.uuid());
         let mut text = format!("confirms {number} in {place}");
         if let Some(id) = &life.record_id {
@@ -375,6 +398,7 @@ impl Generator<'_> {
             body["former_custody"] = former.into();
             text += &format!(", formerly in {former}");
         }
+
         let event = self.report(life.account, at, Route::Records, &text, body);
         event.ends_in = former.filter(|former| *former != place);
     }
@@ -437,9 +461,11 @@ impl Generator<'_> {
         } else {
             Stage::History
         };
+
         let owner = &mut world.accounts[account];
         body["account"] = owner.spelling(body["ip"].is_object()).into();
         owner.history.push((at, format!("{text} [{stage:?}]")));
+
         let index = self.story.events.len();
         self.story.events.push(Event {
             account,
@@ -449,6 +475,7 @@ impl Generator<'_> {
             ends_in: None,
             body,
         });
+
         &mut self.story.events[index]
     }
 
@@ -469,6 +496,7 @@ impl Generator<'_> {
             })
             .collect();
         self.random.shuffle(&mut chosen);
+
         // UUIDs come first, because they can be written in the other letter case.
         chosen.sort_by_key(|index| {
             let account = &world.accounts[*index];
@@ -477,6 +505,7 @@ impl Generator<'_> {
                 account.name.starts_with("user-"),
             )
         });
+
         // The second one moves before its deletion, and the hold must keep the number that it had.
         let has_old_number = |index: &usize| {
             let current = world.accounts[*index].current();
@@ -485,6 +514,7 @@ impl Generator<'_> {
         if let Some(offset) = chosen.iter().skip(1).position(has_old_number) {
             chosen.swap(1, 1 + offset);
         }
+
         chosen.truncate(PRESERVED);
         for event in events.iter_mut() {
             let account = &world.accounts[event.account];
@@ -499,6 +529,7 @@ impl Generator<'_> {
                 event.stage = Stage::History;
             }
         }
+
         self.story.preserved = chosen;
     }
 
@@ -510,6 +541,7 @@ impl Generator<'_> {
             } else {
                 0xbeef
             };
+
             return Ipv6Addr::new(
                 0x2001,
                 0xdb8,
@@ -522,6 +554,7 @@ impl Generator<'_> {
             )
             .into();
         }
+
         let [a, b, c] = [[203, 0, 113], [198, 51, 100]][index % 3];
         IpAddr::from([a, b, c, 1 + index as u8 / 3])
     }
@@ -531,6 +564,7 @@ impl Generator<'_> {
         let addresses: Vec<IpAddr> = (0..12).map(|index| self.address(index)).collect();
         let mut users: Vec<usize> = (0..ACCOUNTS).collect();
         self.random.shuffle(&mut users);
+
         for address in &addresses {
             let mut ports = Vec::new();
             let sharing =
@@ -539,14 +573,17 @@ impl Generator<'_> {
             for account in users.split_off(users.len().saturating_sub(sharing)) {
                 for _ in 0..self.random.between(1, 2) {
                     let fresh = self.random.between(1024, 65_535) as u16;
+
                     // A carrier gives a port to another subscriber soon afterwards.
                     let is_reused = !ports.is_empty() && self.random.percent(25);
                     ports.push(if is_reused { ports[0] } else { fresh });
+
                     let has_port = self.random.percent(if address.is_ipv4() { 92 } else { 50 });
                     let spread = *self.random.pick(&[59, 59, 599]);
                     let at = start + self.random.between(0, spread);
                     let port = ports.last().copied().filter(|_| has_port);
                     self.log_in(account, *address, port, at);
+
                     // A stranger has the port soon or much later, or a late record says so.
                     let (stranger, delay) = match self.random.index(12) {
                         0 => (self.random.index(ACCOUNTS), self.random.between(1, 8)),
@@ -561,6 +598,7 @@ impl Generator<'_> {
                 }
             }
         }
+
         // A user who moves keeps the address, so two jurisdictions have it for one account.
         for account in 0..ACCOUNTS {
             let moved = self.residences[account].windows(2).find_map(|pair| {
@@ -578,6 +616,7 @@ impl Generator<'_> {
                 );
             }
         }
+
         self.story.rushes.push(Rush { start, addresses });
     }
 
@@ -589,6 +628,7 @@ impl Generator<'_> {
                     1 => yesterday - self.random.between(HOUR, 2 * 365 * DAY),
                     _ => yesterday - self.random.between(HOUR, 170 * DAY),
                 };
+
                 let index = 12 + self.random.index(30);
                 let port = self
                     .random
@@ -596,6 +636,7 @@ impl Generator<'_> {
                     .then(|| self.random.between(1024, 65_535) as u16);
                 self.log_in(account, self.address(index), port, at);
             }
+
             if self.story.world.accounts[account].has_two_spellings {
                 let at = self.story.world.now - 5 * MINUTE;
                 self.log_in(account, self.address(12), None, at);
@@ -615,6 +656,7 @@ impl Generator<'_> {
         if logins.iter().any(|login| login.at == at) {
             return;
         }
+
         let login = Login {
             address,
             port,
@@ -627,14 +669,17 @@ impl Generator<'_> {
             place,
             stored: Stage::default(),
         };
+
         let mut body = login.report(self.write_time(at));
         let text = format!("uses {body}");
+
         // A server that listens on both protocols logs an IPv4 address in the form of IPv6.
         if let IpAddr::V4(address) = address
             && self.random.percent(15)
         {
             body["ip"]["address"] = json!(address.to_ipv6_mapped());
         }
+
         let stored = self.report(account, at, Route::Records, &text, body).stage;
         let logins = &mut self.story.world.accounts[account].logins;
         logins.push(Login { stored, ..login });

@@ -66,17 +66,20 @@ pub(crate) fn send<'a>(
         if events.is_empty() {
             continue;
         }
+
         let file = format!("import-{}.csv", random.next());
         fs::write(cluster.path(&file), table(columns, &events))?;
         let output = cluster.run("backend-1", &format!("record import {file} {option}"))?;
         let refused = fs::read_to_string(cluster.path(&format!("{file}.refused.csv")));
         ensure!(output.is_success || refused.is_ok(), "{}", output.stderr);
+
         for row in refused.unwrap_or_default().lines().skip(1) {
             let (line, reason) = read_refusal(row).with_context(|| format!("in the row {row}"))?;
             // The first line is the heading.
             refusals.push((events[line - 2], reason));
         }
     }
+
     Ok(refusals)
 }
 

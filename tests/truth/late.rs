@@ -21,11 +21,13 @@ impl Backend<'_> {
             .filter(|index| may_end_late(world, &world.accounts[*index]))
             .collect();
         self.random.shuffle(&mut candidates);
+
         // A number that a late record gives to another account comes first.
         candidates.sort_by_key(|index| world.accounts[*index].current().is_some());
         let mut events = Vec::new();
         for index in candidates.into_iter().take(LATE_ENDS) {
             let mut moment = *self.random.pick(&self.story.moments);
+
             // In half of the worlds, the ends are dated further back than the retention if they can be.
             if self.story.seed % 4 < 2 {
                 moment -= KEPT_IN_DE;
@@ -34,15 +36,18 @@ impl Backend<'_> {
                 continue;
             };
             holding.has_late_end = true;
+
             holding.has_separate_end = self.story.events.iter().any(|event| {
                 (event.account, event.at, event.stage)
                     == (index, holding.last_confirmation(), Stage::History)
                     && event.body["phone"].is_object()
             });
+
             let at = match std::mem::take(&mut holding.end) {
                 End::Unreported(at) => at,
                 _ => moment.max(holding.last_confirmation() + 2 * MINUTE),
             };
+
             events.push(match *self.random.pick(&[None, Some("DE"), Some("FR")]) {
                 None => self.end_number(index, at),
                 Some(place) => {
@@ -51,6 +56,7 @@ impl Backend<'_> {
                 }
             });
         }
+
         self.send(&events)
     }
 

@@ -86,6 +86,7 @@ pub(crate) fn check(
         records: Vec::new(),
         marks: Vec::new(),
     };
+
     let mut is_partial = false;
     for block in pdf::read(letter)? {
         match block {
@@ -104,6 +105,7 @@ pub(crate) fn check(
                 .with_context(|| format!("in the row {row:?}"))?,
         }
     }
+
     reader.check_prose()?;
     let Reader {
         results, records, ..
@@ -120,6 +122,7 @@ pub(crate) fn check(
         };
         records.iter().map(describe).collect()
     };
+
     let printed = facts(&records);
     let filed = facts(enclosed);
     let differing: Vec<&String> = printed.symmetric_difference(&filed).collect();
@@ -128,10 +131,12 @@ pub(crate) fn check(
     if !judge.order.is_refused {
         judge.check_records(&records, &results.links, &results.places);
     }
+
     results.require_reservations(judge, enclosed)?;
     if !matches!(kind, Kind::Package(_)) {
         results.require_results(judge, is_partial);
     }
+
     Ok(())
 }
 
@@ -209,12 +214,14 @@ impl<'b> Reader<'_, 'b> {
                 until: times.next().transpose()?,
             };
         }
+
         if let Some(date) = line.strip_prefix("Order issued on ") {
             self.judge.check_date(date);
         }
         let Some((label, value)) = line.split_once(": ") else {
             return Ok(());
         };
+
         match label {
             "Period considered (UTC)" => self.check_period(value)?,
             "Account" => self.account = joined(value),
@@ -252,6 +259,7 @@ impl<'b> Reader<'_, 'b> {
             }
             _ => {}
         }
+
         Ok(())
     }
 
@@ -285,6 +293,7 @@ impl<'b> Reader<'_, 'b> {
                     (Some(_), Some(first)) => first.fact.value(),
                     _ => joined(address),
                 };
+
                 let (at, clock_error) = parse_login_time(at)?;
                 let fact = Fact::Login {
                     address: address.parse()?,
@@ -295,6 +304,7 @@ impl<'b> Reader<'_, 'b> {
                     event: event.to_owned(),
                 };
                 self.add_record(fact, false, stored, text)?;
+
                 count.map_or(Ok(()), |count| self.check_stretch(count.parse()?))
             }
             ("Time (UTC)", &[at, port, event, comparison]) => {
@@ -323,10 +333,13 @@ impl<'b> Reader<'_, 'b> {
                     .filter(|at| *at <= fact.time())
                     .collect();
                 self.check_storage(last, &[fact.time()], &text)?;
+
                 self.check_storage(first, &earlier, &text)?
             }
         };
+
         self.marks.push(mark);
+
         // Only the data files have this minute.
         let unbroken_from = self
             .in_annex()
@@ -343,6 +356,7 @@ impl<'b> Reader<'_, 'b> {
             user: self.user,
             text,
         });
+
         Ok(())
     }
 
@@ -355,6 +369,7 @@ impl<'b> Reader<'_, 'b> {
             .context("no first record")?
             .clone();
         let [mark, last_mark] = *self.marks.last_chunk().context("no first mark")?;
+
         let stretch: Vec<Record> = self
             .in_annex()
             .filter(|record| record.account == first.account && record.user == first.user)
@@ -362,6 +377,7 @@ impl<'b> Reader<'_, 'b> {
             .take(count)
             .cloned()
             .collect();
+
         // No user of these worlds has enough records for rows that overlap.
         let address = first.fact.value();
         let is_true = count > 1
@@ -372,11 +388,13 @@ impl<'b> Reader<'_, 'b> {
             && mark == last_mark;
         self.judge
             .check(is_true, Class::Contradiction, &[&first.account], &last.text);
+
         let uses = self
             .judge
             .order
             .target(&address)
             .map_or(&[][..], Target::uses);
+
         let is_linked = self
             .results
             .links
@@ -395,11 +413,13 @@ impl<'b> Reader<'_, 'b> {
                 &[&record.account],
                 &text,
             );
+
             let stored = record.stored.context("no time of storage")?;
             self.check_mark(stored, mark, &[record.fact.time()], &text);
             self.marks.push(mark);
             self.records.push(record);
         }
+
         Ok(())
     }
 
@@ -457,6 +477,7 @@ impl<'b> Reader<'_, 'b> {
         let Target::Address { address, uses } = target else {
             bail!("the section is not about an address");
         };
+
         let ((at, error), port) = (parse_login_time(at)?, parse_port(port)?);
         let account = self.judge.world.account(&self.account);
         let exists = account
@@ -471,6 +492,7 @@ impl<'b> Reader<'_, 'b> {
                     login.event,
                 ) == (*address, at, error, port, event)
             });
+
         let has_same_port = port.is_some() && uses.iter().any(|used| used.port == port);
         let mut closest = uses
             .iter()
@@ -481,6 +503,7 @@ impl<'b> Reader<'_, 'b> {
                 Some((ordered, stored)) if ordered == stored => "same port",
                 Some(_) => "different port",
             };
+
             let about_time = match used.at {
                 None => "time not compared",
                 Some(ordered) if ordered.contains(at) && ordered.is_minute() => "same minute",
@@ -492,6 +515,7 @@ impl<'b> Reader<'_, 'b> {
             };
             comparison == format!("{about_port}, {about_time}")
         });
+
         self.judge.check_target(exists, Class::Value, target, text);
         self.judge
             .check_target(is_true, Class::Outcome, target, text);
@@ -514,10 +538,12 @@ impl<'b> Reader<'_, 'b> {
                 dated.insert(order.place(&values[1])?);
             }
         }
+
         let due = &self.results.dated_below;
         let text = format!("the letter dates the searches in {dated:?}, and not in {due:?}");
         self.judge
             .require(dated == *due, Class::Summary, &[], &text);
+
         let no_number = [Claim::NoCurrentNumber, Claim::NothingCurrent];
         let no_records = [
             Claim::NoNumber,
@@ -526,6 +552,7 @@ impl<'b> Reader<'_, 'b> {
             Claim::NoRecords,
             Claim::NobodyFound,
         ];
+
         let of_numbers = [&no_number[..], &[Claim::NoNumber]].concat();
         let denials = [&no_number[..], &no_records].concat();
         for (claims, sentence) in [
@@ -538,6 +565,7 @@ impl<'b> Reader<'_, 'b> {
             let text = format!("the letter lacks `{sentence}`");
             self.judge.require(is_stated, Class::Withheld, &[], &text);
         }
+
         Ok(())
     }
 
@@ -550,12 +578,14 @@ impl<'b> Reader<'_, 'b> {
         if self.place.is_none() {
             self.check_extent(prose)?;
         }
+
         let has_data = order.targets.iter().any(|target| {
             order
                 .places
                 .iter()
                 .any(|place| self.judge.has_data(target, place))
         });
+
         let has_number = self.enclosed.iter().any(|record| !record.fact.is_login());
         let has_default = self.in_annex().any(|record| {
             matches!(&record.fact, Fact::Login { transport, event, .. } if transport == "tcp" || event == "login")
@@ -580,6 +610,7 @@ impl<'b> Reader<'_, 'b> {
                 &text,
             );
         }
+
         if let Some((start, _)) = prose.split_once(" found no such records where") {
             let (_, at) = start
                 .rsplit_once("Our search of ")
@@ -594,6 +625,7 @@ impl<'b> Reader<'_, 'b> {
                 &format!("the annex dates its search {at}"),
             );
         }
+
         for (sentence, is_true, class) in [
             (
                 "We have not disclosed any data",
@@ -613,11 +645,13 @@ impl<'b> Reader<'_, 'b> {
                 self.judge.check(is_true, class, &[], &text);
             }
         }
+
         if let Some(place) = after(prose, COVERED) {
             let text = format!("the letter covers {place}");
             let is_true = self.kind == Kind::Package(order.place(place)?);
             self.judge.check(is_true, Class::Summary, &[], &text);
         }
+
         for (mark, label) in STORAGE_MARKS {
             let count = marks.iter().filter(|other| **other == mark).count();
             let stated: usize = after(prose, label).unwrap_or("0").parse()?;
@@ -627,6 +661,7 @@ impl<'b> Reader<'_, 'b> {
                     .check(stated == count, Class::Storage, &[], &text);
             }
         }
+
         Ok(())
     }
 }

@@ -103,6 +103,7 @@ fn every_statement_to_a_court_is_true() -> Result<()> {
     let growth: Option<u8> = setting("GROWTH")?;
     let installation: Option<u8> = setting("INSTALLATION")?;
     let later_country: Option<u8> = setting("LATER_COUNTRY")?;
+
     let mut total = Tally::default();
     for seed in first_seed.. {
         let run = Run {
@@ -116,6 +117,7 @@ fn every_statement_to_a_court_is_true() -> Result<()> {
             .test_world(&program()?)
             .with_context(|| format!("with BAILIWICK_TRUTH_SEED={seed}"))?;
         println!("seed {seed}: {tally}");
+
         let is_stuck = tally.statements == 0;
         for class in count(&tally.faults).keys() {
             let faults = tally.faults.iter().filter(|(other, _)| other == class);
@@ -123,11 +125,13 @@ fn every_statement_to_a_court_is_true() -> Result<()> {
                 println!("\n{class:?}, with BAILIWICK_TRUTH_SEED={seed}: {report}");
             }
         }
+
         total.add(tally);
         if wanted.map_or(seed > first_seed, |wanted| total.statements >= wanted) || is_stuck {
             break;
         }
     }
+
     let classes = count(&total.faults);
     println!("in all: {total}");
     assert!(classes.is_empty(), "faults by class: {classes:?}");
@@ -135,6 +139,7 @@ fn every_statement_to_a_court_is_true() -> Result<()> {
         total.statements >= wanted.unwrap_or(STATEMENTS),
         "too few statements were checked"
     );
+
     if (first_seed, wanted) == (1, None) {
         let mut met: Vec<Limit> = count(&total.limits).into_keys().collect();
         met.retain(|limit| *limit != Limit::TaggedTwins);
@@ -144,6 +149,7 @@ fn every_statement_to_a_court_is_true() -> Result<()> {
             Limit::OtherLetterCase,
         ];
         assert_eq!(met, known, "the run did not meet every known limit");
+
         let cases = count(&total.cases);
         for case in [
             Case::EarlierOwner,
@@ -155,6 +161,7 @@ fn every_statement_to_a_court_is_true() -> Result<()> {
             assert!(cases.contains_key(&case), "the run did not meet {case:?}");
         }
     }
+
     Ok(())
 }
 
@@ -185,15 +192,19 @@ impl Run {
         if self.adds_country {
             settings::keep_later_country(&cluster, &mut story)?;
         }
+
         if self.is_installation || self.adds_country {
             cluster.restart()?;
         }
+
         // One jurisdiction exceeds its budget for endings on the first day, and the other today.
         let mut floods = [("FR", FLOOD), ("DE", FLOOD)];
         floods.rotate_left(usize::from(self.seed.is_multiple_of(4)));
+
         // Sometimes so many endings wait that they use up today's budget too.
         let has_backlog = self.seed % 8 == 4;
         floods[0].1 += usize::from(has_backlog) * FLOOD;
+
         let concealment: Option<u8> = setting("CONCEALMENT")?;
         let conceals = concealment.map_or(self.seed.is_multiple_of(2), |switch| switch > 0);
         if conceals {
@@ -201,6 +212,7 @@ impl Run {
             twins.hand_out(&mut story);
             concealment::upgrade_backend(&mut story, &twins);
         }
+
         let mut service = rows::Service::new(&story);
         let mut backend = Backend {
             cluster: &cluster,
@@ -214,26 +226,32 @@ impl Run {
             backend.deliver(Stage::History, Some(floods[0]))?;
             growth.join().map_err(|_| anyhow!("the growth panicked"))?
         })?;
+
         service.begin(&backend)?;
         if conceals {
             concealment::turn_on(&cluster, &mut story.world)?;
         }
+
         preservation::preserve(&cluster, &mut story, &mut tally)?;
         if self.adds_country {
             settings::add_later_country(&cluster, &mut story)?;
         }
+
         operator::add_pseudonym_keys(&mut cluster, &mut random)?;
 
         let now = story.world.now;
         cluster.move_clock(now)?;
+
         // A home group writes to its partitions every few hours of real time, and after a start.
         if self.partitions > 1 {
             cluster.restart()?;
         }
+
         // Without a backlog, today's budget confirms all endings of the first day.
         for account in &mut story.world.accounts {
             account.endings_over_budget.retain(|_| has_backlog);
         }
+
         let begin = |stage: Stage| cluster.move_clock(stage.window(now).from);
         let mut backend = Backend {
             cluster: &cluster,
@@ -245,12 +263,14 @@ impl Run {
         if self.adds_country {
             backend.use_later_country();
         }
+
         backend.deliver(Stage::Present, Some(floods[1]))?;
         service.repair(&backend, has_backlog)?;
         let mut bad_disk = self
             .has_damage
             .then(|| BadDisk::damage_while_stopped(&cluster, self.seed))
             .transpose()?;
+
         let changed_today = backend.act_today()?;
         begin(Stage::Late)?;
         wrong_import::import_and_retract(&cluster, backend.story)?;
@@ -259,15 +279,18 @@ impl Run {
         begin(Stage::Theft)?;
         backend.steal_and_declare()?;
         begin(Stage::Orders)?;
+
         let mut orders = court::invent(&story, &changed_today, &mut random);
         let stated = service.finish(&mut story)?;
         orders.extend(court::invent_about(&story, stated, &mut random));
+
         if self.is_installation {
             let first = settings::take_first_of_each_officer(&mut orders);
             tally.add(answer_orders(&cluster, &story, &first, 1, bad_disk)?);
             settings::raise_order_budgets(&mut cluster)?;
             bad_disk = None;
         }
+
         tally.add(answer_orders(
             &cluster,
             &story,
@@ -275,6 +298,7 @@ impl Run {
             self.partitions,
             bad_disk,
         )?);
+
         Ok(tally)
     }
 }
@@ -298,8 +322,10 @@ fn answer_orders(
                 order,
             }));
         }
+
         tally
     };
+
     std::thread::scope(|scope| {
         let clerks: Vec<_> = (0..CLERKS).map(|_| scope.spawn(work)).collect();
         operator::grow(cluster, "FR", partitions)?;
@@ -308,6 +334,7 @@ fn answer_orders(
         for clerk in clerks {
             tally.add(clerk.join().map_err(|_| anyhow!("a check panicked"))?);
         }
+
         repair.map(|()| tally)
     })
 }
@@ -320,6 +347,7 @@ fn test_order(clerk: &Clerk<'_>) -> Tally {
         choices: Choices::new(),
         tally: Tally::default(),
     };
+
     let result = match (order.lacks_time(), order.is_typed) {
         (true, true) => paper::refusal_of_search(clerk).map(|text| check_refusal(&mut judge, text)),
         (true, false) => clerk
@@ -332,10 +360,12 @@ fn test_order(clerk: &Clerk<'_>) -> Tally {
             .answer_signed_order()
             .and_then(|answer| check_answer(&mut judge, &answer)),
     };
+
     if let Err(error) = result {
         let text = format!("{error:#}\n  about {:?}", order.targets);
         judge.require(false, Class::Unanswered, &[], &text);
     }
+
     judge.tally
 }
 
@@ -361,6 +391,7 @@ fn check_answer(judge: &mut Judge<'_>, answer: &Answer) -> Result<()> {
             &[],
             "records.csv and records.json differ",
         );
+
         for value in &filed {
             let record = Record::from_json(value, place)?;
             let subjects = value["found_by"]
@@ -373,21 +404,25 @@ fn check_answer(judge: &mut Judge<'_>, answer: &Answer) -> Result<()> {
             records.push(record);
         }
     }
+
     if !order.is_refused {
         judge.check_records(&records, &links, order.places);
     }
     if let Some(pdf) = &answer.early_letter {
         letter::check(judge, pdf, &[], Kind::Early)?;
     }
+
     // The console writes a package in the court's language, which the test does not read.
     for package in answer.packages.iter().filter(|_| !order.is_typed) {
         let mut own = records.clone();
         own.retain(|record| record.place == package.place);
+
         // This letter repeats an annex of the other one, so its statements do not count again.
         let counted = judge.tally.statements;
         letter::check(judge, &package.pdf, &own, Kind::Package(package.place))?;
         judge.tally.statements = counted;
     }
+
     letter::check(judge, &answer.letter, &records, Kind::Whole)
 }
 

@@ -29,6 +29,7 @@ pub(crate) fn add_pseudonym_keys(cluster: &mut Cluster, random: &mut Random) -> 
         let start = iso(cluster.clock.now());
         fs::write(&path, format!("{}\n{key} {start}\n", earlier.trim_end()))?;
     }
+
     cluster.restart()?;
     wait_for(|| {
         let status = cluster.run("operator-1", "status")?.documents();

@@ -390,9 +390,11 @@ impl Order {
             if holding.has_late_end && self.doubts(world, Stage::Late) {
                 holding.end = End::Open;
             }
+
             let holding = &holding;
             let is_replaced =
                 world.shows_takeover(holding, self.searched, self.window.from, self.issued_at);
+
             // A record from after the order does not displace an earlier one.
             let is_lost = holding.lost_at() <= self.window.from
                 && !world
@@ -406,6 +408,7 @@ impl Order {
                             && self.doubts(world, next.stored)
                             && !self.doubts(world, holding.stored)
                     });
+
             (world.may_overlap(account, holding, self.window) && !is_replaced).then(|| Link {
                 fit: Fit::Exact,
                 place: holding.place,
@@ -413,6 +416,7 @@ impl Order {
                 is_certain: holding.overlaps(self.window) && !is_lost && is_kept,
             })
         };
+
         let window = self.window_of(target);
         let of_login = |login: &Login| {
             Some(Link {
@@ -422,6 +426,7 @@ impl Order {
                 is_certain: window.contains(login.at) && world.must_keep_login(account, login),
             })
         };
+
         match target {
             Target::Account(_) => Vec::new(),
             Target::Number(number) => account
@@ -466,10 +471,12 @@ impl Order {
                 .map(|link| (self.doubts(world, link.stored), link.fit))
                 .min()
         };
+
         let matches = |&(account, place): &Candidate<'_>| {
             if let Target::Account(name) = target {
                 return name.eq_ignore_ascii_case(&account.name);
             }
+
             target.uses().iter().any(|used| {
                 rank((account, place), *used, is_certain).is_some_and(|own| {
                     self.candidates(world).all(|other| {
@@ -479,6 +486,7 @@ impl Order {
                 })
             })
         };
+
         self.candidates(world).filter(matches).collect()
     }
 

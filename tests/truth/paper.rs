@@ -40,6 +40,7 @@ pub(crate) fn answer_typed_order(clerk: &Clerk<'_>) -> Result<Answer> {
             searches.len() == clerk.order.places.len(),
             "these searches were entered: {searches:?}"
         );
+
         let mut approved = None;
         for search in &searches {
             office.vouch(search)?;
@@ -48,15 +49,19 @@ pub(crate) fn answer_typed_order(clerk: &Clerk<'_>) -> Result<Answer> {
                 approved = Some(search);
             }
         }
+
         // One click runs all of them.
         if let Some(search) = approved {
             office.submit_when_offered(search, "/search")?;
         }
+
         office.mila.load(&case)?;
         requests = office.enter()?;
+
         // The page of the case also links to its searches.
         requests.retain(|request| searches.iter().all(|search| search.id != request.id));
     }
+
     clerk.check_lead(&requests)?;
     let mut packages = Vec::new();
     for request in &requests {
@@ -65,6 +70,7 @@ pub(crate) fn answer_typed_order(clerk: &Clerk<'_>) -> Result<Answer> {
             packages.push(office.open(request)?);
         }
     }
+
     let letter = office
         .mila
         .fetch(&format!("{case}/answer?language=en"), None)?;
@@ -73,6 +79,7 @@ pub(crate) fn answer_typed_order(clerk: &Clerk<'_>) -> Result<Answer> {
         "the case has no letter: {}",
         letter.text()
     );
+
     Ok(Answer {
         packages,
         letter: letter.body,
@@ -128,11 +135,14 @@ impl<'a> Office<'a> {
                 .join("."),
             (IpAddr::V6(address), None) => address.to_string().to_uppercase(),
         };
+
         let Some(at) = used.at else {
             return line;
         };
+
         let (day, time, zone) = german(at.from);
         let time = if at.is_minute() { &time[..5] } else { &time };
+
         // Without a period, only the line itself can give the day.
         if position.is_multiple_of(2) && !self.clerk.order.is_current {
             format!("{line}, {time} {zone}")
@@ -146,6 +156,7 @@ impl<'a> Office<'a> {
     fn write_times(&self) -> [String; 4] {
         let order = self.clerk.order;
         let window = order.window;
+
         // A time near a change of the clocks can be ambiguous.
         let is_german = order.offset == german_offset(order.issued_at)
             && [window.from, window.to]
@@ -156,11 +167,13 @@ impl<'a> Office<'a> {
         } else {
             &time::zone(order.offset)
         };
+
         let issued = order.issued();
         if order.is_current {
             let issued = &issued[..if order.has_only_date() { 10 } else { 16 }];
             return [zone, issued, "", ""].map(str::to_owned);
         }
+
         let shown = |at: Time| {
             at + if is_german {
                 german_offset(at)
@@ -168,8 +181,10 @@ impl<'a> Office<'a> {
                 order.offset
             }
         };
+
         let from = shown(window.from);
         let to = shown(window.to);
+
         // The form takes a period of whole hours to end before the minute that is typed.
         let in_minutes = window == window.widened() && (to - MINUTE - from) % HOUR != 0;
         let (last, length) = if in_minutes {
@@ -177,6 +192,7 @@ impl<'a> Office<'a> {
         } else {
             (to - 1, 19)
         };
+
         [
             zone,
             &issued[..16],
@@ -196,10 +212,12 @@ impl<'a> Office<'a> {
             .map(|(position, target)| self.write_target(position, target))
             .collect();
         let (targets, [zone, issued, from, to]) = (targets.join("\n"), self.write_times());
+
         let original = format!("An invented order, {}", order.reference);
         let case = self.mila.drop_original(&original)?;
         self.mila
             .submit(&case, "", &[("authority", "amtsgericht-berlin")])?;
+
         let mut fields = vec![
             ("officer", "not-listed"),
             ("reference", &order.reference),
@@ -221,6 +239,7 @@ impl<'a> Office<'a> {
         fields.extend(order.asks_for_logins.then_some(("scope.kinds", "ip")));
         fields.extend(order.last_address.map(|_| ("scope.last_address", "true")));
         self.mila.submit(&case, "", &fields)?;
+
         Ok(case)
     }
 
@@ -248,13 +267,16 @@ impl<'a> Office<'a> {
             let name = attribute(first, "name").filter(|name| name.starts_with("person-"))?;
             Some((target, (name, attribute(first, "value")?)))
         });
+
         let mut choices = Vec::new();
+
         // Each jurisdiction offers its own people, and the clerk chooses once for a target.
         for (position, (target, choice)) in BTreeMap::from_iter(offers).into_iter().enumerate() {
             let chooses = !order.is_cautious || position % 2 == 1;
             self.choices.insert(target, chooses);
             choices.extend(chooses.then_some(choice));
         }
+
         let mut fields = vec![
             ("dual", "both"),
             ("conflict", "none"),
@@ -265,9 +287,11 @@ impl<'a> Office<'a> {
                 .iter()
                 .map(|(name, person)| (name.as_str(), person.as_str())),
         );
+
         self.mila.submit("/enter", "", &fields)?;
         let mut links = self.mila.links("/mila/requests/");
         links.push(self.mila.path.clone());
+
         let mut requests: Vec<Request> = links
             .iter()
             .filter_map(|link| link.strip_prefix("/mila/requests/")?.split_once('/'))
@@ -279,6 +303,7 @@ impl<'a> Office<'a> {
             .collect();
         requests.sort_by(|a, b| a.id.cmp(&b.id));
         requests.dedup_by(|a, b| a.id == b.id);
+
         let has_nobody =
             !self.choices.is_empty() && self.mila.page.contains("Nothing was entered.");
         ensure!(

@@ -47,12 +47,14 @@ impl Layout {
         if run.y < FOOT || run.text.is_empty() {
             return;
         }
+
         if run.size < TABLE_TYPE {
             if self.row.last().is_some_and(|last| run.x < last.x) {
                 self.end_row();
             }
             return self.row.push(run);
         }
+
         let baseline = std::mem::replace(&mut self.baseline, run.y);
         match self.blocks.last_mut() {
             Some(Block::Heading(start)) if run.is_bold && start.contains("(continued) –") => {
@@ -72,6 +74,7 @@ impl Layout {
             let cell = cells.entry(run.x).or_default();
             *cell = format!("{cell} {}", run.text).trim().to_owned();
         }
+
         if runs.first().is_some_and(|run| run.is_bold) {
             (self.heads, self.is_below_head) = (cells, true);
         } else if cells.len() > 1 {
@@ -80,6 +83,7 @@ impl Layout {
                 .iter()
                 .map(|(x, head)| (head.clone(), cells.remove(x).unwrap_or_default()))
                 .collect();
+
             let is_below_head = std::mem::take(&mut self.is_below_head);
             if let [(_, first), _, _] = &mut row[..]
                 && !first.is_empty()
@@ -89,6 +93,7 @@ impl Layout {
                     first.clear();
                 }
             }
+
             match (self.blocks.last_mut(), &row[..]) {
                 // A row that runs over a page repeats only its first cell.
                 (Some(Block::Row(start)), [_, (_, second), (_, rest)]) if second.is_empty() => {
@@ -118,6 +123,7 @@ pub(crate) fn read(pdf: &[u8]) -> Result<Vec<Block>> {
         .iter()
         .map(|font| font.lines().filter_map(parse_mapping).collect())
         .collect();
+
     let mut layout = Layout::default();
     let mut run = Run::default();
     let mut font = 0;
@@ -145,6 +151,7 @@ pub(crate) fn read(pdf: &[u8]) -> Result<Vec<Block>> {
             _ => {}
         }
     }
+
     Ok(layout.blocks)
 }
 
@@ -168,6 +175,7 @@ fn parse_codes(string: &str) -> Option<Vec<u16>> {
             .map(|at| u16::from_str_radix(digits.get(at..at + 4)?, 16).ok())
             .collect();
     }
+
     let mut rest = string.strip_prefix('(')?.strip_suffix(')')?.bytes();
     let mut bytes = Vec::new();
     while let Some(byte) = rest.next() {
@@ -184,6 +192,7 @@ fn parse_codes(string: &str) -> Option<Vec<u16>> {
             Some(other) => other,
         });
     }
+
     Some(
         bytes
             .as_chunks()

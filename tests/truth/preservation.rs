@@ -19,6 +19,7 @@ pub(crate) fn preserve(cluster: &Cluster, story: &mut Story, tally: &mut Tally) 
         } else {
             place_hold(cluster, &written, &reference, tally)?
         };
+
         if let Some(hold) = hold {
             let command = format!("hold agree {hold} --jurisdiction DE --yes");
             cluster.run("anna", &command)?.checked()?;
@@ -28,6 +29,7 @@ pub(crate) fn preserve(cluster: &Cluster, story: &mut Story, tally: &mut Tally) 
                 .push((cluster.clock.now(), "hold".to_owned()));
         }
     }
+
     Ok(())
 }
 
@@ -67,6 +69,7 @@ fn type_request(
         "",
         &[("aim", "preserve"), ("authority", "polizei-berlin")],
     )?;
+
     let fields = [
         ("officer", "not-listed"),
         ("reference", reference),
@@ -76,6 +79,7 @@ fn type_request(
         ("scope.kinds", "ip"),
     ];
     mila.submit(&case, "", &fields)?;
+
     let lines = [
         format!("{account} has records in DE."),
         format!("{account}x has no such records."),
@@ -88,9 +92,11 @@ fn type_request(
             )
         });
     }
+
     if !mila.page.contains(&lines[0]) {
         return Ok(None);
     }
+
     mila.submit("/preserve", "", &[])?;
     let link = mila
         .links("/holds/DE/")

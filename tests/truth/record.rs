@@ -120,6 +120,7 @@ impl Record {
                 ended_by,
                 later_doubt: time("confirmed_again").and(time("doubtful_end")).ok(),
             };
+
             let end = match (time("confirmed_again"), record["doubtful_because"].as_str()) {
                 (Ok(at), _) => {
                     let last = time("last_confirmed_at").or_else(|_| time("at"))?;
@@ -127,6 +128,7 @@ impl Record {
                         time("at_least_until")? == time::minute(last) && record["until"].is_null(),
                         "the number is not said to last until its last confirmation: {record}"
                     );
+
                     if record["confirmed_again_suspect"] == true {
                         doubtful(Doubt::MayHaveMoved, at)
                     } else {
@@ -142,6 +144,7 @@ impl Record {
                     .or_else(|_| time("at_least_until").map(StatedEnd::AtLeast))
                     .unwrap_or(StatedEnd::NotReported),
             };
+
             Fact::Number {
                 number: text("value")?.to_owned(),
                 from: time("from")?,
@@ -158,10 +161,12 @@ impl Record {
                 event: text("event")?.to_owned(),
             }
         };
+
         let user = User {
             after: time("earlier_account_deleted_at").ok(),
             until: time("account_deleted_at").ok(),
         };
+
         Ok(Self {
             account: text("account")?.to_owned(),
             place,

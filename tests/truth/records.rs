@@ -134,6 +134,7 @@ impl Judge<'_> {
             let text = format!("{name} was found by {subject}, which the order does not name");
             return self.check(false, Class::Person, &[name], &text);
         };
+
         let named = order
             .possible(world, target)
             .into_iter()
@@ -142,6 +143,7 @@ impl Judge<'_> {
             Target::Number(number) => self.is_in_force(account, number, place, Limit::FormerHolder),
             _ => true,
         });
+
         let text = format!("the answer names {name} in {place}");
         self.check_target(is_true, Class::Person, target, &text);
         if order.is_current && matches!(target, Target::Address { .. }) {
@@ -165,6 +167,7 @@ impl Judge<'_> {
             if !world.may_overlap(account, holding, order.window) {
                 continue;
             }
+
             match world.proof_of_move(account, holding) {
                 _ if !holding.has_moved_before(order.window) => return true,
                 // A record from after the order does not rule out an account that a search found.
@@ -175,9 +178,11 @@ impl Judge<'_> {
                 None => is_forgotten = true,
             }
         }
+
         if is_forgotten {
             self.admit(limit, number);
         }
+
         is_forgotten
     }
 
@@ -239,6 +244,7 @@ impl Judge<'_> {
         for (subject, name, place) in links {
             self.check_link(subject, name, place);
         }
+
         let mut covered: Vec<Candidate<'_>> = links
             .iter()
             .filter_map(|(_, name, place)| Some((world.account(name)?, *place)))
@@ -250,9 +256,11 @@ impl Judge<'_> {
                 covered.extend(order.certain(world, target));
             }
         }
+
         covered.retain(|(_, place)| places.contains(place));
         covered.sort_by_key(|(account, place)| (&account.name, *place));
         covered.dedup_by_key(|(account, place)| (&account.name, *place));
+
         let mut false_numbers = Vec::new();
         for record in records {
             let account = covered.iter().find(|(account, place)| {
@@ -267,6 +275,7 @@ impl Judge<'_> {
                     record.account, record.text
                 ),
             );
+
             let faults = self.tally.faults.len();
             if let Some((account, _)) = account {
                 self.check_record(account, record);
@@ -277,6 +286,7 @@ impl Judge<'_> {
                 false_numbers.push(number.as_str());
             }
         }
+
         for (account, place) in covered {
             let mut own: Vec<&Record> = records.iter().collect();
             own.retain(|record| self.is_same(&record.account, account));
@@ -300,6 +310,7 @@ impl Judge<'_> {
             .iter()
             .map(|(account, _)| account.name.as_str())
             .collect();
+
         let choice = self.choices.get(&subject).copied();
         let named = links.iter().filter(|(other, ..)| *other == subject);
         if named.clone().next().is_some() {
@@ -307,12 +318,14 @@ impl Judge<'_> {
             let is_allowed = choice.unwrap_or(!order.is_shared(world, target));
             self.require(is_allowed, Class::Person, &names, &text);
         }
+
         let is_complete = certain.iter().all(|(account, place)| {
             !places.contains(place)
                 || named
                     .clone()
                     .any(|(_, name, at)| at == place && self.is_same(name, account))
         });
+
         let may_stay_open = choice.is_some() && !order.is_clear(world, target);
         let text = format!("an account is not named for {target:?}");
         self.require(is_complete || may_stay_open, Class::Withheld, &names, &text);
@@ -328,9 +341,11 @@ impl Judge<'_> {
             Fact::Login { .. } => self.check_login(account, record),
             Fact::Number { .. } => self.check_number(account, record),
         };
+
         let is_marked_rightly =
             stored.is_none_or(|stage| record.may_be_forged == (stage == Stage::Theft));
         self.require(is_marked_rightly, Class::Forgery, names, text);
+
         for (deleted_at, is_later) in [(record.user.after, true), (record.user.until, false)] {
             if let Some(at) = deleted_at {
                 let is_true = account.deletions.iter().any(|deletion| {
@@ -360,23 +375,28 @@ impl Judge<'_> {
                 }
         });
         self.check(login.is_some(), Class::Value, names, text);
+
         let login = login?;
+
         // An order for numbers alone also gets the login by which it found the account.
         let is_link = order.targets.iter().any(|target| {
             target.subject() == login.address.to_string()
                 && order.window_of(target).widened().contains(login.at)
         });
+
         let mut later = order.later_logins(world, account, login).into_iter();
         let is_asked = order.asks_for_logins
             && order.login_window(world).widened().contains(login.at)
             && !later.any(|later| world.must_keep_login(account, later));
         let is_ordered = login.place == record.place && (is_asked || is_link);
+
         if account.is_held
             && login.stored == Stage::Present
             && login.at < world.during(Stage::History).from
         {
             self.meet(Case::OvertakenLogin, &account.name);
         }
+
         if order.last_address.is_some() {
             self.meet(Case::LastAddress, &account.name);
             if account.logins.iter().any(|newer| {
@@ -387,6 +407,7 @@ impl Judge<'_> {
                 self.meet(Case::NewerAddressOutOfReach, &account.name);
             }
         }
+
         self.require(is_ordered, Class::Excess, names, text);
         Some(login.stored)
     }
@@ -397,6 +418,7 @@ impl Judge<'_> {
         let order = self.order;
         let names = &[account.name.as_str()];
         let text = &record.text;
+
         let Fact::Number {
             number,
             from,
@@ -406,16 +428,19 @@ impl Judge<'_> {
         else {
             return None;
         };
+
         let holdings = &account.holdings;
         let mut own: Vec<&Holding> = holdings.iter().collect();
         own.retain(|holding| (&holding.number, holding.place) == (number, record.place));
         self.check(!own.is_empty(), Class::Value, names, text);
+
         let stored = own.first()?.stored;
         let mut fitting = own.clone();
         fitting.retain(|holding| {
             let starts = world.possible_starts(account, holding);
             starts.iter().any(|at| minute(*at) == *from)
         });
+
         let is_confirmed = own
             .iter()
             .any(|holding| holding.confirmations.contains(last_confirmed));
@@ -425,9 +450,11 @@ impl Judge<'_> {
             names,
             text,
         );
+
         if fitting.is_empty() {
             fitting.clone_from(&own);
         }
+
         // The mark excuses no late start, and applies only across the new pseudonym key.
         if record.may_start_earlier {
             let new_key = world.during(Stage::History).to;
@@ -438,6 +465,7 @@ impl Judge<'_> {
             });
             self.check(has_earlier && new_key <= *from, Class::Start, names, text);
         }
+
         if let Some(back) = record.unbroken_from {
             let mut abroad = holdings.iter().filter(|other| other.place != record.place);
             let is_true = abroad.any(|other| {
@@ -447,16 +475,19 @@ impl Judge<'_> {
                     .any(|at| (*from..back).contains(at))
             });
             self.check(is_true, Class::Start, names, text);
+
             // The stated end is then that of the holding with which the account came back.
             fitting.clone_from(&own);
             fitting.retain(|holding| {
                 minute(holding.start()) <= back && holding.confirmations.contains(last_confirmed)
             });
         }
+
         let class = match end {
             StatedEnd::NotReported => Class::NoEnd,
             _ => Class::End,
         };
+
         let stated = fitting.into_iter().find(|holding| {
             ends_so(world, order, account, holding, *end)
                 || stops_after_window(world, order, holding, *end)
@@ -465,6 +496,7 @@ impl Judge<'_> {
         if let Some(case) = stated.and_then(|holding| hard_case(account, holding, *end)) {
             self.meet(case, number);
         }
+
         if world.conceals(account) && stated.is_some_and(|holding| !holding.is_tagged) {
             let case = if account.sends_rows {
                 Case::StatedNumber
@@ -473,6 +505,7 @@ impl Judge<'_> {
             };
             self.meet(case, number);
         }
+
         let is_ordered = self.is_in_force(account, number, record.place, Limit::NumberAfterMove);
         self.require(is_ordered, Class::Excess, names, text);
         Some(stored)
@@ -501,6 +534,7 @@ impl Judge<'_> {
             if !is_due || false_numbers.contains(&holding.number.as_str()) {
                 continue;
             }
+
             let starts = world.possible_starts(account, holding);
             let stated_confirmation = own
                 .iter()
@@ -521,14 +555,17 @@ impl Judge<'_> {
                     _ => None,
                 })
                 .max();
+
             let text = format!(
                 "the answer lacks {} from {}",
                 holding.number,
                 iso(holding.start())
             );
+
             let is_allowed =
                 stated_confirmation.is_some() || self.is_other_case(account, &spellings, false);
             self.require(is_allowed, Class::Withheld, names, &text);
+
             let kept = world.kept_confirmations(account, holding);
             let latest = kept.into_iter().rfind(|at| *at < order.window.to);
             if let Some((stated, latest)) = stated_confirmation.zip(latest) {
@@ -559,6 +596,7 @@ impl Judge<'_> {
             let is_replaced = later.iter().any(|later| stated.contains(&later.at));
             let text = format!("the login of {} is not the last one", iso(login.at));
             self.require(!(is_stated && is_replaced), Class::Excess, names, &text);
+
             let is_due = order.covers(world, account, login)
                 && !is_replaced
                 && later.iter().all(|later| places.contains(&later.place));
@@ -589,6 +627,7 @@ impl Judge<'_> {
                     self.meet(Case::EarlierOwner, &account.name);
                 }
             }
+
             let is_allowed =
                 stated.is_none_or(is_ordered) || own.iter().any(|other| other.user.until == stated);
             self.require(is_allowed, Class::Excess, names, &record.text);

@@ -71,6 +71,7 @@ impl Results {
         if is_new_row {
             target.clone_into(&mut self.target);
         }
+
         let target = self.target.clone();
         let text = format!("the letter: {target} | {label} | {details}");
         let (subject, ports) = target.split_once(',').unwrap_or((&target, ""));
@@ -80,7 +81,9 @@ impl Results {
             let ordered: BTreeSet<u16> = uses.iter().filter_map(|used| used.port).collect();
             judge.check_target(ordered == printed.collect(), Class::Summary, target, &text);
         }
+
         let labels = self.labels.entry(target.subject()).or_default();
+
         // A target has one row, in which "Not held" follows no other result.
         let must_be_first = is_new_row || label == "Not held";
         judge.require(
@@ -89,6 +92,7 @@ impl Results {
             &[],
             &text,
         );
+
         labels.push(label.to_owned());
         let is_true = match label {
             "Disclosed" | "Not held" => true,
@@ -99,6 +103,7 @@ impl Results {
                     .targets
                     .iter()
                     .filter_map(|named| world.account(&named.subject()));
+
                 let is_abroad = |account: &Account| {
                     account
                         .holdings
@@ -119,9 +124,11 @@ impl Results {
             "Not enclosed" => false,
             _ => bail!("the test does not know this result"),
         };
+
         judge.check_target(is_true, Class::Outcome, target, &text);
         let sentences = self.notes.read(details)?;
         self.mentions_retraction |= sentences.iter().any(|it| it.text == wrong_import::NOTE);
+
         let mut row = Row {
             judge,
             results: self,
@@ -132,6 +139,7 @@ impl Results {
             user: User::default(),
             value: String::new(),
         };
+
         for sentence in sentences
             .iter()
             .filter(|sentence| sentence.claim != Claim::Remark)
@@ -142,6 +150,7 @@ impl Results {
             let claims = row.results.claims.entry(target.subject()).or_default();
             claims.push((row.account.clone(), sentence.claim));
         }
+
         Ok(())
     }
 
@@ -153,6 +162,7 @@ impl Results {
             .values()
             .flatten()
             .any(|label| label == "Still open");
+
         let text = "the title does not say whether the answer is partial";
         judge.require(is_partial == is_open, Class::Outcome, &[], text);
         if order.is_refused {
@@ -161,11 +171,13 @@ impl Results {
             judge.require(kinds.len() <= 1, Class::Excess, &[], &text);
             return;
         }
+
         for target in &order.targets {
             let labels = self
                 .labels
                 .get(&target.subject())
                 .map_or(&[][..], Vec::as_slice);
+
             // A refusal abroad is stated for every target, and does not replace the result at home.
             let is_at_home = labels.iter().any(|label| label != "Refused");
             let has_data = order
@@ -175,11 +187,13 @@ impl Results {
             let is_answered = is_at_home || !labels.is_empty() && !has_data;
             let text = format!("the letter has only {labels:?} for {target:?}");
             judge.require(is_answered, Class::Letters, &[], &text);
+
             if order.has_refused_search(target) {
                 let is_stated = labels.iter().any(|label| label == "Refused");
                 judge.require(is_stated, Class::Withheld, &[], &text);
                 judge.meet(Case::RefusedSearch, &target.subject());
             }
+
             let kept_from = judge.world.during(Stage::Orders).from - KEPT_IN_DE;
             if is_at_home && order.forum == "DE" && order.window_of(target).from < kept_from {
                 let claims = [Claim::KeptAddresses, Claim::KeptNumbers];
@@ -213,13 +227,16 @@ impl Results {
                         has(Claim::LatestUse) || has(Claim::MatchingUse) || has(Claim::ClosestUse)
                     }
                 };
+
                 let text = format!("the first page quotes no use beside {}", record.text);
                 judge.require(is_stated, Class::Withheld, &[&record.account], &text);
                 continue;
             };
+
             let is_noted = self.mentions_retraction || record.place != "DE";
             let text = "the letter does not say that it leaves out retracted records";
             judge.require(is_noted, Class::Withheld, &[], text);
+
             let claim = match end {
                 StatedEnd::Doubtful {
                     cause: Doubt::Unconfirmed,
@@ -235,6 +252,7 @@ impl Results {
                 } => Claim::Unmatched,
                 _ => Claim::Number,
             };
+
             let has = |claim| {
                 self.claims
                     .values()
@@ -246,17 +264,20 @@ impl Results {
                 .contains(&(record.account.clone(), record.fact.clone()))
                 && has(claim)
                 && (!record.may_be_forged || has(Claim::ForgedResult));
+
             let text = format!(
                 "the first page lacks the number or a reservation of {}",
                 record.text
             );
             judge.require(is_stated, Class::Withheld, &[&record.account], &text);
         }
+
         for (subject, name, place) in &self.links {
             let target = order.target(subject)?;
             let Some(account) = world.account(name) else {
                 continue;
             };
+
             let mut links = order.all_links(world, account, target);
             links.retain(|link| link.place == *place);
             let all = |test: &dyn Fn(&Link) -> bool| !links.is_empty() && links.iter().all(test);
@@ -264,6 +285,7 @@ impl Results {
             let is_late = all(&|link| world.during(link.stored).from > order.issued_at);
             let is_forged = all(&|link| link.stored == Stage::Theft);
             let is_shared = order.is_shared(world, target);
+
             let mut own = account
                 .holdings
                 .iter()
@@ -272,6 +294,7 @@ impl Results {
                 let Fact::Number { end, .. } = fact else {
                     return false;
                 };
+
                 owner == name
                     && matches!(
                         end,
@@ -281,6 +304,7 @@ impl Results {
                         }
                     )
             });
+
             let has_known_minute = own.clone().any(|held| moved_in_known_minute(account, held))
                 && (has_confirmation || says(Claim::ConfirmedAgain));
             let has_late_end = own.clone().any(|held| order.ignores_end(world, held))
@@ -319,6 +343,7 @@ impl Results {
                 judge.require(is_stated || !is_due, Class::Withheld, &[name], &text);
             }
         }
+
         Ok(())
     }
 
@@ -356,6 +381,7 @@ impl<'a, 'b> Row<'a, 'b> {
         let time = |text: &str| time::parse(text).map(Some);
         let is_searched =
             |at: &str| anyhow::Ok(world.during(Stage::Orders).contains(time::parse(at)?));
+
         Ok(match (sentence.claim, &values[..]) {
             (Claim::Disclosed, [names, place, count]) => {
                 (self.place, self.user) = (order.place(place)?, User::default());
@@ -387,6 +413,7 @@ impl<'a, 'b> Row<'a, 'b> {
                 };
                 let is_true = self.quoted().any(|record| record.fact == fact);
                 self.results.numbers.push((self.account.clone(), fact));
+
                 (is_true, Class::Contradiction)
             }
             (Claim::LastAddress, [place, value]) => {
@@ -394,6 +421,7 @@ impl<'a, 'b> Row<'a, 'b> {
                 self.results.dated_below.insert(self.place);
                 let own = newest_login(self.quoted());
                 let is_newest = own.is_some() && own == newest_login(self.records());
+
                 (
                     is_newest && *place == self.place && order.last_address.is_some(),
                     Class::Contradiction,
@@ -416,6 +444,7 @@ impl<'a, 'b> Row<'a, 'b> {
                     .filter(|record| record.fact.is_login())
                     .map(|record| record.fact.value())
                     .collect();
+
                 (
                     count.parse::<usize>()? + 3 == addresses.len(),
                     Class::Summary,
@@ -536,6 +565,7 @@ impl<'a, 'b> Row<'a, 'b> {
         let order = self.judge.order;
         let target = self.target;
         let links = || Ok::<_, anyhow::Error>(order.all_links(world, self.truth()?, target));
+
         Ok(match (claim, values) {
             (Claim::ConfirmedAgain, [at, _]) => {
                 (has_confirmed(self.truth()?, time::parse(at)?), Class::End)
@@ -584,6 +614,7 @@ impl<'a, 'b> Row<'a, 'b> {
                             .iter()
                             .filter_map(|holding| holding.forged_end);
                         let waiting = account.endings_over_budget.iter().copied();
+
                         forged
                             .chain(waiting)
                             .chain(account.unmatched_reports.iter().copied())
@@ -620,6 +651,7 @@ impl<'a, 'b> Row<'a, 'b> {
                 let is_true = links()?
                     .iter()
                     .any(|link| world.during(link.stored).contains(stored));
+
                 (
                     is_true && *issued == order.since_issue() && order.issued_at < stored,
                     Class::Storage,
@@ -645,6 +677,7 @@ impl<'a, 'b> Row<'a, 'b> {
                         .into_iter()
                         .any(|link| order.doubts(world, link.stored))
                 });
+
                 (
                     (1..=rivals.count()).contains(&count.parse()?),
                     Class::Summary,
@@ -656,6 +689,7 @@ impl<'a, 'b> Row<'a, 'b> {
                     .iter()
                     .flat_map(|account| order.all_links(world, account, target));
                 let has_rival = links.any(|link| order.doubts(world, link.stored));
+
                 (
                     has_rival && order.is_in_two_places(world, target),
                     Class::Summary,
@@ -670,6 +704,7 @@ impl<'a, 'b> Row<'a, 'b> {
                         let kept = at - KEPT_IN_DE;
                         *from == format!("{}, {}", long_date(kept), &iso(kept)[11..16])
                     });
+
                 (
                     is_true
                         && (*place == "DE" || world.searches_abroad)
@@ -737,9 +772,11 @@ impl<'a, 'b> Row<'a, 'b> {
                 return Ok(false);
             }
         }
+
         if self.account.is_empty() {
             return Ok(self.has_account_without(place, &[logins]));
         }
+
         let is_enclosed = self.enclosed.iter().any(|record| {
             record.account == self.account
                 && record.place == place
@@ -764,10 +801,12 @@ impl<'a, 'b> Row<'a, 'b> {
         }) else {
             return Ok(false);
         };
+
         if matches!(claim, Claim::LastUse | Claim::LatestUse) {
             let is_worded = order.last_address.is_some() == (claim == Claim::LastUse);
             return Ok(is_worded && newest_login(self.quoted()) == Some(stated.0));
         }
+
         let uses = order.target(&self.value)?.uses();
         let is_match = |record: &Record| uses.iter().any(|used| is_match(*used, &record.fact));
         Ok(match claim {

@@ -75,12 +75,14 @@ impl Service {
                     reply["status"] == "stored",
                     "{record} got {status}: {reply}"
                 );
+
                 // The service's first repetition has some of these numbers again.
                 let is_repeated = self.random.percent(50);
                 self.in_flight
                     .extend(is_repeated.then(|| (index, row.clone())));
             }
         }
+
         self.deliver(backend, self.in_flight.len() / 2)
     }
 
@@ -90,6 +92,7 @@ impl Service {
         for user in &mut self.users {
             user.account.endings_over_budget.retain(|_| has_backlog);
         }
+
         self.change_until(backend.story.world.now);
         self.deliver(backend, self.in_flight.len() / 2)?;
         let backup = backend.story.world.now - self.random.between(DAY, 120 * DAY);
@@ -98,10 +101,12 @@ impl Service {
             if index.is_multiple_of(2) {
                 user.restore(backup, now);
             }
+
             // This is also the weekly repetition of the other database.
             let row = user.versions.last().cloned();
             self.in_flight.extend(row.map(|row| (index, row)));
         }
+
         self.deliver(backend, self.in_flight.len())
     }
 
@@ -148,6 +153,7 @@ impl Service {
                 (0..call.len()).all(|at| reply["results"][at]["status"] == "accepted"),
                 "{body} was answered with {status}: {reply}"
             );
+
             for (index, row) in call {
                 let user = &mut self.users[index];
                 let ends_here = row.number.is_none().then_some(row.place);
@@ -158,6 +164,7 @@ impl Service {
                 user.delivered.push(row);
             }
         }
+
         Ok(())
     }
 }
@@ -185,6 +192,7 @@ impl User {
             0 => random.uuid(),
             _ => format!("user-{}-row-{index}", story.seed),
         };
+
         let mut changes = Vec::new();
         for _ in 0..random.between(1, 3) {
             let mut at = match random.index(3) {
@@ -192,11 +200,13 @@ impl User {
                 // The fourth moment is past the retention.
                 _ => story.moments[*random.pick(&[0, 1, 1, 2, 4, 5])] + random.between(0, 40),
             };
+
             for _ in 0..random.between(1, 3) {
                 changes.push(at);
                 at += *random.pick(&[1, 3, 10, 25, 70]);
             }
         }
+
         changes.sort_unstable_by_key(|at| -at);
         changes.dedup();
         let earlier = (index < USERS * 2 / 3).then(|| Row {
@@ -206,6 +216,7 @@ impl User {
             milliseconds: 0,
             former: None,
         });
+
         Self {
             account: Account {
                 name,
@@ -231,6 +242,7 @@ impl User {
             former = Some(place);
             place = if place == "DE" { "FR" } else { "DE" };
         }
+
         let mut own = self.versions.iter().filter_map(|row| row.number.clone());
         let other = own.find(|number| Some(number) != current.as_ref());
         let number = match random.index(10) {
@@ -239,6 +251,7 @@ impl User {
             4 if other.is_some() => other,
             _ => Some(new_number(place, index, version)),
         };
+
         Row {
             place,
             number,
@@ -254,6 +267,7 @@ impl User {
         let Some(undone) = self.versions.last().cloned() else {
             return;
         };
+
         let saved = self.versions.iter().rfind(|row| row.since <= backup);
         let (place, number) =
             saved.map_or((undone.place, None), |row| (row.place, row.number.clone()));
@@ -276,6 +290,7 @@ impl User {
     /// Works out the account's numbers from the rows that were delivered: the latest `since` wins.
     fn into_account(mut self) -> Result<Account> {
         let mut account = self.account;
+
         // The repetition of an earlier number is a concealed record of the same instant.
         let is_repeated = self
             .earlier
@@ -284,6 +299,7 @@ impl User {
         self.delivered.extend(self.earlier.clone());
         self.delivered.sort_by_key(|row| row.since);
         self.delivered.dedup();
+
         for row in &self.delivered {
             account.history.push((row.since, format!("{row:?}")));
             if let Some(holding) = account.current_mut() {
@@ -291,6 +307,7 @@ impl User {
                 ensure!(is_told, "{row:?} does not end {holding:?}");
                 holding.end = End::Between(row.since, row.since);
             }
+
             if let Some(number) = &row.number {
                 account.holdings.push(Holding {
                     is_tagged: self.earlier.as_ref() == Some(row) && !is_repeated,
@@ -298,6 +315,7 @@ impl User {
                 });
             }
         }
+
         let in_table = self.versions.last();
         let delivered = self.delivered.last();
         ensure!(

@@ -203,6 +203,7 @@ impl Notes {
                     .push(sentence.with_context(|| format!("the test does not know `{rest}`"))?);
             }
         }
+
         Ok(sentences)
     }
 }

@@ -38,12 +38,14 @@ pub(crate) fn use_those_of_an_installation(cluster: &Cluster) -> Result<()> {
             .find(|line| has_key(line, key))
             .with_context(|| format!("a new installation has no `{key}`"))
     };
+
     for key in ["records_per_request", "records_per_day"]
         .into_iter()
         .chain(ORDER_BUDGETS)
     {
         tell_approvers(cluster, line_of(key)?)?;
     }
+
     let edge = cluster.path(EDGE);
     replace(&edge, line_of("unserved")?)?;
     let text = fs::read_to_string(&edge)?;
@@ -86,10 +88,12 @@ pub(crate) fn keep_later_country(cluster: &Cluster, story: &mut Story) -> Result
     for line in ["unknown = \"DE\"", "unserved = \"unknown\""] {
         replace(&edge, line)?;
     }
+
     let text = fs::read_to_string(&edge)?;
     ensure!(text.contains(LATER_KEY), "the edge lacks {LATER_KEY}");
     fs::write(&edge, text.replace(LATER_KEY, ""))?;
     story.world.awaits_country = true;
+
     let events = story.events.iter_mut();
     for event in events.filter(|event| event.account % 3 == 0 && event.body["ip"].is_null()) {
         for field in ["residence", "former_custody"] {
@@ -98,6 +102,7 @@ pub(crate) fn keep_later_country(cluster: &Cluster, story: &mut Story) -> Result
             }
         }
     }
+
     Ok(())
 }
 
@@ -111,6 +116,7 @@ pub(crate) fn add_later_country(cluster: &Cluster, story: &mut Story) -> Result<
     let table = format!("country = \"{LATER_COUNTRY}\"\nkept_in = \"DE\"\nuntil = {until}");
     fs::write(&edge, format!("{text}\n[[earlier_custody]]\n{table}\n"))?;
     story.world.awaits_country = false;
+
     let mut endings = 0;
     let events = story.events.iter_mut();
     for event in events.filter(|event| event.body["residence"] == LATER_COUNTRY) {
@@ -124,6 +130,7 @@ pub(crate) fn add_later_country(cluster: &Cluster, story: &mut Story) -> Result<
             endings += 1;
         }
     }
+
     ensure!(endings > 0, "no number ends in the later country");
     Ok(())
 }
@@ -143,12 +150,14 @@ impl Backend<'_> {
             let Some(confirmed) = current.map(Holding::last_confirmation) else {
                 continue;
             };
+
             if confirmed > added {
                 let at = confirmed + MINUTE;
                 account.unmatched_reports.push(at);
                 account
                     .history
                     .push((at, format!("ending in {LATER_COUNTRY}")));
+
                 let body = json!({"account": account.name, "residence": LATER_COUNTRY, "ended_at": iso(at)});
                 self.story.events.push(Event {
                     account: index,

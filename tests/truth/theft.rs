@@ -41,23 +41,27 @@ impl Backend<'_> {
             let moment = *self.random.pick(&self.story.moments);
             let account = &mut self.story.world.accounts[index];
             let has_stayed = account.holdings.iter().all(|holding| holding.place == "DE");
+
             let Some(holding) = account
                 .current_mut()
                 .filter(|holding| holding.place == "DE")
             else {
                 continue;
             };
+
             let at = moment.max(holding.last_confirmation() + 2 * MINUTE);
             let place = match events.len() % 3 {
                 0 => None,
                 2 if has_stayed => Some("FR"),
                 _ => Some("DE"),
             };
+
             if place == Some("FR") {
                 holding.forged_move = Some(at);
             } else {
                 holding.forged_end = Some(at);
             }
+
             events.push(if let Some(place) = place {
                 let number = format!("+491715000{index:03}");
                 let holding = Holding::new(&number, place, at, Stage::Theft);
@@ -73,10 +77,12 @@ impl Backend<'_> {
                     json!({"ended_at": iso(at)}),
                 )
             });
+
             if events.len() == VICTIMS {
                 break;
             }
         }
+
         events
     }
 
@@ -94,6 +100,7 @@ impl Backend<'_> {
                 {
                     continue;
                 }
+
                 let at = login.at;
                 let body = login.report(iso(login.at).into());
                 account.logins.push(Login {
@@ -104,6 +111,7 @@ impl Backend<'_> {
                 events.push(self.forge(index, "DE", at, Route::Records, body));
             }
         }
+
         events
     }
 

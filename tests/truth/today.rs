@@ -25,6 +25,7 @@ impl Backend<'_> {
             })
             .take(2)
             .collect();
+
         let mut returning = Vec::new();
         for (position, index) in preserved.iter().copied().enumerate() {
             let place = *self.random.pick(&["DE", "FR"]);
@@ -39,6 +40,7 @@ impl Backend<'_> {
             } else {
                 self.erase(index)?;
             }
+
             match position {
                 0 => returning.push(index),
                 1 => {}
@@ -46,16 +48,19 @@ impl Backend<'_> {
                 _ => self.confirm_in(2 * MINUTE, index, place)?,
             }
         }
+
         for (position, index) in others.iter().copied().enumerate() {
             self.confirm_in(0, index, "DE")?;
             self.delete(index, false)?;
             returning.extend((position == 0).then_some(index));
         }
+
         // A deletion covers its whole second.
         std::thread::sleep(Duration::from_secs(1));
         for index in returning {
             self.confirm_in(0, index, "DE")?;
         }
+
         Ok([preserved, others].concat())
     }
 
@@ -67,6 +72,7 @@ impl Backend<'_> {
         if is_dated {
             deletion["deleted_at"] = iso(earliest).into();
         }
+
         let (status, reply) = self
             .cluster
             .post_to_edge("/v1/deletions", &deletion.to_string())?;
@@ -74,21 +80,25 @@ impl Backend<'_> {
             status == 200,
             "{deletion} was answered with {status}: {reply}"
         );
+
         account.erased_today = self.cluster.clock.now();
         let latest = if is_dated {
             earliest
         } else {
             account.erased_today
         };
+
         account.deletions.push(Window {
             from: earliest,
             to: latest + 1,
         });
+
         let text = format!("deletion {deletion}");
         account.history.push((earliest, text));
         if let Some(holding) = account.current_mut() {
             holding.end = End::Between(earliest, latest);
         }
+
         self.send_earlier(index)
     }
 
@@ -163,6 +173,7 @@ impl Backend<'_> {
         let number = format!("{prefix}{index:03}{:03}", account.holdings.len());
         let mut body =
             json!({"account": account.name, "phone": {"number": number, "confirmed_at": iso(at)}});
+
         let mut ends_in = None;
         if let Some(holding) = account.current_mut() {
             ends_in = Some(holding.place).filter(|former| *former != place && names_custody);
@@ -172,12 +183,15 @@ impl Backend<'_> {
                 End::Moved(at)
             };
         }
+
         if let Some(former) = ends_in {
             body["former_custody"] = former.into();
         }
+
         account
             .history
             .push((at, format!("confirms {body} [{stage:?}]")));
+
         let holding = Holding::new(&number, place, at, stage);
         account.holdings.push(holding);
         Event {

@@ -85,6 +85,7 @@ impl Case<'_> {
         (order["issued_at"], order["valid_from"]) = (json!(iso(now)), json!(iso(now)));
         order["valid_until"] = json!(iso(now + DAY));
         order["scope"] = json!({"subjects": [name], "kinds": ["phone"], "purpose": "identify"});
+
         if fate == Fate::Doubtful {
             order["offence"] = json!({"code": "fraud", "label": "sold nothing"});
             order["scope"] = json!({
@@ -94,16 +95,19 @@ impl Case<'_> {
         } else {
             findings["protected"] = json!(["journalist"]);
         }
+
         fs::write(cluster.path("order.json"), order.to_string())?;
         fs::write(cluster.path("findings.json"), findings.to_string())?;
         let key = "dev/keys/officer-amtsgericht-berlin.key";
         let sign = format!("order sign order.json --key {key} --out {name}.json");
         cluster.run("intake-1", &sign)?.checked()?;
+
         let entered = if self.way == Way::Api {
             let new = json!({"title": name, "files": [name]});
             let (_, added) = cluster.call_desk("POST", "/v1/arrivals", &new.to_string())?;
             let arrival = added["arrival"].as_str().context(added.to_string())?;
             self.path = format!("/v1/arrivals/{arrival}");
+
             let package: Value =
                 serde_json::from_slice(&fs::read(cluster.path(&format!("{name}.json")))?)?;
             let findings = findings.to_string();
@@ -116,6 +120,7 @@ impl Case<'_> {
             let printed = cluster.run("intake-1", &enter)?.checked()?.documents();
             printed.first().context("no request")?["request"].clone()
         };
+
         self.id = entered.as_str().context("no id")?.to_owned();
         Ok(())
     }
@@ -124,6 +129,7 @@ impl Case<'_> {
         let mut mila = Browser::sign_in(self.cluster.console_port(), "mila")?;
         self.path = mila.drop_original(&format!("An invented order, {}", self.name))?;
         mila.submit(&self.path, "", &[("authority", authority)])?;
+
         let issued = iso(self.cluster.clock.now());
         let fields = [
             ("officer", "not-listed"),
@@ -142,12 +148,14 @@ impl Case<'_> {
             ("terms_violation", "true"),
         ];
         mila.submit(&self.path, "", &fields)?;
+
         let findings = [
             ("dual", "both"),
             ("conflict", "none"),
             ("protected", "journalist"),
         ];
         mila.submit("/enter", "", &findings)?;
+
         let mut links = mila.links("/mila/requests/DE/");
         links.push(mila.path.clone());
         let mut ids = links.iter().filter_map(|link| link.rsplit('/').next());
@@ -155,6 +163,7 @@ impl Case<'_> {
             .find(|id| id.len() == 64)
             .context(mila.text())?
             .to_owned();
+
         Ok(())
     }
 
@@ -169,6 +178,7 @@ impl Case<'_> {
             Ok(state.filter(|it| states.contains(it)).map(str::to_owned))
         })
         .with_context(|| format!("{} is never {states:?}", self.name))?;
+
         let mut texts = Vec::new();
         match self.way {
             Way::Commands => {
@@ -189,6 +199,7 @@ impl Case<'_> {
                 let mut noah = self.page("noah")?;
                 let calls = noah.form("/state", "value=\"confirmed\"").is_some();
                 texts.push(format!("is called: {calls}"));
+
                 let path = self.path.replace("/mila/", "/noah/");
                 let letter = noah.fetch(&format!("{path}/answer?language=en"), None)?;
                 if letter.body.starts_with(b"%PDF") {
@@ -196,6 +207,7 @@ impl Case<'_> {
                 }
             }
         }
+
         self.seen.push((state, words(&texts.join(" "))));
         Ok(())
     }
@@ -206,16 +218,19 @@ impl Case<'_> {
         // The register has an e-mail address only for the prosecutors.
         self.enter_typed("staatsanwaltschaft-berlin")?;
         self.settle(&["incomplete"])?;
+
         let mut mila = self.page("mila")?;
         let page = format!("{}/case", self.path);
         let action = format!("{}/mail", self.path);
         mila.load(&page)?;
+
         let is_offered_early = mila.form(&action, "").is_some();
         self.state("mila", "transcribed")?;
         self.state("noah", "denied")?;
         self.settle(&["refused"])?;
         mila.load(&page)?;
         mila.submit(&action, "", &[])?;
+
         let mail = wait_for(|| {
             let files = fs::read_dir(self.cluster.path("dev/mail/outbox"))?;
             let mut mails = files.filter_map(|file| fs::read_to_string(file.ok()?.path()).ok());
@@ -226,6 +241,7 @@ impl Case<'_> {
         let lines = attachment.lines().skip_while(|line| !line.is_empty());
         let encoded: String = lines.take_while(|line| !line.starts_with("--")).collect();
         let archive = BASE64_STANDARD.decode(encoded)?;
+
         // An archive names each file twice.
         let pdfs = archive.windows(4).filter(|bytes| bytes == b".pdf").count() / 2;
         Ok((is_offered_early, words(body), pdfs))
@@ -241,6 +257,7 @@ impl Case<'_> {
                 self.state("noah", "denied")?;
                 return self.settle(&["refused"]);
             }
+
             self.state("noah", "confirmed")?;
         } else {
             self.enter_signed(fate)?;
@@ -250,10 +267,12 @@ impl Case<'_> {
                 return self.settle(&["withdrawn"]);
             }
         }
+
         self.settle(&["escalated"])?;
         for person in ["gina", "hugo"] {
             self.run(person, "panel clear", "--checklist answers.txt")?;
         }
+
         self.settle(&["in-review"])?;
         if fate == Fate::Refused {
             for person in ["anna", "ben"] {
@@ -261,9 +280,11 @@ impl Case<'_> {
             }
             return self.settle(&["refused"]);
         }
+
         for person in ["anna", "ben", "dora", "emil"] {
             self.run(person, "review approve", "--checklist answers.txt")?;
         }
+
         self.settle(&["no-data"])
     }
 }
@@ -288,6 +309,7 @@ fn compare_mail(cluster: &Cluster) -> Result<()> {
     cluster
         .run("backend-1", &format!("{put} --at {at}"))?
         .checked()?;
+
     let mut worlds = Vec::new();
     for (name, is_abroad) in [("person01", true), ("person02", false)] {
         let mut case = Case {
@@ -299,11 +321,13 @@ fn compare_mail(cluster: &Cluster) -> Result<()> {
             seen: Vec::new(),
         };
         let mail = case.refuse_by_mail().context(name)?;
+
         let parts = case.page("mila")?.links("/requests/FR/");
         ensure!(parts.is_empty() != is_abroad, "{name}: {parts:?}");
         ensure!(mail.2 == 2, "{name} needs a letter and one form: {mail:?}");
         worlds.push((case.seen, mail));
     }
+
     ensure!(worlds[0] == worlds[1], "{worlds:#?}");
     Ok(())
 }
@@ -314,15 +338,18 @@ pub(crate) fn compare(program: &Path) -> Result<()> {
     let answers = CHECKLIST.lines().map(|line| format!("{line} yes\n"));
     fs::write(cluster.path("answers.txt"), String::from_iter(answers))?;
     compare_mail(cluster)?;
+
     let ways = [Way::Commands, Way::Api, Way::Console];
     let mut number = 10;
     let mut play = |way, fate, has_records| {
         number += 1;
+
         // An arrival's file is its name too, so the name must be valid Base64.
         let name = format!("person{number}");
         if has_records {
             store(cluster, &name, number)?;
         }
+
         let mut case = Case {
             cluster,
             way,
@@ -334,12 +361,14 @@ pub(crate) fn compare(program: &Path) -> Result<()> {
         let played = case.play(fate).map(|()| case.seen);
         played.with_context(|| format!("{way:?}, {fate:?}, with records: {has_records}"))
     };
+
     for way in ways {
         for fate in [Fate::Doubtful, Fate::Refused] {
             let with = play(way, fate, true)?;
             let without = play(way, fate, false)?;
             ensure!(with == without, "{way:?}, {fate:?}:\n{with:?}\n{without:?}");
         }
+
         let seen = play(way, Fate::Approved, false)?;
         let denies = |(_, words): &(_, Vec<String>)| words.join(" ").contains("found no");
         let denials = Vec::from_iter(seen.iter().map(denies));
@@ -348,5 +377,6 @@ pub(crate) fn compare(program: &Path) -> Result<()> {
             "{way:?} must deny once the order is cleared, and only then: {seen:?}"
         );
     }
+
     Ok(())
 }

@@ -23,6 +23,7 @@ pub(crate) fn import_and_retract(cluster: &Cluster, story: &Story) -> Result<()>
         cluster.path("wrong.csv"),
         [heading, &rows.concat()].concat(),
     )?;
+
     let run = |person, command: &str| {
         let mut documents = cluster.run(person, command)?.checked()?.documents();
         documents
@@ -38,12 +39,14 @@ pub(crate) fn import_and_retract(cluster: &Cluster, story: &Story) -> Result<()>
         "{} rows were imported as {imported}, and retracted as {entered}",
         rows.len()
     );
+
     let id = entered["retraction"].as_str().context("no id")?;
     let command = format!("retraction agree {id} --jurisdiction DE --yes");
     for (reviewer, state) in [("anna", "waiting"), ("dora", "in-effect")] {
         let decided = run(reviewer, &command)?;
         ensure!(decided["state"] == state, "after {reviewer}: {decided}");
     }
+
     Ok(())
 }
 
@@ -62,6 +65,7 @@ fn wrong_rows(story: &Story) -> Vec<String> {
         .filter(is_at_home)
         .filter_map(|user| Some((user, user.current()?)))
         .collect();
+
     let mut rows = Vec::new();
     let neighbours = users.iter().cycle().skip(1);
     for ((user, own), (_, other)) in users.iter().zip(neighbours) {
@@ -78,6 +82,7 @@ fn wrong_rows(story: &Story) -> Vec<String> {
             ));
         }
     }
+
     for rush in &story.rushes {
         let recent = rush
             .logins(world)
@@ -91,5 +96,6 @@ fn wrong_rows(story: &Story) -> Vec<String> {
             }
         }
     }
+
     rows
 }

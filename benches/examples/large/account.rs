@@ -46,6 +46,7 @@ pub(crate) async fn measure() -> anyhow::Result<()> {
         println!("wait for midnight");
         tokio::time::sleep(left).await;
     }
+
     let (clocks, program) = Clocks::around(&own_binary()?)?;
     let start = prepared_cluster(&program, &[], prepare_policy);
     let busy = BusyAccount {
@@ -54,9 +55,11 @@ pub(crate) async fn measure() -> anyhow::Result<()> {
         program,
         first: Minute(now().minute().0 - AGO - MINUTES),
     };
+
     let label = format!("store {RECORDS} records of one account");
     run_timed_step(&label, PATIENCE, busy.store_records()).await?;
     run_timed_step("disclose all of them", PATIENCE, busy.disclose_all()).await?;
+
     let hold = run_timed_step("place a hold", PATIENCE, busy.place_hold()).await?;
     run_timed_step("index the day", PATIENCE, busy.next_day()).await?;
     run_timed_step("erase nothing that is held", PATIENCE, busy.erase(0)).await?;
@@ -92,6 +95,7 @@ impl BusyAccount {
         };
         let mut disclosed = 0;
         let mut requests = 0;
+
         let mut windows = vec![(self.first, Minute(self.first.0 + MINUTES))];
         while let Some((from, to)) = windows.pop() {
             let Some(request) = orders.enter_order(from, to).await? else {
@@ -103,6 +107,7 @@ impl BusyAccount {
             requests += 1;
             println!("  {disclosed} records for {requests} orders");
         }
+
         ensure!(disclosed == RECORDS, "only {disclosed} were disclosed");
         Ok(())
     }
@@ -166,6 +171,7 @@ impl BusyAccount {
                 .sum()
         };
         let erased = sum("erased");
+
         let kept = sum("kept");
         ensure!(
             (erased, kept) == (expected, RECORDS - expected),
@@ -183,6 +189,7 @@ impl BusyAccount {
             if region != JURISDICTIONS[0].1 {
                 continue;
             }
+
             let health = self
                 .cluster
                 .stage
@@ -197,6 +204,7 @@ impl BusyAccount {
             })
             .await?;
         }
+
         let check = ["operator", "replicas", "check", "--jurisdiction", "FR"];
         let checked = self.run_command_as(OPERATOR, &check).await?;
         ensure!(checked["same"] == true, "{checked}");

@@ -32,12 +32,14 @@ pub(crate) async fn measure(records: u64) -> anyhow::Result<()> {
     let start = prepared_cluster(&binary, &[], prepare_policy);
     let cluster = run_timed_step("start a cluster", PATIENCE, start).await?;
     let minute = Minute(now().minute().0 - 10);
+
     // Each account has a number of records, a block size, and a distance between its records.
     let accounts = [
         ("imported", records, BATCH, 1),
         ("alone", records / FEWER, 1, 1),
         ("shared", records / FEWER, SHARED_BLOCK, SHARED_BLOCK as u64),
     ];
+
     let mut first = 0;
     for (account, count, block, distance) in accounts {
         let subject = cluster.subject(account)?;
@@ -51,6 +53,7 @@ pub(crate) async fn measure(records: u64) -> anyhow::Result<()> {
             };
             login_record(number, scattered_id(first + number), owner, minute.start())
         };
+
         let stored = count * distance;
         let label = format!("store {stored} records in blocks of {block}");
         run_timed_step(
@@ -61,6 +64,7 @@ pub(crate) async fn measure(records: u64) -> anyhow::Result<()> {
         .await?;
         first += stored;
     }
+
     tokio::time::sleep(SETTLING).await;
     for (account, count, block, _) in accounts {
         let orders = Orders {
@@ -68,6 +72,7 @@ pub(crate) async fn measure(records: u64) -> anyhow::Result<()> {
             account,
         };
         let before = Reading::take();
+
         let disclose = async {
             let request = orders.enter_order(minute, Minute(minute.0 + 1)).await?;
             orders.disclose(request.context("too many records")?).await
@@ -77,5 +82,6 @@ pub(crate) async fn measure(records: u64) -> anyhow::Result<()> {
         ensure!(disclosed == count, "only {disclosed} were disclosed");
         Reading::take().print_since(&before, &label, (count as usize, "record"));
     }
+
     Ok(())
 }

@@ -109,14 +109,17 @@ impl FillState {
             if session.is_exhausted(now()) {
                 session = self.edge.open(now()).await?;
             }
+
             let end = numbers.end.min(first + self.block_records as u64);
             let records: Vec<_> = (first..end).map(&record).collect();
             let block = session.seal(&records, now())?;
             if let Some(before) = under_way.take() {
                 before.await??;
             }
+
             under_way = Some(tokio::spawn(self.clone().append(block, end - first)));
         }
+
         match under_way {
             Some(last) => last.await?,
             None => Ok(()),

@@ -74,6 +74,7 @@ async fn send_records(
         let batch = PutRecords {
             records: (0..BATCH).map(record).collect(),
         };
+
         let started_at = Instant::now();
         eventually("records to be taken", PATIENCE, || async {
             let reply = client.put(&batch).await?;
@@ -83,11 +84,13 @@ async fn send_records(
             Ok(are_there.then_some(()))
         })
         .await?;
+
         flow.send_modify(|flow| {
             flow.acknowledged += u64::from(BATCH);
             flow.longest_pause = flow.longest_pause.max(started_at.elapsed());
         });
         tokio::time::sleep(PERIOD).await;
     }
+
     Ok(())
 }

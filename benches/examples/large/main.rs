@@ -52,6 +52,7 @@ fn main() -> ExitCode {
             .filter(|records| *records > 0)
             .context("how many records?")
     };
+
     match argument(1) {
         Some("account") => measured(account::measure()),
         Some("disclosure") => {

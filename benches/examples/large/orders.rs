@@ -46,6 +46,7 @@ pub(crate) fn prepare_policy(root: &Path) -> anyhow::Result<()> {
             "min_days = 1825\nmax_days = 1825\n",
             "min_days = 0\nmax_days = 30\n",
         );
+
     let digest = |text: &str| anyhow::Ok(Policy::parse(text)?.digest().to_string());
     let shipped_policy = std::fs::read_to_string(root.join("policies/FR.toml"))?;
     let before = digest(&shipped_policy)?;
@@ -64,6 +65,7 @@ pub(crate) fn prepare_policy(root: &Path) -> anyhow::Result<()> {
             })?;
         }
     }
+
     Ok(())
 }
 
@@ -129,6 +131,7 @@ impl Orders<'_> {
             .map_err(failed)?;
         let opened = opened?;
         let records = &opened.opening.records;
+
         let unopened = &opened.opening.unopened;
         ensure!(unopened.is_empty(), "{} did not open", unopened.len());
         recipient.acknowledge(&opened).await?;

@@ -78,6 +78,7 @@ pub(crate) async fn measure(records: u64, also_slowly: bool) -> anyhow::Result<(
     run_timed_step(&format!("store {records} records"), STORE_TIMEOUT, filled).await?;
     at_rest::print_sizes(&cluster, records).await?;
     Box::pin(at_rest::compare(&cluster, &binary, records)).await?;
+
     let erasure = at_rest::erase(&cluster, &binary, ERASED, scattered_id(0));
     let records = records - Box::pin(erasure).await?;
     let mut region = Region {
@@ -87,11 +88,13 @@ pub(crate) async fn measure(records: u64, also_slowly: bool) -> anyhow::Result<(
         records,
     };
     region.cluster.stage.kill(LOST).map_err(failed)?;
+
     let mut seventh = Box::pin(region.replace_vault(LOST, 7, false)).await?;
     if also_slowly {
         seventh.kill();
         Box::pin(region.replace_vault(&seventh.name, 8, true)).await?;
     }
+
     Ok(())
 }
 
@@ -124,16 +127,19 @@ impl Region {
             .await
             .context("change the voters")?;
         new.start()?;
+
         let slowed = if is_slow {
             Some(SlowdownGuard::begin(new.process()?))
         } else {
             None
         };
+
         let timeout = REPLACE_TIMEOUT * if is_slow { SLOWER } else { 1 };
         let manner = if is_slow { ", ten times as slow," } else { "" };
         let label = format!("{}{manner} takes the place of {lost}", new.name);
         run_timed_step(&label, timeout, self.takes_part(&new, lost, timeout)).await?;
         drop(slowed);
+
         let flow = self.inflow.take_statistics().await?;
         println!(
             "  {} records came in by now, and none waited for longer than {:.2} s",
@@ -141,6 +147,7 @@ impl Region {
             flow.longest_pause.as_secs_f64(),
         );
         Box::pin(self.check_replica_complete(&new)).await?;
+
         Ok(new)
     }
 
@@ -172,10 +179,12 @@ impl Region {
         let work = operated(&self.cluster, &self.binary, &replace);
         let replaced = with_progress(&new.data(), work).await?;
         ensure!(replaced["state"] == "replaced", "{replaced}");
+
         eventually("the new vault to catch up", timeout, || async {
             Ok(self.has_caught_up(new).await?.then_some(()))
         })
         .await?;
+
         // The vault has received the Raft log, but may still have to apply much of it.
         eventually("the new vault to be ready", timeout, || async {
             Ok(new.ready().await.ok())

@@ -41,10 +41,12 @@ pub(crate) async fn measure(records: u64) -> anyhow::Result<()> {
         let subject = SubjectPseudonym(scattered_id(number % subjects));
         login_record(number, scattered_id(number), subject, seen_at)
     };
+
     let edge = ActingEdge::of(&cluster, now()).await?;
     let label = format!("store {records} records");
     run_timed_step(&label, PATIENCE, fill(edge, records, record)).await?;
     ensure!(now() < due, "the records were due before all were stored");
+
     tokio::time::sleep(due.since(now())).await;
     let leader = cluster
         .stage
@@ -62,6 +64,7 @@ pub(crate) async fn measure(records: u64) -> anyhow::Result<()> {
             }
         }
     };
+
     let (started_at, before) =
         run_timed_step("wait for the first deletion", START_WITHIN, wait).await?;
     let watch = async {
@@ -75,6 +78,7 @@ pub(crate) async fn measure(records: u64) -> anyhow::Result<()> {
             tokio::time::sleep(POLL_PERIOD).await;
         }
     };
+
     let longest_pause = run_timed_step("delete them", PATIENCE, watch).await?;
     println!(
         "{:.0} records deleted a second; no new record waited longer than {:.2} s",
@@ -82,6 +86,7 @@ pub(crate) async fn measure(records: u64) -> anyhow::Result<()> {
         longest_pause.as_secs_f64(),
     );
     Reading::take().print_since(&before, "deletion", (records as usize, "record"));
+
     Ok(())
 }
 

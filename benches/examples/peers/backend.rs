@@ -50,6 +50,7 @@ impl Backend {
             message: Vec::new(),
         };
         backend.body.extend_from_slice(br#"{"records":[{}]}"#);
+
         let (status, _) = backend.post("/v1/records/check").await?;
         ensure!(
             status == 200,
@@ -68,6 +69,7 @@ impl Backend {
         } else {
             "/v1/ingest"
         };
+
         match self.post(path).await? {
             (201, _) => Ok(1),
             (200, body) if !is_one_record => {
@@ -96,10 +98,12 @@ impl Backend {
             self.address,
             self.body.len()
         )?;
+
         self.message.extend_from_slice(&self.body);
         let head = tokio::time::timeout(CALL_TIMEOUT, self.exchange())
             .await
             .context("the edge did not answer")??;
+
         Ok((
             head.status,
             std::str::from_utf8(&self.message[head.length..])?,
@@ -136,15 +140,18 @@ impl ResponseHead {
         let Some(end) = response.windows(4).position(|four| four == b"\r\n\r\n") else {
             return Ok(None);
         };
+
         let text = std::str::from_utf8(&response[..end])?;
         let status = text
             .split(' ')
             .nth(1)
             .context("the response has no status")?;
+
         let body_length = text
             .lines()
             .find_map(|line| line.strip_prefix("content-length: "))
             .context("the response has no content-length")?;
+
         Ok(Some(Self {
             status: status.parse()?,
             length: end + 4,

@@ -49,11 +49,13 @@ impl Bailiwick {
             add_jurisdictions(root, &codes[JURISDICTIONS.len()..])?;
             prepare_policies(root, &codes)?;
             backup_key::generate(&root.join("backup.key"))?;
+
             // With the default of a minute, most increments would be written during another system's turn.
             configure_backups(root, 1)?;
             if let Some(cache_mib) = options.cache_mib {
                 configure_vaults(root, "cache_mib", &i64::from(cache_mib).into())?;
             }
+
             rewrite(&root.join("edge-1/edge-1.toml"), |edge| {
                 if conceals {
                     edge.insert("conceal_addresses".to_owned(), true.into());
@@ -62,6 +64,7 @@ impl Bailiwick {
                 Ok(())
             })
         };
+
         let cluster = Box::pin(BenchCluster::start_from(
             program,
             parent,
@@ -69,6 +72,7 @@ impl Bailiwick {
             change_files,
         ))
         .await?;
+
         Ok(Self {
             cluster,
             codes,
@@ -113,6 +117,7 @@ fn add_jurisdictions(root: &Path, codes: &[&str]) -> anyhow::Result<()> {
             }
         }
     }
+
     Ok(())
 }
 
@@ -127,10 +132,12 @@ fn add_trust_section(trust: &mut toml::Table, code: &str) -> anyhow::Result<()> 
         .clone();
     section["jurisdiction"] = code.into();
     section["origin"] = format!("{TRUST_DOMAIN}/{code}").into();
+
     for policy in section["policies"].as_array_mut().into_iter().flatten() {
         policy["jurisdiction"] = code.into();
         policy["path"] = format!("policies/{code}.toml").into();
     }
+
     sections.push(section);
     Ok(())
 }
@@ -160,9 +167,11 @@ pub(crate) fn prepare_policies(root: &Path, codes: &[&str]) -> anyhow::Result<()
                 fs::write(&path, policy(code))?;
             }
         }
+
         if !path.ends_with("trust.toml") {
             continue;
         }
+
         rewrite(&path, |trust| {
             for section in trust["jurisdictions"].as_array_mut().into_iter().flatten() {
                 let section = section.as_table_mut().context("expected a table")?;
@@ -173,9 +182,11 @@ pub(crate) fn prepare_policies(root: &Path, codes: &[&str]) -> anyhow::Result<()
                 section["policies"][0]["digest"] = digest.to_string().into();
                 section.insert("search".to_owned(), vec!["phone", "ip"].into());
             }
+
             Ok(())
         })?;
     }
+
     Ok(())
 }
 

@@ -28,6 +28,7 @@ pub(crate) fn create(parent: &Path) -> anyhow::Result<TempDir> {
     let authority_key = KeyPair::generate()?;
     let mut authority = CertificateParams::default();
     authority.is_ca = IsCa::Ca(BasicConstraints::Unconstrained);
+
     let authority_pem = authority.self_signed(&authority_key)?.pem();
     let key = KeyPair::generate()?;
     let mut leaf = CertificateParams::new(vec!["127.0.0.1".to_owned()])?;
@@ -36,6 +37,7 @@ pub(crate) fn create(parent: &Path) -> anyhow::Result<TempDir> {
         ExtendedKeyUsagePurpose::ServerAuth,
         ExtendedKeyUsagePurpose::ClientAuth,
     ];
+
     let leaf = leaf.signed_by(&key, &Issuer::new(authority, authority_key))?;
     for (name, pem) in [
         (AUTHORITY, authority_pem),
@@ -46,5 +48,6 @@ pub(crate) fn create(parent: &Path) -> anyhow::Result<TempDir> {
         write(&path, pem)?;
         set_permissions(&path, Permissions::from_mode(0o600))?;
     }
+
     Ok(folder)
 }

@@ -54,6 +54,7 @@ impl Etcd {
             records: 0,
             folder: credentials::create(parent)?,
         };
+
         let addresses = free_ports::<6>()?.map(|port| format!("127.0.0.1:{port}"));
         let (clients, peers) = addresses.split_at(3);
         let cluster: Vec<String> = (1..)
@@ -61,6 +62,7 @@ impl Etcd {
             .map(|(number, peer)| format!("etcd-{number}=https://{peer}"))
             .collect();
         let cluster = cluster.join(",");
+
         for (number, (client, peer)) in (1..).zip(clients.iter().zip(peers)) {
             let arguments = format!(
                 "--name=etcd-{number} --data-dir=etcd-{number} --initial-cluster={cluster}
@@ -71,6 +73,7 @@ impl Etcd {
                  --peer-trusted-ca-file={AUTHORITY} --client-cert-auth --peer-client-cert-auth
                  --max-txn-ops=1000 --quota-backend-bytes=8589934592"
             );
+
             let folder = etcd.folder.path();
             let member = command(&arguments)
                 .current_dir(folder)
@@ -79,6 +82,7 @@ impl Etcd {
                 .context("cannot run etcd")?;
             etcd.members.push((client.clone(), member));
         }
+
         retry_until_ok(async || etcd.leader_address().await)
             .await
             .with_context(|| {
@@ -209,6 +213,7 @@ async fn send(
             1 => ("Put", put_request()),
             count => ("Txn", txn_request(count)),
         };
+
         // gRPC precedes a message with a flag for compression, and its length.
         let body = [&[0][..], &(message.len() as u32).to_be_bytes(), &message].concat();
         let request = Request::post(format!("https://{address}/etcdserverpb.KV/{method}"))
@@ -224,6 +229,7 @@ async fn send(
         };
         sample.time(call).await?;
     }
+
     Ok(sample)
 }
 

@@ -59,11 +59,13 @@ pub(crate) fn write_events(
     let second = |time: Timestamp| Timestamp::from_seconds(time.seconds()).to_string();
     let current = second(now);
     let seen = load.due_at.map(|due| second(due.minus(RETENTION)));
+
     let mut has_only_records = true;
     for number in 0..load.batch {
         let person = rng.random_range(0..ACCOUNTS);
         let (residence, prefix) = COUNTRIES[person as usize % load.jurisdictions];
         let digits = 2_000_000 + person / 3;
+
         // Of 30,000 events, 3 are deletions and 6 are endings. More would exceed the daily budgets
         // of a new cluster.
         let kind = rng.random_range(0..30_000);
@@ -72,6 +74,7 @@ pub(crate) fn write_events(
         if kind >= 3 {
             write!(json, r#""residence":"{residence}","#)?;
         }
+
         let mut time = &current;
         match kind {
             0..3 => write!(json, r#""deleted_at":"#)?,
@@ -86,6 +89,7 @@ pub(crate) fn write_events(
                 write_address(json, &mut rng)?;
             }
         }
+
         // Vary the time, because two identical records of one account would count as duplicates.
         let micros = (now.0 + number as u64) % 1_000_000;
         let end = if kind < 9 { "}" } else { "}}" };
@@ -95,6 +99,7 @@ pub(crate) fn write_events(
             time.trim_end_matches('Z')
         )?;
     }
+
     Ok(has_only_records)
 }
 

@@ -190,9 +190,11 @@ impl Comparison {
                     let title = format!("Batches of 1,000, at {millions} million records");
                     self.measure(job, title).await?;
                 }
+
                 return Ok(());
             }
         };
+
         self.measure(job, title.to_owned()).await
     }
 
@@ -214,6 +216,7 @@ impl Comparison {
                 .await?;
             }
         }
+
         Ok(())
     }
 
@@ -230,6 +233,7 @@ impl Comparison {
             due_at: Some(due),
             ..self.load(1000, 4, EXPIRING)
         };
+
         let new = Round::DuringSweep(self.load(1000, 4, 40_000));
         let mut figures = vec![Figures::default(); self.systems.len()];
         for (system, figures) in self.systems.iter_mut().zip(&mut figures) {
@@ -242,11 +246,13 @@ impl Comparison {
                     &mut Figures::default(),
                 )
                 .await?;
+
                 tokio::time::sleep(due.since(now())).await;
                 system.begin_sweep().await?;
                 run_round(system, new, &self.folder, figures).await?;
             }
         }
+
         self.add_row(Job::Retention, title.to_owned(), figures);
         Ok(())
     }
@@ -260,6 +266,7 @@ impl Comparison {
             Job::Singles64 => (1, 64, 12_800),
             Job::Singles16 => (1, 16, 8_000),
         };
+
         let (rounds, share) = if self.is_short { (3, 5) } else { (5, 1) };
         let load = Round::Once(self.load(batch, clients, records / share));
         let count = self.systems.len();
@@ -272,6 +279,7 @@ impl Comparison {
                 }
             }
         }
+
         self.add_row(job, title, figures);
         Ok(())
     }
@@ -285,6 +293,7 @@ impl Comparison {
                 .map(|(_, process)| memory_megabytes(process, figure))
                 .fold(0.0, f64::max)
         };
+
         let vault_megabytes = ["VmRSS", "VmHWM"].map(largest);
         self.rows.push(Row {
             job,
@@ -331,11 +340,13 @@ async fn run_round(
             note(&format!("  {name}: {deleted} records deleted"));
             break;
         }
+
         ensure!(
             sample.duration < SWEEP_TIMEOUT,
             "{name} does not end its sweep"
         );
     }
+
     ensure!(sample.stored > 0, "{name} stored none of the records");
     let mut after = processor_seconds(system);
     for _ in 0..SETTLE_STEPS {
@@ -346,11 +357,13 @@ async fn run_round(
             break;
         }
     }
+
     rustix::fs::syncfs(File::open(folder)?)?;
     for (role, seconds) in after {
         let used = seconds - before[&role];
         *figures.seconds.entry(role).or_default() += used;
     }
+
     note(&format!(
         "  {name}: {} records in {:.2} s",
         sample.stored,

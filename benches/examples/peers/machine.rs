@@ -30,7 +30,9 @@ pub(crate) fn describe_disk(folder: &Path) -> String {
     let Some(mount) = mount else {
         return "unknown".to_owned();
     };
+
     let device = Path::new("/sys/class/block").join(mount[0].trim_start_matches("/dev/"));
+
     // A partition's folder lies in that of its disk. A virtual disk has only a driver, and no model.
     let model = ["device", "../device"].into_iter().find_map(|folder| {
         let folder = device.join(folder);

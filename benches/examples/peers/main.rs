@@ -145,10 +145,12 @@ async fn compare(options: &Options) -> anyhow::Result<()> {
         ))
         .await;
     }
+
     let usual_size = if options.short { 500_000 } else { 3_000_000 };
     let grow_to = options.grow_to.unwrap_or(usual_size);
     let mut jobs = Job::value_variants().to_vec();
     jobs.retain(|job| options.jobs.is_empty() || options.jobs.contains(job));
+
     let mut last: Option<Comparison> = None;
     for jobs in jobs.chunk_by(|job, next| job.served_jurisdictions() == next.served_jurisdictions())
     {
@@ -159,13 +161,16 @@ async fn compare(options: &Options) -> anyhow::Result<()> {
             Job::Jurisdictions30 => served,
             _ => options.jurisdictions.into(),
         };
+
         let systems = Box::pin(start_systems(options, &folder, served)).await?;
         let comparison = last.insert(Comparison::new(systems, &folder, options.short, used));
         comparison.rows = rows;
+
         for job in jobs {
             comparison.run(*job, grow_to).await?;
         }
     }
+
     report::print(&last.context("there is no job to run")?, &folder).await
 }
 
@@ -186,18 +191,22 @@ async fn start_systems(
         .context("cannot start PostgreSQL (`--without postgres` leaves it out)")?;
         systems.push(Box::new(postgres));
     }
+
     if !options.without.contains(&Peer::Etcd) {
         let etcd = Etcd::start(folder)
             .await
             .context("cannot start etcd (`--without etcd` leaves it out)")?;
         systems.push(Box::new(etcd));
     }
+
     let bailiwick = Box::pin(Bailiwick::start(folder, served, options))
         .await
         .context("cannot start Bailiwick")?;
     systems.insert(0, Box::new(bailiwick));
+
     for system in &systems {
         note(&format!("{}: {:?}", system.name(), system.processes()));
     }
+
     Ok(systems)
 }

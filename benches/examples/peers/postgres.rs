@@ -59,9 +59,11 @@ impl Postgres {
         };
         postgres.create_primary().await?;
         postgres.serve("primary", port)?;
+
         postgres.version = retry_until_ok(async || postgres.query("SHOW server_version").await)
             .await
             .with_context(|| postgres.read_log("primary"))?;
+
         let standbys = [("standby", second_port), ("standby-2", third_port)];
         for (role, port) in standbys.into_iter().take(copies - 1) {
             let copy = format!("--pgdata={role} --write-recovery-conf --checkpoint=fast --no-sync");
@@ -71,6 +73,7 @@ impl Postgres {
                 .await
                 .with_context(|| postgres.read_log(role))?;
         }
+
         postgres.query(include_str!("schema.sql")).await?;
         Ok(postgres)
     }
@@ -79,15 +82,18 @@ impl Postgres {
         let folder = self.folder.path();
         fs::write(folder.join("single.sql"), include_str!("single.sql"))?;
         fs::write(folder.join("batch.sql"), include_str!("batch.sql"))?;
+
         if let Some((user, group)) = self.owner {
             for entry in fs::read_dir(folder)? {
                 chown(entry?.path(), Some(user), Some(group))?;
             }
             chown(folder, Some(user), Some(group))?;
         }
+
         let create =
             format!("--pgdata=primary --username={USER} --locale=C --auth=reject --data-checksums");
         run_for_output(self.command("initdb", &create)).await?;
+
         let access = ["all", "replication"]
             .map(|database| format!("hostssl {database} {USER} 127.0.0.1/32 cert\n"));
         fs::write(folder.join("primary/pg_hba.conf"), access.concat())?;
@@ -95,6 +101,7 @@ impl Postgres {
             .append(true)
             .open(folder.join("primary/postgresql.conf"))?
             .write_all(include_bytes!("postgresql.conf"))?;
+
         Ok(())
     }
 
@@ -116,9 +123,11 @@ impl Postgres {
             .env("PGSSLROOTCERT", folder.join(AUTHORITY))
             .env("PGSSLCERT", folder.join(CERTIFICATE))
             .env("PGSSLKEY", folder.join(KEY));
+
         if let Some((user, group)) = self.owner {
             command.uid(user).gid(group);
         }
+
         command
     }
 
@@ -232,11 +241,13 @@ impl System for Postgres {
                 jurisdictions,
                 due_at,
             } = load;
+
             let script = if batch == 1 {
                 "single.sql"
             } else {
                 "batch.sql"
             };
+
             let age = due_at.map_or(0, |_| RETENTION.as_secs());
             let before = self.inserted_rows().await?;
             let arguments = format!(
@@ -250,6 +261,7 @@ impl System for Postgres {
                 .filter_map(|line| line.strip_prefix("tps = ")?.split(' ').next()?.parse().ok())
                 .next_back()
                 .with_context(|| format!("pgbench reported no rate:\n{report}"))?;
+
             let stored = self.inserted_rows().await? - before;
             self.records += stored;
             Ok(Sample {

@@ -16,6 +16,7 @@ pub(crate) async fn print(comparison: &Comparison, folder: &Path) -> anyhow::Res
         .iter()
         .map(|system| system.name())
         .collect();
+
     let rows = &comparison.rows;
     println!(
         "Processor: {}. Disk: {}.",
@@ -25,6 +26,7 @@ pub(crate) async fn print(comparison: &Comparison, folder: &Path) -> anyhow::Res
     if cfg!(debug_assertions) {
         println!("This build is not optimised, so its figures mean nothing. Add --release.");
     }
+
     print_rates(&names, rows);
     print_goals(&names, rows);
     print_growth(rows);
@@ -35,6 +37,7 @@ pub(crate) async fn print(comparison: &Comparison, folder: &Path) -> anyhow::Res
         "Bytes per record and node",
         "With the write-ahead log",
     ]);
+
     for system in &comparison.systems {
         let records = system.records();
         if records > 0 {
@@ -48,11 +51,13 @@ pub(crate) async fn print(comparison: &Comparison, folder: &Path) -> anyhow::Res
             ]);
         }
     }
+
     print_head(&["After the job", "A vault's memory", "Its peak so far"]);
     for row in rows {
         let [now, peak] = row.vault_megabytes.map(|size| format!("{size:.0} MB"));
         print_line(&[row.title.clone(), now, peak]);
     }
+
     Ok(())
 }
 
@@ -60,6 +65,7 @@ fn print_rates(names: &[String], rows: &[Row]) {
     let mut head = vec!["Records a second (99th percentile)", names[0].as_str()];
     head.extend(names[1..].iter().flat_map(|peer| [peer.as_str(), "Ratio"]));
     print_head(&head);
+
     let cell = |figures: &Figures| {
         let rate = with_thousands_separators(figures.rate()?);
         let millis = figures.high_latency()?.as_secs_f64() * 1e3;
@@ -73,6 +79,7 @@ fn print_rates(names: &[String], rows: &[Row]) {
             let ratio = rates.map(|(ours, theirs)| format!("{:.2}", ours / theirs));
             cells.extend([cell(theirs), ratio]);
         }
+
         print_line(&Vec::from_iter(
             cells.into_iter().map(Option::unwrap_or_default),
         ));
@@ -86,11 +93,13 @@ fn print_goals(names: &[String], rows: &[Row]) {
         print_line(&[title.to_owned(), result, goal, verdict.to_owned()]);
     };
     print_head(&["Job", "Result", "Goal", "Verdict"]);
+
     let postgres = names.iter().position(|name| name.starts_with("PostgreSQL"));
     for row in rows {
         let (Some(goal), Some(postgres)) = (row.job.goal(), postgres) else {
             continue;
         };
+
         let ours = &row.figures[0];
         let theirs = &row.figures[postgres];
         if let Some((ours, theirs)) = ours.rate().zip(theirs.rate()) {
@@ -98,6 +107,7 @@ fn print_goals(names: &[String], rows: &[Row]) {
             let [result, wanted] = [ratio, goal].map(|ratio| format!("{ratio:.2} times"));
             print_goal(&row.title, result, wanted, ratio >= goal);
         }
+
         if row.job == Job::Batches100
             && let Some((ours, theirs)) = ours.high_latency().zip(theirs.high_latency())
         {
@@ -105,6 +115,7 @@ fn print_goals(names: &[String], rows: &[Row]) {
             print_goal("Their 99th percentile", result, wanted, ours <= theirs);
         }
     }
+
     if let Some(row) = rows.iter().find(|row| row.records >= MEMORY_GOAL_RECORDS) {
         let [used, _] = row.vault_megabytes;
         let [result, wanted] = [used, MEMORY_GOAL_MEGABYTES].map(|size| format!("{size:.0} MB"));
@@ -137,18 +148,21 @@ fn print_processor_time(names: &[String], rows: &[Row]) {
         "Slowest and fastest round",
         "Not stored",
     ]);
+
     for row in rows {
         for (name, figures) in names.iter().zip(&row.figures) {
             let stored = figures.stored_records();
             if stored == 0 {
                 continue;
             }
+
             let micros = |seconds: f64| format!("{:.1}", seconds * 1e6 / stored as f64);
             let parts: Vec<String> = figures
                 .seconds
                 .iter()
                 .map(|(role, seconds)| format!("{role} {}", micros(*seconds)))
                 .collect();
+
             let slowest = figures.rates().into_iter().fold(f64::MAX, f64::min);
             let fastest = figures.rates().into_iter().fold(0.0, f64::max);
             print_line(&[

@@ -63,6 +63,7 @@ pub(crate) async fn measure(program: &Path, folder: &Path, sizes: &[u64]) -> any
         println!(
             "\n| {records} records of {record_bytes} bytes | Seconds | Processor seconds | MB read | MB written |"
         );
+
         println!("|---|---|---|---|---|");
         for (title, seconds, cost) in upkeep.rows {
             let read = cost.read / 1e6;
@@ -73,6 +74,7 @@ pub(crate) async fn measure(program: &Path, folder: &Path, sizes: &[u64]) -> any
             );
         }
     }
+
     Ok(())
 }
 
@@ -124,6 +126,7 @@ impl Upkeep {
         let ahead = Duration::from_secs(210 + self.records / RECORDS_PER_SECOND);
         let due = now().plus(ahead).minute().end();
         note(&format!("Filling to {} records", self.records));
+
         let share = |client: u64| self.records * client / CLIENTS;
         let clients = (0..CLIENTS).map(|client| self.store(share(client)..share(client + 1), due));
         try_join_all(clients).await?;
@@ -134,6 +137,7 @@ impl Upkeep {
         self.restart().await?;
         sleep(SCRUB_BEGUN).await;
         self.settle().await?;
+
         let record_bytes = disk_bytes(&groups).saturating_sub(empty_bytes) / self.records;
 
         self.step("No work", NODES, async |_| {
@@ -147,6 +151,7 @@ impl Upkeep {
             Self::ask_status,
         )
         .await?;
+
         self.step("A full backup, on the leader", 1, Self::back_up)
             .await?;
         self.settle().await?;
@@ -155,6 +160,7 @@ impl Upkeep {
             now() < due,
             "this machine is too slow: the records were due before the sweep's turn"
         );
+
         sleep(due.since(now())).await;
         let swept = self.records.div_ceil(DUE_ONE_IN);
         let title = format!("Sweeping {swept} records");
@@ -164,6 +170,7 @@ impl Upkeep {
         .await?;
         note("Waiting until the vaults may rewrite their files again");
         sleep(ROUND_PERIOD).await;
+
         self.step(
             &format!("Erasing {ERASURES} accounts"),
             NODES,
@@ -173,6 +180,7 @@ impl Upkeep {
             },
         )
         .await?;
+
         Ok(record_bytes)
     }
 
@@ -249,6 +257,7 @@ impl Upkeep {
                     lines,
                     r#"{{"account":"account-{number}","residence":"{residence}","#
                 )?;
+
                 if number % 6 == 1 {
                     let digits = 2_000_000 + number / 6 % 7_000_000;
                     write!(
@@ -258,15 +267,18 @@ impl Upkeep {
                 } else {
                     write_address(&mut lines, &mut rand::rng())?;
                 }
+
                 let time = &times[usize::from(number.is_multiple_of(DUE_ONE_IN))];
                 writeln!(lines, r#""{time}"}}}}"#)?;
             }
+
             let answer = backend.ingest(lines).await?;
             ensure!(
                 u64::from(answer.stored) == end - first,
                 "the edge answered {answer:?}"
             );
         }
+
         Ok(())
     }
 
@@ -337,12 +349,15 @@ impl Upkeep {
                     gone <= count,
                     "{vault} has deleted {gone} records instead of {count}"
                 );
+
                 if gone == count {
                     break;
                 }
+
                 sleep(Duration::from_millis(200)).await;
             }
         }
+
         Ok(())
     }
 

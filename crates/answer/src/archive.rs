@@ -74,12 +74,14 @@ fn write(files: &[Entry<'_>], is_encrypted: bool) -> Option<Vec<u8>> {
         directory.extend_from_slice(b"PK\x01\x02");
         directory.extend_from_slice(&VERSION.to_le_bytes());
         directory.extend_from_slice(&header);
+
         // The entry has no comment, is on the first disk, and has no attributes.
         directory.extend_from_slice(&[0; 10]);
         directory.extend_from_slice(&begin.to_le_bytes());
         directory.extend_from_slice(file.name.as_bytes());
         directory.extend_from_slice(extra);
     }
+
     let begin = archive.len();
     let length = directory.len();
     archive.append(&mut directory);
@@ -89,6 +91,7 @@ fn write(files: &[Entry<'_>], is_encrypted: bool) -> Option<Vec<u8>> {
     archive.extend_from_slice(&u32::try_from(length).ok()?.to_le_bytes());
     archive.extend_from_slice(&u32::try_from(begin).ok()?.to_le_bytes());
     archive.extend_from_slice(&[0; 2]);
+
     Some(archive)
 }
 
@@ -105,6 +108,7 @@ fn header(file: &Entry<'_>, compressed: Option<&[u8]>, is_encrypted: bool) -> Op
     let length = u32::try_from(file.bytes.len()).ok()?;
     let name = u16::try_from(file.name.len()).ok()?;
     let time = 0_u16;
+
     // An encrypted file has no checksum, which would tell something about its content.
     let (kind, sizes, extra) = if is_encrypted {
         let sizes = [0, length, length.checked_sub(AES_OVERHEAD)?];
@@ -119,16 +123,20 @@ fn header(file: &Entry<'_>, compressed: Option<&[u8]>, is_encrypted: bool) -> Op
         };
         ([VERSION, FLAGS, method], [crc.sum(), packed, length], 0)
     };
+
     let mut header = Vec::new();
     for number in kind.into_iter().chain([time, DATE]) {
         header.extend_from_slice(&number.to_le_bytes());
     }
+
     for number in sizes {
         header.extend_from_slice(&number.to_le_bytes());
     }
+
     for number in [name, extra] {
         header.extend_from_slice(&number.to_le_bytes());
     }
+
     Some(header)
 }
 
@@ -164,6 +172,7 @@ mod tests {
             let bytes: [u8; 4] = archive[at..at + 4].try_into().expect("four bytes");
             u32::from_le_bytes(bytes) as usize
         };
+
         let end = archive.len() - 22;
         assert_eq!(archive[end..end + 4], *b"PK\x05\x06");
         assert_eq!(number(end + 12) + number(end + 16), end);
@@ -177,7 +186,9 @@ mod tests {
             assert_eq!(archive[file + 30 + name.len()..][..bytes.len()], *bytes);
             at += 46 + name.len();
         }
+
         assert_eq!(at, end);
+
         // This is the standard CRC-32 check value, the checksum of `123456789`.
         assert_eq!(number(14), 0xcbf4_3926);
     }

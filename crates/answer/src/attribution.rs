@@ -66,6 +66,7 @@ impl Comparison {
         });
         let distance = Duration::from_secs(seconds_apart);
         let error = Duration::from_millis(login.accuracy_ms.unwrap_or(0).into());
+
         Self {
             port: Agreement::between(ordered.port, login.port),
             second: match (ordered.at, at) {
@@ -170,6 +171,7 @@ impl AddressSearch {
                 .any(|other| other.port.is_some() && other.at == ordered.at && other.at.is_some())
                 || ordered.port.is_some()
         };
+
         let may_match = |login: &AnswerRecord| {
             login.port.is_none() || self.ordered.iter().any(|used| used.port == login.port)
         };
@@ -177,6 +179,7 @@ impl AddressSearch {
             .iter()
             .filter(|record| self.is_login_of(account, record))
             .peekable();
+
         !self.ordered.is_empty()
             && self.ordered.iter().all(has_port)
             && logins.peek().is_some()
@@ -223,6 +226,7 @@ impl AddressSearch {
         {
             return Vec::new();
         }
+
         let logins = self.logins(account, records);
         let mut closest = Vec::new();
         for used in &self.ordered {
@@ -232,9 +236,11 @@ impl AddressSearch {
                 closest.push(*login);
             }
         }
+
         if closest.is_empty() {
             closest.extend(logins.first().map(|(_, login)| *login));
         }
+
         closest
     }
 
@@ -270,6 +276,7 @@ impl AddressSearch {
         let ruled_out = self.other_ports;
         document.paragraph(language.of(text::SEARCH_LOOKED_ADDRESS_PERIOD));
         document.facts(&self.facts(ruled_out, language));
+
         if ruled_out > 0 {
             document.paragraph(language.of(if self.accounts.is_empty() {
                 text::NOBODY_NAMED
@@ -277,16 +284,19 @@ impl AddressSearch {
                 text::OTHERS_NOT_NAMED
             }));
         }
+
         let label = language.of(text::LOGIN_WITH_ANOTHER_PORT);
         for login in self.other_logins.iter().take(LOGINS_LISTED) {
             document.facts(&[(label, login.describe(language))]);
         }
+
         let examined = self.accounts.len() + ruled_out;
         if self.accounts_found.is_some_and(|found| found > examined)
             && self.ordered.iter().any(|ordered| ordered.port.is_some())
         {
             document.paragraph(language.of(text::OTHERS_NOT_COMPARED));
         }
+
         for account in &self.accounts {
             let label = language.of(text::ACCOUNT);
             let logins = self.logins(account, records);
@@ -305,11 +315,13 @@ impl AddressSearch {
         let count = self
             .accounts_found
             .map_or_else(|| unknown.to_owned(), |count| count.to_string());
+
         let uses = self
             .ordered
             .iter()
             .filter(|used| **used != AddressUse::default())
             .map(|used| (ordered, used.describe(language)));
+
         let other_ports = language.of(text::THESE_OTHER_PORTS);
         uses.chain([(found, count), (answered, self.accounts.len().to_string())])
             .chain((ruled_out > 0).then(|| (other_ports, ruled_out.to_string())))
@@ -345,12 +357,14 @@ fn add_logins(document: &mut Document, logins: &[(Comparison, &AnswerRecord)], l
         document.paragraph(language.of(text::DO_NOT_KNOW_PORT));
         return;
     }
+
     let heads = [
         text::TIME_UTC,
         text::SOURCE_PORT,
         text::EVENT,
         text::COMPARED_WITH_YOUR_ORDER,
     ];
+
     let unknown = language.of(text::UNKNOWN);
     let rows = logins
         .iter()
@@ -365,6 +379,7 @@ fn add_logins(document: &mut Document, logins: &[(Comparison, &AnswerRecord)], l
                 comparison.describe(language),
             ]
         });
+
     let heads = heads.map(|head| language.of(head));
     document.table([150.0, 68.0, 65.0, 192.0], heads, rows);
     let mut listed = logins.iter().take(LOGINS_LISTED);
@@ -394,6 +409,7 @@ mod tests {
                 at: Timestamp::parse_rfc3339("2026-12-01T20:14:00Z").ok(),
                 is_whole_minute,
             };
+
             let login: AnswerRecord = serde_json::from_value(serde_json::json!({
                 "account": "user", "kind": "ip", "value": "192.0.2.7", "port": 7, "record": "0b1c",
                 "at": format!("2026-12-01T20:14:{second}Z"), "accuracy_ms": accuracy_ms,
@@ -402,6 +418,7 @@ mod tests {
             let said = Comparison::new(ordered, &login).describe(Language::English);
             assert_eq!(said, format!("same port, {comparison}"));
             assert_eq!(ordered.is_matched_by(&login), is_exact, "{comparison}");
+
             let named = ordered.describe(Language::English);
             assert_eq!(
                 named.contains("20:14 UTC (the whole minute)"),

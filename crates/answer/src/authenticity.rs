@@ -37,6 +37,7 @@ impl CertificateText {
         if let Some(own) = &cover.certificate_text {
             return own.clone();
         }
+
         let say = |texts: &[Text]| {
             let translated = texts.iter().map(|text| language.of(*text).to_owned());
             translated.collect()

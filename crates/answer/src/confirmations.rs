@@ -54,9 +54,11 @@ pub(crate) fn merge(records: Vec<AnswerRecord>) -> Vec<AnswerRecord> {
             merged.push(record);
             continue;
         }
+
         record
             .at_least_until
             .take_if(|_| record.elsewhere.confirmed_again.is_some());
+
         // Two periods have the same start if the number ended and came back within a minute. A
         // confirmation that may be forged must neither hide a genuine one nor pass for one.
         let period = (
@@ -69,6 +71,7 @@ pub(crate) fn merge(records: Vec<AnswerRecord>) -> Vec<AnswerRecord> {
             ]
             .map(Option::clone),
         );
+
         let position = *positions.entry(period).or_insert(merged.len());
         match merged.get_mut(position) {
             None => merged.push(record),
@@ -83,6 +86,7 @@ pub(crate) fn merge(records: Vec<AnswerRecord>) -> Vec<AnswerRecord> {
             }
         }
     }
+
     // A program that knows only the two older fields would otherwise read that no end was reported.
     for record in &mut merged {
         if record.from.is_some() && record.elsewhere.confirmed_again.is_some() {
@@ -90,5 +94,6 @@ pub(crate) fn merge(records: Vec<AnswerRecord>) -> Vec<AnswerRecord> {
             record.at_least_until = last.map(|at| at.minute().to_string());
         }
     }
+
     merged
 }

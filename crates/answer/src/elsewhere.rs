@@ -54,12 +54,14 @@ pub fn reservations(record: &AnswerRecord, language: Language) -> Vec<String> {
         .confirmation_time(language)
         .filter(|_| !record.is_phone())
         .map(|minute| text::may_have_lost_number(language, &minute));
+
     let not_asked = elsewhere
         .not_asked_elsewhere
         .then(|| language.of(text::NOT_ASKED).to_owned());
     let late = elsewhere
         .confirmed_again_late
         .then(|| language.of(text::STORED_LATE).to_owned());
+
     let not_checked = elsewhere
         .period_not_checked
         .then(|| language.of(text::PERIOD_NOT_CHECKED).to_owned());
@@ -102,6 +104,7 @@ pub(crate) fn columns(records: &[AnswerRecord]) -> Vec<Column> {
             facts.period_not_checked.to_string()
         }),
     ];
+
     let is_needed = |(_, cell): &Column| {
         let usual = cell(&Elsewhere::default());
         records

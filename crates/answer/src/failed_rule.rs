@@ -30,12 +30,14 @@ impl FailedRule {
             why,
             remedy,
         };
+
         let replaces = |why: Text, remedy: Text| Self {
             rule,
             is_general: false,
             why,
             remedy: Some(remedy),
         };
+
         Some(match (rule, code) {
             (1, Code::InvalidIssuingAuthority) => replaces(text::R01, text::CONTACT_US),
             (1, Code::Authenticity) => adds(text::R01_ACCEPT_ORDERS_ONLY, Some(text::CONTACT_US)),

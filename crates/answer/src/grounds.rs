@@ -106,6 +106,7 @@ impl Grounds {
             let search = name_search(self.searched_at, language);
             return crate::texts::reasons::not_found(language, &search);
         }
+
         let details = self.failed_rules(code).flat_map(|failed| {
             std::iter::once(say(failed.why))
                 .chain(self.limits.describe_limit(failed.rule, language))
@@ -130,6 +131,7 @@ impl Grounds {
         } else {
             self.rules.iter().any(|rule| OFFENCE_RULES.contains(rule))
         };
+
         // Line breaks are removed, because they could turn the order's text into headings or boxes.
         let words: Vec<&str> = self.offence.as_deref()?.split_whitespace().collect();
         let mut offence = words.join(" ").trim_end_matches('.').to_owned();
@@ -248,6 +250,7 @@ fn european_basis(
         Certificate::Production => (10, 5, 5),
         Certificate::Preservation => (11, 4, 6),
     };
+
     let reported: Article = match code {
         Code::ConflictOfLaw if certificate == Certificate::Production => (17, None),
         Code::ImmunityOrPrivilege | Code::PressOrExpression => (execution, Some(first)),
@@ -257,6 +260,7 @@ fn european_basis(
         Code::DataNotHeld | Code::DeFactoImpossibility => (execution, Some(first + 2)),
         _ => (execution, Some(first + 3)),
     };
+
     let unmet: Option<Article> = match code {
         Code::ServiceNotCovered => Some((2, None)),
         Code::InvalidIssuingAuthority => Some((4, None)),
@@ -265,6 +269,7 @@ fn european_basis(
         Code::EnforcingAuthority if certificate == Certificate::Production => Some((12, None)),
         _ => None,
     };
+
     let articles: Vec<String> = std::iter::once(reported)
         .chain(unmet.filter(|_| is_listed))
         .map(|article| cite(article, language))

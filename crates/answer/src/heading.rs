@@ -101,10 +101,12 @@ impl PlainLetter<'_> {
             underline(self.subject, '='),
             language.of(text::GREETING).to_owned(),
         ];
+
         let mut body = self.body.to_vec();
         if let Some(first) = body.first_mut().filter(|_| language == Language::German) {
             *first = after_german_greeting(first);
         }
+
         let parts: Vec<&str> = head
             .iter()
             .chain(&body)
@@ -112,6 +114,7 @@ impl PlainLetter<'_> {
             .chain([language.of(text::CLOSING)])
             .filter(|part| !part.is_empty())
             .collect();
+
         format!(
             "{}\n\n\n{}\n{}\n",
             parts.join("\n\n"),

@@ -92,6 +92,7 @@ impl Letter {
                 last.to_owned(),
             ]
         };
+
         let search = name_search(grounds.searched_at, language);
         match self {
             Self::Refusal(code) => {

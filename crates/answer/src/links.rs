@@ -29,6 +29,7 @@ pub fn reservations(
         1 => reservations.push(text::contested(language, target, 1)),
         count => reservations.push(text::chosen(language, target, count)),
     }
+
     if counts.successive_holders > 0 {
         reservations.push(text::successive(
             language,
@@ -36,6 +37,7 @@ pub fn reservations(
             counts.successive_holders,
         ));
     }
+
     if counts.rivals > 0 {
         reservations.push(text::rivals(language, target, counts.rivals));
     }
@@ -45,13 +47,16 @@ pub fn reservations(
     if counts.has_missing_search {
         reservations.push(text::missing_search(language, target));
     }
+
     let mut links = cover
         .links
         .records
         .iter()
         .filter(|link| link.target == target && link.account == account);
+
     let name = format_account(account, language);
     let time = |at: Timestamp| format_instant(&Timestamp::from_seconds(at.seconds()).to_string());
+
     // An order with only a date may have been issued after a record of the same day was stored.
     let after_issue = |issued_at| match cover.order_date.filter(|date| !date.has_time) {
         Some(date) => text::since_date(language, &language.date(date.local)),
@@ -64,6 +69,7 @@ pub fn reservations(
             reservations.push(text::ignored_end(language, target, &name, &stored, &issued));
         }
     }
+
     let last = links
         .clone()
         .map(|link| &link.origin)
@@ -79,6 +85,7 @@ pub fn reservations(
             &after_issue(issued_at),
         ));
     }
+
     // An opened login that may be forged is among the reservations of its address.
     let is_stated = records.iter().any(|record| {
         record.suspect && !record.is_phone() && record.account == account && record.value == target
@@ -86,6 +93,7 @@ pub fn reservations(
     if links.any(|link| link.is_suspect) && !is_stated {
         reservations.push(text::suspect(language, target, &name));
     }
+
     reservations
 }
 
@@ -109,11 +117,13 @@ mod tests {
             origin: RecordOrigin::new(name("edge-1"), at(stored), at(3600)),
             is_suspect: false,
         };
+
         let mut cover = Cover {
             issued_at: Some(at(600)),
             ..Cover::default()
         };
         cover.links.records = vec![link("early", 600), link("late", 601)];
+
         let said =
             |cover: &Cover, account| reservations(cover, (NUMBER, account), &[], Language::English);
         assert!(said(&cover, "early").is_empty());
@@ -124,6 +134,7 @@ mod tests {
               UTC, after the order was issued (1970-01-01 00:10:00 UTC)."
             ]
         );
+
         cover.order_date = Some(crate::order_date::OrderDate {
             local: at(86_400),
             has_time: false,
@@ -143,6 +154,7 @@ mod tests {
             ..FitCounts::default()
         };
         cover.links.fits.insert(NUMBER.to_owned(), counts);
+
         let [count] = &said(&cover, "early")[..] else {
             panic!("not one reservation");
         };

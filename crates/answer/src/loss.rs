@@ -23,6 +23,7 @@ pub(crate) struct Statements {
 pub fn reservation(losses: &[Period], language: Language) -> Option<String> {
     let mut losses = losses.to_vec();
     losses.sort();
+
     // The partitions of a jurisdiction each have their own record of one failure.
     losses.dedup_by(|later, earlier| {
         let overlaps = later.from <= earlier.to;
@@ -31,6 +32,7 @@ pub fn reservation(losses: &[Period], language: Language) -> Option<String> {
         }
         overlaps
     });
+
     let [between, and] = [text::BETWEEN, text::AND].map(|word| language.of(word));
     let describe = |loss: &Period| {
         let [from, to] = [loss.from, loss.to].map(format_minute);

@@ -145,6 +145,7 @@ pub fn package(
             record.at.trim_end_matches('Z').to_owned(),
         )
     });
+
     users::share_deletions(&mut records);
     let records = repetitions::merge(confirmations::merge(records));
     let listed: Vec<ListedRecord<'_>> = records
@@ -155,6 +156,7 @@ pub fn package(
             unreadable_records: Some(cover.unreadable_records).filter(|count| *count > 0),
         })
         .collect();
+
     let file = |name, bytes| File { name, bytes };
     let mut files = vec![
         file("records.csv", to_csv(&records, cover)?),
@@ -163,6 +165,7 @@ pub fn package(
     let certified: Vec<ListedFile> = files.iter().map(manifest_entry).collect();
     let printed = print_package(heading, cover, language, request, &records, &certified);
     files.push(file("answer.pdf", printed.bytes));
+
     let manifest = Manifest {
         format: FORMAT.to_owned(),
         request: request.to_owned(),
@@ -179,6 +182,7 @@ pub fn package(
         possible_losses: cover.losses.iter().map(listed_loss).collect(),
     };
     files.push(file(MANIFEST, to_json(&manifest)?));
+
     Ok(Package {
         files,
         records: records.len(),
@@ -251,6 +255,7 @@ const LATER_COLUMNS: &[Column] = &[
 
 fn to_csv(records: &[AnswerRecord], cover: &Cover) -> Result<Vec<u8>, PackageError> {
     let mut writer = csv::Writer::from_writer(Vec::new());
+
     // Optional columns come last, so that the other columns have the same position in every answer.
     let is_found = records.iter().any(|record| record.found_by.is_some());
     let heads = [
@@ -264,6 +269,7 @@ fn to_csv(records: &[AnswerRecord], cover: &Cover) -> Result<Vec<u8>, PackageErr
         "accuracy_ms",
         "record",
     ];
+
     let has_periods = records.iter().any(|record| record.from.is_some());
     let periods = has_periods.then_some(["from", "until", "at_least_until"]);
     let has_storage = records.iter().any(|record| record.stored_from.is_some());
@@ -272,6 +278,7 @@ fn to_csv(records: &[AnswerRecord], cover: &Cover) -> Result<Vec<u8>, PackageErr
     let is_uncertain = |record: &AnswerRecord| record.has_uncertain_period(cover);
     let has_uncertain = records.iter().any(is_uncertain);
     let looked_up = elsewhere::columns(records);
+
     let later_columns: Vec<_> = LATER_COLUMNS
         .iter()
         .filter(|(_, cell)| records.iter().any(|record| cell(record).is_some()))
@@ -286,6 +293,7 @@ fn to_csv(records: &[AnswerRecord], cover: &Cover) -> Result<Vec<u8>, PackageErr
         .chain(looked_up.iter().map(|(name, _)| *name))
         .chain(later_columns.iter().map(|(head, _)| *head));
     writer.write_record(heads.into_iter().chain(optional))?;
+
     for record in records {
         let or_empty = |text: &Option<String>| text.clone().unwrap_or_default();
         let cells = [
@@ -302,6 +310,7 @@ fn to_csv(records: &[AnswerRecord], cover: &Cover) -> Result<Vec<u8>, PackageErr
                 .unwrap_or_default(),
             record.record.clone(),
         ];
+
         let found_by = is_found.then(|| escape_cell(&or_empty(&record.found_by)));
         let period = has_periods
             .then(|| [&record.from, &record.until, &record.at_least_until].map(or_empty));
@@ -320,6 +329,7 @@ fn to_csv(records: &[AnswerRecord], cover: &Cover) -> Result<Vec<u8>, PackageErr
             );
         writer.write_record(cells.into_iter().chain(optional))?;
     }
+
     writer
         .into_inner()
         .map_err(|error| csv::Error::from(error.into_error()).into())

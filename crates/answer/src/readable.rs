@@ -81,14 +81,17 @@ impl Annex<'_> {
             let key = (asked.account.as_str(), asked.kind);
             periods.entry(key).or_default().insert(asked.period);
         }
+
         if periods.is_empty() {
             return;
         }
+
         let when = if self.cover.is_current {
             text::AS_OF_UTC
         } else {
             text::PERIOD_SEARCHED_UTC
         };
+
         let write = |kind: Category, searched: Period| {
             if kind == Category::Ip && self.cover.last_address.is_some() {
                 last_address::up_to(self.language, &format_cutoff(searched.to))
@@ -98,6 +101,7 @@ impl Annex<'_> {
                 format_period(searched)
             }
         };
+
         let heads = [text::ACCOUNT, text::DATA, when, text::RECORDS];
         let none = self.say(text::NONE);
         let rows = periods.into_iter().map(|((account, kind), periods)| {
@@ -106,6 +110,7 @@ impl Annex<'_> {
                 .map(|period| write(kind, period))
                 .collect();
             let count = counts.get(&(account, kind.as_str()));
+
             [
                 format_account(account, self.language),
                 self.kind_label(kind).to_owned(),
@@ -153,8 +158,10 @@ impl Annex<'_> {
                 }
             });
         }
+
         let has = |applies: fn(&AnswerRecord) -> bool| self.records.iter().any(applies);
         let has_error = has(|record| record.accuracy_ms.is_some_and(|error| error > 0));
+
         // A stored record does not show whether the backend or the edge chose these values.
         let has_default = has(|record| {
             record.transport.as_deref() == Some("tcp") || record.event.as_deref() == Some("login")
@@ -199,6 +206,7 @@ impl Annex<'_> {
             text::UNTIL_UTC,
             text::STORED,
         ];
+
         let label = self.say(text::LAST_CONFIRMATION);
         let rows = records.iter().map(|record| {
             let first = format_storage(record, self.language);
@@ -212,6 +220,7 @@ impl Annex<'_> {
             if record.elsewhere.may_start_earlier {
                 from = text::or_earlier(self.language, &from);
             }
+
             let stored = [first].into_iter().chain(last).map(Paragraph::Plain);
             [
                 Cell::from(record.value.clone()),
@@ -234,6 +243,7 @@ impl Annex<'_> {
             text::EVENT,
             text::STORED,
         ];
+
         let unknown = self.say(UNKNOWN);
         let line = |name: String, record: &AnswerRecord| {
             let port = record.port.map(|port| port.to_string());
@@ -247,6 +257,7 @@ impl Annex<'_> {
             ]
             .map(Cell::from)
         };
+
         let account = &records[0].account;
         let searches: Vec<_> = self.cover.addresses_of(account).collect();
         let closest: Vec<_> = searches
@@ -262,6 +273,7 @@ impl Annex<'_> {
             document.keep_together(80.0);
             document.paragraph(self.say(text::STRETCHES));
         }
+
         let rows = stretches.iter().map(|stretch| {
             let mut lines = vec![line(stretch.first.value.clone(), stretch.first)];
             if stretch.count > 1 {
@@ -270,6 +282,7 @@ impl Annex<'_> {
                     stretch.last,
                 ));
             }
+
             lines
         });
         let heads = heads.map(|head| self.say(head));
@@ -280,6 +293,7 @@ impl Annex<'_> {
         let text = CertificateText::for_answer(self.cover, self.language);
         let usual_title = self.say(text::CERTIFICATE_OF_AUTHENTICITY);
         document.title(text.title.as_deref().unwrap_or(usual_title));
+
         let count = text::NUMBER_OF_RECORDS;
         let id = text::REQUEST_IN_OUR_LOG;
         let provider = self.say(text::PROVIDER);
@@ -288,19 +302,24 @@ impl Annex<'_> {
         if !self.heading.sender.is_empty() {
             facts.insert(0, (provider, self.heading.sender.join(", ")));
         }
+
         facts.push((self.say(id), request.to_owned()));
         facts.push((self.say(count), self.records.len().to_string()));
         document.facts(&facts);
         document.paragraph(self.say(text::I_CERTIFY_THE_FOLLOWING));
+
         let may_be_incomplete = self.cover.may_lack_records
             || self.cover.unreadable_records > 0
             || !self.cover.losses.is_empty();
         let mut statements = text.statements_about(self.records, self.language);
         statements.extend(may_be_incomplete.then(|| self.say(text::MAY_BE_INCOMPLETE).to_owned()));
+
         for (number, statement) in (1..).zip(&statements) {
             document.paragraph(&format!("{number}. {statement}"));
         }
+
         let place = self.say(text::PLACE_AND_DATE);
+
         // The signature must be on the same page as the statements that precede it.
         document.together(|document| {
             let number = statements.len() + 1;
@@ -310,9 +329,11 @@ impl Annex<'_> {
                 .iter()
                 .map(|file| [file.name.clone(), file.sha256.clone()]);
             document.table([100.0, 375.0], heads, rows);
+
             for paragraph in &text.declaration {
                 document.paragraph(paragraph);
             }
+
             document.space(4.0);
             document.text(&format!("{place} {}", BLANK.repeat(5)));
             document.signature(&self.heading.signature_lines(self.language));
@@ -374,10 +395,12 @@ pub(crate) fn order_facts(
             cover.ordered.map(format_period),
         ),
     ];
+
     let known = optional
         .into_iter()
         .filter_map(|(label, value)| Some((language.of(label), value?)));
     let mut references = heading.references(language);
+
     // An order from east of UTC must not seem to have arrived before its own date.
     let day = |at: Timestamp| at.seconds() / 86_400;
     if let (Some(date), [.., (_, received)]) = (cover.order_date, &mut references)
@@ -385,6 +408,7 @@ pub(crate) fn order_facts(
     {
         received.push_str(" (UTC)");
     }
+
     references.into_iter().chain(known).collect()
 }
 

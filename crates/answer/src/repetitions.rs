@@ -12,12 +12,14 @@ pub(crate) fn merge(records: Vec<AnswerRecord>) -> Vec<AnswerRecord> {
         (copy.suspect, stored.is_none(), stored)
     };
     let mut merged: Vec<AnswerRecord> = Vec::new();
+
     let mut positions = BTreeMap::new();
     for record in records {
         if record.is_phone() {
             merged.push(record);
             continue;
         }
+
         let login = (
             [&record.account, &record.value, &record.at].map(String::clone),
             [&record.transport, &record.event, &record.account_deleted_at].map(Option::clone),
@@ -30,5 +32,6 @@ pub(crate) fn merge(records: Vec<AnswerRecord>) -> Vec<AnswerRecord> {
             Some(_) => {}
         }
     }
+
     merged
 }

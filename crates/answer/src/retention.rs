@@ -50,10 +50,12 @@ impl RetentionLimit {
             Category::Phone if self.counts_from_end => text::ended_numbers,
             Category::Phone => text::confirmed_numbers,
         };
+
         let unit = match self.days {
             1 => text::DAY,
             _ => text::DAYS,
         };
+
         let instant = self.kept_from.to_string();
         let days = format!("{} {}", self.days, language.of(unit));
         let time = instant.get(11..16).unwrap_or_default();
@@ -87,10 +89,12 @@ mod tests {
             };
             RetentionLimit::affecting(&terms, kind, at(from), now)
         };
+
         let deleted = "2026-07-03T00:25:00Z";
         let kept = "2026-07-03T00:26:00Z";
         assert_eq!(limit(Category::Ip, true, kept), None);
         assert_eq!(limit(Category::Phone, true, kept), None);
+
         let germany = "DE".parse().expect("a jurisdiction");
         for (limit, rule) in [
             (limit(Category::Ip, true, deleted), "addresses for 180 days"),

@@ -70,6 +70,7 @@ pub(crate) fn format_storage(record: &AnswerRecord, language: Language) -> Strin
             }
         }
     };
+
     let mark = match Timeliness::of_record(record) {
         Timeliness::Late => text::STORAGE_LATE,
         Timeliness::Suspect => text::STORAGE_SUSPECT,

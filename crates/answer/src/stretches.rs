@@ -41,6 +41,7 @@ fn group(
     may_overlap: bool,
 ) -> Vec<Stretch<'_>> {
     let mut stretches: Vec<Stretch<'_>> = Vec::new();
+
     // For each address, the position and the mark of the stretch that can still grow.
     let mut growing = BTreeMap::<&str, (usize, Timeliness)>::new();
     let mut previous = "";
@@ -60,6 +61,7 @@ fn group(
         } else {
             growing.insert(address, (stretches.len(), mark));
         }
+
         stretches.push(Stretch {
             first: login,
             last: login,
@@ -67,6 +69,7 @@ fn group(
         });
         previous = address;
     }
+
     stretches
 }
 
@@ -131,6 +134,7 @@ mod tests {
                 login.stored_until.clone_from(&login.stored_from);
             },
         ];
+
         for change in changes {
             let mut alone = logins([1; 7], 2);
             change(&mut alone[4]);

@@ -48,6 +48,7 @@ impl NoticeLetter<'_> {
             &basis,
             &kinds,
         );
+
         if self.sender.is_empty() {
             text
         } else {

@@ -48,6 +48,7 @@ pub(crate) fn of_account(records: &[AnswerRecord], language: Language) -> Vec<Us
         .collect();
     let word = language.of(text::USER);
     let mut users = Vec::new();
+
     let mut previous = None;
     for (number, records) in (1..).zip(groups.iter().copied()) {
         let until = records[0].account_deleted_at.as_deref();
@@ -56,17 +57,20 @@ pub(crate) fn of_account(records: &[AnswerRecord], language: Language) -> Vec<Us
             1 => word.to_owned(),
             _ => format!("{word} {number}"),
         };
+
         let introduction = match (after.map(format_briefly), until.map(format_briefly)) {
             (None, None) => None,
             (None, Some(until)) => Some(text::until(language, &user, &until)),
             (Some(after), None) => Some(text::after(language, &user, &after)),
             (Some(after), Some(until)) => Some(text::between(language, &user, &after, &until)),
         };
+
         users.push(User {
             introduction,
             records,
         });
         previous = until;
     }
+
     users
 }

@@ -65,6 +65,7 @@ fn a_letter_about_part_of_an_order_speaks_of_that_part() {
                 let letter = Reply { code, questions }.letter(true, is_part);
                 letter.write(&heading(), language)
             });
+
             let last = |text: &str| {
                 above_signature(text)
                     .rsplit("\n\n")
@@ -124,6 +125,7 @@ fn a_refusal_states_its_reasons_and_its_legal_basis() {
         certificate: Some(certificate),
         ..national.clone()
     };
+
     for (grounds, basis) in [
         (
             european(Certificate::Production),
@@ -188,6 +190,7 @@ fn the_european_form_has_every_section_and_a_reason_for_every_code() {
         let sections: Vec<&str> = text.split("\nSECTION ").skip(1).collect();
         let letters: String = sections.iter().map(|section| &section[..1]).collect();
         assert_eq!(letters, "ABCDEFGH");
+
         let ticks: Vec<usize> = sections
             .iter()
             .map(|section| section.matches("[x]").count())
@@ -195,6 +198,7 @@ fn the_european_form_has_every_section_and_a_reason_for_every_code() {
         assert_eq!(ticks, [1, 0, 0, 1, 0, 0, 1, 0], "{text}");
         assert!(sections[1].contains("Date of issue of the EPOC/EPOC-PR: 19 December 2026"));
         assert!(sections[3].contains("Legal basis: Regulation (EU) 2023/1543, Article 1"));
+
         let is_for_a_lawyer = sections[4].contains("______");
         assert_eq!(
             is_for_a_lawyer,
@@ -202,10 +206,12 @@ fn the_european_form_has_every_section_and_a_reason_for_every_code() {
             "{text}"
         );
     }
+
     let mut heading = heading();
     heading
         .sender
         .extend(["Tel Aviv", "Tel.: +33 1 99 00 12 14", "legal@example.org"].map(str::to_owned));
+
     let text = form(RefusalCode::Overbroad).write(&heading, Language::English);
     for said in [
         "[x] Other reason, not listed under point (a):\n    The order asks for more data",
@@ -226,6 +232,7 @@ fn every_kind_of_letter_is_printed_in_any_script() {
         reference: "ΑΒΜ 12/Дело-7/令和8年(わ)第123号".to_owned(),
         ..heading()
     };
+
     let grounds = Grounds {
         issued_at: Timestamp::parse_rfc3339("2026-12-19T09:00:00Z").ok(),
         cited: Some("§ 100g Abs. 1 und § 101a StPO".to_owned()),
@@ -233,6 +240,7 @@ fn every_kind_of_letter_is_printed_in_any_script() {
         rules: [15, 16].into(),
         ..Grounds::default()
     };
+
     let questions: Vec<String> = [
         "يرجى تحديد الحساب المقصود والفترة الزمنية المطلوبة بدقة، مع ذكر المنطقة الزمنية ورقم المنفذ لكل عنوان من العناوين الواردة في الأمر رقم 4711. ",
         "请说明该命令涉及的具体账户和时间段，并提供每个地址的准确时间、时区和源端口。",
@@ -243,6 +251,7 @@ fn every_kind_of_letter_is_printed_in_any_script() {
     ]
     .map(|sentence| sentence.repeat(2))
     .into();
+
     let gap = SearchGap::new(
         Category::Ip,
         GapCause::NoTokens,
@@ -257,6 +266,7 @@ fn every_kind_of_letter_is_printed_in_any_script() {
         Letter::NoDataForPart,
         Letter::NotSearched(vec![gap]),
     ];
+
     for language in Language::ALL {
         let forms = [RefusalCode::Overbroad, RefusalCode::ConflictOfLaw].map(form);
         let texts = letters
@@ -268,6 +278,7 @@ fn every_kind_of_letter_is_printed_in_any_script() {
             let read = text_of(&printed.bytes).unwrap();
             assert!(printed.escaped.is_empty(), "{read}");
             assert!(read.contains("令和8年") && !read.contains("==="), "{read}");
+
             if let Some(folder) = std::env::var_os("BAILIWICK_TESTS_LETTERS") {
                 let name = format!("{number}-{language}.pdf");
                 std::fs::write(std::path::Path::new(&folder).join(name), printed.bytes).unwrap();
@@ -328,9 +339,11 @@ fn a_package_says_whose_each_record_is_and_can_be_made_again() {
         .unwrap()
         .files
     };
+
     let files = make(1, records.clone());
     assert_eq!(make(1, records.iter().rev().cloned().collect()).len(), 4);
     assert_eq!(make(1, records.clone()), files, "the same bytes");
+
     // The salt changes the manifest, so guessing records is not enough to match the hash in the
     // audit log.
     let salted = make(2, records);
@@ -340,22 +353,26 @@ fn a_package_says_whose_each_record_is_and_can_be_made_again() {
     let file = |name: &str| &files.iter().find(|file| file.name == name).unwrap().bytes;
     let table = std::str::from_utf8(file("records.csv")).unwrap();
     assert!(table.contains("'=alice,phone,'+33199001214"), "{table}");
+
     let read: Vec<AnswerRecord> = serde_json::from_slice(file("records.json")).unwrap();
     assert_eq!(read[0].account, "=alice");
     let manifest: Manifest = serde_json::from_slice(file("manifest.json")).unwrap();
     for listed in &manifest.files {
         assert_eq!(listed.sha256, sha256(file(&listed.name)).to_string());
     }
+
     assert_eq!(manifest.files.len(), 3);
     assert_eq!(manifest.sender, heading().sender);
     assert_eq!(manifest.recipient.join("\n"), heading().authority);
     assert_eq!(manifest.available_from, heading().written_at.to_string());
     assert!(manifest.delivery.contains("sent by the provider"));
+
     let earlier = r#"{"format":"","request":"","reference":"4711","salt":"","files":[]}"#;
     assert_eq!(
         serde_json::from_str::<Manifest>(earlier).unwrap().reference,
         "4711"
     );
+
     let page = text_of(file("answer.pdf")).unwrap();
     let row = "\n192.0.2.7\n2026-12-01 08:00:00\ninconnu\ninconnu\ninconnu\ninconnu\n";
     assert!(page.contains("\nzoe\n") && page.contains(row), "{page}");
@@ -373,6 +390,7 @@ fn found_subject_lists_account_and_search_identifier() {
         found("alice", "+33199001214"),
         found("not known (subject 0b1c)", "+33199001215"),
     ];
+
     let salt = Digest([1; 32]);
     let files = package(
         &heading(),
@@ -392,6 +410,7 @@ fn found_subject_lists_account_and_search_identifier() {
         table.ends_with("0b1c,'+33199001215\n") && !table.contains("\n'+33"),
         "{table}"
     );
+
     let page = text_of(&files[2].bytes).unwrap();
     for said in ["\nalice\n", "\nKonto nicht bekannt (subject 0b1c)\n"] {
         assert!(page.contains(said), "{said}");
@@ -408,6 +427,7 @@ fn a_package_says_if_it_covers_only_a_part_of_the_period() {
             to: start(to),
         }
     };
+
     for (searched, is_partial) in [([1, 7], false), ([1, 4], true), ([4, 7], true)] {
         let cover = Cover {
             ordered: Some(months([1, 7])),
@@ -418,6 +438,7 @@ fn a_package_says_if_it_covers_only_a_part_of_the_period() {
             }],
             ..Cover::default()
         };
+
         let records = vec![record("ada", "192.0.2.7", Some(40123))];
         let request = "25388b61".repeat(8);
         let salt = Digest([1; 32]);
@@ -449,6 +470,7 @@ fn an_answer_restates_its_order_and_says_what_was_not_found() {
             period,
         })
     };
+
     let cover = Cover {
         legal_basis: Some("§ 100j StPO".to_owned()),
         issued_at: Some(at("2026-12-19T09:00:00Z")),
@@ -462,6 +484,7 @@ fn an_answer_restates_its_order_and_says_what_was_not_found() {
         forum: "DE".parse().ok(),
         ..Cover::default()
     };
+
     let heading = Heading {
         reference: "ΑΒΜ 12/Дело-7/قضية".to_owned(),
         ..heading()
@@ -474,6 +497,7 @@ fn an_answer_restates_its_order_and_says_what_was_not_found() {
         record("Łukasz", "+48512345678", None),
         record("王伟𓀀", "192.0.2.8", None),
     ];
+
     let request = "25388b61".repeat(8);
     let make = |language| {
         let salt = Digest([1; 32]);
@@ -481,6 +505,7 @@ fn an_answer_restates_its_order_and_says_what_was_not_found() {
     };
     let package = make(Language::English);
     assert_eq!(package.escaped, ['𓀀'].into());
+
     let text = text_of(&package.files[2].bytes).unwrap();
     let searched = "2026-11-01 00:00 – 2026-12-02 18:30";
     for said in [
@@ -501,6 +526,7 @@ fn an_answer_restates_its_order_and_says_what_was_not_found() {
     ] {
         assert!(text.contains(said), "{said}: {text}");
     }
+
     assert_eq!(text.matches("Zoë Example\nHead of Legal\n").count(), 2);
     for language in Language::ALL {
         let other = make(language);
@@ -519,6 +545,7 @@ fn a_number_is_listed_once_with_its_start_and_end() {
         until: until.map(str::to_owned),
         ..record("zoe", value, None)
     };
+
     let [start, change] = ["2021-03-01T10:00:00Z", "2026-05-02T11:30:00Z"];
     let current = number("+33199001215", change, None);
     let records = vec![
@@ -526,6 +553,7 @@ fn a_number_is_listed_once_with_its_start_and_end() {
         current.clone(),
         current,
     ];
+
     let salt = Digest([1; 32]);
     let files = package(
         &heading(),
@@ -544,6 +572,7 @@ fn a_number_is_listed_once_with_its_start_and_end() {
         "{table}"
     );
     assert!(table.contains(&format!(",{start},{change},\n")), "{table}");
+
     let text = text_of(&files[2].bytes).unwrap();
     let rows = "+33199001214 2021-03-01 10:00 2026-12-01 08:00:00 2026-05-02 11:30 unknown \
                 +33199001215 2026-05-02 11:30 2026-12-01 08:00:00 no end was reported";
@@ -575,12 +604,14 @@ fn a_later_confirmation_is_stated_in_place_of_an_end() {
         table.ends_with(":00Z,2026-12-02T09:41:00Z,true\n"),
         "{table}"
     );
+
     for sentence in [
         "the account confirmed a number again on 2026-12-02 09:41.",
         "We could not ask every other jurisdiction",
     ] {
         assert!(text.contains(sentence), "{sentence}: {text}");
     }
+
     assert!(!text.contains("no end was reported"), "{text}");
 }
 
@@ -657,6 +688,7 @@ fn a_login_that_was_stored_several_times_is_listed_once() {
         changed("address", |login| login.value = "192.0.2.8".to_owned()),
         changed("account", |login| login.account = "zora".to_owned()),
     ];
+
     let [csv, text] = csv_and_text(&Cover::default(), Language::English, records);
     let ids: Vec<_> = csv
         .lines()
@@ -807,10 +839,12 @@ fn the_letter_compares_the_login_that_matched_with_the_order() {
         "does not establish",
         "at the time in your order",
     ];
+
     let login = |port| record("zoe", "192.0.2.7", port);
     let same_second = "2026-12-01T08:00:00.7Z";
     let mut busy = vec![login(Some(41001)); 6];
     busy.push(login(Some(52002)));
+
     let others = vec![
         record("zoe", "+33199001214", None),
         record("zoe", "192.0.2.8", Some(52002)),
@@ -870,6 +904,7 @@ fn the_letter_compares_the_login_that_matched_with_the_order() {
         ] {
             assert!(annex.contains(said), "{said}: {annex}");
         }
+
         for (index, words) in warnings.iter().enumerate() {
             assert_eq!(
                 letter.contains(words),
@@ -885,6 +920,7 @@ fn the_letter_says_what_is_not_known_about_an_address() {
     let mut cover = shared_address("");
     cover.addresses[0].ordered.clear();
     cover.addresses[0].accounts_found = None;
+
     let records = vec![found_by_address(record("zoe", "192.0.2.7", Some(41001)))];
     for language in Language::ALL {
         let [_, text] = csv_and_text(&cover, language, records.clone());
@@ -919,6 +955,7 @@ fn a_refusal_gives_the_reason_and_the_remedy_of_the_rule_that_failed() {
         };
         Letter::Refusal(code).write_with(&heading(), &grounds, language)
     };
+
     let mut seen = std::collections::BTreeSet::new();
     for (rule, code, said, unsaid) in [
         (
@@ -972,6 +1009,7 @@ fn a_refusal_gives_the_reason_and_the_remedy_of_the_rule_that_failed() {
         for claim in [unsaid, "subscriber data"] {
             assert!(!text.contains(claim), "R{rule}: {text}");
         }
+
         assert_eq!(text.contains("serious"), rule == 10, "{text}");
         for language in Language::ALL {
             let text = letter(rule, code, language);
@@ -1038,6 +1076,7 @@ fn the_first_page_of_an_answer_names_the_number_and_the_time_that_were_asked_abo
         }],
         ..Cover::default()
     };
+
     let found = AnswerRecord {
         found_by: Some("+33199001214".to_owned()),
         ..record("zoe", "+33199001214", None)
@@ -1048,14 +1087,17 @@ fn the_first_page_of_an_answer_names_the_number_and_the_time_that_were_asked_abo
         let made = package(&heading(), &cover, language, "25388b61", &salt, records).unwrap();
         let text = text_of(&made.files[2].bytes).unwrap();
         let (letter, annex) = text.split_once("Zoë Example").unwrap();
+
         let kind = language.of([
             "Number on record",
             "Numéro enregistré",
             "Hinterlegte Nummer",
         ]);
+
         let law = language.of(["Regulation (EU)", "règlement (UE)", "Verordnung (EU)"]);
         let lookup = format!("\nzoe\n{kind}\n2026-12-21 20:43\n1\n");
         assert!(annex.contains(&lookup), "{annex}");
+
         for said in [
             "\n+33199001214\n",
             ": zoe.",
@@ -1064,6 +1106,7 @@ fn the_first_page_of_an_answer_names_the_number_and_the_time_that_were_asked_abo
         ] {
             assert!(letter.contains(said), "{said}: {letter}");
         }
+
         if let Some(folder) = std::env::var_os("BAILIWICK_TESTS_LETTERS") {
             let path = std::path::Path::new(&folder).join(format!("current-{language}.pdf"));
             std::fs::write(path, &made.files[2].bytes).unwrap();
@@ -1098,6 +1141,7 @@ fn every_file_of_an_answer_says_that_a_loss_can_affect_it() {
         }],
         ..Cover::default()
     };
+
     let login = record("zoe", "192.0.2.7", Some(4711));
     let number = AnswerRecord {
         kind: "phone".to_owned(),
@@ -1106,6 +1150,7 @@ fn every_file_of_an_answer_says_that_a_loss_can_affect_it() {
         ..record("zoe", "+33199001214", None)
     };
     let records = vec![login.clone(), number];
+
     for (language, said) in [
         (
             Language::English,
@@ -1127,9 +1172,11 @@ fn every_file_of_an_answer_says_that_a_loss_can_affect_it() {
             assert_eq!(text.matches(words).count(), 1, "{words}: {text}");
         }
     }
+
     let [_, text] = csv_and_text(&cover, Language::English, records.clone());
     assert!(text.contains("(uncertain)"), "{text}");
     assert!(text.contains("and are part of this certificate"), "{text}");
+
     let [table, text] = csv_and_text(&cover, Language::English, vec![login]);
     assert!(text.contains("may have lost") && !text.contains("wrong one"));
     assert!(!table.contains("uncertain") && !text.contains("uncertain"));
@@ -1141,10 +1188,12 @@ fn every_file_of_an_answer_says_that_a_loss_can_affect_it() {
         let files = made.unwrap().files;
         [1, 3].map(|file| serde_json::from_slice::<serde_json::Value>(&files[file].bytes).unwrap())
     };
+
     let [listed, manifest] = json(&cover);
     assert_eq!(listed[1]["period_uncertain"], true);
     let losses = serde_json::json!([{ "stored_from": from, "stored_until": until }]);
     assert_eq!(manifest["possible_losses"], losses);
+
     let [listed, manifest] = json(&Cover::default());
     assert!(listed[1]["period_uncertain"].is_null() && manifest["possible_losses"].is_null());
 }
@@ -1186,6 +1235,7 @@ fn only_a_us_order_gets_the_clauses_for_us_courts() {
         assert!(us.contains(clause), "{clause}: {us}");
         assert!(!british.contains(clause), "{clause}: {british}");
     }
+
     for language in Language::ALL {
         let [_, text] = csv_and_text(&order_of("US"), language, records.clone());
         let reference = language.of(["statement 6 counts", "au point 6,", "Nummer 6 gezählten"]);
@@ -1203,6 +1253,7 @@ fn no_states_text_vouches_for_a_record_that_was_not_stored_promptly() {
         }),
         ..order_of("IN")
     };
+
     for cover in [order_of("US"), own] {
         for records in [doubtful_logins(), Vec::new()] {
             let reservations = records.len();

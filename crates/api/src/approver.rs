@@ -148,6 +148,7 @@ mod tests {
         let leaves = vec![leaf];
         let event = Event::Checkpoint { note, leaves };
         let event = codec::encode(&event).expect("encodes");
+
         let with = |leaves: &[&[u8]]| {
             let leaves: Vec<Vec<u8>> = leaves.iter().map(|leaf| leaf.to_vec()).collect();
             codec::encode(&(0_u32, "a note", leaves)).expect("encodes")
@@ -158,6 +159,7 @@ mod tests {
         // The leaf's kind code follows the time (12 bytes) and two lengths.
         let mut newer = known.clone();
         assert_eq!(std::mem::replace(&mut newer[20], 200), 72);
+
         let event = with(&[&known, &newer]);
         assert!(codec::decode::<Event>(&event).is_err());
         assert_eq!(unreadable_leaf(&event), Some(200));

@@ -125,6 +125,7 @@ mod tests {
             leaves: 0,
             frozen: false,
         };
+
         for (condition, dependable) in [
             (ReplicaCondition::Sound, Some(7)),
             (ReplicaCondition::Damaged, None),

@@ -63,6 +63,7 @@ impl Schemas {
                 if let Some(required) = variant["required"].as_array_mut() {
                     required.push((*chosen).into());
                 }
+
                 self.0.insert((*name).to_owned(), variant);
                 json!({ "$ref": format!("{COMPONENTS}{name}") })
             })
@@ -364,6 +365,7 @@ pub fn fault(schema: &Value, components: &Value, value: &Value, at: &str) -> Opt
         let name = name.trim_start_matches(COMPONENTS);
         return fault(&components[name], components, value, at);
     }
+
     let wrong = |reason: String| {
         let field = if at.is_empty() { "body" } else { at };
         Some(Fault {
@@ -371,6 +373,7 @@ pub fn fault(schema: &Value, components: &Value, value: &Value, at: &str) -> Opt
             reason,
         })
     };
+
     if let Some(choices) = schema["anyOf"].as_array() {
         let mut faults = Vec::new();
         for choice in choices {
@@ -378,6 +381,7 @@ pub fn fault(schema: &Value, components: &Value, value: &Value, at: &str) -> Opt
         }
         return faults.into_iter().next();
     }
+
     if let Some(choices) = schema["oneOf"].as_array() {
         let faults: Vec<Fault> = choices
             .iter()
@@ -393,6 +397,7 @@ pub fn fault(schema: &Value, components: &Value, value: &Value, at: &str) -> Opt
             _ => wrong("matches more than one of the possible forms".to_owned()),
         };
     }
+
     if let Some(known) = schema["enum"].as_array()
         && !known.contains(value)
     {
@@ -403,6 +408,7 @@ pub fn fault(schema: &Value, components: &Value, value: &Value, at: &str) -> Opt
             .join(", ");
         return wrong(format!("expected one of: {known}"));
     }
+
     let expected = schema["type"].as_str().unwrap_or_default();
     match (expected, value) {
         ("string", Value::String(text)) => {
@@ -478,6 +484,7 @@ fn object_fault(
         let reason = "missing".to_owned();
         return Some(Fault { field, reason });
     }
+
     for (name, value) in fields {
         match schema["properties"].get(name) {
             Some(known) => {
@@ -499,6 +506,7 @@ fn object_fault(
             None => {}
         }
     }
+
     None
 }
 
@@ -527,6 +535,7 @@ mod tests {
         let good = r#"{"records":[{"account":"a","ip":{"address":"::1","transport":"tcp",
             "event":"login","seen_at":"2026-01-02T03:04:05Z"}}]}"#;
         assert_eq!(wrong(good), None);
+
         let with = |field: &str| format!("{},{field}}}", good.trim_end_matches('}'));
         for (text, field, reason) in [
             ("{}", "records", "missing"),

@@ -331,12 +331,14 @@ impl Cluster {
                 Err(Attempt::Again { why, .. }) => why,
                 Err(Attempt::Redirected) => String::new(),
             };
+
             if Instant::now() + backoff >= until {
                 return Err(CallFailure::Deadline {
                     outcome_unknown: false,
                     last,
                 });
             }
+
             tokio::time::sleep(next_pause(&mut backoff)).await;
         }
     }
@@ -355,6 +357,7 @@ impl Cluster {
         let deadline = until
             .saturating_duration_since(Instant::now())
             .min(ATTEMPT_TIMEOUT);
+
         let mut waiting = addresses.iter();
         let mut asked = FuturesUnordered::new();
         let mut why = "no seeds".to_owned();
@@ -365,6 +368,7 @@ impl Cluster {
                     self.call_once(&[], address, Procedure::Directory, Bytes::new(), deadline);
                 asked.push(async move { (address, ask.await) });
             }
+
             let answer = match tokio::time::timeout(STAGGER, asked.next()).await {
                 Ok(None) => {
                     let failure = Attempt::Again {
@@ -381,11 +385,13 @@ impl Cluster {
                 Ok(Some(answer)) => answer,
                 Err(_) => continue,
             };
+
             match answer {
                 (address, Ok((_, reply))) => {
                     let description: ClusterDescription = codec::decode(&reply).map_err(|_| {
                         Attempt::Failed(CallFailure::Malformed(Operation::Directory))
                     })?;
+
                     // A new vault knows no group until it has joined. Callers would conclude that
                     // the cluster has no jurisdictions, and so no records.
                     if description.groups.is_empty() {
@@ -393,10 +399,12 @@ impl Cluster {
                         blanks.push(description);
                         continue;
                     }
+
                     self.cache_description(&description);
                     if wanted(&description) {
                         return Ok(description);
                     }
+
                     why = format!("{address} knows no leader");
                 }
                 (_, Err(AskError::Call(CallError::NotAuthorised))) => {
@@ -471,6 +479,7 @@ impl Cluster {
             if let Route::Proxy(proxy) = &self.inner.route {
                 return proxy::call(proxy, shard, procedure, payload).await;
             }
+
             let until = Instant::now() + self.inner.deadline + wait;
             let mut backoff = BACKOFF;
             let mut outcome_unknown = false;
@@ -488,6 +497,7 @@ impl Cluster {
                         (next_pause(&mut backoff), why)
                     }
                 };
+
                 // Do not start an attempt with too little time left. It would time out, and make
                 // the outcome unknown.
                 if Instant::now() + pause + BACKOFF >= until {
@@ -496,6 +506,7 @@ impl Cluster {
                         last,
                     });
                 }
+
                 tokio::time::sleep(pause).await;
             }
         })
@@ -574,11 +585,13 @@ impl Cluster {
                 },
                 other => Attempt::Failed(other),
             })?;
+
         let deadline = until
             .saturating_duration_since(Instant::now())
             .min(ATTEMPT_TIMEOUT + wait)
             .max(Duration::from_millis(1));
         let jurisdiction = shard.map(|shard| shard.jurisdiction);
+
         self.call_once(
             jurisdiction.as_slice(),
             &address,
@@ -625,6 +638,7 @@ impl Cluster {
                 return Attempt::Again { unknown, why };
             }
         };
+
         match refusal {
             Refusal::NotLeader {
                 leader: Some((_, next)),
@@ -646,6 +660,7 @@ impl Cluster {
                 if refusal != Refusal::Overloaded {
                     self.forget_leader(shard);
                 }
+
                 Attempt::Again {
                     unknown: refusal == Refusal::Unknown,
                     why: format!("{address}: {refusal}"),
@@ -667,11 +682,13 @@ impl Cluster {
         if let Some(address) = lock(&self.inner.leaders).get(&shard) {
             return Ok(address.clone());
         }
+
         let known = self.cached_description();
         let description = match known {
             Some(known) if known.group(shard).is_some() => known,
             _ => self.describe_until(until).await?,
         };
+
         let missing = || CallFailure::Deadline {
             outcome_unknown: false,
             last: match shard {
@@ -679,6 +696,7 @@ impl Cluster {
                 None => "the cluster has no directory yet".to_owned(),
             },
         };
+
         let Some(group) = description.group(shard) else {
             // Before the cluster is initialised there is no directory leader, so any node will do.
             *lock(&self.inner.description) = None;
@@ -687,9 +705,11 @@ impl Cluster {
                 _ => Err(missing()),
             };
         };
+
         if let Some(leader) = self.reachable_leader(&description, shard) {
             return Ok(leader);
         }
+
         // Ask the group's voters, because only they know its leader.
         let voters = voter_addresses(&description, group);
         let soon = until.min(Instant::now() + LEADER_LOOKUP_TIMEOUT);
@@ -701,11 +721,13 @@ impl Cluster {
         {
             return Ok(leader);
         }
+
         // The answers may have named different voters, so use the latest description.
         let latest = self.cached_description().unwrap_or(description);
         let group = latest.group(shard).ok_or_else(missing)?;
         let mut voters = voter_addresses(&latest, group);
         bailiwick_random::shuffle(&mut voters);
+
         voters
             .iter()
             .find(|voter| !self.was_unreachable(voter))
@@ -791,11 +813,13 @@ impl Cluster {
         let Some(pool) = self.pool() else {
             return Err(AskError::Connect("a proxy calls only leaders".to_owned()));
         };
+
         let expect = ExpectedPeer::vault();
         let connecting = async {
             if let Some(detour) = self.detour(address) {
                 return Ok(detour);
             }
+
             let connected = pool
                 .connection(address, &expect, Purpose::Interactive)
                 .await;
@@ -807,8 +831,10 @@ impl Cluster {
             {
                 self.seek_detour(address);
             }
+
             connected
         };
+
         // A node that silently drops packets must not use up the time needed to try the other
         // nodes.
         tokio::time::timeout(deadline, connecting)
@@ -846,6 +872,7 @@ impl Cluster {
         {
             return Err(AskError::Connect("its region is not allowed".to_owned()));
         }
+
         let vault = connection.peer();
         for jurisdiction in jurisdictions {
             if !self.may_serve(*jurisdiction, vault, deadline).await {
@@ -856,6 +883,7 @@ impl Cluster {
                 )));
             }
         }
+
         let left = deadline
             .saturating_sub(begun.elapsed())
             .max(Duration::from_millis(1));
@@ -864,6 +892,7 @@ impl Cluster {
         } else {
             connection.call(procedure, payload, left).await
         };
+
         let reply = answer
             .inspect_err(|error| {
                 if *error == CallError::Deadline {

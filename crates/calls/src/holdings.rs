@@ -100,6 +100,7 @@ pub fn look_for_records<'a>(
             };
             (jurisdiction, found)
         });
+
         let mut holdings = Holdings::default();
         for (jurisdiction, found) in join_all(looks).await {
             match found {
@@ -111,6 +112,7 @@ pub fn look_for_records<'a>(
                 }
             }
         }
+
         Ok(holdings)
     })
 }
@@ -132,6 +134,7 @@ async fn look_up_in_jurisdiction(
             });
         }
     }
+
     let looked = accounts_with_records_under(cluster, (jurisdiction, key), &lines, asked.case);
     match tokio::time::timeout(LOOKUP_TIMEOUT, looked).await {
         Ok(Ok(with_records)) => Ok(with_records

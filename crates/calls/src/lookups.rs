@@ -38,6 +38,7 @@ pub async fn accounts_with_records(
     } else {
         calls::LOOK_UP_ACCOUNTS
     };
+
     let partitions: BTreeSet<u16> = lines
         .iter()
         .flat_map(|line| layout.of_kinds(&line.subject, &line.categories))
@@ -54,6 +55,7 @@ pub async fn accounts_with_records(
         };
         cluster.send(shard, call, &message)
     });
+
     let replies = match try_join_all(lookups).await {
         Err(SendError::TooOld(_)) => return look_up_each(cluster, jurisdiction, lines, case).await,
         Err(error) if error.rejection_code() == HAS_GROWN => {
@@ -61,6 +63,7 @@ pub async fn accounts_with_records(
         }
         replies => replies?,
     };
+
     Ok(replies
         .into_iter()
         .flat_map(|reply| reply.lines)
@@ -87,6 +90,7 @@ async fn look_up_each(
             } else {
                 LABELS
             };
+
             let window = (line.from, line.to);
             list_labels(
                 cluster,
@@ -97,9 +101,11 @@ async fn look_up_each(
                 Some(case),
             )
         });
+
         for (index, list) in (first..).zip(join_all(lookups).await) {
             let list = list?;
             let kinds = &lines[index].categories;
+
             // If the list is truncated, the remaining records may be of the requested kind.
             let has_kind = list.labels.iter().any(|(kind, _, _)| kinds.contains(kind));
             if has_kind || list.more {
@@ -107,6 +113,7 @@ async fn look_up_each(
             }
         }
     }
+
     Ok(with_records)
 }
 
@@ -166,6 +173,7 @@ async fn list_once(
         to,
         limit,
     };
+
     if layout.has_grown() {
         let mut pages = Vec::new();
         for partition in layout.of_subject(&subject) {
@@ -179,13 +187,16 @@ async fn list_once(
                     .await?,
             );
         }
+
         return Ok(merge_pages(pages));
     }
+
     let list = list_in(layout.of_numbers(&subject));
     let shard = list.shard;
     let Some(case) = case else {
         return cluster.ask_shard(shard, calls::LIST_LABELS, &list).await;
     };
+
     let case = case.to_owned();
     let message = LookUp { list, case };
     cluster.ask_shard(shard, calls::LOOK_UP, &message).await

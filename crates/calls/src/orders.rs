@@ -88,6 +88,7 @@ pub fn read_large_file(
                 break;
             }
         }
+
         Ok((!sealed.is_empty()).then(|| SealedFile {
             number,
             sealed: sealed.into(),

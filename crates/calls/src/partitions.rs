@@ -51,6 +51,7 @@ pub fn count(
         if known > 0 {
             return Ok(known);
         }
+
         let until = Instant::now() + LOOKUP_TIMEOUT;
         loop {
             match partitions(&cluster.describe().await?, jurisdiction) {

@@ -120,13 +120,16 @@ impl Cluster {
                     }
                     result => return result,
                 }
+
                 message = signed.0;
             }
+
             let unsigned = self.ask_shard(shard, call.unsigned(), &message);
             let refused = match unsigned.await {
                 Ok(reply) => return Ok(reply),
                 Err(refused) => refused,
             };
+
             let authorisation = self.authorise(shard, action, refused).await?;
             let signed = self.ask_shard(shard, call.signed(), &(message, authorisation));
             signed.await
@@ -160,6 +163,7 @@ impl Cluster {
                 | Action::DeleteAccountAt { .. }
         );
         let key = self.signing_key().filter(|_| is_frequent)?;
+
         let origin = lock(self.signing_origins()).get(&shard).cloned()?;
         Some(Authorisation::sign(
             (origin.as_str(), shard),
@@ -183,9 +187,11 @@ impl Cluster {
             let Some(key) = self.signing_key().filter(|_| is_asked) else {
                 return Err(refused);
             };
+
             let RootStatus {
                 origin, log_time, ..
             } = read_root(self, shard).await?;
+
             // A vault must not obtain a signature for another cluster that has the same signers.
             if !origin.starts_with(&format!("{}/", self.tls().identity().trust_domain)) {
                 return Err(CallFailure::Refused(Refusal::Rejected {
@@ -193,6 +199,7 @@ impl Cluster {
                     message: format!("the vault asks for a signature for another log, {origin:?}"),
                 }));
             }
+
             // A recall must also work after a wrong clock has moved the log time ahead.
             let mut at = crate::now();
             if at.since(log_time).max(log_time.since(at)) > CLOCK_TOLERANCE {
@@ -201,6 +208,7 @@ impl Cluster {
             } else {
                 lock(self.signing_origins()).insert(shard, origin.clone());
             }
+
             let group = (origin.as_str(), shard);
             Ok(Authorisation::sign(
                 group,

@@ -257,6 +257,7 @@ impl TrustFile {
             if !seen.insert(jurisdiction) {
                 return Err(TrustFileError::Repeated(jurisdiction));
             }
+
             check_former(&trust.roster, &trust.former)
                 .map_err(|reason| TrustFileError::Former(jurisdiction, reason))?;
             let mut keys: BTreeSet<IdentityKey> = BTreeSet::new();
@@ -266,6 +267,7 @@ impl TrustFile {
                 if committee.needed < 2 || usize::from(committee.needed) > members {
                     return Err(TrustFileError::Quorum(jurisdiction, role));
                 }
+
                 if !committee
                     .members
                     .iter()
@@ -275,6 +277,7 @@ impl TrustFile {
                 }
             }
         }
+
         Ok(self)
     }
 

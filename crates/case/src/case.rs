@@ -128,8 +128,10 @@ impl Case {
             if is_new_text {
                 self.under_way = Some(self.issued_at().unwrap_or_default()..=now);
             }
+
             self.notice.reopen();
         }
+
         self.closed_at = self.entries.is_empty().then_some(now);
     }
 

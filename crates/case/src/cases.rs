@@ -149,6 +149,7 @@ impl Cases {
         self.remove(id);
         self.unread
             .extend(case.unread_in().into_iter().map(|other| (other, id)));
+
         if let Some(index) = self.index_for(&case) {
             for sender in case.verified_senders() {
                 index
@@ -157,10 +158,12 @@ impl Cases {
                     .insert((case.received_at, id));
             }
         }
+
         self.entered
             .extend(case.entries.iter().map(|entry| (entry.request, id)));
         let requests = case.part_keys();
         self.cases.insert(id, case);
+
         for request in requests {
             self.holders.insert(request.1, id);
             self.index_due(request);
@@ -175,6 +178,7 @@ impl Cases {
         for other in case.unread_in() {
             self.unread.remove(&(other, id));
         }
+
         if let Some(index) = self.index_for(&case) {
             for sender in case.verified_senders() {
                 let mails = index.entry(sender.clone()).or_default();
@@ -184,9 +188,11 @@ impl Cases {
                 }
             }
         }
+
         for entry in &case.entries {
             self.entered.remove(&(entry.request, id));
         }
+
         for request in case.part_keys() {
             self.holders.remove(&request.1);
             self.index_due(request);

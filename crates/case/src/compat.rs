@@ -83,6 +83,7 @@ impl Comparison {
             .filter(|sender| matches!(sender, Sender::Authority(_)))
             .cloned()
             .collect();
+
         if mail.mail.sender.is_none()
             || !mail.mail.may_change_order()
             || mail.mail.fingerprint == order.fingerprint
@@ -91,6 +92,7 @@ impl Comparison {
         {
             return false;
         }
+
         match &self.answer {
             ChangeAnswer::No => false,
             ChangeAnswer::Open => {
@@ -137,6 +139,7 @@ pub(crate) fn upgraded(
             .map(|_| now),
         ..Reading::default()
     };
+
     let senders = mail.verified_senders();
     let mut is_holding = false;
     let mut names_emergency = false;
@@ -144,6 +147,7 @@ pub(crate) fn upgraded(
         let Some(case) = cases.get(order.id) else {
             continue;
         };
+
         if old.is_pending(mail, order, case) {
             is_holding = true;
             names_emergency |= case.is_entered_emergency() && old.names(mail, order.id, case);
@@ -151,6 +155,7 @@ pub(crate) fn upgraded(
             reading.cleared.extend(order.clearance);
         }
     }
+
     let is_verified = mail.mail.sender.is_some() && mail.mail.may_change_order();
     let is_untouched = mail.is_unsorted() || (mail.is_waiting() && mail.notes.typed.is_empty());
     reading.state = match &old.answer {
@@ -164,9 +169,11 @@ pub(crate) fn upgraded(
         }
         _ => ReadingState::Closed,
     };
+
     if reading.state == ReadingState::Closed {
         reading.cleared.clear();
     }
+
     let mut upgraded = mail.clone();
     upgraded.mail.comparison = None;
     upgraded.mail.reading = Some(reading);
@@ -177,5 +184,6 @@ pub(crate) fn upgraded(
             text: note.text.clone(),
         })
     }));
+
     upgraded
 }

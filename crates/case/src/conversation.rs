@@ -66,6 +66,7 @@ impl Cases {
                 .then(|| message.describe(other, Some((id, case))))
         });
         messages.sort_by_key(|message| message.at);
+
         let later = self
             .later_mail(id, LISTED_MAILS)
             .into_iter()
@@ -79,11 +80,13 @@ impl Cases {
                     .map(|comment| comment.text.clone()),
                 ..mail.describe(other, Some((id, case)))
             });
+
         let (earlier, untyped) = if case.is_open_change() {
             (self.likely_orders(case, &may_see), self.untyped(id, case))
         } else {
             Default::default()
         };
+
         let versions = &case.mail.versions;
         let is_visible = may_see(case);
         Some(Conversation {
@@ -160,10 +163,12 @@ impl Cases {
             let order = self.standing_order(id).filter(|order| {
                 is_other && may_see(case) && !order.senders.is_disjoint(&senders)
             })?;
+
             let is_named = case
                 .references()
                 .chain([id.short().to_string()])
                 .any(|name| has_reference(&mail.mail.words, &name));
+
             (is_named || case.is_unanswered() || case.awaits_passphrase()).then_some((
                 !is_named,
                 Reverse(case.received_at),
@@ -172,6 +177,7 @@ impl Cases {
             ))
         });
         likely.sort_unstable();
+
         let describe = |(is_unnamed, _, id, clearance): (bool, _, Digest, Option<Digest>)| {
             let case = self.get(id)?;
             Some(EarlierCase {
@@ -197,6 +203,7 @@ impl Cases {
                 subjects: case.subjects(),
             })
         };
+
         likely
             .into_iter()
             .take(LISTED_MAILS)
@@ -229,6 +236,7 @@ impl Cases {
             };
             notes.extend(case.due_requests().map(|request| (request, note)));
         }
+
         notes
     }
 }

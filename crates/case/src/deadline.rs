@@ -31,6 +31,7 @@ fn time_allowed<'a>(policies: impl Iterator<Item = &'a Policy>, notes: &ArrivalN
                 PRESERVATION_HOURS
             };
     }
+
     let hours = policies
         .filter(|policy| {
             notes
@@ -56,6 +57,7 @@ fn time_allowed<'a>(policies: impl Iterator<Item = &'a Policy>, notes: &ArrivalN
             }
         })
         .min();
+
     let otherwise = if notes.emergency {
         EMERGENCY_HOURS
     } else {
@@ -111,10 +113,12 @@ mod tests {
         let hours = |notes: &ArrivalNotes| time_allowed(policies.iter(), notes).as_secs() / 3600;
         let mut notes = ArrivalNotes::default();
         assert_eq!(hours(&notes), 72);
+
         notes.emergency = true;
         assert_eq!(hours(&notes), 6);
         notes.forum = "DE".parse().ok();
         assert_eq!(hours(&notes), 8);
+
         notes.emergency = false;
         assert_eq!(hours(&notes), 240);
         notes.preservation = true;
@@ -144,12 +148,14 @@ mod tests {
         let mut view = view_about(&[]);
         view.state = RequestState::Refused;
         view.request.not_after = view.logged_at.plus(HOUR * 24 * 365);
+
         let mut detail = views::detail(&view);
         let hours = |detail: &RequestDetail| {
             let due = due_since_entry(std::iter::once(&policy), detail);
             due.since(view.logged_at).as_secs() / 3600
         };
         assert_eq!(hours(&detail), 240, "an unsigned order");
+
         let agreed = view.logged_at.plus(HOUR * 72);
         for (instrument, priority, due, expected) in [
             ("european-production-order", "routine", None, 240),

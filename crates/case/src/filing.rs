@@ -162,6 +162,7 @@ impl Case {
         let is_closed = self.closed_at.is_some()
             && self.entries.is_empty()
             && (self.mail.is_aside || !self.notes.preservation);
+
         Message {
             id,
             title: self.subject().to_owned(),
@@ -242,6 +243,7 @@ impl Case {
     /// for that order.
     pub(crate) fn move_into(&mut self, case: Digest, now: Timestamp) {
         let is_read = self.is_in(case) && !self.is_unread_in(case);
+
         // A correction or a withdrawal in its former case may rest on the message.
         if let Some(first) = self.mail.reply_to
             && self.is_in(case)
@@ -252,6 +254,7 @@ impl Case {
                 is_read: true,
             });
         }
+
         self.leave_case();
         self.take_out(case);
         self.mail.reply_to = Some(case);
@@ -272,6 +275,7 @@ impl Case {
             if is_unread {
                 self.keep_unread_in(new);
             }
+
             // It keeps its link to the moved message, which may become an order again.
             self.mail.other_cases.push(CaseLink { case: old, is_read });
         } else if !self.is_in(new) {

@@ -156,12 +156,15 @@ impl Findings {
                 Awaited::Secrecy(until) => Some(*until),
                 _ => None,
             });
+
             let ordered = part.order.gag_until.map(|until| until.0);
             findings.is_secret_in_log |= in_log.is_some();
             findings.secret_until = findings.secret_until.max(ordered).max(in_log);
+
             let Some(view) = part.disclosure() else {
                 continue;
             };
+
             let request = &view.request;
             let decided = view.decisions.iter().map(|it| it.statement.decided_at);
             findings.authority_informs |= part.authority_informs(view);
@@ -175,18 +178,21 @@ impl Findings {
                 legal_basis: request.legal_basis.clone(),
                 approved_at: decided.fold(view.logged_at, Timestamp::max).min(now),
             });
+
             if !part.is_settled() {
                 let list = if part.is_lost {
                     &mut findings.lost
                 } else {
                     &mut findings.unsettled
                 };
+
                 list.push(OfRequest {
                     jurisdiction: request.jurisdiction,
                     request: view.id,
                 });
             }
         }
+
         findings
     }
 }
@@ -203,6 +209,7 @@ impl Users {
             let Some(view) = part.disclosure() else {
                 continue;
             };
+
             let place = view.request.jurisdiction;
             let accounts = key(place).map(|key| accounts_by_pseudonym(&part.order, key));
             let scope = &view.request.scope;
@@ -218,6 +225,7 @@ impl Users {
                 kinds.extend(&line.categories);
             }
         }
+
         users
     }
 

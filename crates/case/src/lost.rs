@@ -67,6 +67,7 @@ impl NoticeRecord {
         };
         let part = |copy: &DisclosureCopy| {
             let mut view = copy.view.clone();
+
             // The copy may show a secrecy that has ended, or an extension that has been cancelled.
             let assessed = view.case.as_ref().and_then(|case| case.secret_until());
             view.awaited.retain_mut(|awaited| match awaited {
@@ -76,6 +77,7 @@ impl NoticeRecord {
                 }
                 _ => true,
             });
+
             CasePart {
                 order: current.order.clone(),
                 view: Some(view),
@@ -84,6 +86,7 @@ impl NoticeRecord {
                 is_lost: true,
             }
         };
+
         self.copies.iter().filter(is_lost).map(part).collect()
     }
 }

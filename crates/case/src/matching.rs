@@ -42,6 +42,7 @@ impl Cases {
         });
         found.sort_unstable();
         found.dedup();
+
         match found[..] {
             [case] => Ok(case),
             _ => Err(Refused::NO_CASE),
@@ -90,6 +91,7 @@ impl Cases {
                     answered == Some(first) || mail.case_numbers.contains(&first.short())
                 }),
             ];
+
             let case = stored.mail.reply_to.filter(|_| stored.mail.is_aside);
             let rank = Reverse((signs, stored.received_at));
             signs
@@ -97,6 +99,7 @@ impl Cases {
                 .then_some((rank, case, id, stored.is_discarded()))
         });
         matches.sort_unstable();
+
         let changed = self.collect(|id, case| {
             matches
                 .iter()
@@ -104,6 +107,7 @@ impl Cases {
                 .any(|message| case.mail.versions.rests_on(*message))
                 .then_some(id)
         });
+
         let mut cases = Vec::new();
         for case in matches
             .into_iter()
@@ -116,6 +120,7 @@ impl Cases {
                 cases.push(case);
             }
         }
+
         cases
     }
 

@@ -112,6 +112,7 @@ impl Case {
         let Some(findings) = self.findings().filter(|it| it.is_over) else {
             return NoticeStage::Open;
         };
+
         let is_waiting = !self.notice.waiting().is_empty();
         if findings.disclosed.is_none() {
             NoticeStage::NotOwed
@@ -186,6 +187,7 @@ impl Case {
             let reason = "it is in the past, or more than ten years ahead";
             return Err(Refused::input("until", "range", reason));
         }
+
         let extensions = &mut self.notice.extensions;
         let is_known = extensions.iter().any(|known| {
             known.cancelled_by.is_none() && known.until == asked.until && known.basis == asked.basis
@@ -197,6 +199,7 @@ impl Case {
             }
             extensions.push(SecrecyExtension::new(asked, by, now.into()));
         }
+
         self.notice.confirmation = None;
         self.closed_at = None;
         Ok(())
@@ -263,6 +266,7 @@ impl Case {
                 });
             }
         }
+
         self.notice.confirmation = Some(Confirmation {
             by,
             at: now,
@@ -271,6 +275,7 @@ impl Case {
             skipped: users.unnamed.len(),
         });
         self.closed_at = None;
+
         Ok(())
     }
 

@@ -93,13 +93,16 @@ impl Part {
         } else if self.sent.is_none() {
             self.is_due |= other.is_due;
         }
+
         self.reminders.extend(&other.reminders);
         if self.unasked.is_empty() {
             self.unasked.clone_from(&other.unasked);
         }
+
         self.needs.extend(&other.needs);
         self.corrected_at = self.corrected_at.max(other.corrected_at);
         self.typed_by = self.typed_by.take().or(other.typed_by.clone());
+
         // Facts without a type of case came from the vaults, which can supply them again.
         let worth = |part: &Self| part.facts.as_ref().map(|facts| facts.case_type.is_some());
         if worth(other) > worth(self) {

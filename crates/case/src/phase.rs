@@ -68,10 +68,12 @@ pub fn phase(cases: &Cases, id: Digest, seen: &Seen<'_>, now: Timestamp) -> Opti
     let legal = || due_of(case, seen.policies.iter().copied());
     let deadline = standing.deadline(now);
     let urgency = deadline.map_or(Urgency::Routine, |(urgency, _)| urgency);
+
     // An order stays listed even if the vaults have not shown its requests.
     let due = deadline
         .map(|(_, due)| due)
         .or_else(|| case.is_unanswered().then(legal));
+
     let mut tasks = case_tasks(&standing, now);
     if case.awaits_passphrase() && seen.reader == Reader::Person {
         let urgency = if case.is_entered_emergency() {
@@ -79,10 +81,12 @@ pub fn phase(cases: &Cases, id: Digest, seen: &Seen<'_>, now: Timestamp) -> Opti
         } else {
             urgency
         };
+
         let place = tasks.iter().position(|task| task.duty == Duty::Notice);
         let task = CaseTask::new(Duty::GivePassphrase, urgency, Some(legal()));
         tasks.insert(place.unwrap_or(tasks.len()), task);
     }
+
     if uses_records(&tasks, &standing) {
         let later = cases
             .later_mail(id, LISTED_MAILS)
@@ -90,6 +94,7 @@ pub fn phase(cases: &Cases, id: Digest, seen: &Seen<'_>, now: Timestamp) -> Opti
             .map(|(mail, _)| reading(mail, urgency, due));
         tasks.splice(standing.unread.len()..standing.unread.len(), later);
     }
+
     add_own_reading(cases, id, case, seen, &mut tasks);
     let mut missing = case.missing_parts();
     for step in case.planned() {
@@ -104,11 +109,13 @@ pub fn phase(cases: &Cases, id: Digest, seen: &Seen<'_>, now: Timestamp) -> Opti
             });
         }
     }
+
     let phase = case_phase(cases, case, &tasks, due);
     if seen.reader == Reader::Program && lacks_no_request(case) {
         // Only a person can decide what follows once the order's requests have been taken back.
         tasks.retain(|task| !matches!(task.duty, Duty::Enter | Duty::Preserve));
     }
+
     Some(CaseState {
         phase,
         tasks,
@@ -261,6 +268,7 @@ fn standing(
     let mut requests = seen.requests.to_vec();
     requests
         .retain(|request| !versions.is_withdrawn() && !versions.is_replaced(request.of.request));
+
     // The follow-ups of a message in a case are tasks of that case.
     let has_row = !case.mail.is_aside || case.mail.reply_to.is_none();
     let mut unread: Vec<UnreadMessage> = cases
@@ -277,6 +285,7 @@ fn standing(
         })
         .collect();
     unread.sort_by_key(|message| message.received_at);
+
     let is_over = case.closed_at.is_some() && seen.requests.is_empty();
     let notice_due = seen.notice_time.and_then(|time| case.notice_due(time, now));
     CaseStanding {
@@ -307,6 +316,7 @@ fn entry_duty(cases: &Cases, case: &Case, requests: &[RequestStanding]) -> Optio
                 )
         })
     };
+
     let has_lost_all = case.due_requests().next().is_some()
         && case.due_requests().all(is_taken_back)
         && case.parts.values().all(|part| part.sent.is_none());
@@ -317,6 +327,7 @@ fn entry_duty(cases: &Cases, case: &Case, requests: &[RequestStanding]) -> Optio
             Duty::Enter
         });
     }
+
     let is_loose =
         case.is_unsorted() && !case.is_open_change() && !is_task_of_other_case(cases, case);
     is_loose.then_some(Duty::SortMail)
@@ -333,10 +344,12 @@ fn empty_searches(case: &Case, requests: &[RequestStanding]) -> Vec<RequestId> {
         let mut subjects = order.iter().flat_map(|order| &order.scope.subjects);
         subjects.any(|subject| number_or_address(subject).is_none())
     };
+
     let has_only_searches = !requests.is_empty()
         && requests
             .iter()
             .all(|request| request.purpose == Purpose::Search);
+
     case.searches
         .iter()
         .filter(|search| search.is_empty() && !(has_only_searches && names_accounts()))

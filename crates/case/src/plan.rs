@@ -116,6 +116,7 @@ impl Case {
                         && sha256(entry.order.as_bytes()) == step.order
                 })
         };
+
         let is_lacking = |step: &&Step| {
             is_meant(step)
                 && !is_recorded(step)
@@ -123,6 +124,7 @@ impl Case {
                     .iter()
                     .all(|new| new.jurisdiction != step.jurisdiction)
         };
+
         let lacking: Vec<_> = self.planned().filter(is_lacking).map(Step::part).collect();
         self.mail.versions.missing.extend(lacking);
         self.cancel_steps(change, is_meant);

@@ -185,6 +185,7 @@ impl Case {
         let Some(reading) = self.mail.reading.as_ref().filter(|_| is_in_question) else {
             return false;
         };
+
         let is_too_early = order.issued_at.is_some_and(|at| self.received_at < at)
             || (reading.spares_later_orders && self.received_at < order.received_at);
         let is_skipped = self.is_unread() && is_too_early;
@@ -192,6 +193,7 @@ impl Case {
             .clearance
             .is_some_and(|own| reading.cleared.contains(&own));
         let is_decided = is_cleared || reading.changed.contains(&order.id);
+
         self.mail.may_change_order()
             && self.mail.fingerprint != order.fingerprint
             && !is_skipped
@@ -225,6 +227,7 @@ impl Cases {
             .get(id)
             .filter(|case| !case.mail.versions.is_withdrawn())?;
         let is_entered = case.current_entries().next().is_some();
+
         (is_entered || case.is_unanswered()).then(|| StandingOrder {
             id,
             received_at: case.received_at,
@@ -272,6 +275,7 @@ impl Cases {
         let Some(order) = self.standing_order(id) else {
             return Vec::new();
         };
+
         let is_listed = |mail: &Case| {
             mail.meets(&order) && (order.clearance.is_some() || mail.is_open_change())
         };
@@ -283,6 +287,7 @@ impl Cases {
                     .take(limit),
             );
         }
+
         later.extend(self.overtaking(&order));
         later.sort_by_key(|(id, mail)| (mail.received_at, *id));
         later.dedup_by_key(|(id, _)| *id);
@@ -360,6 +365,7 @@ impl Cases {
             .copied()
             .chain([id])
             .collect();
+
         let is_in_question = |(other, case): &(Digest, &Case)| {
             if changed.contains(other) || case.mail.fingerprint == mail.mail.fingerprint {
                 return false;
@@ -369,6 +375,7 @@ impl Cases {
                 || (case.is_untyped()
                     && (has_no_authority() || !self.senders_of(case).is_disjoint(&senders)))
         };
+
         let mut untyped: Vec<_> = self
             .iter()
             .filter(|_| !senders.is_empty())

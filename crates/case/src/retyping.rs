@@ -29,6 +29,7 @@ impl Case {
                     .searches
                     .iter()
                     .any(|search| search.request == entry.request);
+
             let has_signature = is_signed || self.mail.versions.signed.contains(&entry.request);
             let stays = Order::parse(&entry.order).is_ok_and(|earlier| {
                 earlier == *order
@@ -39,6 +40,7 @@ impl Case {
                 outdated.push(((entry.jurisdiction, entry.request), was_search));
             }
         }
+
         outdated
     }
 

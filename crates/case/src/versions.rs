@@ -305,6 +305,7 @@ impl Case {
         if present == change.message && !self.mail.versions.is_withdrawn() {
             return;
         }
+
         self.stop_requests(&change);
         let versions = &mut self.mail.versions;
         versions
@@ -313,6 +314,7 @@ impl Case {
         versions.lacks_first_date |= self.entries.is_empty();
         versions.withdrawal = None;
         versions.awaits_entry = true;
+
         versions.corrections.push(Correction {
             change,
             files: message.files.clone(),
@@ -322,6 +324,7 @@ impl Case {
         self.notes
             .typed
             .retain(|field| !RETYPED.contains(&field.name.as_str()));
+
         self.notes.emergency |= message.mail.is_emergency();
         self.searches.clear();
         self.closed_at = None;

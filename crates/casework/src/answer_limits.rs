@@ -162,6 +162,7 @@ mod tests {
             let limits = retention_of(&[&policy], &request, None, now);
             Vec::from_iter(limits.iter().map(|limit| limit.days))
         };
+
         assert!(kinds(364, Purpose::History).is_empty());
         assert_eq!(kinds(366, Purpose::History), [365]);
         assert_eq!(kinds(2000, Purpose::History).len(), 2);

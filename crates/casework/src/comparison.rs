@@ -23,6 +23,7 @@ pub fn is_compared(view: &RequestView, targets: &[String]) -> bool {
     let Some(case) = &view.case else {
         return true;
     };
+
     let is_stated = case.statements.iter().any(|statement| {
         let has_seen = match statement.what {
             Stated::CalledBack { confirmed, .. } => confirmed,
@@ -30,6 +31,7 @@ pub fn is_compared(view: &RequestView, targets: &[String]) -> bool {
         };
         has_seen && statement.by != view.request.entered_by
     });
+
     // An officer cannot tell that `0171 3920077` is taken for an account id. Ids that are only digits are common.
     let is_misread = |target: &String| {
         read_target(target, Some(view.request.forum)) != Reading::AsWritten
@@ -63,6 +65,7 @@ mod tests {
         let mut view = view_about(&[]);
         view.state = RequestState::NoData;
         view.request.forum = "DE".parse().expect("a state");
+
         let mut ticket = OrderTicket {
             forum: view.request.forum,
             instrument: name("order"),
@@ -75,6 +78,7 @@ mod tests {
         if is_signed {
             ticket = ticket.sign(&SigningKey::from_bytes(&[9; 32]), Timestamp(1));
         }
+
         view.case = Some(CaseView {
             ticket,
             terms: None,
@@ -83,6 +87,7 @@ mod tests {
             panel: Vec::new(),
             decide_by: None,
         });
+
         view
     }
 

@@ -83,6 +83,7 @@ pub(crate) async fn may_hide_numbers(
     {
         return false;
     }
+
     // A recipient may not read the vaults' version, but they serve this call from the same one on.
     let shard = ShardId::home(view.request.jurisdiction);
     let request = view.id;

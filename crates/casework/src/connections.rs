@@ -16,6 +16,7 @@ pub fn complete(scope: &mut OrderScope, findings: Option<&IntakeFindings>, files
     if bare.is_empty() {
         return;
     }
+
     let stated: Vec<Connection> = files.iter().flat_map(|file| stated_in(file)).collect();
     let points = findings.iter().flat_map(|findings| &findings.points);
     let checked = points
@@ -31,11 +32,13 @@ pub fn complete(scope: &mut OrderScope, findings: Option<&IntakeFindings>, files
                 Some(_) => other.port == point.port,
                 None => other.port.is_some() && other.at == point.at,
             };
+
             (point.port.is_some() || point.at.is_some())
                 && !stated
                     .iter()
                     .any(|other| other.address == point.address && is_same(other))
         });
+
     for connection in stated.iter().copied().chain(checked) {
         if bare.contains(&connection.address) && !scope.connections.contains(&connection) {
             scope.connections.push(connection);
@@ -70,6 +73,7 @@ fn stated_in(file: &[u8]) -> Vec<Connection> {
                     }),
             );
         }
+
         let with_port: Vec<IpAddr> = stated
             .iter()
             .filter_map(|connection| connection.port.map(|_| connection.address))
@@ -77,8 +81,10 @@ fn stated_in(file: &[u8]) -> Vec<Connection> {
         stated.retain(|connection| {
             connection.at.is_some() || with_port.contains(&connection.address)
         });
+
         stated
     };
+
     match Mail::parse(file) {
         Some(mail) => mail
             .attachments
@@ -125,12 +131,14 @@ mod tests {
                 issuing = {{ kind = "court", date = 2026-12-21 }}
                 "#
             );
+
             let order = Order::parse(&ORDER.replace("account-4711", "203.0.113.7"));
             let mut scope = order.expect("an order").scope;
             scope.connections.extend(own.map(|port| Connection {
                 port: Some(port),
                 ..Connection::any(address)
             }));
+
             let findings = IntakeFindings::parse(findings).expect("findings");
             complete(&mut scope, Some(&findings), &[form.into_bytes()]);
             let ports: Vec<_> = scope

@@ -149,12 +149,14 @@ impl CoverNote {
         if entered.request.purpose == Purpose::Search {
             return None;
         }
+
         let mut note = Self::of_document(&entered.document, key);
         note.received_at = received_at;
         note.is_for_last_address = entered.ordered_last_address().is_some();
         note.confirmations = confirmations;
         note.limits = entered.limits.clone();
         note.aliases = key.aliases_in(&entered.request.scope);
+
         let found = entered
             .found
             .as_ref()
@@ -165,6 +167,7 @@ impl CoverNote {
             .filter(|(_, record)| record.label.category == Category::Phone)
             .map(|(_, record)| record.label.subject)
             .collect();
+
         let links: BTreeSet<_> = proofs
             .map(|(text, record)| (record.label.subject, text))
             .collect();
@@ -175,6 +178,7 @@ impl CoverNote {
                 None => text.clone(),
             });
         }
+
         note.add_addresses(entered, files);
         note.links = LinkNotes::new(entered, key);
         for file in files {
@@ -186,6 +190,7 @@ impl CoverNote {
                 None => note.read_file(file),
             }
         }
+
         let signed = entered.ticket.as_ref().zip(note.issued_at);
         let known_from = signed.map(|(ticket, issued_at)| ticket.known_from(issued_at));
         let case = entered.document.case.as_ref();
@@ -194,6 +199,7 @@ impl CoverNote {
             || findings.is_some_and(|findings| findings.has_missing_search);
         let mut bound = note.bind(&mut entered.request);
         bound.properties.has_findings = has_findings;
+
         Some(bound)
     }
 
@@ -208,6 +214,7 @@ impl CoverNote {
                 .filter(|person| person.found_by.is_none())
                 .and_then(|person| self.confirmations.get(person.account.as_ref()?))
                 .is_some_and(|account| account.is_replaced_before(line.from));
+
             if let Some(late) = self
                 .links
                 .late_ends
@@ -220,6 +227,7 @@ impl CoverNote {
                 rules.replaced.push(line.subject);
             }
         }
+
         rules.ended_late.dedup();
         rules
     }
@@ -232,6 +240,7 @@ impl CoverNote {
         if let Some(scope) = &mut scope {
             connections::complete(scope, findings.as_ref(), files);
         }
+
         self.opens_matched_logins = scope.as_ref().is_some_and(OrderScope::opens_matched_logins);
         let proofs = entered.found.iter().flat_map(|found| &found.records);
         let mut addresses: BTreeSet<IpAddr> =
@@ -243,6 +252,7 @@ impl CoverNote {
                 .filter(|(_, count)| count.is_only_other_ports())
                 .map(|(address, _)| *address),
         );
+
         for address in addresses {
             let count = counts.get(&address);
             let uses = scope
@@ -261,6 +271,7 @@ impl CoverNote {
                 opens_all_matches: self.opens_matched_logins
                     && count.is_some_and(|count| count.has_all_logins),
             };
+
             self.left_out
                 .retain(|subject| *subject != address.to_string());
             self.addresses.insert(address, noted);
@@ -276,6 +287,7 @@ impl CoverNote {
                     .people
                     .entry(named_pseudonym(key, account))
                     .or_default();
+
                 // A UUID keeps the spelling that comes first, so that the answer lists it once.
                 let name = person
                     .account
@@ -287,6 +299,7 @@ impl CoverNote {
                 }
             }
         }
+
         let case = document.case.as_ref();
         let order = case.and_then(|case| Order::parse(std::str::from_utf8(&case.order).ok()?).ok());
         if let Some(order) = order {
@@ -301,14 +314,17 @@ impl CoverNote {
                 .iter()
                 .map(|subject| one_spelling(subject))
                 .collect();
+
             note.left_out.retain(|subject| !asked.contains(subject));
             note.left_out.sort();
             note.left_out.dedup();
             note.issued_at = Some(order.issued_at);
             note.order_date = Some(order_date(order.issued_at, order.issued_offset));
+
             let scope = &order.scope;
             note.period = (!scope.is_current).then_some((scope.from, scope.to));
         }
+
         note
     }
 
@@ -331,14 +347,17 @@ impl CoverNote {
         self.salt = Digest(request.salt);
         let mut bytes = serde_json::to_vec(&self).expect("all keys of a note are texts");
         bytes.resize(bytes.len().next_multiple_of(PADDED_BYTES), b' ');
+
         let mut properties = RequestProperties::under_keys(request.pseudonym_keys());
         properties.must_encrypt = self.certificates.is_some();
+
         // These properties need no list of extensions, so every release can take the request.
         properties.bind(request, seed_of(&bytes));
         let rules = self.carry_rules(request);
         properties.is_for_last_address = self.is_for_last_address;
         properties.is_narrowed =
             self.narrows_answer() || self.may_open_former_numbers(request) || !rules.is_empty();
+
         BoundNote {
             bytes,
             properties,
@@ -437,6 +456,7 @@ impl CoverNote {
             let said = OrderSaid::from_received(&received);
             self.authority = self.authority.take().or(said.authority);
             self.address = self.address.take().or(said.address);
+
             let language = said.language.map(|language| language.to_string());
             self.language = self.language.take().or(language);
             if let Some(certificates) = said.certificates {
@@ -483,6 +503,7 @@ impl BoundNote {
         if !view.state.is_open() {
             return None;
         }
+
         let warning = |why: &dyn std::fmt::Display| {
             let request = &view.id.to_string()[..8];
             if needs_note(view) {
@@ -491,18 +512,22 @@ impl BoundNote {
                      be written. Withdraw request {request}, and enter the order again"
                 );
             }
+
             format!(
                 "the vaults did not keep the cover note for the answer ({why}). Give the recipient the order's file, and \
                  the file that `bailiwick request accounts {request}` writes"
             )
         };
+
         let file = match self.seal(&view.request) {
             Ok(file) => file,
             Err(error) => return Some(warning(&error)),
         };
+
         let failure = submit_large_file(cluster, view.request.jurisdiction, view.id, &file)
             .await
             .err()?;
+
         // The approvers may have refused the request in the meantime. It then needs no cover note.
         let has_ended = failure
             .rejection_code()
@@ -588,6 +613,7 @@ mod tests {
             }],
             ..AddressNote::default()
         };
+
         for (opens_matched_logins, port, is_narrowed) in [
             (false, None, false),
             (true, None, true),
@@ -598,10 +624,12 @@ mod tests {
                 addresses: [(IpAddr::from([203, 0, 113, 9]), login(port))].into(),
                 ..CoverNote::default()
             };
+
             let mut request = view_about(&[]).request;
             let bound = note.bind(&mut request);
             let extensions = bound.bind_extensions(&mut request);
             assert_eq!(request.has_extensions(), is_narrowed);
+
             let sealed = bound.seal(&request).unwrap().sealed;
             let open = |shown| CoverNote::open(&request, shown, &recipient(), &sealed);
             assert!(open(extensions.as_ref()).is_ok());
@@ -666,9 +694,11 @@ mod tests {
                 from: bailiwick_types::Minute(100),
                 to: bailiwick_types::Minute(200),
             }];
+
             let mut note = CoverNote::of_document(&document(&["ada"]), &key);
             let found = crate::confirmations::tests::confirmed(here, elsewhere);
             note.confirmations.insert("ada".to_owned(), found);
+
             let extensions = note.bind(&mut request).bind_extensions(&mut request);
             let replaced = extensions.map(|list| list.carry_rules().replaced);
             assert_eq!(
@@ -704,6 +734,7 @@ mod tests {
         let note = CoverNote::of_document(&document(&["Иван", "Петр"]), &key);
         let forged = CoverNote::of_document(&document(&["Петр"]), &key).bind(&mut request.clone());
         let bound = note.bind(&mut request);
+
         let open = |note: &BoundNote| {
             CoverNote::open(
                 &request,
@@ -712,6 +743,7 @@ mod tests {
                 &note.seal(&request).unwrap().sealed,
             )
         };
+
         let people = open(&bound).unwrap().people;
         assert_eq!(
             people[&named_pseudonym(&key, "Иван")].account.as_deref(),

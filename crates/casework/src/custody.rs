@@ -78,6 +78,7 @@ pub fn custodies<'a>(
         let mut codes = named.to_vec();
         codes.sort();
         codes.dedup();
+
         let numbers: Vec<usize> = asked
             .accounts
             .iter()
@@ -85,12 +86,14 @@ pub fn custodies<'a>(
             .filter(|(_, account)| !as_written && may_be_phone(account))
             .map(|(place, _)| place)
             .collect();
+
         if !codes.is_empty() && numbers.is_empty() {
             return Ok(Custodies {
                 codes,
                 holdings: None,
             });
         }
+
         let holdings = look(profile, cluster, asked).await?;
         let looked = !holdings.looked.is_empty();
         if looked && numbers.iter().any(|place| !holdings.has_records(*place)) {
@@ -101,9 +104,11 @@ pub fn custodies<'a>(
                 policies.iter().any(may_search),
             ));
         }
+
         if codes.is_empty() {
             codes = places_or_home(&holdings, Some(profile.jurisdiction_or(None)?));
         }
+
         let holdings = Some(holdings);
         Ok(Custodies { codes, holdings })
     })
@@ -174,10 +179,12 @@ pub async fn add_last_addresses_for(
     if !asked.line.categories.contains(&Category::Phone) {
         holdings.looked.values_mut().for_each(BTreeSet::clear);
     }
+
     let mut own_keys = own_keys(profile);
     if let Some(origin) = origin {
         let refusing = origin.out_of_reach(&policies(profile));
         own_keys.retain(|place, _| !refusing.contains(place));
+
         // These jurisdictions must count neither as silent nor as having no records.
         holdings
             .unknown
@@ -186,6 +193,7 @@ pub async fn add_last_addresses_for(
             .looked
             .retain(|place, accounts| !refusing.contains(place) || !accounts.is_empty());
     }
+
     let lookup = ConfirmationLookup {
         cluster,
         trust: &profile.trust_file()?,
@@ -194,6 +202,7 @@ pub async fn add_last_addresses_for(
     };
     let found = LastAddresses::look_up(lookup, asked.accounts, end).await;
     found.add_to(holdings, asked.accounts);
+
     Ok(())
 }
 
@@ -226,12 +235,15 @@ pub async fn check_is_account(
         _ if has_mark(subject) => "account(ID), a mark that only orders use",
         _ => return Ok(()),
     };
+
     let holdings = look(profile, cluster, asked).await?;
+
     // If no jurisdiction was checked for records, for example because an operator may not look them
     // up, accept the subject as an account id.
     if holdings.looked.is_empty() || !holdings.found().is_empty() {
         return Ok(());
     }
+
     let why = format!("it looks like {like}, and no records were found under it");
     Err(Failure::usage(
         "--subject must be an account id",
@@ -257,6 +269,7 @@ pub async fn check_marks(
     if accounts.is_empty() {
         return Ok(());
     }
+
     let any = SubjectPseudonym([0; 16]);
     let line = scope_line(
         any,
@@ -269,7 +282,9 @@ pub async fn check_marks(
         line: &line,
         case,
     };
+
     let jurisdiction = entered.request.jurisdiction;
+
     // Each jurisdiction is asked by itself, so that an emergency can give up on a silent one.
     let look = |place: Jurisdiction| async move {
         let key = keys
@@ -279,6 +294,7 @@ pub async fn check_marks(
             .collect();
         look_for_records(cluster, &key, asked).await
     };
+
     let others = keys
         .keys()
         .filter(|place| **place != jurisdiction)
@@ -288,9 +304,11 @@ pub async fn check_marks(
         unknown: [(jurisdiction, error.to_string())].into(),
         ..Holdings::default()
     });
+
     for other in others.into_iter().flatten().flatten() {
         holdings.looked.extend(other.looked);
     }
+
     let priority = entered.ticket.as_ref().map(|ticket| ticket.priority);
     check_no_namesake(
         &holdings,
@@ -321,11 +339,13 @@ fn check_no_namesake(
             "if the order means that other account, it must say account(account(ID)), and a signed order must be signed again; if not, the service must first rename it and erase its records",
         ));
     }
+
     // A spent budget of lookups must not stop an emergency for the rest of the day.
     let unchecked = holdings
         .unknown
         .get(&jurisdiction)
         .filter(|_| !is_emergency);
+
     unchecked.map_or(Ok(()), |why| {
         let why = format!(
             "could not check in {jurisdiction} that account(ID) names only one account: {why}"
@@ -378,6 +398,7 @@ fn looks_like_a_number(holdings: &Holdings, may_search: bool) -> Failure {
     } else {
         "refuse the order with the code service_not_covered"
     };
+
     Failure::refused(
         "nothing was entered",
         format!(
@@ -448,6 +469,7 @@ mod tests {
             holdings: Some(holdings),
         };
         assert_eq!(found.all(|jurisdiction| jurisdiction != us), [de, fr]);
+
         let named = Custodies {
             codes: vec![us],
             holdings: None,
@@ -470,9 +492,11 @@ mod tests {
             unknown: [(de, "it did not answer".to_owned())].into(),
         };
         assert_eq!(check_no_namesake(&holdings, fr, false), Ok(()));
+
         let unchecked = check_no_namesake(&holdings, de, false).expect_err("DE did not answer");
         assert_eq!(unchecked.kind, FailureKind::Unreachable);
         assert_eq!(check_no_namesake(&holdings, de, true), Ok(()));
+
         holdings.unknown.clear();
         holdings.looked.insert(de, [0].into());
         let failure = check_no_namesake(&holdings, fr, true).expect_err("the namesake is in DE");
@@ -498,6 +522,7 @@ mod tests {
             unknown: [(us, "it did not answer".to_owned())].into(),
         };
         let fields = fields(&holdings);
+
         let expected = [
             ("records in", "DE"),
             ("no records in", "FR"),

@@ -151,15 +151,18 @@ fn both_ask_for_current_number(earlier: &RequestView, request: &DisclosureReques
             && line.to.0 - line.from.0 == 1
             && line.from.0.abs_diff(entered.minute().0) <= 1
     };
+
     request.scope.iter().all(|line| {
         let is_same = |before: &ScopeLine| {
             before.subject == line.subject && is_current(before, earlier.logged_at)
         };
+
         // The cut-off of an order with only a date can also be the minute of its entry.
         let is_same_address = |before: &ScopeLine| {
             (before.subject, before.from) == (line.subject, line.from)
                 && before.to.0.abs_diff(line.to.0) <= 1
         };
+
         // The logins that a search matched have the same minutes each time.
         earlier.request.scope.contains(line)
             || (line.categories == [Category::Ip]
@@ -227,6 +230,7 @@ mod tests {
             panel: Vec::new(),
             decide_by: None,
         };
+
         RequestView {
             case: is_signed.then_some(case),
             ..requests::in_review(request, Awaited::Correction(Timestamp(1)))
@@ -315,9 +319,11 @@ mod tests {
             };
             entry(&policy, &key).prepare(&ask).expect("an order")
         };
+
         let mut earlier = entered(true);
         earlier.request = enter(None).request;
         earlier.state = RequestState::Incomplete;
+
         let sent_back = Assessment {
             request: earlier.id,
             role: Role::Workflow,
@@ -330,6 +336,7 @@ mod tests {
             at: Timestamp(1),
             signature: Signature([0; 64]),
         };
+
         let case = earlier.case.as_mut().expect("it came with its order");
         case.assessments.push(sent_back);
         let dual = r#"{"dual_criminality": {"custody": true, "establishment": true}}"#;
@@ -342,6 +349,7 @@ mod tests {
             assert_eq!(complete(&mut later, &earlier), generation == 2);
             assert_eq!(later.request.generation, generation, "{findings:?}");
         }
+
         earlier.state = RequestState::InReview;
         assert!(!complete(&mut enter(Some(dual)), &earlier), "it lacks none");
     }
@@ -361,13 +369,16 @@ mod tests {
             workflow_approvals: Vec::new(),
             legal_approvals: Vec::new(),
         };
+
         for state in [RequestState::Triage, RequestState::Delivered] {
             assert!(is_alive(&summary("2026-4711", state), &order), "{state}");
         }
+
         assert!(!is_alive(
             &summary("2026/4712", RequestState::Triage),
             &order
         ));
+
         for state in [RequestState::NoData, RequestState::Withdrawn] {
             assert!(!is_alive(&summary("2026/4711", state), &order), "{state}");
         }

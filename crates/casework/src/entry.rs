@@ -230,11 +230,13 @@ fn signed_parts(
             return Err(refuse(RefusalCode::Incomplete, "salt", reason));
         }
     };
+
     let forged = |field, reason| Err(refuse(RefusalCode::Authenticity, field, reason));
     let ticket: OrderTicket = canonical("ticket", ticket)?;
     if ticket.verify().is_err() {
         return forged("ticket", "unsigned, or not by the key that it names");
     }
+
     let digest = order_digest(package.order.as_bytes(), &salt.0);
     let said = (
         ticket.forum,
@@ -242,6 +244,7 @@ fn signed_parts(
         &ticket.authority,
         &ticket.officer,
     );
+
     let says = (
         order.forum,
         &order.instrument,
@@ -252,6 +255,7 @@ fn signed_parts(
     {
         return forged("ticket", "of another order");
     }
+
     let validation: Option<OrderValidation> = package
         .validation
         .as_deref()
@@ -263,6 +267,7 @@ fn signed_parts(
         let reason = "of another order, or not by the key that it names";
         return forged("validation", reason);
     }
+
     Ok(Some(SignedParts {
         ticket,
         salt: salt.0,
@@ -311,6 +316,7 @@ impl Entry<'_> {
             let reason = "another forum's policy was taken";
             return Err(refuse(RefusalCode::ManifestErrors, "forum", reason));
         }
+
         // A jurisdiction that allows no search can still be asked about the order's accounts.
         let is_account = |subject: &String| account::number_or_address(subject).is_none();
         if !ask
@@ -320,10 +326,12 @@ impl Entry<'_> {
         {
             order.check_subjects(self.custody)?;
         }
+
         if ask.attachments.len() > ATTACHMENTS {
             let code = RefusalCode::ManifestErrors;
             return Err(refuse(code, "attachments", "too many"));
         }
+
         Ok(order)
     }
 
@@ -353,6 +361,7 @@ impl Entry<'_> {
                 findings: findings(ask)?,
             }),
         };
+
         let ticket = case.as_ref().map(|case| case.ticket.clone());
         let document = OrderDocument {
             reference: order.reference.clone(),
@@ -383,6 +392,7 @@ impl Entry<'_> {
         if request.purpose != Purpose::Search {
             self.pseudonyms.cover(&mut request.scope, &mut request.salt);
         }
+
         Ok(Entered {
             limits: AnswerLimits::new(self.custody, &request, &order.scope, self.now),
             request,
@@ -417,6 +427,7 @@ impl Entry<'_> {
             .forum
             .law()
             .and_then(|law| law.instruments.get(&order.instrument));
+
         let has_files = self.sends_files && !ask.attachments.is_empty();
         if !has_files
             || !instrument
@@ -424,6 +435,7 @@ impl Entry<'_> {
         {
             return Ok(None);
         }
+
         let text = &ask.package.order;
         let order_salt = self.salts[0];
         Ok(Some(CaseDocument {
@@ -451,6 +463,7 @@ impl Entry<'_> {
             Some(kinds) if !kinds.is_empty() => kinds.clone(),
             _ => asked.kinds.iter().copied().collect(),
         };
+
         let (from, to) = window(order, ask, self.now)?;
         let mut lines = Vec::new();
         for subject in subjects {
@@ -458,12 +471,14 @@ impl Entry<'_> {
                 lines.push(scope_line(subject, kinds.clone(), from, to));
                 continue;
             };
+
             // The window of the last address is shortened once its minute has been looked up.
             lines.extend(kinds.iter().map(|kind| match kind {
                 Category::Phone => scope_line(subject, vec![*kind], from, to),
                 Category::Ip => whole_window(subject, cutoff.end(self.now)),
             }));
         }
+
         lines.sort();
         lines.dedup();
         Ok(lines)
@@ -529,9 +544,11 @@ pub(super) fn accounts(order: &Order, ask: &EnterRequest) -> Result<Vec<String>,
                 let refusal = refuse(RefusalCode::Overbroad, "subjects", reason);
                 return Err(refusal.because(ErrorCause::BeyondOrder));
             }
+
             asked
         }
     };
+
     accounts.sort();
     accounts.dedup();
     if accounts.is_empty() {
@@ -727,10 +744,12 @@ pub(super) mod tests {
                 .iter()
                 .map(|subject| (*subject).to_owned())
                 .collect();
+
             let mut ask = ask(ORDER.to_owned(), Vec::new());
             ask.subjects = Some(vec![subject.to_owned()]);
             accounts(&order, &ask).map_err(|refusal| refusal.code)
         };
+
         let [number, account] = ["+4930901820", "account(+4930901820)"];
         assert_eq!(
             chosen(&["alice", account], number),

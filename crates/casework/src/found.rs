@@ -174,6 +174,7 @@ impl FoundFile {
                 searched.push(Searched::new(line.subject, *kind, people));
             }
         }
+
         Self {
             format: FORMAT.to_owned(),
             request: result.view.id,

@@ -78,12 +78,14 @@ impl LastAddresses {
                     "this machine does not have its pseudonym key".to_owned()
                 ));
             };
+
             let accounts = key.pseudonyms_by_account(names);
             let reply = tokio::time::timeout(patience, ask(lookup, place, key, &accounts, end));
             reply
                 .await
                 .map(|reply| reply.map_err(|error| error.to_string()))
         };
+
         let replies = join_all(places.iter().copied().map(ask_one)).await;
         let mut found = Self::default();
         for (place, reply) in places.into_iter().zip(replies) {
@@ -93,6 +95,7 @@ impl LastAddresses {
                 Err(_) => found.note_timeout(place),
             }
         }
+
         found
     }
 
@@ -224,6 +227,7 @@ pub(crate) async fn fit_request(
     else {
         return Ok(Fit::default());
     };
+
     let request = &entered.request;
     let names = &entered.document.accounts;
     let here = request.jurisdiction;
@@ -243,14 +247,17 @@ pub(crate) async fn fit_request(
     // a ticket they would not read it, and an empty selection would become a false denial.
     let is_refused = entered.out_of_reach.contains(&here) && digest.is_some();
     let mut replies = LastAddresses::default();
+
     let mut unasked = Unasked::default();
     if !is_refused {
         let own = match ask(lookup, here, key, &accounts, end).await {
             Err(SendError::TooOld(_)) => return Err(FitError::TooOld),
             own => own.map_err(|error| FitError::Lookup(error.into()))?,
         };
+
         let mut others = &lookup.jurisdictions().await - &entered.out_of_reach;
         others.remove(&here);
+
         // A person whom a search has found has a pseudonym only here.
         if accounts.len() > named.len() {
             unasked.found.extend(&others);
@@ -259,6 +266,7 @@ pub(crate) async fn fit_request(
             let patience = PATIENCE.min(entered.patience());
             replies = LastAddresses::look_up_in(lookup, others, names, end, patience).await;
         }
+
         replies.minutes.insert(here, own);
         unasked.named.extend(replies.unasked.keys());
     }
@@ -274,18 +282,21 @@ pub(crate) async fn fit_request(
                 .start_after(here, account, end, &opened)
                 .ok_or(FitError::SecondMinute)?
         };
+
         for line in scope.iter_mut() {
             if line.categories == [Category::Ip] && pseudonyms.contains(&line.subject) {
                 (line.from, line.to) = (start, end);
             }
         }
     }
+
     // An earlier cut-off can need fewer pseudonym keys, so the salt loses its mark of their number.
     let aliases = key.aliases_in(scope);
     scope.retain(|line| !aliases.contains_key(&line.subject));
     entered.request.salt = sha256(&entered.request.salt).0;
     key.cover(scope, &mut entered.request.salt);
     entered.limits.unasked = unasked;
+
     Ok(Fit {
         timed_out: replies.timed_out,
         has_earlier_cutoff: end < own_end && !is_repeated,
@@ -361,6 +372,7 @@ async fn earlier_entries(
     let mut entries = Vec::new();
     for summary in list.requests {
         let is_same_case = is_one_case(&summary.reference, &request.reference);
+
         // A correction recalls the earlier request, and can change the reference.
         let may_be_corrected = matches!(
             summary.state,
@@ -369,9 +381,11 @@ async fn earlier_entries(
         if summary.authority != request.authority || !(is_same_case || may_be_corrected) {
             continue;
         }
+
         let view = read_request(lookup.cluster, place, summary.id).await?;
         let is_same_order = cutoff.issued_at() <= view.logged_at
             || (is_same_case && view.request.generation < request.generation);
+
         // A request with another reference and another cut-off belongs to another order.
         let ends = cutoff.end(cutoff.issued_at())..=cutoff.end(view.logged_at);
         if is_same_order
@@ -383,6 +397,7 @@ async fn earlier_entries(
             entries.push(view);
         }
     }
+
     Ok(entries)
 }
 
@@ -398,11 +413,13 @@ async fn ask(
     pseudonym_keys::check_current(cluster, jurisdiction, key)
         .await
         .map_err(SendError::Failed)?;
+
     let layout = partitions::layout(cluster, jurisdiction)
         .await
         .map_err(SendError::Failed)?;
     let mut owners = Vec::new();
     let mut lines = Vec::new();
+
     let mut asked = BTreeSet::new();
     for (account, pseudonyms) in accounts {
         for subject in pseudonyms {
@@ -411,6 +428,7 @@ async fn ask(
             lines.push(whole_window(*subject, end));
         }
     }
+
     let mut minutes = BTreeMap::<String, Minute>::new();
     for partition in asked {
         let shard = ShardId {
@@ -425,6 +443,7 @@ async fn ask(
         let reply = cluster
             .send(shard, calls::LOOK_UP_LAST_ADDRESSES, &question)
             .await?;
+
         for (account, minute) in owners.iter().zip(reply) {
             if let Some(minute) = minute.filter(|minute| *minute < end) {
                 let last = minutes.entry((*account).clone()).or_insert(minute);
@@ -432,5 +451,6 @@ async fn ask(
             }
         }
     }
+
     Ok(minutes)
 }

@@ -102,12 +102,14 @@ pub fn content<'a>(
     if let Some(view) = view {
         order.check_is_of(view)?;
     }
+
     let language = order.letter_language(profile, request.language, view)?;
     let reply = reply(request, view, language)?;
     let mut heading = order.heading(profile, view)?;
     if let Some(received) = request.received {
         heading.received_at = received;
     }
+
     let draft = Draft {
         heading,
         language,
@@ -118,6 +120,7 @@ pub fn content<'a>(
         gaps: &request.gaps,
         policies,
     };
+
     let entered = view
         .and_then(|view| view.case.as_ref())
         .map(|case| &case.ticket.instrument);
@@ -127,6 +130,7 @@ pub fn content<'a>(
     if request.code.is_some() && view.is_some_and(|view| view.state.is_open()) {
         warnings.push("the request has not been refused yet: do not send the letter before it is");
     }
+
     let later_users = request.later_users.iter();
     let mut sentences: Vec<String> = request
         .other_users
@@ -134,11 +138,13 @@ pub fn content<'a>(
         .map(|(address, accounts)| nobody_named(language, *address, *accounts))
         .chain(later_users.map(|(address, accounts)| none_fits(language, *address, *accounts)))
         .collect();
+
     let mut form = None;
     if request.annex_iii {
         if let Some(explanation) = &request.explanation {
             sentences.insert(0, explanation.clone());
         }
+
         form = Some(Form {
             certificate: certificate?.unwrap_or(Certificate::Production),
             is_preserved: request.preserved,
@@ -147,6 +153,7 @@ pub fn content<'a>(
     } else if matches!(certificate, Ok(Some(_))) {
         warnings.push("a European order is answered with the form of Annex III: add --annex-iii");
     }
+
     Ok((
         Content {
             draft,
@@ -189,12 +196,14 @@ fn check_refusable(view: &RequestView, request: &LetterRequest) -> Result<(), Fa
                  of a European order cannot be carried out, say so with --annex-iii and --code"
             }
         };
+
         return Err(Failure::refused(
             "there is nothing to refuse or to ask about",
             format!("the request is {}", view.state.as_str()),
             remedy,
         ));
     }
+
     Ok(())
 }
 
@@ -208,17 +217,20 @@ fn reply(
     if let Some(view) = view {
         check_refusable(view, request)?;
     }
+
     let stated = request.code.as_deref().map(refusal_code).transpose()?;
     let questions = request.questions.clone();
     let asks = (!questions.is_empty()).then_some(RefusalCode::Incomplete);
     if let Some(code) = stated.or(asks) {
         return Ok(Reply { code, questions });
     }
+
     let remedy = "give the reason for the refusal with --code, or a question with --question";
     let Some(view) = view else {
         let why = "no request, reason or question was given";
         return Err(Failure::usage("there is nothing to write", why, remedy));
     };
+
     if is_wrongly_entered(view) {
         return Err(Failure::refused(
             "there is nothing to write to the authority",
@@ -227,12 +239,14 @@ fn reply(
              corrected",
         ));
     }
+
     let remedy = match view.request.purpose {
         Purpose::Search if view.state.is_disclosed() => {
             "if the search found nobody, say so with --code data_not_held"
         }
         _ => remedy,
     };
+
     Reply::about(view, language).ok_or_else(|| {
         let why = format!(
             "the request is {}, and nothing in it needs an answer from the authority",

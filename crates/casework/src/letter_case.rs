@@ -29,6 +29,7 @@ pub async fn cover_other_cases(
     if lines.is_empty() || request.purpose == Purpose::Search {
         return;
     }
+
     let asked = whole_lives(&lines, now());
     let found = Intake::new(cluster.clone())
         .accounts_with_records_under((request.jurisdiction, key), &asked, case)
@@ -37,6 +38,7 @@ pub async fn cover_other_cases(
         let found = indices.iter().filter_map(|index| asked.get(*index));
         found.map(|line| line.subject).collect()
     });
+
     let mut added = lower_case_lines(&entered.document.accounts, &lines, key);
     extend_scope(&mut added, lines, with_records.as_ref());
     let added = key.lines_under(request.pseudonym_keys(), &added);
@@ -66,6 +68,7 @@ fn other_lines(accounts: &[String], scope: &[ScopeLine], key: &PseudonymKey) -> 
             }));
         }
     }
+
     lines
         .into_iter()
         .filter(|line| !scope.contains(line))
@@ -165,6 +168,7 @@ pub(crate) mod tests {
             scope.sort();
             scope
         };
+
         let accounts = ["Ada", LOWER].map(str::to_owned);
         for (with_records, expected) in [
             (
@@ -179,6 +183,7 @@ pub(crate) mod tests {
             extend_scope(&mut scope, lines, with_records.as_ref());
             assert_eq!(scope, scope_for(expected));
         }
+
         let both = [UPPER, LOWER].map(str::to_owned);
         assert!(other_lines(&both, &scope_for(&[LOWER, UPPER]), &key).is_empty());
     }

@@ -37,6 +37,7 @@ impl<'a> RequestPolicies<'a> {
     /// Returns the stricter limits of the two policies, as the rules apply them.
     pub(crate) fn limits(&self, request: &DisclosureRequest, case: Option<&CaseView>) -> Limits {
         let both = [self.forum, self.custody];
+
         // A search is judged by the category of its order, which the request does not show.
         if request.purpose == Purpose::Search {
             let longest = request
@@ -54,6 +55,7 @@ impl<'a> RequestPolicies<'a> {
                 ..Limits::default()
             };
         }
+
         let instrument = case
             .zip(self.forum.law())
             .and_then(|(case, law)| law.instruments.get(&case.ticket.instrument));
@@ -64,10 +66,12 @@ impl<'a> RequestPolicies<'a> {
             .map(|limits| limits.max_subjects)
             .chain(terms.map(|terms| terms.max_subjects))
             .min();
+
         let records = general
             .iter()
             .map(|limits| limits.max_records)
             .fold(request.cap, u32::min);
+
         Limits {
             offence_years: terms.and_then(|terms| terms.minimum_offence_years),
             allows_subscriber_data: instrument

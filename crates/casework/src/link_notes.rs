@@ -42,6 +42,7 @@ impl LinkNotes {
             };
             (fit.target, counts)
         };
+
         Self {
             records: entered
                 .found
@@ -124,12 +125,14 @@ impl LinkNotes {
                 origin: origin.clone(),
                 is_suspect: false,
             });
+
         let ignored_ends = self.late_ends.iter().map(|late| IgnoredEnd {
             target: late.target.clone(),
             account: account(&late.subject),
             stored_at: late.end.stored_at,
             issued_at: late.issued_at,
         });
+
         let mut fits = self.fits.clone();
         for (target, elsewhere) in &self.elsewhere {
             let counts = fits.entry(target.clone()).or_default();
@@ -137,6 +140,7 @@ impl LinkNotes {
             counts.is_shared = elsewhere.is_shared;
             counts.has_missing_search = elsewhere.has_missing_search;
         }
+
         Links {
             ignored_ends: ignored_ends.collect(),
             records: records.collect(),

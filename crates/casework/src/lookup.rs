@@ -139,6 +139,7 @@ impl Spellings {
             .filter_map(|index| self.ids.get(*index))
             .map(|(name, _)| name.clone())
             .collect();
+
         let mut seen = BTreeSet::new();
         names.retain(|name| seen.insert(name.clone()));
         let mut places = RecordPlaces::default();
@@ -147,6 +148,7 @@ impl Spellings {
         } else {
             places.empty.push(jurisdiction);
         }
+
         LookupReply {
             places,
             with_records: Some(names),
@@ -200,11 +202,13 @@ impl Described for CaseReply {
         let mut records = schemas.of::<Vec<AccountRecords>>();
         records["description"] =
             "Where each account has records, while the request is open.".into();
+
         let mut matches = schemas.of::<Vec<bailiwick_api::desk::MatchedBy>>();
         matches["description"] = "How many accounts used each of the order's IP addresses.".into();
         let mut schema = schemas.of::<CaseFile>();
         schema["properties"] =
             json!({ "records": records, "matches": matches, "may_be_lost": loss_schema(schemas) });
+
         let places = schemas.of::<Vec<Jurisdiction>>();
         for (name, mut property, description) in [
             (
@@ -226,6 +230,7 @@ impl Described for CaseReply {
             property["description"] = description.into();
             schema["properties"][name] = property;
         }
+
         let mut links = schemas.of::<Vec<LinkReport>>();
         links["description"] = "The findings about how each person was found.".into();
         schema["properties"]["links"] = links;
@@ -236,6 +241,7 @@ impl Described for CaseReply {
             "description": "Whether an account with one of an open request's ids has been deleted.",
         });
         schema["properties"]["mail"] = schemas.of::<MailNote>();
+
         schema
     }
 }

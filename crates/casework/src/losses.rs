@@ -103,6 +103,7 @@ impl Inquiry {
                 .collect(),
             None => (0..layout.count()).collect(),
         };
+
         let mut reads = Vec::new();
         for partition in asked {
             let shard = ShardId {
@@ -111,6 +112,7 @@ impl Inquiry {
             };
             reads.push(read(cluster, shard));
         }
+
         let losses = try_join_all(reads).await?.concat();
         Ok(self.select(&losses, bailiwick_client::now()))
     }
@@ -217,6 +219,7 @@ mod tests {
     #[test]
     fn a_loss_affects_earlier_logins_and_every_later_phone_number() {
         use Category::{Ip, Phone};
+
         let half = Duration::from_secs(30);
         let losses = [Loss::new(at(100).plus(half), Some(at(199).plus(half)))];
         let period = Period {
@@ -237,10 +240,12 @@ mod tests {
             let mut request = view_about(&[SubjectPseudonym([1; 16])]).request;
             let line = &mut request.scope[0];
             (line.categories, line.from, line.to) = (vec![kind], Minute(from), Minute(from + 5));
+
             let inquiry = Inquiry::of_request(&request, at(logged_at))
                 .with_targets(&[target.to_owned()], Some(at(ordered_from)));
             let expected = Vec::from_iter(is_affected.then_some(period));
             assert_eq!(inquiry.select(&losses, at(999)), expected, "{inquiry:?}");
+
             // A search can find people in any partition.
             assert_eq!(inquiry.subjects.is_some(), target == "ada");
         }

@@ -43,13 +43,16 @@ impl MissingSearches {
                     missing.failed.extend((!is_complete).then_some(*place));
                     continue;
                 }
+
                 let latest = match keys.get(place) {
                     Some(key) => latest_search(cluster, order, *place, key).await,
                     None => None,
                 };
+
                 let standing = latest.map(|search| (search.state, search.not_after));
                 missing.add(*place, standing, order.priority, bailiwick_client::now());
             }
+
             missing
         })
     }
@@ -119,6 +122,7 @@ async fn latest_search(
     for subject in &order.scope.subjects {
         subjects.extend(Identifier::parse(subject).map(|identifier| identifier.pseudonym(key)));
     }
+
     let finding = find_requests(cluster, place, subjects, None);
     let list = tokio::time::timeout(READ_TIMEOUT, finding)
         .await
@@ -128,12 +132,14 @@ async fn latest_search(
         search.authority == order.authority
             && is_same_reference(&search.reference, &order.reference)
     })?;
+
     // An emergency's answer does not wait, so its reservation would show whether an open search has records.
     let is_empty =
         latest.state.is_open() && latest.count == 0 && order.priority != Priority::Emergency;
     if latest.state != RequestState::NoData && !is_empty {
         return Some(latest);
     }
+
     let view = tokio::time::timeout(READ_TIMEOUT, read_request(cluster, place, latest.id))
         .await
         .ok()?
@@ -143,6 +149,7 @@ async fn latest_search(
         let gaps = tokio::time::timeout(READ_TIMEOUT, search_gaps(cluster, &view)).await;
         gaps.ok()?.ok().filter(Vec::is_empty)?;
     }
+
     // An empty search can give no better match, so nothing waits for its checks.
     covers(&view.request.scope, view.logged_at.minute(), order, key).then_some(RequestSummary {
         state: RequestState::NoData,
@@ -161,12 +168,14 @@ fn covers(lines: &[ScopeLine], entered: Minute, order: &Order, key: &PseudonymKe
         let Identifier::Ip(address) = identifier else {
             return true;
         };
+
         let window = order.scope.address_minutes(address);
         let is_within = |at: Timestamp| (line.from..line.to).contains(&at.minute());
         let uses = order.scope.uses(address);
         window.is_some_and(|(from, to)| line.from <= from && line.to >= to.min(entered))
             || uses.iter().all(|used| used.at.is_some_and(is_within))
     };
+
     order
         .scope
         .subjects

@@ -201,6 +201,7 @@ mod tests {
         let order = full_order();
         assert_eq!(refusal_of(&order.to_string()), None);
         assert_eq!(Schemas::fault::<Order>(&order), None);
+
         for pointer in pointers(&order, "") {
             let field = pointer[1..].replace("/0", "[0]").replace('/', ".");
             for wrong in [json!(-1), json!({PRIVATE: PRIVATE}), json!(PRIVATE)] {
@@ -210,6 +211,7 @@ mod tests {
                     assert!(wrong.is_string(), "{field}");
                     continue;
                 };
+
                 let outer = field.split('[').next().expect("a part");
                 let named = if wrong.is_string() { outer } else { &field };
                 assert!(said.contains(named), "{field}: {said}");
@@ -239,6 +241,7 @@ mod tests {
             let expected = format!("json: {expected} (manifest_errors)");
             assert_eq!(refusal_of(&text), Some(expected));
         }
+
         let text = r#"{"protected": ["Erika"]}"#;
         let refusal = IntakeFindings::parse(text).expect_err("an unknown word");
         let said = explain::<Findings>(text, refusal).reason;
@@ -257,9 +260,11 @@ mod tests {
             include_str!("../../policy/src/findings.rs"),
         ]
         .concat();
+
         let mut schemas = Schemas::default();
         schemas.of::<Order>();
         schemas.of::<Findings>();
+
         let schemas = schemas.into_components();
         for (schema, parser) in [
             ("Order", "OrderFile"),
@@ -279,6 +284,7 @@ mod tests {
                 .filter(|line| !line.trim().starts_with(['/', '#']))
                 .filter_map(|line| line.split_once(':')?.0.split_whitespace().last())
                 .collect();
+
             let fields = schemas[schema]["properties"].as_object().expect(schema);
             assert_eq!(
                 parsed,

@@ -161,6 +161,7 @@ impl Profile {
             &mut self.caseworker_key,
             &mut self.signing_key,
         ];
+
         let reviewer = self.reviewer.as_mut().map(|section| &mut section.key);
         let panel = self.panel.as_mut().map(|section| &mut section.key);
         let paths = optional
@@ -169,6 +170,7 @@ impl Profile {
             .chain(reviewer)
             .chain(panel)
             .chain(self.pseudonym_keys.values_mut());
+
         for path in paths {
             *path = base.join(&*path);
         }

@@ -36,6 +36,7 @@ pub(crate) fn awaits_reading(view: &RequestView, now: Timestamp) -> bool {
     let Some(case) = &view.case else {
         return false;
     };
+
     // An approver that could not read the order speaks for its committee only after the others have had their time.
     let counts = |said: &Assessment| {
         !matches!(
@@ -48,6 +49,7 @@ pub(crate) fn awaits_reading(view: &RequestView, now: Timestamp) -> bool {
             .iter()
             .any(|said| said.role == role && counts(said))
     };
+
     has_ended_at_entry(view)
         && view.request.purpose != Purpose::Search
         && now < view.request.not_after
@@ -77,12 +79,14 @@ pub fn has_skipped_checks(view: &RequestView) -> bool {
     if !view.rosters.is_empty() {
         return has_missed_panel(view);
     }
+
     let by_call_back = [RuleId::R02, RuleId::R21].map(|rule| rule as u8);
     let is_obstacle = |said: &Assessment| match said.disposition {
         AssessedDisposition::Incomplete { rule } => !by_call_back.contains(&rule),
         AssessedDisposition::Escalate { .. } | AssessedDisposition::HoldForAuthority => true,
         AssessedDisposition::Review | AssessedDisposition::Refuse { .. } => false,
     };
+
     has_ended_at_entry(view)
         && refusal_by_rule(view).is_none()
         && view

@@ -61,6 +61,7 @@ pub fn file_section(entry: &AuthorityEntry) -> String {
         list(entry.seals.iter().map(ToString::to_string).collect()),
         toml::Value::from(entry.callback_contact.as_str()),
     );
+
     for officer in &entry.officers {
         text.push_str(&format!(
             "\n[[authorities.officers]]\nname = \"{}\"\nkey = \"{}\"\nstatus = \"{}\"\nvalid_from = \"{}\"\n\
@@ -72,6 +73,7 @@ pub fn file_section(entry: &AuthorityEntry) -> String {
             officer.valid_until,
         ));
     }
+
     text
 }
 

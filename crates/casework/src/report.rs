@@ -104,6 +104,7 @@ pub fn assemble(
             rules.insert(class.forum, rule);
         }
     }
+
     let tables = Tables::of(period, &parts, &rules);
     let mut files = Vec::new();
     for (opened, part) in openings.iter_mut().zip(&parts) {
@@ -111,6 +112,7 @@ pub fn assemble(
         let name = format!("{OPENINGS}/{}.jsonl", opened.heading.jurisdiction);
         files.push((name, opened.to_text()));
     }
+
     files.extend(
         tables
             .files()
@@ -161,11 +163,13 @@ pub fn parts(trust: &TrustFile, openings: &[Openings]) -> Result<Vec<Part>, Fail
             .tree(checkpoint.size(), &checkpoint.root())
             .and_then(|tree| Ok((tree, opened.counts()?)))
             .map_err(|error| verification_failure(&what, &error))?;
+
         Ok(Part {
             counts,
             log_size,
             log_root,
         })
     };
+
     openings.iter().map(part).collect()
 }

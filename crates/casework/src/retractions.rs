@@ -88,6 +88,7 @@ impl Retractions {
         if retractions.outdated_at(view, answer).is_none() {
             return Ok(retractions);
         }
+
         Err(Failure::refused(
             "the answer is withheld",
             "since this request was entered, records that it may concern have been retracted or restored",
@@ -136,35 +137,42 @@ impl Retractions {
     pub fn outdated_at(&self, view: &RequestView, answer: AnswerFacts) -> Option<Timestamp> {
         let request = &view.request;
         let is_search = request.purpose == Purpose::Search;
+
         // The selection is fixed at entry, but a search's matches and a number's end are read later.
         let read_until = match (view.selection.phones, is_search) {
             (0, false) => view.logged_at,
             (0, true) => view.logged_at.plus(SESSION_LIFETIME_CEILING),
             _ => request.kept_until(),
         };
+
         let read_until = read_until.min(answer.sent_at.unwrap_or(read_until));
         let outdated_at = |state: &RetractionState| {
             let retraction = &state.retraction;
             let is_abroad = retraction.jurisdiction != request.jurisdiction;
+
             // The stored records were wrong until the retraction, or incomplete until it was undone.
             let (from, until) = match state.undone_at {
                 Some(undone_at) => (state.effective_at?, undone_at),
                 None if is_abroad => return None,
                 None => (retraction.filter.stored_from, state.effective_at?),
             };
+
             let concerns = |line: &ScopeLine| {
                 // Another jurisdiction has other pseudonyms.
                 if is_search || is_abroad {
                     return overlaps(state, line);
                 }
+
                 retraction.names(&line.subject)
                     && (answer.follows_search
                         || !retraction.accounts.is_empty()
                         || overlaps(state, line))
             };
+
             let is_concerned = request.scope.iter().any(concerns);
             (is_concerned && from <= read_until && view.logged_at <= until).then_some(until)
         };
+
         self.0.iter().filter_map(outdated_at).max()
     }
 
@@ -189,6 +197,7 @@ impl Retractions {
                     outdated.push(view);
                 }
             }
+
             after = page.requests.last().map(|last| last.id);
             if !page.more || after.is_none() {
                 return Ok(outdated);
@@ -259,6 +268,7 @@ mod tests {
     #[test]
     fn a_result_is_outdated_if_it_was_read_while_the_records_were_wrong() {
         use Category::{Ip, Phone};
+
         for (asked, wrong, entered_on, sent_on, is_outdated) in [
             (Ip, Ip, 15, None, true),
             (Ip, Ip, 9, None, false),
@@ -276,6 +286,7 @@ mod tests {
             let found = retracted(wrong, &[]).outdated_at(&entered(entered_on, asked), answer);
             assert_eq!(found, is_outdated.then(|| day(20)), "{asked} {entered_on}");
         }
+
         let found = AnswerFacts {
             sent_at: None,
             follows_search: true,

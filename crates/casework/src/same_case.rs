@@ -40,6 +40,7 @@ pub async fn others_of_case(
             && summary.authority == request.authority
             && is_same_reference(&summary.reference, &request.reference)
     };
+
     if place == request.jurisdiction {
         let name = request.reference.clone();
         let find = FindNamed { shard, name };
@@ -47,6 +48,7 @@ pub async fn others_of_case(
         list.requests.retain(is_other);
         return Ok(list);
     }
+
     let mut requests = Vec::new();
     let mut more = true;
     let mut list = ListRequests {
@@ -55,6 +57,7 @@ pub async fn others_of_case(
         limit: PAGE,
         open_only: false,
     };
+
     for _ in 0..PAGES {
         let page = cluster.send(shard, calls::LIST_REQUESTS, &list).await?;
         list.after = page.requests.last().map(|summary| summary.id);
@@ -64,6 +67,7 @@ pub async fn others_of_case(
             break;
         }
     }
+
     Ok(RequestList { requests, more })
 }
 
@@ -103,12 +107,15 @@ pub(crate) async fn panel_refusals(
                 }
             }
         }
+
         None
     };
+
     let looks: Vec<_> = places
         .into_iter()
         .map(|place| timeout(WARNING_TIMEOUT, refusal(place)))
         .collect();
+
     join_all(looks)
         .await
         .into_iter()

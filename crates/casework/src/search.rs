@@ -115,10 +115,12 @@ fn matched_logins(found: &FoundAccounts) -> Vec<ScopeLine> {
             (*first, *last) = (minute.min(*first), minute.max(*last));
         }
     }
+
     let spans: BTreeSet<_> = spans
         .into_iter()
         .map(|((subject, _), span)| (subject, span))
         .collect();
+
     let mut lines: Vec<ScopeLine> = Vec::new();
     for (subject, (from, last)) in spans {
         let to = Minute(last.0.saturating_add(1));
@@ -133,6 +135,7 @@ fn matched_logins(found: &FoundAccounts) -> Vec<ScopeLine> {
             }),
         }
     }
+
     lines
 }
 
@@ -192,6 +195,7 @@ impl Entered {
             case.findings = findings.to_bytes();
             self.request.documents = self.document.digest();
         }
+
         self.account_counts = counts;
         self
     }
@@ -228,6 +232,7 @@ impl Entry<'_> {
             let reason = "no phone number or IP address: `bailiwick order enter` enters the order";
             return Err(refuse(RefusalCode::Incomplete, "scope.subjects", reason));
         }
+
         let mut scope = searched
             .iter()
             .flat_map(|(_, identifier)| identifier.forms())
@@ -239,6 +244,7 @@ impl Entry<'_> {
             let reason = "with their other forms, there are too many numbers for one search: enter it in parts";
             return Err(refuse(RefusalCode::Overbroad, "scope.subjects", reason));
         }
+
         let asked = RequestOptions {
             accounts: searched.iter().map(|(text, _)| (*text).clone()).collect(),
             scope,
@@ -263,6 +269,7 @@ impl Entry<'_> {
             Identifier::Ip(address) => self.address_window(order, ask, *address)?,
             Identifier::Phone(_) => self.reach(ask)?,
         };
+
         let subject = identifier.pseudonym(self.pseudonyms);
         let line = scope_line(subject, vec![identifier.category()], from, to);
         let search = self.custody.search();
@@ -274,6 +281,7 @@ impl Entry<'_> {
             let refusal = refuse(RefusalCode::Overbroad, "from, to", &reason);
             return Err(refusal.because(ErrorCause::SearchTooLong));
         }
+
         Ok(line)
     }
 
@@ -291,6 +299,7 @@ impl Entry<'_> {
         } else {
             window(order, ask, self.now)?
         };
+
         let most = self.custody.search().map_or(0, |search| search.max_minutes);
         let (start, end) = Minute::around(from, to);
         let minutes: Option<BTreeSet<u32>> = order
@@ -303,6 +312,7 @@ impl Entry<'_> {
                     .map(|at| at.minute().0)
             })
             .collect();
+
         let minutes = minutes.unwrap_or_default();
         let (Some(first), Some(last)) = (minutes.first(), minutes.last()) else {
             return Ok((from, to));
@@ -310,6 +320,7 @@ impl Entry<'_> {
         if end.0 - start.0 <= most {
             return Ok((from, to));
         }
+
         let margin = most.saturating_sub(last + 1 - first) / 2;
         let earliest = Minute(first.saturating_sub(margin)).start();
         let latest = Minute(last + 1 + margin)
@@ -375,6 +386,7 @@ impl Entry<'_> {
                 named.push(subject);
             }
         }
+
         found.records.retain(|(subject, _)| named.contains(subject));
         by_person
             .records
@@ -383,16 +395,19 @@ impl Entry<'_> {
             let reason = "nobody was found by its numbers and addresses";
             return Err(refuse(RefusalCode::DataNotHeld, "scope.subjects", reason));
         }
+
         let has_ports = |text: &str| {
             text.parse()
                 .is_ok_and(|address| order.scope.ports(address).is_some())
         };
         self.check_people(by_person.most_people_by_port(|text, _| has_ports(text)))?;
+
         let mut scope = self.scope(&order, ask, subjects.into_iter())?;
         if order.scope.opens_matched_logins() {
             scope.extend(matched_logins(&by_person));
             scope.sort();
         }
+
         let asked = RequestOptions {
             scope,
             accounts: named,
@@ -460,6 +475,7 @@ mod tests {
     fn a_search_is_for_the_orders_own_numbers_and_addresses() {
         let allowed = "\n[search]\nkinds = [\"phone\", \"ip\"]\nmax_minutes = 60\n";
         let key = PseudonymKey::new(1, [1; 32]);
+
         // A phone number may have been confirmed long ago, while an address must have been used
         // within the order's window.
         // The entry is made on 24 November 2026 at 08:00.
@@ -470,20 +486,24 @@ mod tests {
             assert_eq!(entered.document.accounts, [subject]);
             assert_eq!(entered.request.purpose, Purpose::Search);
             assert_eq!(entered.request.cap, 100_000);
+
             let [line] = &entered.request.scope[..] else {
                 panic!("{subject}: not one line");
             };
             assert_eq!(line.subject, named.pseudonym(&key), "{subject}");
             assert_eq!(line.categories, [named.category()], "{subject}");
             assert_eq!(line.to.0 - line.from.0, minutes, "{subject}");
+
             // The order is valid for a month, but the search expires sooner. It cannot find records
             // whose keys are destroyed during its lifetime.
             let end = entered.request.not_after.to_string();
             assert_eq!(end, "2026-12-08T00:00:00Z");
         }
+
         let nothing = searched(allowed, "account-4711");
         let refused = nothing.err().expect("an account needs no search");
         assert!(refused.reason.contains("order enter"), "{refused}");
+
         let shorter = allowed.replace("60", "59");
         let refused = searched(&shorter, "203.0.113.7").err().expect("too long");
         assert_eq!(refused.code, RefusalCode::Overbroad);
@@ -513,6 +533,7 @@ mod tests {
                 .remove(0);
             Ok(format!("{} {}", line.from, line.to))
         };
+
         for (used, expected) in [
             (
                 r#""at": "2026-11-20T18:14:50Z""#,

@@ -80,6 +80,7 @@ impl Sources<'_> {
             unrelated: unrelated(self.order, &self.keys, &requests, entries),
             ..Facts::new(&self.order.targets, requests, &leads, now())
         };
+
         let is_search = |view: &RequestView| view.request.purpose == Purpose::Search;
         let answer = AnswerFacts {
             sent_at: None,
@@ -102,6 +103,7 @@ impl Sources<'_> {
                 facts.with_retractions.push(view.id);
             }
         }
+
         Ok(facts)
     }
 
@@ -135,6 +137,7 @@ impl Sources<'_> {
         let mut probed = refusing_places(self.policies.iter().copied(), &view);
         probed.extend(dispensable);
         probed.retain(|place| places.contains(place));
+
         let silent = silent_places(cluster, &view, probed).await;
         places.retain(|place| !silent.contains(place));
         let key = self.keys.get(&view.request.jurisdiction).copied();
@@ -144,6 +147,7 @@ impl Sources<'_> {
             may_share_order(&view, other) && !names_others(self.order, &self.keys, other)
         });
         requests.push(view.clone());
+
         let mut facts = Facts {
             namesakes,
             unread: Vec::from_iter(is_unread.then_some(view.id)),
@@ -151,6 +155,7 @@ impl Sources<'_> {
             ..self.facts(requests, entries, &silent).await?
         };
         facts.unrelated.retain(|id| *id != view.id);
+
         Ok(LetterFacts {
             gaps: search_gaps(cluster, &view).await?,
             facts,
@@ -222,6 +227,7 @@ impl Sources<'_> {
         let order = self.order;
         let requests = &facts.requests;
         let mut whereabouts = Box::pin(find_whereabouts(profile, cluster, order, requests)).await?;
+
         let mut left_out = BTreeSet::new();
         if let Some(only) = omissions.only {
             let description = cluster.describe().await;
@@ -229,12 +235,15 @@ impl Sources<'_> {
             left_out.extend(description.jurisdictions());
             left_out.remove(&only);
         }
+
         whereabouts.left_out.clone_from(&left_out);
         whereabouts.left_out.extend(omissions.unasked);
         let mut parts = PartStanding::of_others(requests, &order.targets, facts.now);
         let silent = omissions.silent.iter();
         parts.extend(silent.map(|place| PartStanding::missing(*place, false)));
+
         let standing = standing(&whereabouts, &parts, false);
+
         // A jurisdiction that refuses the order makes the result partial only if it has records.
         for policy in self.policies {
             let place = policy.jurisdiction();
@@ -246,6 +255,7 @@ impl Sources<'_> {
                 left_out.remove(&place);
             }
         }
+
         if order.targets.is_empty() {
             left_out.extend(self.accepting(view));
         } else if requests
@@ -254,6 +264,7 @@ impl Sources<'_> {
         {
             left_out.retain(|place| whereabouts.searchable.contains(place));
         }
+
         let notes = Notes {
             missing: standing.missing().to_vec(),
             left_out,
@@ -302,6 +313,7 @@ fn unrelated(
             .iter()
             .any(|other| kind(other) == kind(view) && other.logged_at > view.logged_at)
     };
+
     requests
         .iter()
         .filter(|view| is_unsigned(view))
@@ -346,6 +358,7 @@ async fn lacks_some(
     let Some(line) = request.scope.first() else {
         return Ok(false);
     };
+
     if order.accounts.is_empty() {
         let has_kinds = request
             .scope
@@ -353,6 +366,7 @@ async fn lacks_some(
             .any(|other| other.categories.len() > 1 || other.categories != line.categories);
         return Ok(has_kinds || request.subject_count().max(order.targets.len()) > 1);
     }
+
     let mut lines = Vec::new();
     for line in &request.scope {
         for kind in &line.categories {
@@ -367,12 +381,14 @@ async fn lacks_some(
             }
         }
     }
+
     for line in &lines {
         let asked = AskedAccounts {
             accounts: &order.accounts,
             line,
             case: &request.reference,
         };
+
         let here = [request.jurisdiction];
         let holdings = look_up(profile, cluster, asked, &here).await?;
         let found = holdings.looked.get(&request.jurisdiction);
@@ -380,6 +396,7 @@ async fn lacks_some(
             return Ok(true);
         }
     }
+
     Ok(false)
 }
 
@@ -402,6 +419,7 @@ mod tests {
         };
         let [ada, bob, again] = [numbered(1, "ada"), numbered(2, "bob"), numbered(3, "ada")];
         let first = ada.id;
+
         let second = bob.id;
         let case = [first];
         for (requests, entries, expected) in [

@@ -117,6 +117,7 @@ impl LineTime {
         if self.readings.is_some() {
             return Err(TimeProblem::Day);
         }
+
         let zone = self.zone(order_zone).ok_or(TimeProblem::Zone)?;
         let on = |day: Timestamp| zone.instant(day.plus(self.since_midnight));
         let is_in_period = |at: &Timestamp| {
@@ -124,13 +125,16 @@ impl LineTime {
                 (from..to).contains(at) || (self.is_whole_minute && at.minute() == from.minute())
             })
         };
+
         if let Some(day) = self.day {
             let at = on(day).ok_or(TimeProblem::Zone)?;
             return Some(at)
                 .filter(is_in_period)
                 .ok_or(TimeProblem::OutsidePeriod);
         }
+
         let (from, _) = period.ok_or(TimeProblem::Day)?;
+
         // The local day differs from the day in UTC by at most one, so five days show a second match if there is one.
         let first_day = (from.seconds() / DAY_SECONDS).saturating_sub(1);
         let mut matches = Vec::new();
@@ -138,6 +142,7 @@ impl LineTime {
             let at = on(Timestamp::from_seconds(day * DAY_SECONDS)).ok_or(TimeProblem::Day)?;
             matches.extend(Some(at).filter(is_in_period));
         }
+
         match matches[..] {
             [at] => Ok(at),
             [] => Err(TimeProblem::OutsidePeriod),
@@ -170,6 +175,7 @@ fn parse_with_time(text: &str, forum: Option<Jurisdiction>) -> Option<TargetLine
     let all_words: Vec<&str> = text
         .split(|sign: char| sign.is_whitespace() || matches!(sign, ',' | ';' | '(' | ')'))
         .collect();
+
     // After 12:14, "am" may be the German word before a date, or mean just after midnight.
     if all_words
         .windows(2)
@@ -177,16 +183,19 @@ fn parse_with_time(text: &str, forum: Option<Jurisdiction>) -> Option<TargetLine
     {
         return None;
     }
+
     let mut words = all_words.into_iter().filter(|word| !is_filler(word));
     let mut target = words.next()?.to_owned();
     let mut day = None;
     let mut clock = None;
+
     let mut zone = String::new();
     while let Some(mut word) = words.next() {
         if matches!(word.trim_end_matches(':'), "port" | "quellport") {
             target = format!("{target} port {}", words.next()?);
             continue;
         }
+
         let (first, after) = word.split_once('t').unwrap_or((word, ""));
         if day.is_none()
             && let Some(date) = parse_date(first)
@@ -194,14 +203,17 @@ fn parse_with_time(text: &str, forum: Option<Jurisdiction>) -> Option<TargetLine
             day = Some(date);
             word = after;
         }
+
         if clock.is_none()
             && let Some((time, rest)) = parse_clock(word)
         {
             clock = Some(time);
             word = rest;
         }
+
         zone.push_str(word);
     }
+
     let reading = match target.parse::<std::net::IpAddr>() {
         Ok(address) => Reading::Address {
             address: address.to_canonical(),
@@ -209,11 +221,13 @@ fn parse_with_time(text: &str, forum: Option<Jurisdiction>) -> Option<TargetLine
         },
         Err(_) => read_target(&target, forum),
     };
+
     let zone = if zone.is_empty() {
         None
     } else {
         Some(Zone::parse(&zone)?)
     };
+
     let (since_midnight, is_whole_minute) = clock?;
     let time = Some(LineTime {
         day: day.map(|[day_first, _]| day_first),
@@ -314,6 +328,7 @@ mod tests {
                     days[0] == days[1],
                     "{date}"
                 );
+
                 time.choose_reading(is_month_first);
                 assert_eq!(time.instant(None, None), Ok(at(&format!("{day}T21:14:50"))));
             }
@@ -351,6 +366,7 @@ mod tests {
             let period = Some((at("12-01T20:00:00"), at(to)));
             assert_eq!(line_time.instant(None, period), Err(problem), "{time}");
         }
+
         for text in [
             "203.0.113.70, 9:14 pm EST",
             "203.0.113.70, 12:14 am EST",
@@ -365,6 +381,7 @@ mod tests {
                 "{text}"
             );
         }
+
         for text in ["ada 21:14", "Иван 2", "+49 171 3920077", ""] {
             assert_eq!(read(text).reading, Reading::AsWritten, "{text}");
         }

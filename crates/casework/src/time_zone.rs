@@ -92,6 +92,7 @@ impl Zone {
                 place: Some(place),
             });
         }
+
         if let Some((meaning, minutes)) =
             MEANINGS.iter().find(|it| it.0.eq_ignore_ascii_case(&text))
         {
@@ -100,6 +101,7 @@ impl Zone {
                 place: meaning.split_once(':').map(|(_, place)| place),
             });
         }
+
         let mut distance = ["UTC", "GMT"]
             .iter()
             .find_map(|prefix| text.strip_prefix(prefix).filter(|rest| !rest.is_empty()))
@@ -108,6 +110,7 @@ impl Zone {
         if distance.len() == 2 && distance.starts_with(['+', '-']) {
             distance.insert(1, '0');
         }
+
         let rules = match offset(&distance) {
             Some(offset) => TimeZone::fixed(Offset::from_seconds(offset.whole_seconds()).ok()?),
             // The names under `Etc` have the opposite sign of what people expect.
@@ -168,6 +171,7 @@ mod tests {
                 "{text}"
             );
         }
+
         for (word, forum, expected) in [
             ("ist", "IN", true),
             ("CST", "US", true),
@@ -180,6 +184,7 @@ mod tests {
         ] {
             assert_eq!(is_ambiguous(word, forum.parse().ok()), expected, "{word}");
         }
+
         assert_eq!(meanings("IST")[0].1, "Asia/Kolkata (UTC+05:30)");
     }
 
@@ -198,9 +203,11 @@ mod tests {
             let zone = Zone::parse(zone).expect(zone);
             assert_eq!(zone.instant(at(local)), expected.map(at), "{local}");
         }
+
         for text in ["", "CST", "Etc/GMT+1", "Europe/Atlantis", "UTC+99", "+é"] {
             assert_eq!(Zone::parse(text), None, "{text}");
         }
+
         let winter = Zone::parse("MEZ").expect("a zone");
         assert!(winter.is_out_of_season(at("07-01T12:00")));
         assert!(!winter.is_out_of_season(at("12-01T12:00")));

@@ -101,7 +101,9 @@ impl Authority {
         params
             .distinguished_name
             .push(DnType::CommonName, identity.id.as_str());
+
         params.serial_number = Some(serial.into());
+
         // Strict verifiers, such as Python 3.13, need this extension.
         params.use_authority_key_identifier_extension = true;
         params.key_usages = vec![KeyUsagePurpose::DigitalSignature];
@@ -111,6 +113,7 @@ impl Authority {
         ];
         params.not_before = to_date_time(validity.start)?;
         params.not_after = to_date_time(validity.end)?;
+
         let certificate = params.signed_by(&key, &self.issuer)?;
         Ok((certificate.pem(), sha256(certificate.der())))
     }
@@ -135,6 +138,7 @@ impl Authority {
                 invalidity_date: None,
             });
         }
+
         let params = CertificateRevocationListParams {
             this_update: to_date_time(validity.start)?,
             next_update: to_date_time(validity.end)?,
@@ -211,6 +215,7 @@ pub(crate) fn check_lists(lists: &str, authorities: &str) -> Result<(), Ceremony
             "a revocation list is not signed by the organisation's certificate authority"
         );
     }
+
     Ok(())
 }
 
@@ -245,6 +250,7 @@ fn parse_pem_blocks(text: &str, label: &str, most_bytes: usize) -> Result<Vec<Pe
         text.len() <= most_bytes,
         "the PEM blocks of the type {label} have more than {most_bytes} bytes"
     );
+
     let blocks: Vec<Pem> = Pem::iter_from_buffer(text.as_bytes())
         .take(MOST + 1)
         .collect::<Result<_, _>>()
@@ -260,6 +266,7 @@ fn parse_pem_blocks(text: &str, label: &str, most_bytes: usize) -> Result<Vec<Pe
             && text.matches(&begin).count() == blocks.len(),
         "expected 1 to {MOST} PEM blocks of the type {label}, and no others"
     );
+
     Ok(blocks)
 }
 

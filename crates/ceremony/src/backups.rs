@@ -25,11 +25,13 @@ pub(crate) fn backup_sections(
         Some(Value::Object(tables)) => tables,
         Some(_) => return Err(unexpected()),
     };
+
     let mut sections = BTreeMap::new();
     for (name, table) in tables {
         let Value::Object(mut table) = table else {
             return Err(unexpected());
         };
+
         let region = own
             .vaults()
             .into_iter()
@@ -45,8 +47,10 @@ pub(crate) fn backup_sections(
             table.insert("region".to_owned(), json!(name)).is_none(),
             "settings: [backup.{name}] may not have the key `region`: its target must be in {name}"
         );
+
         let text = toml::to_string(&json!({BACKUP_KEY: table})).map_err(invalid_input_error)?;
         sections.insert(region, text);
     }
+
     Ok(sections)
 }

@@ -192,16 +192,19 @@ impl Bundle {
                 content: Zeroizing::new(content),
             }));
         };
+
         for roster in rosters.both() {
             let path = format!("tls/{}.pem", roster.committee);
             add(&path, Some(roster.authority.clone()));
         }
+
         add("tls/revocations.pem", self.revocations());
         add("tls/certificate.pem", self.certificates.get(name).cloned());
         let keys = match self.sealed_keys.get(name).zip(key) {
             Some((sealed, key)) => SharedKeys::open(sealed, name, key)?,
             None => SharedKeys::default(),
         };
+
         // A bundle of an earlier release has no keys for a recipient.
         let has_none = member.card.kind == Kind::Recipient && !self.sealed_keys.contains_key(name);
         let shared = rosters.shared_keys_for(&member.card);
@@ -213,6 +216,7 @@ impl Bundle {
             }
             add(&path, Some(text));
         }
+
         for recipient in rosters.provider.all(Kind::Recipient) {
             let card = recipient.card.encryption.as_ref().map(|key| {
                 format!(
@@ -224,14 +228,17 @@ impl Bundle {
             });
             add(&format!("keys/{}.card.toml", recipient.card.name), card);
         }
+
         for served in &rosters.provider.jurisdictions {
             let path = format!("policies/{}.toml", served.code);
             add(&path, Some(served.policy.clone()));
         }
+
         if member.card.kind == Kind::Vault {
             let nodes = toml::to_string(&BTreeMap::from([("nodes", self.own.vaults())]));
             add("nodes.toml", Some(nodes.map_err(invalid_input_error)?));
         }
+
         add("register.toml", self.register.clone());
         add("trust.toml", Some(self.trust.clone()));
         Ok(files)
@@ -249,6 +256,7 @@ impl Rosters<'_> {
             .record_key
             .filter(|_| card.kind == Kind::Edge)
             .map(|digest| ("keys/record.key".to_owned(), vec![(digest, None)]));
+
         provider
             .jurisdictions
             .iter()

@@ -291,6 +291,7 @@ impl Card {
             require!(present || !needed, "{kind} {name} needs `{field}`");
             require!(needed || !present, "{kind} {name} cannot have `{field}`");
         }
+
         for (field, present, owner) in [
             ("caseworker", self.caseworker, Kind::Reviewer),
             ("authorities", !self.authorities.is_empty(), Kind::Recipient),
@@ -303,6 +304,7 @@ impl Card {
                 "only a {owner} can have `{field}`"
             );
         }
+
         require!(
             self.address.as_deref().is_none_or(is_address),
             "the address of {name} is not HOST:PORT"
@@ -311,6 +313,7 @@ impl Card {
             check_recipient(&key.0)
                 .map_err(|_| invalid_input_error(format!("{name} has an invalid key")))?;
         }
+
         Ok(())
     }
 }
@@ -325,6 +328,7 @@ impl fmt::Display for Card {
         if let Some(address) = &self.address {
             write!(formatter, " at {address}")?;
         }
+
         let served: Vec<&str> = self
             .approver
             .iter()
@@ -334,6 +338,7 @@ impl fmt::Display for Card {
         if !served.is_empty() {
             write!(formatter, " for {}", served.join(", "))?;
         }
+
         [
             (self.caseworker, ", also a caseworker"),
             (self.searches, ", with searches"),

@@ -63,6 +63,7 @@ impl Generator<'_> {
             Kind::Desk => (7421, self.desk_settings()),
             _ => return self.profile(),
         };
+
         let health = self
             .bundle
             .services
@@ -101,6 +102,7 @@ impl Generator<'_> {
             }
             Kind::Vault | Kind::Approver | Kind::Edge | Kind::Auditor => json!({}),
         };
+
         let has_policies = matches!(card.kind, Kind::Operator | Kind::Desk | Kind::Clerk);
         let writes_letters = matches!(card.kind, Kind::Recipient | Kind::Desk | Kind::Clerk);
         let profile = json!({
@@ -130,6 +132,7 @@ impl Generator<'_> {
             .into_iter()
             .map(|vault| vault.address)
             .collect();
+
         let pseudonym_keys: BTreeMap<Jurisdiction, String> = self
             .served_jurisdictions()
             .into_iter()
@@ -140,6 +143,7 @@ impl Generator<'_> {
                 )
             })
             .collect();
+
         json!({
             "name": card.name,
             "trust_domain": self.bundle.own.trust_domain,
@@ -161,6 +165,7 @@ impl Generator<'_> {
         } else {
             path_text(&self.paths.own_certificate)
         };
+
         let mut tls = json!({
             "certificate": certificate,
             "key": path_text(&self.paths.tls_key),
@@ -176,6 +181,7 @@ impl Generator<'_> {
         if self.bundle.revocations().is_some() {
             tls["revocations"] = json!(self.unpacked_path("tls/revocations.pem"));
         }
+
         tls
     }
 
@@ -189,6 +195,7 @@ impl Generator<'_> {
             .map(|text| toml::from_str(text))
             .transpose()
             .map_err(invalid_input_error)?;
+
         Ok(json!({
             BACKUP_KEY: backup.as_ref().and_then(|file| file.get(BACKUP_KEY)),
             "public": self.bundle.services.public,
@@ -219,6 +226,7 @@ impl Generator<'_> {
             .filter(|member| member.card.store_only)
             .map(|member| &member.card.name)
             .collect();
+
         let edge = self.bundle.services.edge.as_ref();
         let earlier = self.bundle.earlier_custodies();
         json!({
@@ -246,11 +254,13 @@ impl Generator<'_> {
             .map(|card| &card.name)
             .chain(&provider.clerks)
             .collect();
+
         let recipients: Vec<String> = provider
             .all(Kind::Recipient)
             .map(|member| self.unpacked_path(&format!("keys/{}.card.toml", member.card.name)))
             .collect();
         let is_first = provider.all(Kind::Desk).next() == Some(self.member);
+
         json!({
             "panel_key": is_first.then(|| path_text(&self.paths.encryption_key)),
             // Without this, the inbox's key would come from a pseudonym key, which auditors have too.

@@ -51,15 +51,18 @@ pub(crate) fn policy_changes(roster: &Roster, accepted: &AcceptedPolicies<'_>) -
             ]
             .concat()
         };
+
         let known = earlier.map_or_else(Vec::new, |earlier| describe(&earlier.policy));
         lines.extend(
             describe(&served.policy)
                 .into_iter()
                 .filter(|line| !known.contains(line)),
         );
+
         let Some(earlier) = earlier else {
             continue;
         };
+
         lines.extend(
             differences(&earlier.policy, &served.policy)
                 .into_iter()
@@ -74,6 +77,7 @@ pub(crate) fn policy_changes(roster: &Roster, accepted: &AcceptedPolicies<'_>) -
                 }),
         );
     }
+
     lines
 }
 
@@ -100,6 +104,7 @@ fn unsigned_emergencies(text: &str) -> Vec<String> {
     let Ok(policy) = Policy::parse(text) else {
         return Vec::new();
     };
+
     policy
         .law()
         .into_iter()

@@ -21,12 +21,14 @@ impl Roster {
         if !self.signers().contains(&earlier.key) {
             return Ok(());
         }
+
         let organisation = &self.organisation;
         if let Some(DepartedMember { name, .. }) = self.first_forgotten_departure(earlier) {
             return Err(CeremonyError::Invalid(format!(
                 "the roster of {organisation} forgets that {name} was removed: {REMEDY}"
             )));
         }
+
         for card in earlier.members.iter().map(|member| &member.card) {
             require!(
                 self.members
@@ -40,6 +42,7 @@ impl Roster {
                 card.name
             );
         }
+
         // A new administrator cannot keep the key of a removed jurisdiction if only the lost folder had it.
         for jurisdiction in earlier
             .pseudonym_keys
@@ -51,11 +54,13 @@ impl Roster {
                 "the roster of {organisation} forgets that {jurisdiction} was added: {REMEDY}"
             );
         }
+
         if let Some(jurisdiction) = self.first_forgotten_key(earlier) {
             return Err(CeremonyError::Invalid(format!(
                 "the roster of {organisation} forgets a new pseudonym key of {jurisdiction}: {REMEDY}"
             )));
         }
+
         Ok(())
     }
 
@@ -89,6 +94,7 @@ impl Bundle {
         if !signers.contains(&accepted.own.key) && !may_outrank {
             return Ok(());
         }
+
         let accepted_lists = accepted.own.lists();
         if !is_newer {
             let date = |lists: &[ListContent]| lists.iter().map(|list| list.made).max();
@@ -100,6 +106,7 @@ impl Bundle {
             );
             return Ok(());
         }
+
         // A thief may have invented the version of a roster that came without its signature.
         let is_first_signed = accepted.peer_file.is_none() && self.peer_file.is_some();
         require!(
@@ -107,6 +114,7 @@ impl Bundle {
             "the bundle goes back to an older roster of {}: {REMEDY}",
             self.peer.organisation
         );
+
         // A thief of the old key may have made the accepted changes, so they cannot bind a new administrator
         // to which the other organisation has consented.
         let mut successions = self.own.successions_after(&accepted.own).iter();
@@ -115,6 +123,7 @@ impl Bundle {
         {
             return Ok(());
         }
+
         self.own.check_continues(&accepted.own)?;
         for (name, certificate) in &self.certificates {
             require!(
@@ -123,6 +132,7 @@ impl Bundle {
                 "the bundle brings back a revoked certificate of {name}: {REMEDY}"
             );
         }
+
         Ok(())
     }
 }

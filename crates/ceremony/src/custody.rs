@@ -96,6 +96,7 @@ impl Bundle {
             .iter()
             .filter(|earlier| earlier.country.is_none())
             .map(|earlier| earlier.kept_in);
+
         let mut left = BTreeSet::new();
         for &country in old.keys().chain(new.keys()) {
             let keepers: Vec<Jurisdiction> = match old.get(&country) {
@@ -108,6 +109,7 @@ impl Bundle {
                     .chain(of_others.clone())
                     .collect(),
             };
+
             let present = new.get(&country).or(new.get(&None));
             left.extend(
                 keepers
@@ -120,12 +122,14 @@ impl Bundle {
                     }),
             );
         }
+
         for &known in &self.services.earlier_custody {
             left.remove(&EarlierCustody {
                 until: None,
                 ..known
             });
         }
+
         left
     }
 
@@ -158,6 +162,7 @@ impl ServiceSettings {
                 "settings: [edge]: `unknown` names {default}, which has no policy"
             );
         }
+
         for (territory, state) in edge.territories {
             require!(
                 !serves(territory),
@@ -168,12 +173,14 @@ impl ServiceSettings {
                 "settings: [edge]: `territories` gives {territory} to {state}, which has no policy"
             );
         }
+
         for EarlierCustody { kept_in, .. } in &self.earlier_custody {
             require!(
                 own.pseudonym_keys.contains_key(kept_in),
                 "settings: [[earlier_custody]]: `kept_in` names {kept_in}, which never had a policy"
             );
         }
+
         Ok(())
     }
 }

@@ -38,6 +38,7 @@ impl Organisation {
             .chain(ListContent::parse_all(kept_lists))
             .map(|list| list.made)
             .max()?;
+
         let now = Timestamp::from_seconds(now.seconds());
         if now > last.plus(USUAL_PAUSE) {
             let days = now.since(last).as_secs() / 86_400;
@@ -102,6 +103,7 @@ impl Bundle {
                 "the certificate of {name} is not valid before {}: {REMEDY}",
                 validity.start
             );
+
             let has_valid_one = || {
                 accepted
                     .and_then(|accepted| accepted.certificates.get(name))
@@ -114,6 +116,7 @@ impl Bundle {
                 validity.end
             );
         }
+
         let accepted_end = accepted.and_then(|accepted| accepted.own.end_of_lists());
         if let Some((end, accepted_end)) = self.own.end_of_lists().zip(accepted_end) {
             require!(
@@ -121,6 +124,7 @@ impl Bundle {
                 "the new revocation list expired at {end}: {REMEDY}"
             );
         }
+
         self.own.check_dates(now)
     }
 }

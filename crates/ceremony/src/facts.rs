@@ -33,6 +33,7 @@ impl Roster {
             trust_domain,
             ..
         } = self;
+
         let (needed, size) = self.quorum();
         let keys = (self.key, &self.encryption, &self.authority, self.record_key);
         let mut facts = vec![
@@ -47,11 +48,13 @@ impl Roster {
                 &(needed, size),
             ),
         ];
+
         // A roster gets its first list when it is first signed.
         if self.version > 0 && self.revocations.is_none() {
             let text = "no revocation list, so neither organisation can revoke a certificate";
             facts.push(new_fact("no list", text.to_owned(), &()));
         }
+
         facts.extend(self.jurisdictions.iter().map(|served| {
             let regions: Vec<&str> = served
                 .regions
@@ -67,6 +70,7 @@ impl Roster {
             let key = self.pseudonym_keys.get(&served.code);
             new_fact("jurisdiction", text, &(served, key))
         }));
+
         facts.extend(self.pseudonym_successors.iter().map(|key| {
             let text = format!(
                 "a new pseudonym key of {}, for records from {} at the earliest",
@@ -80,6 +84,7 @@ impl Roster {
                 .filter(|member| !matches!(member.card.kind, Kind::Backend | Kind::Auditor))
                 .map(|member| self.member_fact(member)),
         );
+
         facts.extend(
             self.clerks
                 .iter()
@@ -90,12 +95,14 @@ impl Roster {
                 .iter()
                 .map(|passkey| new_fact("passkey", passkey.to_string(), passkey)),
         );
+
         facts.extend(self.former.iter().map(|former| {
             let people: Vec<&str> = former
                 .reviewers
                 .iter()
                 .map(|reviewer| reviewer.person.as_str())
                 .collect();
+
             let is_present = self
                 .members
                 .iter()
@@ -110,8 +117,10 @@ impl Roster {
                     former.name
                 )
             };
+
             new_fact("former", text, former)
         }));
+
         facts.extend(self.retired_edges().map(|edge| {
             let name = &edge.name;
             let text = match edge.stolen_since {
@@ -122,6 +131,7 @@ impl Roster {
             };
             new_fact("retired edge", text, edge)
         }));
+
         facts
     }
 
@@ -141,6 +151,7 @@ impl Roster {
             let text = format!("{card}, with passkeys only");
             return new_fact("passkey reviewer", text, &values);
         }
+
         new_fact("member", card.to_string(), &values)
     }
 
@@ -167,9 +178,11 @@ impl Roster {
                 .map(|fact| format!("{sign} {}", fact.text))
                 .collect()
         };
+
         let before = earlier.map(Self::facts).unwrap_or_default();
         let after = self.facts();
         let changes = [only_in('-', &before, &after), only_in('+', &after, &before)].concat();
+
         // The order matters too. For example, objections are sealed to the first desk.
         let is_same = before
             .iter()
@@ -178,6 +191,7 @@ impl Roster {
         if changes.is_empty() && !is_same {
             return vec!["+ a new order of the same entries".to_owned()];
         }
+
         changes
     }
 }

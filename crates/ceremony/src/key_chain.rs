@@ -152,6 +152,7 @@ impl Roster {
         if !signers.contains(&terms.from) || signers.contains(&terms.to) {
             return None;
         }
+
         let act = if self.key != terms.from {
             format!("has named another new key, with the code {}", self.code())
         } else if self.version > terms.version {
@@ -162,6 +163,7 @@ impl Roster {
         } else {
             return None;
         };
+
         Some(format!(
             "the old key of {} objects to the new key {}: it {act}",
             self.organisation,
@@ -181,6 +183,7 @@ impl Roster {
                     .filter(|approver| succession.has_consent_of(approver.card.identity))
                     .map(|approver| approver.card.name.as_str())
                     .collect();
+
                 format!(
                     "you and its approvers {}, without its old key",
                     approvers.join(", ")
@@ -188,14 +191,17 @@ impl Roster {
             } else {
                 "its old key".to_owned()
             };
+
             lines.push(format!(
                 "{organisation} has a new key with the code {}, named by {named_by}. The holder of \
                  that key appoints its committee from now on.",
                 organisation_code(succession.terms.to)
             ));
+
             let objection = accepted.objection_to(&succession.terms);
             lines.extend(objection.map(|objection| format!("Warning: {objection}.")));
         }
+
         lines
     }
 }

@@ -58,11 +58,13 @@ impl Roster {
                 self.pseudonym_keys.contains_key(&jurisdiction) && starts.is_sorted(),
                 "the pseudonym keys of {jurisdiction} are not in order"
             );
+
             require!(
                 starts.len() < usize::from(KEYS),
                 "{jurisdiction} can have at most {KEYS} pseudonym keys"
             );
         }
+
         Ok(())
     }
 }
@@ -85,8 +87,10 @@ impl Organisation {
             !self.roster().jurisdictions.is_empty(),
             "only a provider that has jurisdictions can replace pseudonym keys"
         );
+
         let mut keys = self.open_shared_keys()?.unwrap_or_default();
         let roster = &mut self.state.roster;
+
         // The windows of requests that have been entered already must end before the key starts.
         let earliest = now.plus(delay.max(NOTICE)).minute();
         let not_before = roster
@@ -94,6 +98,7 @@ impl Organisation {
             .iter()
             .map(|key| key.not_before)
             .fold(earliest, Minute::max);
+
         for jurisdiction in roster.pseudonym_keys.keys() {
             roster.pseudonym_successors.push(PseudonymSuccessor {
                 jurisdiction: *jurisdiction,
@@ -101,6 +106,7 @@ impl Organisation {
                 not_before,
             });
         }
+
         self.keep_shared_keys(&keys, rng)?;
         Ok(not_before)
     }

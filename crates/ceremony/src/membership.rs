@@ -35,6 +35,7 @@ impl Organisation {
                 card.name.as_str() != Identity::COURIER,
                 "{card}: this name is reserved"
             );
+
             let roster = self.roster();
             if roster.has(&card) {
                 continue;
@@ -44,6 +45,7 @@ impl Organisation {
                 self.state.roster.members[position].card = card;
                 continue;
             }
+
             let slot = match (&card.approver, card.kind) {
                 (Some(approver), _) => {
                     let member = roster
@@ -56,6 +58,7 @@ impl Organisation {
                 (None, Kind::Approver | Kind::Panel) => Some(roster.free_slot(card.kind)?),
                 (None, _) => None,
             };
+
             let node = (card.kind == Kind::Vault).then(|| {
                 self.state.last_node += 1;
                 NodeId(self.state.last_node)
@@ -68,6 +71,7 @@ impl Organisation {
                 card,
             });
         }
+
         Ok(())
     }
 
@@ -87,6 +91,7 @@ impl Organisation {
         if roster.passkeys.contains(&new) {
             return Ok(());
         }
+
         let key = new.passkey.identity();
         require!(
             roster
@@ -96,6 +101,7 @@ impl Organisation {
                 .all(|old| old.key != key),
             "this {new} was removed earlier, and cannot be admitted again"
         );
+
         let replaced: Vec<TrustedReviewer> = roster
             .passkeys
             .extract_if(.., |old| {
@@ -106,12 +112,15 @@ impl Organisation {
                 person: old.person,
             })
             .collect();
+
         for old in &replaced {
             roster.replace_passkey_on_card(old.key, key);
         }
+
         if let Some(member) = roster.member(&new.person).cloned() {
             roster.retire_reviewer_keys(&member, replaced);
         }
+
         roster.passkeys.push(new);
         Ok(())
     }
@@ -138,6 +147,7 @@ impl Organisation {
             self.roster().is_provider(),
             "only the organisation of the workflow committee adds jurisdictions"
         );
+
         let mut keys = self.open_shared_keys()?.unwrap_or_default();
         let roster = &mut self.state.roster;
         let given = pseudonym_key.map(|key| keys.insert(key));
@@ -149,6 +159,7 @@ impl Organisation {
             given.is_none_or(|given| given == digest),
             "{jurisdiction} already has another pseudonym key"
         );
+
         let version = served.parsed_policy()?.version();
         let is_in_use = self.peer().is_some();
         let roster = &mut self.state.roster;
@@ -163,6 +174,7 @@ impl Organisation {
                     !is_in_use || existing.policy == served.policy || version > present,
                     "a new policy of {jurisdiction} needs a version above {present}"
                 );
+
                 let partitions = existing.partitions;
                 require!(
                     !is_in_use || served.partitions == partitions,
@@ -173,6 +185,7 @@ impl Organisation {
             }
             None => roster.jurisdictions.push(served),
         }
+
         self.keep_shared_keys(&keys, rng)
     }
 
@@ -206,6 +219,7 @@ impl Organisation {
         let Some(member) = roster.member(name).cloned() else {
             return roster.remove_without_card(name, departure);
         };
+
         let mut leaving = vec![member.clone()];
         if member.card.kind == Kind::Approver {
             let reviewers = roster
@@ -215,11 +229,13 @@ impl Organisation {
             if departure.lowers_the_threshold() {
                 leaving.extend(roster.approver_reviewers(&member).cloned());
             }
+
             roster.add_former(&member, reviewers, departure);
         } else {
             let keys = roster.reviewer_keys(&member);
             roster.retire_reviewer_keys(&member, keys);
         }
+
         for Member { card, .. } in leaving {
             self.revoke(&card.name, now);
             let roster = &mut self.state.roster;
@@ -229,6 +245,7 @@ impl Organisation {
             roster
                 .passkeys
                 .retain(|passkey| passkey.person != card.name);
+
             roster.departed.push(DepartedMember {
                 kind: card.kind,
                 name: card.name,
@@ -237,6 +254,7 @@ impl Organisation {
                 stolen_since: None,
             });
         }
+
         Ok(())
     }
 
@@ -266,6 +284,7 @@ impl Organisation {
                 ))
             })?;
         edge.stolen_since = Some(since);
+
         Ok(())
     }
 }
@@ -410,6 +429,7 @@ impl Roster {
             edge.stolen_since = None;
             return Ok(());
         }
+
         require!(is_clerk, "{name} is not in your roster");
         self.clerks.retain(|clerk| clerk != name);
         self.passkeys.retain(|passkey| passkey.person != *name);

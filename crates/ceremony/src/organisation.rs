@@ -150,6 +150,7 @@ impl Organisation {
         let signing = SigningKey::from_bytes(&seed);
         let (encryption, public) = DecapsulationKey::generate(rng);
         let has_own_issuer = issuer.is_some();
+
         let (certificate, authority) = match issuer {
             Some(certificate) => (certificate, None),
             None => {
@@ -158,6 +159,7 @@ impl Organisation {
                 (authority.certificate().to_owned(), Some(authority))
             }
         };
+
         let roster = Roster {
             organisation: name,
             committee,
@@ -181,6 +183,7 @@ impl Organisation {
             successions: Vec::new(),
         };
         roster.check()?;
+
         let mut organisation = Self {
             keys: OrganisationKeys {
                 signing,
@@ -206,6 +209,7 @@ impl Organisation {
             organisation.state.roster.record_key = Some(keys.generate(rng));
             organisation.keep_shared_keys(&keys, rng)?;
         }
+
         Ok(organisation)
     }
 
@@ -263,10 +267,12 @@ impl Organisation {
             roster.key != self.roster().key,
             "this is your own roster, not the other organisation's"
         );
+
         if let Some(accepted) = self.peer() {
             let accepted_file = self.state.peer_file.as_deref();
             SuccessionRule::for_peer(self.roster(), accepted, accepted_file)
                 .check(&roster, Document::Roster)?;
+
             if !roster.is_newer_than(accepted) && roster != *accepted {
                 return Err(CeremonyError::PlayedBack {
                     document: Document::Roster,
@@ -274,28 +280,33 @@ impl Organisation {
                     accepted: accepted.version,
                 });
             }
+
             // Without the signed quorum, this organisation could not endorse a recovery.
             require!(
                 roster.attestation(Some(text)).is_some()
                     || accepted.attestation(accepted_file).is_none(),
                 "the roster lacks the signature on its quorum: its signer must use the current program"
             );
+
             for (jurisdiction, digest) in &accepted.pseudonym_keys {
                 require!(
                     roster.pseudonym_keys.get(jurisdiction) == Some(digest),
                     "the roster changes the pseudonym key of {jurisdiction}, so stored records would be lost"
                 );
             }
+
             if let Some(jurisdiction) = roster.first_forgotten_key(accepted) {
                 return Err(invalid_input_error(format!(
                     "the roster drops or changes a later pseudonym key of {jurisdiction}, so stored records would be lost"
                 )));
             }
         }
+
         let rosters = Rosters::new(self.roster(), &roster);
         rosters.check()?;
         let policies = self.accepted_policies();
         consent::check_policies(&roster, &policies)?;
+
         let mut details = consent::policy_changes(&roster, &policies);
         details.extend(consent::recipient_codes(&roster, self.peer()));
         details.extend(roster.passkey_only_warning(self.peer()));
@@ -304,6 +315,7 @@ impl Organisation {
                 .into_iter()
                 .flat_map(|peer| roster.describe_successions(peer)),
         );
+
         Ok(Proposal {
             details,
             digest: rosters.digest(),
@@ -355,11 +367,13 @@ impl Organisation {
         if let Some(changeover) = &mut self.state.changeover {
             changeover.drop_expired(now);
         }
+
         // Expired certificates are kept, because a fast clock would otherwise erase revocations.
         let forgotten = now.minus(days(AUTHORITY_DAYS));
         self.state
             .issued
             .retain(|issued| forgotten <= issued.not_after);
+
         let half = now.plus(days(CERTIFICATE_DAYS / 2));
         let latest = now.plus(BACKDATED).plus(days(CERTIFICATE_DAYS));
         let due: Vec<Card> = self
@@ -373,15 +387,18 @@ impl Organisation {
             })
             .cloned()
             .collect();
+
         for card in &due {
             self.issue_certificate(card, now, rng)?;
         }
+
         self.revoke(&courier::courier_name()?, now);
         self.raise_version(own_files)?;
         self.state.roster.revocations =
             self.revocation_list(now)?.or(own_files.revocations.clone());
         self.roster().check()?;
         self.rosters().map(Rosters::check).transpose()?;
+
         let keys = self.open_shared_keys()?;
         if let (Some(peer), Some(keys)) = (self.peer(), &keys)
             && self.roster().is_provider()
@@ -390,11 +407,13 @@ impl Organisation {
             let sealed = keys.seal(&digests, &peer.organisation, &peer.encryption, rng)?;
             self.state.roster.sealed_keys = Some(sealed);
         }
+
         let bundle = self
             .peer()
             .zip(keys.as_ref())
             .map(|(peer, keys)| self.build_bundle(peer, keys, own_files, rng))
             .transpose()?;
+
         Ok(Publication {
             roster: self.roster().sign(self.peer(), &self.keys.signing)?,
             bundle,
@@ -437,12 +456,14 @@ impl Organisation {
                 .changeover
                 .as_ref()
                 .and_then(|changeover| changeover.certificates.get(name));
+
             let issued = self
                 .current_certificate(name)
                 .map(|issued| &issued.certificate);
             if let Some(certificate) = former.or(issued) {
                 certificates.insert(name.clone(), certificate.clone());
             }
+
             let digests: Vec<Digest> = rosters
                 .shared_keys_for(card)
                 .into_iter()
@@ -453,6 +474,7 @@ impl Organisation {
                 sealed_keys.insert(name.clone(), keys.seal(&digests, name, to, rng)?);
             }
         }
+
         Ok(Bundle {
             trust: trust_file(rosters, own_files)?,
             confirm_within_seconds: limit_seconds(own_files)?,
@@ -490,11 +512,13 @@ impl Organisation {
             .iter()
             .filter(|issued| now <= issued.not_after)
             .filter_map(|issued| Some((issued.serial, issued.revoked_at?)));
+
         let former = self
             .state
             .changeover
             .as_ref()
             .map_or("", |change| &change.former_lists);
+
         self.keys
             .authority
             .as_ref()
@@ -543,12 +567,14 @@ impl Organisation {
                 "the organisation has no certificate authority",
             ));
         };
+
         let identity = Identity {
             trust_domain: self.roster().trust_domain.clone(),
             role: PeerRole::Reviewer,
             region: None,
             id: self.roster().organisation.clone(),
         };
+
         let key = new_tls_key()?;
         let request = signing_request(&key, identity.id.as_str())?;
         let validity = now.minus(BACKDATED)..now.plus(PUBLISHER_VALIDITY);
@@ -586,6 +612,7 @@ impl Organisation {
         else {
             return Ok(sha256(card.request.as_bytes()));
         };
+
         // TOML has only signed integers.
         let serial = (rng.next_u64() >> 1) | 1;
         let validity = validity_for_days(now, CERTIFICATE_DAYS);
@@ -597,9 +624,11 @@ impl Organisation {
             serial,
             validity,
         )?;
+
         if let Some(changeover) = &mut self.state.changeover {
             changeover.certificates.remove(&card.name);
         }
+
         self.state.issued.push(IssuedCertificate {
             name: card.name.clone(),
             serial,
@@ -607,6 +636,7 @@ impl Organisation {
             revoked_at: None,
             certificate,
         });
+
         Ok(digest)
     }
 

@@ -39,6 +39,7 @@ impl Organisation {
             );
             return Ok(());
         }
+
         let identity = roster
             .passkeys_of(person)
             .next()

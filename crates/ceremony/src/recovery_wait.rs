@@ -45,6 +45,7 @@ impl Wait {
         if roster.signers().contains(&to) {
             return None;
         }
+
         let objection = roster.objection_to(&self.terms);
         Some(format!(
             "a recovery of {} is under way, and this machine follows the new key {} from {} on{}",
@@ -76,6 +77,7 @@ impl Bundle {
             .successions_after(&accepted.own)
             .iter()
             .chain(self.peer.successions_after(&accepted.peer));
+
         let mut ends = now;
         for terms in new
             .filter(|succession| succession.is_recovery())
@@ -90,11 +92,14 @@ impl Bundle {
             if earliest.is_none() {
                 waits.push(wait);
             }
+
             ends = ends.max(wait.ends());
         }
+
         if now < ends {
             return Err(CeremonyError::TooEarly(ends));
         }
+
         Ok(())
     }
 }

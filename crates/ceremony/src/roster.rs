@@ -246,11 +246,13 @@ impl Roster {
         } else if Threshold::new(needed, size).is_err() {
             missing.push(format!("a quorum from 2 to {} (it has {needed})", size - 1));
         }
+
         for approver in self.all(Kind::Approver) {
             if self.approver_reviewers(approver).next().is_none() {
                 missing.push(format!("a reviewer for {}", approver.card.name));
             }
         }
+
         let taken: BTreeSet<_> = self.all(Kind::Approver).map(|member| member.slot).collect();
         let has_gap = taken.iter().flatten().any(|slot| slot.number() > size);
         if has_gap
@@ -260,6 +262,7 @@ impl Roster {
         {
             missing.push("a successor for the approver that left".to_owned());
         }
+
         if !self.is_provider() {
             return missing;
         }
@@ -269,6 +272,7 @@ impl Roster {
         if self.jurisdictions.is_empty() {
             missing.push("a jurisdiction".to_owned());
         }
+
         let vaults = self.vaults();
         for served in &self.jurisdictions {
             let ServedJurisdiction {
@@ -276,6 +280,7 @@ impl Roster {
                 replicas,
                 ..
             } = served;
+
             let count = vaults
                 .iter()
                 .filter(|vault| served.regions.contains(&vault.region))
@@ -286,6 +291,7 @@ impl Roster {
                 ));
             }
         }
+
         missing
     }
 
@@ -313,6 +319,7 @@ impl Roster {
             lengths.iter().all(|length| *length <= ENTRIES),
             "a list in the roster has more than {ENTRIES} entries"
         );
+
         self.check_claims()?;
         self.check_chain()?;
         check_recipient(&self.encryption.0).map_err(invalid_input_error)?;
@@ -320,6 +327,7 @@ impl Roster {
         if let Some(lists) = &self.revocations {
             check_lists(lists, &self.authority)?;
         }
+
         self.check_members()?;
         self.check_later_pseudonym_keys()?;
         let mut jurisdictions = BTreeSet::new();
@@ -335,6 +343,7 @@ impl Roster {
             );
             served.parsed_policy()?;
         }
+
         Ok(())
     }
 
@@ -350,9 +359,11 @@ impl Roster {
                 .all(|former| former.role == *committee && former.organisation == *organisation),
             "{organisation} lists a former approver of another committee"
         );
+
         if self.is_provider() {
             return Ok(());
         }
+
         let present = self
             .members
             .iter()
@@ -367,6 +378,7 @@ impl Roster {
                 "{organisation} runs the committee {committee}, so it cannot vouch for {kind} {name}"
             );
         }
+
         require!(
             self.jurisdictions.is_empty()
                 && self.clerks.is_empty()
@@ -374,6 +386,7 @@ impl Roster {
                 && self.record_key.is_none(),
             "{organisation} runs the committee {committee}, so it cannot add jurisdictions or clerks"
         );
+
         Ok(())
     }
 
@@ -382,6 +395,7 @@ impl Roster {
         for name in self.member_names() {
             require!(names.insert(name), "the name {name} is already taken");
         }
+
         let mut keys = BTreeSet::from([self.key]);
         let mut places = BTreeSet::new();
         for member in &self.members {
@@ -391,24 +405,28 @@ impl Roster {
                 keys.insert(member.card.identity),
                 "{name} has the key of another member"
             );
+
             let has_slot = matches!(kind, Kind::Approver | Kind::Reviewer | Kind::Panel);
             require!(
                 member.slot.is_some() == has_slot
                     && member.node.is_some() == (*kind == Kind::Vault),
                 "{name} has the wrong kind of number for its role"
             );
+
             let is_exclusive = matches!(kind, Kind::Approver | Kind::Vault | Kind::Panel);
             require!(
                 !is_exclusive || places.insert((kind.as_str(), member.slot, member.node)),
                 "{name} has the number of another {kind}"
             );
         }
+
         for DepartedMember { name, identity, .. } in &self.departed {
             require!(
                 !keys.contains(identity),
                 "the key of {name} was removed earlier, and cannot be admitted again"
             );
         }
+
         self.check_passkeys()
     }
 
@@ -449,6 +467,7 @@ impl Roster {
                 "the passkey of {person} is listed twice"
             );
         }
+
         Ok(())
     }
 
@@ -493,6 +512,7 @@ impl Roster {
                 .map(|reviewer| (reviewer.key, &reviewer.person))
                 .chain([(former.identity, &former.name)])
         });
+
         self.members
             .iter()
             .map(|member| (member.card.identity, &member.card.name))
@@ -551,12 +571,14 @@ impl<'a> Rosters<'a> {
             "both organisations are named {}",
             provider.organisation
         );
+
         require!(
             provider.trust_domain == counsel.trust_domain,
             "the rosters are for different trust domains, {} and {}",
             provider.trust_domain,
             counsel.trust_domain
         );
+
         let taken: BTreeSet<&Name> = provider
             .member_names()
             .chain(provider.former_names())
@@ -564,6 +586,7 @@ impl<'a> Rosters<'a> {
         for name in counsel.member_names().chain(counsel.former_names()) {
             require!(!taken.contains(name), "both rosters have the name {name}");
         }
+
         let taken: BTreeMap<IdentityKey, &Name> = provider.keys_with_owners().collect();
         for (key, name) in counsel.keys_with_owners() {
             if let Some(other) = taken.get(&key) {
@@ -572,6 +595,7 @@ impl<'a> Rosters<'a> {
                 )));
             }
         }
+
         let taken = certificate_subjects(&provider.authority)?;
         require!(
             certificate_subjects(&counsel.authority)?
@@ -580,6 +604,7 @@ impl<'a> Rosters<'a> {
             "both organisations have a certificate authority of the same name"
         );
         provider.check_complete()?;
+
         counsel.check_complete()
     }
 }

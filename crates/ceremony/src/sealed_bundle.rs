@@ -121,6 +121,7 @@ impl SealedBundle {
         } else {
             encrypt(text, &bundle.own, rng)?
         };
+
         let parts: Vec<Vec<u8>> = content.chunks(PART_BYTES).map(<[u8]>::to_vec).collect();
         let mut manifest = BundleManifest {
             committee: bundle.own.committee,
@@ -132,6 +133,7 @@ impl SealedBundle {
         };
         let signature = keys::sign(key, SignatureTag::Setup, |encoder| manifest.encode(encoder));
         manifest.signature = signature.0.to_vec();
+
         Ok(Self { manifest, parts })
     }
 
@@ -183,6 +185,7 @@ impl SealedBundle {
         if entries.is_empty() {
             return self.check_text(body);
         }
+
         let seed = entries
             .chunks(ENTRY_BYTES)
             .find_map(|entry| hpke::open(key?, &hpke_info("bundle seed"), entry).ok())
@@ -249,11 +252,13 @@ fn encrypt(
         );
         entries.push(entry.map_err(invalid_input_error)?);
     }
+
     // The order of the roster would show which entry is whose.
     entries.sort();
     let count = u32::try_from(entries.len()).map_err(invalid_input_error)?;
     let body = hpke::seal(rng, &public, &hpke_info("sealed bundle"), text.as_bytes())
         .map_err(invalid_input_error)?;
+
     Ok([
         MARKER,
         &count.to_be_bytes()[..],

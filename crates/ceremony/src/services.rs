@@ -160,6 +160,7 @@ impl ServiceSettings {
             let edge = settings.edge.get_or_insert_default();
             edge.unserved.get_or_insert(unserved);
         }
+
         require!(
             settings
                 .console
@@ -172,6 +173,7 @@ impl ServiceSettings {
             "settings: [public]: {} has no vaults that could publish a log",
             own.organisation
         );
+
         require!(
             settings.edge.is_none() || own.is_provider(),
             "settings: [edge]: {} has no edges",

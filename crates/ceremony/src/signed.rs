@@ -70,6 +70,7 @@ impl Document {
             text.len() <= DOCUMENT_BYTES,
             "the {self} would be larger than {DOCUMENT_BYTES} bytes"
         );
+
         Ok(text)
     }
 
@@ -136,11 +137,13 @@ impl Document {
         if text.len() > DOCUMENT_BYTES {
             return Err(malformed(format!("it has over {DOCUMENT_BYTES} bytes")));
         }
+
         match Self::detect(text) {
             Some(kind) if kind == self => {}
             Some(kind) => return Err(malformed(format!("it is a {kind}"))),
             None => return Err(malformed(format!("expected `{}`", self.heading()))),
         }
+
         let text = text.trim_start_matches('\u{feff}').replace("\r\n", "\n");
         let (body, signature) = text
             .trim()
@@ -161,6 +164,7 @@ impl Document {
                 &signature,
             )
             .map_err(|_| CeremonyError::Signature(self))?;
+
         Ok(value)
     }
 }

@@ -128,12 +128,14 @@ impl Bundle {
             "the request is not for the present key of {}",
             self.own.organisation
         );
+
         // A request that could claim any version would hide the old key's objection.
         let last = request
             .last_roster
             .as_deref()
             .map(Roster::verify)
             .transpose()?;
+
         let version = request.terms.version;
         require!(
             request.terms.from != self.own.key
@@ -143,6 +145,7 @@ impl Bundle {
              bundle from which the request was made",
             self.version()
         );
+
         Ok(())
     }
 
@@ -167,12 +170,14 @@ impl Bundle {
         if now < wait.ends() {
             return Err(CeremonyError::TooEarly(wait.ends()));
         }
+
         let keys = self
             .sealed_keys
             .get(name)
             .map(|sealed| SharedKeys::open(sealed, name, encryption))
             .transpose()?
             .unwrap_or_default();
+
         let organisation = &self.own.organisation;
         let file = ConsentFile {
             sealed_keys: keys.seal(&keys.digests(), organisation, &request.encryption, rng)?,

@@ -42,11 +42,13 @@ impl<'a> SuccessionRule<'a> {
     /// Returns the rule for the other organisation's folder and machines, which have accepted `peer`.
     pub(crate) fn for_peer(own: &Roster, peer: &'a Roster, peer_file: Option<&str>) -> Self {
         let attestation = peer.attestation(peer_file);
+
         // A key that a recovery has replaced may be stolen. It may also have consented before that,
         // so it counts until the peer's roster shows that the peer knows of the recovery.
         let known = attestation
             .as_ref()
             .and_then(|attestation| attestation.accepted.as_ref());
+
         let replaceable = own.replaceable_signers();
         let knows_recovery = known.is_some_and(|quorum| replaceable.contains(&quorum.key));
         Self {
@@ -73,6 +75,7 @@ impl<'a> SuccessionRule<'a> {
             && new
                 .iter()
                 .any(|succession| succession.endorsement.is_some());
+
         if roster.signers()[shared] != accepted.signers()[shared]
             || (shared < accepted.generation() && !outranks)
         {
@@ -83,8 +86,10 @@ impl<'a> SuccessionRule<'a> {
                     organisation,
                 });
             }
+
             return Err(CeremonyError::OtherSigner(document));
         }
+
         require!(
             roster.key == accepted.key
                 || (roster.organisation == *organisation
@@ -92,6 +97,7 @@ impl<'a> SuccessionRule<'a> {
                     && roster.trust_domain == accepted.trust_domain),
             "{organisation} must keep its name, committee and trust domain under a new key"
         );
+
         let mut owners = self.keys_in_office();
         for succession in new {
             self.check_consents(succession, &owners)?;
@@ -99,6 +105,7 @@ impl<'a> SuccessionRule<'a> {
                 owners = vec![succession.terms.to];
             }
         }
+
         Ok(())
     }
 
@@ -135,6 +142,7 @@ impl<'a> SuccessionRule<'a> {
         } else if !self.needs_agreement {
             return Ok(());
         }
+
         succession.check_agreed(organisation, &self.others)
     }
 

@@ -97,11 +97,13 @@ impl TestOrganisation {
             own_files,
             rng,
         };
+
         for number in 1..=4 {
             let approver = format!("{prefix}-{number}");
             let person = reviewer_card(&format!("{approver}-person"), &approver);
             side.admit(vec![person, card(Kind::Approver, &approver)]);
         }
+
         side
     }
 
@@ -254,6 +256,7 @@ fn both_organisations_compute_one_digest_and_keep_their_own_budgets() {
         assert_eq!(france.voters().len(), 3);
         assert_eq!(france.recipients()[0].authorities, [name("tribunal-paris")]);
     }
+
     counsel.own_files.settings = "voters = []".to_owned();
     let refused = counsel.publish().unwrap_err().to_string();
     assert!(refused.contains("unknown key `voters`"), "{refused}");
@@ -267,6 +270,7 @@ fn backup_settings_reach_only_their_regions_vaults_and_keep_the_digest() {
     let mut abroad = card(Kind::Vault, "vault-4");
     abroad.region = Some("us".parse().unwrap());
     provider.admit(vec![abroad]);
+
     let before = provider.publish_bundle();
     let key = provider.organisation.keys().signing.clone();
     assert!(!before.sign(&key).unwrap().contains("[backups]"));
@@ -276,6 +280,7 @@ fn backup_settings_reach_only_their_regions_vaults_and_keep_the_digest() {
     let bundle = Bundle::verify(&provider.publish_bundle().sign(&key).unwrap(), None).unwrap();
     assert_eq!(bundle.rosters().digest(), before.rosters().digest());
     assert_eq!(bundle.trust, before.trust);
+
     let paths = &Paths {
         data: "data".into(),
         unpacked: "bundle".into(),
@@ -285,6 +290,7 @@ fn backup_settings_reach_only_their_regions_vaults_and_keep_the_digest() {
         tls_key: "key.pem".into(),
         own_certificate: "certificate.pem".into(),
     };
+
     let section = |bundle: &Bundle, id: &str| {
         let member = bundle.own.member(&name(id)).unwrap();
         let generator = Generator {
@@ -294,6 +300,7 @@ fn backup_settings_reach_only_their_regions_vaults_and_keep_the_digest() {
         };
         generator.configuration().unwrap().remove("backup")
     };
+
     let expected = "key = 'backup.writer'\nregion = 'eu'\nbucket = { name = 'b' }";
     let expected = toml::Value::Table(expected.parse().unwrap());
     assert_eq!(section(&bundle, "vault-1"), Some(expected));
@@ -310,6 +317,7 @@ fn backup_settings_reach_only_their_regions_vaults_and_keep_the_digest() {
         let refused = provider.publish().unwrap_err().to_string();
         assert!(refused.contains(reason), "{refused}");
     }
+
     counsel.own_files.settings += settings;
     let refused = counsel.publish().unwrap_err().to_string();
     assert!(refused.contains("counsel has no vault"), "{refused}");
@@ -323,16 +331,19 @@ fn shared_keys_travel_sealed_and_only_to_those_who_need_them() {
     let path = "keys/pseudonym-FR.key";
     let key = unpacked_file(&ours, "edge-1", path).unwrap();
     assert_eq!(unpacked_file(&theirs, "legal-2", path).as_ref(), Some(&key));
+
     let record = unpacked_file(&ours, "edge-1", "keys/record.key").unwrap();
     assert_eq!(unpacked_file(&ours, "workflow-1", "keys/record.key"), None);
     for id in ["vault-1", "olga", "answers", "workflow-1-person"] {
         assert_eq!(unpacked_file(&ours, id, path), None, "{id}");
     }
+
     let signed = ours.sign(&provider.organisation.keys().signing).unwrap();
     let state = toml::to_string(provider.organisation.state()).unwrap();
     for text in [signed, state, provider.publish_roster()] {
         assert!(!text.contains(key.trim()) && !text.contains(record.trim()));
     }
+
     let member = ours.own.member(&name("edge-1")).unwrap();
     assert!(ours.unpack(member, Some(&encryption_key("thief"))).is_err());
 }
@@ -355,9 +366,11 @@ fn a_forged_card_is_refused() {
         ..genuine.clone()
     };
     assert!(!impostor.code().matches(&genuine.code().to_string()));
+
     for length in (0..text.len() - 1).step_by(37) {
         assert!(Card::verify(&text[..length]).is_err(), "{length}");
     }
+
     let hostile = Card {
         address: Some("a\u{1b}[2J:1".to_owned()),
         ..card(Kind::Edge, "edge-1")
@@ -382,6 +395,7 @@ fn a_changed_roster_is_refused() {
         fresh.examine(&attacker.publish_roster()).unwrap().digest,
         fresh.examine(&roster).unwrap().digest
     );
+
     let forged = attacker.forge_roster(|roster| roster.version = 99);
     assert_eq!(
         provider.organisation.examine(&forged).unwrap_err(),
@@ -398,6 +412,7 @@ fn a_roster_that_is_played_back_is_refused() {
         provider.accept(&with_gus).changes,
         ["+ reviewer gus for legal-1"]
     );
+
     counsel.remove("gus", Departure::RemovedForCause);
     let earlier_roster = counsel.publish_roster();
     assert_eq!(
@@ -424,11 +439,13 @@ fn a_roster_cannot_claim_the_other_organisations_roles_or_names() {
     let (provider, mut counsel) = set_up_both_organisations();
     counsel.admit(vec![reviewer_card("gus", "legal-1")]);
     counsel.remove("gus", Departure::Retired);
+
     let own_roster = provider.organisation.roster();
     let copied = |id: &str| own_roster.member(&name(id)).unwrap().clone();
     let rename = |roster: &mut Roster, to: &str| roster.members[1].card.name = name(to);
     let mut olgas_key = counsel.organisation.roster().members.clone();
     olgas_key[1].card.identity = copied("olga").card.identity;
+
     for (roster, reason) in [
         (
             counsel.forge_roster(|roster| {
@@ -484,6 +501,7 @@ fn a_roster_cannot_claim_the_other_organisations_roles_or_names() {
         let refused = provider.refusal_message(&roster);
         assert!(refused.contains(reason), "{refused}");
     }
+
     let rekeyed = provider.forge_roster(|roster| {
         roster
             .pseudonym_keys
@@ -504,6 +522,7 @@ fn counsel_sees_what_a_policy_changes_and_refuses_an_older_version() {
                 .replace("max_subjects = 5", &format!("max_subjects = {subjects}"));
         })
     };
+
     assert_eq!(
         counsel.accept(&with_policy(0, 5, 50)).details,
         [
@@ -511,6 +530,7 @@ fn counsel_sees_what_a_policy_changes_and_refuses_an_older_version() {
             r#"In the policy of FR, version was "1" and is now "5"."#
         ]
     );
+
     let refused = counsel.refusal_message(&with_policy(1, 5, 60));
     assert!(refused.contains("accepted version 5"), "{refused}");
 
@@ -525,6 +545,7 @@ fn counsel_sees_what_a_policy_changes_and_refuses_an_older_version() {
         })
     };
     counsel.accept(&serving(1, "BE"));
+
     let refused = counsel.refusal_message(&serving(2, "FR"));
     assert!(refused.contains("accepted version 5"), "{refused}");
 }
@@ -572,15 +593,18 @@ fn dropping_the_list_or_changing_the_order_needs_an_acceptance() {
 fn a_roster_cannot_hide_a_list_or_an_authority_from_its_checks() {
     let (mut provider, counsel) = set_up_both_organisations();
     let ours = provider.publish_bundle().own;
+
     // The checks would see only the second block, and services would read only the first.
     let hide = |hidden: &str, shown: &str, label: &str| {
         let hidden = hidden.replace('\n', "\r");
         format!("#\r{hidden}\n{}", shown.replace(label, "OTHER"))
     };
+
     let theirs = counsel.organisation.roster();
     let own_list = theirs.revocations.as_deref().unwrap();
     let list = hide(ours.revocations.as_deref().unwrap(), own_list, "X509 CRL");
     let authority = hide(&ours.authority, &theirs.authority, "CERTIFICATE");
+
     let padded = "#\n".repeat(1 << 19) + own_list;
     for (roster, reason) in [
         (
@@ -599,6 +623,7 @@ fn a_roster_cannot_hide_a_list_or_an_authority_from_its_checks() {
         let refused = provider.refusal_message(&roster);
         assert!(refused.contains(reason), "{refused}");
     }
+
     let commented = format!("# Our list\n{own_list}").replace('\n', "\r\n");
     let roster = counsel.forge_roster(|roster| roster.revocations = Some(commented));
     assert!(provider.organisation.examine(&roster).is_ok());
@@ -611,6 +636,7 @@ fn removal_revokes_every_certificate_and_keeps_old_records_readable() {
         reviewer_card("gus", "workflow-1"),
         card(Kind::Edge, "edge-2"),
     ]);
+
     let first = provider.publish_bundle().certificates[&name("gus")].clone();
     let later = now().plus(Duration::from_secs(200 * 86_400));
     let TestOrganisation {
@@ -623,6 +649,7 @@ fn removal_revokes_every_certificate_and_keeps_old_records_readable() {
         .unwrap()
         .bundle
         .unwrap();
+
     let second = renewed.certificates[&name("gus")].clone();
     assert_ne!(first, second);
 
@@ -639,6 +666,7 @@ fn removal_revokes_every_certificate_and_keeps_old_records_readable() {
                 .any(|revoked| *revoked.serial() == serial)
         );
     }
+
     assert!(unpack(&bundle, "gus").is_err());
     let trusts_edge = |bundle: &Bundle| {
         let trust = TrustFile::parse(&bundle.trust).unwrap();
@@ -647,6 +675,7 @@ fn removal_revokes_every_certificate_and_keeps_old_records_readable() {
         france.edge(&name("edge-1")).is_some()
     };
     assert!(trusts_edge(&bundle));
+
     provider.remove("edge-1", Departure::Stolen);
     assert!(!trusts_edge(&provider.publish_bundle()));
 }
@@ -659,14 +688,17 @@ fn a_successor_takes_the_slot_and_a_committee_is_never_left_short() {
         counsel.publish(),
         Err(CeremonyError::Incomplete { .. })
     ));
+
     counsel.admit(vec![
         card(Kind::Approver, "legal-5"),
         reviewer_card("nora", "legal-5"),
     ]);
+
     let changes = provider.accept(&counsel.publish_roster()).changes;
     assert!(
         changes.contains(&"+ former approver legal-2 (stolen), with legal-2-person".to_owned())
     );
+
     let trust = TrustFile::parse(&provider.publish_bundle().trust).unwrap();
     let france = trust.jurisdictions().next().unwrap();
     let second = &france.roster().legal_review.members[1];
@@ -686,6 +718,7 @@ fn a_new_jurisdiction_takes_one_acceptance_and_a_backend_takes_none() {
             .changes
             .is_empty()
     );
+
     let before = unpacked_file(
         &counsel.publish_bundle(),
         "legal-1",
@@ -693,11 +726,13 @@ fn a_new_jurisdiction_takes_one_acceptance_and_a_backend_takes_none() {
     );
     provider.serve("BE");
     assert_eq!(counsel.accept(&provider.publish_roster()).changes.len(), 1);
+
     let bundle = counsel.publish_bundle();
     assert_eq!(
         unpacked_file(&bundle, "legal-1", "keys/pseudonym-FR.key"),
         before
     );
+
     let belgian = unpacked_file(&bundle, "legal-1", "keys/pseudonym-BE.key");
     assert!(belgian.is_some() && belgian != before);
 }
@@ -726,6 +761,7 @@ fn an_own_issuer_gets_no_certificates_and_no_key_is_published() {
         let role = Role::LegalReview;
         Organisation::create(name("counsel"), role, domain, Some(issuer), now(), &mut rng)
     };
+
     let with_key = issuer.certificate().to_owned() + &issuer.private_key();
     assert!(create(with_key).is_err());
 
@@ -737,16 +773,19 @@ fn an_own_issuer_gets_no_certificates_and_no_key_is_published() {
         .iter()
         .map(|member| member.card.clone())
         .collect();
+
     counsel.organisation = create(issuer.certificate().to_owned()).unwrap();
     counsel.admit(cards);
     let mut provider = TestOrganisation::provider();
     provider.accept(&counsel.publish_roster());
     counsel.accept(&provider.publish_roster());
+
     let bundle = counsel.publish_bundle();
     assert_eq!(
         unpacked_file(&bundle, "legal-1", "tls/certificate.pem"),
         None
     );
+
     let trusted_authority = unpacked_file(
         &provider.publish_bundle(),
         "vault-1",

@@ -66,12 +66,14 @@ pub(crate) fn trust_file(
     let mut settings = own_files.parsed_settings()?;
     settings.remove(PUBLISHING_KEY);
     settings.retain(|key, _| key != BACKUP_KEY && !SERVICE_KEYS.contains(&key.as_str()));
+
     let mut tables = Vec::new();
     for served in &rosters.provider.jurisdictions {
         let mut table = jurisdiction_section(rosters, served)?;
         if own_files.register.is_some() {
             table["register"] = json!("register.toml");
         }
+
         let general = settings.iter().filter(|(key, _)| !is_jurisdiction(key));
         let special = settings
             .get(served.code.as_str())
@@ -85,6 +87,7 @@ pub(crate) fn trust_file(
                 table["policies"] = policy_entries(rosters, served, value.as_bool() == Some(true))?;
                 continue;
             }
+
             require!(
                 OWN_KEYS.contains(&key.as_str()),
                 "settings: unknown key `{key}`; expected a jurisdiction or one of {}, {FOREIGN_POLICIES}; or, outside \
@@ -94,8 +97,10 @@ pub(crate) fn trust_file(
             );
             table[key] = value.clone();
         }
+
         tables.push(table);
     }
+
     toml::to_string(&json!({"jurisdictions": tables})).map_err(invalid_input_error)
 }
 
@@ -111,8 +116,10 @@ pub(crate) fn is_made_from(text: &str, rosters: Rosters<'_>) -> Result<bool, Cer
         {
             section.retain(|key, _| key != "register" && !OWN_KEYS.contains(&key.as_str()));
         }
+
         file
     };
+
     let expected = parse(&trust_file(rosters, &OwnFiles::default())?)?;
     let mut given = parse(text)?;
     for (index, served) in rosters.provider.jurisdictions.iter().enumerate() {
@@ -122,6 +129,7 @@ pub(crate) fn is_made_from(text: &str, rosters: Rosters<'_>) -> Result<bool, Cer
             *policies = policy_entries(rosters, served, false)?;
         }
     }
+
     Ok(without_settings(given) == without_settings(expected))
 }
 
@@ -136,6 +144,7 @@ impl Bundle {
         let rosters = self.rosters();
         let trust = parse(&self.trust)?;
         let sections = trust["jurisdictions"].as_array().into_iter().flatten();
+
         let mut tables = Vec::new();
         for (served, section) in rosters.provider.jurisdictions.iter().zip(sections) {
             let generated = jurisdiction_section(rosters, served)?;
@@ -147,9 +156,12 @@ impl Bundle {
             if section.get("policies") != generated.get("policies") {
                 table.insert(FOREIGN_POLICIES.to_owned(), json!(true));
             }
+
             tables.push((served.code.to_string(), table));
         }
+
         let mut settings = Map::new();
+
         // Limits that all jurisdictions share must also hold for a jurisdiction that is added later.
         for key in ["budget", "second_look", "unfreeze_signers", "cosignatures"] {
             if tables
@@ -163,6 +175,7 @@ impl Bundle {
                 );
             }
         }
+
         tables.retain(|(_, table)| !table.is_empty());
         settings.extend(tables.into_iter().map(|(code, table)| (code, table.into())));
         if let Value::Object(tables) = json!(self.services) {
@@ -172,6 +185,7 @@ impl Bundle {
             let table = json!({LIMIT_KEY: format_limit(seconds)});
             settings.insert(PUBLISHING_KEY.to_owned(), table);
         }
+
         let mut settings = Value::Object(settings);
         for (region, text) in &self.backups {
             let mut table = parse(text)?[BACKUP_KEY]
@@ -181,6 +195,7 @@ impl Bundle {
             table.remove("region");
             settings[BACKUP_KEY][region.as_str()] = table.into();
         }
+
         Ok(OwnFiles {
             settings: toml::to_string(&settings).map_err(invalid_input_error)?,
             register: self.register.clone(),
@@ -209,12 +224,14 @@ fn jurisdiction_section(
     let policy = served.parsed_policy()?;
     let name_and_key =
         |member: &Member| json!({"name": member.card.name, "key": member.card.identity});
+
     let is_placed = |vault: &&Member| {
         served
             .regions
             .iter()
             .any(|region| vault.card.region.as_ref() == Some(region))
     };
+
     let retired = provider.retired_edges().map(|edge| {
         let mut entry = json!({"name": edge.name, "key": edge.identity, "retired": true});
         if let Some(since) = edge.stolen_since {
@@ -282,6 +299,7 @@ fn jurisdiction_section(
                 .collect(),
         ),
     ];
+
     let mut table = json!({
         "jurisdiction": jurisdiction,
         "origin": format!("{}/{jurisdiction}", provider.trust_domain),
@@ -291,6 +309,7 @@ fn jurisdiction_section(
     for (key, list) in lists.into_iter().filter(|(_, list)| !list.is_empty()) {
         table[key] = Value::Array(list);
     }
+
     // The reasons for objections are sealed to the first desk, whose console the rights panel uses.
     if let Some(key) = provider
         .all(Kind::Desk)
@@ -298,9 +317,11 @@ fn jurisdiction_section(
     {
         table["panel_key"] = json!(hex::encode(key.0.as_bytes()));
     }
+
     if let Some(search) = policy.search() {
         table["search"] = json!(search.kinds);
     }
+
     Ok(table)
 }
 
@@ -335,6 +356,7 @@ fn committee_section(roster: &Roster) -> Value {
                 .approver_reviewers(approver)
                 .flat_map(|member| person_entries(roster, member))
                 .collect();
+
             json!({
                 "slot": approver.slot,
                 "name": approver.card.name,
@@ -411,6 +433,7 @@ pub(crate) fn recipient_entry(member: &Member, policy: &Policy) -> Option<Value>
             .filter(|authority| admits_others || reachable.contains(*authority))
             .collect()
     };
+
     let key = hex::encode(card.encryption.as_ref()?.0.as_bytes());
     let mut entry = json!({
         "name": card.name,
@@ -419,9 +442,11 @@ pub(crate) fn recipient_entry(member: &Member, policy: &Policy) -> Option<Value>
         "authorities": authorities,
         "searches": card.searches && policy.search().is_some(),
     });
+
     // Earlier releases refuse the key, so it is written only where it is needed.
     if admits_others && card.authorities.is_empty() {
         entry["any_authority"] = json!(true);
     }
+
     Some(entry)
 }

@@ -216,6 +216,7 @@ fn with_groups(command: Command, groups: &[(&str, &[&str])]) -> Command {
             format!(" {title}\n{rows}")
         })
         .collect();
+
     let template = format!(
         "{{about-with-newline}}\n{{usage-heading}} {{usage}}\n\n{header}Commands:{header:#}\n{}\n\
          Add --help to a command to see its options.\n\n\
@@ -257,6 +258,7 @@ mod tests {
             .filter(|verb| !verb.is_hide_set())
             .map(|verb| verb.get_name().to_owned())
             .collect();
+
         let help = command.render_help().to_string();
         let (_, list) = help.split_once("\nCommands:\n").expect("the heading");
         let mut listed: Vec<&str> = list
@@ -265,6 +267,7 @@ mod tests {
             .filter_map(|line| line.strip_prefix("  ")?.split(' ').next())
             .collect();
         assert_eq!(listed[0], first);
+
         listed.sort_unstable();
         visible.sort_unstable();
         assert_eq!(listed, visible, "every command needs a group");

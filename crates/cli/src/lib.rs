@@ -41,6 +41,7 @@ where
             Arguments::from_arg_matches_mut(&mut matches)
                 .map_err(|error| error.format(&mut command))
         });
+
     let arguments = match parsed {
         Ok(arguments) => arguments,
         Err(error) => {
@@ -48,6 +49,7 @@ where
             return ExitCode::from(if fine { 0 } else { FailureKind::Usage as u8 });
         }
     };
+
     match commands::run(&arguments).and_then(|()| output::check_printed()) {
         Ok(()) => ExitCode::SUCCESS,
         Err(failure) => {

@@ -61,6 +61,7 @@ fn measure(body: &[u8], rules: &Rules) -> (Vec<f64>, usize) {
         taken = std::hint::black_box(records).len();
         took.push(begun.elapsed());
     }
+
     took.sort();
     let milliseconds = |time: Duration| time.as_secs_f64() * 1000.0;
     (took.into_iter().map(milliseconds).collect(), taken)
@@ -73,6 +74,7 @@ fn main() {
         unknown: Some(code("FR")),
         ..Rules::default()
     };
+
     let bodies = [
         ("ip", body(ip)),
         (
@@ -106,6 +108,7 @@ fn main() {
             }),
         ),
     ];
+
     for (what, body) in &bodies {
         let (took, taken) = measure(body, &rules);
         let first = took[0];

@@ -64,12 +64,14 @@ async fn measure(callers: usize, records: usize) -> f64 {
         session_lifetime: Duration::from_secs(600),
         high_water: Arc::new(MemoryHighWater::default()),
     });
+
     let cluster = cluster(&[&vault], "edge", Duration::from_secs(10));
     let sealing = Arc::new(Sealing::start(cluster, home(), identity, 1));
     sealing
         .put(vec![record()], 1)
         .await
         .expect("a first session");
+
     let begun = Instant::now();
     let mut running = tokio::task::JoinSet::new();
     for _ in 0..callers {
@@ -83,6 +85,7 @@ async fn measure(callers: usize, records: usize) -> f64 {
             stored
         });
     }
+
     let stored: usize = running.join_all().await.into_iter().sum();
     stored as f64 / begun.elapsed().as_secs_f64()
 }

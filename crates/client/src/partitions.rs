@@ -94,6 +94,7 @@ async fn first_layout(cluster: &Cluster, jurisdiction: Jurisdiction) -> Option<L
                     groups,
                 )));
             }
+
             Some(select_ok(reads).await.ok()?.0)
         }
     }
@@ -114,6 +115,7 @@ async fn follow_layout(
         } else {
             first_layout(&cluster, jurisdiction).await
         };
+
         if let Some((history, shared)) = found.zip(shared.upgrade()) {
             // The lock keeps readers from seeing lanes together with an older layout.
             shared.known.send_modify(|known| {
@@ -125,10 +127,12 @@ async fn follow_layout(
                         })
                     });
                 }
+
                 *known = (history, asked_at);
             });
             has_started = true;
         }
+
         tokio::time::sleep(if asked_at.is_some() {
             LAYOUT_INTERVAL
         } else {
@@ -160,6 +164,7 @@ impl CustodySealing {
             jurisdiction,
             start_lanes,
         ));
+
         Self {
             jurisdiction,
             shared,

@@ -104,6 +104,7 @@ pub fn run(verb: &AuthorityVerb, global: &GlobalOptions) -> Result<(), Failure> 
                 let page = register::read_register_page(&caller.cluster, *jurisdiction, None)
                     .await
                     .or_fail(UNREAD)?;
+
                 // Recompute the id of the proposed change of policy or register from the content
                 // that is displayed, so that the user cannot be made to confirm a different change.
                 let is_asked =
@@ -118,6 +119,7 @@ pub fn run(verb: &AuthorityVerb, global: &GlobalOptions) -> Result<(), Failure> 
                 {
                     note_fields(&entry_fields(&entry));
                 }
+
                 let consequences = format!(
                     "{} (proposed by {})",
                     describe_change(waits),
@@ -126,6 +128,7 @@ pub fn run(verb: &AuthorityVerb, global: &GlobalOptions) -> Result<(), Failure> 
                 if confirm_or_fail(*confirm, &consequences, caller.output)? {
                     confirm_change(caller, *jurisdiction, *change).await?;
                 }
+
                 Ok(())
             }
             AuthorityVerb::Suspend {
@@ -207,16 +210,19 @@ async fn propose_entry(caller: &Caller, options: &ProposeAuthority) -> Result<()
             "give the name of an authority in that file with --name",
         )
     })?;
+
     let at = match &options.called_back_at {
         Some(text) => instant("called-back-at", text)?,
         None => bailiwick_client::now(),
     };
+
     let called_back = options
         .called_back
         .clone()
         .map(|finding| (caller.profile.name.clone(), at, finding));
     let page = read(&caller.cluster, options.code, &entry.name).await?;
     let before = find(&page, &entry.name).ok().map(|(_, before)| before);
+
     let consequences = format!(
         "a day after another person confirms it, {} {} may order {}, with {} keys, {} seals and {} officers",
         entry.kind.as_str(),
@@ -229,6 +235,7 @@ async fn propose_entry(caller: &Caller, options: &ProposeAuthority) -> Result<()
     if !confirm_or_fail(options.confirm, &consequences, caller.output)? {
         return Ok(());
     }
+
     propose(
         caller,
         options.code,
@@ -247,6 +254,7 @@ async fn suspend(
     let page = read(&caller.cluster, jurisdiction, name).await?;
     let (_, mut entry) = find(&page, name)?;
     let before = entry.clone();
+
     let who = match officer {
         None => {
             entry.status = AuthorityStatus::Suspended;
@@ -262,10 +270,12 @@ async fn suspend(
             format!("officer {officer} of {name}")
         }
     };
+
     let consequences = format!("once another person confirms it, {who} can no longer issue orders");
     if !confirm_or_fail(confirm, &consequences, caller.output)? {
         return Ok(());
     }
+
     propose(caller, jurisdiction, change(&entry, Some(&before), None)).await
 }
 
@@ -321,14 +331,17 @@ fn list(page: &RegisterPage, output: Output) {
             });
         }
     }
+
     for waits in &page.changes {
         let Change::Authority(statement) = &waits.change else {
             continue;
         };
+
         let state = match &waits.confirmed_by {
             None => format!("proposed by {}", waits.proposed_by),
             Some(by) => format!("confirmed by {by}"),
         };
+
         lines.push(Line {
             authority: statement.name.to_string(),
             state,
@@ -338,6 +351,7 @@ fn list(page: &RegisterPage, output: Output) {
             change: Some(waits.id),
         });
     }
+
     output.list(
         &lines,
         &[
@@ -360,6 +374,7 @@ fn entry_fields(entry: &AuthorityEntry) -> Vec<(&'static str, String)> {
             officer.valid_until
         )
     });
+
     vec![
         ("authority", entry.name.to_string()),
         ("forum", entry.forum.to_string()),

@@ -71,6 +71,7 @@ pub fn run(options: &BootstrapOptions, global: &GlobalOptions) -> Result<(), Fai
     if options.watch {
         return watch(&joined, options, global);
     }
+
     global.with_caller(async |caller| {
         let bundle = joined.accepted()?;
         Box::pin(apply_bundle(
@@ -97,6 +98,7 @@ fn watch(
     loop {
         subscription.fetch_if_due(joined, &global.profile_path()?);
         let mut outcome = joined.refresh().map(drop).map_err(Failure::from);
+
         // Another command with the same profile may have installed the bundle.
         let stamp = std::fs::metadata(joined.accepted_path())
             .and_then(|file| file.modified())
@@ -115,6 +117,7 @@ fn watch(
                     .await
                 })
             });
+
             if enrolled.len() > before {
                 let text: String = enrolled
                     .iter()
@@ -122,13 +125,16 @@ fn watch(
                     .collect();
                 files::replace(&path, text.as_bytes()).for_file(&path)?;
             }
+
             applied = stamp.filter(|_| run.is_ok());
             outcome = outcome.and(run);
         }
+
         if let Err(failure) = outcome {
             print_failure(&failure);
             std::thread::sleep(RETRY_PAUSE);
         }
+
         std::thread::sleep(POLL_INTERVAL);
     }
 }
@@ -170,9 +176,11 @@ async fn apply_bundle(
             ));
         }
     }
+
     for served in &provider.jurisdictions {
         set_up_jurisdiction(caller, provider, served, enrolled).await?;
     }
+
     let wait = Duration::from_secs(options.wait_seconds);
     wait_for_approvers(caller, wait).await?;
     let rotation = RotateOptions {
@@ -183,9 +191,11 @@ async fn apply_bundle(
         dry_run: false,
     };
     Box::pin(rotate(caller, &rotation)).await?;
+
     for served in &provider.jurisdictions {
         wait_for_root(cluster, served.code, wait).await?;
     }
+
     output.say(&format!(
         "bundle version {} is in force, and commands must be signed",
         bundle.version()
@@ -227,6 +237,7 @@ pub async fn create(
     if described.group(ShardId::home(jurisdiction)).is_some() {
         return Ok(false);
     }
+
     let policy = served.parsed_policy().map_err(refusal(&what))?.digest();
     let regions = served.regions.clone();
     operator
@@ -239,6 +250,7 @@ pub async fn create(
         )
         .await
         .or_fail(&what)?;
+
     Ok(true)
 }
 
@@ -255,7 +267,9 @@ async fn set_up_jurisdiction(
     if create(&caller.cluster, &operator, served).await? {
         say(format!("created in {}", listed(&served.regions, "")));
     }
+
     let what = format!("could not set the policy of {jurisdiction}");
+
     // Once there are keys, a new policy takes two people and `bailiwick policy propose`.
     if operator
         .certificates(jurisdiction)
@@ -270,6 +284,7 @@ async fn set_up_jurisdiction(
             .await
             .or_fail(&what)?;
     }
+
     // Revoke first, so that a replacement finds its seat on the rights panel free.
     for departed in &provider.departed {
         let name = &departed.name;
@@ -283,11 +298,13 @@ async fn set_up_jurisdiction(
             say(format!("revoked {name}"));
         }
     }
+
     let home = ShardId::home(jurisdiction);
     let revoked = match caller.cluster.send(home, calls::READ_REVOKED, &home).await {
         Err(SendError::TooOld(_)) => Vec::new(),
         reply => reply.or_fail(format!("could not read the revocations of {jurisdiction}"))?,
     };
+
     let mut names = BTreeSet::new();
     for member in &provider.members {
         let name = &member.card.name;
@@ -298,6 +315,7 @@ async fn set_up_jurisdiction(
             .filter(|departed| departed.name == *name)
             .map(|departed| departed.identity)
             .collect();
+
         let is_revoked = |who: &Enrolment| {
             let was_enrolled =
                 |card: &IdentityKey| enrolled.contains(&mark(jurisdiction, who, card));
@@ -305,12 +323,14 @@ async fn set_up_jurisdiction(
                 !was_enrolled(&member.card.identity) && namesakes.iter().any(was_enrolled);
             !is_new_card && is_among(&revoked, who, !namesakes.is_empty())
         };
+
         if own.first().is_some_and(is_revoked) {
             note(&format!(
                 "{jurisdiction}: skipped {name}, which was revoked; `bailiwick operator enrol` undoes that"
             ));
             continue;
         }
+
         for who in own {
             let mark = mark(jurisdiction, &who, &member.card.identity);
             if !enrolled.contains(&mark) {
@@ -321,9 +341,11 @@ async fn set_up_jurisdiction(
             }
         }
     }
+
     if !names.is_empty() {
         say(format!("enrolled {}", listed(names, "")));
     }
+
     Ok(())
 }
 
@@ -424,6 +446,7 @@ async fn wait_for_approvers(caller: &Caller, wait: Duration) -> Result<(), Failu
         if behind.is_empty() {
             return Ok(());
         }
+
         if Instant::now() >= until {
             return Err(Failure::refused(
                 "no new keys were requested",
@@ -431,6 +454,7 @@ async fn wait_for_approvers(caller: &Caller, wait: Duration) -> Result<(), Failu
                 "have both organisations accept the newest rosters and hand out their bundles",
             ));
         }
+
         sleep(5 * ASK_INTERVAL).await;
     }
 }
@@ -456,6 +480,7 @@ pub async fn wait_for_root(
         if versions.nodes.iter().any(|(_, newest)| is_old(newest)) {
             return Ok(());
         }
+
         let status = read_root(cluster, ShardId::home(jurisdiction))
             .await
             .or_fail(&what)?;
@@ -466,6 +491,7 @@ pub async fn wait_for_root(
             let why = "too few approvers have sent their rosters";
             return Err(Failure::refused(what, why, "read the approvers' logs"));
         }
+
         sleep(ASK_INTERVAL).await;
     }
 }

@@ -78,6 +78,7 @@ pub fn edge(profile: &Profile) -> Result<EdgeClient, Failure> {
             "correct `edge` in the profile",
         )
     })?;
+
     Ok(EdgeClient::new(
         address.to_owned(),
         identity(profile)?,

@@ -105,12 +105,14 @@ pub(crate) fn save(disputes: &[Dispute], folder: &Path) {
             first.slot,
             second.slot
         ));
+
         // The evidence file may already exist if the request's records were opened before.
         let saved = if path.exists() {
             Ok(())
         } else {
             write(&path, dispute)
         };
+
         match saved {
             Ok(()) => output::note(&format!(
                 "saved the evidence for `bailiwick dispute reveal` in {}; keep it as secret as the \
@@ -139,11 +141,13 @@ fn reveal(options: &RevealOptions, output: Output) -> Result<(), Failure> {
             tls,
             deadline: DEADLINE,
         });
+
         read_disputed_header(&cluster, &dispute).await.or_refused(
             "could not read the disputed session",
             "check the vaults with `bailiwick status`, and that the request has not been deleted",
         )
     })?;
+
     let revelation = keeping_owner(&config.data, || {
         reveal_disputed_key(&config, &dispute, header, &auditor.key).or_refused(
             "no key was revealed",
@@ -157,6 +161,7 @@ fn reveal(options: &RevealOptions, output: Output) -> Result<(), Failure> {
         ("fingerprint", auditor.key.recipient_hash().to_string()),
         ("file", options.out.display().to_string()),
     ]);
+
     Ok(())
 }
 
@@ -174,6 +179,7 @@ fn judge(options: &JudgeOptions, output: Output) -> Result<(), Failure> {
             "give a trust file that lists it",
         )
     })?;
+
     let findings = revelation
         .judge(trust, &DecapsulationKey::from_bytes(&secret))
         .or_refused(
@@ -187,6 +193,7 @@ fn judge(options: &JudgeOptions, output: Output) -> Result<(), Failure> {
             .map(|(seat, _)| format!("{} {}", seat.role, seat.slot))
             .collect()
     };
+
     let (_, is_framed) = findings[0];
     let verdict = Verdict {
         request: dispute.selection.request.to_string(),
@@ -203,14 +210,17 @@ fn judge(options: &JudgeOptions, output: Output) -> Result<(), Failure> {
             verdict.lied.join(", "),
             output::listed(&verdict.cleared, "neither")
         );
+
         if let Some(edge) = &verdict.suspected_edge {
             text.push_str(&format!(
                 "\nThe contradicted member was right. Unless another dispute shows that it lied, \
                  edge {edge} sealed the record under a key that it had not committed to."
             ));
         }
+
         text
     });
+
     Ok(())
 }
 

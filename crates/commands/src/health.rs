@@ -37,6 +37,7 @@ pub(crate) async fn observe_all(
         .filter(|needs| only.is_none_or(|only| only == needs.jurisdiction))
         .map(|needs| observe(cluster, needs.jurisdiction));
     let mut observations: Vec<Observation> = join_all(asked).await.into_iter().flatten().collect();
+
     // This command has just asked every vault, and has its own line for one that did not answer.
     let now = bailiwick_client::now();
     let has_long_run = |name: &Name| {
@@ -50,6 +51,7 @@ pub(crate) async fn observe_all(
         });
         observation.vaults = vaults;
     }
+
     observations
 }
 

@@ -203,21 +203,25 @@ async fn place(caller: &Caller, options: &PlaceHold) -> Result<(), Failure> {
         custody::check_is_account(&caller.profile, &caller.cluster, &options.subject, asked)
             .await?;
     }
+
     let mut custodies = custodies(&caller.profile, &caller.cluster, &named, asked, true).await?;
     if let (HoldOrigin::Authority(ticket), Some(holdings)) = (&origin, &custodies.holdings)
         && let Some(lead) = lead(caller, ticket).await?
     {
         custodies.codes = [holdings.found(), vec![lead]].concat();
     }
+
     let mut looked = custodies
         .holdings
         .as_ref()
         .map(custody::fields)
         .unwrap_or_default();
+
     let places = match &custodies.holdings {
         Some(holdings) => holdings.looked.keys().copied().collect(),
         None => custodies.codes.clone(),
     };
+
     let inquiry = Inquiry::of_lookup(&first.scope);
     looked.extend(custody::loss_field(&caller.cluster, &inquiry, places).await);
     let mut orders = Vec::new();
@@ -226,6 +230,7 @@ async fn place(caller: &Caller, options: &PlaceHold) -> Result<(), Failure> {
     {
         orders.extend(confirm_hold_order(caller, options, jurisdiction, &origin)?);
     }
+
     let wanted = orders.len();
     let mut missed = Vec::new();
     for order in orders {
@@ -246,6 +251,7 @@ async fn place(caller: &Caller, options: &PlaceHold) -> Result<(), Failure> {
             Err(failure) => missed.push((jurisdiction, failure)),
         }
     }
+
     holds::placed(wanted, missed)
 }
 
@@ -341,6 +347,7 @@ async fn sign(
         HoldAction::Release => "records that are due are deleted from then on, for good".to_owned(),
         HoldAction::Refuse => "it never preserves anything".to_owned(),
     };
+
     let question = format!(
         "{} signs: {} hold {} ({}; basis: {}). Once it is signed by {}, {consequences}",
         section.person,
@@ -353,6 +360,7 @@ async fn sign(
     if !confirm_or_fail(options.confirm, &question, caller.output)? {
         return Ok(());
     }
+
     let decision = HoldDecision::sign(statement, section.role, section.slot, &key);
     let jurisdiction = view.order.jurisdiction;
     let view = holds::decide(&caller.cluster, jurisdiction, decision).await?;
@@ -410,6 +418,7 @@ fn fields(view: &HoldView) -> Vec<(&'static str, String)> {
     if let Some(request) = view.request {
         fields.push(("request", request.to_string()));
     }
+
     fields
 }
 

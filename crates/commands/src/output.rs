@@ -64,6 +64,7 @@ impl Output {
             print_json(&object(fields));
             return;
         }
+
         let width = fields
             .iter()
             .map(|(name, _)| name.len())

@@ -69,6 +69,7 @@ pub fn run(verb: &PanelVerb, global: &GlobalOptions) -> Result<(), Failure> {
                 return Box::pin(show_objections(caller, request, *jurisdiction, key)).await;
             }
         };
+
         let (seat, key) = caller.profile.panel()?;
         let view = read_named(caller, &options.request, options.jurisdiction).await?;
         if view.state != RequestState::Escalated {
@@ -78,6 +79,7 @@ pub fn run(verb: &PanelVerb, global: &GlobalOptions) -> Result<(), Failure> {
                 "the panel decides only on escalated requests",
             ));
         }
+
         let trust = caller.profile.trust_of(view.request.jurisdiction).ok();
         note_fields(&details(&view, trust.as_ref()));
         let deed = match decision {
@@ -86,11 +88,13 @@ pub fn run(verb: &PanelVerb, global: &GlobalOptions) -> Result<(), Failure> {
                 format!("refuse the request as {}, which is final", code.as_str())
             }
         };
+
         let question = format!(
             "{} signs for seat {seat} of the rights panel: {deed}.",
             caller.profile.name
         );
         ensure_signed(options.yes, &question)?;
+
         let kept = KeptAnswers::of(global.profile.as_deref(), view.id);
         let file = options.checklist.as_deref();
         let checklist = kept.salt(&answers(file, options.yes, decision, &kept)?);
@@ -100,6 +104,7 @@ pub fn run(verb: &PanelVerb, global: &GlobalOptions) -> Result<(), Failure> {
             .map_err(|error| review_failure(&error))?;
         kept.delete();
         show(&after, caller.output);
+
         Ok(())
     })
 }
@@ -121,6 +126,7 @@ async fn show_objections(
         caller.output.document(&list, String::new);
         return Ok(());
     }
+
     let mut fields = vec![("objections", list.objections.len().to_string())];
     for objection in &list.objections {
         fields.push((
@@ -130,10 +136,12 @@ async fn show_objections(
                 objection.code, objection.role, objection.slot
             ),
         ));
+
         let missing = "no reason was sent, or it is sealed to another key";
         let answers = objection.answers.as_deref().unwrap_or(missing);
         fields.extend(answers.lines().map(|line| ("signed", line.to_owned())));
     }
+
     fields.extend(list.order.map(|order| ("order", order)));
     caller.output.fields(&fields);
     Ok(())

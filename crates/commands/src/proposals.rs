@@ -38,6 +38,7 @@ pub fn propose(
                 "another person confirms it; until then nothing changes".to_owned(),
             ),
         ]);
+
         Ok(())
     })
 }

@@ -47,6 +47,7 @@ impl Subscription {
         if self.due.is_some_and(|due| Instant::now() < due) {
             return;
         }
+
         let stamp = std::fs::metadata(member.accepted_path())
             .and_then(|it| it.modified())
             .ok();
@@ -60,6 +61,7 @@ impl Subscription {
                 ))
             });
         }
+
         let mut pause = FETCH_PERIOD;
         if let Some((_, accepted, profile)) = &self.loaded
             && let Err(reason) = fetch(member, accepted, profile)
@@ -67,6 +69,7 @@ impl Subscription {
             note(&format!("warning: {reason}"));
             pause = RETRY_PAUSE;
         }
+
         self.due = Some(Instant::now() + pause);
     }
 }
@@ -77,16 +80,19 @@ fn fetch(member: &MemberFolder, accepted: &Bundle, profile: &Profile) -> Result<
     if !is_subscribed(member, accepted) {
         return Ok(false);
     }
+
     // The command itself reports TLS files that are invalid.
     let Ok(tls) = connect::identity(profile) else {
         return Ok(false);
     };
+
     let runtime = tokio::runtime::Builder::new_current_thread()
         .enable_all()
         .build()
         .map_err(|error| format!("cannot start the runtime: {error}"))?;
     let outcome = runtime.block_on(async {
         let mut fetcher = Fetcher::new(member.clone(), tls);
+
         // `org publish` reaches a majority, so a vault that is down need not delay every command.
         let majority = vault_addresses(accepted).len() / 2 + 1;
         let updating = Box::pin(fetcher.update(accepted, majority));
@@ -95,6 +101,7 @@ fn fetch(member: &MemberFolder, accepted: &Bundle, profile: &Profile) -> Result<
             .map_err(|_| "a newer bundle could not be fetched in time".to_owned())?;
         fetcher.fault().map_or(Ok(is_new), Err)
     });
+
     // Do not wait for a lookup of a host name that is still running.
     runtime.shutdown_background();
     outcome

@@ -95,11 +95,13 @@ pub fn create<'a>(
         check_reads_log(&caller.profile, "could not create the receipt")?;
         let trust = caller.profile.trust_file()?;
         let out = options.out.as_path();
+
         let form = match options.reader {
             ReceiptReader::Auditor => ReceiptForm::Whole,
             ReceiptReader::Authority => ReceiptForm::Authority,
             ReceiptReader::Subject => ReceiptForm::Subject,
         };
+
         let which = locate(caller, &options.request, options.jurisdiction).await?;
         let receipt = make_receipt(&caller.cluster, &trust, which, form)
             .await
@@ -141,6 +143,7 @@ pub(super) fn invalid_file(what: &str, error: &WrongReceipt) -> Failure {
              the time when it was made",
         ),
     };
+
     Failure::refused(what, format!("{error}; {cause}"), remedy)
 }
 
@@ -204,14 +207,17 @@ fn fields(proven: &Proven) -> Vec<(&'static str, String)> {
         fields.push(("forum's policy", request.forum_policy.to_string()));
         fields.push(("custody's policy", request.custody_policy.to_string()));
     }
+
     if let Some(order) = &proven.order {
         fields.push(("authority", format!("{}, {}", order.authority, order.forum)));
         fields.push(("instrument", order.instrument.to_string()));
         fields.push(("order", order.order.to_string()));
     }
+
     fields.push(("records", selection.count.to_string()));
     fields.push(("of them phone numbers", selection.phones.to_string()));
     fields.push(("records' root", selection.root.to_string()));
+
     if !proven.approvals.is_empty() {
         let certificates: Vec<String> = proven
             .certificates
@@ -222,12 +228,14 @@ fn fields(proven: &Proven) -> Vec<(&'static str, String)> {
         fields.push(("approved by", steps(&proven.approvals)));
         fields.push(("key certificates", certificates.join(" ")));
     }
+
     if !proven.releases.is_empty() {
         fields.push(("released by", steps(&proven.releases)));
     }
     if let Some((at, records)) = proven.delivered {
         fields.push(("delivered", format!("{records} records at {at}")));
     }
+
     let checkpoint = &proven.checkpoint;
     fields.push((
         "log",

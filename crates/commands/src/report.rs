@@ -137,12 +137,14 @@ async fn report_quarter(caller: &Caller, options: &BuildOptions) -> Result<(), F
     } else {
         options.jurisdictions.clone()
     };
+
     let openings = open(&caller.cluster, &trust, &codes, options.period).await?;
     let has_tags = openings.iter().any(Openings::has_tags);
     let tables = build(options, &caller.profile, &trust, openings)?;
     if has_tags {
         note(USER_TAGS_WARNING);
     }
+
     caller.output.fields(&[
         ("period", tables.period.to_string()),
         ("closed", tables.closed.to_string()),
@@ -175,6 +177,7 @@ pub fn verify_by_logs<'a>(
             })?;
             unchecked.extend(check_counted(&caller.cluster, &trust, opened, &log).await?);
         }
+
         conclude(
             options,
             &trust,
@@ -201,6 +204,7 @@ async fn check_counted(
         .await
         .or_fail(format!("could not read the certificates of {jurisdiction}"))?;
     let needed = |id: CertificateId, role: Role| needed(&certificates, id, role);
+
     let of_code = trust.jurisdiction(jurisdiction);
     let is_signed = |intent: &ReleaseIntent| {
         of_code.is_some_and(|trust| {
@@ -209,6 +213,7 @@ async fn check_counted(
                 .any(|(identity, _)| intent.verify(identity).is_ok())
         })
     };
+
     let is_reviewers = |look: &SecondLook| {
         of_code.is_some_and(|trust| {
             let seat = (look.statement.role, look.statement.slot);
@@ -216,6 +221,7 @@ async fn check_counted(
             known.is_some() && look.verify_in(&trust.origin).is_ok()
         })
     };
+
     let quarter = heading.first..heading.first + heading.count;
     let what = || format!("the counts in the log of {jurisdiction} do not match its leaves");
     let before = usize::try_from(heading.first).unwrap_or(usize::MAX);
@@ -226,6 +232,7 @@ async fn check_counted(
         .map_err(|error| verification_failure(what(), &error))?;
     check_totals(since.iter().take(opened.leaves.len()))
         .map_err(|error| verification_failure(what(), &error))?;
+
     Ok((deleted > 0).then(|| {
         format!("{jurisdiction}: {deleted} deleted requests, which the log counts as searches")
     }))
@@ -250,11 +257,13 @@ async fn searches(
             deleted += 1;
             continue;
         };
+
         let request = view.request;
         if request.id() != id || request.purpose != Purpose::Search {
             searches.remove(&id);
         }
     }
+
     Ok((searches, deleted))
 }
 
@@ -286,6 +295,7 @@ fn conclude(
     for copy in &options.mirrors {
         compare_copy(copy, trust, openings)?;
     }
+
     unchecked.extend(checked.auditors_only.iter().cloned());
     unchecked.extend(compare_rules(profile, &checked.tables)?);
     let reported: BTreeSet<Jurisdiction> = openings
@@ -303,10 +313,12 @@ fn conclude(
             .iter()
             .map(|jurisdiction| format!("{jurisdiction}: left out")),
     );
+
     print_result(&checked, &left_out, output);
     if unchecked.is_empty() || options.partial {
         return Ok(());
     }
+
     Err(Failure::refused(
         "the report is correct as far as it was checked, but parts of it were not checked",
         unchecked.join("; "),
@@ -327,11 +339,13 @@ fn compare_copy(path: &Path, trust: &TrustFile, openings: &[Openings]) -> Result
         )
     })?;
     let origin = &checkpoint.checkpoint().origin;
+
     let size = checkpoint.checkpoint().size;
     let is_of = |opened: &&Openings| {
         let known = trust.jurisdiction(opened.heading.jurisdiction);
         known.is_some_and(|known| known.origin == *origin)
     };
+
     let what = format!("could not compare the report with {}", path.display());
     let opened = openings.iter().find(is_of).ok_or_else(|| {
         let why = format!("it is a copy of {origin}, which the report does not cover");
@@ -343,6 +357,7 @@ fn compare_copy(path: &Path, trust: &TrustFile, openings: &[Openings]) -> Result
         let remedy = "update it with `bailiwick log mirror` once they are published";
         return Err(Failure::usage(what, why, remedy));
     }
+
     let mut tile: Option<(Tile, Vec<Hash>)> = None;
     for half in &opened.leaves {
         let kind = TileKind::Hashes { level: 0 };
@@ -353,6 +368,7 @@ fn compare_copy(path: &Path, trust: &TrustFile, openings: &[Openings]) -> Result
                 .transpose()
                 .for_file(path)?;
         }
+
         let copied = tile.as_ref().and_then(|(tile, hashes)| {
             let place = usize::try_from(half.leaf.checked_sub(tile.begin())?).ok()?;
             hashes.get(place)
@@ -365,6 +381,7 @@ fn compare_copy(path: &Path, trust: &TrustFile, openings: &[Openings]) -> Result
             ));
         }
     }
+
     Ok(())
 }
 
@@ -381,6 +398,7 @@ fn compare_rules(profile: Option<&Profile>, tables: &Tables) -> Result<Vec<Strin
         .filter_map(forum)
         .chain(tables.rules.keys().copied())
         .collect();
+
     let mut unknown = Vec::new();
     for forum in forums {
         let stated = tables.rules.get(&forum).copied().unwrap_or_default();
@@ -396,6 +414,7 @@ fn compare_rules(profile: Option<&Profile>, tables: &Tables) -> Result<Vec<Strin
             }
             continue;
         };
+
         if own != stated && (own.hides() || stated.hides()) {
             let words = |rule: DisplayRule| {
                 format!(
@@ -414,6 +433,7 @@ fn compare_rules(profile: Option<&Profile>, tables: &Tables) -> Result<Vec<Strin
             ));
         }
     }
+
     Ok(unknown)
 }
 
@@ -444,6 +464,7 @@ pub fn build(
             ),
         ));
     }
+
     let (tables, mut files) = assemble(period, trust, openings, |forum| rule_of(profile, forum))?;
     name_provider(&mut files, &tables, &profile.letterhead);
     std::fs::create_dir_all(out).for_file(out)?;
@@ -452,10 +473,12 @@ pub fn build(
         let why = "a report needs an empty folder";
         return Err(Failure::usage(what, why, "choose a new folder"));
     }
+
     std::fs::create_dir(out.join(OPENINGS)).for_file(out)?;
     for (name, text) in files {
         std::fs::write(out.join(name), text).for_file(out)?;
     }
+
     Ok(tables)
 }
 

@@ -151,6 +151,7 @@ pub fn run(verb: &RetractionVerb, global: &GlobalOptions) -> Result<(), Failure>
                 return Box::pin(letter(caller, view)).await;
             }
         };
+
         caller.output.fields(&fields(&state));
         Ok(())
     })
@@ -169,14 +170,17 @@ async fn enter(caller: &Caller, options: &EnterRetraction) -> Result<RetractionS
     if let Some(to) = &options.to {
         filter.to = Minute(instant("to", to)?.minute().0.saturating_add(1));
     }
+
     if !options.kinds.is_empty() {
         filter.kinds = options.kinds.iter().copied().collect();
     }
+
     let reason = options.reason.clone();
     let clerk = profile.name.clone();
     let mut retraction = Retraction::new(jurisdiction, filter, reason, clerk, now());
     if let Some(file) = &options.accounts {
         retraction.accounts = read_accounts(caller, jurisdiction, file)?;
+
         // An empty list would mean all accounts.
         if !(1..=RETRACTED_ACCOUNTS).contains(&retraction.accounts.len()) {
             return Err(Failure::usage(
@@ -189,6 +193,7 @@ async fn enter(caller: &Caller, options: &EnterRetraction) -> Result<RetractionS
             ));
         }
     }
+
     let home = ShardId::home(jurisdiction);
     let message = (home, retraction);
     let entered = caller.cluster.send(home, calls::ENTER_RETRACTION, &message);
@@ -242,6 +247,7 @@ async fn decide(
         RetractionAction::Undo => "Once a reviewer of each committee has signed, they count again",
         _ => "The retraction then never takes effect",
     };
+
     let facts: Vec<String> = fields(&state)
         .into_iter()
         .map(|(name, value)| format!("{name}: {}", crate::output::printable(&value)))
@@ -255,6 +261,7 @@ async fn decide(
     if !confirm_or_fail(options.confirm, &question, caller.output)? {
         return Ok(());
     }
+
     let statement = state.retraction.statement(action);
     let decision = HoldDecision::sign(statement, section.role, section.slot, &key);
     let home = ShardId::home(state.retraction.jurisdiction);
@@ -264,6 +271,7 @@ async fn decide(
         .send(home, calls::DECIDE_RETRACTION, &message);
     let state = decided.await.or_fail("could not record the decision")?;
     caller.output.fields(&fields(&state));
+
     Ok(())
 }
 
@@ -300,6 +308,7 @@ fn fields(state: &RetractionState) -> Vec<(&'static str, String)> {
             Some(format!("{by} ({}): {action}", decision.role))
         })
         .collect();
+
     let limit = |minute: Minute, none: u32| {
         if minute.0 == none {
             "no limit".to_owned()
@@ -307,11 +316,13 @@ fn fields(state: &RetractionState) -> Vec<(&'static str, String)> {
             minute.start().to_string()
         }
     };
+
     let at_least = if state.count.has_more {
         "at least "
     } else {
         ""
     };
+
     let mut fields = vec![
         ("retraction", retraction.id().to_string()),
         ("jurisdiction", retraction.jurisdiction.to_string()),
@@ -333,6 +344,7 @@ fn fields(state: &RetractionState) -> Vec<(&'static str, String)> {
         ("entered_by", retraction.entered_by.to_string()),
         ("signed", signed.join(", ")),
     ];
+
     let effective_at = state.effective_at.filter(|_| state.phase.hides_records());
     fields.extend(effective_at.map(|at| ("deleted_from", at.plus(RETRACTION_DELAY).to_string())));
     fields
@@ -404,6 +416,7 @@ async fn letter(caller: &Caller, view: RequestView) -> Result<(), Failure> {
         .for_letter(view.clone(), &[], None)
         .await
         .or_fail("could not read the order's other requests")?;
+
     let heading = order.heading(profile, Some(&view))?;
     let language = order.letter_language(profile, None, Some(&view))?;
     let statement =
@@ -416,5 +429,6 @@ async fn letter(caller: &Caller, view: RequestView) -> Result<(), Failure> {
     caller
         .output
         .document(&document, || text.trim_end().to_owned());
+
     Ok(())
 }

@@ -50,6 +50,7 @@ pub fn warnings(trust: &TrustFile) -> Vec<String> {
                  log, confirm sessions or release records"
             )
         });
+
     let without_wait = trust
         .jurisdictions()
         .filter(|section| section.second_look().duration().is_zero() && !is_for_development(section.origin()))
@@ -60,6 +61,7 @@ pub fn warnings(trust: &TrustFile) -> Vec<String> {
                  decision, the records are released before anybody can take it back"
             )
         });
+
     let without_budget = trust
         .jurisdictions()
         .filter(|section| section.budget().orders.allows_none())
@@ -70,6 +72,7 @@ pub fn warnings(trust: &TrustFile) -> Vec<String> {
                  releases records for an order; set the limits in `[jurisdictions.budget.orders]`"
             )
         });
+
     let people: Vec<Members<'_>> = trust.jurisdictions().map(people).collect();
     without_voters
         .chain(without_budget)
@@ -113,6 +116,7 @@ pub(crate) fn partial_departures(all: &[Members<'_>]) -> Vec<String> {
                 .collect();
             (!codes.is_empty()).then(|| codes.join(", "))
         };
+
         let mut tell = |who: &Name, why: &str, others: Option<String>| {
             lines.extend(others.map(|others| {
                 format!(
@@ -121,6 +125,7 @@ pub(crate) fn partial_departures(all: &[Members<'_>]) -> Vec<String> {
                 )
             }));
         };
+
         for departed in *former {
             let why = departed.departure.as_str();
             let has_left = departed.has_left(roster);
@@ -129,16 +134,19 @@ pub(crate) fn partial_departures(all: &[Members<'_>]) -> Vec<String> {
                     |roster: &TrustRoster| members(roster).any(|m| m.identity == departed.identity);
                 tell(&departed.name, why, elsewhere(&sits));
             }
+
             // If an approver was merely lost or retired, its reviewers continue with the successor.
             if has_left && !departed.departure.lowers_the_threshold() {
                 continue;
             }
+
             for gone in &departed.reviewers {
                 let decides = |roster: &TrustRoster| is_reviewer_key(roster, &gone.key);
                 tell(&gone.person, why, elsewhere(&decides));
             }
         }
     }
+
     // A person who has both a key file and a passkey would otherwise be listed twice.
     lines.dedup();
     lines
@@ -158,6 +166,7 @@ pub(crate) fn departures_elsewhere(
             .map(|left| (left.identity, left.name.clone()))
             .collect()
     };
+
     let here = gone(trust.jurisdiction(jurisdiction)?);
     let same: Vec<String> = trust
         .jurisdictions
@@ -172,6 +181,7 @@ pub(crate) fn departures_elsewhere(
             (!names.is_empty()).then(|| format!("{} ({})", section.jurisdiction, names.join(", ")))
         })
         .collect();
+
     (!same.is_empty()).then(|| {
         format!(
             "This changes {jurisdiction} only. The trust file says that the same members have left \
@@ -232,6 +242,7 @@ async fn compare_all(
                 .flat_map(|body| unknown_members(body, roster, former))
                 .map(|stranger| format!("{jurisdiction}: {stranger}")),
         );
+
         let seals = |roster| SealingKeys::new(&certificates, roster).at(now).is_some();
         if seals(None) && !seals(Some(roster)) {
             compared.notes.push(format!(
@@ -241,6 +252,7 @@ async fn compare_all(
             ));
         }
     }
+
     // The same approver is usually missing from several certificates.
     compared.unknown.sort();
     compared.unknown.dedup();
@@ -312,6 +324,7 @@ mod tests {
         let guess = format!("{SAMPLE}{}", entry(FIRST, "[]", "lost"));
         let found = sealing_obstacles(&parse(&guess));
         assert_eq!(found.len(), 1, "{found:?}");
+
         let names = "FR: former, legal-review slot 1: `reviewers` of legal-1 is empty";
         assert!(found[0].starts_with(names), "{found:?}");
         let zoe = format!("[{{ person = \"zoe\", key = \"{SECOND}\" }}]");
@@ -343,12 +356,14 @@ mod tests {
             &format!("[{}]", dora.trim().trim_end_matches(',')),
             "retired",
         );
+
         let ines = format!("  {{ person = \"ines\", key = \"{FIRST}\" }},");
         let france = SAMPLE.replace(dora, &ines) + &left;
         let germany = |text: &str| {
             text.replace("\"FR\"", "\"DE\"")
                 .replace("example/FR", "example/DE")
         };
+
         let said = |text: &str| warnings(&TrustFile::parse(text).unwrap());
         assert_eq!(
             said(&format!("{france}\n{}", germany(SAMPLE))),

@@ -38,12 +38,14 @@ async fn measure(host: &Arc<Host>, bytes: usize, under_way: usize, seconds: u64)
             })
         })
         .collect();
+
     tokio::time::sleep(Duration::from_secs(seconds)).await;
     stop.store(true, Ordering::Relaxed);
     let mut latencies = Vec::new();
     for proposer in proposers {
         latencies.extend(proposer.await.unwrap());
     }
+
     let elapsed = begun.elapsed().as_secs_f64();
     latencies.sort();
     let rate = |count: usize| (count as f64 / elapsed).round();
@@ -74,10 +76,12 @@ fn main() {
         for (bytes, under_way) in [(200, 1), (200, 64), (200, 256), (200_000, 4), (200_000, 16)] {
             measure(&leader, bytes, under_way, seconds).await;
         }
+
         let begun = Instant::now();
         for _ in 0..500 {
             leader.read(GROUP).await.unwrap();
         }
+
         println!("linearizable read: {:?} each", begun.elapsed() / 500);
     });
 }

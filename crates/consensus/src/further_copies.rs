@@ -54,6 +54,7 @@ impl FurtherCopies {
     ) -> Self {
         let progress = Arc::new(Mutex::new(Progress::default()));
         let held = Arc::new(watch::Sender::new(u64::MAX));
+
         // openraft publishes these metrics last, and the group's status reads the same ones. So the
         // status always shows the copies of an acknowledged command.
         let mut metrics = raft.metrics();
@@ -72,12 +73,14 @@ impl FurtherCopies {
                         });
                         (matched, index_or_zero(metrics.cluster_committed))
                     };
+
                     let is_follower = matched.is_none();
                     {
                         let mut progress = lock(&progress);
                         progress.observe(matched, committed, patience, Instant::now());
                         publish(&held, &progress);
                     }
+
                     // A follower's metrics change several times for each entry, and tell nothing.
                     let leads = |leader: &Option<NodeId>| *leader == Some(own);
                     if is_follower && leadership.wait_for(leads).await.is_err() {
@@ -86,6 +89,7 @@ impl FurtherCopies {
                 }
             }
         });
+
         Self {
             patience,
             progress,
@@ -143,11 +147,13 @@ impl Progress {
         self.matched = matched.unwrap_or_default();
         let is_new = committed > self.committed;
         self.committed = committed;
+
         let matched = &self.matched;
         self.late.retain(|member, trial| {
             let Some(matched) = matched.get(member) else {
                 return false;
             };
+
             match trial.awaited {
                 Some((index, since)) if *matched >= index => {
                     trial.awaited = None;
@@ -157,6 +163,7 @@ impl Progress {
                 None if is_new => trial.awaited = Some((committed, now)),
                 Some(_) | None => {}
             }
+
             trial.in_time < TIMELY_COMMANDS_TO_RECOVER
         });
     }
@@ -205,6 +212,7 @@ mod tests {
         let begin = Instant::now();
         progress.observe(matched([5, 5, 4]), 5, PATIENCE, begin);
         assert_eq!(progress.stored_by_all(), 4);
+
         progress.leave_behind(5);
         assert_eq!(progress.stored_by_all(), 5);
 
@@ -217,6 +225,7 @@ mod tests {
             progress.observe(matched([index, index, index]), index, PATIENCE, now);
             assert!(progress.late.contains_key(&3));
         }
+
         // The member now stores entries in time: some immediately, and some after a short delay.
         for index in 20..20 + u64::from(TIMELY_COMMANDS_TO_RECOVER) {
             assert!(progress.late.contains_key(&3));
@@ -229,6 +238,7 @@ mod tests {
             now += PATIENCE / 2;
             progress.observe(matched([index, index, index]), index, PATIENCE, now);
         }
+
         assert!(progress.late.is_empty());
         progress.observe(matched([40, 40, 39]), 40, PATIENCE, now);
         assert_eq!(progress.stored_by_all(), 39);

@@ -112,11 +112,13 @@ impl Host {
             myself: myself.clone(),
         });
         host.load_regions();
+
         let maintenance = tokio::spawn(maintain(host.myself.clone()));
         let idle = tokio::spawn(crate::leadership::idle_groups::watch(
             host.myself.clone(),
             host.timings().heartbeat,
         ));
+
         let compare = tokio::spawn(crate::consistency::exchange::watch(host.myself.clone()));
         let repair = tokio::spawn(crate::repair::watch::watch(host.myself.clone()));
         let scrub = tokio::spawn(crate::repair::scrub::watch(host.myself.clone()));
@@ -128,6 +130,7 @@ impl Host {
             tasks.push(tokio::spawn(space::measure(host.myself.clone())));
             tasks.push(tokio::spawn(space::announce(host.myself.clone())));
         }
+
         *lock(&host.tasks) = tasks;
         host
     }
@@ -247,12 +250,14 @@ impl Host {
         if group.id == GroupId::DIRECTORY {
             return true;
         }
+
         let listed = read(&self.listed)
             .get(&group.id)
             .map(|nodes| nodes.contains(&from));
         if listed == Some(true) {
             return true;
         }
+
         let mut members = group
             .raft
             .voter_ids()
@@ -382,6 +387,7 @@ impl Host {
             if !self.placed_here(&spec.kind) {
                 return Err(HostError::Placement(spec.id));
             }
+
             let group = match self.find_group(spec.id) {
                 Some(group) if group.kind != spec.kind => {
                     return Err(HostError::KindChanged(spec.id));
@@ -395,6 +401,7 @@ impl Host {
                     } else {
                         Box::pin(self.resume_creation(&spec)).await?;
                     }
+
                     let group = HostedGroup::start(
                         &self.options,
                         &self.wal,
@@ -407,9 +414,11 @@ impl Host {
                     self.bind_jurisdiction(&group).await?;
                     self.refresh_regions(&group).await;
                     write(&self.groups).insert(spec.id, group.clone());
+
                     group
                 }
             };
+
             self.initialise(&group, &spec).await
         })
     }
@@ -422,6 +431,7 @@ impl Host {
         let stopped = |error: String| HostError::Stopped(spec.id, error);
         let maker = spec.id.maker(&spec.voters);
         let initialised = group.raft.is_initialized().await;
+
         // A node that rejoins under a new member id must not initialise the group, which already
         // exists.
         let makes = maker.map(MemberId::original) == Some(group.member);
@@ -431,6 +441,7 @@ impl Host {
         {
             return Ok(());
         }
+
         let voters: BTreeMap<u64, EmptyNode> = spec
             .voters
             .iter()
@@ -442,11 +453,13 @@ impl Host {
             Err(error) if error.api_error().is_some() => return Ok(()),
             Err(error) => return Err(stopped(error.to_string())),
         }
+
         if !spec.learners.is_empty() {
             let host = self.shared();
             let spec = spec.clone();
             tokio::spawn(async move { host.add_first_learners(spec).await });
         }
+
         Ok(())
     }
 
@@ -460,6 +473,7 @@ impl Host {
                 Some(_) => return,
                 None => continue,
             }
+
             let change =
                 self.change_membership(spec.id, spec.voters.clone(), spec.learners.clone());
             match change.await {
@@ -482,9 +496,11 @@ impl Host {
             if let Some(group) = group {
                 // Ignore the error: a task that panicked has stopped too.
                 let _ = group.raft.shutdown().await;
+
                 // A transfer, a checkpoint or a merge could otherwise create files after the others
                 // are gone.
                 drop(group.machine.incoming().begin().await);
+
                 let store = group.machine.store().clone();
                 let abandoned = run_blocking(move || {
                     store.abandon();
@@ -492,6 +508,7 @@ impl Host {
                 });
                 abandoned.await.map_err(HostError::storage)?;
             }
+
             write_durably(|done| self.wal.group(id).remove(done)).await?;
             self.links.regions().forget(id);
             let disk = self.options.disk.clone();
@@ -503,6 +520,7 @@ impl Host {
                     }
                     disk.sync_directory(&directory)?;
                 }
+
                 Ok(())
             })
             .await
@@ -634,9 +652,11 @@ impl Host {
             self.closed.store(true, Ordering::Release);
             self.failure_detector.end();
             self.save_damage_notes().await;
+
             let _one = self.files_lock.lock().await;
             let tasks = std::mem::take(&mut *lock(&self.tasks));
             tasks.iter().for_each(JoinHandle::abort);
+
             let groups = std::mem::take(&mut *write(&self.groups));
             let deadline = Instant::now() + SHUTDOWN_DEADLINE;
             for (id, group) in groups {
@@ -646,17 +666,20 @@ impl Host {
                 drop(group);
                 machine.store().stop_maintenance();
                 machine.past_states().pause();
+
                 let in_use = async {
                     while machine.is_shared() {
                         sleep(SHUTDOWN_POLL).await;
                     }
                 };
+
                 // Wait for readers, so that the store is fully closed before it is opened again.
                 let _ = timeout_at(deadline, in_use).await;
                 if let Err(error) = run_blocking(move || machine.checkpoint()).await {
                     tracing::error!(group = %id, %error, "checkpoint failed at shutdown");
                 }
             }
+
             let wal = self.wal.clone();
             let closed = run_blocking(move || {
                 wal.close();
@@ -724,23 +747,27 @@ async fn maintain(host: Weak<Host>) {
             // entries were committed, to notice a leader that has lost them.
             host.wal.flush_commit_positions();
         }
+
         host.limit_backup_entries();
         for group in host.all() {
             if host.find_group(group.id).is_some() {
                 host.refresh_regions(&group).await;
             }
+
             group.trim_log().await;
             host.remove_replaced_members(&group);
             let patience = 2 * timings.keep_for_absent;
             if let Err(error) = group.machine.remove_abandoned_files(patience).await {
                 tracing::warn!(group = %group.kind, %error, "cannot remove the files of an unfinished snapshot");
             }
+
             if group.machine.checkpoint_due(timings) {
                 let machine = group.machine.clone();
                 if let Err(error) = run_blocking(move || machine.checkpoint()).await {
                     tracing::error!(group = %group.kind, %error, "checkpoint failed");
                 }
             }
+
             group.machine.start_background_work();
         }
     }

@@ -106,8 +106,10 @@ pub(crate) fn configuration(id: GroupId, timings: &RaftTimings) -> Result<Config
     let millis = |duration: Duration| u64::try_from(duration.as_millis()).unwrap_or(u64::MAX);
     let heartbeat = millis(timings.heartbeat);
     let election_min = millis(timings.election_min);
+
     // A heartbeat may be left out only if the next one still comes well within an election timeout.
     let suppress = heartbeat * 5 / 2 < election_min;
+
     // openraft uses the interval as the deadline of a heartbeat, so a short interval limits the
     // distance between nodes. It gets the longest one that fits, and `idle_groups` sends the heartbeats in between.
     let heartbeat_deadline = heartbeat.max(election_min.saturating_sub(heartbeat) / 5 * 4);
@@ -150,11 +152,13 @@ impl HostedGroup {
         if known.is_none() {
             known = member_id::assign_before_files(options, &own_log, spec).await?;
         }
+
         let config = Arc::new(Config {
             // `update_candidacy` decides this.
             enable_elect: false,
             ..configuration(spec.id, &options.timings)?
         });
+
         let last_stamp = Arc::new(AtomicU64::new(0));
         let reading = own_log.clone();
         let log_ends = run_blocking(move || LogEnds::read(&reading)).await;
@@ -170,6 +174,7 @@ impl HostedGroup {
             last_stamp: last_stamp.clone(),
             checkpoint_bytes: options.timings.checkpoint_bytes,
         };
+
         let (machine, former_store, has_damage_note) = run_blocking(move || {
             let machine = GroupMachine::open(machine_options)?;
             machine.remove_leftovers()?;
@@ -180,6 +185,7 @@ impl HostedGroup {
         .await
         .map_err(HostError::storage)?;
         machine.join_budget(row_budget);
+
         let member = match known {
             Some(member) => member,
             // If the record store has data but there is no log, the log was lost.
@@ -188,6 +194,7 @@ impl HostedGroup {
                 member_id::assign(options, &own_log, spec, is_new).await?
             }
         };
+
         let is_blank = member_id::is_blank(&own_log.state());
         let inquiry = Arc::new(Inquiry::new(reports, is_blank, &options.timings));
         let log = LogStore::new(
@@ -196,6 +203,7 @@ impl HostedGroup {
             last_stamp.clone(),
             options.fatal.clone(),
         );
+
         let target = Target {
             group: spec.id,
             kind: spec.kind,
@@ -210,10 +218,12 @@ impl HostedGroup {
             machine.clone(),
             patience,
         );
+
         let raft = Raft::new(member.0, config, network.clone(), log, machine.clone())
             .await
             .map_err(|error| HostError::Stopped(spec.id, error.to_string()))?;
         network.acknowledgements.set_raft(Some(raft.clone()));
+
         let (leadership, watcher) = watch_leadership(&raft, spec.kind, member);
         let further_copies = FurtherCopies::watch(
             &raft,
@@ -221,6 +231,7 @@ impl HostedGroup {
             options.node,
             options.timings.copies_patience,
         );
+
         let inquirer = Inquirer {
             inquiry: inquiry.clone(),
             reports: reports.clone(),
@@ -234,6 +245,7 @@ impl HostedGroup {
             links: links.clone(),
             timings: options.timings.clone(),
         };
+
         let group = Self {
             id: spec.id,
             kind: spec.kind,
@@ -267,6 +279,7 @@ impl HostedGroup {
             inquirer: tokio::spawn(inquirer.run()),
         };
         group.update_candidacy();
+
         Ok(group)
     }
 
@@ -427,6 +440,7 @@ impl HostedGroup {
         if self.machine.is_damaged() {
             return;
         }
+
         let applied = self.machine.applied_index();
         let everywhere = self
             .raft
@@ -437,6 +451,7 @@ impl HostedGroup {
             .fold(applied, u64::min);
         let (snapshot, purge) =
             lock(&self.retention).tick(applied, self.machine.applied_bytes(), everywhere);
+
         // Both triggers fail only if the group has stopped, and then there is nothing to trim.
         if snapshot {
             let _ = self.raft.trigger().snapshot().await;
@@ -457,6 +472,7 @@ impl HostedGroup {
             applied_bytes: self.machine.applied_bytes(),
             store_bytes: self.machine.store_bytes(),
         };
+
         let (_, members) = self.voters_and_members();
         let progress = members
             .into_iter()
@@ -480,6 +496,7 @@ impl HostedGroup {
             .last_log_index
             .unwrap_or(0)
             .saturating_sub(self.keep_entries);
+
         let matched = |member: u64| {
             let replication = metrics.replication.as_ref()?;
             replication.get(&member).copied().map(index_or_zero)
@@ -491,6 +508,7 @@ impl HostedGroup {
             self.laggards.purge_limit(applied),
             self.backup_mark.purge_limit(),
         ];
+
         let surplus = covered.saturating_sub(self.keep_entries);
         let upto = purge.max((surplus > purged).then_some(surplus))?;
         let Some(limit) = limits.into_iter().flatten().min() else {
@@ -499,6 +517,7 @@ impl HostedGroup {
         if let Some(purge) = purge.filter(|purge| *purge > limit) {
             lock(&self.retention).postpone(purge);
         }
+
         (limit > purged).then_some(limit.min(upto))
     }
 
@@ -517,12 +536,14 @@ impl HostedGroup {
                     .as_ref()
                     .and_then(|replication| replication.get(&seat.member.0).copied())
                     .map(index_or_zero);
+
                 Lag {
                     node,
                     voter: seat.is_voter,
                     entries: matched.map(|matched| last_log.saturating_sub(matched)),
                 }
             });
+
         let applied = index_or_zero(metrics.last_applied);
         GroupStatus {
             id: self.id,
@@ -554,6 +575,7 @@ fn watch_leadership(
         let leader = MemberId(leader.filter(|leader| *leader != NO_MEMBER)?);
         (leader == own || leader.node() != own.node()).then_some(leader.node())
     };
+
     let mut metrics = raft.server_metrics();
     let current = node(metrics.borrow_watched().current_leader);
     let (sender, receiver) = watch::channel(current);

@@ -205,6 +205,7 @@ impl HostOptions {
             store: RecordStoreOptions::default(),
         };
         options.set_memory_budget(DEFAULT_BUDGET_BYTES);
+
         options
     }
 

@@ -59,6 +59,7 @@ impl Host {
             if self.is_closed() {
                 return Err(ProposeError::ShuttingDown);
             }
+
             let group = self.find_group(id).ok_or(ProposeError::NoSuchGroup(id))?;
             if let Some(index) = group.machine.differs_at() {
                 return Err(match self.other_leader(&group) {
@@ -66,9 +67,11 @@ impl Host {
                     leader => ProposeError::NotLeader { leader },
                 });
             }
+
             if !self.has_space_for(&group, &command) {
                 return Err(ProposeError::Overloaded);
             }
+
             let _permit = group
                 .proposal_permits
                 .try_acquire()
@@ -77,6 +80,7 @@ impl Host {
             timeout_at(deadline, group.wait_for_room())
                 .await
                 .map_err(|_| ProposeError::Overloaded)?;
+
             let patience = Instant::now() + self.timings().election_max;
             let mut pause = FIRST_PAUSE;
             loop {
@@ -84,6 +88,7 @@ impl Host {
                     Ok(outcome) => return Ok(outcome),
                     Err(error) => error?,
                 };
+
                 match self.redirect(&group, &error) {
                     Redirect::Leader(leader) => {
                         return Err(ProposeError::NotLeader {
@@ -98,9 +103,11 @@ impl Host {
                     }
                     Redirect::Wait | Redirect::NoLeader => {}
                 }
+
                 if self.is_closed() {
                     return Err(ProposeError::ShuttingDown);
                 }
+
                 sleep(pause).await;
                 pause = (pause * 2).min(LONGEST_PAUSE);
             }
@@ -119,6 +126,7 @@ impl Host {
         let stamp = group.clock.stamp(self.confirmed_now(group).await);
         let begun = Instant::now();
         let generation = group.machine.checks().generation();
+
         let write = group.raft.client_write(Proposal::new(stamp, command));
         match timeout_at(deadline, write).await {
             Ok(Ok(response)) => {
@@ -169,6 +177,7 @@ impl Host {
             if self.is_closed() {
                 return Err(ReadError::ShuttingDown);
             }
+
             let group = self.find_group(id).ok_or(ReadError::NoSuchGroup(id))?;
             if let Some(index) = group.machine.differs_at() {
                 return Err(match self.other_leader(&group) {
@@ -176,9 +185,11 @@ impl Host {
                     leader => ReadError::NotLeader { leader },
                 });
             }
+
             planted!(StaleRead => if group.leader() == Some(self.node()) {
                 return Ok(group.machine.view());
             });
+
             let deadline = Instant::now() + self.timings().read_deadline;
             let patience = Instant::now() + self.timings().election_max;
             let mut pause = FIRST_PAUSE;
@@ -208,9 +219,11 @@ impl Host {
                         }
                     }
                 }
+
                 if Instant::now() + pause >= deadline {
                     return Err(ReadError::Unconfirmed);
                 }
+
                 sleep(pause).await;
                 pause = (pause * 2).min(LONGEST_PAUSE);
             }
@@ -232,6 +245,7 @@ async fn confirm(group: &HostedGroup) -> Result<(), ConfirmError> {
     if group.is_silent() {
         return Err(ConfirmError::NoQuorum);
     }
+
     let linearizer = group
         .raft
         .get_read_linearizer(ReadPolicy::ReadIndex)
@@ -245,6 +259,7 @@ async fn confirm(group: &HostedGroup) -> Result<(), ConfirmError> {
             }
             RaftError::Fatal(_) => ConfirmError::Stopped,
         })?;
+
     match linearizer.await_ready(&group.raft).await {
         Ok(_) => Ok(()),
         Err(_) => Err(ConfirmError::Stopped),

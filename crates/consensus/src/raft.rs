@@ -149,6 +149,7 @@ pub(crate) fn record_pieces(entry: &Entry, mut take: impl FnMut(&[u8])) -> io::R
     take(&[RECORD_VERSION, kind]);
     take(&entry.log_id.leader_id.term.to_le_bytes());
     take(&entry.log_id.index.to_le_bytes());
+
     match &entry.payload {
         EntryPayload::Blank => {}
         EntryPayload::Normal(proposal) => {
@@ -157,6 +158,7 @@ pub(crate) fn record_pieces(entry: &Entry, mut take: impl FnMut(&[u8])) -> io::R
         }
         EntryPayload::Membership(membership) => take(&encode(membership)?),
     }
+
     Ok(())
 }
 
@@ -185,6 +187,7 @@ pub(crate) fn entry(record: &Bytes) -> io::Result<Entry> {
     if *version != RECORD_VERSION {
         return Err(malformed("unknown log record version"));
     }
+
     let (term, index) = numbers.split_at(8);
     let number = |bytes: &[u8]| {
         bytes
@@ -192,6 +195,7 @@ pub(crate) fn entry(record: &Bytes) -> io::Result<Entry> {
             .rev()
             .fold(0, |sum, byte| (sum << 8) | u64::from(*byte))
     };
+
     let payload = match (*kind, rest.len()) {
         (BLANK, 0) => EntryPayload::Blank,
         (PROPOSAL, 8..) => EntryPayload::Normal(Proposal {
@@ -204,6 +208,7 @@ pub(crate) fn entry(record: &Bytes) -> io::Result<Entry> {
         }
         _ => return Err(malformed("unknown log record type, or wrong length")),
     };
+
     Ok(Entry {
         log_id: log_id(number(term), number(index)),
         payload,
@@ -272,11 +277,13 @@ mod tests {
             format!("0101{head}02010000000000006162"),
             format!("0102{head}01000000000000000200000000000000{ids}0200000000000000{ids}"),
         ];
+
         for (original, expected) in entries().into_iter().zip(expected) {
             let bytes = record(&original).expect("encodes");
             assert_eq!(hex(&bytes), expected);
             assert_eq!(entry(&bytes).expect("decodes"), original);
         }
+
         let vote = encode(&Vote::new_committed(3, 1)).expect("encodes");
         assert_eq!(hex(&vote), "030000000000000001010000000000000001");
         let marker = encode(&log_id(3, 7)).expect("encodes");
@@ -289,6 +296,7 @@ mod tests {
         let bytes = record(&proposal).expect("encodes");
         let decoded = entry(&bytes).expect("decodes");
         assert_eq!(record(&decoded).expect("encodes").as_ptr(), bytes.as_ptr());
+
         let changes: [fn(&mut LogId, &mut Proposal); 4] = [
             |id, _| id.index += 1,
             |_, proposal| proposal.stamp = Timestamp(9),
@@ -318,6 +326,7 @@ mod tests {
             for length in 0..least {
                 assert!(entry(&bytes.slice(..length)).is_err(), "{length}");
             }
+
             for (at, value) in [(0, 2), (1, 3)] {
                 let mut other = bytes.to_vec();
                 other[at] = value;

@@ -89,6 +89,7 @@ pub(crate) fn adjust_spare_file(disk: &dyn Disk, reserve: u64) -> io::Result<()>
     let Some(free) = disk.free_bytes().filter(|_| reserve > 0) else {
         return Ok(());
     };
+
     let length = disk.open(SPARE_FILE).and_then(|file| file.length()).ok();
     if length.is_some() && free < 2 * FULL_BYTES {
         disk.remove(SPARE_FILE)?;
@@ -101,6 +102,7 @@ pub(crate) fn adjust_spare_file(disk: &dyn Disk, reserve: u64) -> io::Result<()>
             file.write_at(offset, &bytes)?;
         }
     }
+
     Ok(())
 }
 
@@ -155,6 +157,7 @@ impl Host {
         let Some(report) = self.group_report(group.id) else {
             return (0, BTreeMap::new());
         };
+
         let mut reports = lock(&group.member_space.reports);
         reports.retain(|_, (at, _)| at.elapsed() < REPORT_LIFETIME);
         let is_recent = |silent| Duration::from_millis(silent) < self.timings().patience();
@@ -189,6 +192,7 @@ impl Host {
         if request.entries.is_empty() {
             return true;
         }
+
         // The last blocks before the leader began to refuse them must not hold up the orders.
         let is_refusing = group.member_space.is_refusing.load(Ordering::Relaxed);
         let machine = group.machine.state_machine();
@@ -200,6 +204,7 @@ impl Host {
         };
         let has_space = self.usable_bytes() >= self.options().reserve_bytes / 2
             || (self.space() != Space::Full && request.entries.iter().all(fits));
+
         let is_behind = &group.member_space.is_behind;
         is_behind.store(!has_space, Ordering::Relaxed);
         has_space
@@ -272,6 +277,7 @@ pub(crate) async fn measure(host: Weak<Host>) {
 /// Acts on a lack of space periodically, until the host is dropped.
 pub(crate) async fn announce(host: Weak<Host>) {
     let mut before = Space::Ample;
+
     // The time since which this node has led each group while it lacked space.
     let mut leading: BTreeMap<GroupId, Instant> = BTreeMap::new();
     loop {
@@ -284,11 +290,13 @@ pub(crate) async fn announce(host: Weak<Host>) {
         } else if space == Space::Ample && before != space {
             tracing::info!("the disk has room again");
         }
+
         before = space;
         leading.retain(|id, _| space != Space::Ample && host.is_leader(*id));
         if space == Space::Ample {
             continue;
         }
+
         let mut announcements = Vec::new();
         for group in host.all() {
             let since = leading.entry(group.id).or_insert_with(Instant::now);
@@ -298,6 +306,7 @@ pub(crate) async fn announce(host: Weak<Host>) {
             }
             announcements.push(host.announce_shortage(group, is_informed));
         }
+
         join_all(announcements).await;
     }
 }

@@ -246,6 +246,7 @@ impl History for Shard {
         if !Feature::Losses.is_in(adopted_version(store)?) {
             return Err(store_error("not all vaults can record a loss yet"));
         }
+
         // A shard neither remembers this command's key nor logs a leaf for it.
         let command = Command {
             key: CommandKey([0; 16]),
@@ -376,6 +377,7 @@ mod tests {
             shard,
             origin: "log.example/fr".to_owned(),
         };
+
         let earlier = CommandBody::Adopt(CommandVersion(15));
         let newest = CommandBody::Adopt(CommandVersion::NEWEST);
         let previous = CommandBody::Adopt(CommandVersion(20));
@@ -395,6 +397,7 @@ mod tests {
             .expect("encodes");
             let applied = machine.apply(&mut store, Timestamp(1), &command);
             applied.expect("applied");
+
             let layout = machine.layout(&store, GroupId(1)).expect("in memory");
             assert_eq!(layout.is_some(), has_files);
             assert_eq!(machine.allows_hashed_pieces(&store).ok(), Some(has_pieces));
@@ -416,6 +419,7 @@ mod tests {
             };
             machine.is_brief(&command.to_bytes().expect("encodes"))
         };
+
         let request = RequestId([1; 32]);
         assert!(is_brief(CommandBody::RecordDelivery { request, count: 1 }));
         let block = |bytes: usize| CommandBody::AppendBlock {

@@ -52,21 +52,25 @@ pub(crate) async fn admit(
     if rule.roles.contains(&AccessRole::Anyone) {
         return Ok(next.run(request).await);
     }
+
     let (mut parts, body) = request.into_parts();
     let Some(session) = console.session(&parts.headers) else {
         return Ok(console.to_sign_in(&parts));
     };
+
     let service = if rule.roles.contains(&AccessRole::AnswerClerk) {
         console.packages.as_ref().ok_or(PageError::NotFound)?
     } else {
         &console.upstream
     };
+
     let person = &session.person;
     let roles: Vec<AccessRole> = service.get(person, ROLES_PATH).await?;
     if rule.admits(&roles).is_none() {
         tracing::warn!(%person, action = rule.action, "access was refused");
         return Err(PageError::NotAllowed);
     }
+
     parts.extensions.insert(Roles(roles));
     Ok(next.run(Request::from_parts(parts, body)).await)
 }
@@ -145,6 +149,7 @@ mod tests {
                 };
                 let stranger = visit("").await;
                 assert!(stranger.location().starts_with("/sign-in"), "{rule:?}");
+
                 for role in AccessRole::ALL {
                     world.give_roles(&[AccessRole::SignedIn, role]);
                     let page = visit(&ada).await;

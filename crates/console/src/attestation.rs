@@ -51,6 +51,7 @@ fn convert(key: &Item<'_>) -> Option<PasskeyKey> {
         Item::Number(number) => Some(*number),
         _ => None,
     };
+
     // Label 3 is the algorithm. The negative labels are the curve, x and y, or else n and e.
     let key = match (number(3)?, number(-1)) {
         (ES256, Some(1)) => {
@@ -64,6 +65,7 @@ fn convert(key: &Item<'_>) -> Option<PasskeyKey> {
         }
         _ => return None,
     };
+
     PasskeyKey::from_spki(&key.to_spki()).ok()
 }
 
@@ -91,6 +93,7 @@ impl<'a> Item<'a> {
                 .fold(0, |number, byte| (number << 8) | u64::from(*byte)),
             _ => return None,
         };
+
         Some(match first >> 5 {
             0 => Self::Number(i64::try_from(argument).ok()?),
             1 => Self::Number(-1 - i64::try_from(argument).ok()?),
@@ -170,6 +173,7 @@ mod tests {
                 (key.algorithm(), hex::encode(key.as_bytes())),
                 (algorithm, bytes)
             );
+
             for length in 0..attestation.len() {
                 assert_eq!(
                     public_key(&[], &attestation[..length]),
@@ -177,11 +181,13 @@ mod tests {
                 );
             }
         }
+
         let off_the_curve = attestation(&format!("a5010203262001215820{X}225820{X}"));
         assert_eq!(
             public_key(&[], &off_the_curve),
             Err(EnrolmentError::OtherKey)
         );
+
         for hostile in [&[0x81; 4096][..], &[0xbb; 64], &[0x9b; 64]] {
             assert_eq!(public_key(&[], hostile), Err(EnrolmentError::NoKey));
         }

@@ -44,16 +44,19 @@ impl Console {
             {
                 return;
             }
+
             // Record the time before fetching the authorities' display names, so that concurrent
             // page loads do not fetch them too.
             known.asked = Some(Instant::now());
         }
+
         // An intake desk has no separate route for the authorities' display names. It returns them
         // from `/v1/office`.
         let path = match self.config.serves {
             Serves::Approver => "/v1/authorities",
             Serves::Desk => "/v1/office",
         };
+
         let read: Result<AuthorityTitles, PageError> = self.upstream.get(person, path).await;
         let mut known = self.authorities.lock_cache();
         match read {

@@ -108,6 +108,7 @@ impl Console {
         let people = self.people.now();
         let (person, passkey) = find(&people, use_of, |passkey| passkey.id == form.credential)
             .ok_or(PageError::UnknownPasskey)?;
+
         // A development passkey sends the whole encoded assertion in the `signature` field.
         let assertion = if self.authenticator.is_some() && form.client_data.is_empty() {
             let whole = decode_field(&form.signature)?;
@@ -120,6 +121,7 @@ impl Console {
         } else {
             form.assertion(&passkey.credential)?
         };
+
         Ok((person.person.clone(), assertion))
     }
 }
@@ -154,7 +156,9 @@ pub(crate) async fn pretend(
         .try_into()
         .map_err(|_| PageError::Malformed)?;
     let challenge = Digest(challenge);
+
     let people = console.people.now();
+
     // A visitor who has not signed in is taken to be the development console's only user.
     let (person, use_of) = match &visit {
         Ok(visit) => (&visit.person, PasskeyUse::Decide),
@@ -163,6 +167,7 @@ pub(crate) async fn pretend(
             (&first.person, PasskeyUse::SignIn)
         }
     };
+
     let assertion = console
         .authenticator
         .as_ref()

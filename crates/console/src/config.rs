@@ -100,6 +100,7 @@ impl ConsoleConfig {
             let reason = "an approver's reviewers get no answers: leave it out";
             return Some(("packages", reason));
         }
+
         // Only the origin is being validated, so a dummy public key is enough.
         let passkey = Credential::new(self.rp_id(), &self.origin, PasskeyKey::EdDsa([0; 32]));
         if passkey.is_err() {
@@ -114,6 +115,7 @@ impl ConsoleConfig {
         if !(5..=480).contains(&self.idle_minutes) {
             return Some(("idle_minutes", "outside 5 to 480"));
         }
+
         None
     }
 
@@ -160,6 +162,7 @@ mod tests {
         assert_eq!(config.rp_id(), "decide.example.org");
         assert_eq!(config.host(), "decide.example.org");
         assert!(config.tls.is_some());
+
         for origin in [
             "https://decide.example.org/",
             "https://192.0.2.7",
@@ -169,6 +172,7 @@ mod tests {
             let error = load(("https://decide.example.org", origin)).expect_err(origin);
             assert!(error.contains("origin: write the address"), "{error}");
         }
+
         let with_port = load((
             "https://decide.example.org",
             "https://decide.example.org:8443",

@@ -73,6 +73,7 @@ pub(crate) async fn guard(State(site): State<Arc<Site>>, request: Request, next:
     let posted_to = (method == Method::POST).then(|| request.uri().path().to_owned());
     let language = language(request.headers());
     let route = request.extensions().get::<MatchedPath>().cloned();
+
     let mut response = match site.objection(&request) {
         None => next.run(request).await,
         Some(page_error) => page_error.into_response(),
@@ -80,6 +81,7 @@ pub(crate) async fn guard(State(site): State<Arc<Site>>, request: Request, next:
     if let Some(page_error) = response.extensions_mut().remove::<PageError>() {
         response = pages::error_page(&site, language, &page_error, posted_to.as_deref());
     }
+
     let headers = response.headers_mut();
     for (name, value) in HEADERS {
         // Keep a security header that the handler has set. Only the pages that display an
@@ -88,6 +90,7 @@ pub(crate) async fn guard(State(site): State<Arc<Site>>, request: Request, next:
             .entry(name)
             .or_insert(HeaderValue::from_static(value));
     }
+
     if !headers.contains_key(CACHE_CONTROL) {
         headers.insert(CACHE_CONTROL, HeaderValue::from_static("no-store"));
     }
@@ -95,6 +98,7 @@ pub(crate) async fn guard(State(site): State<Arc<Site>>, request: Request, next:
         let year = HeaderValue::from_static("max-age=31536000");
         headers.insert(STRICT_TRANSPORT_SECURITY, year);
     }
+
     // Log the route pattern rather than the URL, which would identify a case.
     tracing::info!(
         %method,
@@ -103,6 +107,7 @@ pub(crate) async fn guard(State(site): State<Arc<Site>>, request: Request, next:
         ms = begun.elapsed().as_millis() as u64,
         "answered"
     );
+
     response
 }
 
@@ -157,9 +162,11 @@ mod tests {
             for (name, value) in HEADERS {
                 assert_eq!(page.headers[name], value, "{path}");
             }
+
             let policy = page.headers["content-security-policy"].to_str();
             assert_is_strict(policy.expect("a text"));
             assert_eq!(page.headers[STRICT_TRANSPORT_SECURITY], "max-age=31536000");
+
             let is_kept = page.headers[CACHE_CONTROL] != "no-store";
             assert_eq!(is_kept, path == css, "{path}");
         }

@@ -150,6 +150,7 @@ impl Console {
             Serves::Approver => reviewer_routes(),
             Serves::Desk => pages::desk::routes(),
         };
+
         let mut routes = own
             .route("/cases", get(pages::cases::show))
             .route(
@@ -163,6 +164,7 @@ impl Console {
         if self.authenticator.is_some() {
             routes = routes.route("/development/assertion", post(ceremony::pretend));
         }
+
         self.site.with_shared(routes.with_state(self.clone()))
     }
 }
@@ -223,21 +225,26 @@ pub fn run_with(
             .clone()
             .map(server::Certificate::load)
             .transpose()?;
+
         let console = Console::open(config, None)?;
         if let Some(routes) = own_routes {
             console.set_own_routes(routes);
         }
+
         let listener = TcpListener::bind(&listen)
             .await
             .with_context(|| format!("listen on {listen}"))?;
+
         // The console's background tasks are aborted when this `JoinSet` is dropped.
         let mut beside = JoinSet::new();
         beside.spawn(forget_orders(console.clone()));
+
         let socket = console.config.socket.clone();
         beside.spawn(heartbeat::run(socket, certificate.clone()));
         if let Some(certificate) = certificate.clone() {
             beside.spawn(async move { certificate.watch().await });
         }
+
         tracing::info!(%name, listen, origin = console.config.origin, "console is up");
         server::serve(listener, certificate, console.router(), stop).await;
         Ok(())

@@ -110,6 +110,7 @@ pub fn remove(data: &Path, person: &Name) -> anyhow::Result<(usize, usize)> {
     if !data.try_exists()? {
         return Ok((0, 0));
     }
+
     let _lock = lock(data)?;
     let folder = data.join("invitations");
     let invitations = forget(&folder, |invited| invited.person == *person)
@@ -121,6 +122,7 @@ pub fn remove(data: &Path, person: &Name) -> anyhow::Result<(usize, usize)> {
     if !removed.is_empty() {
         write_people(data, &others)?;
     }
+
     let passkeys = removed
         .iter()
         .map(|enrolled| enrolled.sign_in.len() + enrolled.decide.len())
@@ -172,8 +174,10 @@ impl People {
                     );
                 }
             }
+
             known.0 = stamp;
         }
+
         known
     }
 
@@ -266,25 +270,30 @@ pub fn invite(data: &Path, person: &Name, signs: bool) -> anyhow::Result<String>
     files::create_private_folder(&folder)
         .with_context(|| format!("create {}", folder.display()))?;
     forget_expired(&folder, clock::now()).with_context(|| format!("read {}", folder.display()))?;
+
     let letters: Vec<u8> = std::iter::repeat_with(|| bailiwick_random::bytes::<1>()[0] & 31)
         .filter_map(|at| LETTERS.get(usize::from(at)).copied())
         .take(CODE)
         .collect();
     let groups: Vec<_> = letters.chunks(4).map(String::from_utf8_lossy).collect();
     let code = groups.join("-");
+
     let invited = Invitation {
         person: person.clone(),
         until: clock::now().plus(INVITATION_LIFETIME).into(),
         signs,
     };
+
     let path = invitation(data, &code);
     files::replace(&path, toml::to_string(&invited)?.as_bytes())
         .with_context(|| format!("write {}", path.display()))?;
+
     // An operator may run this as root, so hand the files to the console's user.
     for path in [&folder, &path] {
         files::give_to_folder_owner(path)
             .with_context(|| format!("hand {} to the console's user", path.display()))?;
     }
+
     Ok(code)
 }
 

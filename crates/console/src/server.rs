@@ -43,6 +43,7 @@ pub(crate) async fn serve(
             let Some(tls) = tls else {
                 return serve_router(stream, router, stop.cancelled()).await;
             };
+
             let acceptor = TlsAcceptor::from(tls.current());
             match tokio::time::timeout(HANDSHAKE_TIMEOUT, acceptor.accept(stream)).await {
                 Ok(Ok(stream)) => serve_router(stream, router, stop.cancelled()).await,
@@ -50,6 +51,7 @@ pub(crate) async fn serve(
             }
         }
     };
+
     accept_connections(listener, CONNECTIONS, &stop, accept).await;
 }
 
@@ -97,6 +99,7 @@ impl Certificate {
             if stamps == seen && !is_asked {
                 continue;
             }
+
             match read(&self.files) {
                 Ok(loaded) => {
                     *self.current.lock().unwrap_or_else(PoisonError::into_inner) = loaded;
@@ -129,6 +132,7 @@ fn read(files: &BrowserTls) -> anyhow::Result<LoadedCertificate> {
         .and_then(read_validity)
         .context("the file has no readable certificate")
         .with_context(named)?;
+
     let key =
         PrivateKeyDer::from_pem_file(key).with_context(|| format!("tls.key {}", key.display()))?;
     let provider = Arc::new(rustls::crypto::aws_lc_rs::default_provider());
@@ -138,6 +142,7 @@ fn read(files: &BrowserTls) -> anyhow::Result<LoadedCertificate> {
         .with_single_cert(chain, key)
         .with_context(named)?;
     config.alpn_protocols = vec![b"h2".to_vec(), b"http/1.1".to_vec()];
+
     let config = Arc::new(config);
     Ok(LoadedCertificate { config, validity })
 }

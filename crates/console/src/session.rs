@@ -233,16 +233,19 @@ impl Sessions {
             .clone();
         let mut open = lock(&self.open);
         open.retain(|_, session| !session.has_ended(self.idle, now));
+
         let mut of_person: Vec<(Instant, Digest)> = open
             .iter()
             .filter(|(_, session)| session.person == person)
             .map(|(token, session)| (session.begun, *token))
             .collect();
         of_person.sort_unstable();
+
         while of_person.len() >= MAX_SESSIONS {
             let (_, oldest) = of_person.remove(0);
             open.remove(&oldest);
         }
+
         let token = secret();
         let session = Session {
             person,
@@ -254,6 +257,7 @@ impl Sessions {
             drafts,
         };
         open.insert(sha256(token.as_bytes()), Arc::new(session));
+
         token
     }
 
@@ -351,15 +355,18 @@ mod tests {
             let token = sessions.begin(name(person), PASSKEY, now);
             sessions.find(&token, now).expect("it has begun")
         };
+
         let case = RequestId([1; 32]);
         begin("ada").keep_draft(case, "first".to_owned());
         begin("ada").keep_draft(case, "second".to_owned());
         assert_eq!(begin("ada").draft(case), "second");
         assert_eq!(begin("ben").draft(case), "", "they are hers");
         assert_eq!(begin("ada").draft(RequestId([2; 32])), "");
+
         for other in 10..10 + MAX_ANSWER_DRAFTS as u8 {
             begin("ada").keep_draft(RequestId([other; 32]), "other".to_owned());
         }
+
         assert_eq!(begin("ada").draft(case), "");
     }
 
@@ -372,20 +379,24 @@ mod tests {
             let token = sessions.begin(name(person), PASSKEY, now);
             sessions.find(&token, now).expect("it has begun")
         };
+
         let orders: Vec<Digest> = (0..=MAX_ORDER_DRAFTS as u8)
             .map(|byte| Digest([byte; 32]))
             .collect();
         for order in &orders {
             begin("ada").keep_order(*order, OrderDraft::default());
         }
+
         let is_kept = |session: Arc<Session>, order| session.order(order).is_some();
         assert!(!is_kept(begin("ada"), orders[0]), "there were too many");
         assert!(is_kept(begin("ada"), orders[1]));
         assert!(!is_kept(begin("ben"), orders[1]), "it is hers");
+
         let later = Instant::now() + WORKDAY;
         sessions.forget_orders(later);
         let left = begin("ada");
         assert!(lock(&left.drafts.orders).is_empty(), "she never came back");
+
         left.keep_order(orders[1], OrderDraft::default());
         assert!(left.order_at(orders[1], later + WORKDAY).is_none());
     }

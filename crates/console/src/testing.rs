@@ -161,6 +161,7 @@ impl World {
         let approver = Arc::new(Approver::new());
         let roles = Arc::new(Mutex::new(AccessRole::ALL.to_vec()));
         let reported = roles.clone();
+
         let report = move || {
             let roles = reported.lock().expect("unpoisoned").clone();
             let is_known = !roles.is_empty();
@@ -170,6 +171,7 @@ impl World {
                     .ok_or_else(|| forbidden("not listed")),
             )
         };
+
         let office: Arc<office::Office> = Arc::default();
         let router = approver
             .router()
@@ -177,6 +179,7 @@ impl World {
             .merge(office.router())
             .route(ROLES_PATH, get(report));
         tokio::spawn(async move { axum::serve(listener, router).await });
+
         let config = ConsoleConfig {
             name: name("console-1"),
             serves,
@@ -191,6 +194,7 @@ impl World {
             log: LogSection::default(),
             base: String::new(),
         };
+
         Self {
             console: Console::open(config, None).expect("opens"),
             approver,
@@ -272,6 +276,7 @@ impl World {
         let files = files
             .iter()
             .map(|file| (r#"name="files"; filename="a""#.to_owned(), *file));
+
         let mut body = Vec::new();
         for (name, bytes) in fields.chain(files) {
             let head = format!("--edge\r\ncontent-disposition: form-data; {name}\r\n\r\n");
@@ -279,6 +284,7 @@ impl World {
             body.extend_from_slice(bytes);
             body.extend_from_slice(b"\r\n");
         }
+
         body.extend_from_slice(b"--edge--\r\n");
         let request = Request::post(path)
             .header("host", "decide.example.org")

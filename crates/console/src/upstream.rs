@@ -107,6 +107,7 @@ impl Upstream {
             .unwrap_or_else(|_| Err(anyhow!("it took too long")))
             .map_err(|error| log_unavailable(&error))?;
         let status = response.status();
+
         if !status.is_success() {
             let body = read_whole_body(response.into_body()).await;
             return Err(parse_refusal(
@@ -114,6 +115,7 @@ impl Upstream {
                 &body.map_err(|error| log_unavailable(&error))?,
             ));
         }
+
         // Move the HTTP connection's sending handle into the response body, because dropping it
         // would close the connection.
         let file = response.into_body().map_frame(move |frame| {
@@ -135,6 +137,7 @@ impl Upstream {
         } else {
             CALL_TIMEOUT
         };
+
         let exchanged = async {
             let body = Bytes::from(body);
             let call = build_call(method.clone(), person, path, body.clone())?;
@@ -147,6 +150,7 @@ impl Upstream {
             run_route(routes.clone(), build_call(method, person, path, body)?).await
         };
         let answered = tokio::time::timeout(timeout, exchanged).await;
+
         match answered.unwrap_or_else(|_| Err(anyhow!("it took too long"))) {
             Ok((status, body)) if status.is_success() => Ok(body),
             Ok((status, body)) => Err(parse_refusal(status, &body)),

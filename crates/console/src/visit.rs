@@ -242,11 +242,13 @@ impl Console {
             self.sessions.end_all(&session.person);
             return None;
         };
+
         let mut passkeys = person.sign_in.iter();
         if !passkeys.any(|passkey| passkey.credential.identity() == session.passkey) {
             self.sessions.end(token);
             return None;
         }
+
         Some(session)
     }
 

@@ -46,6 +46,7 @@ pub fn verify(folder: &Path, pinned: IdentityKey, text: &str) -> Result<Bundle, 
         Err(refusal @ CeremonyError::OtherSigner(_)) => refusal,
         outcome => return outcome,
     };
+
     let bundle = Bundle::verify(text, None)?;
     let trusted = former_files(folder)
         .into_iter()
@@ -61,6 +62,7 @@ pub fn verify(folder: &Path, pinned: IdentityKey, text: &str) -> Result<Bundle, 
             next.or(trusted)
         });
     bundle.check_succeeds(&trusted.ok_or(refusal)?)?;
+
     Ok(bundle)
 }
 

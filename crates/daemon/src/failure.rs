@@ -159,6 +159,7 @@ impl Failure {
                 "ask an operator to check the node; see docs/operations.md",
             ),
         };
+
         let why = match refusal {
             Refusal::Unknown => {
                 "the group lost its leader in the meantime, so the outcome is unknown".to_owned()

@@ -216,6 +216,7 @@ impl MemberFolder {
         let bundle = self.verify(text)?;
         bundle.check_content()?;
         let member = bundle.member(&self.node.name, self.node.identity)?;
+
         // An approver that was listed in another role could not consent to a recovery.
         anyhow::ensure!(
             member.card.kind == self.node.kind,
@@ -223,6 +224,7 @@ impl MemberFolder {
             self.node.kind,
             member.card.kind
         );
+
         let paths = self.paths();
         let key = self
             .node
@@ -232,10 +234,12 @@ impl MemberFolder {
             .transpose()?
             .map(|seed| DecapsulationKey::from_bytes(&seed));
         let unpacked = bundle.unpack(member, key.as_ref())?;
+
         let unwritable = || format!("cannot write to {}", paths.unpacked.display());
         let root = OpenFolder::create(self.state())
             .and_then(|state| state.open_subfolder(UNPACKED_FOLDER))
             .with_context(unwritable)?;
+
         // The service and a command may both install a bundle at the same time.
         root.lock().with_context(unwritable)?;
         if needs_accepted || files::optional(self.accepted_path().symlink_metadata())?.is_some() {
@@ -245,12 +249,14 @@ impl MemberFolder {
                  that has lost its whole data folder has lost its keys too: see \
                  docs/operators/replace-an-approver.md)",
             )?;
+
             let now = bailiwick_calls::now();
             bundle.check_replaces(&accepted, now)?;
             self.check_waits(&root, &bundle, &accepted, now)?;
             accepted_bundle::keep_former(&root, &paths.unpacked, &accepted, &bundle)
                 .with_context(unwritable)?;
         }
+
         self.check_usable(&bundle)?;
         write_bundle(&root, &unpacked, text).with_context(unwritable)?;
         Ok(bundle)
@@ -296,6 +302,7 @@ fn is_superseded(copied: &str, accepted: &str) -> bool {
     if *known == digests {
         return true;
     }
+
     let is_earlier = |accepted: Bundle| {
         accepted.has_published()
             && Bundle::verify(copied, None).is_ok_and(|copied| {
@@ -307,6 +314,7 @@ fn is_superseded(copied: &str, accepted: &str) -> bool {
     if !Bundle::verify(accepted, None).is_ok_and(is_earlier) {
         return false;
     }
+
     *known = digests;
     true
 }
@@ -385,6 +393,7 @@ fn write_bundle(root: &OpenFolder, unpacked: &[UnpackedFile], text: &str) -> std
     root.open_subfolder("tls")?;
     let keys = root.open_subfolder("keys")?;
     let policies = root.open_subfolder("policies")?;
+
     for file in unpacked {
         let content = file.content.as_bytes();
         match file.path.split_once('/') {
@@ -392,6 +401,7 @@ fn write_bundle(root: &OpenFolder, unpacked: &[UnpackedFile], text: &str) -> std
             None => root.replace_file(&file.path, content)?,
         }
     }
+
     root.replace_file(ACCEPTED_FILE, text.as_bytes())?;
     for (prefix, folder) in [("keys/", keys), ("policies/", policies)] {
         let wanted: Vec<&str> = unpacked
@@ -400,6 +410,7 @@ fn write_bundle(root: &OpenFolder, unpacked: &[UnpackedFile], text: &str) -> std
             .collect();
         folder.delete_all_except(&wanted)?;
     }
+
     Ok(())
 }
 

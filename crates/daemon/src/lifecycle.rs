@@ -28,7 +28,9 @@ pub async fn supervise<T>(config: Option<PathBuf>, service: impl Future<Output =
             }
         }
     });
+
     let result = service.await;
+
     // Tasks can panic while the runtime shuts down under them. That must not turn a clean stop into a crash.
     running.store(false, Ordering::Release);
     telemetry::flush_log();
@@ -62,6 +64,7 @@ fn reload_log_filter(path: &Path) {
         #[serde(default)]
         log: LogSection,
     }
+
     let reloaded = config::parse::<LogOnlyConfig>(path)
         .map_err(anyhow::Error::from)
         .and_then(|(LogOnlyConfig { log }, _)| telemetry::set_filter(&log).map(|()| log.filter));
@@ -120,6 +123,7 @@ mod tests {
             })
             .await;
         }
+
         let child = Command::new(std::env::current_exe()?)
             .args(["a_panic_in_a_background_task", "--nocapture"])
             .env(CHILD, "1")

@@ -118,6 +118,7 @@ mod tests {
             ciphertext_hash: sha256(&[index, 1]),
             proof: (0..index).map(|step| sha256(&[step])).collect(),
         };
+
         let block = EvidenceBlock {
             manifest: BatchManifest {
                 sid,
@@ -134,9 +135,11 @@ mod tests {
             blocks: vec![block],
             records: (0..4).map(record).collect(),
         };
+
         let bytes = codec::encode(&page).expect("encodes");
         let packed = PackedEvidence::from(page.clone());
         assert_eq!(codec::encode(&packed).expect("encodes"), bytes);
+
         let decoded: PackedEvidence = codec::decode(&bytes).expect("decodes");
         assert_eq!(Evidence::from(decoded), page);
     }

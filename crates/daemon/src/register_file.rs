@@ -67,14 +67,17 @@ fn load(path: &Path, now: Instant) -> io::Result<CachedFile> {
         Some(same) => same.first_seen,
         None => Instant::now(),
     };
+
     let mut bytes = Vec::new();
     file.take(REGISTER_BYTES as u64 + 1)
         .read_to_end(&mut bytes)?;
+
     let digest = sha256(&bytes);
     let register = match cached.filter(|cached| cached.digest == digest) {
         Some(same) => same.register.clone(),
         None => parse(&bytes),
     };
+
     let loaded = CachedFile {
         stamp,
         first_seen,
@@ -84,6 +87,7 @@ fn load(path: &Path, now: Instant) -> io::Result<CachedFile> {
     };
     files.retain(|other, _| other.exists());
     files.insert(path.to_owned(), loaded.clone());
+
     Ok(loaded)
 }
 
@@ -108,6 +112,7 @@ mod tests {
         let path = folder.path().join("register.toml");
         let sample = include_str!("../../../config/register.toml");
         std::fs::write(&path, sample).unwrap();
+
         let start = Instant::now();
         let [first, again] = [(); 2].map(|()| load(&path, start).unwrap().register.unwrap());
         assert!(Arc::ptr_eq(&first, &again));
@@ -115,6 +120,7 @@ mod tests {
         // The new text has the same length, and is written within one tick of a coarse clock.
         let other = sample.replace("tribunal-paris", "tribunal-lille");
         std::fs::write(&path, &other).unwrap();
+
         let changed = stamp(&path.metadata().unwrap());
         FILES.lock().unwrap().get_mut(&path).unwrap().stamp = changed;
         assert_eq!(*read(&path).unwrap(), Register::parse(&other).unwrap());
@@ -124,6 +130,7 @@ mod tests {
         std::fs::write(&path, "[[authorities]]").unwrap();
         assert!(format!("{:#}", read(&path).unwrap_err()).contains("missing field"));
         assert_eq!(digest(&path), Some(sha256(b"[[authorities]]")));
+
         std::fs::remove_file(&path).unwrap();
         assert!(read(&path).is_err() && digest(&path).is_none());
     }

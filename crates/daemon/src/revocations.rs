@@ -91,6 +91,7 @@ async fn take_turns(tls: Arc<TlsIdentity>, seeds: impl Fn() -> Vec<String>) {
                 paused.insert(address, Instant::now());
             }
         }
+
         let has_changed = timeout(EXCHANGE_PERIOD, changes.changed()).await.is_ok();
         paused.retain(|_, since| since.elapsed() < UNSUPPORTED_PAUSE);
         servers = seeds();
@@ -114,10 +115,12 @@ pub fn load_for_command(
     let Some(own_list) = &files.revocations else {
         return TlsIdentity::load(files.clone(), trust_domain.clone());
     };
+
     let received_list: PathBuf = own_list.with_added_extension("received");
     let last_check = std::fs::metadata(&received_list).and_then(|file| file.modified());
     let tls =
         TlsIdentity::load_with_kept_lists(files.clone(), trust_domain.clone(), received_list)?;
+
     let now = clock::now();
     let is_current = |list: &RevocationList| {
         let age = match &last_check {
@@ -126,10 +129,12 @@ pub fn load_for_command(
         };
         age < COMMAND_PERIOD && now < list.ends
     };
+
     if !tls.revocation_lists().iter().all(is_current) && exchange_with_any(&tls, servers) {
         // The file's modification time records this check.
         tls.save_kept_lists();
     }
+
     Ok(tls)
 }
 
@@ -151,9 +156,11 @@ fn exchange_with_any(tls: &Arc<TlsIdentity>, servers: &[String]) -> bool {
                 .map(|address| timeout(COMMAND_PATIENCE, exchange_lists(tls, address, &expected)));
             join_all(exchanges).await
         });
+
         // Do not wait for a lookup of a host name that is still running.
         runtime.shutdown_background();
         Some(outcomes.iter().any(|outcome| matches!(outcome, Ok(Ok(())))))
     };
+
     std::thread::scope(|scope| matches!(scope.spawn(run).join(), Ok(Some(true))))
 }

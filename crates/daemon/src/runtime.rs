@@ -85,6 +85,7 @@ pub async fn shutdown_signal(exit_with_parent: bool) {
             std::future::pending::<()>().await;
         }
     };
+
     let signals = async {
         let (Ok(mut terminate), Ok(mut interrupt)) = (
             signal(SignalKind::terminate()),
@@ -93,11 +94,13 @@ pub async fn shutdown_signal(exit_with_parent: bool) {
             tracing::error!(target: TARGET, "cannot listen for signals; only SIGKILL will end this process");
             return std::future::pending::<()>().await;
         };
+
         tokio::select! {
             _ = terminate.recv() => {}
             _ = interrupt.recv() => {}
         }
     };
+
     tokio::select! {
         () = parent => tracing::info!(target: TARGET, "the parent process has ended; stopping"),
         () = signals => tracing::info!(target: TARGET, "received a signal to stop"),

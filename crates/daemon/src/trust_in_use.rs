@@ -100,6 +100,7 @@ impl<T> TrustInUse<T> {
             },
             Err(error) => (error, None),
         };
+
         let before = read(&copy_path(data))
             .and_then(|text| parse(&text))
             .ok()
@@ -109,6 +110,7 @@ impl<T> TrustInUse<T> {
             (None, Some(trust)) => (trust, "there is no previous trust file to use instead"),
             (None, None) => return Err(fault),
         };
+
         let fault = describe_fault(path, &fault, follows);
         tracing::error!("{fault}");
         let fault = Some(fault);
@@ -131,6 +133,7 @@ pub fn read_policy(path: &Path, data: &Path, pinned: Digest) -> anyhow::Result<P
     if parsed.as_ref().is_ok_and(is_pinned) {
         return parsed;
     }
+
     match parse(&policy_copy(data, pinned)).ok().filter(is_pinned) {
         Some(before) => {
             tracing::error!(
@@ -164,6 +167,7 @@ pub fn keep_policies(data: &Path, pinned: &[(PathBuf, Digest)]) -> anyhow::Resul
                 .with_context(|| format!("cannot write {}", copy.display()))?;
         }
     }
+
     let left =
         std::fs::read_dir(&folder).with_context(|| format!("cannot read {}", folder.display()))?;
     for entry in left {
@@ -173,6 +177,7 @@ pub fn keep_policies(data: &Path, pinned: &[(PathBuf, Digest)]) -> anyhow::Resul
                 .with_context(|| format!("cannot remove {}", path.display()))?;
         }
     }
+
     Ok(())
 }
 
@@ -205,6 +210,7 @@ mod tests {
             load_mock_trust(folder, "x").is_err(),
             "there is nothing to go on with"
         );
+
         let first = load_mock_trust(folder, "0")?;
         let fault = first.fault.context("a fault")?;
         assert!(
@@ -220,6 +226,7 @@ mod tests {
             assert_eq!(taken.trust, 7, "{bad}");
             assert!(fault.contains("stays in force"), "{fault}");
         }
+
         assert_eq!(load_mock_trust(folder, "8")?.trust, 8);
         assert_eq!(
             load_mock_trust(folder, "0")?.trust,
@@ -245,6 +252,7 @@ mod tests {
         std::fs::write(&path, &second)?;
         assert_eq!(read_policy(&path, &data, before)?.digest(), before);
         assert_eq!(read_policy(&path, &data, after)?.digest(), after);
+
         keep_policies(&data, &[(path.clone(), after)])?;
         assert_eq!(
             read_policy(&path, &data, before)?.digest(),

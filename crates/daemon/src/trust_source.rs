@@ -102,6 +102,7 @@ impl TrustSource {
             let text = text.into();
             Some(Version { number, text })
         });
+
         Arc::new(Self {
             path: path.to_owned(),
             data: data.to_owned(),
@@ -137,16 +138,19 @@ impl TrustSource {
         if self.signer.is_none() {
             return Ok(text.into());
         }
+
         let mut state = self.lock_state();
         if let Some(newest) = state.newest.as_ref().filter(|newest| *newest.text == *text) {
             return Ok(newest.text.clone());
         }
+
         let present = state.signers.last().copied();
         if Number::of(&text, present.as_slice()) == Err(SignedTrustError::Signature)
             && let Some(signers) = signers_beside(&self.path, present.map(|(_, key)| key))
         {
             state.signers = signers;
         }
+
         let number = Number::of(&text, &state.signers)?;
         anyhow::ensure!(
             state
@@ -155,6 +159,7 @@ impl TrustSource {
                 .is_some_and(|(rank, _)| *rank == number.generation),
             "it is signed with a key that has been replaced"
         );
+
         match state.newest.as_ref().map(|newest| newest.number) {
             Some(newest) if number < newest => Err(SignedTrustError::Older {
                 found: number.version,
@@ -212,6 +217,7 @@ impl TrustSource {
             },
             |(trust, _)| obstacles(trust),
         )?;
+
         let mut state = self.lock_state();
         state.in_use = number.filter(|_| fault.is_none() || obstacles(&trust).is_empty());
         state.fault.clone_from(&fault);
@@ -325,10 +331,12 @@ impl Updates {
             let Some((version, is_asked)) = self.offers.borrow_and_update().clone() else {
                 continue;
             };
+
             // The watcher repeats its offer while the service is still switching.
             if self.source.lock_state().in_use >= Some(version.number) {
                 continue;
             }
+
             let has_just_failed = self.offered.is_some_and(|(number, offered_at)| {
                 number == version.number && offered_at.elapsed() < RETRY_PERIOD
             });

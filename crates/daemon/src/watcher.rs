@@ -91,11 +91,13 @@ impl Watcher {
         if let Some(source) = source {
             source.mark_watched();
         }
+
         let mut watcher = Self {
             bundle,
             tls: tls.map(TlsWatch::new),
             source: source.map(Arc::downgrade),
         };
+
         let mut hangups = Hangups::listen();
         tokio::spawn(async move {
             loop {
@@ -110,6 +112,7 @@ impl Watcher {
                 }
             }
         });
+
         accepted
     }
 
@@ -119,10 +122,12 @@ impl Watcher {
             Some(files) => Some(files.identity.upgrade()?),
             None => None,
         };
+
         let source = match &self.source {
             Some(source) => Some(source.upgrade()?),
             None => None,
         };
+
         let is_new = self.bundle.as_mut().is_some_and(|bundle| {
             bundle.install_offered(is_asked);
             bundle.load_accepted()
@@ -137,6 +142,7 @@ impl Watcher {
             bundle.confirm(tls.as_deref(), source.as_deref());
             bundle.report_recoveries();
         }
+
         Some(self)
     }
 }
@@ -190,20 +196,24 @@ impl BundleWatch {
         if !is_asked && self.refused.is_some_and(is_paused) {
             return;
         }
+
         let stamps = self.member.stamps();
         if stamps != self.seen.0 {
             self.seen = (stamps, Instant::now());
         } else if self.is_settled && !is_asked {
             return;
         }
+
         let is_old = self.seen.1.elapsed() > TIME_RESOLUTION;
         let refreshed = self.member.refresh();
         self.is_settled = is_old && refreshed.is_ok();
+
         let Err(error) = refreshed else {
             self.refused = None;
             joined::set_bundle_fault(None);
             return;
         };
+
         // The first attempt may have read the file while it was being copied.
         let is_repeated = self.refused.is_some();
         self.refused = Some((Instant::now(), is_repeated));
@@ -227,6 +237,7 @@ impl BundleWatch {
             let digest = bundle.rosters().digest();
             tracing::info!(version = bundle.version(), %digest, "bundle accepted");
         }
+
         joined::restart::compare(&self.member, &bundle);
         self.accepted.send_replace(Some(Arc::new(bundle)));
         self.lists = None;
@@ -246,6 +257,7 @@ impl BundleWatch {
         let Some(bundle) = self.accepted.borrow().clone() else {
             return;
         };
+
         let folder = self.member.paths().unpacked;
         let is_in_force = source
             .filter(|source| source.is_signed() && source.path().starts_with(&folder))
@@ -258,10 +270,12 @@ impl BundleWatch {
             confirmation::put_in_force(Confirmation::renew(&folder, &bundle, &lists, clock::now()));
             self.lists = Some(lists);
         }
+
         let warning = confirmation::warning();
         if let Some(line) = warning.as_ref().filter(|_| warning != self.warning) {
             tracing::error!("{line}");
         }
+
         self.warning = warning;
     }
 }
@@ -325,16 +339,20 @@ mod tests {
             },
         };
         std::fs::create_dir(member.paths().unpacked).expect("a folder");
+
         let paths = [member.offered.clone(), member.accepted_path()];
         for changed in &paths {
             for path in &paths {
                 std::fs::write(path, "old").expect("written");
             }
+
             let mut bundle = BundleWatch::new(member.clone(), watch::channel(None).0);
+
             // A second write could still leave the same stamp, so young files do not settle.
             bundle.seen = (member.stamps(), Instant::now() + 1000 * TIME_RESOLUTION);
             bundle.install_offered(false);
             assert!(!bundle.is_settled);
+
             bundle.seen.1 = Instant::now() - 2 * TIME_RESOLUTION;
             bundle.install_offered(false);
             assert!(bundle.is_settled && bundle.refused.is_none());

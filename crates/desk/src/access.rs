@@ -53,6 +53,7 @@ impl Service for Desk {
         if caller.role == PeerRole::Backend && self.config.backends.contains(&caller.id) {
             return Ok(vec![AccessRole::Backend]);
         }
+
         let is_recipient = caller.role == PeerRole::Recipient;
         if is_recipient && self.recipients.contains_key(&caller.id) {
             return Ok(vec![AccessRole::Recipient]);
@@ -65,6 +66,7 @@ impl Service for Desk {
         if caller.role != PERSON {
             return Ok(vec![AccessRole::Program]);
         }
+
         let people = self.people.now()?;
         Ok([
             (Post::Clerk, AccessRole::Clerk),
@@ -137,12 +139,14 @@ impl Desk {
         let Some(ticket) = package.ticket.as_deref().filter(|_| can_check) else {
             return Ok(());
         };
+
         let ticket: OrderTicket = canonical("order.ticket", ticket)?;
         if is_by_officer(&ticket, &self.register.get())
             || self.is_by_enrolled_officer(&ticket).await?
         {
             return Ok(());
         }
+
         let reason = format!(
             "the register does not have the signing key for {} of {}: the order is forged, \
              or the register is out of date",
@@ -165,6 +169,7 @@ impl Desk {
                     continue;
                 }
             };
+
             let is_enrolled = authorities
                 .iter()
                 .filter_map(|known| AuthorityEntry::from_bytes(&known.entry).ok())
@@ -174,6 +179,7 @@ impl Desk {
                 return Ok(true);
             }
         }
+
         failure.map_or(Ok(false), |error| Err(error.into()))
     }
 }
@@ -240,9 +246,11 @@ mod tests {
             priority: TicketPriority::Routine,
             signature: None,
         };
+
         let ticket = unsigned.sign(&SigningKey::from_bytes(&[9; 32]), Timestamp(1));
         assert!(!has_signer(&entry, &ticket), "another key");
         entry.officers[0].key = ticket.signature.as_ref().expect("signed").key;
+
         let [active, suspended] = [AuthorityStatus::Active, AuthorityStatus::Suspended];
         for (authority, officer, passes) in [
             (active, active, true),

@@ -40,12 +40,14 @@ pub(super) async fn name(
     desk.home_shard(of.jurisdiction).await?;
     let view = read_request(&desk.cluster, of.jurisdiction, of.request).await?;
     check(&view, of.request, &desk.recipients, clock::now())?;
+
     let trust = desk.trust.jurisdiction(of.jurisdiction);
     if !trust.is_some_and(|trust| is_approved(&view, trust)) {
         return Err(refusal_problem(
             "it lacks the approvals that the desk's trust file demands",
         ));
     }
+
     let ordered = desk
         .inbox
         .of_request(of.jurisdiction, of.request)
@@ -63,6 +65,7 @@ pub(super) async fn name(
             list,
         )
     };
+
     tokio::task::spawn_blocking(search).await.map_err(|_| {
         let reason = "the search of the list was interrupted: try again";
         Problem::new(StatusCode::SERVICE_UNAVAILABLE, "call", "stopping", reason)
@@ -137,6 +140,7 @@ fn find(
     let aliases = key.aliases_in(&view.request.scope);
     let mut asked = subjects(view);
     asked.retain(|subject| !aliases.contains_key(subject));
+
     for name in ordered
         .iter()
         .flat_map(|subject| account::named(subject))
@@ -145,8 +149,10 @@ fn find(
     {
         asked.remove(&named_pseudonym(key, &name));
     }
+
     let wanted = asked.len();
     let looked = look_in(list, key, asked).map_err(|fault| unusable_list(&fault))?;
+
     // Without the mark, the recipient would take an id that looks like a phone number for the
     // number in the order.
     let person = |id: &str| Person {
@@ -158,6 +164,7 @@ fn find(
         .iter()
         .map(|(subject, id)| (*subject, person(id)))
         .collect();
+
     let mut named = NamedAccounts::default();
     named.missing = (wanted - people.len()) as u32;
     copy_to_aliases(&mut people, &aliases);
@@ -196,6 +203,7 @@ mod tests {
         std::fs::write(file.path(), named.sealed).unwrap();
         let people = open(file.path(), view.id, &recipient()).unwrap();
         assert_eq!(people.len(), 2);
+
         for id in ["zoe", number] {
             assert_eq!(people[&pseudonym(&key, id)].account.as_deref(), Some(id));
         }
@@ -210,6 +218,7 @@ mod tests {
         let key = |seat: usize| SigningKey::from_bytes(&[seat as u8; 32]);
         let mut text = include_str!("../../../config/trust.toml").to_owned();
         let sample = check_trust(&text, &[]).unwrap().jurisdictions.remove(0);
+
         for (seat, (role, number)) in seats.iter().enumerate() {
             let member = sample
                 .roster
@@ -221,6 +230,7 @@ mod tests {
                 &IdentityKey::of(&key(seat)).to_string(),
             );
         }
+
         let trust = check_trust(&text, &[]).unwrap().jurisdictions.remove(0);
         let mut view = view_about(&[]);
         let statements: Vec<ApprovalStatement> = seats
@@ -236,6 +246,7 @@ mod tests {
                 decided_at: Timestamp(0),
             })
             .collect();
+
         let approval = |seat: usize| Approval::sign(statements[seat].clone(), &key(seat));
         view.decisions = (0..4).map(approval).collect();
         assert!(is_approved(&view, &trust));
@@ -245,6 +256,7 @@ mod tests {
             decision: Decision::Refuse(RefusalCode::PressOrExpression),
             ..last()
         };
+
         let elsewhere = ApprovalStatement {
             request: RequestId([9; 32]),
             ..last()
@@ -272,10 +284,12 @@ mod tests {
         let key = PseudonymKey::new(1, [1; 32]);
         let mut view = view_about(&[pseudonym(&key, "zoe")]);
         view.id = view.request.id();
+
         let own = view.request.recipient.clone();
         let known = BTreeMap::from([(own.name.clone(), own)]);
         let is_allowed = |view: &RequestView| check(view, view.id, &known, Timestamp(0)).is_ok();
         assert!(!is_allowed(&view), "it is not released");
+
         view.state = RequestState::Disclosed;
         assert!(is_allowed(&view));
         assert!(check(&view, view.id, &BTreeMap::new(), Timestamp(0)).is_err());
@@ -284,6 +298,7 @@ mod tests {
         let mut swapped = view.clone();
         swapped.request.scope[0].subject = pseudonym(&key, "alice");
         assert!(!is_allowed(&swapped));
+
         view.request.purpose = Purpose::Search;
         view.id = view.request.id();
         assert!(!is_allowed(&view));

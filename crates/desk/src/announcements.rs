@@ -71,6 +71,7 @@ impl Announced {
         for work in waiting.difference(&self.work) {
             new.entry(work.audience).or_default().push(work);
         }
+
         let announcement = |(audience, work): (Audience, Vec<&Work>)| Announcement {
             id: sha256(format!("{work:?}").as_bytes()),
             event: "work-waiting",
@@ -78,11 +79,13 @@ impl Announced {
             count: work.len(),
             emergency: work.iter().any(|it| it.is_emergency),
         };
+
         let has_paused = |it: &Announcement| {
             self.last
                 .get(&it.audience)
                 .is_none_or(|at| at.plus(pause) <= now)
         };
+
         let announcements = new.into_iter().map(announcement);
         announcements
             .filter(|it| it.emergency || has_paused(it))
@@ -106,11 +109,13 @@ impl Announcement {
             Audience::LegalReview => ("the legal-review committee", &section.legal_review),
             Audience::Panel => ("the rights panel", &section.panel),
         };
+
         let work = if self.emergency {
             "URGENT work"
         } else {
             "Work"
         };
+
         let mail = |to: &String| Outgoing {
             id: Digest(bailiwick_random::bytes()),
             to: to.clone(),
@@ -134,6 +139,7 @@ fn work_of(case: &CaseTasks, task: &CaseTask) -> Option<Work> {
         Actor::Reviewers(Role::LegalReview) => Audience::LegalReview,
         Actor::Servers | Actor::Provider => return None,
     };
+
     // A clerk who has begun a piece of work is not told of its next step.
     let step = match task.duty {
         Duty::SortMail | Duty::Preserve => Duty::Enter,
@@ -142,6 +148,7 @@ fn work_of(case: &CaseTasks, task: &CaseTask) -> Option<Work> {
         Duty::Open | Duty::Find | Duty::Missed | Duty::Compare | Duty::Letter => Duty::Send,
         duty => duty,
     };
+
     let request = task.request.map(|of| Digest(of.request.0));
     let subject = task.message.or(request).or(case.arrival)?;
     Some(Work {
@@ -166,11 +173,13 @@ async fn add_requests(desk: &Desk, requests: &mut Vec<OpenRequest>) -> Result<bo
             queued.insert((entry.jurisdiction, entry.id));
             requests.push(desk.queued_request(entry));
         }
+
         ask.after = page.next;
         if ask.after.is_none() {
             break;
         }
     }
+
     let beyond = desk
         .last_views
         .beyond(&desk.cluster, &desk.inbox, &queued)
@@ -208,6 +217,7 @@ pub(super) async fn watch(
             by_mail.work.retain(|work| waiting.contains(work));
             by_webhook.work.retain(|work| waiting.contains(work));
         }
+
         let now = clock::now();
         for announcement in by_mail.due(&waiting, pause, now) {
             let mailroom = desk.mailroom.clone();
@@ -217,6 +227,7 @@ pub(super) async fn watch(
                 by_mail.note(&announcement, &waiting, now);
             }
         }
+
         if let Some(webhook) = &webhook {
             for announcement in by_webhook.due(&waiting, pause, now) {
                 match webhook.post(&announcement).await {
@@ -228,6 +239,7 @@ pub(super) async fn watch(
                 }
             }
         }
+
         drop(desk);
         tokio::time::sleep(INTERVAL).await;
     }
@@ -260,18 +272,22 @@ mod tests {
                 announced.due(&waiting, PAUSE, now),
                 "until it is taken"
             );
+
             for announcement in &due {
                 announced.note(announcement, &waiting, now);
             }
+
             due.iter()
                 .map(|it| (it.audience, it.count, it.emergency))
                 .collect()
         };
+
         let [clerks, panel] = [Audience::Clerks, Audience::Panel];
         assert_eq!(
             add(&[work(clerks, "a", false)], MONDAY),
             [(clerks, 1, false)]
         );
+
         let more = [work(clerks, "b", false), work(panel, "b", false)];
         assert_eq!(add(&more, MONDAY), [(panel, 1, false)]);
         assert_eq!(add(&[work(clerks, "c", true)], MONDAY), [(clerks, 2, true)]);
@@ -286,10 +302,12 @@ mod tests {
         let announcement = Announced::default().due(&waiting, PAUSE, MONDAY).remove(0);
         let mut json = serde_json::to_value(&announcement).expect("JSON");
         json["id"].take();
+
         let expected = serde_json::json!({
             "id": null, "event": "work-waiting", "audience": "legal-review", "count": 1, "emergency": true,
         });
         assert_eq!(json, expected);
+
         let section: NoticesSection = serde_json::from_value(serde_json::json!({
             "clerks": ["clerks@example.org"], "legal_review": ["counsel@example.org"],
         }))

@@ -107,6 +107,7 @@ impl Desk {
             due,
             arrival.files_to_enter(),
         );
+
         // Earlier releases, which kept no findings, built another order from the same typed fields.
         detail.entered_order = arrival
             .current_entries()
@@ -117,6 +118,7 @@ impl Desk {
         detail.announced_as_urgent = arrival.mail.is_emergency().then_some(true);
         detail.notes = arrival.notes;
         detail.assignee = arrival.assignee;
+
         detail
     }
 
@@ -163,6 +165,7 @@ pub(super) async fn add(
     if new.title.len() > TEXT_BYTES {
         return Err(Problem::input("title", "length", "longer than 1,024 bytes"));
     }
+
     let files = new
         .files
         .iter()
@@ -170,6 +173,7 @@ pub(super) async fn add(
         .collect::<Result<Vec<_>, _>>()
         .map_err(|_| Problem::input("files", "malformed", "not base64"))?;
     let length: usize = files.iter().map(Vec::len).sum();
+
     if !(1..=ATTACHMENTS).contains(&files.len()) || length > ORIGINALS_BYTES {
         return Err(Problem::input(
             "files",
@@ -177,6 +181,7 @@ pub(super) async fn add(
             "1 to 64 files, with at most 32 MiB in all",
         ));
     }
+
     if desk.inbox.measure(Case::is_waiting).0 >= MAX_WAITING_ARRIVALS {
         let reason = "1,000 arrivals are waiting: enter or close some of them first";
         return Err(Problem::new(
@@ -186,6 +191,7 @@ pub(super) async fn add(
             reason,
         ));
     }
+
     let now = clock::now();
     let received_at = new.received_at.map_or(now, |at| at.0.min(now));
     let id = desk
@@ -259,6 +265,7 @@ pub(super) async fn close(
             "the order has a request in a jurisdiction in which you are not a clerk",
         ));
     }
+
     desk.change(asked.arrival, Change::Closed(desk.caller.id.clone()))
         .await?;
     tracing::info!(by = %desk.caller.id, "an arrival was closed without a request");

@@ -45,6 +45,7 @@ impl Desk {
             self.config.callers.contains(*clerk)
                 && entries.all(|entry| people.has(clerk, Post::Clerk, Some(entry.jurisdiction)))
         };
+
         let mut assignment = Assignment::default();
         assignment.clerks = people
             .clerks()
@@ -53,6 +54,7 @@ impl Desk {
             .cloned()
             .collect();
         assignment.assignee = arrival.assignee;
+
         Ok(assignment)
     }
 }

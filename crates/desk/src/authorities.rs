@@ -89,21 +89,26 @@ pub(super) async fn read_register(
     let cluster = &desk.cluster;
     let jurisdiction = asked.jurisdiction;
     desk.home_shard(jurisdiction).await?;
+
     let read = match (&asked.from, asked.limit) {
         (Some(first), _) => register::read_register_from(cluster, jurisdiction, first),
         (None, Some(_)) => register::read_register_page(cluster, jurisdiction, None),
         (None, None) => register::read_register(cluster, jurisdiction),
     };
+
     let mut page = read.await?;
+
     // If more pages follow, this page's last authority begins the next one.
     let count = page
         .authorities
         .len()
         .saturating_sub(usize::from(page.more))
         .min(asked.limit.map_or(usize::MAX, |limit| limit as usize));
+
     let mut detail = RegisterDetail::default();
     let next = page.authorities.drain(count..).next();
     detail.next = next.and_then(authority).map(|it| it.name);
+
     let own = desk.register.get();
     for stored in page.authorities {
         let name = AuthorityEntry::from_bytes(&stored.entry).map(|entry| entry.name);
@@ -115,12 +120,15 @@ pub(super) async fn read_register(
             stored.since.into(),
         );
         record.call_back = stored.callback.map(|call| call.finding);
+
         if let Ok(name) = name {
             record.title = own.titles().get(&name).cloned();
             record.encryption = Some(own.encryption(&name).to_string());
         }
+
         detail.authorities.push(record);
     }
+
     detail.changes = page
         .changes
         .into_iter()
@@ -206,11 +214,13 @@ impl Desk {
             "signed.change",
             consent.verify_in(&origin),
         )?;
+
         let message = ChangeByPasskey::new(shard, change, consent);
         let due: Timestamp = self
             .cluster
             .send(shard, calls::CHANGE_BY_PASSKEY, &message)
             .await?;
+
         Ok(ChangeTaken {
             change: id,
             due: due.into(),

@@ -63,9 +63,11 @@ pub(super) async fn plan(desk: Call<Desk>, of: OfRequest) -> Result<CallPlan, Pr
     let Some(contact) = desk.contact_to_call(&view) else {
         return Ok(CallPlan::default());
     };
+
     let as_clerk = desk.reach(&desk.caller, Post::Clerk)?;
     let mut parts = desk.other_parts(of);
     parts.retain(|(jurisdiction, _)| as_clerk.covers(*jurisdiction));
+
     let is_part = |request: RequestId| parts.iter().any(|part| part.1 == request);
 
     let queue = desk.office_queue().await?;
@@ -76,11 +78,13 @@ pub(super) async fn plan(desk: Call<Desk>, of: OfRequest) -> Result<CallPlan, Pr
             && as_clerk.covers(entry.jurisdiction)
             && needs_call_by(&entry.steps(), &desk.caller.id)
     });
+
     entries.sort_by_key(|entry| {
         let is_emergency = entry.priority == Some(Urgency::Emergency);
         (!is_part(entry.id), !is_emergency, entry.due)
     });
     entries.truncate(MAX_WAITING);
+
     let wanted: Vec<_> = entries.iter().map(|it| (it.jurisdiction, it.id)).collect();
     let views = desk.read_all(wanted.into_iter()).await?;
     let waiting = entries
@@ -95,7 +99,9 @@ pub(super) async fn plan(desk: Call<Desk>, of: OfRequest) -> Result<CallPlan, Pr
             reference: entry.reference,
         })
         .collect();
+
     let mut views = desk.read_all(parts.iter().copied()).await?;
+
     // The caller may skip the call because of a confirmation, so the vaults' word is not enough.
     for ((jurisdiction, request), view) in parts.iter().zip(&mut views) {
         if let Some(case) = &mut view.case {
@@ -107,6 +113,7 @@ pub(super) async fn plan(desk: Call<Desk>, of: OfRequest) -> Result<CallPlan, Pr
             });
         }
     }
+
     let earlier = earlier_call(&views, &contact);
     Ok(CallPlan { earlier, waiting })
 }

@@ -58,6 +58,7 @@ impl Desk {
             let text = typed.fold(arrival.title.clone(), |text, field| text + &field.value);
             search.finds(&text) || id.short().eq_ignore_ascii_case(words.trim())
         };
+
         let mut found = self.inbox.collect(|id, arrival| {
             let is_wanted = arrival.entries.is_empty()
                 && !arrival.is_unsorted()
@@ -66,6 +67,7 @@ impl Desk {
             is_wanted.then(|| (id, arrival.clone()))
         });
         found.sort_by_key(|(_, arrival)| std::cmp::Reverse(arrival.received_at));
+
         found
             .into_iter()
             .take(MAX_ARRIVALS)
@@ -82,11 +84,13 @@ pub(super) async fn search(desk: Call<Desk>, asked: CaseSearch) -> Result<CaseLi
     places.retain(|jurisdiction| {
         as_clerk.covers(*jurisdiction) && desk.custodies.contains_key(jurisdiction)
     });
+
     let register = desk.register.get();
     let mut list = search.run(&desk.cluster, &places, register.titles()).await;
     for detail in &mut list.requests {
         desk.add_own_facts(detail);
     }
+
     list.parts = desk.order_parts(&as_clerk, &list.requests);
     list.arrivals = desk.arrivals_of(&as_clerk, &list.requests);
     list.waiting_arrivals = desk.arrivals_found(&search, &words, true);
@@ -103,6 +107,7 @@ pub(super) async fn read_several(
     if wanted.len() > REQUESTS_AT_ONCE {
         return Err(Problem::input("requests", "length", "more than 400"));
     }
+
     let as_clerk = desk.reach(&desk.caller, Post::Clerk)?;
     let on_panel = desk.reach(&desk.caller, Post::Panel)?;
     let served = desk.cluster.describe().await?.jurisdictions();
@@ -111,6 +116,7 @@ pub(super) async fn read_several(
         served.contains(&jurisdiction)
             && (as_clerk.covers(jurisdiction) || on_panel.covers(jurisdiction))
     });
+
     let mut read = ReadRequests::default();
     for some in wanted.chunks(PARALLEL_READS) {
         let reads: Vec<_> = some
@@ -123,6 +129,7 @@ pub(super) async fn read_several(
             read.requests.push(detail);
         }
     }
+
     read.parts = desk.order_parts(&as_clerk, &read.requests);
     read.arrivals = desk.arrivals_of(&as_clerk, &read.requests);
     read.assigned = desk.assigned_requests(&read.requests);
@@ -138,6 +145,7 @@ pub(super) async fn read_history(desk: Call<Desk>, of: OfRequest) -> Result<Case
         .map(|trust| Signers::new(&trust.roster, &trust.panel))
         .unwrap_or_default();
     let logged = history::events(&desk.cluster, of, &signers).await?;
+
     let arrived = desk
         .inbox
         .of_request(jurisdiction, of.request)
@@ -146,12 +154,14 @@ pub(super) async fn read_history(desk: Call<Desk>, of: OfRequest) -> Result<Case
         .inbox
         .sent((jurisdiction, of.request))
         .map(|(at, by)| CaseEvent::new(at, "sent", Some(by)));
+
     let typed = desk
         .inbox
         .part((jurisdiction, of.request))
         .typed_by
         .zip(logged.first())
         .map(|(program, entry)| CaseEvent::new(entry.at.0, "typed", Some(program)));
+
     let mut history = CaseHistory::default();
     history.events = arrived
         .into_iter()
@@ -160,5 +170,6 @@ pub(super) async fn read_history(desk: Call<Desk>, of: OfRequest) -> Result<Case
         .chain(sent)
         .collect();
     history.events.sort_by_key(|event| event.at);
+
     Ok(history)
 }

@@ -229,10 +229,12 @@ impl DeskConfig {
         rebase(&base, config.console.iter_mut().map(|it| &mut it.socket));
         rebase(&base, config.pseudonym_keys.values_mut());
         config.tls.rebase(&base);
+
         if config.seeds.is_empty() {
             let reason = "empty: a desk dials out to vault nodes";
             return Err(refuse(path, "seeds", reason));
         }
+
         if let Some(reminders) = &mut config.reminders {
             rebase(&base, [&mut reminders.key]);
             rebase(&base, &mut reminders.authorities);
@@ -240,6 +242,7 @@ impl DeskConfig {
                 return Err(refuse(path, "reminders.every_seconds", "zero"));
             }
         }
+
         if let Some(mail) = &mut config.mail {
             rebase(&base, [&mut mail.socket]);
             if config
@@ -250,6 +253,7 @@ impl DeskConfig {
                 return Err(refuse(path, "mail.socket", "it is the console's socket"));
             }
         }
+
         if let Some(backup) = &mut config.backup {
             rebase(&base, [&mut backup.key, &mut backup.folder]);
             if backup.folder.starts_with(&config.data) {
@@ -259,6 +263,7 @@ impl DeskConfig {
                     "it is inside the data folder",
                 ));
             }
+
             if backup.every_seconds == 0 {
                 return Err(refuse(path, "backup.every_seconds", "zero"));
             }
@@ -266,6 +271,7 @@ impl DeskConfig {
                 return Err(refuse(path, "backup.keep_days", "zero"));
             }
         }
+
         if config.kept_days == 0 {
             return Err(refuse(path, "kept_days", "zero"));
         }
@@ -273,6 +279,7 @@ impl DeskConfig {
             let reason = "one of them is also among the callers, which can read secret cases";
             return Err(refuse(path, "backends", reason));
         }
+
         config.check_announcements(path)?;
         Ok(config)
     }
@@ -293,6 +300,7 @@ impl DeskConfig {
             let reason = "there is no [reminders] section";
             return Err(refuse(path, "notices.webhook", reason));
         }
+
         for (key, addresses) in [
             ("notices.clerks", &notices.clerks),
             ("notices.workflow", &notices.workflow),
@@ -306,10 +314,12 @@ impl DeskConfig {
                     "not plain addresses, such as ada@example.org",
                 ));
             }
+
             if !addresses.is_empty() && self.mail.is_none() {
                 return Err(refuse(path, key, "there is no [mail] section"));
             }
         }
+
         Ok(())
     }
 }

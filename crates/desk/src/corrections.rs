@@ -33,11 +33,13 @@ impl Desk {
                 pending.missing.push(*place);
             }
         }
+
         let cases = retractions
             .0
             .iter()
             .map(|state| RetractionCase::new(state, clock::now()));
         pending.retractions.extend(cases);
+
         let mut others = Vec::from_iter(self.pseudonym_keys().into_keys());
         others.retain(|place| !places.contains(place));
         let is_complete =
@@ -61,10 +63,12 @@ impl Desk {
         is_complete: bool,
     ) -> Result<Vec<CorrectionTask>, Problem> {
         let mut tasks = Vec::new();
+
         // A vault's time is not signed, and one in the future would hide every later retraction.
         let Some(changed_at) = retractions.changed_at().map(|at| at.min(clock::now())) else {
             return Ok(tasks);
         };
+
         let stored = retractions
             .0
             .iter()
@@ -77,6 +81,7 @@ impl Desk {
             is_unchecked.then_some((request, part.sent_at(), part.corrected_at))
         });
         answers.truncate(ANSWERS_AT_ONCE);
+
         let reads: Vec<_> = answers
             .iter()
             .map(|(request, ..)| find_request(&self.cluster, request.0, request.1))
@@ -99,16 +104,19 @@ impl Desk {
                         let place = state.retraction.jurisdiction;
                         place == jurisdiction || !refusing.contains(&place)
                     });
+
                     let at = relevant.outdated_at(&view, answer)?;
                     (corrected_at < Some(at))
                         .then(|| CorrectionTask::new(&view, at.plus(TELL_WITHIN)))
                 });
+
             match task {
                 Some(task) => tasks.push(task),
                 None if is_complete => self.note_corrected(request, changed_at).await?,
                 None => {}
             }
         }
+
         Ok(tasks)
     }
 

@@ -79,10 +79,12 @@ pub(super) async fn enter(
         let reason = "expected at least one, and at most one for each jurisdiction";
         return Err(Problem::input("requests", "length", reason));
     }
+
     let mut steps = Vec::new();
     for call in &plan.requests {
         steps.push(desk.step(call, caller, clerk)?);
     }
+
     if steps.iter().any(|step| step.order != steps[0].order) {
         return Err(Problem::input(
             "requests",
@@ -90,7 +92,9 @@ pub(super) async fn enter(
             "they are not all for the same order",
         ));
     }
+
     let _turn = desk.turns.wait_for(id).await;
+
     // Nothing is entered if one of several requests would be refused, and no running plan is replaced.
     let has_plan = desk.inbox.get(id).is_some_and(|case| !case.plan.is_empty());
     let check = (steps.len() > 1 || has_plan).then_some(Preparation::Check);
@@ -102,8 +106,10 @@ pub(super) async fn enter(
                 .await?;
         }
     }
+
     desk.save_calls(id, &steps, plan.requests).await?;
     desk.change(id, Change::Planned(steps)).await?;
+
     // A colleague's steps for the same text go on too, but are not the caller's to see.
     let mut outcomes = desk.service().go_on(id).await?;
     outcomes
@@ -124,6 +130,7 @@ pub(super) async fn take_over(
     let case = own_case(&desk, id)?;
     let mut unsigned = Vec::new();
     let mut calls = Vec::new();
+
     let mut steps = Vec::new();
     for (place, request) in case.due_requests().collect::<Vec<_>>() {
         let view = find_request(&desk.cluster, place, request).await?;
@@ -141,13 +148,16 @@ pub(super) async fn take_over(
                 "the trust file does not let you sign this order's transcription",
             ));
         }
+
         unsigned.push((place, request));
+
         // Earlier releases kept no calls, so the clerk then enters the order from its form.
         if let Some(call) = desk.read_call(id, kept_call(request)).await? {
             steps.push(desk.step(&call, caller, None)?);
             calls.push(call);
         }
     }
+
     desk.save_calls(id, &steps, calls).await?;
     for step in case.planned() {
         desk.check_may_enter(caller, step.jurisdiction)?;
@@ -160,6 +170,7 @@ pub(super) async fn take_over(
             ..step.clone()
         });
     }
+
     let by = caller.id.clone();
     desk.change(
         id,
@@ -170,6 +181,7 @@ pub(super) async fn take_over(
         },
     )
     .await?;
+
     desk.service().go_on(id).await
 }
 
@@ -199,6 +211,7 @@ impl Desk {
             let period = Period::of(&order, ask, &self.policies.get(&order.forum)?.policy)?;
             period.divide(count)
         };
+
         let reason =
             "expected 1 to 12, for a request with a period that is long enough to be divided so";
         let periods = match call.periods {
@@ -207,6 +220,7 @@ impl Desk {
             }
             None => Vec::new(),
         };
+
         Ok(Step {
             jurisdiction: call.jurisdiction,
             is_search: ask.search == Some(true),
@@ -275,6 +289,7 @@ impl Desk {
             let _ = self.stop_requests(id).await;
             let tick = Event::Case(id, Change::Tick);
             let mut sending = Vec::new();
+
             let mut has_traced = false;
             for effect in self
                 .in_inbox(move |inbox| inbox.apply(tick, clock::now()))
@@ -296,9 +311,11 @@ impl Desk {
                     _ => {}
                 }
             }
+
             if sending.is_empty() && !has_traced {
                 break;
             }
+
             for outcome in join_all(sending).await {
                 let outcome = outcome?;
                 silent.extend(
@@ -310,6 +327,7 @@ impl Desk {
                 requests.extend(outcome);
             }
         }
+
         let case = self.inbox.get(id);
         for step in case.iter().flat_map(|case| case.planned()) {
             if !requests
@@ -326,6 +344,7 @@ impl Desk {
                 requests.push(EntryOutcome::new(step, Err(problem)));
             }
         }
+
         Ok(EntryOutcomes { requests })
     }
 
@@ -339,6 +358,7 @@ impl Desk {
         let call = self.read_call(id, planned_call(step.call)).await?;
         let lost =
             || Problem::missing("arrival", "the planned call is lost: enter the order again");
+
         let is_allowed = self.may_enter(&step.by, step.jurisdiction)?;
         let Some(mut call) = call.filter(|_| is_allowed) else {
             self.change(id, Change::Abandoned(step.call, step.by.id.clone()))
@@ -347,11 +367,13 @@ impl Desk {
             return Ok(Some(EntryOutcome::new(&step, Err(problem))));
         };
         period.into_iter().for_each(|period| call.narrow(period));
+
         let reply = self.make_call(id, &step, call, None).await;
         let outcome = EntryOutcome::new(&step, reply);
         if outcome.is_pending() {
             return Ok(Some(outcome));
         }
+
         let is_too_large = outcome.is_too_large();
         let is_halved = is_too_large && step.halves().is_some();
         self.change(
@@ -363,6 +385,7 @@ impl Desk {
             },
         )
         .await?;
+
         Ok((!is_halved).then_some(outcome))
     }
 
@@ -374,6 +397,7 @@ impl Desk {
             .as_ref()
             .map_or(step.at, |change| change.at)
             .plus(SLACK);
+
         let place = step.jurisdiction;
         let mut after = None;
         let mut found = Vec::<RequestId>::new();
@@ -386,6 +410,7 @@ impl Desk {
                 .filter(|it| it.reference == step.reference && !it.state.is_end())
             {
                 let view = find_request(&self.cluster, place, listed.id).await?;
+
                 // The desk knows the order of each request that another of its calls has entered.
                 let facts = self.inbox.part((place, listed.id)).facts;
                 let is_unknown = facts.is_none_or(|facts| facts.case_type.is_none());
@@ -398,6 +423,7 @@ impl Desk {
                     });
                 found.extend(is_own.then_some(listed.id));
             }
+
             if !page.more || after.is_none() {
                 return self.change(id, Change::Traced(step.call, found)).await;
             }
@@ -410,6 +436,7 @@ impl Desk {
         let Ok(_turn) = self.turns.of(id).try_lock_owned() else {
             return Ok(());
         };
+
         for outcome in self
             .go_on(id)
             .await?
@@ -429,6 +456,7 @@ impl Desk {
                 .await?;
             }
         }
+
         Ok(())
     }
 }
@@ -442,6 +470,7 @@ pub(super) async fn keep_entering(desk: Arc<Desk>) {
             .inbox
             .collect(|id, case| (!case.plan.is_empty()).then_some(id));
         attempts.retain(|id, _| planned.binary_search(id).is_ok());
+
         for id in planned {
             let (at, pause) = attempts.entry(id).or_insert((Instant::now(), PAUSE / 2));
             if *at <= Instant::now() {
@@ -452,6 +481,7 @@ pub(super) async fn keep_entering(desk: Arc<Desk>) {
                 *at = Instant::now() + *pause;
             }
         }
+
         tokio::time::sleep(PAUSE).await;
     }
 }

@@ -19,6 +19,7 @@ pub(super) async fn erase(
     desk.home_shard(jurisdiction).await?;
     account::stored(&request.account)
         .map_err(|error| Problem::input("account", error.code(), &error.to_string()))?;
+
     let is_signed = desk.trust.jurisdiction(jurisdiction).is_some_and(|trust| {
         erasure::signer(&request, (jurisdiction, &trust.origin), clock::now()).is_some_and(|key| {
             trust
@@ -31,6 +32,7 @@ pub(super) async fn erase(
         let reason = "the signature has expired or is for other jurisdictions, or the desk's trust file does not list this passkey for you among the caseworkers";
         return Err(Problem::input("signed.key", "other_key", reason));
     }
+
     let key = &desk.custody(jurisdiction)?.pseudonyms;
     let mut receipts = Vec::new();
     erasure::erase(
@@ -40,6 +42,7 @@ pub(super) async fn erase(
         &mut receipts,
     )
     .await?;
+
     let mut erased = ErasureReceipts::default();
     erased.letterhead = desk.config.letterhead.clone();
     erased.signatory = desk.config.signatory.clone();
@@ -47,5 +50,6 @@ pub(super) async fn erase(
         .iter()
         .map(|receipt| hex::encode(receipt.to_bytes()))
         .collect();
+
     Ok(erased)
 }

@@ -33,6 +33,7 @@ pub(super) async fn read_people(
     let missing = desk.missing_searches(&order, &files).await;
     let mut reply = MatchedPeople::default();
     (reply.pending, reply.failed) = (missing.pending, missing.failed);
+
     for file in own_files(&files, asked.jurisdiction)? {
         for (subject, result) in file.people_of(&order, &custody.pseudonyms)? {
             let mut matched = MatchedBy::default();
@@ -47,6 +48,7 @@ pub(super) async fn read_people(
             reply.searched.push(matched);
         }
     }
+
     Ok(reply)
 }
 
@@ -69,6 +71,7 @@ pub(super) async fn enter_people(
     desk.home_shard(jurisdiction).await?;
     let (mut order, _) = read_order(&ask.enter.package)?;
     desk.attach_files(&mut ask.enter, asked.arrival, order.documents);
+
     let enter = &ask.enter;
     let findings = enter
         .findings
@@ -76,12 +79,14 @@ pub(super) async fn enter_people(
         .map(IntakeFindings::parse)
         .transpose()
         .map_err(|refusal| findings_problem(enter, refusal))?;
+
     let files = desk.order_files(asked.arrival, enter).await?;
     bailiwick_casework::connections::complete(&mut order.scope, findings.as_ref(), &files);
     let key = &desk.custody(jurisdiction)?.pseudonyms;
     let subjects = enter.subjects.as_deref();
     let results = desk.compared_files(&order, &ask.found)?;
     let searches = own_files(&results, jurisdiction)?;
+
     let missing = desk.missing_searches(&order, &results).await;
     if let Some(place) = missing.pending.iter().find(|place| **place != jurisdiction) {
         let reason = format!(
@@ -94,14 +99,17 @@ pub(super) async fn enter_people(
             &reason,
         ));
     }
+
     let mut proofs = Vec::new();
     for file in &searches {
         proofs.extend(file.proofs(&order, subjects, key, &ask.people)?);
     }
+
     let found = accounts_of(proofs)?;
     let totals = SearchTotals::new(&searches, &order, key);
     totals.check(&found)?;
     desk.check_officer(caller, &enter.package).await?;
+
     let entered = desk.prepare(asked, caller, enter, &ask, |entry| {
         entry.prepare_found(enter, found)
     })?;
@@ -109,6 +117,7 @@ pub(super) async fn enter_people(
     for search in &searches {
         entered.limits.add_search(search);
     }
+
     let call = EntryCall {
         caller,
         place: asked,
@@ -124,12 +133,14 @@ pub(super) async fn enter_people(
             desk.note_search(id, result).await?;
         }
     }
+
     // The new request now has the order's deadline, so the searches that preceded it need no reply
     // of their own.
     for search in searches {
         desk.change_part((jurisdiction, search.request), PartChange::Settled)
             .await?;
     }
+
     Ok(reply)
 }
 

@@ -151,11 +151,13 @@ impl Desk {
             );
             Err(Problem::input("subjects", error.code(), &reason).because(ErrorCause::from(error)))
         };
+
         let key = &self.custody(jurisdiction)?.pseudonyms;
         let line = |account: &String| {
             let subject = pseudonym(key, plain(account));
             scope_line(subject, Category::ALL.to_vec(), Timestamp(0), clock::now())
         };
+
         let doubtful: Vec<&String> = ask
             .subjects
             .iter()
@@ -167,6 +169,7 @@ impl Desk {
         let Some(line) = lines.first() else {
             return Ok(());
         };
+
         let case = &attributed(ask.case.as_ref().unwrap_or(&ask.basis), &caller.id);
         let intake = Intake::new(self.cluster.clone());
         let here = intake
@@ -179,6 +182,7 @@ impl Desk {
         if accounts.is_empty() {
             return Ok(());
         }
+
         let places = self.places(caller, Post::Clerk)?;
         let keys: BTreeMap<_, _> = self
             .custodies
@@ -186,6 +190,7 @@ impl Desk {
             .filter(|(other, _)| **other != jurisdiction && places.contains(other))
             .map(|(other, custody)| (*other, &custody.pseudonyms))
             .collect();
+
         let asked = AskedAccounts {
             accounts: &accounts,
             line,
@@ -198,6 +203,7 @@ impl Desk {
                               accounts_as_written if this really is the id";
                 return Err(Problem::input("subjects", "ambiguous", reason));
             }
+
             let named = ask
                 .subjects
                 .iter()
@@ -205,6 +211,7 @@ impl Desk {
             let kind = named.map_or(Category::Phone, |(kind, _)| kind);
             return refuse(AccountError::of_identifier(kind));
         }
+
         Ok(())
     }
 
@@ -233,11 +240,13 @@ impl Desk {
             placed_at,
             days: ask.days,
         };
+
         // Whether the subjects were checked makes no difference to the hold.
         let terms = PlaceHold {
             accounts_as_written: None,
             ..ask.clone()
         };
+
         Ok(hold.order_with(
             jurisdiction,
             &custody.pseudonyms,
@@ -267,6 +276,7 @@ pub(super) async fn place_found(
     let (order, _) = read_order(&ask.searches.package)?;
     let key = &desk.custody(jurisdiction)?.pseudonyms;
     let mut people = Vec::new();
+
     let searches = own_files(&desk.found_files(&ask.searches.found)?, jurisdiction)?;
     for file in &searches {
         for (_, result) in file.people_of(&order, key)? {
@@ -274,12 +284,15 @@ pub(super) async fn place_found(
             people.extend(candidates.map(|person| person.subject));
         }
     }
+
     let placed = place_with(&desk, jurisdiction, ask.hold, &people).await?;
+
     // The hold has answered the request, so its searches need no letter of their own.
     for search in searches {
         desk.change_part((jurisdiction, search.request), PartChange::Settled)
             .await?;
     }
+
     Ok(placed)
 }
 
@@ -294,6 +307,7 @@ async fn place_with(
         desk.check_accounts(&desk.caller, jurisdiction, &ask)
             .await?;
     }
+
     let origin = origin(&ask)?;
     let is_unsigned =
         matches!(&origin, HoldOrigin::Authority(ticket) if ticket.signature.is_none());
@@ -305,11 +319,13 @@ async fn place_with(
         let reason = "no officer signed it, and no instrument of the policy has accepts_call_backs";
         return Err(Problem::input("ticket", "authenticity", reason).because(ErrorCause::Unsigned));
     }
+
     let order = desk.hold_order(&desk.caller, jurisdiction, &ask, &origin, people)?;
     if order.scope.len() > SCOPE_LINES {
         let reason = "more than 256 accounts, if a UUID counts once for each letter case and an account once for each pseudonym key: place the hold in parts";
         return Err(Problem::input("subjects", "length", reason).because(ErrorCause::AccountCount));
     }
+
     // Check that a vault will be able to decode the hold, so that a failure is reported as the
     // caller's input error.
     let wrong = |error: bailiwick_envelope::DecodeError| {
@@ -317,6 +333,7 @@ async fn place_with(
     };
     HoldOrder::from_bytes(&order.to_bytes()).map_err(wrong)?;
     HoldOrigin::from_bytes(&origin.to_bytes()).map_err(wrong)?;
+
     let step = HoldStep::Place {
         order: Box::new(order.clone()),
         origin: origin.clone(),
@@ -326,6 +343,7 @@ async fn place_with(
         &placed,
         Err(CallFailure::Refused(Refusal::Rejected { code, .. })) if *code == RejectionCode::HoldReplayed
     );
+
     if is_replayed {
         let known = holds::read_holds(&desk.cluster, jurisdiction).await?;
         if !known
@@ -345,6 +363,7 @@ async fn place_with(
             ));
         }
     }
+
     let placed = placed?;
     desk.note_hold(&origin).await?;
     desk.list_hold(&placed).await?;

@@ -47,13 +47,16 @@ impl InboxKeys {
             seeds.push(derive(INBOX_LABEL, key.as_slice())?);
             own.push(derive(FILE_LABEL, key.as_slice())?);
         }
+
         for custody in custodies {
             seeds.push(derive(INBOX_LABEL, custody.salts.as_slice())?);
         }
+
         if let Some(path) = &config.signing_key {
             let key = files::read_secret(path).context("signing_key")?;
             own.push(derive(FILE_LABEL, key.as_slice())?);
         }
+
         let tls_key = Zeroizing::new(std::fs::read(&config.tls.key).context("tls.key")?);
         own.push(derive(FILE_LABEL, &tls_key)?);
         Self::with_former(&config.data, seeds, &own)
@@ -70,6 +73,7 @@ impl InboxKeys {
             Err(error) if error.kind() == ErrorKind::NotFound => return Ok(keys),
             json => json.with_context(|| format!("read {}", keys.path.display()))?,
         };
+
         // A damaged file must not stop the desk, because the configured keys may open everything.
         let copies: Vec<String> = serde_json::from_slice(&json).unwrap_or_else(|error| {
             tracing::warn!(%error, "the file with the inbox's former keys is damaged");
@@ -84,6 +88,7 @@ impl InboxKeys {
                 keys.add(Zeroizing::new(*seed));
             }
         }
+
         Ok(keys)
     }
 

@@ -136,6 +136,7 @@ mod tests {
             let found = (inbox.is_due(key), next == [key]);
             assert_eq!(found, (is_due, is_read_again), "{state}");
         }
+
         Ok(())
     }
 }

@@ -96,15 +96,18 @@ pub(super) async fn statement(
             }),
         }
     }
+
     let rule: ReplyRule =
         |view, language| Reply::about(view, language).or(Reply::nobody_found(view, language));
     let statement = Box::pin(write(&desk, &requests, &part, rule)).await?;
     let mut reply = OrderStatement::default();
     reply.subject = statement.subject().to_owned();
+
     for (name, text) in statement.into_files() {
         let text = String::from_utf8_lossy(&text).into_owned();
         reply.files.push(StatementFile::new(name, text));
     }
+
     Ok(reply)
 }
 
@@ -121,10 +124,12 @@ async fn write(
         .await?;
     let policies: Vec<&Policy> = desk.policies.values().map(|file| &file.policy).collect();
     let sources = desk.sources(&policies, &order);
+
     let mut letters = Vec::new();
     for request in requests {
         letters.push(read_facts(desk, &sources, *request).await?);
     }
+
     let mut contents = Vec::new();
     for letter in &letters {
         let view = &letter.view;
@@ -139,10 +144,12 @@ async fn write(
             gaps: &letter.gaps,
             policies: &policies,
         };
+
         let form = match part.kind {
             LetterKind::Letter => None,
             LetterKind::AnnexIii => Some(form(desk, &sources, view).await?),
         };
+
         let search = OfRequest {
             jurisdiction: view.request.jurisdiction,
             request: view.id,
@@ -154,6 +161,7 @@ async fn write(
             form,
         });
     }
+
     // The letters have the same facts, except that each knows the result of its own search.
     let mut facts = letters.iter().map(|letter| &letter.facts);
     let contradicting = facts.find(|facts| facts.notes.iter().any(|it| it.contradiction.is_some()));
@@ -179,6 +187,7 @@ async fn read_facts(
         dispensable.extend(&case.mail.versions.whereabouts.left_out);
         entries = Some(case.current_entries().map(|entry| entry.request).collect());
     }
+
     let mut letter = sources
         .for_letter(view, &dispensable, entries.as_deref())
         .await?;
@@ -187,12 +196,14 @@ async fn read_facts(
     if place != of.jurisdiction && !desk.reach(&desk.caller, Post::Clerk)?.covers(place) {
         return Err(refusal(Obstacle::Lead(place)));
     }
+
     let notes = match &case {
         Some((id, case, _)) => {
             let has_found = case
                 .searches
                 .iter()
                 .any(|search| search.request == view.id && search.fits_somebody());
+
             Notes {
                 contradiction: has_found.then_some(Obstacle::FoundSomebody),
                 ..desk.notes(*id, case, &letter.facts.requests)
@@ -200,6 +211,7 @@ async fn read_facts(
         }
         None => notes_without_case(desk, sources, &letter),
     };
+
     letter.coverage.unasked = desk.inbox.part((place, view.id)).unasked;
     letter.facts.notes = Some(notes);
     Ok(letter)
@@ -217,6 +229,7 @@ fn notes_without_case(desk: &Desk, sources: &Sources<'_>, letter: &LetterFacts) 
             .iter()
             .all(|other| (other.jurisdiction, other.is_search) != (*place, is_search))
     });
+
     // The desk has made look-ups only for a request whose order it has seen.
     let is_looked_up = part.facts.is_some_and(|facts| facts.case_type.is_some());
     Notes {
@@ -246,14 +259,17 @@ async fn form(desk: &Desk, sources: &Sources<'_>, view: &RequestView) -> Result<
             let reason = "Annex III applies only to European orders: send a letter instead";
             Problem::input("kind", "no_form", reason)
         })?;
+
     let holds = read_holds(&desk.cluster, view.request.jurisdiction).await?;
     let mut accepting = sources.accepting(view);
     accepting.remove(&view.request.jurisdiction);
+
     let holds = match Preserved::of(&view.request, &holds, clock::now()) {
         // A part that the form must not mention may protect records.
         Preserved::No if !accepting.is_empty() => Preserved::Unclear,
         holds => holds,
     };
+
     Ok(Form {
         certificate,
         is_preserved: false,
@@ -306,5 +322,6 @@ pub(super) fn refusal(obstacle: Obstacle) -> Problem {
         | Obstacle::HasRecords
         | Obstacle::Unknown => ("no_letter", ""),
     };
+
     conflict(code, &format!("{obstacle}{remedy}"))
 }

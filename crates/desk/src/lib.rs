@@ -241,10 +241,12 @@ pub fn run(config: DeskConfig, stop: CancellationToken) -> BoxFuture<'static, an
         let tls = service::read_identity(&config.tls, &config.trust_domain, &config.data)?;
         service::ensure_own(&tls, PeerRole::Intake, &config.name)?;
         service::prepare_data(&config.data)?;
+
         let _lock = DataLock::take(&config.data)?;
         let desk = Arc::new(Desk::start(config.clone(), &tls)?);
         bailiwick_daemon::watcher::start(&tls, Some(&desk.source));
         revocations::follow_cluster(&desk.cluster, stop.clone());
+
         let mut registry = Registry::default();
         let metrics = reminders::ReminderMetrics::register(&mut registry);
         let sender = config
@@ -252,6 +254,7 @@ pub fn run(config: DeskConfig, stop: CancellationToken) -> BoxFuture<'static, an
             .as_ref()
             .map(|section| reminders::Reminders::new(section, &config.tls, desk.inbox.clone()))
             .transpose()?;
+
         // The background tasks are aborted when this set is dropped.
         let mut beside = JoinSet::new();
         if let Some(section) = config.backup.clone() {
@@ -264,6 +267,7 @@ pub fn run(config: DeskConfig, stop: CancellationToken) -> BoxFuture<'static, an
                 health,
             ));
         }
+
         let routes = reload::Routes::new(&desk);
         desk.answer_console(routes.console.router(), stop.clone());
         let router = routes.programs.router();
@@ -271,6 +275,7 @@ pub fn run(config: DeskConfig, stop: CancellationToken) -> BoxFuture<'static, an
         beside.spawn(reload::run(current.clone(), routes));
         beside.spawn(reminders::watch(current.clone(), sender, metrics));
         mail::socket::serve(&current, stop.clone());
+
         if let Some(section) = config.notices.clone() {
             let webhook = config
                 .reminders
@@ -280,6 +285,7 @@ pub fn run(config: DeskConfig, stop: CancellationToken) -> BoxFuture<'static, an
                 .transpose()?;
             beside.spawn(announcements::watch(current.clone(), section, webhook));
         }
+
         let listener = service::listen(&config.listen).await?;
         process::register(&mut registry, current.clone(), &tls, &config.data);
         health::serve(&config.health, current.clone(), registry, stop.clone()).await?;
@@ -302,6 +308,7 @@ impl Desk {
                 .with_context(|| format!("cannot read {}", path.display()))?;
             cluster = cluster.with_signing_key(key);
         }
+
         let policies = policies(&config)?;
         let jurisdictions = policies.keys().copied().collect();
         let custodies = custodies(&config)?;
@@ -309,6 +316,7 @@ impl Desk {
         let source = TrustSource::open(&config.trust, &config.data, config.trust_signer);
         let trusted = service::load_trust(&source, &sealed)?;
         cluster.trust_voters(&trusted.trust);
+
         let inbox = Arc::new(inbox(&config, &custodies)?);
         Ok(Self {
             leaders: LeaderWatch::start(cluster.clone(), jurisdictions),
@@ -425,11 +433,13 @@ impl Health for Desk {
             .without_leader()
             .into_iter()
             .map(|jurisdiction| format!("{jurisdiction}: no vault leads its requests"));
+
         let backup = self
             .backup
             .lock()
             .unwrap_or_else(PoisonError::into_inner)
             .fault();
+
         let mail = self.config.mail.iter();
         self.source
             .fault()

@@ -66,6 +66,7 @@ impl EntryPlaces {
             let shard = desk.home_shard(*place).await;
             served.extend(shard.is_ok().then_some(*place));
         }
+
         let mut accounts = Vec::new();
         let mut searchable = Vec::new();
         if view.request.purpose == Purpose::Search {
@@ -75,6 +76,7 @@ impl EntryPlaces {
             let subjects = ask.subjects.as_ref().unwrap_or(&order.scope.subjects);
             accounts = Demand::disclosure(order.forum, subjects).accounts;
         }
+
         // The letter about a last address names a silent jurisdiction itself.
         let is_only_address = order.scope.kinds.iter().all(|kind| *kind == Category::Ip);
         let must_be_asked = |place: &Jurisdiction| {
@@ -83,6 +85,7 @@ impl EntryPlaces {
                 && !refusing.contains(place)
                 && !(is_only_address && silent.contains(place))
         };
+
         Self {
             order: order.clone(),
             here,
@@ -131,6 +134,7 @@ impl EntryPlaces {
             .iter()
             .filter(|_| self.is_whole)
             .map(|place| (*place, Finding::Empty));
+
         let mut findings = Vec::new();
         for (place, finding) in found.chain(empty) {
             findings.extend(
@@ -139,6 +143,7 @@ impl EntryPlaces {
                     .map(|account| (place, account.clone(), finding.clone())),
             );
         }
+
         findings
     }
 }
@@ -189,6 +194,7 @@ impl Desk {
             (is_told || !lookups.whereabouts.refusing.contains(place))
                 && !lookups.silent.contains(place)
         });
+
         let mut wanted = lookups.whereabouts.unresolved();
         wanted.retain(|place, _| keys.contains_key(place) && !lookups.announced.contains(place));
         let (keys, (from, to)) = (&keys, order.scope.window_at(now));
@@ -203,6 +209,7 @@ impl Desk {
                 authority: Some(order.authority.clone()),
                 instrument: Some(order.instrument.clone()),
             };
+
             let ask = AskedHoldings {
                 accounts: accounts.clone(),
                 kinds: order.scope.kinds.iter().copied().collect(),
@@ -211,6 +218,7 @@ impl Desk {
                 reference: order.reference.clone(),
             };
             let looking = Box::pin(look_up(self, caller, keys, asked, ask));
+
             let with_records = match tokio::time::timeout(LOOKUP_TIMEOUT, looking).await {
                 Ok(Ok(mut reply)) => {
                     reply.remove_replaced();
@@ -218,16 +226,19 @@ impl Desk {
                 }
                 _ => None,
             };
+
             let finding = |account: String| match &with_records {
                 Some(found) if !found.contains(&account) => Some((place, account, Finding::Empty)),
                 None if !known.found.contains(&place) => None,
                 _ => Some((place, account, Finding::Records)),
             };
+
             accounts
                 .into_iter()
                 .filter_map(finding)
                 .collect::<Findings>()
         };
+
         let looks: Vec<_> = wanted.into_iter().map(look).collect();
         join_all(looks).await.into_iter().flatten().collect()
     }
@@ -274,14 +285,17 @@ impl Desk {
             let case = self.inbox.get(id).filter(Case::is_partly_entered);
             return Ok(case.map_or_else(Vec::new, |case| case.missing_parts()));
         }
+
         // Without a case, only a request's own letter can say anything about other jurisdictions.
         let is_search = view.request.purpose == Purpose::Search;
         if view.selection.count > 0 && !is_search {
             return Ok(Vec::new());
         }
+
         let mut whereabouts = Whereabouts::default();
         places.for_case().add_to(places.here, &mut whereabouts);
         add_findings(&mut whereabouts, places.findings(&known));
+
         let lookups = Lookups {
             order: &places.order,
             whereabouts: &whereabouts,
@@ -291,6 +305,7 @@ impl Desk {
         };
         let findings = self.make_lookups(caller, lookups, &known).await;
         add_findings(&mut whereabouts, findings);
+
         let own = PartStanding {
             jurisdiction: places.here,
             is_search,
@@ -303,6 +318,7 @@ impl Desk {
             .map(|part| part.jurisdiction)
             .collect();
         self.change_part(request, PartChange::Needs(needs)).await?;
+
         // The desk cannot tell whether the caller has already entered those requests.
         Ok(Vec::new())
     }
@@ -320,6 +336,7 @@ pub(super) async fn settle(
             "the order has a request in a jurisdiction in which you are not a clerk",
         ));
     }
+
     // A jurisdiction with a request can be left out only if that was taken back.
     let mut views = Vec::new();
     if case
@@ -330,6 +347,7 @@ pub(super) async fn settle(
             views.push(read_request(&desk.cluster, entry.jurisdiction, entry.request).await?);
         }
     }
+
     let taken_back = case.taken_back(&views, clock::now());
     let left_out = Change::LeftOut {
         places: choice.leave_out,
@@ -337,6 +355,7 @@ pub(super) async fn settle(
         by: desk.caller.id.clone(),
     };
     desk.change(id, left_out).await?;
+
     let known = RecordPlaces::default();
     Box::pin(desk.look_up_case(&desk.caller, id, &[], &known)).await?;
     Ok(Nothing {})

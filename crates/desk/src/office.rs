@@ -74,6 +74,7 @@ impl Desk {
         let Some((id, arrival, entry)) = self.inbox.of_request(of.jurisdiction, of.request) else {
             return Ok(OrderSaid::default());
         };
+
         let is_mailed = arrival.is_mailed() || arrival.mail.versions.count() > 0;
         let mut said = self
             .in_inbox(move |inbox| {
@@ -83,14 +84,17 @@ impl Desk {
                 } else {
                     arrival.order_files()
                 };
+
                 let files = files
                     .iter()
                     .filter_map(|digest| inbox.file(id, digest).ok());
+
                 // The mail service has extracted the attachments, so the desk need not parse e-mails.
                 let files = files.filter(|file| !(is_mailed && is_mail(file)));
                 Ok(OrderSaid::of_kept(&entry.order, files))
             })
             .await?;
+
         if let Some(id) = said
             .validated_by
             .as_ref()
@@ -98,6 +102,7 @@ impl Desk {
         {
             said.validated_by = Some(title(&self.register.get(), &id));
         }
+
         Ok(said)
     }
 
@@ -176,6 +181,7 @@ pub(super) async fn mark_sent(
     if completion.is_none() || !desk.inbox.is_due(request) {
         return Err(Problem::missing("request", "no letter about it is due"));
     }
+
     let change = match completion {
         Some(Completion::Reply)
             if view.state.is_disclosed() || view.state == RequestState::NoData =>
@@ -188,6 +194,7 @@ pub(super) async fn mark_sent(
         }
         _ => PartChange::TakenBack,
     };
+
     desk.change_part(request, change).await?;
     desk.refresh_notice_of(asked).await;
     Ok(Nothing {})
@@ -252,6 +259,7 @@ pub(super) async fn look_up(
         keys,
         case: &case,
     };
+
     let ids: Vec<String> = spellings.ids().map(str::to_owned).collect();
     let mut newest = BTreeSet::new();
     let mut is_refused = false;
@@ -265,6 +273,7 @@ pub(super) async fn look_up(
             origin.out_of_reach(desk.policies.values().map(|file| &file.policy))
         });
         is_refused = refusing.contains(&jurisdiction);
+
         if !is_refused {
             let mut keys = keys.clone();
             keys.retain(|place, _| !refusing.contains(place));
@@ -273,16 +282,20 @@ pub(super) async fn look_up(
                 ..lookup
             };
             let replies = LastAddresses::look_up(accepting, &ids, end.minute()).await;
+
             match replies.newest_in(jurisdiction, &ids) {
                 Some(accounts) => newest = accounts,
                 None => return Ok(LookupReply::unknown(jurisdiction)),
             }
         }
+
         for line in &mut lines {
             line.categories.retain(|kind| *kind != Category::Ip);
         }
+
         lines.retain(|line| !line.categories.is_empty());
     }
+
     let mut found = BTreeSet::new();
     let mut replaced = BTreeSet::new();
     if let Some(line) = lines.first() {
@@ -295,6 +308,7 @@ pub(super) async fn look_up(
             Ok(accounts) => found = accounts,
             Err(_) => return Ok(LookupReply::unknown(jurisdiction)),
         }
+
         let asked = AskedAccounts {
             accounts: &ids,
             line,
@@ -304,12 +318,14 @@ pub(super) async fn look_up(
             .only_replaced_numbers(jurisdiction, asked, &found)
             .await;
     }
+
     if is_refused && found.is_subset(&replaced) {
         // Its addresses were not looked up, so the reply must not call it empty.
         let mut reply = spellings.reply(jurisdiction, &BTreeSet::new());
         reply.places.empty.clear();
         return Ok(reply);
     }
+
     replaced.retain(|index| !newest.contains(index));
     found.extend(newest);
     let inquiry = Inquiry::of_lookup(&lines);
@@ -341,10 +357,12 @@ impl Desk {
             let reason = "outside 1 to 1,024 bytes";
             return Err(Problem::input("reference", "length", reason));
         }
+
         if !(1..=SCOPE_LINES).contains(&spellings.covered) {
             return Err(Problem::input("accounts", "length", "outside 1 to 256")
                 .because(ErrorCause::AccountCount));
         }
+
         let line = |account: &str| {
             let subject = named_pseudonym(&custody.pseudonyms, account);
             scope_line(subject, ask.kinds.clone(), ask.from.0, ask.to.0)

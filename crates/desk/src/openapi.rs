@@ -36,10 +36,12 @@ fn add_schemas(components: &mut Value) {
         text["contentMediaType"] = JSON.into();
         text["contentSchema"] = schema;
     }
+
     let warnings = &mut components["RequestDetail"]["properties"]["warnings"];
     *warnings = schemas.of::<Vec<WarningLine>>();
     warnings["description"] =
         "What may need attention. Present only in the reply to entering a request.".into();
+
     let lacks_findings = &mut components["RequestDetail"]["properties"]["lacks_findings"];
     *lacks_findings = schemas.of::<bool>();
     lacks_findings["description"] =
@@ -94,6 +96,7 @@ fn add_examples(paths: &mut Value) {
         if let Some(error) = example.get("error") {
             operation["responses"]["4XX"]["content"][JSON]["example"] = error.clone();
         }
+
         for parameter in operation["parameters"].as_array_mut().into_iter().flatten() {
             let name = parameter["name"].as_str().unwrap_or_default();
             if let Some(value) = example["parameters"].get(name) {
@@ -136,6 +139,7 @@ mod tests {
         for schema in components.as_object_mut().expect("schemas").values_mut() {
             schema["additionalProperties"] = false.into();
         }
+
         let examples = examples();
         let parts = examples
             .as_object()

@@ -106,6 +106,7 @@ impl Desk {
                 page.requests.iter().map(|listed| listed.id).collect();
             after = unknown.last().copied();
             unknown.retain(|request| self.inbox.part((place, *request)).facts.is_none());
+
             let mut new = Vec::new();
             for some in unknown.chunks(PARALLEL_READS) {
                 let reads: Vec<_> = some
@@ -114,6 +115,7 @@ impl Desk {
                     .collect();
                 new.extend(try_join_all(reads).await?.into_iter().flatten());
             }
+
             let summaries = page.requests;
             self.in_inbox(move |inbox| inbox.note_states(&summaries, &new, clock::now()))
                 .await?;
@@ -162,6 +164,7 @@ mod tests {
         let inbox = crate::inbox::testing::open(data.path(), 1)?;
         let mut view = view_about(&[SubjectPseudonym([1; 16])]);
         view.logged_at = entered;
+
         for (state, found) in [
             (RequestState::InReview, None),
             (RequestState::Delivered, Some(view.id)),
@@ -172,9 +175,11 @@ mod tests {
             inbox.note_request(&view, None, None, false, entered)?;
             assert_eq!(inbox.answered_before(&view, restored), found);
         }
+
         inbox.note_request(&view, None, None, false, entered)?;
         let found = inbox.answered_before(&view, entered);
         assert_eq!(found, None, "the vaults have it");
+
         view.request.reference.push('1');
         assert_eq!(inbox.answered_before(&view, restored), None);
         Ok(())

@@ -52,11 +52,13 @@ impl Desk {
                     .iter()
                     .any(|it| wanted.contains(&it.request))
         });
+
         let mut parts = Vec::new();
         for (id, arrival) in arrivals {
             let entries = arrival.entries.iter();
             parts.extend(entries.map(|entry| OrderPart::new(entry.request, id)));
         }
+
         parts.retain(|part| wanted.contains(&part.request));
         parts
     }
@@ -116,6 +118,7 @@ pub(super) async fn note_search(
     let order = Order::parse(&arrival.entries.last().ok_or_else(no_case)?.order)?;
     let mut texts = sent.others.unwrap_or_default();
     texts.push(sent.found);
+
     let files = desk.compared_files(&order, &texts)?;
     let is_own = |file: &FoundFile| {
         arrival
@@ -127,9 +130,11 @@ pub(super) async fn note_search(
         let reason = "it is not the result of one of your searches for this order";
         return Err(Problem::input("found", "other_order", reason));
     }
+
     for file in &files {
         desk.note_search(asked.arrival, file).await?;
     }
+
     Ok(Nothing {})
 }
 
@@ -156,6 +161,7 @@ impl Desk {
             .look(|cases| phase(cases, id, &Seen::default(), now));
         let mut standing = case.standing();
         standing.add_taken_back(&case.taken_back(views, now));
+
         let mut missing = standing.missing().to_vec();
         for part in state.iter().flat_map(|state| &state.missing) {
             if missing.iter().all(|known| {
@@ -164,6 +170,7 @@ impl Desk {
                 missing.push(part.clone());
             }
         }
+
         Notes {
             missing,
             left_out: case.mail.versions.whereabouts.left_out.clone(),
@@ -199,12 +206,14 @@ pub(super) async fn outline(
             "the order has a request in a jurisdiction in which you are not a clerk",
         ));
     }
+
     let order = desk
         .order_said(OfRequest {
             jurisdiction: latest.jurisdiction,
             request: latest.request,
         })
         .await?;
+
     let policies: Vec<&Policy> = desk.policies.values().map(|file| &file.policy).collect();
     let sources = desk.sources(&policies, &order);
     let mut requests = Vec::new();
@@ -214,9 +223,11 @@ pub(super) async fn outline(
         let is_closed = !desk.inbox.is_due((entry.jurisdiction, entry.request));
         requests.push(sources.request(view, key, is_closed).await?);
     }
+
     let entries: Vec<RequestId> = requests.iter().map(|request| request.view.id).collect();
     let mut facts = sources.for_answer(&requests, Some(&entries)).await?;
     facts.notes = Some(desk.notes(id, &arrival, &facts.requests));
+
     let first = &requests[0].view;
     let whole = WholeOrder {
         heading: desk.heading(first),
@@ -228,5 +239,6 @@ pub(super) async fn outline(
     };
     let mut outline = whole.outline_for(&facts);
     outline.add_unasked(|part| desk.inbox.part((part.jurisdiction, part.request)).unasked);
+
     Ok((facts.requests, outline))
 }

@@ -127,6 +127,7 @@ impl Desk {
         self.home_shard(jurisdiction).await?;
         let (order, _) = read_order(&ask.package)?;
         self.attach_files(&mut ask, place.arrival, order.documents);
+
         let is_search = ask.search == Some(true);
         self.check_officer(caller, &ask.package).await?;
         let entered = self.prepare(place, caller, &ask, &ask, |entry| {
@@ -136,9 +137,11 @@ impl Desk {
                 entry.prepare(&ask)
             }
         })?;
+
         if let Some(trust) = self.trust.jurisdiction(jurisdiction).filter(|_| is_search) {
             check_recipient(trust, &ask.recipient)?;
         }
+
         let call = EntryCall {
             caller,
             place,
@@ -175,10 +178,12 @@ impl Desk {
         let (order, is_signed) = read_package(&ask.package)?;
         let forum =
             policy(order.forum).ok_or(missing("order.forum", "the desk has no policy of it"))?;
+
         let recipient = self
             .recipients
             .get(&ask.recipient)
             .ok_or(missing("recipient", "the desk has no card of it"))?;
+
         // A correction can have the same text as an earlier version, whose request has been stopped.
         let case = place.arrival.and_then(|id| self.inbox.get(id));
         let is_search = ask.search == Some(true);
@@ -188,6 +193,7 @@ impl Desk {
             (corrections, 0) => salts(custody, caller, &(asked, corrections))?,
             version => salts(custody, caller, &(asked, version))?,
         };
+
         let entry = Entry {
             custody: own,
             forum,
@@ -200,6 +206,7 @@ impl Desk {
         };
         let entered = make(entry).map_err(|refusal| findings_problem(ask, refusal))?;
         self.check_clerk(caller, &entered)?;
+
         Ok(entered)
     }
 

@@ -104,8 +104,10 @@ impl Scan {
             if self.over == self.last && is_over(summary.state, summary.not_after, now) {
                 self.over = Some(summary.id);
             }
+
             self.last = Some(summary.id);
         }
+
         if !page.more {
             // The scan has reached the end of the jurisdiction's requests. Drop those that only the
             // previous round saw, because the vaults have deleted them.
@@ -151,6 +153,7 @@ async fn scan_next_page(desk: &Desk, jurisdiction: Jurisdiction) {
     if desk.home_shard(jurisdiction).await.is_err() {
         return;
     }
+
     let cluster = &desk.cluster;
     let others = &desk.others;
     let now = clock::now();
@@ -158,12 +161,14 @@ async fn scan_next_page(desk: &Desk, jurisdiction: Jurisdiction) {
     let Ok(page) = list_requests(cluster, jurisdiction, last, PAGE, false).await else {
         return;
     };
+
     let mut unread = others
         .lock()
         .entry(jurisdiction)
         .or_default()
         .unread_requests(&page, now);
     unread.retain(|request| !desk.inbox.is_due((jurisdiction, *request)));
+
     let mut read = ReadyRequests::new();
     for request in unread {
         if let Ok(view) = read_request(cluster, jurisdiction, request).await {
@@ -179,9 +184,11 @@ async fn scan_next_page(desk: &Desk, jurisdiction: Jurisdiction) {
                     continue;
                 }
             }
+
             read.insert(request, waits.then(|| approved_line(&view)));
         }
     }
+
     let mut seen = others.lock();
     seen.entry(jurisdiction)
         .or_default()
@@ -241,6 +248,7 @@ mod tests {
                 legal_approvals: Vec::new(),
             }
         };
+
         (0..count).map(summary).collect()
     }
 
@@ -282,6 +290,7 @@ mod tests {
             })
             .collect();
         seen.advance(&page, read, now);
+
         [page.requests.len(), unread.len()]
     }
 
@@ -309,20 +318,25 @@ mod tests {
         let looks = [(); 3].map(|()| scan_next_page(&mut seen, &vault, NOW));
         assert_eq!(looks, [[500, 500], [500, 500], [200, 200]]);
         assert_eq!(listed_ids(&seen), waiting(&vault));
+
         // Scanning the same requests a second time does not need to read any of them in full again.
         vault[7].state = RequestState::Delivered;
         vault.remove(8);
+
         let looks = [(); 3].map(|()| scan_next_page(&mut seen, &vault, NOW));
         assert_eq!(looks, [[500, 0], [500, 0], [199, 0]]);
         assert_eq!(listed_ids(&seen), waiting(&vault), "opened, or deleted");
+
         for _ in 0..3 {
             scan_next_page(&mut seen, &vault, LAPSES);
         }
+
         assert_eq!(
             listed_ids(&seen),
             waiting(&vault),
             "people see that it is late"
         );
+
         scan_next_page(&mut seen, &vault, LAPSES.plus(MISSED_FOR));
         assert!(seen.found.is_empty());
     }

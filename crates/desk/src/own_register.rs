@@ -124,6 +124,7 @@ fn select(
         Some(query) => Box::new(index.find(query)),
         None => Box::new(register.authorities()),
     };
+
     let mut matches = matches.filter(|entry| is_offered(entry));
     let limit = asked.limit.map_or(usize::MAX, |limit| limit as usize);
     let mut entries: Vec<_> = matches.by_ref().take(limit).collect();
@@ -132,6 +133,7 @@ fn select(
             entries.extend(register.authority(name).filter(|entry| is_offered(entry)));
         }
     }
+
     let mut cards = AuthorityCards::default();
     cards.more = matches.next().is_some();
     cards.authorities = entries.iter().map(|entry| card(register, entry)).collect();
@@ -173,6 +175,7 @@ impl Desk {
             .iter()
             .map(|place| read_register_from(&self.cluster, *place, &entry.name))
             .collect();
+
         let own = entry.to_bytes();
         places
             .into_iter()
@@ -189,6 +192,7 @@ pub(super) async fn search(desk: Call<Desk>, asked: CardSearch) -> Result<Author
     if asked.q.as_ref().is_some_and(|it| it.len() > TEXT_BYTES) {
         return Err(Problem::input("q", "length", "longer than 1,024 bytes"));
     }
+
     let index = desk.register.index();
     let mut cards = select(&index, &asked, |entry| {
         let law = desk.own_policy(entry.forum).and_then(Policy::law);
@@ -196,6 +200,7 @@ pub(super) async fn search(desk: Call<Desk>, asked: CardSearch) -> Result<Author
             && entry.name.as_str() != DRILL
             && !law.is_some_and(|law| law.is_own_office(&entry.name))
     });
+
     if let Some(name) = &asked.authority
         && let Some(entry) = index.register.authority(name)
         && let Some(card) = cards
@@ -205,6 +210,7 @@ pub(super) async fn search(desk: Call<Desk>, asked: CardSearch) -> Result<Author
     {
         card.awaited_in = desk.awaited_in(entry).await;
     }
+
     Ok(cards)
 }
 
@@ -240,6 +246,7 @@ mod tests {
         let folder = tempfile::tempdir().unwrap();
         let path = folder.path().join("register.toml");
         std::fs::write(&path, (0..50_000).map(station).collect::<String>()).unwrap();
+
         let start = Instant::now();
         let own = OwnRegister::open(Some(path)).unwrap();
         let loaded = start.elapsed();
@@ -247,12 +254,14 @@ mod tests {
         let indexed = start.elapsed() - loaded;
         let start = Instant::now();
         assert_eq!(index.find("station koln 49997").count(), 1);
+
         let searched = start.elapsed();
         println!("loaded in {loaded:?}, indexed in {indexed:?}, searched in {searched:?}");
 
         let (found, more) = ids(&own, "CRETEIL, police 4999", "");
         assert_eq!((found[0].as_str(), found.len(), more), ("ps-4999", 3, true));
         assert_eq!(ids(&own, "lyon", "ps-7"), (vec!["ps-7".to_owned()], false));
+
         let (found, _) = ids(&own, "créteil 13", "ps-13");
         assert_eq!(found, ["ps-130", "ps-133", "ps-136"]);
     }
@@ -282,6 +291,7 @@ mod tests {
             [sample, &admitting, &listing].map(|text| Policy::parse(text).unwrap());
         let register = Register::parse(&station(0)).unwrap();
         let entry = register.authorities().next().unwrap();
+
         for (forum, custody, waits) in [
             (&admitting, &admitting, true),
             (&listing, &admitting, true),

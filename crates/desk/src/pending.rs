@@ -23,6 +23,7 @@ fn notice_task(desk: &Desk, case: &CaseTasks) -> Option<NoticeTask> {
         Duty::SettleNotice => Some((NoticeStage::Reported, task.due?)),
         _ => None,
     })?;
+
     let id = case.arrival?;
     let place = desk.inbox.get(id)?.entries.first()?.jurisdiction;
     let mut task = NoticeTask::new(
@@ -34,6 +35,7 @@ fn notice_task(desk: &Desk, case: &CaseTasks) -> Option<NoticeTask> {
     );
     task.stage = stage;
     task.assignee.clone_from(&case.assignee);
+
     Some(task)
 }
 
@@ -46,6 +48,7 @@ pub(super) async fn read(desk: Call<Desk>, _: Nothing) -> Result<Pending, Proble
     pending.holds = urgent.holds;
     pending.missing = urgent.missing;
     desk.add_retractions(&as_clerk, &mut pending).await;
+
     let viewer = Viewer::clerk(desk.reach(&desk.caller, Post::Clerk)?);
     let open = desk.open_cases(&viewer, []).cases;
     pending.notices = open
@@ -54,6 +57,7 @@ pub(super) async fn read(desk: Call<Desk>, _: Nothing) -> Result<Pending, Proble
         .collect();
     pending.notices.sort_by_key(|task| task.due);
     pending.notices.truncate(MAX_NOTICES);
+
     let reads: Vec<_> = on_panel
         .iter()
         .map(|jurisdiction| read_register_page(&desk.cluster, *jurisdiction, None))
@@ -63,6 +67,7 @@ pub(super) async fn read(desk: Call<Desk>, _: Nothing) -> Result<Pending, Proble
         if page.is_err() && !pending.missing.contains(jurisdiction) {
             pending.missing.push(*jurisdiction);
         }
+
         pending.changes.extend(
             page.into_iter()
                 .flat_map(|page| page.changes)
@@ -71,6 +76,7 @@ pub(super) async fn read(desk: Call<Desk>, _: Nothing) -> Result<Pending, Proble
                 .map(|change| PendingChange::new(*jurisdiction, change)),
         );
     }
+
     pending.jurisdictions = [as_clerk, on_panel].concat();
     pending.jurisdictions.sort();
     pending.jurisdictions.dedup();

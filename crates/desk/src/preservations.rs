@@ -42,6 +42,7 @@ impl Desk {
         let Some(&id) = cases.first() else {
             return Ok(());
         };
+
         let entered = EnteredHold {
             jurisdiction: hold.order.jurisdiction,
             id: hold.id,
@@ -72,6 +73,7 @@ pub(super) async fn coverage(
     if asked.subjects.len() > SCOPE_LINES {
         return Err(Problem::input("subjects", "length", "more than 256"));
     }
+
     let case = desk.inbox.get(of.arrival).ok_or_else(no_such_arrival)?;
     let places = desk.places(&desk.caller, Post::Clerk)?;
     let mut subjects = vec![Vec::new(); asked.subjects.len()];
@@ -85,6 +87,7 @@ pub(super) async fn coverage(
             let of_case = case.searches.iter();
             searches.extend(of_case.filter(|search| requests.contains(&(*place, search.request))));
         }
+
         let now = clock::now();
         for (subject, states) in asked.subjects.iter().zip(&mut subjects) {
             let account = pseudonym(&custody.pseudonyms, plain(subject));
@@ -96,6 +99,7 @@ pub(super) async fn coverage(
             states.push((*place, state));
         }
     }
+
     Ok(HoldCoverage { subjects })
 }
 

@@ -58,6 +58,7 @@ pub(super) async fn run(current: Arc<Current<Desk>>, routes: Routes) {
                 Err(error) => source.refuse(&error),
             }
         };
+
         routes.set(&next);
         current.replace(next);
         source.confirm(&version);
@@ -80,11 +81,13 @@ impl Desk {
             config.register = on_disk.register;
             config.seeds = on_disk.seeds;
         }
+
         let policies = policies(&config)?;
         let custodies = custodies(&config)?;
         let sealed: Vec<Jurisdiction> = custodies.keys().copied().collect();
         let mut inbox_keys = InboxKeys::load(&config, custodies.values())?;
         inbox_keys.keep(&self.inbox.keys());
+
         let next = Self {
             trust: service::check_trust(version.text(), &sealed)?,
             recipients: recipients(&config)?,
@@ -109,6 +112,7 @@ impl Desk {
             policies,
             custodies,
         };
+
         inbox_keys.save(self.inbox.unreadable)?;
         self.source.save(version)?;
         self.cluster.set_seeds(next.config.seeds.clone());

@@ -99,6 +99,7 @@ impl Webhook {
             .host()
             .context("reminders.url names no host")?
             .to_owned();
+
         let (port, tls) = match uri.scheme_str() {
             Some("http") => (80, None),
             Some("https") => {
@@ -107,6 +108,7 @@ impl Webhook {
             }
             _ => anyhow::bail!("reminders.url begins neither with http:// nor with https://"),
         };
+
         Ok(Self {
             host,
             port: uri.port_u16().unwrap_or(port),
@@ -189,9 +191,11 @@ fn due_reminders(
             .find(|hours| left <= u64::from(*hours) * HOUR)
             .map(|hours| (ReminderEvent::DueSoon, hours)),
     };
+
     let is_waiting = waited >= u64::from(section.waited_hours) * HOUR;
     let waits = is_waiting.then_some((ReminderEvent::Waiting, section.waited_hours));
     let events = deadline.into_iter().chain(waits);
+
     let reminder = |(event, hours): (ReminderEvent, u32)| {
         let key = format!("{} {} {hours}", entry.id, event.as_str());
         Reminder {
@@ -205,6 +209,7 @@ fn due_reminders(
             undecided: entry.undecided.clone(),
         }
     };
+
     events.map(reminder).collect()
 }
 
@@ -262,6 +267,7 @@ pub(super) async fn watch(
             }
             Err(error) => tracing::warn!(%error, "the queue was not read"),
         }
+
         tokio::time::sleep(every).await;
     }
 }
@@ -280,6 +286,7 @@ async fn read_due_reminders(
         limit: QUEUE_PAGE,
         ..QueueAsk::default()
     };
+
     loop {
         let page = review_queue(&desk.cluster, &ask).await?;
         if let Some(section) = section {
@@ -292,9 +299,11 @@ async fn read_due_reminders(
                 ));
             }
         }
+
         whole &= page.missing.is_empty();
         metrics.open.set(i64::from(page.open));
         metrics.overdue.set(i64::from(page.overdue));
+
         match page.next {
             Some(next) if section.is_some() => ask.after = Some(next),
             _ => return Ok((reminders, whole)),
@@ -311,6 +320,7 @@ impl Reminders {
             if self.inbox.part(request).reminders.contains(&reminder.id) {
                 continue;
             }
+
             if !self.unrecorded.contains(&reminder.id) {
                 match delivered(&self.webhook, reminder, metrics).await {
                     DeliveryOutcome::Taken => {}
@@ -318,10 +328,12 @@ impl Reminders {
                     DeliveryOutcome::Unanswered => return,
                 }
             }
+
             if let Err(error) = self.record(request, reminder.id) {
                 tracing::error!(%error, "a reminder may be sent again after a restart");
             }
         }
+
         if whole && let Err(error) = self.forget_others(&reminders) {
             tracing::warn!(%error, "cannot forget the reminders that no longer apply");
         }
@@ -391,10 +403,12 @@ async fn delivered(
             Ok(status) => anyhow::anyhow!("the receiver answered {status}"),
             Err(error) => error,
         };
+
         metrics.failed.inc();
         tracing::warn!(attempt, "a reminder was not taken: {why:#}");
         tokio::time::sleep(BACKOFF * 2u32.pow(attempt)).await;
     }
+
     DeliveryOutcome::Unanswered
 }
 

@@ -74,6 +74,7 @@ fn the_closest_distance_counts_and_each_is_another_reminder() {
     assert_eq!(about(24, 1), [("due-soon", 24)]);
     assert_eq!(about(2, 1), [("due-soon", 2)]);
     assert_eq!(about(-1, 50), [("overdue", 0), ("waiting", 48)]);
+
     let ids: BTreeSet<_> = [(24, 1), (2, 1), (-1, 50)]
         .into_iter()
         .flat_map(|(due, waited)| reminders_for(due, waited, &section))
@@ -102,6 +103,7 @@ async fn a_reminder_is_signed_retried_and_sent_once() {
     let folder = tempfile::tempdir().expect("a folder");
     let key = folder.path().join("key");
     files::write_secret(&key, &KEY).expect("written");
+
     let listener = TcpListener::bind("127.0.0.1:0").await.expect("a port");
     let address = listener.local_addr().expect("an address");
     let section = section(format!("http://{address}/hook?a=1"), key);
@@ -116,6 +118,7 @@ async fn a_reminder_is_signed_retried_and_sent_once() {
         let inbox = crate::inbox::testing::open(folder.path(), 1).expect("an inbox");
         Reminders::new(&section, &nobody, inbox).expect("a receiver's address")
     };
+
     let reminders = reminders_for(1, 1, &section);
     assert_eq!(reminders.len(), 1);
 
@@ -133,6 +136,7 @@ async fn a_reminder_is_signed_retried_and_sent_once() {
     assert!(first.ends_with(body), "the same reminder again");
     assert!(head.starts_with("POST /hook?a=1 HTTP/1.1"), "{head}");
     assert!(head.contains(&format!("\r\nhost: {address}\r\n")), "{head}");
+
     let signed = head
         .lines()
         .find_map(|line| line.strip_prefix("bailiwick-signature: "))
@@ -145,6 +149,7 @@ async fn a_reminder_is_signed_retried_and_sent_once() {
         .expect("seconds");
     assert_eq!(signed, signature(&KEY, seconds, body.as_bytes()));
     assert_ne!(signed, signature(&[8; 32], seconds, body.as_bytes()));
+
     for personal in ["case-of-a-person", "tribunal"] {
         assert!(!body.contains(personal), "{body}");
     }
@@ -168,11 +173,13 @@ async fn a_reminder_is_signed_retried_and_sent_once() {
     let old = reminders_for(24, 1, &section);
     let list = folder.path().join("reminded");
     std::fs::write(&list, format!("{}\n", old[0].id)).expect("written");
+
     for _ in 0..2 {
         let mut sender = begin();
         sender.send_new(old.clone(), true, &metrics).await;
         let part = sender.inbox.part((old[0].jurisdiction, old[0].request));
         assert_eq!((part.reminders, list.exists()), ([old[0].id].into(), false));
     }
+
     assert_eq!((metrics.failed.get(), metrics.sent.get()), (2, 2));
 }

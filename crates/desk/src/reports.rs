@@ -17,6 +17,7 @@ pub(super) async fn build(desk: Call<Desk>, asked: OfQuarter) -> Result<QuarterR
     let own = desk.places(&desk.caller, Post::Clerk)?;
     let trust = &desk.trust;
     let mut report = QuarterReport::default();
+
     let mut openings = Vec::new();
     for known in &trust.jurisdictions {
         let jurisdiction = known.jurisdiction;
@@ -28,6 +29,7 @@ pub(super) async fn build(desk: Call<Desk>, asked: OfQuarter) -> Result<QuarterR
         } else {
             None
         };
+
         match opened {
             Some(opened) => {
                 report.jurisdictions.push(jurisdiction);
@@ -36,9 +38,11 @@ pub(super) async fn build(desk: Call<Desk>, asked: OfQuarter) -> Result<QuarterR
             None => report.left_out.push(jurisdiction),
         }
     }
+
     if openings.is_empty() {
         return Ok(report);
     }
+
     report.has_tags = openings.iter().any(|opened| opened.has_tags());
     let rule_of = |forum| {
         Ok(desk
@@ -49,6 +53,7 @@ pub(super) async fn build(desk: Call<Desk>, asked: OfQuarter) -> Result<QuarterR
     let (tables, mut files) = assemble(period, trust, openings, rule_of).map_err(report_problem)?;
     name_provider(&mut files, &tables, &desk.config.letterhead);
     report.closed = tables.closed;
+
     report.files = files
         .into_iter()
         .map(|(name, text)| ReportFile::new(name, text))

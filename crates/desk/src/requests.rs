@@ -128,14 +128,17 @@ pub(super) async fn read(desk: Call<Desk>, asked: WatchRequest) -> Result<Reques
     let jurisdiction = asked.jurisdiction;
     let request = asked.request;
     desk.home_shard(jurisdiction).await?;
+
     let view = match asked.unless {
         None => read_request(&desk.cluster, jurisdiction, request).await?,
         Some(state) => watch_request(&desk.cluster, jurisdiction, request, state).await?,
     };
+
     let mut detail = views::detail(&view);
     detail.contact = desk.contact_to_call(&view);
     desk.add_own_facts(&mut detail);
     desk.mark_voided(&view, &mut detail);
+
     let lacks_findings = missing_finding(&view).is_some();
     Ok(RequestReply {
         detail,
@@ -189,12 +192,14 @@ pub(super) async fn state(
         let reason = "the key is another person's";
         return Err(Problem::input("signed.by", "authenticity", reason));
     }
+
     desk.check_statement(asked.jurisdiction, &statement)?;
     let shard = desk.home_shard(asked.jurisdiction).await?;
     let settles_notice = statement.what == Stated::NoticeSettled;
     if settles_notice {
         desk.check_not_extended(asked)?;
     }
+
     let message = StateCase { shard, statement };
     let view = desk
         .cluster
@@ -203,6 +208,7 @@ pub(super) async fn state(
     if settles_notice {
         desk.refresh_notice_of(asked).await;
     }
+
     Ok(views::detail(&view))
 }
 

@@ -138,6 +138,7 @@ impl Desk {
         let Some(seals) = seals else {
             return Ok(false);
         };
+
         let files = small_files(entered, files);
         tokio::task::spawn_blocking(move || has_seal(&files, &seals, clock::now()))
             .await
@@ -182,12 +183,14 @@ impl Desk {
         if *clerk == caller.id {
             return Ok(());
         }
+
         check_program(self.trust.jurisdiction(place), caller)?;
         if !self.takes_transcription(entered) {
             let reason = "leave it out, because nobody signs a transcription of this order: that needs an unsigned \
                           order whose `documents` name the files of `arrival`, and an instrument that accepts call-backs";
             return Err(Problem::input("clerk", "no_transcription", reason));
         }
+
         if !self.can_transcribe(place, clerk)
             || !self.people.now()?.has(clerk, Post::Clerk, Some(place))
         {
@@ -195,6 +198,7 @@ impl Desk {
                           `transcribed` in `states`";
             return Err(Problem::input("clerk", "not_a_caseworker", reason));
         }
+
         Ok(())
     }
 }
@@ -284,6 +288,7 @@ mod tests {
             priority: TicketPriority::Routine,
             signature: None,
         };
+
         let register =
             bailiwick_policy::Register::parse(include_str!("../../../config/register.toml"));
         let mut entry = register
@@ -291,6 +296,7 @@ mod tests {
             .authority(&ticket.authority)
             .expect("the court")
             .clone();
+
         for (policy, seals, counts) in [
             (Some(&accepting), vec![Digest([1; 32])], true),
             (Some(&accepting), vec![], false),

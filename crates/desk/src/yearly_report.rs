@@ -36,6 +36,7 @@ fn reservations(report: &YearlyReport) -> Vec<String> {
     if let Some(day) = &report.complete_since {
         sentences.push(format!("Orders from before {day} may be missing."));
     }
+
     if !report.left_out.is_empty() {
         let codes: Vec<&str> = report.left_out.iter().map(Jurisdiction::as_str).collect();
         let codes = codes.join(", ");
@@ -43,12 +44,14 @@ fn reservations(report: &YearlyReport) -> Vec<String> {
             "Orders for records that are kept in {codes} are not included."
         ));
     }
+
     if report.waiting > 0 {
         let count = report.waiting;
         sentences.push(format!(
             "Messages that may be further orders, and have not been processed yet: {count}."
         ));
     }
+
     sentences
 }
 
@@ -62,11 +65,13 @@ pub(super) async fn build(
     let year = wanted.year;
     let year_of = |at: Timestamp| Quarter::of(at).year();
     let places = desk.places(&desk.caller, Post::Clerk)?;
+
     // A jurisdiction that has left the cluster has its orders only in the inbox.
     let served = desk.cluster.describe().await?.jurisdictions();
     let (reachable, mut left_out): (Vec<_>, Vec<_>) =
         served.into_iter().partition(|place| places.contains(place));
     desk.refresh_book(&reachable).await?;
+
     let reach = desk.reach(&desk.caller, Post::Clerk)?;
     let (sheet, left_out) = desk
         .in_inbox(move |inbox| {
@@ -75,12 +80,14 @@ pub(super) async fn build(
             left_out.extend(custodies.filter(|place| !reach.covers(*place)));
             left_out.sort_unstable();
             left_out.dedup();
+
             let covered = requests
                 .iter()
                 .filter(|facts| !left_out.contains(&facts.custody));
             Ok((YearlySheet::new(year, covered), left_out))
         })
         .await?;
+
     let (waiting, _) = desk.inbox.measure(|arrival| {
         // A corrected order that waits to be entered again has been counted.
         arrival.is_waiting()
@@ -88,6 +95,7 @@ pub(super) async fn build(
             && !arrival.notes.preservation
             && year_of(arrival.received_at) == year
     });
+
     let began_at = desk.inbox.complete_since(now);
     let number = |count: usize| u32::try_from(count).unwrap_or(u32::MAX);
     let mut report = YearlyReport {
@@ -100,5 +108,6 @@ pub(super) async fn build(
         csv: String::new(),
     };
     report.csv = sheet.csv(wanted.service.trim(), now, &reservations(&report));
+
     Ok(report)
 }

@@ -51,6 +51,7 @@ pub async fn set_up(layout: &Layout, tell: &mut dyn FnMut(String)) -> Result<(),
     } else {
         initialise_cluster(layout, &caller, tell).await?;
     }
+
     let now = bailiwick_client::now();
     let certifying = layout
         .jurisdictions()
@@ -64,6 +65,7 @@ pub async fn set_up(layout: &Layout, tell: &mut dyn FnMut(String)) -> Result<(),
             "key certificates of {DAYS} days signed by all members of both committees"
         ));
     }
+
     Ok(())
 }
 
@@ -165,6 +167,7 @@ pub fn enrol<'a>(
             recipient(&layout.recipient_card())?,
         ];
         let what = format!("could not enrol everybody in {jurisdiction}");
+
         let mut panel = Vec::new();
         for (number, person) in PANEL {
             let path = layout.key(person);
@@ -177,15 +180,18 @@ pub fn enrol<'a>(
                 seat,
                 key: IdentityKey::of(&key),
             });
+
             panel.push(Enrolment::PanelPasskey {
                 name,
                 seat,
                 key: passkey,
             });
         }
+
         for who in everybody.into_iter().chain(panel) {
             operator.enrol(jurisdiction, who).await.or_fail(&what)?;
         }
+
         let policy = read_new_policy(&layout.policy(jurisdiction.as_str()), jurisdiction)?;
         operator
             .change_policy(jurisdiction, policy.statement())
@@ -210,6 +216,7 @@ async fn certify_one(
         .iter()
         .flat_map(|logged| &logged.certificate.body.periods)
         .any(|period| period.not_before <= now && now < period.not_after);
+
     if !covers {
         let today = Timestamp::from_seconds(now.seconds() - now.seconds() % DAY);
         let plan = plan_for(profile, jurisdiction, (today, DAYS), None)?;
@@ -217,9 +224,11 @@ async fn certify_one(
         bootstrap::wait_for_root(&connect::cluster(profile)?, jurisdiction, CERTIFY_TIMEOUT)
             .await?;
     }
+
     if !lasting::are_needed(profile, jurisdiction) {
         return Ok(!covers);
     }
+
     let trust = profile.trust_of(jurisdiction)?;
     let time = now..now.plus(Duration::from_secs(DAY));
     Ok(lasting::cover(operator, &trust, time, CERTIFY_TIMEOUT, |_| {}).await? || !covers)
@@ -243,6 +252,7 @@ pub fn wait_ready<'a>(
                 Ok((status, body)) => format!("{status}: {}", body.trim().replace('\n', "; ")),
                 Err(error) => format!("{error:#}"),
             };
+
             if Instant::now() >= until {
                 return Err(Failure::refused(
                     format!("{name} is not ready"),
@@ -250,6 +260,7 @@ pub fn wait_ready<'a>(
                     format!("read its log, logs/{name}.log"),
                 ));
             }
+
             tokio::time::sleep(POLL_INTERVAL).await;
         }
     })

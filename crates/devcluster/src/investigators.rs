@@ -19,6 +19,7 @@ pub(super) async fn register(layout: &Layout) -> Result<(), Failure> {
     if layout.ceremony_mark().exists() || !register.exists() {
         return Ok(());
     }
+
     let register = files::parse(&register, Register::parse)?;
     let mut entries: Vec<_> = [POLICE, PROSECUTOR]
         .map(|authority| register.authority(&name(authority)))
@@ -28,12 +29,15 @@ pub(super) async fn register(layout: &Layout) -> Result<(), Failure> {
     let Some(jurisdiction) = entries.first().map(|entry| entry.forum) else {
         return Ok(());
     };
+
     let new_court = Register::parse(NEW_COURTS_ENTRY).expect("the constant is a valid register");
     entries.extend(new_court.authorities());
     entries.extend(register.authority(&name(MAILING_COURT.0)));
+
     let first = Caller::load(&layout.profile(OPERATOR))?;
     let second = Caller::load(&layout.profile(SECOND_OPERATOR))?;
     initialise_cluster(layout, &first, &mut |_| {}).await?;
+
     let what = "could not enter the authorities in the register";
     let abroad = super::layout::jurisdiction(ABROAD);
     let policy = read_policy(
@@ -45,6 +49,7 @@ pub(super) async fn register(layout: &Layout) -> Result<(), Failure> {
         .forums
         .contains(&jurisdiction)
         .then_some(abroad);
+
     let mut missing = Vec::new();
     for jurisdiction in [jurisdiction].into_iter().chain(abroad) {
         let known = read_register(&first.cluster, jurisdiction)
@@ -53,6 +58,7 @@ pub(super) async fn register(layout: &Layout) -> Result<(), Failure> {
         let new = entries.iter().skip(known.authorities.len());
         missing.extend(new.map(|entry| (jurisdiction, *entry)));
     }
+
     for (jurisdiction, entry) in missing {
         let finding = "an invented authority".to_owned();
         let call = (name(OPERATOR), bailiwick_client::now(), finding);
@@ -64,5 +70,6 @@ pub(super) async fn register(layout: &Layout) -> Result<(), Failure> {
             .await
             .or_fail(what)?;
     }
+
     Ok(())
 }

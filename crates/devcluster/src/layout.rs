@@ -207,6 +207,7 @@ impl Layout {
                 return Err(error).with_context(|| format!("cannot read {}", path.display()));
             }
         };
+
         let file: ClusterFile =
             toml::from_str(&text).with_context(|| format!("cannot parse {}", path.display()))?;
         Ok(Some(Self {

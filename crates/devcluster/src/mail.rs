@@ -99,6 +99,7 @@ impl MailedOrder {
             phone,
             ip,
         };
+
         let numbers = self.numbers().map(|(account, number, at)| {
             let phone = PhoneInput {
                 number: number.to_owned(),
@@ -106,6 +107,7 @@ impl MailedOrder {
             };
             record(account, Some(phone), None)
         });
+
         let logins = self.logins().map(|(account, address, at)| {
             let ip = IpInput {
                 address: address.to_owned(),
@@ -139,6 +141,7 @@ impl MailedOrder {
                  {from} to {to} UTC."
             )
         };
+
         let text = format!(
             "{court}\n\nEuropean Production Order\nunder Regulation (EU) 2023/1543\n\nCase {reference}, issued on {to} UTC\n\n\
              {demand}\n\nSigned: the presiding judge\n\n(This court and its order are invented.)\n",
@@ -157,6 +160,7 @@ impl MailedOrder {
             }
             attachment.push(letter);
         }
+
         format!(
             "From: {court} <{address}>\r\nTo: legal@example.org\r\nSubject: Order in case {reference}\r\n\
              MIME-Version: 1.0\r\nContent-Type: multipart/mixed; boundary=part\r\n\r\n\

@@ -96,6 +96,7 @@ pub(super) fn start_with_desk(layout: &Layout, fleet: &mut Fleet) -> anyhow::Res
         });
     })?;
     fleet.start(desk.name.as_str(), &desk.arguments())?;
+
     let arguments = [
         "mail".to_owned(),
         format!("--socket={}", clerk::folder(layout).join(SOCKET).display()),
@@ -119,10 +120,12 @@ fn write_folder(layout: &Layout) -> anyhow::Result<()> {
     ] {
         std::fs::create_dir_all(mailbox.join(part))?;
     }
+
     let order = prosecutors_order(EXAMPLE);
     let records = order.records();
     let records = serde_json::to_vec(&PutRecords { records })?;
     files::replace(&mailbox.join("records.json"), &records)?;
+
     Ok(files::replace(
         &mailbox.join("example.eml"),
         authenticated(&order).as_bytes(),

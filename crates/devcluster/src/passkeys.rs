@@ -100,6 +100,7 @@ impl DevelopmentPasskey {
         let client_data = format!(
             r#"{{"type":"webauthn.get","challenge":"{challenge}","origin":"{origin}","crossOrigin":false}}"#
         );
+
         let rp_id_hash = sha256(RP_ID.as_bytes());
         let authenticator_data = [rp_id_hash.0.as_slice(), &[VERIFIED], &COUNTER].concat();
         let client_data_hash = sha256(client_data.as_bytes());
@@ -108,6 +109,7 @@ impl DevelopmentPasskey {
         let signature = Signature(signature.as_ref().try_into()?);
         let credential = self.credential.clone();
         let client_data = client_data.into_bytes();
+
         Ok(Assertion::new(
             credential,
             authenticator_data,

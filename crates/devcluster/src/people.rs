@@ -79,11 +79,13 @@ pub(super) fn register(
         let own = name(authority);
         let officer = officer(authority);
         let own_key = key(&own)?;
+
         let kind = if authority == super::policies::PRIVACY_OFFICE {
             "agency"
         } else {
             "court"
         };
+
         let officer_key = key(&officer)?;
         write!(
             text,
@@ -108,6 +110,7 @@ valid_until = "2036-01-01T00:00:00Z"
             title(authority)
         )?;
     }
+
     for (authority, kind, competences, contact) in [
         (
             PROSECUTOR,
@@ -128,6 +131,7 @@ valid_until = "2036-01-01T00:00:00Z"
         } else {
             ""
         };
+
         write!(
             text,
             r#"[[authorities]]
@@ -144,5 +148,6 @@ callback_contact = "{contact}"
             title(authority)
         )?;
     }
+
     Ok(text)
 }

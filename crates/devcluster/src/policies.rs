@@ -88,11 +88,13 @@ pub(super) fn policy(code: &str, authority: &str) -> String {
             .replacen("# accepts_seals", "accepts_seals", 1)
             .replacen("# accepts_call_backs", "accepts_call_backs", 1)
             .replace("# emergency_", "emergency_");
+
         let start = SUBJECT_ACCESS
             .find("\n[instruments.")
             .expect("the sample has an instrument");
         return european + &SUBJECT_ACCESS[start..] + DRILLS + SEARCH;
     }
+
     format!(
         r#"jurisdiction = "{code}"
 version = 1
@@ -135,10 +137,12 @@ mod tests {
         assert!(shipped.search().is_none(), "off unless somebody wants it");
         assert!(drilled.search().is_some());
         assert!(shipped.reach().registered.is_empty() && !drilled.reach().registered.is_empty());
+
         let shipped = shipped.law().unwrap();
         let drilled = drilled.law().unwrap();
         assert!(drilled.instruments.contains_key(&drill));
         assert!(drilled.accepts_call_backs() && !shipped.accepts_call_backs());
+
         let european = "european-production-order".parse().unwrap();
         for (law, is_on) in [(drilled, true), (shipped, false)] {
             let instrument = &law.instruments[&european];
@@ -146,6 +150,7 @@ mod tests {
             assert_eq!(instrument.emergency_by_call_back, is_on);
             assert_eq!(instrument.emergency_for_victims, is_on);
         }
+
         assert_eq!(drilled.instruments.len(), shipped.instruments.len() + 2);
         assert!(drilled.is_own_office(&PRIVACY_OFFICE.parse().unwrap()));
     }

@@ -121,6 +121,7 @@ impl Ports {
             ("the clerk's desk".to_owned(), self.clerk()),
             ("the clerk's desk's health".to_owned(), self.clerk_health()),
         ];
+
         for node in 1..=6 {
             ports.push((format!("vault-{node}"), self.vault(node)));
             ports.push((format!("vault-{node}'s health"), self.vault_health(node)));
@@ -129,12 +130,14 @@ impl Ports {
                 self.vault_public(node),
             ));
         }
+
         for slot in 1..=Slot::LIMIT {
             for role in Role::ALL {
                 let whose = format!("{}'s health", approver(role, slot));
                 ports.push((whose, self.approver_health(role, slot)));
             }
         }
+
         ports
     }
 

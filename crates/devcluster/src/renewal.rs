@@ -88,6 +88,7 @@ pub(super) async fn keep_renewing(mut layout: Layout) {
         if !is_due(&layout, now) {
             continue;
         }
+
         match renew_running(&mut layout, now).await {
             Ok(()) => note(&format!(
                 "certificates renewed until {}",
@@ -127,19 +128,23 @@ mod tests {
         let day = Duration::from_secs(86_400);
         let mut layout = create(&folder.path().join("cluster"), 7400, first)?;
         assert!(!is_due(&layout, first.plus(day * 29)) && is_due(&layout, first.plus(day * 31)));
+
         let before = load(&layout, "vault-1")?;
         for days in [31, 62, 200, 400] {
             let now = first.plus(day * days);
             Renewal::begin(&layout, now)?.finish(&mut layout)?;
             assert!(!is_due(&layout, now), "{days}");
+
             let reopened = Layout::open(layout.root())?.expect("it is there");
             assert_eq!(reopened.certificates_end(), layout.certificates_end());
             for (_, _, id) in identities(layout.committee()) {
                 let after = load(&layout, id.as_str())?;
                 assert_eq!(after.not_after(), layout.certificates_end(), "{id}");
             }
+
             assert_eq!(load(&layout, "vault-1")?.identity(), before.identity());
         }
+
         let authorities = std::fs::read_to_string(layout.root().join("tls/authority.pem"))?;
         assert!(
             authorities.matches("BEGIN").count() <= 3,

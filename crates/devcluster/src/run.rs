@@ -63,10 +63,12 @@ pub fn run(options: &DevOptions) -> Result<(), Failure> {
             served = serve(&layout, &mut fleet) => served,
         }
     });
+
     output::note("stopping");
     for name in fleet.stop_all() {
         output::note(&format!("{name} did not stop in time and was killed"));
     }
+
     ended
 }
 
@@ -91,6 +93,7 @@ fn prepare_searching(
         if is_due(&layout, now) {
             Renewal::begin(&layout, now)?.finish(&mut layout)?;
         }
+
         if layout.ports().base() != port {
             let base = layout.ports().base();
             output::note(&format!(
@@ -98,6 +101,7 @@ fn prepare_searching(
                 data.display()
             ));
         }
+
         if layout.committee() != committee {
             let kept = layout.committee();
             output::note(&format!(
@@ -105,14 +109,17 @@ fn prepare_searching(
                 data.display()
             ));
         }
+
         if searches_abroad {
             output::note(&format!(
                 "the cluster in {} keeps its policies",
                 data.display()
             ));
         }
+
         return Ok(layout);
     }
+
     super::ports::Ports::from_base(port).check_free()?;
     Ok(create_searching(
         searches_abroad,
@@ -125,6 +132,7 @@ fn prepare_searching(
 
 async fn serve(layout: &Layout, fleet: &mut Fleet) -> Result<(), Failure> {
     let steps = console::serve(layout).await?;
+
     // This is the first line that a newcomer sees. The page is available at once, and shows the
     // progress of the start.
     output::print(&format!(
@@ -133,6 +141,7 @@ async fn serve(layout: &Layout, fleet: &mut Fleet) -> Result<(), Failure> {
     ));
     start(layout, fleet, &[]).await?;
     mailbox::start_with_desk(layout, fleet)?;
+
     // Scripts call the desk as soon as the cluster is ready. All else works without it.
     let desk = tokio::select! {
         ready = wait_ready("clerk", layout.ports().clerk_health(), "/readyz") => ready,
@@ -141,6 +150,7 @@ async fn serve(layout: &Layout, fleet: &mut Fleet) -> Result<(), Failure> {
     if let Err(failure) = desk {
         output::note(&failure.to_string());
     }
+
     Box::pin(super::investigators::register(layout)).await?;
     set_up(layout, &mut |line| {
         steps.tell(&line);
@@ -154,6 +164,7 @@ async fn serve(layout: &Layout, fleet: &mut Fleet) -> Result<(), Failure> {
         () = steps.run() => {}
         () = clerk::hand_out_answers(layout) => {}
     }
+
     Ok(())
 }
 
@@ -175,12 +186,14 @@ pub fn start<'a>(
         for service in &services {
             fleet.start(service.name.as_str(), &service.arguments())?;
         }
+
         for service in services.iter().filter(|service| service.verb == "vault") {
             tokio::select! {
                 lives = wait_ready(service.name.as_str(), service.health, "/livez") => lives?,
                 failure = first_end(fleet) => return Err(failure),
             }
         }
+
         Ok(())
     })
 }
@@ -253,12 +266,14 @@ fn usage(layout: &Layout) -> String {
     let forum = court::jurisdiction();
     let log = public_log(layout);
     let (jurisdiction, _, authority) = JURISDICTIONS[0];
+
     let quorums: Vec<&str> = quorums(layout.committee())
         .map(|(_, _, person)| person)
         .collect();
     let first = quorums[0];
     let others = quorums[1..].join(", ");
     let now = bailiwick_client::now();
+
     // An order's time window must lie in the past, and contain the example's records.
     let ago = |seconds| {
         bailiwick_types::Timestamp::from_seconds(now.minus(Duration::from_secs(seconds)).seconds())
@@ -266,6 +281,7 @@ fn usage(layout: &Layout) -> String {
     let from = ago(86_400);
     let seen = ago(600);
     let to = ago(300);
+
     format!(
         r#"
 A development cluster is running in {root}.

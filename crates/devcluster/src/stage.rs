@@ -104,12 +104,14 @@ impl Stage {
                 Some(std::env::temp_dir().join(folder))
             }
         };
+
         let layout = prepare(
             &data.or_else(|| temporary.clone()).unwrap_or_default(),
             port,
             committee,
         )?;
         let fleet = Fleet::with_binary(binary, &layout.logs())?;
+
         Ok(Self {
             layout,
             fleet,
@@ -246,6 +248,7 @@ impl Stage {
                 records: batch.to_vec(),
             });
             let mut stored = 0;
+
             let mut running = tokio::task::JoinSet::new();
             loop {
                 while running.len() < lanes.max(1)
@@ -254,6 +257,7 @@ impl Stage {
                     let client = EdgeClient::clone(&client);
                     running.spawn(async move { put_batch(&client, &batch).await });
                 }
+
                 match running.join_next().await {
                     Some(Ok(done)) => stored += done?,
                     Some(Err(error)) => return Err(anyhow::Error::from(error).into()),
@@ -351,6 +355,7 @@ impl Stage {
                     .status()
                     .await
                     .or_fail("could not read the status")?;
+
                 // A follower may still name a former leader, and so may that leader itself.
                 let claims = nodes.iter().filter_map(|(node, status)| {
                     let groups = &status.as_ref().ok()?.groups;
@@ -365,6 +370,7 @@ impl Stage {
                 if is_last {
                     return Err(missing_failure("a leader of the first jurisdiction"));
                 }
+
                 tokio::time::sleep(POLL_INTERVAL).await;
             }
         })
@@ -376,6 +382,7 @@ pub(super) async fn put_batch(client: &EdgeClient, batch: &PutRecords) -> Result
         .put(batch)
         .await
         .map_err(|error| edge_failure(&error))?;
+
     let mut stored = 0;
     for result in reply.results {
         match (result.status, result.error) {
@@ -390,6 +397,7 @@ pub(super) async fn put_batch(client: &EdgeClient, batch: &PutRecords) -> Result
             }
         }
     }
+
     Ok(stored)
 }
 

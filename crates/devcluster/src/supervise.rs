@@ -122,6 +122,7 @@ impl Fleet {
             !self.children.contains_key(name),
             "{name} is running already"
         );
+
         let log = self.log_of(name);
         let open = || OpenOptions::new().create(true).append(true).open(&log);
         let is_vault = arguments.iter().any(|argument| argument == "vault");
@@ -141,6 +142,7 @@ impl Fleet {
             .env_remove("BAILIWICK_PROFILE")
             .spawn()
             .with_context(|| format!("cannot start {name}"))?;
+
         let child = ChildProcess {
             lifeline: process.stdin.take(),
             grace: if is_vault {
@@ -152,6 +154,7 @@ impl Fleet {
             command: self.command(arguments),
         };
         self.children.insert(name.to_owned(), child);
+
         Ok(())
     }
 
@@ -244,9 +247,11 @@ impl Fleet {
                 })
             })
             .collect();
+
         for child in &ended {
             self.children.remove(&child.name);
         }
+
         ended
     }
 
@@ -286,6 +291,7 @@ mod tests {
         let mut fleet = Fleet::with_binary(PathBuf::from("true"), logs.path())?;
         let arguments = ["vault", "--config", "vault-3.toml", EXIT_WITH_PARENT];
         fleet.start("vault-3", &arguments.map(str::to_owned))?;
+
         let until = Instant::now() + STOP_GRACE;
         let ended = loop {
             if let Some(ended) = fleet.ended().pop() {
@@ -294,6 +300,7 @@ mod tests {
             anyhow::ensure!(Instant::now() < until, "it does not end");
             std::thread::sleep(POLL);
         };
+
         assert!(!fleet.runs("vault-3"));
         let told = ended.describe(&fleet.log_of("vault-3"));
         assert!(told.starts_with("vault-3 has ended (exit status: 0); see "));

@@ -187,6 +187,7 @@ impl KnownCase {
         if subjects.request() != id {
             return Err(CaseRefusal::OtherRequest);
         }
+
         let place = sources
             .follower
             .facts()
@@ -194,6 +195,7 @@ impl KnownCase {
             .filter(|history| history.selection(selection).is_some())
             .and_then(|history| history.logged())
             .ok_or(CaseRefusal::NotLogged)?;
+
         let document = subjects.document();
         let logged = sources.follower.order_history().case(id);
         let facts = match &document.case {
@@ -209,6 +211,7 @@ impl KnownCase {
                 subjects
                     .last_addresses()
                     .check_order(&order, request, place, sources)?;
+
                 let assembly = CaseAssembly {
                     sources,
                     request,
@@ -222,6 +225,7 @@ impl KnownCase {
                 Some(assembly.collect_facts(subjects, order)?)
             }
         };
+
         Ok(Self {
             request: id,
             selection,
@@ -283,6 +287,7 @@ fn read_order(
     if logged.ticket != case.ticket {
         return Err(CaseRefusal::OtherTicket);
     }
+
     // These subjects were already confirmed as the order's accounts, or as the users of its numbers
     // and addresses.
     if usize::from(logged.subjects) != request.subject_count() {
@@ -291,6 +296,7 @@ fn read_order(
     if case.ticket.order != case.order_digest() {
         return Err(CaseRefusal::OtherOrder);
     }
+
     let text = std::str::from_utf8(&case.order).map_err(|_| CaseRefusal::Differs("order"))?;
     let order = Order::parse(text)?;
     check_names(&order, &case.ticket, request)?;
@@ -308,6 +314,7 @@ fn check_names(
         Priority::High => TicketPriority::High,
         Priority::Emergency => TicketPriority::Emergency,
     };
+
     let same = [
         (
             "forum",
@@ -321,6 +328,7 @@ fn check_names(
         ("officer", order.officer == ticket.officer),
         ("priority", urgent == ticket.priority),
     ];
+
     match same.into_iter().find(|(_, same)| !same) {
         Some((field, _)) => Err(CaseRefusal::Differs(field)),
         None => Ok(()),
@@ -349,11 +357,13 @@ fn check_scope(
     let (_, to) = order_scope.minutes();
     let is_search = request.purpose == Purpose::Search;
     let mut lines = request.scope.iter();
+
     let kinds = |categories: &[Category]| {
         categories
             .iter()
             .all(|kind| order_scope.kinds.contains(kind))
     };
+
     // A search for a phone number covers all stored records, whatever the order's window. The windows
     // of a last address have their own check.
     let is_bounded = |line: &ScopeLine| match line.categories[..] {
@@ -361,6 +371,7 @@ fn check_scope(
         [Category::Ip] => !request.asks_for_last_address(),
         _ => true,
     };
+
     let is_outside = |line: &ScopeLine| {
         let covers = |(from, to): (Minute, Minute)| from <= line.from && line.to <= to;
         if is_search {
@@ -369,11 +380,14 @@ fn check_scope(
                 .and_then(|address| order_scope.address_minutes(address))
                 .is_some_and(covers);
         }
+
         if !subjects.is_matched_logins(line) {
             return !covers((from, to));
         }
+
         !order_scope.covers_logins(line.from, line.to)
     };
+
     let field = if !accounts
         .iter()
         .all(|account| order_scope.subjects.contains(account))
@@ -392,6 +406,7 @@ fn check_scope(
     } else {
         return Ok(());
     };
+
     Err(CaseRefusal::Beyond(field))
 }
 
@@ -429,6 +444,7 @@ impl CaseAssembly<'_> {
         let officer = register.officer(&order.authority, &order.officer);
         let earlier = self.sources.earlier;
         let law_and_terms = self.sources.law_and_terms(self.request, &order);
+
         Ok(CaseFacts {
             needs_panel_elsewhere: self.needs_panel_elsewhere(&order, &findings),
             arrived_at: findings.arrived_at,
@@ -485,9 +501,11 @@ impl CaseAssembly<'_> {
             Err(TicketError::Unsigned) => self.signature_substitute(document, order)?,
             Err(TicketError::Signature(_)) => None,
         };
+
         let Some(evidence) = evidence else {
             return Ok(None);
         };
+
         let (certificate_from, certificate_until) = evidence.validity;
         Ok(Some(DocumentFact {
             digest: document.digest(),
@@ -515,7 +533,9 @@ impl CaseAssembly<'_> {
         else {
             return Ok(None);
         };
+
         let by_call = instrument.accepts_call_backs && !document.attachments.is_empty();
+
         // A seal must not make an emergency fail that would be accepted without it.
         let accepted = self.emergency_evidence(order);
         let needs_call =
@@ -525,6 +545,7 @@ impl CaseAssembly<'_> {
         } else {
             Ok(None)
         };
+
         match seal {
             // A call-back does not depend on files that the verifier cannot read.
             Ok(None) | Err(SealFailure::TooSlow | SealFailure::Crashed) if by_call => {
@@ -564,10 +585,12 @@ impl CaseAssembly<'_> {
         else {
             return Ok(None);
         };
+
         let (validated_by, validation) = match self.sealing_validator(order, &files)? {
             Some((validator, file)) => (Some(validator), Some(file)),
             None => (self.validating_authority(order), None),
         };
+
         Ok(Some(OrderEvidence {
             signed_by: SignedBy::Seal {
                 file,
@@ -691,6 +714,7 @@ impl CaseAssembly<'_> {
         let is_own_ticket = |ticket: &OrderTicket| {
             ticket.authority == order.authority && ticket.officer == order.officer
         };
+
         let mut earlier_orders = 0;
         let mut emergencies = Vec::new();
         for (logged, place) in follower.order_history().orders_of(&entry.key) {
@@ -700,16 +724,20 @@ impl CaseAssembly<'_> {
             {
                 continue;
             }
+
             let is_recent = self.place.logged_at.since(place.logged_at) <= OFFICER_KNOWN;
+
             // A search discloses no records, so it does not count as an answered order.
             let counts = is_recent && !earlier.is_search(logged.request);
             earlier_orders += u32::from(counts && self.is_answered(logged.request));
+
             let today = utc_day(place.logged_at) == utc_day(self.place.logged_at);
             let urgent = logged.ticket.priority == TicketPriority::Emergency;
             if today && urgent {
                 emergencies.push((logged.ticket.order, logged.request));
             }
         }
+
         OfficerFact {
             name: entry.name.clone(),
             authority: order.authority.clone(),
@@ -774,6 +802,7 @@ impl CaseAssembly<'_> {
             let reached = |entry: Option<&AuthorityEntry>, other| {
                 entry.is_some_and(|entry| contacts::reached(entry, other, &call.contact))
             };
+
             // A denial at a shared switchboard counts, whichever of the two authorities gave it.
             let is_denied = !call.confirmed
                 && authority.is_some_and(|entry| contacts::names(entry, &call.contact));
@@ -785,6 +814,7 @@ impl CaseAssembly<'_> {
                     return None;
                 }
             }
+
             let contact = authority?.contact_digest();
             Some(CallbackFact { contact, ..call })
         })
@@ -807,10 +837,12 @@ impl CaseAssembly<'_> {
                 .find(|(statement, _)| statement.what == kind)
         };
         let notified = first(Stated::Notified);
+
         let start = match notify.map(|notify| notify.by) {
             Some(Party::IssuingAuthority) => Some(self.place),
             Some(Party::Provider) | None => notified.map(|(_, place)| place),
         };
+
         let objected = first(Stated::EnforcingObjected);
         let is_own = |by: &Name| {
             let has_notified = notified.is_some_and(|(statement, _)| statement.by == *by);
@@ -823,12 +855,14 @@ impl CaseAssembly<'_> {
             .map(|(statement, _)| &statement.by)
             .filter(|by| !is_own(by))
             .collect();
+
         let confirmations = notify.map_or(1, |notify| notify.confirmations());
         let answer = match objected {
             Some(_) => EnforcingAnswer::Objected,
             None if clearing.len() >= usize::from(confirmations) => EnforcingAnswer::Cleared,
             None => EnforcingAnswer::None,
         };
+
         let start = start.or(objected.map(|(_, place)| place))?;
         Some(NotificationFact {
             notified_at: start.logged_at,
@@ -862,6 +896,7 @@ impl CaseAssembly<'_> {
                 Stated::Validated(validation) => Some(&**validation),
                 _ => None,
             });
+
         let valid = |validation: &OrderValidation| {
             let entry = self.sources.register.authority(&validation.authority)?;
             let is_signed = validation.order == self.case.ticket.order
@@ -869,11 +904,13 @@ impl CaseAssembly<'_> {
                 && entry.speaks(&validation.key, validation.signed_at);
             let genuine = self.authority_status(entry) == AuthorityStatus::Active
                 && (is_signed || self.is_validated_on_paper(order, entry));
+
             genuine.then(|| Validator {
                 kind: entry.kind,
                 authority: entry.name.clone(),
             })
         };
+
         let validators = self.case.validation.iter().chain(later).filter_map(valid);
         let terms = self.sources.law_and_terms(self.request, order);
         validators.min_by_key(|validator| {

@@ -385,6 +385,7 @@ impl LogFollower {
         let beginning = checkpoint.beginning();
         let checkpoint = checkpoint.signed();
         self.compare(leaves, checkpoint)?;
+
         let mut next = self.clone();
         for leaf in leaves {
             let index = next.size;
@@ -394,11 +395,13 @@ impl LogFollower {
             next.fold_leaf(leaf, now)?;
             next.check_agreed(checkpoint)?;
         }
+
         // A stored follower with the first leaf alone would no longer know that it is leaving the
         // old log. Vaults log that leaf and the continuation together.
         if next.leaves_old_log && next.size > 0 {
             return Err(FollowError::Continuation { index: 1 });
         }
+
         next.finish_at_checkpoint(checkpoint)?;
         Ok(next)
     }
@@ -441,6 +444,7 @@ impl LogFollower {
                 offered: offered.origin.clone(),
             });
         }
+
         let folded = self.size;
         let size = offered.size;
         if self
@@ -449,6 +453,7 @@ impl LogFollower {
         {
             return Err(self.fork_error(checkpoint));
         }
+
         let needed = size.checked_sub(folded).ok_or(FollowError::Smaller {
             folded,
             offered: size,
@@ -456,6 +461,7 @@ impl LogFollower {
         if leaves.len() > ADVANCE_LEAVES {
             return Err(FollowError::TooMany(leaves.len()));
         }
+
         let sent = leaves.len() as u64;
         if sent != needed {
             return Err(FollowError::Leaves {
@@ -463,6 +469,7 @@ impl LogFollower {
                 needed,
             });
         }
+
         Ok(())
     }
 
@@ -500,6 +507,7 @@ impl LogFollower {
             LeafContent::Genesis { origin } => Some(origin),
             _ => None,
         };
+
         let names_this_log = genesis.is_some_and(|origin| *origin == self.origin);
         if (index == 0) != genesis.is_some() || (index == 0 && !names_this_log) {
             return Err(FollowError::Genesis { index });
@@ -507,8 +515,10 @@ impl LogFollower {
         if leaf.logged_at < self.time {
             return Err(FollowError::TimeRunsBack { index });
         }
+
         self.append(leaf_hash(&leaf.data()));
         self.leaves_old_log &= index == 0;
+
         // A dishonest leader or wrong clocks may have dated the leaf ahead. The member then treats
         // it as logged now. A false date therefore cannot expire a request, destroy a key, end a
         // delay or start a new day's budget, and it does not stop the member either.
@@ -519,6 +529,7 @@ impl LogFollower {
         });
         self.fold_content(index, dated_anew.as_ref().unwrap_or(leaf))?;
         self.time = logged_at;
+
         Ok(())
     }
 
@@ -529,6 +540,7 @@ impl LogFollower {
         if is_next_round(self.time, logged_at) {
             self.forget_requests(logged_at);
         }
+
         // Logging a request again does not revive it if it ended long ago.
         let request = content.request();
         if !request.is_some_and(|request| self.ended.has(request)) {
@@ -540,12 +552,14 @@ impl LogFollower {
             self.order_history.fold_leaf(place, content);
             self.second_looks.fold_leaf(place, content);
         }
+
         match content {
             LeafContent::Roster(signed) if self.facts.certificates().next().is_none() => {
                 self.key_lifecycle.fold_repeated_update(signed, logged_at);
             }
             _ => self.key_lifecycle.fold(leaf),
         }
+
         self.indexes.fold_leaf(index, leaf);
         self.theft_markers.extend(content.theft_marker());
         self.retraction_markers
@@ -557,6 +571,7 @@ impl LogFollower {
     fn forget_requests(&mut self, now: Timestamp) {
         let facts = &self.facts;
         let orders = &self.order_history;
+
         // If this audit log continues an earlier one, only the order's ticket remains of some of
         // the earlier log's requests.
         let empty_history = RequestHistory::default();
@@ -574,12 +589,14 @@ impl LogFollower {
                 Some((*id, is_answered))
             })
             .collect();
+
         for (request, _) in &ended {
             self.facts.forget_request(*request);
             self.order_history.forget_request(*request);
             self.second_looks.forget_request(*request);
             self.partitions.forget_request(*request);
         }
+
         self.ended.add(ended);
     }
 

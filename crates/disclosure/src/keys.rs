@@ -321,6 +321,7 @@ impl MemberKeys {
         if expected != got {
             return Err(KeysError::OtherJurisdiction { expected, got });
         }
+
         body.check()?;
         for role in Role::ALL {
             let offered = body.committee(role);
@@ -335,13 +336,16 @@ impl MemberKeys {
                 });
             }
         }
+
         for (role, member) in body.members() {
             check_usable(role, member)?;
         }
+
         let entry = body.committee(seat.role).member(seat.slot);
         if !entry.is_some_and(|entry| has_own_keys(entry) && entry.identity == self.identity()) {
             return Err(KeysError::OtherEntry);
         }
+
         Ok(MemberSignature {
             role: seat.role,
             slot: seat.slot,
@@ -392,11 +396,13 @@ impl MemberKeys {
         if certificate.period_of(&kid).is_none() {
             return Err(KeysError::OtherCertificate);
         }
+
         let key = self
             .period_key(trust.jurisdiction(), kid)
             .ok_or(KeysError::NoKey(kid))?;
         let role = seat.role;
         let slot = seat.slot;
+
         Ok(acknowledge(
             header,
             certificate,

@@ -153,6 +153,7 @@ impl ApprovableRelease {
             let check = "own reviewer";
             return Err(MismatchError { check }.into());
         }
+
         let sources = checks.open_parts(seat, &material, keys)?;
         let unsigned = ReleaseIntent {
             request: checks.request.id(),
@@ -164,6 +165,7 @@ impl ApprovableRelease {
             signature: Signature([0; 64]),
         };
         let intent = ReleaseIntent::sign(unsigned, keys.signing_key());
+
         Ok(Self {
             checks,
             seat,
@@ -185,10 +187,12 @@ impl ApprovableRelease {
                 let mut own_releases = history.releases_of(self.seat);
                 own_releases.find(|release| release.intent == self.intent)
             });
+
         let kid = self.sources.values().map(|(kid, _)| *kid).min();
         let (None, Some(leaf), Some(kid)) = (&self.prepared_partial, leaf, kid) else {
             return false;
         };
+
         let place = PartialPlace {
             request: self.checks.request.id(),
             leaf_index: leaf.place.index,
@@ -197,7 +201,9 @@ impl ApprovableRelease {
             slot: self.seat.slot,
             chunk: 0,
         };
+
         let recipient = &self.checks.request.request().recipient.key;
+
         // If the recipient's key is invalid, the same error comes up again when the values are
         // sealed.
         self.prepared_partial = PreparedPartial::new(rng, recipient, place)
@@ -320,6 +326,7 @@ fn check_together(checks: &Checks) -> Result<(), MismatchError> {
                     .all(|id| checks.quorum.certificates().contains_key(&id)),
         ),
     ];
+
     match consistency_checks.into_iter().find(|(_, holds)| !holds) {
         Some((check, _)) => Err(MismatchError { check }),
         None => Ok(()),
@@ -400,6 +407,7 @@ impl ReleaseOrder {
         let mut chunks = Chunks::new(&self, prepared, keys);
         let labels = self.approvable.labels();
         let records: Vec<_> = (0u32..).zip(labels.records()).collect();
+
         let of_block =
             |record: &(u32, &VerifiedRecord)| (record.1.position.sid, record.1.position.block);
         for block in records.chunk_by(|a, b| of_block(a) == of_block(b)) {
@@ -419,6 +427,7 @@ impl ReleaseOrder {
                 chunks.add(*kid, values, rng)?;
             }
         }
+
         chunks.finish(rng)
     }
 
@@ -471,6 +480,7 @@ impl ReleaseOrder {
             };
             open_capsule(key, &place, capsule, threshold, *index).ok()
         };
+
         inputs
             .iter()
             .map(open)
@@ -493,17 +503,20 @@ impl Checks {
             let member = body.committee(seat.role).member(seat.slot);
             member.map(|member| member.identity)
         };
+
         // A member that is not in the slot at all must not wait for re-supply. It fails with a
         // mismatch instead.
         let is_successor = |certificate: &VerifiedCertificate| {
             identity(certificate.body()) == own_identity
                 && identity(&certificate.certificate().body) != own_identity
         };
+
         let certificates = self.quorum.certificates();
         let dealt = self.labels.sessions().iter().filter(|(_, session)| {
             let certificate = certificates.get(&session.certificate);
             certificate.is_some_and(is_successor) && keys.has_period_key(jurisdiction, session.kid)
         });
+
         let before = |(sid, session): (&SessionId, &SessionEvidence)| PredecessorSession {
             sid: *sid,
             kid: session.kid,
@@ -534,16 +547,19 @@ impl Checks {
                 .certificates()
                 .get(certificate)
                 .ok_or(ReleaseError::Part(*sid))?;
+
             let Some(key) = keys.period_key(jurisdiction, *kid) else {
                 let mut records = self.labels.records().iter();
                 let in_session = |record: &&VerifiedRecord| record.position.sid == *sid;
                 if records.any(|r| in_session(&r) && material.capsules.find(*kid, r.x).is_none()) {
                     return Err(ReleaseError::NoKey(*kid));
                 }
+
                 let threshold = certificate.body().committee(seat.role).threshold;
                 parts.insert(*sid, (*kid, ShareSource::Capsules(threshold)));
                 continue;
             };
+
             let part = match material.parts.get(sid) {
                 Some(supplied) => {
                     let is_own = (supplied.role, supplied.slot) == (seat.role, seat.slot);
@@ -552,9 +568,11 @@ impl Checks {
                 }
                 None => open_part(header, certificate, seat.role, seat.slot, key),
             };
+
             let part = part.map_err(|_| ReleaseError::Part(*sid))?;
             parts.insert(*sid, (*kid, ShareSource::Part(part)));
         }
+
         Ok(parts)
     }
 }
@@ -624,6 +642,7 @@ impl<'a> Chunks<'a> {
             roster,
             records,
         };
+
         *chunk += 1;
         let recipient = &approvable.request().request().recipient.key;
         let prepared = self
@@ -633,6 +652,7 @@ impl<'a> Chunks<'a> {
             Some(prepared) => *prepared,
             None => PreparedPartial::new(rng, recipient, body.place)?,
         };
+
         let sealed = partial.seal_partial(&body, self.keys.signing_key())?;
         self.sealed.push(sealed);
         Ok(())

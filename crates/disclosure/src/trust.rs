@@ -176,6 +176,7 @@ impl TrustFile {
         if text.len() > TRUST_FILE_BYTES {
             return Err(TrustError::TooLong(text.len()));
         }
+
         let form: FileForm = toml::from_str(text)
             .map_err(|error| TrustError::Form(describe_toml_error(text, &error)))?;
         let mut jurisdictions = BTreeMap::new();
@@ -186,6 +187,7 @@ impl TrustFile {
                 return Err(field_error(jurisdiction, "jurisdiction", "listed twice"));
             }
         }
+
         Ok(Self {
             jurisdictions,
             passkeys: public_keys::check(text)?,
@@ -406,6 +408,7 @@ impl JurisdictionTrust {
         if offered.members.len() != own_committee.members.len() {
             return Err(CertificateError::NotTrusted { role, slot: None });
         }
+
         for member in &offered.members {
             let slot = Some(member.slot);
             let is_own_member = own_committee.member(member.slot).is_some_and(|trusted| {
@@ -419,6 +422,7 @@ impl JurisdictionTrust {
                 return Err(CertificateError::NotTrusted { role, slot });
             }
         }
+
         Ok(())
     }
 }
@@ -469,8 +473,10 @@ impl PolicyCopies {
                     got: policy.digest(),
                 });
             }
+
             copies.insert(jurisdiction, policy);
         }
+
         Ok(Self { policies: copies })
     }
 

@@ -98,17 +98,20 @@ fn separate_collisions(key: &RecordKey, mut records: Vec<&mut ValidRecord>) {
     let stored_as = |valid: &ValidRecord| (valid.record.id, valid.record.custody);
     records.retain(|valid| !valid.has_own_id && !valid.is_concealed);
     records.sort_by_key(|valid| stored_as(valid));
+
     for same_id in records.chunk_by_mut(|a, b| stored_as(a) == stored_as(b)) {
         let first = value(same_id[0]);
         if same_id.iter().all(|valid| value(valid) == first) {
             continue;
         }
+
         let mut known = BTreeMap::new();
         let mut numbers = Vec::new();
         for valid in &*same_id {
             let next = known.len();
             numbers.push(*known.entry(value(valid)).or_insert(next));
         }
+
         for (valid, number) in same_id.iter_mut().zip(numbers) {
             valid.collision = Some(number);
             valid.set_identity(key, valid.record.id, valid.content);
@@ -180,6 +183,7 @@ impl Admissions {
             too_old: Vec::new(),
             former_endings,
         };
+
         for index in 0..admitted.records.len() {
             if let Ok(ValidRecord { record, .. }) = &admitted.records[index]
                 && let Some(terms) = terms.get(&record.custody)
@@ -188,17 +192,20 @@ impl Admissions {
                 admitted.refuse_as_too_old(index, error);
             }
         }
+
         let accepted = admitted
             .records
             .iter()
             .enumerate()
             .filter_map(|(index, admission)| Some((index, &admission.as_ref().ok()?.record)));
+
         let are_concealed = admitted.records.iter().flatten().any(|valid| {
             valid.is_concealed && valid.record.plaintext.category() == Category::Phone
         });
         for (index, error) in replaced_numbers_if(accepted, terms, now, are_concealed) {
             admitted.refuse_as_too_old(index, error);
         }
+
         admitted
     }
 
@@ -248,9 +255,11 @@ impl Edge {
             Category::Phone => self.config.conceal_numbers,
             Category::Ip => self.config.conceal_addresses,
         };
+
         let id_without_content = id.or_else(|| is_concealed.then(random_record_id));
         record.id = id_without_content.unwrap_or(record.id);
         super::accounts::check(&record.account, self.config.opaque_accounts)?;
+
         let may_end = !self.config.store_only.contains(backend);
         let earlier = &self.config.earlier_custody;
         let ending = permitted_former_ending(
@@ -260,6 +269,7 @@ impl Edge {
             earlier,
             may_end,
         )?;
+
         Ok(ValidRecord {
             record,
             has_own_id: id.is_some(),
@@ -320,6 +330,7 @@ impl Edge {
                 *admission = Err(error);
             }
         }
+
         let edge = self.clone();
         let mut records = compute(records.len(), move || {
             edge.identify(records.iter_mut().flatten());
@@ -332,6 +343,7 @@ impl Edge {
             .filter(|valid| may_be_due(&valid.record.plaintext, now))
             .map(|valid| valid.record.custody)
             .collect();
+
         let asked = with_old_records.into_iter().map(|custody| async move {
             let terms = self.custodies.get(&custody)?.retention.terms();
             Some((custody, patience.wait(custody, terms).await??))
@@ -343,6 +355,7 @@ impl Edge {
             .collect();
         self.check_times(&mut records, now, |valid| valid.dated(&terms))
             .await;
+
         Ok(Admissions::new(records, &terms, now))
     }
 }
@@ -363,6 +376,7 @@ fn permitted_former_ending(
                 .map(|(ending, _)| Some(ending))
         })?
         .filter(|ending| ending.custody != record.custody);
+
     if ending.is_some() && !may_end {
         let message = "this certificate may only store records, and a former custody ends a number: \
                        send it with one that is not in the edge's `store_only`";
@@ -372,6 +386,7 @@ fn permitted_former_ending(
             message,
         ));
     }
+
     Ok(ending)
 }
 
@@ -386,6 +401,7 @@ mod tests {
             served: BTreeSet::from(["DE".parse()?, "US".parse()?]),
             ..Rules::default()
         };
+
         let mut earlier = Vec::new();
         for (country, kept_in) in [("ES", "US"), ("IT", "DE")] {
             earlier.push(EarlierCustody {
@@ -394,6 +410,7 @@ mod tests {
                 until: Some(1_700_000_000),
             });
         }
+
         let now = bailiwick_types::Timestamp::from_seconds(1_800_000_000);
         let phone = r#""phone":{"number":"+493023125010","confirmed_at":1795503600}"#;
         let login = r#""ip":{"address":"8.8.8.8","seen_at":1795503600}"#;
@@ -433,6 +450,7 @@ mod tests {
                 }
             }
         }
+
         Ok(())
     }
 }

@@ -277,6 +277,7 @@ async fn put_batch(
         .map_err(|error| unreadable(&edge, &caller, &body, error))?;
     let results = edge.put(&caller.id, records).await?;
     edge.metrics.answered_each(&caller.id, &results);
+
     // An invalid record has lost its kind, so that is read from its text.
     if has_refusal(&results)
         && let Ok(RecordTexts { records }) = serde_json::from_slice(&body)
@@ -287,6 +288,7 @@ async fn put_batch(
             .filter_map(|(result, text)| is_change(text.get().as_bytes()).then_some(result));
         edge.metrics.changes_answered(&caller.id, numbers);
     }
+
     let count = results.len();
     Ok(results_response(
         StatusCode::OK,
@@ -400,6 +402,7 @@ async fn check_batch(
     let admitted = edge.admit(&caller.id, records, &patience).await?;
     let mut reply = CheckReply::default();
     reply.results = admitted.records.into_iter().map(dry_run_result).collect();
+
     let unsearchable = |kind: Category| {
         edge.custodies
             .iter()
@@ -410,6 +413,7 @@ async fn check_batch(
     reply.unsearchable_addresses = unsearchable(Category::Ip);
     reply.conceals_addresses = edge.config.conceal_addresses;
     reply.conceals_numbers = edge.config.conceal_numbers;
+
     reply.cluster = tokio::time::timeout(DESCRIBED_WITHIN, edge.cluster.describe())
         .await
         .ok()
@@ -467,6 +471,7 @@ mod tests {
                 "{path}: {text}"
             );
         }
+
         for (path, operations) in document["paths"].as_object().expect("paths") {
             let responses = operations["post"]["responses"].as_object();
             for status in responses.expect("responses").keys() {

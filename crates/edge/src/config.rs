@@ -138,9 +138,11 @@ impl EdgeConfig {
         if !(1..=16).contains(&config.lanes) {
             return Err(refuse(path, "lanes", "outside 1 to 16"));
         }
+
         if !(1..=3600).contains(&config.session_seconds) {
             return Err(refuse(path, "session_seconds", "outside 1 to 3600"));
         }
+
         let writes_to =
             |jurisdiction: &Jurisdiction| config.pseudonym_keys.contains_key(jurisdiction);
         for (territory, state) in &config.territories {
@@ -151,11 +153,13 @@ impl EdgeConfig {
                 );
                 return Err(refuse(path, "territories", &reason));
             }
+
             if !writes_to(state) {
                 let reason = format!("{state} has no entry in `pseudonym_keys`");
                 return Err(refuse(path, "territories", &reason));
             }
         }
+
         if let Some(earlier) = config
             .earlier_custody
             .iter()
@@ -164,6 +168,7 @@ impl EdgeConfig {
             let reason = format!("{} has no entry in `pseudonym_keys`", earlier.kept_in);
             return Err(refuse(path, "earlier_custody", &reason));
         }
+
         Ok(config)
     }
 }

@@ -102,10 +102,12 @@ impl Edge {
                     event: PlaceUpdate::Kept(copy),
                 }));
             }
+
             self.keep_all(&endings).await?;
             self.propagate(updates).await;
             cursor.waiting.clear();
         }
+
         Ok(())
     }
 }
@@ -128,9 +130,11 @@ pub(super) async fn run(current: Arc<Current<Edge>>) {
         edge.metrics
             .outbox
             .set(sizes.values().sum::<u64>().try_into().unwrap_or(i64::MAX));
+
         edge.metrics
             .outbox_damage
             .set(edge.outbox.damaged_at_seconds().cast_signed());
+
         for name in sizes.into_keys() {
             let delivered = if name.starts_with(UPDATES) {
                 let cursor = numbers.entry(name.clone()).or_insert_with(Cursor::new);
@@ -141,6 +145,7 @@ pub(super) async fn run(current: Arc<Current<Edge>>) {
             } else {
                 continue;
             };
+
             if let Err(error) = delivered
                 && warned_at.is_none_or(|at| at.elapsed() >= WARNING_PAUSE)
             {
@@ -148,6 +153,7 @@ pub(super) async fn run(current: Arc<Current<Edge>>) {
                 warned_at = Some(Instant::now());
             }
         }
+
         drop(edge);
         tokio::time::sleep(PAUSE).await;
     }

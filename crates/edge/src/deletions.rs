@@ -95,6 +95,7 @@ fn respond(results: Vec<DeletionResult>, now: Timestamp) -> Response {
     } else {
         (StatusCode::OK, None)
     };
+
     let missed: Vec<&str> = results
         .iter()
         .filter(|result| result.error.is_some())
@@ -108,6 +109,7 @@ fn respond(results: Vec<DeletionResult>, now: Timestamp) -> Response {
     if let Some(seconds) = pause {
         response.headers_mut().insert(RETRY_AFTER, seconds.into());
     }
+
     response
 }
 
@@ -146,6 +148,7 @@ impl Edge {
         if deletion.is_stated && check_not_future(TIME_FIELD, deletion.at, now).is_ok() {
             return Ok(());
         }
+
         let vaults = self.vault_time(jurisdiction).await;
         if vaults.is_none() {
             let message = "too few vaults have answered with the same time";
@@ -178,6 +181,7 @@ impl Edge {
                 return served.map(missed).collect();
             }
         };
+
         let jurisdictions: BTreeSet<Jurisdiction> = described
             .groups
             .iter()
@@ -189,6 +193,7 @@ impl Edge {
             .map(|jurisdiction| self.delete_in(*jurisdiction, backend, deletion))
             .collect();
         let answers = join_all(calls).await;
+
         jurisdictions
             .into_iter()
             .zip(answers)
@@ -213,12 +218,14 @@ impl Edge {
                 message,
             ));
         };
+
         self.check_deletion_time(jurisdiction, deletion).await?;
         self.checked_schedule(jurisdiction, deletion.at, true)
             .await
             .map_err(|error| {
                 FieldError::new("account", FieldErrorCode::NOT_REACHED, &error.message)
             })?;
+
         let layout = custody
             .sealing
             .layout_for_deletion(&self.cluster)
@@ -226,6 +233,7 @@ impl Edge {
             .map_err(|failure| {
                 FieldError::new("account", FieldErrorCode::NOT_REACHED, &failure.to_string())
             })?;
+
         let key = &custody.pseudonym_key;
         let mut calls = Vec::new();
         for account in deletion.spellings.iter() {
@@ -239,6 +247,7 @@ impl Edge {
                 }
             }
         }
+
         match try_join_all(calls).await {
             Ok(kept_until) => Ok(kept_until.into_iter().flatten().max()),
             Err(failure) => {
@@ -265,6 +274,7 @@ impl Edge {
             at,
             covers_stored,
         };
+
         match self
             .cluster
             .send_signed(shard, calls::DELETE_ACCOUNT_AT, message, action)
@@ -274,6 +284,7 @@ impl Edge {
             Err(SendError::TooOld(_)) => {}
             result => return result,
         }
+
         let message = DeleteAccount::new(shard, subject, at.minute);
         let action = Action::DeleteAccount(subject, at.minute);
         self.cluster

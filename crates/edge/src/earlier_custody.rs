@@ -103,15 +103,18 @@ fn copies(
             .map(|earlier| earlier.kept_in)
             .filter(|keeper| *keeper != ending.custody && Some(*keeper) != successor)
             .collect();
+
         for keeper in keepers {
             let mut copy = ending.clone();
             copy.custody = keeper;
+
             // A new number replaces every earlier one, whatever its country was.
             copy.kept_until =
                 kept_until(all_earlier, ending, keeper).filter(|_| successors.is_empty());
             copies.push((place, copy));
         }
     }
+
     copies
 }
 
@@ -147,6 +150,7 @@ mod tests {
             territories: [("PR".parse()?, "US".parse()?)].into(),
             ..Rules::default()
         };
+
         let kept_in = "FR".parse()?;
         let all_earlier =
             [Some("BE".parse()?), Some("PR".parse()?), None].map(|country| EarlierCustody {
@@ -154,6 +158,7 @@ mod tests {
                 kept_in,
                 until: Some(601),
             });
+
         for (fields, successor, is_copied) in [
             (r#""residence":"BE""#, None, true),
             (r#""number":"+32470123456""#, None, true),
@@ -169,6 +174,7 @@ mod tests {
             let now = Timestamp::from_seconds(1_800_000_000);
             let ending = normalise_named_ending(parse_ending(text.as_bytes())?, &rules, now)?;
             let expected = (1, kept_in, ending.at, ending.digits.clone());
+
             for (successors, until) in [(&[][..], Some(Minute(11))), (&[None][..], None)] {
                 let found = copies(&all_earlier, &[Ok(ending.clone())], successors);
                 assert!(
@@ -176,6 +182,7 @@ mod tests {
                     "{text}"
                 );
             }
+
             let invalid = FieldError::new("account", FieldErrorCode::Syntax, "invalid");
             let found: Vec<_> = copies(
                 &all_earlier,
@@ -190,6 +197,7 @@ mod tests {
                 "{text}"
             );
         }
+
         Ok(())
     }
 
@@ -201,12 +209,14 @@ mod tests {
             unknown: Some("DE".parse()?),
             ..Rules::default()
         };
+
         let input = parse_ending(br#"{"account":"a","residence":"ES","ended_at":1795503600}"#)?;
         let now = Timestamp::from_seconds(1_800_000_000);
         let validate = |rules: &Rules| normalise_named_ending(input.clone(), rules, now);
         let Err(error) = validate(&rules) else {
             anyhow::bail!("the country is not refused");
         };
+
         for (country, expected) in [
             (None, Some(kept_in)),
             (Some("ES".parse()?), Some(kept_in)),
@@ -223,12 +233,14 @@ mod tests {
             let found = kept.ok().map(|(ending, until)| (ending.custody, until));
             assert_eq!(found, expected.map(|keeper| (keeper, Some(Minute(11)))));
         }
+
         Ok(())
     }
 
     #[test]
     fn an_ending_is_acknowledged_only_once_its_copy_is_stored() {
         use RecordStatus::{Duplicate, Refused, Stored, Unknown};
+
         let result = |status| RecordResult {
             id: None,
             status,
@@ -237,6 +249,7 @@ mod tests {
             territory: None,
             error: None,
         };
+
         for (own, of_copy, expected) in [
             (Stored, Duplicate, Stored),
             (Duplicate, Stored, Duplicate),

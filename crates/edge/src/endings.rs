@@ -67,6 +67,7 @@ impl Edge {
             backend,
             endings.iter().filter_map(|ending| ending.as_ref().err()),
         );
+
         let dated = |ending: &NormalisedEnding| Dated {
             custody: ending.custody,
             field: "ended_at",
@@ -74,6 +75,7 @@ impl Edge {
             due_at: None,
         };
         self.check_times(&mut endings, now, dated).await;
+
         let patience = Patience::new(self, BTreeSet::new());
         self.store_wherever_kept(backend, endings, &[], over_budget, patience)
             .await
@@ -95,6 +97,7 @@ impl Edge {
                 message,
             ));
         }
+
         let validate = |rules: &Rules| normalise_named_ending(input.clone(), rules, now);
         self.under_rules(validate).or_else(|error| {
             let all_earlier = &self.config.earlier_custody;
@@ -119,6 +122,7 @@ impl Edge {
         if endings.is_empty() {
             return;
         }
+
         let (indices, endings): (Vec<usize>, Vec<_>) = endings
             .into_iter()
             .map(|(index, ending)| (index, Ok(ending)))
@@ -128,6 +132,7 @@ impl Edge {
         let ended = self
             .store_wherever_kept(Some(backend), endings, &successors, over_budget, patience)
             .await;
+
         for (index, ended) in indices.into_iter().zip(ended) {
             if let Some(error) = former_failure(ended) {
                 (results[index].status, results[index].error) =
@@ -159,6 +164,7 @@ impl Edge {
             })
             .collect();
         patience.extend(events.iter().map(|event| event.custody).collect());
+
         let mut keys = self.choose_keys(&events, &patience).await.into_iter();
         for (place, ending) in endings.into_iter().enumerate() {
             let mut result = RecordResult {
@@ -169,12 +175,14 @@ impl Edge {
                 territory: None,
                 error: None,
             };
+
             match ending {
                 Err(error) => (result.status, result.error) = (status_after(&error), Some(error)),
                 Ok(ending) => {
                     (result.custody, result.basis) = (Some(ending.custody), Some(ending.basis));
                     let key = keys.next().map_or(Ok(1), |key| key.map(|key| key.stored));
                     result.error = key.as_ref().err().cloned();
+
                     // Until the edge knows the number of partitions, it cannot tell which one has
                     // the subject. The result then stays `Unknown`.
                     if let Ok(key) = key
@@ -189,8 +197,10 @@ impl Edge {
                     }
                 }
             }
+
             results.push(result);
         }
+
         let calls: Vec<_> = groups
             .iter()
             .map(|(shard, (_, endings))| {
@@ -201,12 +211,14 @@ impl Edge {
             })
             .collect();
         let answers = futures::future::join_all(calls).await;
+
         let mut updates = Vec::new();
         for ((shard, (places, _)), answer) in groups.iter().zip(answers) {
             // The result stays `Unknown`, because the group may still store the endings.
             let Some(answer) = answer else { continue };
             let mut late_places = Vec::new();
             let mut late = Vec::new();
+
             let mut late_copies = Vec::new();
             for (at, place) in places.iter().enumerate() {
                 let outcome = answer.as_ref().map(|outcomes| outcomes.get(at).copied());
@@ -217,6 +229,7 @@ impl Edge {
                 if results[*place].status == RecordStatus::Duplicate {
                     changes.remove(*place);
                 }
+
                 match (outcome.ok().flatten(), copied.remove(place)) {
                     // A repeated ending counts too, because its first call may have ended early.
                     (Some(EndingOutcome::Ended | EndingOutcome::Repeated), Some((_, copies))) => {
@@ -235,10 +248,12 @@ impl Edge {
                     _ => {}
                 }
             }
+
             if let Err(error) = self.keep_all(&late).await {
                 tracing::warn!(%shard, %error, "cannot store endings that are over the budget");
                 continue;
             }
+
             updates.extend(
                 late_copies
                     .into_iter()
@@ -251,6 +266,7 @@ impl Edge {
                 }
             }
         }
+
         self.propagate(updates).await;
         results
     }
@@ -275,10 +291,12 @@ impl Edge {
                 (Some(tag), ..) => EndingKind::Number(tag),
                 (None, ..) => EndingKind::AnyNumber,
             };
+
             let subject = key.pseudonym_under(number, pseudonym(key, account));
             let at = self.record_key.event_time(&subject, ending.at);
             Ending::new(subject, at, kind)
         };
+
         let address = |converted| (ending.custody, backend.cloned(), converted);
         let own = convert(&ending.account, own_key);
         let other_cases = Zeroizing::new(other_cases(&ending.account));
@@ -376,6 +394,7 @@ impl Edge {
                 waiting.extend(found.filter_map(|(place, ending)| Some((*place, ending?))));
             }
         }
+
         Ok(waiting)
     }
 
@@ -454,6 +473,7 @@ fn former_failure(ended: RecordResult) -> Option<FieldError> {
     {
         return None;
     }
+
     let cause = ended.error.unwrap_or_else(|| {
         FieldError::new(
             "record",

@@ -153,6 +153,7 @@ impl Feeds {
                     "most recent records of {backend} are refused ({reason})"
                 ));
             }
+
             if let Some((at, reason)) = &feed.last_refused_change
                 && is_recent(at)
             {
@@ -160,12 +161,14 @@ impl Feeds {
                     "a number, an ending or a deletion of {backend} was refused ({reason})"
                 ));
             }
+
             if feed.last_without_id.as_ref().is_some_and(is_recent) {
                 lines.push(format!(
                     "{backend} sends concealed records without an id, so a retry stores them again"
                 ));
             }
         }
+
         lines
     }
 }
@@ -196,6 +199,7 @@ mod tests {
         for code in ["erased", "past_retention", "over_budget"] {
             tally.add_change(&FieldError::new("account", code, "a reason"));
         }
+
         feeds.note_changes(&backend, &tally);
         feeds.note_without_id(&backend, 0);
         assert_eq!(feeds.faults(Instant::now()), [""; 0]);
@@ -204,6 +208,7 @@ mod tests {
         feeds.note_changes(&backend, &tally);
         feeds.note_without_id(&backend, 2);
         feeds.note(&backend, 1000, &Tally::default(), Instant::now());
+
         let lines = [
             "a number, an ending or a deletion of backend-1 was refused (field deleted_at, code not_allowed)",
             "backend-1 sends concealed records without an id, so a retry stores them again",
@@ -222,6 +227,7 @@ mod tests {
         let good = name("backend-1");
         let dead = name("shipper-1");
         let now = Instant::now();
+
         // A long good history must not hide that the feed has died.
         feeds.note(&dead, 1_000_000, &refused(0, 0), now);
         for call in 0..20 {
@@ -229,11 +235,13 @@ mod tests {
             feeds.note(&good, 60, &refused(40, 0), now);
             feeds.note(&dead, 0, &refused(1, 0), now);
         }
+
         let line = "most recent records of shipper-1 are refused (field ip.address, code private)";
         assert_eq!(feeds.faults(now), [line]);
         feeds.note(&dead, 0, &refused(2000, 3), now);
         assert_eq!(feeds.faults(now), [line]);
         assert_eq!(feeds.faults(now + REPORTED_FOR), [""; 0]);
+
         feeds.note(&dead, 100, &refused(0, 0), now);
         assert_eq!(feeds.faults(now), [""; 0]);
     }

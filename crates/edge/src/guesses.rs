@@ -144,6 +144,7 @@ impl RecentEvents {
             self.current.clear();
             self.size = 0;
         }
+
         let values = self.current.entry(event).or_insert_with(|| {
             let values = self.previous.remove(&event).unwrap_or(Values {
                 first: value,
@@ -155,11 +156,13 @@ impl RecentEvents {
         if values.first == value || values.others.contains(&value) {
             return true;
         }
+
         let has_room = 1 + values.others.len() < limit;
         if has_room {
             values.others.push(value);
             self.size += 1;
         }
+
         has_room
     }
 }
@@ -238,12 +241,15 @@ mod tests {
                 error,
             };
             guess.conceal(&mut result);
+
             serde_json::to_value(result).expect("JSON")
         };
+
         assert_eq!(
             answer(Guess::Value, "right", RecordStatus::Duplicate, None),
             answer(Guess::Value, "wrong", RecordStatus::Stored, None)
         );
+
         let conflict = Some(conflict_error());
         assert_eq!(
             answer(Guess::Content, "own", RecordStatus::Duplicate, None),

@@ -36,6 +36,7 @@ impl HighWaterFile {
                 Timestamp(micros.parse().with_context(damaged)?),
             );
         }
+
         Ok(Self {
             path: path.to_owned(),
             marks: Mutex::new(marks),

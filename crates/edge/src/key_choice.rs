@@ -201,6 +201,7 @@ impl Edge {
         let keys = patience
             .wait(custody, self.keys_for(custody, &own_events))
             .await;
+
         match keys.unwrap_or_else(|| Err(leaderless(custody))) {
             Ok(numbers) => own.into_iter().zip(numbers.into_iter().map(Ok)).collect(),
             Err(error) => own
@@ -227,6 +228,7 @@ impl Edge {
         let Some(served) = self.custodies.get(&custody) else {
             return Ok(numbers);
         };
+
         let mut candidates = Vec::new();
         let mut places = Vec::new();
         for (index, event) in events.iter().enumerate() {
@@ -240,16 +242,19 @@ impl Edge {
                 }
             }
         }
+
         let in_use = self
             .ask_about(Topic::InUse, &places)
             .await
             .map_err(|error| unreachable(custody, &error))?;
+
         // The candidates ascend, so the newest pseudonym with numbers wins.
         for ((index, number), is_in_use) in candidates.into_iter().zip(in_use) {
             if is_in_use {
                 numbers[index].stored = number;
             }
         }
+
         Ok(numbers)
     }
 }

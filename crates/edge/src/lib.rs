@@ -121,11 +121,13 @@ pub fn run(config: EdgeConfig, stop: CancellationToken) -> BoxFuture<'static, an
         let tls = service::read_identity(&config.tls, &config.trust_domain, &config.data)?;
         service::ensure_own(&tls, PeerRole::Edge, &config.name)?;
         service::prepare_data(&config.data)?;
+
         let mut registry = prometheus_client::registry::Registry::default();
         let metrics = EdgeMetrics::register(&mut registry);
         let edge = Current::new(Arc::new(Edge::start(config.clone(), &tls, metrics)?));
         bailiwick_daemon::watcher::start(&tls, Some(&edge.get().source));
         revocations::follow_cluster(&edge.get().cluster, stop.clone());
+
         let listener = service::listen(&config.listen).await?;
         process::register(&mut registry, edge.clone(), &tls, &config.data);
         health::serve(&config.health, edge.clone(), registry, stop.clone()).await?;
@@ -135,10 +137,12 @@ pub fn run(config: EdgeConfig, stop: CancellationToken) -> BoxFuture<'static, an
             stop.clone()
                 .run_until_cancelled_owned(deferred::run(edge.clone())),
         );
+
         tokio::spawn(
             stop.clone()
                 .run_until_cancelled_owned(vault_clocks::follow(edge.clone())),
         );
+
         let routes = http::Switch::new(api::router(edge.get()));
         let router = routes.router();
         tokio::spawn(
@@ -149,6 +153,7 @@ pub fn run(config: EdgeConfig, stop: CancellationToken) -> BoxFuture<'static, an
             stop.clone()
                 .run_until_cancelled_owned(key_choice::follow(edge.clone())),
         );
+
         tokio::spawn(
             stop.clone()
                 .run_until_cancelled_owned(reload::run(edge, routes)),
@@ -175,6 +180,7 @@ impl Edge {
             deadline: DEADLINE,
         })
         .with_signing_key(files::read_signing_key(&config.signing_key)?);
+
         let high_water = HighWaterFile::open(&config.data.join("high-water"))?;
         let outbox = config.data.join("outbox");
         let outbox = Outbox::open(&outbox)
@@ -189,6 +195,7 @@ impl Edge {
             session_lifetime: config.session_lifetime(),
             high_water: Arc::new(high_water),
         });
+
         let custodies = start_custodies(&config, &cluster, &identity)?;
         let rules = Rules {
             ranges: RangePolicy {
@@ -200,6 +207,7 @@ impl Edge {
             unplanned: config.unplanned,
             territories: config.territories.clone(),
         };
+
         let record_key = Arc::new(record_key(&config, &identity.key)?);
         Ok(Self {
             leaders: LeaderWatch::start(cluster.clone(), custodies.keys().copied().collect()),
@@ -240,6 +248,7 @@ fn start_custodies(
         "unknown: {} has no entry in `pseudonym_keys`",
         config.unknown,
     );
+
     // Read all keys first, so that a missing one costs no sessions.
     let keys = config
         .pseudonym_keys
@@ -247,6 +256,7 @@ fn start_custodies(
         .map(|(jurisdiction, path)| Ok((*jurisdiction, files::read_pseudonym_key(path)?)))
         .collect::<anyhow::Result<Vec<_>>>()?;
     cluster.trust_voters(&identity.trust);
+
     let start = |(jurisdiction, pseudonym_key): (Jurisdiction, PseudonymKey)| {
         let trusted = identity.trust.jurisdiction(jurisdiction);
         let custody = Custody {
@@ -259,6 +269,7 @@ fn start_custodies(
         };
         (jurisdiction, Arc::new(custody))
     };
+
     Ok(keys.into_iter().map(start).collect())
 }
 
@@ -375,12 +386,14 @@ impl Health for Edge {
                 "{jurisdiction}: not served yet, because it has no session: {reason}"
             ))
         });
+
         let without_numbers = self.custodies.iter().filter_map(|(jurisdiction, custody)| {
             let reason = custody.sealing.number_fault()?;
             Some(format!(
                 "{jurisdiction}: no phone number can be stored: {reason}"
             ))
         });
+
         self.source
             .fault()
             .into_iter()
@@ -404,9 +417,11 @@ impl Health for Edge {
             metrics.queued.set(of, sealing.queued());
             metrics.sessions.set(of, sealing.is_ready());
             metrics.frozen.set(of, sealing.is_frozen());
+
             let unconfirmed = sealing.unconfirmed().as_secs();
             metrics.unconfirmed.set(of, unconfirmed);
             let contradictions = metrics.contradictions.get_or_create(&of.into());
+
             // Use `fetch_max`, so that two concurrent scrapes do not count the same events twice.
             contradictions
                 .inner()

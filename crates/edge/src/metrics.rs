@@ -210,20 +210,25 @@ impl EdgeMetrics {
             Unit::Seconds,
             metrics.put.clone(),
         );
+
         // Create every series at zero. If a series first appears with an event, `rate` misses that
         // event.
         for status in RecordStatus::ALL {
             drop(metrics.records.get_or_create(&by_status(status)));
         }
+
         for basis in CustodyBasis::ALL {
             drop(metrics.custody.get_or_create(&by_basis(basis)));
         }
+
         for status in [RecordStatus::Stored, RecordStatus::Refused] {
             drop(metrics.unplanned.get_or_create(&by_status(status)));
         }
+
         for change in AccountChange::ALL {
             drop(metrics.account_changes.get_or_create(&change.label()));
         }
+
         metrics
     }
 
@@ -356,9 +361,11 @@ mod tests {
             let confirmed_at = now.minus(Duration::from_secs(hours * 3600));
             changes.add(place, AccountChange::for_number(confirmed_at, now));
         }
+
         // The last one is a repetition, and the call ends before the others have an answer.
         changes.remove(3);
         drop(changes);
+
         let mut page = String::new();
         prometheus_client::encoding::text::encode(&mut page, &registry).expect("a page");
         for (kind, count) in [("number", 2), ("backdated-number", 1), ("deletion", 0)] {

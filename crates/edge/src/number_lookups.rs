@@ -68,6 +68,7 @@ impl NumberLookups {
         let question = questions.entry(channel).or_default();
         question.askers.push((subjects.len(), reply));
         question.subjects.extend(subjects);
+
         if question.askers.len() == 1 {
             let lookups = self.clone();
             tokio::spawn(async move {
@@ -82,6 +83,7 @@ impl NumberLookups {
                     all = send(question.subjects) => all.map(Vec::into_iter),
                     _ = join_all(gone) => return,
                 };
+
                 for (count, reply) in question.askers {
                     // Sending fails if the call has stopped waiting.
                     let _ = reply.send(match &mut all {
@@ -91,6 +93,7 @@ impl NumberLookups {
                 }
             });
         }
+
         answers
     }
 
@@ -111,18 +114,21 @@ async fn send(
             Topic::InUse => calls::FIND_NUMBERS,
             Topic::Endable => calls::FIND_ENDABLE,
         };
+
         let answers = match cluster.send(shard, call, &question).await {
             Err(SendError::TooOld(_)) if topic == Topic::Endable => {
                 cluster.send(shard, calls::FIND_NUMBERS, &question).await?
             }
             answers => answers?,
         };
+
         ensure!(
             answers.len() == page.len(),
             "expected one answer for each subject"
         );
         all.extend(answers);
     }
+
     Ok(all)
 }
 
@@ -138,6 +144,7 @@ mod tests {
         let channel = (ShardId::home("FR".parse()?), Topic::InUse);
         let (sent, mut sizes) = mpsc::unbounded_channel();
         let answerable = Arc::new(Semaphore::new(0));
+
         // Odd subjects have numbers, and a question about subject 0 fails.
         let ask = |subjects: &[u8]| {
             let sent = sent.clone();
@@ -150,19 +157,23 @@ mod tests {
                 Ok(all.iter().map(|subject| subject.0[0] % 2 == 1).collect())
             })
         };
+
         let first = ask(&[1, 2]);
         let abandoned = ask(&[3]);
         let third = ask(&[4, 5, 7]);
         drop(abandoned);
         assert_eq!(sizes.recv().await, Some(6));
+
         let late = [ask(&[0]), ask(&[1])];
         assert_eq!(sizes.recv().await, Some(2));
         answerable.add_permits(1);
         assert_eq!(first.await??, [true, false]);
         assert_eq!(third.await??, [false, true, true]);
+
         for answers in late {
             assert!(answers.await?.is_err());
         }
+
         Ok(())
     }
 }

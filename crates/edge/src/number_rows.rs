@@ -71,6 +71,7 @@ impl Edge {
                 }
             }
         }
+
         Ok(events)
     }
 
@@ -94,6 +95,7 @@ impl Edge {
             ("residence", Some(row.residence)),
             ("former_custody", row.former_custody),
         ];
+
         let mut endings = Vec::new();
         for (field, country) in countries.into_iter().filter(|(_, given)| given.is_some()) {
             let mut ending = NamedEndingInput::default();
@@ -104,8 +106,10 @@ impl Edge {
             {
                 return Err(FieldError::new(field, error.code, &error.message));
             }
+
             endings.push(ending);
         }
+
         Ok(endings)
     }
 
@@ -124,6 +128,7 @@ impl Edge {
             // A frozen jurisdiction must not hold up the endings in the others.
             Err(_) => if_unavailable,
         };
+
         let mut by_place: BTreeMap<_, _> = places.into_iter().zip(stored).collect();
         let (places, endings): (Vec<usize>, Vec<_>) = events
             .endings
@@ -133,14 +138,17 @@ impl Edge {
         let ended = self
             .end_numbers(Some(backend), endings, OverBudget::Accept)
             .await;
+
         for (place, result) in places.into_iter().zip(ended) {
             by_place
                 .entry(place)
                 .and_modify(|own| combine(own, result.clone()))
                 .or_insert(result);
         }
+
         let mut results: Vec<_> = by_place.into_values().map(conceal).collect();
         let reply = results.iter().map(row_result).collect();
+
         // Under some policies a present number expires, and repeating its row must raise no alert.
         results.retain(|result| !has_code(result, FieldErrorCode::PAST_RETENTION));
         self.metrics.answered_each(backend, &results);
@@ -237,6 +245,7 @@ mod tests {
         ] {
             assert_eq!(shown(status, code), json!({ "status": "accepted" }));
         }
+
         for (status, code, expected) in [
             (Refused, "future", "refused"),
             (Refused, "over_budget", "unknown"),

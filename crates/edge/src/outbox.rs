@@ -87,10 +87,12 @@ impl Outbox {
         for entry in entries {
             push_line(&mut lines, entry)?;
         }
+
         let writing = self.lock();
         if self.bytes(queue) >= limit {
             return Err(io::Error::other(format!("the queue {queue} is full")));
         }
+
         let mut file = OpenOptions::new()
             .create(true)
             .append(true)
@@ -98,6 +100,7 @@ impl Outbox {
         file.write_all(&lines)?;
         drop(writing);
         file.sync_data()?;
+
         files::sync_folder(&self.folder)
     }
 
@@ -137,10 +140,12 @@ impl Outbox {
                     None => return Ok((Vec::new(), 0)),
                 }
             };
+
             let mut reader = BufReader::new(file);
             reader.seek(SeekFrom::Start(offset))?;
             let mut entries = Vec::new();
             let mut line = Vec::new();
+
             let mut next_checksum = None;
             while entries.len() < count && reader.read_until(b'\n', &mut line)? > 0 {
                 let is_intact = next_checksum
@@ -167,12 +172,15 @@ impl Outbox {
                         }
                     },
                 }
+
                 offset += line.len() as u64;
                 line.clear();
             }
+
             if !entries.is_empty() {
                 return Ok((entries, offset));
             }
+
             fs::remove_file(&sending)?;
         }
     }
@@ -200,9 +208,11 @@ mod tests {
             .append(true)
             .open(path.join("q"))?
             .write_all(b"\n[9")?;
+
         outbox.push("q", &[[3]], 1000)?;
         assert_eq!(outbox.read::<[u8; 1]>("q", 0, 2)?.0, [[1], [2]]);
         assert_eq!(outbox.damaged_at_seconds(), 0);
+
         outbox.push("q", &[[4]], 1000)?;
         assert!(outbox.push("q", &[[5]], 10).is_err(), "the queue is full");
 
@@ -214,6 +224,7 @@ mod tests {
             delivered.extend(entries);
             offset = next;
         }
+
         assert_eq!(delivered, [[1], [2], [3], [4]]);
         Ok(())
     }
@@ -225,8 +236,10 @@ mod tests {
         let file = folder.path().join("q");
         fs::write(&file, "\n[1]")?;
         outbox.push("q", &[[2]], 1000)?;
+
         let written = fs::read_to_string(&file)?;
         assert!(written.contains("\n{\"outbox_format\":2}\n") && written.ends_with("\n[2]"));
+
         // An entry with a changed bit is still JSON, but must not be delivered.
         outbox.push("q", &[[4]], 1000)?;
         let written = fs::read_to_string(&file)?
@@ -237,6 +250,7 @@ mod tests {
         let (entries, offset) = outbox.read::<[u8; 1]>("q", 0, 10)?;
         assert_eq!(entries, [[1], [2]]);
         assert!(outbox.damaged_at_seconds() > 0, "the loss is reported");
+
         let later = outbox.read::<[u8; 1]>("q", offset, 10);
         assert!(later.is_err_and(|error| error.to_string().contains("format 3")));
         assert!(outbox.sending("q").exists());

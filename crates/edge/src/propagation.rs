@@ -130,11 +130,14 @@ impl Edge {
         else {
             return Vec::new();
         };
+
         let key = &served.pseudonym_key;
         let other_cases = Zeroizing::new(other_cases(&record.account));
+
         // If the number is stored under no pseudonym, only the other half of a confirmation is used.
         let (stored_as, tag) = stored.unwrap_or((SubjectPseudonym([0; 16]), NumberTag::NONE));
         let concealed = is_concealed.then_some(record.id);
+
         // Most accounts have only the place that stores the number, whose values are known.
         if key.count() == 1 && other_cases.is_empty() && stored.is_some() {
             let place = (record.custody, stored_as);
@@ -149,6 +152,7 @@ impl Edge {
                 concealed,
             }];
         }
+
         let mut confirmations = Vec::new();
         let mut gets_note = false;
         for account in std::iter::once(&*record.account).chain(other_cases.iter()) {
@@ -159,6 +163,7 @@ impl Edge {
                     let name = key.private_name(number, account);
                     self.record_key.tag_of_number(&name, &phone.digits)
                 };
+
                 confirmations.push(Confirmation {
                     backend: None,
                     stored_in: (record.custody, stored_as),
@@ -172,6 +177,7 @@ impl Edge {
                 gets_note |= subject == stored_as;
             }
         }
+
         confirmations
     }
 
@@ -194,15 +200,18 @@ impl Edge {
                 updates.push(TimedEvent::now(PlaceUpdate::Kept(ending)));
             }
         }
+
         for (index, mut confirmation) in confirmations {
             let result = &results[index];
             let is_own = confirmation.other == confirmation.stored_in;
             confirmation.backend = Some(backend.clone());
+
             // A duplicate counts too, because its first call may have ended before this step.
             let is_stored = matches!(
                 result.status,
                 RecordStatus::Stored | RecordStatus::Duplicate
             );
+
             let code = result.error.as_ref().map(|error| error.code.as_str());
             if is_stored && !is_own {
                 updates.push(TimedEvent::now(PlaceUpdate::Confirmation(confirmation)));
@@ -211,6 +220,7 @@ impl Edge {
                 updates.push(TimedEvent::now(PlaceUpdate::Refused(ending)));
             }
         }
+
         self.propagate(updates).await;
     }
 
@@ -264,6 +274,7 @@ impl Edge {
                 .or_default()
                 .push(index);
         }
+
         let mut known = vec![true; places.len()];
         for (shard, asked) in by_shard {
             let subjects = asked.iter().map(|index| places[*index].1).collect();
@@ -275,6 +286,7 @@ impl Edge {
                 known[index] = answer;
             }
         }
+
         Ok(known)
     }
 
@@ -307,8 +319,10 @@ impl Edge {
         let (kept, mut known): (Vec<&PlaceUpdate>, Vec<&PlaceUpdate>) = known
             .into_iter()
             .partition(|update| matches!(update, PlaceUpdate::Kept(_)));
+
         // This precedes the replies that it judges, because a partition may catch up at any time.
         let thefts = self.read_partition_thefts(&known).await?;
+
         // This comes first, so that the question below finds the endings that name a record's id.
         let waiting = self.note_records(&known).await?;
         let mut is_postponed = false;
@@ -320,6 +334,7 @@ impl Edge {
             is_postponed |= is_late;
             !is_late
         };
+
         let mut copies = Vec::new();
         for (confirmation, ending) in waiting {
             if may_copy(confirmation) {
@@ -327,10 +342,12 @@ impl Edge {
                 copies.push((jurisdiction, ending.backend, copy));
             }
         }
+
         self.keep_all(&copies).await?;
         known.extend(&refused);
         let forward: Vec<_> = known.iter().map(|update| self.forward(update)).collect();
         let receipts = self.report_all(&forward).await?;
+
         let mut back = Vec::new();
         for (update, receipt) in known.into_iter().zip(receipts) {
             // One jurisdiction's reply must never end another's number.
@@ -342,6 +359,7 @@ impl Edge {
                 back.push(self.back(confirmation, next_event));
             }
         }
+
         self.report_all(&back).await?;
         let kept: Vec<_> = kept.iter().map(|update| self.forward(update)).collect();
         self.keep_all(&kept).await?;
@@ -372,6 +390,7 @@ impl Edge {
                 }
             }
         }
+
         let mut thefts = BTreeMap::new();
         for (shard, places) in by_shard {
             let declared = match self.cluster.send(shard, calls::READ_THEFTS, &shard).await {
@@ -380,6 +399,7 @@ impl Edge {
             };
             thefts.extend(places.into_iter().map(|place| (place, declared.clone())));
         }
+
         Ok(thefts)
     }
 
@@ -401,6 +421,7 @@ impl Edge {
                 notes.push((jurisdiction, backend, note));
             }
         }
+
         let waiting = match self.keep_all(&notes).await {
             // Vaults of release 1.1.0 take no notes, and must still hear of the confirmations.
             Err(error) if matches!(error.downcast_ref(), Some(SendError::TooOld(_))) => {
@@ -408,6 +429,7 @@ impl Edge {
             }
             waiting => waiting?,
         };
+
         Ok(waiting
             .into_iter()
             .map(|(index, ending)| (confirmations[index], ending))
@@ -437,11 +459,13 @@ impl Edge {
         let at = self
             .record_key
             .event_time(&subject, earliest_time(next_event, confirmation.at));
+
         let tag = if next_event.is_certain {
             confirmation.tag
         } else {
             NumberTag::NONE
         };
+
         let ending = if next_event.is_ending {
             let named = confirmation.concealed.filter(|_| next_event.is_certain);
             let kind = named.map_or(EndingKind::Number(tag), EndingKind::Record);

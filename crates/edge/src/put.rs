@@ -88,12 +88,14 @@ impl Edge {
             .flatten()
             .map(|valid| valid.record.custody)
             .collect();
+
         let without_id = records
             .iter()
             .flatten()
             .filter(|valid| valid.lacks_id())
             .count();
         self.metrics.feeds.note_without_id(backend, without_id);
+
         let patience = Patience::new(self, custodies);
         let Admissions {
             records,
@@ -102,6 +104,7 @@ impl Edge {
         } = self.admit(backend, records, &patience).await?;
         let events: Vec<Event<'_>> = records.iter().flatten().map(event).collect();
         let keys = self.choose_keys(&events, &patience).await;
+
         let edge = self.clone();
         let call = compute(records.len(), move || edge.prepare(records, keys)).await?;
         let mut changes = self.metrics.pending_changes();
@@ -115,11 +118,13 @@ impl Edge {
                 );
             }
         }
+
         let mut results = call.results;
         let abandoned = |shard: ShardId| patience.until_abandoned(shard.jurisdiction).boxed();
         let outcomes = store_until(self.groups_for(&call.records), call.records, abandoned).await;
         let mut has_stored = false;
         let mut overloaded = false;
+
         let mut frozen = false;
         for (place, outcome) in call.places.into_iter().zip(outcomes) {
             has_stored |= outcome.is_ok();
@@ -128,17 +133,20 @@ impl Edge {
             if changes_nothing(&outcome) {
                 changes.remove(place);
             }
+
             (results[place].status, results[place].error) = match outcome {
                 Ok(appended) => appended_status(appended),
                 Err(error) => sealing_failure(&error),
             };
         }
+
         self.announce(backend, call.confirmations, &results, &too_old)
             .await;
         self.metrics.put(begun.elapsed());
         if overloaded {
             self.metrics.overloaded.inc();
         }
+
         // If nothing was stored for a temporary reason, tell the caller to retry the whole call.
         if !has_stored && overloaded {
             let text = "the cluster cannot keep up with the records that this edge is sending; \
@@ -150,10 +158,12 @@ impl Edge {
                         call again later";
             return Err(unavailable("frozen", text, FROZEN_PAUSE));
         }
+
         self.metrics.records(&results);
         for (place, guess) in call.guesses {
             guess.conceal(&mut results[place]);
         }
+
         // This comes last, or the ending would show whether a concealed guess was right.
         self.end_former_numbers(backend, former_endings, &mut results, patience)
             .await;
@@ -181,6 +191,7 @@ impl Edge {
         let mut keyed = self.begin_results(records, keys, &mut call);
         self.identify_under_later_keys(&mut keyed);
         self.identify_rows(&mut keyed);
+
         let subjects = pseudonyms(keyed.iter().map(|keyed| {
             let account = keyed.valid.record.account.as_str();
             (&keyed.served.pseudonym_key, account)
@@ -190,9 +201,11 @@ impl Edge {
             searched.map(|keyed| (&keyed.served.pseudonym_key, &keyed.valid.record.plaintext)),
         )
         .into_iter();
+
         let mut numbers = self.number_tags(&keyed).into_iter();
         call.records.reserve(keyed.len());
         call.places.reserve(keyed.len());
+
         for (keyed, first_pseudonym) in keyed.into_iter().zip(subjects) {
             let category = keyed.category();
             let is_searched = keyed.is_searched();
@@ -201,6 +214,7 @@ impl Edge {
             let version = keyed.choice.stored;
             let record = keyed.valid.record;
             let is_concealed = keyed.valid.is_concealed;
+
             let subject = served
                 .pseudonym_key
                 .pseudonym_under(version, first_pseudonym);
@@ -214,6 +228,7 @@ impl Edge {
                     call.confirmations.push((place, confirmation));
                 }
             }
+
             call.results[place].id = Some(format_record_id(&record.id));
             let minute = record.plaintext.observed_at().minute();
             let shard = served.sealing.shard_for(&subject, category, minute);
@@ -225,13 +240,16 @@ impl Edge {
             let mut prepared = PreparedRecord::new(shard, to_seal, version);
             prepared.content = keyed.valid.content;
             prepared.number = number;
+
             if is_searched {
                 prepared.identifier = identifiers.next();
                 prepared.account = Some(record.account);
             }
+
             call.places.push(place);
             call.records.push(prepared);
         }
+
         let events = call.records.iter().map(|prepared| &prepared.record);
         let ranks = self
             .record_key
@@ -239,6 +257,7 @@ impl Edge {
         for (prepared, rank) in call.records.iter_mut().zip(ranks) {
             prepared.rank = rank;
         }
+
         call
     }
 
@@ -253,6 +272,7 @@ impl Edge {
         let mut keyed = Vec::with_capacity(keys.len());
         let mut keys = keys.into_iter();
         call.results.reserve(records.len());
+
         for (place, admission) in records.into_iter().enumerate() {
             let valid = match admission {
                 Ok(valid) => valid,
@@ -265,10 +285,12 @@ impl Edge {
                     continue;
                 }
             };
+
             let record = &valid.record;
             if record.is_unplanned {
                 self.metrics.unplanned(RecordStatus::Stored);
             }
+
             let guess = self.guesses.note(record, valid.content, valid.has_own_id);
             call.guesses.extend(guess.map(|guess| (place, guess)));
             let mut result = RecordResult {
@@ -277,6 +299,7 @@ impl Edge {
                 territory: record.territory,
                 ..bare_result(RecordStatus::Unknown, None)
             };
+
             match (self.custodies.get(&record.custody), keys.next()) {
                 (Some(served), Some(Ok(choice))) => keyed.push(KeyedRecord {
                     place,
@@ -295,8 +318,10 @@ impl Edge {
                 // Normalisation chooses only served jurisdictions, and each record has a choice.
                 _ => {}
             }
+
             call.results.push(result);
         }
+
         self.metrics.custody(&call.results);
         self.metrics.guesses.inc_by(call.guesses.len() as u64);
         keyed

@@ -41,11 +41,13 @@ pub(super) async fn run(current: Arc<Current<Edge>>, routes: Switch) {
         let next = Arc::new(next);
         routes.set(api::router(next.clone()));
         tokio::spawn(retire(current.replace(next.clone())));
+
         // If keys were certified while the new sessions opened, only the old state has heard of it.
         for jurisdiction in next.custodies.keys() {
             next.clone().certificate_added(*jurisdiction);
         }
     };
+
     loop {
         let edge = current.get();
         tokio::select! {
@@ -119,10 +121,12 @@ impl Edge {
             config.conceal_addresses = on_disk.conceal_addresses;
             config.conceal_numbers = on_disk.conceal_numbers;
             config.store_foreign_numbers = on_disk.store_foreign_numbers;
+
             if config.pseudonym_keys.contains_key(&on_disk.unknown) {
                 config.unknown = on_disk.unknown;
             }
         }
+
         let jurisdictions: Vec<Jurisdiction> = config.pseudonym_keys.keys().copied().collect();
         let identity = Arc::new(SealingIdentity {
             edge: self.identity.edge.clone(),
@@ -132,6 +136,7 @@ impl Edge {
             high_water: self.identity.high_water.clone(),
         });
         let all = start_custodies(&config, &self.cluster, &identity)?;
+
         self.source.save(version)?;
         self.cluster.set_seeds(config.seeds.clone());
         let has_caught_up = || {
@@ -143,6 +148,7 @@ impl Edge {
                 !is_working || new.sealing.fault().is_none()
             })
         };
+
         let _ = timeout(SESSION_PATIENCE, until(has_caught_up)).await;
         Ok(self.with(config, identity, all))
     }
@@ -159,11 +165,13 @@ impl Edge {
         {
             tracing::info!(%jurisdiction, "serving a new jurisdiction");
         }
+
         // Other edges may already serve an awaited jurisdiction, so its records must not go elsewhere.
         let reserved = awaited
             .keys()
             .filter(|_| config.unserved == Unserved::Unknown);
         let served: BTreeSet<Jurisdiction> = custodies.keys().chain(reserved).copied().collect();
+
         // While a jurisdiction is awaited, a territory may still need the state that it had before.
         let before = self
             .rules
@@ -183,6 +191,7 @@ impl Edge {
             territories,
             ..self.rules.clone()
         };
+
         Self {
             leaders: LeaderWatch::start(self.cluster.clone(), custodies.keys().copied().collect()),
             was_ready: AtomicBool::new(self.was_ready.load(Ordering::Relaxed)),

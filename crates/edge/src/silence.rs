@@ -58,6 +58,7 @@ pub(super) async fn ask_vaults(
     let Some(description) = known.clone() else {
         return BTreeSet::new();
     };
+
     let questions: Vec<_> = description
         .nodes
         .iter()
@@ -72,6 +73,7 @@ pub(super) async fn ask_vaults(
         .zip(&answers)
         .filter_map(|(node, answer)| answer.is_ok().then_some(node.id))
         .collect();
+
     let newer = answers
         .into_iter()
         .flatten()
@@ -79,6 +81,7 @@ pub(super) async fn ask_vaults(
     if newer.is_some() {
         *known = newer;
     }
+
     description
         .groups
         .iter()

@@ -138,23 +138,27 @@ async fn exchange(edge: &Edge, home: ShardId) -> Result<(), SendError> {
     let trust = &edge.identity.trust;
     let mut thefts = cluster.send(home, calls::READ_THEFTS, &home).await?;
     thefts.retain(|declared| declared.theft.sender == Sender::Backend);
+
     let learn = |declarations: &[TheftDeclaration]| {
         for declared in &thefts {
             edge.stolen
                 .learn(trust, home.jurisdiction, &declared.theft, declarations);
         }
     };
+
     // Vaults of earlier releases fail the further calls.
     learn(&[]);
     if !thefts.is_empty() {
         let call = calls::READ_THEFT_DECLARATIONS;
         learn(&cluster.send(home, call, &home).await?);
     }
+
     let callers = (home, edge.stolen.callers());
     let reported = cluster.send(home, calls::REPORT_BACKENDS, &callers).await;
     if !thefts.is_empty() {
         renew_marked_sessions(edge, home.jurisdiction).await?;
     }
+
     reported.map(drop)
 }
 
@@ -215,6 +219,7 @@ mod tests {
                 .iter()
                 .map(|(person, number)| serde_json::json!({"person": person, "key": IdentityKey::of(&key(*number))}))
                 .collect();
+
             serde_json::json!({
                 "jurisdiction": jurisdiction,
                 "origin": format!("example.org/{jurisdiction}"),
@@ -222,6 +227,7 @@ mod tests {
                 "operators": operators,
             })
         };
+
         let both = [("olga", 1), ("omar", 2), ("olga", 3)];
         let french = [("olga", 1), ("fanny", 4)];
         let tables = [table("DE", &both), table("FR", &french), table("US", &both)];
@@ -295,6 +301,7 @@ mod tests {
         let origin = "example.org/US";
         let first = declaration(1, "backend-1", origin);
         assert_eq!(refusing(&[]), ["US"]);
+
         for (second, why) in [
             (first.clone(), "the same signature"),
             (declaration(3, "backend-1", origin), "the same person"),
@@ -307,6 +314,7 @@ mod tests {
         ] {
             assert_eq!(refusing(&[first.clone(), second]), ["US"], "{why}");
         }
+
         let second = declaration(2, "backend-1", origin);
         assert_eq!(refusing(&[first, second]), ["DE", "US"]);
     }

@@ -63,6 +63,7 @@ impl Edge {
         if doubted.is_empty() {
             return;
         }
+
         let times = self.vault_times(doubted).await;
         for entry in events {
             let Ok(valid) = entry else { continue };
@@ -145,6 +146,7 @@ mod tests {
             at: minute(100),
             due_at: Some(minute(200)),
         };
+
         for (edge, vaults, expected) in [
             (95, None, None),
             (100, Some(500), None),

@@ -125,16 +125,20 @@ mod tests {
         let outbox = Outbox::open(&folder.path().join("outbox"))?;
         let [robbed, other] = [Some("backend-1"), Some("backend-2")];
         outbox.push("q", &[event(robbed), event(other)], u64::MAX)?;
+
         let timed = [(robbed, 99), (robbed, 100), (other, 100)].map(|(backend, at)| TimedEvent {
             accepted_at: Some(Timestamp(at)),
             event: event(backend),
         });
         outbox.push("q", &timed, u64::MAX)?;
+
         let stolen = StolenBackends::default();
+
         // The earliest of several declarations counts.
         for since in [200, 100, 300] {
             stolen.insert(france(), name("backend-1"), Timestamp(since));
         }
+
         let (entries, _) = outbox.read::<TimedEvent<T>>("q", 0, 10)?;
         let sent: Vec<_> = entries.iter().map(|entry| entry.to_send(&stolen)).collect();
         let expected = [None, Some(other), Some(None), None, Some(other)];

@@ -41,20 +41,24 @@ pub(super) async fn follow(current: Arc<Current<Edge>>) {
         let edge = current.get();
         let asked_at = clock::now();
         let times = edge.served_vault_times().await;
+
         // The comparison is void if the edge's clock was set meanwhile.
         if !agree(asked_at, clock::now()) {
             continue;
         }
+
         let mut clocks = lock(&edge.vault_clocks);
         let before = std::mem::take(&mut clocks.faults);
         for (jurisdiction, time) in times {
             if agree(asked_at, time) {
                 continue;
             }
+
             let line = format!("{jurisdiction}: {}", describe_difference(asked_at, time));
             if !before.contains_key(&jurisdiction) {
                 tracing::error!("{line}");
             }
+
             clocks.faults.insert(jurisdiction, line);
         }
     }
@@ -110,6 +114,7 @@ impl Edge {
                 cluster.send_to_node_within(&node.address, calls::READ_CLOCK, &(), ANSWER_TIMEOUT)
             })
             .collect();
+
         let mut times = Vec::new();
         while let Some(answer) = answers.next().await {
             match answer {
@@ -118,10 +123,12 @@ impl Edge {
                 Err(SendError::TooOld(_)) => times.push(clock::now()),
                 Err(_) => continue,
             }
+
             if let Some(time) = majority_time(&mut times, voters.len()) {
                 return Some(time);
             }
         }
+
         None
     }
 

@@ -445,6 +445,7 @@ pub fn bytes_of<'de, D: serde::Deserializer<'de>>(deserializer: D) -> Result<Vec
             Ok(bytes)
         }
     }
+
     deserializer.deserialize_byte_buf(Visitor)
 }
 

@@ -127,6 +127,7 @@ impl Canonical for Extensions {
         if decoder.clone().bytes("extensions")?.len() > EXTENSIONS_BYTES {
             return Err(DecodeError::value("extensions", "too long"));
         }
+
         let entries = decoder.each("extensions", |list| {
             let tag = ExtensionTag::new(list.u16("extensions.tag")?);
             let is_critical = match list.u8("extensions.critical")? {
@@ -134,12 +135,14 @@ impl Canonical for Extensions {
                 1 => true,
                 _ => return Err(DecodeError::value("extensions.critical", "not 0 or 1")),
             };
+
             let value = list.bytes("extensions.value")?.to_vec();
             Ok((tag, Extension { is_critical, value }))
         })?;
         if !entries.is_sorted_by(|a, b| a.0 < b.0) {
             return Err(DecodeError::value("extensions", "repeated or out of order"));
         }
+
         Ok(Self(entries.into_iter().collect()))
     }
 }

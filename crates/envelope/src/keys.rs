@@ -171,6 +171,7 @@ mod tests {
         let signature = sign(&key, SignatureTag::Header, |e| {
             e.u8(1);
         });
+
         let public = IdentityKey::of(&key);
         let check = |tag, value: u8| {
             public.verify(

@@ -370,6 +370,7 @@ mod tests {
             );
             assert!(texts.iter().all(|text| !text.contains('/')));
         }
+
         let hashes: Vec<_> = HashTag::ALL.iter().map(|tag| tag.as_str()).collect();
         let signatures: Vec<_> = SignatureTag::ALL.iter().map(|tag| tag.as_str()).collect();
         let macs: Vec<_> = MacTag::ALL.iter().map(|tag| tag.as_str()).collect();
@@ -377,6 +378,7 @@ mod tests {
         for texts in [&hashes, &signatures, &macs, &hpke] {
             assert_distinct(texts);
         }
+
         assert_eq!(
             hashes.join(" "),
             "cert period ctx hb sid edgecert lp alpha x leaf man req selection recipient commit salt \
@@ -398,6 +400,7 @@ mod tests {
         );
         assert_eq!(hpke, ["part", "rel", "resupply", "documents", "setup"]);
         assert_eq!(MacTag::Value.bytes(), *b"prf\0\0\0\0\0");
+
         let as_hash = hash(HashTag::Certificate, |_| {});
         assert_ne!(as_hash, signature_hash(SignatureTag::Certificate, |_| {}));
     }

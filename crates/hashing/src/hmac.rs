@@ -80,9 +80,11 @@ fn prepare_each(keys: &[[u8; 32]], prepared: &mut [HmacKey]) {
                     }
                 }
             }
+
             let blocks = std::array::from_fn(|lane| &pads[lane / 2][lane % 2]);
             let mut states = [INITIAL_STATE; LANES];
             kernel.compress(&mut states, &blocks, 2 * keys.len());
+
             for (key, [inner, outer]) in prepared.iter_mut().zip(states.as_chunks().0) {
                 (key.inner, key.outer) = (*inner, *outer);
             }

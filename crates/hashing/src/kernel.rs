@@ -74,6 +74,7 @@ impl Kernel {
             ),
             ("portable", true, compress_in_turn),
         ];
+
         candidates
             .iter()
             .filter(|(_, is_supported, _)| *is_supported)
@@ -148,6 +149,7 @@ mod tests {
                     _ => draw([count, round, kind, lane]),
                 };
                 let blocks: [Block; LANES] = array::from_fn(|lane| input(0, lane));
+
                 let mut states: [State; LANES] = array::from_fn(|lane| {
                     let bytes = input(1, lane);
                     array::from_fn(|word| u32::from_be_bytes(bytes.as_chunks().0[word]))
@@ -156,6 +158,7 @@ mod tests {
                 for (state, block) in expected.iter_mut().zip(blocks) {
                     compress256(state, &[block]);
                 }
+
                 kernel.compress(&mut states, &blocks.each_ref(), count);
                 assert_eq!(
                     states[..count],

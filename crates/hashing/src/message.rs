@@ -142,6 +142,7 @@ pub(crate) fn finish_each(kernel: Kernel, messages: &mut [Message]) -> [State; L
     let mut states = [[0; 8]; LANES];
     let mut padded: [&[Block]; LANES] = [&[]; LANES];
     let mut shortest = usize::MAX;
+
     let mut longest = 0;
     for ((message, state), padded) in messages.iter_mut().zip(&mut states).zip(&mut padded) {
         *state = message.state;
@@ -149,6 +150,7 @@ pub(crate) fn finish_each(kernel: Kernel, messages: &mut [Message]) -> [State; L
         shortest = shortest.min(padded.len());
         longest = longest.max(padded.len());
     }
+
     let mut blocks = [&[0; BLOCK_BYTES]; LANES];
     for index in 0..shortest.min(longest) {
         for (block, padded) in blocks.iter_mut().zip(&padded[..count]) {
@@ -156,6 +158,7 @@ pub(crate) fn finish_each(kernel: Kernel, messages: &mut [Message]) -> [State; L
         }
         kernel.compress(&mut states, &blocks, count);
     }
+
     // The longer messages move to the first lanes for their remaining blocks.
     for index in shortest..longest {
         let owners = || (0..count).filter(|owner| index < padded[*owner].len());
@@ -163,11 +166,13 @@ pub(crate) fn finish_each(kernel: Kernel, messages: &mut [Message]) -> [State; L
         for (lane, owner) in owners().enumerate() {
             (remaining[lane], blocks[lane]) = (states[owner], &padded[owner][index]);
         }
+
         kernel.compress(&mut remaining, &blocks, owners().count());
         for (lane, owner) in owners().enumerate() {
             states[owner] = remaining[lane];
         }
     }
+
     states
 }
 

@@ -78,6 +78,7 @@ pub fn assess(observation: &Observation, now: Timestamp) -> Assessment {
     };
     health.workflow = health.add_committee(observation, Role::Workflow, now);
     health.legal_review = health.add_committee(observation, Role::LegalReview, now);
+
     let edges: &[Name] = if needs.retired { &[] } else { &needs.edges };
     health.edges = Headcount {
         ready: health.add_members(observation, MemberKind::Edge, edges),
@@ -86,21 +87,25 @@ pub fn assess(observation: &Observation, now: Timestamp) -> Assessment {
     };
     health.add_members(observation, MemberKind::Desk, &observation.desks);
     health.add_members(observation, MemberKind::Vault, &observation.vaults);
+
     for (state, line) in health.members.iter().flat_map(|member| &member.findings) {
         match state {
             MemberState::AwaitsKeys => health.warnings.push(format!("warning: {line}")),
             _ => health.problems.push(line.clone()),
         }
     }
+
     if needs.frozen {
         health.problems.push(format!("{jurisdiction} is frozen"));
     }
+
     if !needs.retired {
         let lacks_edges = needs.edges.is_empty();
         let no_edge = lacks_edges.then(|| format!("{jurisdiction} has no enrolled edge"));
         let few_keys = key_problem(jurisdiction, health.key_days_left);
         health.problems.extend(no_edge.into_iter().chain(few_keys));
     }
+
     let works = !needs.frozen && health.has_quorums();
     let refusing = &observation.refusing;
     let takes_records = needs.keys_until > now && health.edges.is_enough() && refusing.is_empty();
@@ -137,6 +142,7 @@ impl Assessment {
                     let name = &holder.approver.name;
                     Member::judge(observed, MemberKind::of(role), name, Some(holder.state))
                 }));
+
                 let added = self.members[first..].iter();
                 let count = Headcount {
                     ready: added.filter(|member| member.is_ready).count(),
@@ -146,10 +152,12 @@ impl Assessment {
                 if let Some((margin, is_open)) = key_margin(role, &holders, &observed.periods) {
                     self.add_margin(margin, is_open || !count.is_enough());
                 }
+
                 count
             }
             None => self.add_unnamed_committee(observed, role),
         };
+
         let can_release = |member: &&Member| {
             let report = observed
                 .sighting(PeerRole::approver(role), &member.name)
@@ -159,6 +167,7 @@ impl Assessment {
                 && report.is_none_or(|report| !report.lacks_order_budget)
                 && u128::from(offset_ms) < CHECKPOINT_AGE.as_millis()
         };
+
         let releasing = self.members[first..].iter().filter(can_release).count();
         self.answers_orders &= releasing >= count.needed;
         if !count.is_enough() {
@@ -166,6 +175,7 @@ impl Assessment {
             let problem = format!("{jurisdiction}: the {role} committee has no quorum");
             self.problems.insert(0, problem);
         }
+
         count
     }
 
@@ -183,6 +193,7 @@ impl Assessment {
             .map(|service| service.name.clone())
             .collect();
         let ready = self.add_members(observed, MemberKind::of(role), &names);
+
         let threshold = observed
             .needs
             .thresholds
@@ -194,6 +205,7 @@ impl Assessment {
                 "{jurisdiction}: only {ready} of {all} {role} members are ready"
             ));
         }
+
         Headcount {
             ready,
             all,
@@ -216,11 +228,13 @@ impl Assessment {
                 "cannot be opened until more {role} approvers with their keys are ready"
             ))
         };
+
         if let Some(finding) = finding {
             self.answers_orders = false;
             self.problems
                 .push(format!("{jurisdiction}: some stored records {finding}"));
         }
+
         self.key_margins.push(margin);
     }
 }

@@ -92,8 +92,10 @@ impl<'a> Holder<'a> {
                     Some(_) => KeyState::Sound,
                 });
             }
+
             holder
         };
+
         committee.members.iter().map(holder).collect()
     }
 
@@ -115,6 +117,7 @@ impl<'a> Holder<'a> {
         else {
             return holder;
         };
+
         let offset_us = seen.clock_offset_ms.unwrap_or(0).saturating_mul(1000);
         let age_us = now
             .0
@@ -130,11 +133,13 @@ impl<'a> Holder<'a> {
             } else {
                 KeyState::Sound
             };
+
             let certificates = check.certificates.iter();
             holder.certificates = certificates
                 .map(|keys| (keys.certificate(), keys))
                 .collect();
         }
+
         holder
     }
 
@@ -172,6 +177,7 @@ pub(crate) fn key_margin(
         };
         periods.iter().map(spare).min()
     };
+
     let named = |is_named: fn(Option<Holding>) -> bool| {
         let is_listed = |holder: &&Holder<'_>| {
             let mut own = periods
@@ -182,6 +188,7 @@ pub(crate) fn key_margin(
         let listed = holders.iter().filter(is_listed);
         listed.map(|holder| holder.approver.name.clone()).collect()
     };
+
     let margin = KeyMargin {
         role,
         least: smallest(|_, holding| holding == Some(Holding::Held))?,

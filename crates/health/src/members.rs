@@ -113,6 +113,7 @@ impl Member {
             lacks_policy: false,
             findings: Vec::new(),
         };
+
         let Some(seen) = observation.sighting(role.peer_role(), name) else {
             let line = match role {
                 MemberKind::Vault => format!("{name} is down, or a leader cannot reach it"),
@@ -122,6 +123,7 @@ impl Member {
             member.findings.push((MemberState::Down, line));
             return member;
         };
+
         let jurisdiction = observation.needs.jurisdiction;
         member.is_ready = is_ready(&seen.service, jurisdiction);
         member.read_report(observation, seen);
@@ -141,6 +143,7 @@ impl Member {
         let Some(report) = &seen.service.report else {
             return;
         };
+
         for (state, lines) in [
             (MemberState::NotReady, &report.missing),
             (MemberState::Degraded, &report.degraded),
@@ -151,6 +154,7 @@ impl Member {
                 }
             }
         }
+
         let Some(own) = seen.service.in_jurisdiction(jurisdiction) else {
             // A desk may serve only some of the jurisdictions in which it is enrolled.
             if !matches!(self.role, MemberKind::Desk | MemberKind::Vault) {
@@ -159,9 +163,11 @@ impl Member {
             }
             return;
         };
+
         let policy = observation.needs.policy;
         self.lacks_policy = self.role != MemberKind::Edge
             && policy.is_some_and(|policy| !own.policies.contains(&policy));
+
         let faults = [
             self.lacks_policy
                 .then(|| "it does not have the policy in force".to_owned()),
@@ -172,6 +178,7 @@ impl Member {
                 format!("approved requests wait ({}): {reason}", own.waiting.len())
             }),
         ];
+
         for fault in faults.into_iter().flatten() {
             self.note(MemberState::Degraded, &format!("{jurisdiction}: {fault}"));
         }
@@ -182,6 +189,7 @@ impl Member {
             self.state = self.state.min(MemberState::Unknown);
             return;
         };
+
         // The leader's clock may be the wrong one, so each clock is compared with the median.
         let mut offsets: Vec<i64> = observation
             .sightings
@@ -189,6 +197,7 @@ impl Member {
             .filter_map(|seen| seen.clock_offset_ms)
             .collect();
         offsets.sort_unstable();
+
         let offset = own.saturating_sub(offsets[offsets.len() / 2]);
         self.clock_offset_ms = Some(offset);
         if offset.unsigned_abs() > CLOCK_TOLERANCE_MS {
@@ -234,6 +243,7 @@ impl Member {
                 ),
             ),
         };
+
         self.note(state, &format!("{jurisdiction}: {text}"));
     }
 }

@@ -49,6 +49,7 @@ impl Assessment {
         };
         add(STORES_RECORDS, &[], u8::from(self.stores_records).into());
         add(ANSWERS_ORDERS, &[], u8::from(self.answers_orders).into());
+
         for member in &self.members {
             let role = ("role", member.role.as_str());
             let name = ("member", member.name.as_str());
@@ -58,12 +59,14 @@ impl Assessment {
                 add(CLOCK_OFFSET, &[role, name], offset_ms as f64 / 1000.0);
             }
         }
+
         for margin in &self.key_margins {
             let role = ("role", margin.role.as_str());
             for (bound, value) in [("least", margin.least), ("most", margin.most)] {
                 add(KEY_MARGIN, &[role, ("bound", bound)], value.into());
             }
         }
+
         samples
     }
 }

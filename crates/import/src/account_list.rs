@@ -129,11 +129,13 @@ fn decompress(list: Vec<u8>, limit: u64) -> Result<Vec<u8>, FileFault> {
     if !list.starts_with(&text::GZIP) {
         return Ok(list);
     }
+
     let mut bytes = Vec::new();
     MultiGzDecoder::new(list.as_slice())
         .take(limit + 1)
         .read_to_end(&mut bytes)
         .map_err(|error| FileFault::of_read(&error, 1))?;
+
     if bytes.len() as u64 > limit {
         let cause = format!("the unpacked list is larger than {} MiB", limit >> 20);
         return Err(FileFault::new(
@@ -142,6 +144,7 @@ fn decompress(list: Vec<u8>, limit: u64) -> Result<Vec<u8>, FileFault> {
             "use a shorter list that has all of the request's people, or `bailiwick request accounts`",
         ));
     }
+
     Ok(bytes)
 }
 
@@ -161,6 +164,7 @@ fn search(
         looked.lines = line;
         let account = cells.get(form.column).unwrap_or_default();
         check_value(account, Field::Account, line)?;
+
         for spelling in stored_spellings(account) {
             let subject = pseudonym(key, &spelling);
             if asked.remove(&subject) {
@@ -168,6 +172,7 @@ fn search(
             }
         }
     }
+
     Ok(looked)
 }
 
@@ -199,6 +204,7 @@ impl ListForm {
             let remedy = "export the service's accounts again, one per line";
             return Err(FileFault::new(1, "the file is empty", remedy));
         };
+
         let table = |column: FindColumn| {
             first_lines(head).find_map(|(line, text)| {
                 SEPARATORS
@@ -207,12 +213,14 @@ impl ListForm {
                     .find_map(|separator| Self::from_heading(line, text, separator, column))
             })
         };
+
         if let Some(form) = Self::from_heading(line, text, NONE, account_column)
             .or_else(|| table(account_column))
             .or_else(|| table(other_column))
         {
             return Ok(form);
         }
+
         let first = text.lines().next().unwrap_or_default();
         if first.contains(SEPARATORS.map(char::from)) {
             let fault = FileFault::new(
@@ -281,6 +289,7 @@ mod tests {
         ] {
             assert_eq!(looked(list), Ok(both.to_vec()), "{list:?}");
         }
+
         assert_eq!(looked("alice\nbob\n"), Ok(Vec::new()));
     }
 
@@ -292,6 +301,7 @@ mod tests {
         let text = "account;name\r\nalice;Alice\r\njos\u{e9};Jos\u{e9}\r\n";
         let mut packed = flate2::write::GzEncoder::new(Vec::new(), flate2::Compression::fast());
         packed.write_all(text.as_bytes()).unwrap();
+
         let packed = packed.finish().unwrap();
         for list in [
             text.as_bytes().to_vec(),
@@ -302,6 +312,7 @@ mod tests {
             let looked = look_in(list, &key, [pseudonym(&key, "jos\u{e9}")].into()).unwrap();
             assert!(looked.accounts.values().eq(["jos\u{e9}"]));
         }
+
         let length = text.len() as u64;
         assert!(decompress(packed.clone(), length).is_ok());
         assert!(decompress(packed, length - 1).is_err());

@@ -92,10 +92,12 @@ pub(crate) fn first_row(text: &str, separator: u8) -> (CellForm, StringRecord) {
             _ => (form, StringRecord::new()),
         }
     };
+
     let (form, cells) = quoted_by(b'"');
     let mut ends = cells.iter();
     let begins = ends.next().is_some_and(|cell| cell.starts_with('\''));
     let last = ends.next_back().or(cells.get(0));
+
     // LibreOffice can be configured to quote with apostrophes.
     if begins && last.is_some_and(|cell| cell.trim_end().ends_with('\'')) {
         quoted_by(b'\'')

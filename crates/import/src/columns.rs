@@ -209,6 +209,7 @@ impl Mapping {
                     "write it like this: --map 'User ID=account'",
                 )
             })?;
+
             let column = match (field.trim(), Field::named(field)) {
                 ("", _) => Column::LeftOut,
                 (_, Some(field)) => Column::Holds(field),
@@ -220,6 +221,7 @@ impl Mapping {
                     return Err(Failure::usage(what, why, "use one of them"));
                 }
             };
+
             let said = ColumnOverride {
                 text: text.clone(),
                 column,
@@ -227,6 +229,7 @@ impl Mapping {
             };
             Ok((folded(heading), said))
         };
+
         Ok(Self {
             said: said.iter().map(read).collect::<Result<_, _>>()?,
             ignores_unknown,
@@ -288,6 +291,7 @@ impl Mapping {
         if !self.has_endings {
             return row.read();
         }
+
         let is_filled = |cell: &String| !cell.trim().is_empty();
         let Some(ended_at) = row.confirmed_at.take().filter(is_filled) else {
             let message = "missing value: give the time at which the number ended";
@@ -297,10 +301,12 @@ impl Mapping {
                 message,
             ));
         };
+
         let phone = PhoneInput {
             number: row.phone.take().filter(is_filled).unwrap_or_default(),
             confirmed_at: ended_at,
         };
+
         Ok(RecordInput {
             phone: Some(phone),
             ..row.read()?

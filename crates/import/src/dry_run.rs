@@ -95,6 +95,7 @@ async fn check_rows(
         if lines.is_empty() {
             return Ok(checked);
         }
+
         let call = PutRecords {
             records: lines
                 .iter()
@@ -114,6 +115,7 @@ async fn check_rows(
             reply.map_err(|error| edge_failure(&error))?.results
         }
         .into_iter();
+
         for line in lines {
             let is_ending = |row: &&RecordInput| {
                 let is_empty = row
@@ -122,6 +124,7 @@ async fn check_rows(
                     .is_some_and(|phone| phone.number.is_empty());
                 has_endings || (source.has_numbers() && is_empty)
             };
+
             let row = line.record.as_ref().ok().filter(is_ending).cloned();
             let answer = match line.record {
                 Ok(record) if record.id.is_some() && source.has_records() => {
@@ -130,6 +133,7 @@ async fn check_rows(
                 Ok(_) => answers.next(),
                 Err(error) => Some(refused_record(error)),
             };
+
             // There is one answer for each record.
             if let Some(answer) = answer {
                 checked.add(line.number, answer, row.map(ending));
@@ -159,7 +163,9 @@ impl GivenIds {
         let Some(mut record) = checked.record.clone() else {
             return checked;
         };
+
         let key = (checked.custody, record.id.take().unwrap_or_default());
+
         // The residence only decides the jurisdiction, so it is not part of the content to compare.
         record.residence = None;
         match self.0.get(&key) {

@@ -49,6 +49,7 @@ impl Default for FakeEdge {
             unserved: Unserved::Refuse,
             ..Rules::default()
         };
+
         Self {
             rules,
             key: RecordKey::new([7; 32]),
@@ -67,6 +68,7 @@ impl Sink for FakeEdge {
         if self.stop_after.is_some_and(|calls| call >= calls) {
             return Err(Failure::refused("stopped", "by the test", "-"));
         }
+
         if self.takes_nothing.contains(&call) {
             return Err(Failure::new(
                 FailureKind::Unreachable,
@@ -75,6 +77,7 @@ impl Sink for FakeEdge {
                 "-",
             ));
         }
+
         let results = self.take_call(records);
         if self.lose_first_answer && call == 0 {
             Err(Failure::new(
@@ -97,6 +100,7 @@ impl FakeEdge {
             .into_iter()
             .map(|record| identify(record, &self.rules, now, &self.key))
             .collect();
+
         let mut values = BTreeMap::<RecordId, Vec<_>>::new();
         for (record, _) in records.iter().flatten() {
             let known = values.entry(record.id).or_default();
@@ -104,6 +108,7 @@ impl FakeEdge {
                 known.push(record.plaintext.clone());
             }
         }
+
         for (record, _) in records.iter_mut().flatten() {
             let known = &values[&record.id];
             if known.len() > 1 {
@@ -112,6 +117,7 @@ impl FakeEdge {
                 record.id = self.key.identify_as(&name, &record.plaintext).0;
             }
         }
+
         records
             .into_iter()
             .map(|record| self.take(record))
@@ -145,6 +151,7 @@ impl FakeEdge {
             }
             Err(error) => (RecordStatus::Refused, None, Some(error)),
         };
+
         RecordResult {
             id,
             status,
@@ -195,21 +202,25 @@ async fn run(
     let survey = survey(path, &reading, options)?;
     reading.rounding = survey.rounding;
     reading.times = Some(survey.times);
+
     let source = Source::open_as(path, &reading)?;
     let mut journal = Journal::open(path, survey.digest, Some(cluster.to_owned()))
         .unwrap()
         .with_options(options.text());
     let mut refused = RefusedRows::begin(path, source.table(), &reading.mapping).unwrap();
+
     let pace = Pace {
         in_flight: 2,
         first_patience: Duration::from_secs(2),
         patience: Duration::from_secs(3600),
     };
+
     let kept = (&mut journal, &mut refused);
     let summary = transfer(Arc::clone(edge), source, survey.digest, kept, pace, |_| {}).await?;
     if summary.unknown == 0 {
         journal.end().unwrap();
     }
+
     Ok(summary)
 }
 

@@ -91,6 +91,7 @@ impl Journal {
         }
         .filter(|before| before.digest == digest);
         let has_line_ids = before.as_ref().is_some_and(Progress::used_line_ids);
+
         let mut progress = before
             .filter(|before| cluster.is_some() && before.cluster == cluster)
             .unwrap_or_default();
@@ -273,9 +274,11 @@ mod tests {
         journal.answer(1, 2000, vec![1500]).unwrap();
         assert_eq!(journal.answered(), 0, "the first batch is still under way");
         assert_eq!(open(&file, FILE, "a").answered(), 0);
+
         journal.answer(0, 1000, vec![7]).unwrap();
         let again = open(&file, FILE, "a");
         assert_eq!(again.answered(), 2000);
+
         let due: Vec<u64> = (1..=2001).filter(|line| again.is_due(*line)).collect();
         assert_eq!(due, [7, 1500, 2001], "what was refused is tried again");
         assert_eq!(open(&file, FILE, "b").answered(), 0, "another cluster");
@@ -284,6 +287,7 @@ mod tests {
             0,
             "another content"
         );
+
         again.end().unwrap();
         assert_eq!(
             open(&file, FILE, "a").answered(),

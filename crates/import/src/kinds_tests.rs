@@ -51,6 +51,7 @@ async fn stored(text: impl AsRef<[u8]>) -> Vec<(String, String)> {
         "{:?}",
         summary.reasons
     );
+
     let stored = world.edge.stored.lock().unwrap();
     let mut values: Vec<_> = stored
         .values()
@@ -63,6 +64,7 @@ async fn stored(text: impl AsRef<[u8]>) -> Vec<(String, String)> {
         })
         .collect();
     values.sort();
+
     values
 }
 
@@ -75,6 +77,7 @@ async fn a_table_is_the_same_however_it_is_saved() {
             .flat_map(u16::to_le_bytes)
             .collect::<Vec<u8>>()
     };
+
     let with = |from: &str, to: &str| TABLE.replace(from, to).into_bytes();
     for (kind, bytes) in [
         ("Windows", with("\n", "\r\n")),
@@ -290,6 +293,7 @@ async fn values_that_a_program_may_have_changed_are_refused() {
         .map(|reason| (reason.first_line, reason.error.code.as_str()))
         .collect();
     refused.sort_unstable();
+
     let expected = [
         (2, "rounded"),
         (3, "ambiguous"),
@@ -326,6 +330,7 @@ async fn placeholders_for_lost_values_are_refused() {
         let row = format!("{account},{residence},{phone},{confirmed_at}\n");
         let summary = World::new().import(format!("{TABLE}{row}")).await.unwrap();
         assert_eq!((summary.stored, summary.refused), (3, 1), "{field} {text}");
+
         let error = &summary.reasons[0].error;
         assert_eq!(
             (error.field.as_str(), error.code.as_str()),
@@ -333,8 +338,10 @@ async fn placeholders_for_lost_values_are_refused() {
             "{text}"
         );
     }
+
     let of_api = r#"{"account":"N/A","residence":"FR","phone":{"number":"+33199001201","confirmed_at":"2026-12-21T08:00:00Z"}}"#;
     assert_eq!(World::new().import(of_api).await.unwrap().refused, 1);
+
     // These look similar, but are real account names.
     let named = |name: &str| TABLE.replace("acc-01", name);
     for name in ["NA", "nat", "#general", "joão", "José"] {
@@ -361,6 +368,7 @@ async fn ids_of_something_else_refuse_the_file_once() {
         failure.why.starts_with("line 2: ") && failure.why.contains("UUID"),
         "{failure}"
     );
+
     let mapping = Mapping::new(&["id=".to_owned()], false).unwrap();
     let path = world.write(text.as_bytes());
     let summary = import_as(&world.edge, &path, mapping, "a").await.unwrap();
@@ -399,6 +407,7 @@ async fn refused_rows_are_written_as_the_original() {
             .flat_map(u16::to_le_bytes)
             .collect::<Vec<u8>>()
     };
+
     let tabs = format!("\u{feff}{}", text.replace(';', "\t"));
     for (kind, bytes, begins) in [
         (
@@ -602,12 +611,14 @@ async fn account_ids_of_a_spreadsheet() {
         .iter()
         .enumerate()
         .map(|(at, id)| format!("{id},FR,+3319900123{at},2026-12-21T08:01:00Z\n"));
+
     let text = format!(
         "account,residence,phone,confirmed_at\n{}",
         rows.collect::<String>()
     );
     let summary = world.import(text).await.unwrap();
     assert_eq!((summary.stored, summary.refused), (2, 3));
+
     let stored = world.edge.stored.lock().unwrap();
     let accounts: Vec<&str> = stored
         .values()
@@ -635,9 +646,11 @@ async fn account_ids_that_a_script_has_rounded_are_refused() {
             })
             .collect()
     };
+
     let exact = rows(|account| account.to_string());
     let summary = World::new().import(exact).await.unwrap();
     assert_eq!((summary.stored, summary.refused), (21, 0));
+
     let rounded = rows(|account| (account as f64).to_string());
     let summary = World::new().import(rounded).await.unwrap();
     assert_eq!((summary.stored, summary.refused), (1, 20));
@@ -655,18 +668,22 @@ async fn a_phone_number_and_an_address_in_a_row_are_two_records() {
         let world = World::new();
         let summary = world.import(text).await.unwrap();
         assert_eq!((summary.stored, summary.refused), (1, 1), "{text}");
+
         let refused = world
             .folder
             .path()
             .join(format!("records.refused.{ending}"));
         let kept = std::fs::read_to_string(&refused).unwrap();
         assert!(!kept.contains("203.0.113.7"), "it is stored: {kept}");
+
         let mended = kept
             .replace(",12,", ",+33199001201,")
             .replace("\"12\"", "\"+33199001201\"");
         std::fs::write(&refused, mended).unwrap();
+
         let again = import(&world.edge, &refused).await.unwrap();
         assert_eq!((again.stored, again.duplicate), (1, 0), "{text}");
+
         // One id cannot belong to two records, so a row with an id is refused.
         let with_id = text
             .replace("account,", "id,account,")
@@ -716,6 +733,7 @@ async fn documents_of_databases_are_records() {
         let world = World::new();
         let summary = world.import(text).await.unwrap();
         assert_eq!(summary.stored, 1, "{kind}: {:?}", summary.reasons);
+
         let stored = world.edge.stored.lock().unwrap();
         let ip = stored.values().next().unwrap().1.ip.as_ref().unwrap();
         let read = (ip.address.as_str(), ip.port, ip.seen_at.as_str());

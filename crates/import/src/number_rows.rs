@@ -18,6 +18,7 @@ pub(crate) fn read(mut row: RecordRow) -> Result<RecordInput, FieldError> {
         let message = "missing value: give the number, or an empty value if the account has none";
         return Err(missing("number", message));
     };
+
     let Some(since) = row
         .confirmed_at
         .take()
@@ -26,14 +27,17 @@ pub(crate) fn read(mut row: RecordRow) -> Result<RecordInput, FieldError> {
         let message = "missing value: give the time at which the number last changed";
         return Err(missing("since", message));
     };
+
     // `#N/A` is a spreadsheet's failed look-up, which must not end a number.
     if number.trim().is_empty() || (is_placeholder(&number, false) && !number.contains('#')) {
         number.clear();
     }
+
     let phone = PhoneInput {
         number,
         confirmed_at: since,
     };
+
     Ok(RecordInput {
         phone: Some(phone),
         ..row.read()?

@@ -51,6 +51,7 @@ fn every_form_of_file_gives_the_same_rows() {
         format!("{}\n{}\n", expected[0], expected[1]),
         json!({ "numbers": expected }).to_string(),
     ];
+
     let utf16 = format!("\u{feff}{table}");
     let utf16: Vec<u8> = utf16.encode_utf16().flat_map(u16::to_le_bytes).collect();
     for bytes in texts.map(String::into_bytes).into_iter().chain([utf16]) {

@@ -54,6 +54,7 @@ fn record() -> impl Strategy<Value = RecordInput> {
                 number: format!("+33612{number:06}"),
                 confirmed_at: at.clone(),
             });
+
             let ip = (!is_phone).then(|| IpInput {
                 address: format!("203.0.113.{}", number % 250),
                 port: Some(1000 + number),
@@ -62,6 +63,7 @@ fn record() -> impl Strategy<Value = RecordInput> {
                 seen_at: at,
                 accuracy_ms: number % 3,
             });
+
             RecordInput {
                 id: None,
                 account,
@@ -88,6 +90,7 @@ impl Form {
                         }
                     })
                     .collect();
+
                 if self.is_array {
                     format!("[\n{}\n]\n", objects.join(",\n"))
                 } else {
@@ -95,6 +98,7 @@ impl Form {
                 }
             }
         };
+
         let text = text.replace('\n', self.line_end);
         let bytes = if self.is_utf16 {
             format!("\u{feff}{text}")
@@ -107,6 +111,7 @@ impl Form {
         if !self.is_gzipped {
             return bytes;
         }
+
         let mut gzip = GzEncoder::new(Vec::new(), Compression::fast());
         gzip.write_all(&bytes).unwrap();
         gzip.finish().unwrap()
@@ -143,10 +148,12 @@ fn table(records: &[RecordInput], separator: u8) -> String {
         "seen_at",
         "accuracy_ms",
     ];
+
     let mut writer = csv::WriterBuilder::new()
         .delimiter(separator)
         .from_writer(Vec::new());
     writer.write_record(names).unwrap();
+
     for record in records {
         let row = flat(record);
         let cells =
@@ -159,6 +166,7 @@ fn table(records: &[RecordInput], separator: u8) -> String {
             );
         writer.write_record(cells).unwrap();
     }
+
     String::from_utf8(writer.into_inner().unwrap()).unwrap()
 }
 
@@ -203,6 +211,7 @@ async fn run(records: Vec<RecordInput>, parts: Vec<Part>) {
             let to = to.index(records.len());
             (from.min(to)..from.max(to) + 1, form, interrupted, wrong)
         });
+
     // Finish with an import of all records, so that none is missing.
     for (range, form, interrupted, wrong) in ranges.chain([(0..records.len(), whole, None, None)]) {
         let part = &records[range];
@@ -215,6 +224,7 @@ async fn run(records: Vec<RecordInput>, parts: Vec<Part>) {
                     stop_after: Some(calls),
                     ..FakeEdge::default()
                 });
+
                 // It may have finished before the interruption.
                 let _ = import(&edge, &path).await;
                 let stored = std::mem::take(&mut *edge.stored.lock().unwrap());
@@ -223,10 +233,12 @@ async fn run(records: Vec<RecordInput>, parts: Vec<Part>) {
                     ..FakeEdge::default()
                 });
             }
+
             let summary = import(&edge, &path).await.unwrap();
             assert_eq!(summary.unknown, 0);
         }
     }
+
     let plain = |record: &RecordInput| {
         let mut record = record.clone();
         record.id = None;
@@ -239,6 +251,7 @@ async fn run(records: Vec<RecordInput>, parts: Vec<Part>) {
         .values()
         .map(|(_, record)| plain(record))
         .collect();
+
     let expected: BTreeSet<String> = records.iter().map(plain).collect();
     assert_eq!(stored.len(), expected.len(), "each once");
     assert_eq!(stored.into_iter().collect::<BTreeSet<_>>(), expected);

@@ -94,6 +94,7 @@ impl<R: Read> Quotes<R> {
             Place::Closing | Place::Closed => return Err(self.not_closed()),
             Place::Begin | Place::Plain => Place::Plain,
         };
+
         self.row += 1;
         if byte == b'\n' {
             self.line += 1;
@@ -101,6 +102,7 @@ impl<R: Read> Quotes<R> {
                 self.row = 0;
             }
         }
+
         if self.row > ROW_BYTES {
             Err(self.too_long())
         } else {
@@ -141,6 +143,7 @@ impl<R: Read> Read for Quotes<R> {
         if let Some(fault) = self.fault.take() {
             return Err(fault.into());
         }
+
         let mut kept = 0;
         while kept == 0 && !into.is_empty() {
             let read = self.text.read(into)?;
@@ -151,6 +154,7 @@ impl<R: Read> Read for Quotes<R> {
             if read == 0 {
                 break;
             }
+
             for at in 0..read {
                 let byte = into[at];
                 match self.step(byte) {
@@ -168,6 +172,7 @@ impl<R: Read> Read for Quotes<R> {
                 }
             }
         }
+
         Ok(kept)
     }
 }

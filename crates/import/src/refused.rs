@@ -104,14 +104,18 @@ impl RefusedRows {
             Some(_) => "csv",
             None => "ndjson",
         };
+
         let original = original_file(file);
+
         // The name `<FILE>.refused.csv`, without a number, is reserved for rows refused from the
         // original file. Rows refused again get a numbered name.
         let first = if original.is_some() { 2 } else { 1 };
+
         let origin = match original {
             Some(_) => origin_comment(file),
             None => String::new(),
         };
+
         let original = original.as_deref().unwrap_or(file);
         let mut free = None;
         let mut changed = Vec::new();
@@ -120,12 +124,14 @@ impl RefusedRows {
                 1 => beside(original, &format!(".refused.{ending}")),
                 _ => beside(original, &format!(".refused-{number}.{ending}")),
             };
+
             match delete_unchanged(&path, &origin)? {
                 NameState::Free => free = free.or(Some(path)),
                 NameState::Changed if path != file => changed.push(path),
                 NameState::Changed | NameState::OtherSource => {}
             }
         }
+
         let full =
             "there are 100 files of refused rows already: delete those that you no longer need";
         Ok(Self {
@@ -157,17 +163,21 @@ impl RefusedRows {
         if lines.is_empty() {
             return Ok(());
         }
+
         let mut text = Vec::new();
         if self.file.is_none() {
             self.begin_table(&mut text)?;
         }
+
         for line in lines {
             self.write(line, &mut text)?;
         }
+
         let bytes = match &self.table {
             Some(table) => table.encoding.encode(&String::from_utf8_lossy(&text)),
             None => text,
         };
+
         let file = match &mut self.file {
             Some(file) => file,
             None => {
@@ -179,6 +189,7 @@ impl RefusedRows {
         file.write_all(&bytes)?;
         file.sync_data()?;
         self.written.update(&bytes);
+
         self.save_checksum()
     }
 
@@ -282,9 +293,11 @@ fn delete_unchanged(path: &Path, origin: &str) -> std::io::Result<NameState> {
             if checksum.split_once('\n').map_or("", |(_, origin)| origin) != origin {
                 return Ok(NameState::OtherSource);
             }
+
             std::fs::remove_file(path)?;
         }
     }
+
     match std::fs::remove_file(&checksum_file) {
         Err(error) if !missing(&error) => Err(error),
         _ => Ok(NameState::Free),
@@ -337,5 +350,6 @@ fn refused_object(why: String, bytes: &[u8], line: &RefusedLine, mapping: &Mappi
             object.insert("text".to_owned(), text.into());
         }
     }
+
     Value::Object(object)
 }

@@ -82,6 +82,7 @@ impl LongIds {
         if !Rounding::Script.may_have_changed(account) {
             return;
         }
+
         let number = plain(account);
         let has_all_digits = number.trim_end_matches('0').len() == FLOAT_DIGITS;
         if !survives_float(number) {
@@ -199,6 +200,7 @@ mod tests {
         ] {
             assert_eq!(rounding(&accounts), None, "{what}");
         }
+
         let mut one_is_exact = IDS.map(|(_, rounded)| rounded.to_owned()).to_vec();
         one_is_exact.push(IDS[0].0.to_owned());
         assert_eq!(rounding(&one_is_exact), None);

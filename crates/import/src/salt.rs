@@ -166,15 +166,18 @@ mod tests {
             assert_eq!(is_allowed, salt.is_some());
             salt.map(|salt| salt.0[0])
         };
+
         let why = |content, options| {
             check(&file, Digest([content; 32]), options)
                 .unwrap_err()
                 .why
         };
         assert!(!has_changed(&file, Digest([1; 32])));
+
         let runs = [salt(1, "", 1), salt(1, ZONE, 2), salt(1, "", 3)];
         assert_eq!(runs, [Some(1), None, Some(1)]);
         assert!(why(1, ZONE).contains("without options"));
+
         let changed = [1, 2].map(|content| has_changed(&file, Digest([content; 32])));
         assert_eq!(changed, [false, true]);
         let is_accepted = |content, kinds: &[Category]| {
@@ -182,12 +185,14 @@ mod tests {
         };
         assert!(is_accepted(1, &Category::ALL) && is_accepted(2, &[Category::Ip]));
         assert!(!is_accepted(2, &Category::ALL) && !is_accepted(2, &[Category::Phone]));
+
         let nights = [salt(2, "", 4), salt(2, "", 5), salt(3, ZONE, 6)];
         assert_eq!(nights, [Some(4), Some(4), Some(6)]);
 
         discard(&file).unwrap();
         assert_eq!(salt(1, ZONE, 5), Some(5));
         assert!(why(1, "").contains("with other options (UTC)"));
+
         std::fs::write(beside(&file, ".salt"), "{").unwrap();
         assert!(why(1, ZONE).contains("damaged"));
     }
@@ -202,21 +207,26 @@ mod tests {
             let phone = format!(
                 r#""account":"a","phone":{{"number":"+3361234567{last}","confirmed_at":1795503600}}"#
             );
+
             // All records are on one line.
             let text = format!(r#"[{{{ip}}},{{{ip}}},{{{phone}}},{{"id":"{OWN}",{ip}}}]"#);
             let file = tempfile::NamedTempFile::new().unwrap();
             std::fs::write(file.path(), text).unwrap();
+
             let source = Source::open(file.path())
                 .unwrap()
                 .with_salt_for(Digest([salt; 32]), kinds.to_vec());
             Vec::from_iter(source.map(|line| line.unwrap().record.unwrap().id))
         };
+
         let first = ids(7, 1, &[Category::Ip]);
         assert_eq!(first[2..], [None, Some(OWN.to_owned())]);
         assert_eq!(ids(7, 1, &[Category::Phone])[..2], [None, None]);
+
         let both = ids(7, 1, &Category::ALL);
         assert_eq!(both[..2], first[..2]);
         assert_eq!(both, ids(8, 1, &Category::ALL));
+
         let other_salt = ids(7, 2, &Category::ALL);
         let distinct: BTreeSet<_> = both[..3].iter().chain(&other_salt[..3]).flatten().collect();
         assert_eq!(distinct.len(), 6);

@@ -51,11 +51,13 @@ impl Line {
         if record.id.is_some() || record.phone.is_none() {
             return None;
         }
+
         let address = RecordInput {
             phone: None,
             ip: Some(record.ip.take()?),
             ..record.clone()
         };
+
         let written = self.written.without(Field::is_of_phone, table, mapping);
         self.written = self.written.without(Field::is_of_address, table, mapping);
         Some(Self {
@@ -160,6 +162,7 @@ impl Source {
                 (Box::new(Rows::new(text, layout)?), Some(table))
             }
         };
+
         Ok(Self {
             lines,
             second: None,
@@ -223,6 +226,7 @@ impl Iterator for Source {
         if let Ok(line) = &mut line {
             self.second = line.take_address(self.table.as_ref(), &self.reading.mapping);
         }
+
         if let (Ok(Line { record, .. }), Some(rounding)) = (&mut line, self.reading.rounding)
             && record
                 .as_ref()
@@ -230,9 +234,11 @@ impl Iterator for Source {
         {
             *record = Err(rounded());
         }
+
         if let (Ok(line), Some(times)) = (&mut line, &self.reading.times) {
             times.put(&mut line.record, self.reading.mapping.phone_time());
         }
+
         self.position += 1;
         if let (Ok(line), Some((salt, kinds))) = (&mut line, &self.salt)
             && let Ok(record) = &mut line.record
@@ -242,6 +248,7 @@ impl Iterator for Source {
                 .id
                 .get_or_insert_with(|| record_id(salt, self.position));
         }
+
         Some(line)
     }
 }

@@ -53,6 +53,7 @@ pub fn survey(path: &Path, reading: &Reading, options: &TimeOptions) -> Result<S
     let mut guessable_accounts = 0;
     let mut has_numbers = false;
     let mut has_addresses = false;
+
     let mut first_line = None;
     let mut accounts = LongIds::default();
     let mut forms = TimeForms::default();
@@ -60,6 +61,7 @@ pub fn survey(path: &Path, reading: &Reading, options: &TimeOptions) -> Result<S
         let mut line = line.map_err(|fault| fault.of(path))?;
         rows += 1;
         first_line.get_or_insert(line.number);
+
         if let Ok(record) = &mut line.record {
             forms.add(line.number, record);
             accounts.add(&record.account);
@@ -70,6 +72,7 @@ pub fn survey(path: &Path, reading: &Reading, options: &TimeOptions) -> Result<S
             foreign_ids += u64::from(record.id.as_deref().is_some_and(is_foreign));
         }
     }
+
     if let Some(line) = first_line
         && foreign_ids == rows
         && !reading.mapping.has_numbers()
@@ -79,6 +82,7 @@ pub fn survey(path: &Path, reading: &Reading, options: &TimeOptions) -> Result<S
                       derived from their content";
         return Err(FileFault::new(line, cause, remedy).of(path));
     }
+
     Ok(Survey {
         digest,
         rows,

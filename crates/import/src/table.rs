@@ -61,6 +61,7 @@ impl Layout {
                 let remedy = "export the table as CSV";
                 return Err(FileFault::new(line, "this is SQL, not a table", remedy));
             }
+
             // On a tie, take the first separator. Ties occur because a single column has no
             // separator.
             let Some(layout) = separators
@@ -72,9 +73,11 @@ impl Layout {
             else {
                 continue;
             };
+
             if has_required_columns(&layout.columns) {
                 return layout.check();
             }
+
             if nearest
                 .as_ref()
                 .is_none_or(|nearest| nearest.count_known_fields() < layout.count_known_fields())
@@ -82,6 +85,7 @@ impl Layout {
                 nearest = Some(layout);
             }
         }
+
         Err(match nearest {
             Some(layout) => layout.lacks_columns(),
             None => no_heading(head),
@@ -167,18 +171,21 @@ impl Layout {
             } else {
                 heading.replace('\n', " ")
             };
+
             if *column == Column::Unknown {
                 unknown.push(shown);
             } else {
                 self.mapping.note_ignored(heading, || shown);
             }
         }
+
         if !unknown.is_empty() {
             let cause = format!("not fields of a record: {}", unknown.join(", "));
             let remedy = "say what each column contains with --map 'HEADING=FIELD', or ignore \
                           such columns with --ignore-unknown";
             return Err(FileFault::new(self.line, cause, remedy));
         }
+
         let twice = self
             .columns
             .iter()
@@ -187,6 +194,7 @@ impl Layout {
                 Column::Holds(field) if self.columns[..at].contains(column) => Some(field),
                 _ => None,
             });
+
         if let Some(field) = twice {
             let cause = format!("two columns contain {}", field.name());
             return Err(FileFault::new(
@@ -195,6 +203,7 @@ impl Layout {
                 "ignore one of them with --map 'HEADING='",
             ));
         }
+
         for (field, time) in self.identifiers() {
             if self.has_column(field) && !self.has_column(time) {
                 let cause = format!(
@@ -202,11 +211,13 @@ impl Layout {
                     field.name(),
                     time.name()
                 );
+
                 let remedy = "add the column, because a record needs its time; if the column has \
                               another heading, name it with --map 'HEADING=FIELD'";
                 return Err(FileFault::new(self.line, cause, remedy));
             }
         }
+
         Ok(self)
     }
 
@@ -219,10 +230,12 @@ impl Layout {
         if has_year(cells.as_slice()) {
             return Ok(false);
         }
+
         let columns: Vec<Column> = cells.iter().map(|cell| self.mapping.column(cell)).collect();
         if !has_required_columns(&columns) {
             return Ok(false);
         }
+
         if field_columns(&columns).eq(field_columns(&self.columns)) {
             Ok(true)
         } else {
@@ -367,6 +380,7 @@ fn counts_rows(cells: &StringRecord) -> bool {
     let (Some(text), None) = (filled.next(), filled.next()) else {
         return false;
     };
+
     let in_brackets = text
         .strip_prefix('(')
         .and_then(|text| text.strip_suffix(')'));
@@ -375,6 +389,7 @@ fn counts_rows(cells: &StringRecord) -> bool {
         let is_word = in_brackets.is_some() && what.starts_with(char::is_alphabetic);
         is_number && (is_word || what.starts_with("row"))
     };
+
     in_brackets
         .unwrap_or(text)
         .split_once(' ')
@@ -490,11 +505,13 @@ impl<R: Read> Rows<R> {
                            it needs quotes";
             return Err(FieldError::new("row", "too_many_cells", message));
         }
+
         let mut row = RecordRow::default();
         for (cell, column) in self.cells.iter().zip(&self.layout.columns) {
             let Column::Holds(field) = *column else {
                 continue;
             };
+
             let cell = self.layout.unmarked(cell, Some(column));
             if field == Field::Account {
                 check_account(cell)?;
@@ -503,16 +520,19 @@ impl<R: Read> Rows<R> {
                 field.put(&mut row, plain_value(field, cell.to_owned())?);
             }
         }
+
         let read = self.layout.mapping.read(row);
         let lacks_value = match &read {
             Ok(record) => record.phone.is_none() && record.ip.is_none(),
             Err(error) => error.code == FieldErrorCode::Missing,
         };
+
         if lacks_value && self.cells.len() < self.layout.columns.len() {
             let message = "the row has too few cells for a record: it may have been cut off, or \
                            use another separator";
             return Err(FieldError::new("row", "too_few_cells", message));
         }
+
         read
     }
 

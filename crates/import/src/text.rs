@@ -164,6 +164,7 @@ impl Text {
             [first, 0, ..] if first.is_ascii_graphic() => UTF_16LE,
             _ => named.unwrap_or(UTF_8),
         };
+
         let plain = PlainEncoding::closest(encoding, head);
         Ok(Self {
             bytes,
@@ -216,9 +217,11 @@ impl Text {
                 self.is_over,
             );
             self.bytes.consume(read);
+
             if let DecoderResult::Malformed(..) = result {
                 return Err(self.malformed_input_fault(written).into());
             }
+
             let decoded = &mut self.decoded[..written];
             self.to = if decoded.contains(&MARK[0]) {
                 without_marks(decoded, self.begins_line)
@@ -228,11 +231,13 @@ impl Text {
             if let Some(last) = self.decoded[..self.to].last() {
                 self.begins_line = matches!(last, b'\n' | b'\r');
             }
+
             // The output buffer can fill up, because each input byte can become up to three.
             if result == DecoderResult::OutputFull {
                 self.is_over = false;
             }
         }
+
         Ok(())
     }
 }
@@ -260,6 +265,7 @@ impl Read for Text {
             if self.from == self.to {
                 self.refill()?;
             }
+
             if self.from == self.to {
                 // Add a line end to the last line if it has none, which simplifies counting lines.
                 if self.ends_in_line_end {
@@ -269,6 +275,7 @@ impl Read for Text {
                 into[0] = b'\n';
                 return Ok(1);
             }
+
             let piece = &self.decoded[self.from..self.to];
             let piece = &piece[..piece.len().min(into.len())];
             if !self.after_return && !piece.contains(&b'\r') {
@@ -277,6 +284,7 @@ impl Read for Text {
                 self.from += piece.len();
                 written = piece.len();
             }
+
             while written < into.len() && self.from < self.to {
                 let byte = self.decoded[self.from];
                 self.from += 1;
@@ -284,14 +292,17 @@ impl Read for Text {
                 if byte == b'\n' && after_return {
                     continue;
                 }
+
                 into[written] = if byte == b'\r' { b'\n' } else { byte };
                 self.line += u64::from(into[written] == b'\n');
                 written += 1;
             }
+
             if written > 0 {
                 self.ends_in_line_end = into[written - 1] == b'\n';
             }
         }
+
         Ok(written)
     }
 }
@@ -351,11 +362,14 @@ mod tests {
         ] {
             assert_eq!(read(&bytes, None).as_deref(), Ok(expected), "{form}");
         }
+
         let western = b"account\njos\xe9\n";
         assert_eq!(read(western, Some("windows-1252")).as_deref(), Ok(expected));
         assert_eq!(read(western, None).unwrap_err().line, 2);
+
         let mac = read(b"account\rjos\x8e\r", None).unwrap_err();
         assert!(mac.line == 2 && mac.remedy.contains("macintosh"));
+
         // The file of refused rows must be readable without naming an encoding.
         let named = encoding("windows-1252").unwrap();
         let beside = PlainEncoding::closest(named, western);

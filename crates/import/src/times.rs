@@ -186,11 +186,13 @@ impl Times {
         let Some((field, text)) = record.as_mut().ok().and_then(time_of) else {
             return;
         };
+
         let field = if field.is_of_phone() {
             phone_time
         } else {
             field
         };
+
         match self.read(field, text) {
             Ok(None) => {}
             Ok(Some(instant)) => *text = instant.to_string(),
@@ -208,20 +210,24 @@ impl Times {
             Ok(_) => return Ok(None),
             Err(fault) => fault,
         };
+
         let text = plain(text);
         if let Some(instant) = since_epoch(text) {
             return Ok(Some(instant));
         }
+
         let Some(written) = WrittenTime::parse(text) else {
             return match fault {
                 ParseTimeError::Form => Err(TimeFault::classify(text)),
                 _ => Ok(None),
             };
         };
+
         let order = match field {
             Field::SeenAt => self.seen_at,
             _ => self.confirmed_at,
         };
+
         let date = match (written.date, order) {
             (WrittenDate::ShortYear, _) => return Err(TimeFault::ShortYear),
             (WrittenDate::Either { .. }, None) => return Err(TimeFault::EitherOrder),
@@ -234,11 +240,13 @@ impl Times {
                 _,
             ) => date,
         };
+
         let time_of_day = match (written.time_of_day, field) {
             (Some(time), _) => time,
             (None, Field::SeenAt) => return Err(TimeFault::DayAlone),
             (None, _) => Time::MIDNIGHT,
         };
+
         written
             .offset
             .map(Zone::Offset)
@@ -355,6 +363,7 @@ impl ColumnForms {
                 .get_or_insert_with(|| (line, TimeFault::classify(text)));
             return;
         };
+
         let order = match written.date {
             WrittenDate::ShortYear => {
                 self.short_year.get_or_insert(line);
@@ -368,10 +377,12 @@ impl ColumnForms {
         if let Some(order) = order {
             order.add(line);
         }
+
         if needs_time_of_day && written.time_of_day.is_none() {
             self.day_alone.get_or_insert(line);
             return;
         }
+
         self.whole.get_or_insert(line);
         if written.offset.is_none() {
             self.no_offset.get_or_insert(line);
@@ -411,10 +422,12 @@ impl ColumnForms {
             let remedy = "leave out --dates: this date shows the order for the whole column";
             return Err(FileFault::new(shown.line, cause, remedy));
         }
+
         let order = options.dates.or(shown.map(|shown| shown.dates));
         if !is_sent {
             self.check(column, order, options)?;
         }
+
         let is_concluded = options.dates.is_none() && self.either_order.rows > 0;
         Ok((order, shown.filter(|_| is_concluded)))
     }
@@ -425,6 +438,7 @@ impl ColumnForms {
         let Some((line, fault)) = self.unreadable else {
             return Ok(());
         };
+
         let (what, remedy) = match fault {
             TimeFault::DayNumber => (
                 "a spreadsheet's serial numbers for dates",
@@ -439,6 +453,7 @@ impl ColumnForms {
                 "export them like 2026-12-20 08:00:00+01:00; --help shows other forms",
             ),
         };
+
         let cause = format!("{} has {what}", field.name());
         Err(FileFault::new(line, cause, remedy))
     }
@@ -455,12 +470,14 @@ impl ColumnForms {
             let remedy = "export the dates with all four digits of the year";
             return Err(FileFault::new(line, cause, remedy));
         }
+
         if let (None, Some(line)) = (self.whole, self.day_alone) {
             let cause = format!("{name} has a date without a time");
             let remedy = "export the time of day too: an IP address needs the exact time at which \
                           it was seen";
             return Err(FileFault::new(line, cause, remedy));
         }
+
         let day = self.day_first.line;
         let month = self.month_first.line;
         let unclear = match (order, day, month, self.either_order.line) {
@@ -482,6 +499,7 @@ impl ColumnForms {
             }
             _ => None,
         };
+
         let local = self.no_offset.filter(|_| options.time_zone.is_none());
         match (unclear, local) {
             (None, None) => Ok(()),

@@ -39,6 +39,7 @@ async fn stored(text: &str, options: &TimeOptions) -> Result<(Vec<String>, Summa
     let folder = tempfile::tempdir().unwrap();
     let path = folder.path().join("records");
     std::fs::write(&path, text).unwrap();
+
     let edge = Arc::new(FakeEdge::default());
     let summary = import_times(&edge, &path, options).await?;
     let records = edge.stored.lock().unwrap();
@@ -52,6 +53,7 @@ async fn stored(text: &str, options: &TimeOptions) -> Result<(Vec<String>, Summa
         .map(|(_, record)| (record.account.clone(), time(record)))
         .collect();
     times.sort();
+
     let times = times.into_iter().map(|(_, time)| time).collect();
     Ok((times, summary))
 }
@@ -124,6 +126,7 @@ async fn one_mistyped_date_does_not_decide_the_order() {
     let impossible = ["03/04/2026 08:00", "13/13/2026 08:00", "31/02/2026 08:00"];
     let mut slip = vec!["03/04/2026 08:00"; 25];
     slip.push("13/04/2026 08:00");
+
     for (times, cause) in [
         (&impossible[..], "either order"),
         (&slip[..], "such as on line 28"),
@@ -133,6 +136,7 @@ async fn one_mistyped_date_does_not_decide_the_order() {
         assert!(failure.why.starts_with("line 3: "), "{failure}");
         assert!(failure.why.contains(cause), "{failure}");
         assert!(failure.remedy.contains("--dates"), "{failure}");
+
         let month_first = options(Some(DateOrder::MonthFirst), "UTC");
         let (times, _) = stored(&text, &month_first).await.unwrap();
         assert_eq!(times[0], "2026-03-04T08:00:00Z");
@@ -211,6 +215,7 @@ async fn an_ambiguous_column_asks_for_all_options_at_once() {
         );
         assert!(failure.remedy.contains(asked), "{failure}");
     }
+
     // `--dates` decides if the column's dates contradict each other. Unambiguous dates keep their
     // only meaning.
     let text = table(&["20.12.2026 08:00", "12/20/2026 08:00", "03.04.2026 08:00"]);
@@ -231,6 +236,7 @@ async fn among_plain_instants_an_odd_row_is_refused_alone() {
     ]);
     let (times, summary) = stored(&text, &TimeOptions::default()).await.unwrap();
     assert_eq!(times, ["2026-12-20T08:00:00Z"]);
+
     let codes: Vec<&str> = summary
         .reasons
         .iter()
@@ -260,6 +266,7 @@ async fn a_mangled_time_is_refused_with_its_cause() {
             "{failure}"
         );
         assert!(failure.why.contains(cause), "{failure}");
+
         let text = table(&["2026-12-20T08:00:00Z", text]);
         let (times, summary) = stored(&text, &options(None, "UTC")).await.unwrap();
         assert_eq!((times.len(), summary.refused), (1, 1));
@@ -321,16 +328,20 @@ async fn refused_rows_keep_what_their_times_meant() {
         let folder = tempfile::tempdir().unwrap();
         let path = folder.path().join("records");
         std::fs::write(&path, text).unwrap();
+
         let edge = Arc::new(FakeEdge::default());
         let said = options(Some(DateOrder::DayFirst), "+01:00");
         assert_eq!(import_times(&edge, &path, &said).await.unwrap().refused, 1);
+
         let refused = folder.path().join(format!("records.refused.{ending}"));
         let kept = std::fs::read_to_string(&refused).unwrap();
         assert!(kept.contains("2026-04-03T07:00:00Z"), "{kept}");
+
         let mended = kept
             .replace("\"12\"", "\"+33612000001\"")
             .replace(";12;", ";+33612000001;");
         std::fs::write(&refused, mended).unwrap();
+
         let again = import_times(&edge, &refused, &TimeOptions::default()).await;
         assert_eq!(again.unwrap().stored, 1, "{text}");
     }

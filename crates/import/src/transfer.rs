@@ -263,6 +263,7 @@ async fn send_due<S: Sink>(
         has_answered: AtomicBool::new(false),
         is_waiting: AtomicBool::new(false),
     });
+
     let mut ended = false;
     let mut has_withheld = false;
     loop {
@@ -273,17 +274,21 @@ async fn send_due<S: Sink>(
                 ended = true;
                 break;
             }
+
             let file = journal.has_line_ids().then_some(&digest);
             let batch = Batch::from_lines(batches, lines, file);
             batches += 1;
             calls.spawn(batch.send(Arc::clone(&edge)));
         }
+
         let Some(done) = calls.join_next().await else {
             break;
         };
+
         let batch = edge.finished(done)?;
         summary.add(&batch.answered);
         has_withheld |= batch.answered.withheld > 0;
+
         let disk = |error| journal_failed(&error);
         refused.keep(&batch.answered.refused).map_err(disk)?;
         if batch.answered.unknown > 0 {
@@ -294,12 +299,15 @@ async fn send_due<S: Sink>(
                 .answer(batch.number, batch.last, lines)
                 .map_err(disk)?;
         }
+
         watch(&summary);
     }
+
     let may_have_lost = summary.duplicate > 0 || summary.skipped > 0 || has_withheld;
     if may_have_lost && summary.unknown == 0 && !journal.has_line_ids() && source.has_records() {
         send_twins(&edge, source, digest, journal.options(), &mut summary).await?;
     }
+
     Ok(summary)
 }
 
@@ -317,6 +325,7 @@ async fn send_twins<S: Sink>(
         .rewind()
         .map_err(|failure| edge.import_failure(failure))?;
     let mut twins = Twins::new(source, summary.skipped > 0);
+
     let mut calls = JoinSet::new();
     loop {
         while summary.unknown == 0
@@ -327,9 +336,11 @@ async fn send_twins<S: Sink>(
         {
             calls.spawn(Batch::of_twins(records).send(Arc::clone(edge)));
         }
+
         let Some(done) = calls.join_next().await else {
             return Ok(());
         };
+
         let answered = edge.finished(done)?.answered;
         let repaired = summary.duplicate.min(answered.stored - answered.withheld);
         summary.stored += repaired;
@@ -463,6 +474,7 @@ impl Batch {
             answered: BatchResults::default(),
             is_indivisible: false,
         };
+
         for line in lines {
             match line.record {
                 Ok(mut record) => {
@@ -484,6 +496,7 @@ impl Batch {
                 }
             }
         }
+
         batch
     }
 
@@ -521,9 +534,11 @@ impl Batch {
                 Err(error) if error.kind == FailureKind::Unreachable => failure = Some(error),
                 Err(error) => return Err(error),
             }
+
             if self.pending.is_empty() {
                 break;
             }
+
             if begun.elapsed() >= edge.patience() {
                 return match failure {
                     Some(failure) if !sent => Err(failure),
@@ -533,12 +548,15 @@ impl Batch {
                     }
                 };
             }
+
             if pause == PAUSE_CEILING {
                 edge.announce_waiting(failure.as_ref());
             }
+
             tokio::time::sleep(pause).await;
             pause = (2 * pause).min(PAUSE_CEILING);
         }
+
         Ok(self)
     }
 
@@ -556,6 +574,7 @@ impl Batch {
                 "check that the edge runs the same version as this program",
             ));
         }
+
         let is_open = |result: &RecordResult| {
             let code = result.error.as_ref().map(|error| &error.code);
             result.status == RecordStatus::Unknown || code == Some(&FieldErrorCode::ShardRefused)
@@ -563,6 +582,7 @@ impl Batch {
         if self.is_indivisible && results.iter().any(is_open) {
             return Ok(());
         }
+
         for (mut row, result) in std::mem::take(&mut self.pending).into_iter().zip(results) {
             if matches!(
                 result.status,
@@ -571,6 +591,7 @@ impl Batch {
                 self.answered.places.add(result.custody);
                 self.answered.fallback += u64::from(is_fallback(result.basis));
             }
+
             match result.status {
                 RecordStatus::Stored => {
                     self.answered.stored += 1;
@@ -593,6 +614,7 @@ impl Batch {
                 }
             }
         }
+
         Ok(())
     }
 }

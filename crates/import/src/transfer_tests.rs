@@ -47,6 +47,7 @@ async fn an_interrupted_import_goes_on_and_stores_nothing_twice() {
     });
     let failure = import(&stopped, &path).await.unwrap_err();
     assert_eq!(failure.kind, FailureKind::Unknown, "some rows are stored");
+
     let edge = restarted(&stopped);
     let summary = import(&edge, &path).await.unwrap();
     assert!(summary.skipped > 0, "answered rows are not sent again");
@@ -56,6 +57,7 @@ async fn an_interrupted_import_goes_on_and_stores_nothing_twice() {
         "the refused row was tried again"
     );
     assert_eq!(edge.count(), 5499);
+
     let again = import(&edge, &path).await.unwrap();
     assert_eq!((again.stored, again.duplicate, again.refused), (0, 5499, 1));
 }
@@ -73,6 +75,7 @@ async fn records_on_one_line_are_all_stored() {
     };
     let records: Vec<String> = (0..5500).map(record).collect();
     std::fs::write(&path, format!("[{}]", records.join(","))).unwrap();
+
     let summary = import(&Arc::new(FakeEdge::default()), &path).await.unwrap();
     assert_eq!((summary.stored, summary.skipped), (5500, 0));
     let stopped = Arc::new(FakeEdge {
@@ -80,6 +83,7 @@ async fn records_on_one_line_are_all_stored() {
         ..FakeEdge::default()
     });
     assert!(import(&stopped, &path).await.is_err());
+
     let edge = restarted(&stopped);
     import(&edge, &path).await.unwrap();
     assert_eq!(edge.count(), 5500);
@@ -112,19 +116,23 @@ async fn corrections_outlast_another_import() {
     let path = file(&folder, 10);
     let edge = Arc::new(FakeEdge::default());
     let first = refused_beside(&path);
+
     let second = path.with_extension("csv.refused-2.csv");
     for _ in 0..2 {
         import(&edge, &path).await.unwrap();
         assert!(first.exists() && !second.exists(), "nobody has changed it");
     }
+
     let kept = std::fs::read_to_string(&first).unwrap();
     let mended = kept.replace(",12,", ",+33600000005,");
     std::fs::write(&first, &mended).unwrap();
+
     for _ in 0..2 {
         import(&edge, &path).await.unwrap();
         assert_eq!(std::fs::read_to_string(&first).unwrap(), mended);
         assert_eq!(std::fs::read_to_string(&second).unwrap(), kept);
     }
+
     assert_eq!(import(&edge, &first).await.unwrap().stored, 1);
     assert_eq!(import(&edge, &path).await.unwrap().refused, 1);
 }
@@ -139,13 +147,16 @@ async fn rows_that_are_refused_again_go_to_the_next_file() {
     let first = refused_beside(&path);
     let [second, third] = [2, 3].map(|at| path.with_extension(format!("csv.refused-{at}.csv")));
     import(&edge, &path).await.unwrap();
+
     for _ in 0..2 {
         assert_eq!(import(&edge, &first).await.unwrap().refused, 1);
         assert!(first.exists() && second.exists() && !third.exists());
     }
+
     assert_eq!(import(&edge, &second).await.unwrap().refused, 1);
     assert!(third.exists());
     import(&edge, &path).await.unwrap();
+
     let files = std::fs::read_dir(folder.path()).unwrap().count();
     assert_eq!(
         files, 7,
@@ -195,6 +206,7 @@ async fn an_edge_that_took_records_is_waited_for_and_no_other() {
         takes_nothing: 3..11,
         ..FakeEdge::default()
     });
+
     let begun = Instant::now();
     let summary = import(&edge, &path).await.unwrap();
     assert_eq!((summary.unknown, summary.stored), (0, 5499));
@@ -232,6 +244,7 @@ async fn no_row_is_taken_for_its_twin() {
             let at = ["2026-12-21T08:00:00Z", "2026-12-21 09:00:00+01:00"][address % 2];
             writeln!(text, "a{account},FR,2001:db8:{address:x}::a1b2:c3d4,{at}").unwrap();
         }
+
         std::fs::write(&path, text).unwrap();
 
         // Earlier releases sent each call once, and lost some rows.
@@ -241,6 +254,7 @@ async fn no_row_is_taken_for_its_twin() {
         for call in records.chunks(BATCH_RECORDS) {
             released.put(call.to_vec()).await.unwrap();
         }
+
         assert!(
             stored_logins(&released).len() < rows,
             "no ids collide in {rows} rows"
@@ -261,6 +275,7 @@ async fn no_row_is_taken_for_its_twin() {
             } else {
                 vec![Arc::new(FakeEdge::default()), Arc::clone(&released)]
             };
+
             for edge in edges {
                 let summary = import(&edge, &path).await.unwrap();
                 assert_eq!(summary.skipped > 0, is_resumed);

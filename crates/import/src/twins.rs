@@ -43,6 +43,7 @@ impl Row {
         let (None, normal) = text.validate(rules, Timestamp(u64::MAX / 2)).ok()? else {
             return None;
         };
+
         let account = normal.account.as_str();
         let residence = &record.residence;
         let (group, value) = match &normal.plaintext {
@@ -58,6 +59,7 @@ impl Row {
                 )
             }
         };
+
         Some(Self {
             group,
             value,
@@ -105,6 +107,7 @@ impl Twins {
             unplanned: Unplanned::Unknown,
             ..Rules::default()
         };
+
         let folder = source.path().with_file_name(".");
         let rows = (1..)
             .zip(source)
@@ -112,6 +115,7 @@ impl Twins {
                 Ok(line) => Row::new(position, line.record.ok()?, &rules).map(Ok),
                 Err(fault) => Some(Err(io::Error::other(fault))),
             });
+
         Self {
             folder,
             parts: vec![(Box::new(rows), 0)],
@@ -135,6 +139,7 @@ impl Twins {
             {
                 distinct.entry((row.group, row.value)).or_insert(row);
             }
+
             let is_whole = distinct.len() < ROWS_IN_MEMORY;
             let is_one_group = bits == u64::BITS;
             let rows = distinct.into_values();
@@ -145,6 +150,7 @@ impl Twins {
                 self.divide(rows.map(Ok).chain(rest), bits)?;
             }
         }
+
         Ok(self.calls.pop())
     }
 
@@ -167,6 +173,7 @@ impl Twins {
             } else if group.len() == 1 || was_together {
                 continue;
             }
+
             for part in group.chunks(BATCH_RECORDS) {
                 let records = part.iter().map(|row| row.record.clone());
                 match self.calls.last_mut() {
@@ -175,6 +182,7 @@ impl Twins {
                 }
             }
         }
+
         Ok(())
     }
 
@@ -191,6 +199,7 @@ impl Twins {
             serde_json::to_writer(&mut *file, &row)?;
             file.write_all(b"\n")?;
         }
+
         for file in files {
             let mut file = file.into_inner()?;
             file.rewind()?;
@@ -199,6 +208,7 @@ impl Twins {
                 .map(|line| Ok(serde_json::from_str(&line?)?));
             self.parts.push((Box::new(rows), bits + BITS_PER_DIVISION));
         }
+
         Ok(())
     }
 }

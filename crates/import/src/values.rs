@@ -97,6 +97,7 @@ impl<R: BufRead> Objects<R> {
                 let room = (OBJECT_BYTES + 1).saturating_sub(bytes.len());
                 bytes.extend_from_slice(&available[..taken.min(room)]);
                 self.text.consume(taken);
+
                 if end.is_some() || taken == 0 {
                     self.line += 1;
                     if taken == 0 && bytes.is_empty() {
@@ -105,6 +106,7 @@ impl<R: BufRead> Objects<R> {
                     break;
                 }
             }
+
             if !bytes.iter().all(u8::is_ascii_whitespace) {
                 return Ok(Some((number, bytes)));
             }
@@ -118,6 +120,7 @@ impl<R: BufRead> Objects<R> {
         let mut begin = self.line;
         let mut depth = 0_u32;
         let mut quoted = false;
+
         let mut escaped = false;
         loop {
             let available = self.text.fill_buf()?;
@@ -134,6 +137,7 @@ impl<R: BufRead> Objects<R> {
                     ),
                 };
             }
+
             for (at, &byte) in available.iter().enumerate() {
                 let line = self.line;
                 self.line += u64::from(byte == b'\n');
@@ -155,6 +159,7 @@ impl<R: BufRead> Objects<R> {
                             .into());
                         }
                     }
+
                     if depth == 0 {
                         continue;
                     }
@@ -173,6 +178,7 @@ impl<R: BufRead> Objects<R> {
                                 let remedy = "export the records as one list";
                                 return Err(FileFault::new(line, cause, remedy).into());
                             }
+
                             self.open.push(line);
                             bytes.clear();
                             depth = 0;
@@ -181,6 +187,7 @@ impl<R: BufRead> Objects<R> {
                         _ => {}
                     }
                 }
+
                 if bytes.len() <= OBJECT_BYTES {
                     bytes.push(byte);
                 }
@@ -189,6 +196,7 @@ impl<R: BufRead> Objects<R> {
                     return Ok(Some((begin, bytes)));
                 }
             }
+
             let read = available.len();
             self.text.consume(read);
         }
@@ -202,11 +210,13 @@ impl<R: BufRead> Iterator for Objects<R> {
         if self.is_over {
             return None;
         }
+
         let next = match self.order {
             Order::Lines => self.next_line(),
             Order::Anyhow => self.next_object(),
         };
         self.is_over = !matches!(next, Ok(Some(_)));
+
         match next {
             Ok(Some((number, bytes))) => Some(Ok(Line {
                 number,
@@ -243,6 +253,7 @@ fn read(bytes: &[u8], mapping: &Mapping) -> Result<RecordInput, FieldError> {
              another object around them",
         ));
     }
+
     let parsed = parse_record(bytes);
     match &parsed {
         Ok(record) if mapping.is_plain() => {
@@ -255,15 +266,18 @@ fn read(bytes: &[u8], mapping: &Mapping) -> Result<RecordInput, FieldError> {
         Err(error) if error.code == FieldErrorCode::Missing && mapping.is_plain() => return parsed,
         _ => {}
     }
+
     let Ok(object) = serde_json::from_slice::<Map<String, Value>>(bytes) else {
         return parsed.map_err(|error| FieldError::new("record", error.code, "not a JSON object"));
     };
+
     let has_list = object.values().any(is_list);
     let leaves = leaves(object, mapping);
     let is_account = |leaf: &Leaf| leaf.column == Column::Holds(Field::Account);
     if !leaves.iter().any(is_account) {
         return Err(no_account(has_list));
     }
+
     let mut row = RecordRow::default();
     let mut known = Vec::new();
     for Leaf {
@@ -275,10 +289,12 @@ fn read(bytes: &[u8], mapping: &Mapping) -> Result<RecordInput, FieldError> {
         let Column::Holds(field) = column else {
             return Err(unknown_field_error(&path));
         };
+
         let text = text_of(field, value)?;
         if is_missing(field, &text) && !mapping.keeps_empty(field) {
             continue;
         }
+
         if known.contains(&field) {
             let message = "two fields contain it: ignore one of them with --map 'NAME='";
             return Err(FieldError::new(
@@ -287,9 +303,11 @@ fn read(bytes: &[u8], mapping: &Mapping) -> Result<RecordInput, FieldError> {
                 message,
             ));
         }
+
         known.push(field);
         field.put(&mut row, plain_value(field, text)?);
     }
+
     mapping.read(row)
 }
 
@@ -392,7 +410,9 @@ fn add_leaves(leaves: &mut Vec<Leaf>, within: &str, object: Map<String, Value>, 
             "" => name,
             _ => format!("{within}.{name}"),
         };
+
         let column = mapping.column(&path);
+
         // MongoDB's document id is not a record id, so ignore it.
         let is_document_id = column == Column::Holds(Field::Id) && value.get("$oid").is_some();
         match without_type_wrappers(value) {

@@ -29,6 +29,7 @@ pub(super) fn plain_value(field: Field, mut text: String) -> Result<String, Fiel
     if let Some((code, message)) = lost_value_reason(field, text.trim()) {
         return Err(FieldError::new(field.name(), code, message));
     }
+
     match field {
         // SQL Server writes UUIDs in capitals.
         Field::Id => text.make_ascii_lowercase(),
@@ -45,6 +46,7 @@ pub(super) fn plain_value(field: Field, mut text: String) -> Result<String, Fiel
         }
         _ => {}
     }
+
     Ok(text)
 }
 
@@ -123,6 +125,7 @@ pub(super) fn check_account(text: &str) -> Result<(), FieldError> {
     } else {
         return Ok(());
     };
+
     Err(FieldError::new(
         "account",
         FieldErrorCode::Ambiguous,

@@ -53,6 +53,7 @@ pub fn assess_order(
             Outcome::Fail { code, reason } => (*reason, Some(code.as_str())),
             Outcome::NeedsHuman { reason } => (*reason, None),
         };
+
         let rule = rule.to_string();
         let evidence = finding.evidence.clone();
         Some(Objection {
@@ -81,17 +82,20 @@ fn past_request(
     let signed_at = now.max(order.issued_at);
     let soon = now.plus(Duration::from_secs(60)).to_string();
     let now = now.to_string();
+
     let kinds: Vec<&str> = DataCategory::ALL.iter().map(|kind| kind.as_str()).collect();
     let notice = match order.gag_until {
         Some(_) => "gagged",
         None => "authority-informs",
     };
+
     let authority = json!({
         "kind": order.issuer, "status": "active", "key_pinned": true, "competences": kinds
     });
     let officer = json!({
         "status": "active", "signed": true, "earlier_orders": 1, "emergencies_today": 0
     });
+
     let document = json!({
         "digest": order.documents,
         "signed_at": signed_at.to_string(),
@@ -113,6 +117,7 @@ fn past_request(
         "protected": [],
         "validate_by": soon,
     });
+
     let request = json!({
         "label": "received",
         "received_at": now,
@@ -153,6 +158,7 @@ mod tests {
                 .map_or(value, |(_, value)| value);
             draft.set(key, value).expect("a value");
         }
+
         let policy = Policy::parse(POLICY).expect("a shipped policy");
         let now = Timestamp::parse_rfc3339("2026-12-22T10:00:00Z").expect("an instant");
         assess(&draft, &policy, now)

@@ -54,9 +54,11 @@ impl Received {
         draft.state("offence.label", self.offence.as_ref());
         let least = "the order says that it is at least this long";
         draft.assume("offence.maximum_years", self.offence_years, least);
+
         let unknown = Some(CaseType::NotSpecified);
         let kind = self.case_type.filter(|kind| Some(*kind) != unknown);
         draft.state_or_assume("case_type", kind, unknown, UNSTATED);
+
         let unstated = Some(SubjectRole::Unstated);
         draft.state_or_assume("subject_role", self.subject_role, unstated, UNSTATED);
         let priority =
@@ -94,6 +96,7 @@ fn state_scope(part: &Part, draft: &mut Draft) {
         Identifier::Account(account) => Some(escaped(account)),
         _ => None,
     };
+
     // If any identifier is not an account, leave the whole list for the clerk to fill in. Otherwise
     // that subject would be dropped unnoticed.
     let accounts: Option<Vec<String>> = part.identifiers.iter().map(account).collect();
@@ -111,6 +114,7 @@ fn state_scope(part: &Part, draft: &mut Draft) {
     .filter(|(asked, _)| *asked)
     .map(|(_, kind)| kind.to_string())
     .collect();
+
     let purpose = if asks(Data::Traffic) {
         "history"
     } else {
@@ -148,9 +152,11 @@ fn spelling(name: &str) -> Option<Name> {
             letter => plain.extend(std::iter::once(letter).nfd().filter(|c| !is_accent(*c))),
         }
     }
+
     if plain.chars().any(|c| c.is_alphabetic() && !c.is_ascii()) {
         return None;
     }
+
     let words: Vec<&str> = plain
         .split(|c: char| !c.is_ascii_alphanumeric())
         .filter(|word| !word.is_empty())

@@ -205,6 +205,7 @@ impl Draft {
             .find(|field| field.key == key)
             .ok_or_else(|| DraftError::Unknown(key.to_owned()))?;
         let offset = UtcOffset::stated_in(value);
+
         let value = field
             .shape
             .check(value.trim())
@@ -212,16 +213,19 @@ impl Draft {
                 field: field.key,
                 reason,
             })?;
+
         let entry = self.entries.entry(field.key).or_default();
         if !entry.values.is_empty() && !field.shape.is_list() {
             return Err(DraftError::Repeated(field.key));
         }
+
         entry.values.push(value);
         if key == "issued_at" {
             self.issued_offset = offset.unwrap_or_default();
         } else if WITH_OWN_OFFSET.contains(&key) {
             entry.offset = offset;
         }
+
         Ok(())
     }
 
@@ -312,7 +316,9 @@ impl Draft {
         let Some(citation) = self.value("legal_basis") else {
             return self;
         };
+
         let chosen = self.value("law");
+
         // "CPP 60-1-1" is another law than "CPP 60-1".
         let is_cited = |law: &str| {
             citation
@@ -324,9 +330,11 @@ impl Draft {
             .iter()
             .any(|law| is_cited(law) && chosen.is_none_or(|chosen| chosen == law));
         self.needs_law = !is_evident;
+
         if is_evident {
             self.entries.remove("law");
         }
+
         self
     }
 
@@ -456,6 +464,7 @@ impl Draft {
     /// the other fields. Returns `None` if a missing field has no placeholder.
     pub(crate) fn with_stand_ins(&self) -> Option<Self> {
         let mut whole = self.clone();
+
         // The sentence is optional, but it may still come with the rest of the offence.
         if self
             .value("offence.code")
@@ -464,6 +473,7 @@ impl Draft {
         {
             whole.put("offence.maximum_years", Some(u32::MAX), None);
         }
+
         // So may the kind of case.
         if self
             .value("offence.code")
@@ -472,11 +482,13 @@ impl Draft {
         {
             whole.put("case_type", Some(CaseType::Fraud), None);
         }
+
         for missing in self.missing() {
             let field = FIELDS.iter().find(|field| field.key == missing.field)?;
             let stand_in = (!field.stand_in.is_empty()).then_some(field.stand_in);
             whole.put(field.key, Some(stand_in?), None);
         }
+
         Some(whole)
     }
 
@@ -497,20 +509,24 @@ impl Draft {
             let Some(entry) = self.entries.get(field.key) else {
                 continue;
             };
+
             // Approvers that do not know the key would refuse an order that has it.
             if (field.key == "scope.last_address" && !self.asks_for_last_address())
                 || (field.key == "scope.extent" && self.extent() == Extent::Stated)
             {
                 continue;
             }
+
             let (head, key) = match field.key.split_once('.') {
                 Some((head, key)) => (head, key),
                 None => ("", field.key),
             };
+
             let begins = text.len() == 1;
             if head != group && !group.is_empty() {
                 text.push('}');
             }
+
             let lead = match (head == group && !head.is_empty(), begins) {
                 (true, _) => ", ".to_owned(),
                 (false, true) => "\n  ".to_owned(),
@@ -520,6 +536,7 @@ impl Draft {
             if head != group && !head.is_empty() {
                 let _ = write!(text, "\"{head}\": {{");
             }
+
             group = head;
             let mut value = field.shape.json(&entry.values);
             if let Some(Ok(at)) = value.as_str().map(date) {
@@ -529,6 +546,7 @@ impl Draft {
                     value = own.format(at).replace('Z', "+00:00").into();
                 }
             }
+
             let _ = write!(text, "\"{key}\": {value}");
             if field.key == "scope.subjects" && !self.connections.is_empty() {
                 let entries: Vec<String> =
@@ -536,9 +554,11 @@ impl Draft {
                 let _ = write!(text, ", \"connections\": [{}]", entries.join(", "));
             }
         }
+
         if !group.is_empty() {
             text.push('}');
         }
+
         text + "\n}"
     }
 }
@@ -554,6 +574,7 @@ impl Shape {
         if value.is_empty() {
             return Err("the value is empty".to_owned());
         }
+
         match self {
             Self::Text | Self::Accounts => Ok(value.to_owned()),
             Self::Name => valid::<Name>(value),
@@ -600,6 +621,7 @@ mod tests {
                 draft.set(key, &text).expect("a field");
             }
         };
+
         for (key, value) in &values {
             match value.as_object() {
                 Some(group) => group
@@ -608,6 +630,7 @@ mod tests {
                 None => set(key, value),
             }
         }
+
         assert_eq!(draft.missing(), []);
         let (order, json) = draft.order().expect("an order");
         assert_eq!(Order::parse(sample), Ok(order));
@@ -628,11 +651,13 @@ mod tests {
                 }
             };
             assert!(words.len() > 1, "{}", field.key);
+
             for word in words {
                 let taken = Draft::default().set(field.key, word);
                 assert_eq!(taken, Ok(()), "{} {word}", field.key);
             }
         }
+
         assert_eq!(input("officers"), None);
     }
 
@@ -660,6 +685,7 @@ mod tests {
             let refused = draft.set(key, value).expect_err(reason).to_string();
             assert!(refused.contains(reason), "{refused}");
         }
+
         draft.set("officer", "anna").expect("a name");
         assert_eq!(
             draft.set("officer", "ben"),
@@ -677,6 +703,7 @@ mod tests {
                 .iter()
                 .all(|missing| missing.field != "threat.victim")
         );
+
         draft.set("priority", "emergency").expect("a word");
         assert!(
             draft

@@ -113,6 +113,7 @@ impl Element {
         for child in &self.children {
             counts.entry(child.name.clone()).or_default().0 += 1;
         }
+
         for child in &mut self.children {
             let length = self.path.len() + child.name.len();
             *left = left.checked_sub(length).ok_or(TooMuch::Names)?;
@@ -121,15 +122,18 @@ impl Element {
             } else {
                 format!("{}{separator}{}", self.path, child.name)
             };
+
             if let Some((all, seen)) = counts.get_mut(&child.name)
                 && *all > 1
             {
                 *seen += 1;
                 path.push_str(&format!("[{seen}]"));
             }
+
             child.path = path;
             child.place_children(separator, left)?;
         }
+
         Ok(())
     }
 

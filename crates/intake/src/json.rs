@@ -28,6 +28,7 @@ pub(crate) fn parse(text: &str) -> Result<Element, ReadError> {
         name: "",
         count: &count,
     };
+
     let mut reader = serde_json::Deserializer::from_str(text);
     let root = node
         .deserialize(&mut reader)
@@ -36,6 +37,7 @@ pub(crate) fn parse(text: &str) -> Result<Element, ReadError> {
         .into_iter()
         .next()
         .ok_or_else(|| ReadError::Unreadable("expected a JSON object".to_owned()))?;
+
     let nothing = Scope {
         declared: BTreeMap::new(),
         around: None,
@@ -93,18 +95,21 @@ fn resolve(mut element: Element, around: &Scope<'_>, count: &Count) -> Result<El
         declared: BTreeMap::new(),
         around: Some(around),
     };
+
     let mut children = Vec::new();
     for child in element.take_children() {
         let Some(prefix) = declared_prefix(&child) else {
             children.push(child);
             continue;
         };
+
         let beginning = short_name(child.peek(), "");
         let other = scope.declared.insert(prefix.to_owned(), beginning);
         if other.is_some() {
             return Err("one prefix stands for two namespaces".to_owned());
         }
     }
+
     // A JSON root has no name, so its default namespace identifies it as an ETSI message.
     let is_message = scope.declared.get("").is_some_and(String::is_empty);
     element.name = if element.name.is_empty() && is_message {
@@ -113,10 +118,12 @@ fn resolve(mut element: Element, around: &Scope<'_>, count: &Count) -> Result<El
         scope.name(&element.name)
     };
     element.kind = element.kind.map(|kind| type_name(&kind, &scope));
+
     let names = [Some(&element.name), element.kind.as_ref()];
     for name in names.into_iter().flatten() {
         count.add_name(name).map_err(|much| much.to_string())?;
     }
+
     let mut written: BTreeMap<String, String> = BTreeMap::new();
     for child in children {
         let key = child.name.clone();
@@ -126,6 +133,7 @@ fn resolve(mut element: Element, around: &Scope<'_>, count: &Count) -> Result<El
         }
         element.push(child);
     }
+
     Ok(element)
 }
 
@@ -211,10 +219,12 @@ impl<'de> Visitor<'de> for Node<'_> {
                     .into_iter()
                     .for_each(|child| element.push(child));
             }
+
             if !keys.insert(key) {
                 return Err(A::Error::custom("a key is there twice"));
             }
         }
+
         Ok(vec![element])
     }
 }
@@ -264,6 +274,7 @@ mod tests {
                 "object": {{"@xmlns:task": "urn:x", "@xsi:type": "{{{task}}}LITaskObject"}}}}"#
         );
         let root = parse(&text).expect("JSON");
+
         let names = |of: &Element| -> Vec<String> {
             of.children()
                 .iter()
@@ -274,6 +285,7 @@ mod tests {
             names(&root),
             ["other", "task:Value", "{urn:x}HI1Object", "object"]
         );
+
         let [other, _, object, typed] = root.children() else {
             panic!("{root:?}");
         };
@@ -309,6 +321,7 @@ mod tests {
             let refused = parse(text).expect_err(reason).to_string();
             assert!(refused.contains(reason), "{refused}");
         }
+
         // The long name occurs only once in the file, but is repeated in the path of every value
         // below it.
         let below = format!("{{\"{long}\": {{\"a\": {list}}}}}");

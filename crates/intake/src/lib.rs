@@ -77,6 +77,7 @@ pub fn read(file: &[u8]) -> Result<Received, ReadError> {
     if mail::is_mail(file) {
         return Err(ReadError::Mail);
     }
+
     let text = std::str::from_utf8(file)
         .map_err(|error| {
             let at = error.valid_up_to();

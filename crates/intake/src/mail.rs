@@ -67,10 +67,12 @@ impl Mail {
         if !is_mail(file) {
             return None;
         }
+
         let part = Part::parse(without_mark(file));
         let mut reader = Reader::default();
         let text = reader.read(&part, Depth::default());
         let headers = &part.headers;
+
         Some(Self {
             sender: sender(headers),
             subject: headers.subject().unwrap_or_default().to_owned(),
@@ -113,18 +115,21 @@ impl Reader {
         if children.peek().is_none() {
             return self.read_single(part, depth);
         }
+
         let depth = Depth {
             multiparts: depth.multiparts + 1,
             ..depth
         };
         let is_alternative = part.media_type == "multipart/alternative";
         let mut text = String::new();
+
         let mut known_words = BTreeSet::new();
         for child in children {
             if self.parts == MAX_PARTS || depth.multiparts > MAX_MULTIPART_DEPTH {
                 self.left_out += 1;
                 continue;
             }
+
             self.parts += 1;
             let child = part.child(child);
             let more = self.read(&child, depth);
@@ -139,6 +144,7 @@ impl Reader {
                 text += &format!("\n--- {}\n{more}", child.media_type);
             }
         }
+
         text
     }
 
@@ -153,6 +159,7 @@ impl Reader {
                 _ => text,
             });
         }
+
         let lower_name = name.to_ascii_lowercase();
         let inside = Depth {
             layers: depth.layers + 1,
@@ -166,6 +173,7 @@ impl Reader {
             }
             self.left_out += 1;
         }
+
         // A signed document, such as `order.pdf.p7m`, stays whole so that it can be verified.
         if may_open
             && (depth.multiparts == 0 || ["", "smime.p7m"].contains(&lower_name.as_str()))
@@ -174,6 +182,7 @@ impl Reader {
         {
             return self.read(&Part::parse(&signed), inside);
         }
+
         self.attach(name, &contents);
         if may_open && lower_name.ends_with(".eml") && is_mail(&contents) {
             self.read_forwarded(&contents, inside);
@@ -187,6 +196,7 @@ impl Reader {
             // The file's bytes do not say which character set they are in. Only the e-mail does.
             self.appendix += &format!("\n--- {name}\n{}", paragraph(&text));
         }
+
         String::new()
     }
 
@@ -323,6 +333,7 @@ Content-Transfer-Encoding: base64\r\n\r\nJVBERi0xLjc=\r\n--b--\r\n";
             .map(|byte| format!("={byte:02X}=\r\n"))
             .collect();
         let base64 = BASE64_STANDARD.encode(contents);
+
         [
             ("binary", contents),
             ("Base64", base64.as_bytes()),

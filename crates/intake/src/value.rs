@@ -132,9 +132,11 @@ mod tests {
                 "{written}"
             );
         }
+
         for none in ["02079460223", "192.0.2.23", "20 7946 0223", ""] {
             assert_eq!(international(none), None, "{none}");
         }
+
         for typed in [
             "+49 30 1234567",
             "0049 30/123-4567",
@@ -151,6 +153,7 @@ mod tests {
                 "{typed}"
             );
         }
+
         for none in [
             "030 1234567",
             "112",
@@ -178,6 +181,7 @@ mod tests {
             read("0000:0000:0000:0000:0000:ffff:c000:0217").as_deref(),
             Some("192.0.2.23")
         );
+
         for none in [
             "192.0.2",
             "192.0.2.256",
@@ -187,6 +191,7 @@ mod tests {
         ] {
             assert_eq!(etsi_address(none), None, "{none}");
         }
+
         let port = typed_address("[2001:db8::1]:443").map(|(_, port)| port);
         assert_eq!(port, Some(Some(443)));
         assert_eq!(typed_address("192.0.2.1:0"), None);

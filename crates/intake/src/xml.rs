@@ -30,6 +30,7 @@ pub(crate) fn parse(text: &str) -> Result<Element, ReadError> {
     reader
         .resolver_mut()
         .set_max_declarations_per_element(NAMESPACES);
+
     let mut tree = Tree {
         reader,
         text,
@@ -39,6 +40,7 @@ pub(crate) fn parse(text: &str) -> Result<Element, ReadError> {
         count: Count::default(),
     };
     while tree.take_event()? {}
+
     tree.root
         .take()
         .filter(|_| tree.open.is_empty())
@@ -63,6 +65,7 @@ fn prefix_of(namespace: &str) -> Option<&'static str> {
     if namespace.starts_with("http://uri.etsi.org/03280/common/") {
         return Some("etsi:");
     }
+
     let module = namespace.strip_prefix("http://uri.etsi.org/03120/common/")?;
     match module.rsplit('/').next()? {
         "Core" => Some(""),
@@ -127,6 +130,7 @@ impl Tree<'_> {
             Event::Comment(_) | Event::PI(_) => {}
             Event::Eof => return Ok(false),
         }
+
         Ok(true)
     }
 
@@ -152,14 +156,17 @@ impl Tree<'_> {
         if self.open.len() == DEPTH {
             return Err(self.wrong(format!("elements are nested more than {DEPTH} deep")));
         }
+
         let (namespace, local) = self.reader.resolver().resolve_element(start.name());
         let name = self.name(namespace, local)?;
         self.within_limits(self.count.add(&name))?;
+
         let mut element = Element::new(name, "");
         for attribute in start.attributes() {
             let attribute = attribute.map_err(|error| self.wrong(error))?;
             self.take_attribute(&attribute, &mut element)?;
         }
+
         self.open.push(element);
         Ok(())
     }
@@ -174,10 +181,12 @@ impl Tree<'_> {
         if attribute.key.as_namespace_binding().is_some() {
             return Ok(());
         }
+
         let resolver = self.reader.resolver();
         let value = attribute
             .normalized_value(XmlVersion::Implicit1_0)
             .map_err(|error| self.wrong(error))?;
+
         let (namespace, local) = resolver.resolve_attribute(attribute.key);
         if namespace == ResolveResult::Bound(quick_xml::name::Namespace(SCHEMA_INSTANCE)) {
             match local.as_ref() {
@@ -192,6 +201,7 @@ impl Tree<'_> {
                 _ => {}
             }
         }
+
         let name = match namespace {
             ResolveResult::Unbound => String::from_utf8_lossy(local.as_ref()).into_owned(),
             bound => self.name(bound, local)?,
@@ -298,6 +308,7 @@ mod tests {
     fn unsafe_or_malformed_xml_is_rejected_with_its_line() {
         let deep = format!("{}{}", "<a>".repeat(100), "</a>".repeat(100));
         let many = format!("<a>{}</a>", "<b/>".repeat(ELEMENTS));
+
         // Each child's name repeats the whole namespace, so this 44 kB file would expand to 40 MB.
         let space = "x".repeat(4096);
         let children = "<b/>".repeat(10_000);

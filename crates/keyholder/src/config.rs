@@ -85,6 +85,7 @@ impl ApproverConfig {
         rebase(&base, [&mut config.data, &mut config.identity_key]);
         rebase(&base, [&mut config.trust]);
         config.tls.rebase(&base);
+
         let secret = match &mut config.wrapping {
             Some(MasterSource::PassphraseFile(file) | MasterSource::KeyFile(file)) => Some(file),
             Some(MasterSource::Token(key)) => Some(&mut key.pin_file),
@@ -95,6 +96,7 @@ impl ApproverConfig {
             &base,
             config.console.iter_mut().map(|console| &mut console.socket),
         );
+
         if config.seeds.is_empty() {
             let reason = "empty: name the vault nodes that the approver connects to";
             return Err(refuse(path, "seeds", reason));
@@ -107,6 +109,7 @@ impl ApproverConfig {
             let reason = "less than `least_days`, so no certificate would be signed";
             return Err(refuse(path, "most_days", reason));
         }
+
         rebase(&base, config.pseudonym_keys.values_mut());
         let has_key =
             |jurisdiction: &Jurisdiction| config.pseudonym_keys.contains_key(jurisdiction);
@@ -115,6 +118,7 @@ impl ApproverConfig {
                           approver cannot tell whom a request is about";
             return Err(refuse(path, "pseudonym_keys", reason));
         }
+
         Ok(config)
     }
 }

@@ -78,10 +78,12 @@ impl Scenario {
             (self.work)(&open(Path::new(&folder)));
             return;
         }
+
         for is_wrapped in self.wrapped {
             let undisturbed = self.prepare_folder(*is_wrapped);
             (self.work)(&open(undisturbed.path()));
             assert_eq!((self.progress)(&open(undisturbed.path())), self.parts);
+
             let left = file_lengths(undisturbed.path());
             let mut seen = BTreeSet::new();
             for call in CALLS {
@@ -90,6 +92,7 @@ impl Scenario {
                 seen.extend(steps.by_ref().map_while(interrupted));
                 assert!(!steps.is_empty(), "the work never finishes: {call:?}");
             }
+
             let all: BTreeSet<usize> = (0..=self.parts).collect();
             assert_eq!(seen, all, "states after kills, wrapped: {is_wrapped}");
         }
@@ -153,10 +156,12 @@ fn is_killed(test: &str, folder: &Path, ((call, marks), step): ((&str, u32), u32
         .env(FOLDER, folder)
         .output()
         .expect("apt-get install strace");
+
     // strace exits in the same way as the program that it runs.
     if output.status.signal() == Some(SIGKILL) {
         return true;
     }
+
     let printed = [&output.stdout[..], &output.stderr[..]].concat();
     let printed = String::from_utf8_lossy(&printed);
     assert!(printed.contains("1 passed"), "{printed}");
@@ -180,6 +185,7 @@ fn file_lengths(folder: &Path) -> BTreeMap<PathBuf, u64> {
             }
         }
     }
+
     lengths
 }
 
@@ -214,6 +220,7 @@ fn stored_page_count(store: &Keystore, period: KeyId) -> usize {
     let parts = store
         .find_supplied_parts(shard, period, &sessions)
         .expect("read");
+
     let last = store.open_parts(shard, period).expect("opens").last();
     let whole: BTreeMap<_, _> = all
         .iter()
@@ -233,6 +240,7 @@ fn a_key_is_there_or_destroyed() {
     fn period() -> KeyId {
         kid(&certificate().body.id(), 0)
     }
+
     let story = Scenario {
         test: "a_key_is_there_or_destroyed",
         wrapped: &[false, true],
@@ -254,15 +262,18 @@ fn a_key_is_there_or_destroyed() {
                 [1] => true,
                 other => panic!("keys of periods {other:?}"),
             };
+
             let files = file_lengths(&store.data);
             let mut ends = files.keys().filter_map(|path| path.extension());
             assert!(!ends.any(|end| end == "gone"), "a wrapping key is left");
+
             if store.wrapping.is_none() {
                 let name = format!("FR/{}.keys", certificate().body.id());
                 let seeds = std::fs::read(store.data.join(name)).expect("read");
                 let first = if is_destroyed { [0; 32] } else { SEED };
                 assert_eq!(seeds, [SEED, first, SEED].concat());
             }
+
             usize::from(is_destroyed)
         },
         parts: 1,
@@ -293,6 +304,7 @@ fn a_key_to_orders_is_there_or_destroyed() {
             store
                 .destroy_documents(france(), until, |id| destroyed.push(id))
                 .expect("destroyed");
+
             // The callback runs even if the key was already off the disk, because a process that
             // continued after a failure still has it in memory.
             assert_eq!(destroyed, [certificate().body.id()]);
@@ -316,6 +328,7 @@ fn a_jump_of_the_clocks_destroys_no_key_to_orders_for_a_day() {
     started()
         .keep_certificate(&certificate(), &keys)
         .expect("kept");
+
     let is_kept_at = |log_time| {
         let store = started();
         store
@@ -323,6 +336,7 @@ fn a_jump_of_the_clocks_destroys_no_key_to_orders_for_a_day() {
             .expect("looked at");
         opens_documents(&store, &SEED)
     };
+
     let before = certificate().body.not_after;
     let jumped = before.plus(DAY * 500);
     for log_time in [before, jumped, jumped, jumped.plus(DAY / 2)] {
@@ -332,6 +346,7 @@ fn a_jump_of_the_clocks_destroys_no_key_to_orders_for_a_day() {
     // A damaged `orders.time` file delays the destruction by a day, but does not prevent it.
     let note = folder.path().join("FR/orders.time");
     assert!(note.exists());
+
     std::fs::write(note, b"x").expect("damaged");
     assert!(is_kept_at(jumped.plus(DAY)));
     assert!(!is_kept_at(jumped.plus(DAY * 2)));
@@ -504,6 +519,7 @@ fn a_followed_log_is_at_the_end_of_a_step() {
                     follower = fold_and_store_step(store, &follower, &log, end);
                 }
             }
+
             store.save_follower(france(), &follower).expect("persisted");
         },
         progress: |store| {
@@ -528,6 +544,7 @@ fn a_change_of_the_master_key_loses_no_key() {
         Approver::at(Path::new(&folder)).change_key();
         return;
     }
+
     let mut seen = BTreeSet::new();
     for call in CALLS {
         let is_finished = (1..MOST_STEPS).any(|step| {
@@ -539,6 +556,7 @@ fn a_change_of_the_master_key_loses_no_key() {
             let is_new = opened[1].is_some();
             let found: Vec<_> = opened.into_iter().flatten().collect();
             assert_eq!(found, std::slice::from_ref(&before), "{call:?} {step}");
+
             seen.insert((is_new, change::is_unfinished(&approver.data).expect("read")));
             approver.change_key();
             approver.assert_changed(&before, &old_master);
@@ -546,5 +564,6 @@ fn a_change_of_the_master_key_loses_no_key() {
         });
         assert!(is_finished, "the work never finishes: {call:?}");
     }
+
     assert_eq!(seen, [(false, false), (true, true), (true, false)].into());
 }

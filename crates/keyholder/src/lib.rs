@@ -167,9 +167,11 @@ pub fn run_with(
                 );
             }
         }
+
         let tls = service::read_identity(&config.tls, &config.trust_domain, &config.data)?;
         service::ensure_own(&tls, PeerRole::approver(config.role), &config.name)?;
         service::prepare_data(&config.data)?;
+
         let _lock = DataLock::take(&config.data).context("cannot lock the data folder")?;
         let keystore = Keystore::open(&config.data, config.wrapping.as_ref())
             .context("cannot open the key store")?;
@@ -177,12 +179,14 @@ pub fn run_with(
         let trust_file =
             own_trust::read(&config, &source, &keystore).context("cannot use the trust file")?;
         watcher::start(&tls, Some(&source));
+
         if rest_in_clear(&config) {
             tracing::warn!(
                 "private keys are stored unencrypted: anyone who has a copy of the data folder, \
                  even an old one, has its keys; set `wrapping` and run `bailiwick key wrap`"
             );
         }
+
         let identity = files::read_signing_key(&config.identity_key)?;
         let keys = MemberKeys::new(config.name.clone(), identity);
         let mut registry = prometheus_client::registry::Registry::default();
@@ -206,6 +210,7 @@ pub fn run_with(
             options,
             config,
         });
+
         let config = &approver.config;
         let cluster = Cluster::new(ClusterOptions {
             seeds: config.seeds.clone(),
@@ -214,17 +219,21 @@ pub fn run_with(
         });
         approver.limit_to_voters(&cluster);
         revocations::follow_cluster(&cluster, stop.clone());
+
         let current = Current::new(approver.clone());
         let checks = keys::disk_check::run(current.clone());
         tokio::spawn(stop.clone().run_until_cancelled_owned(checks));
+
         let followers = reload::Followers::start(current.clone(), stop.clone()).await?;
         process::register(&mut registry, current.clone(), &approver.tls, &config.data);
         health::serve(&config.health, current.clone(), registry, stop.clone()).await?;
+
         let console = reviewers::start(&approver, serve_console, stop.clone());
         let rescues = wrapping::rescue::serve(current.clone(), stop.clone());
         reporting::start(current, cluster.clone(), stop);
         tracing::info!(name = %config.name, "approver is up");
         drop(approver);
+
         // A rescue must end before the lock on the data folder does.
         tokio::join!(followers.run(console, &cluster), rescues);
         Ok(())

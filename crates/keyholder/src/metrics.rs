@@ -163,6 +163,7 @@ impl ApproverMetrics {
                 "Releases that this member's checks refused",
             ),
         };
+
         // A metric family without any series does not appear in a scrape, so create them at zero.
         for state in ASSESSED {
             metrics
@@ -170,9 +171,11 @@ impl ApproverMetrics {
                 .get_or_create(&[("state", state)])
                 .inc_by(0);
         }
+
         for jurisdiction in jurisdictions {
             metrics.add(*jurisdiction);
         }
+
         metrics
     }
 
@@ -244,6 +247,7 @@ impl ApproverMetrics {
                     },
                 });
             }
+
             is_set(&self.keyless, jurisdiction).then(|| {
                 format!(
                     "{jurisdiction}: this member's private keys are missing; replace this approver \

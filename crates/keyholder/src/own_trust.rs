@@ -116,6 +116,7 @@ fn find_trust_problems(
             .and_then(Result::ok)
             .unwrap_or_default()
     };
+
     let mut problems = Vec::new();
     for jurisdiction in &config.jurisdictions {
         let Some(section) = trust.jurisdiction(*jurisdiction) else {
@@ -124,6 +125,7 @@ fn find_trust_problems(
             ));
             continue;
         };
+
         let roster = section.roster();
         let former = section.former();
         problems.extend(
@@ -134,6 +136,7 @@ fn find_trust_problems(
         if let Err(error) = policy_copies(config, section) {
             problems.push(format!("{jurisdiction}: {error:#}"));
         }
+
         for (_, certificate) in certificates(*jurisdiction) {
             let body = &certificate.body;
             let opens_until = body.periods.iter().map(|period| period.erase_by).max();
@@ -143,6 +146,7 @@ fn find_trust_problems(
             problems.extend(unknown.map(|stranger| format!("{jurisdiction}: {stranger}")));
         }
     }
+
     // Several certificates may report the same missing person.
     problems.sort();
     problems.dedup();

@@ -74,6 +74,7 @@ fn parse(mut arguments: impl Iterator<Item = OsString>) -> Result<Command, Strin
             Some((name, value)) => (name.to_owned(), Some(OsString::from(value))),
             None => (argument.to_string_lossy().into_owned(), None),
         };
+
         let option: &mut Option<OsString> = match name.as_str() {
             "-h" | "--help" => return Ok(Command::Print(HELP)),
             "-V" | "--version" => {
@@ -91,6 +92,7 @@ fn parse(mut arguments: impl Iterator<Item = OsString>) -> Result<Command, Strin
             "--sandbox" => &mut sandbox,
             _ => return Err(format!("unknown argument {argument:?}")),
         };
+
         let value = attached
             .or_else(|| arguments.next())
             .ok_or_else(|| format!("{name} needs a value"))?;
@@ -98,6 +100,7 @@ fn parse(mut arguments: impl Iterator<Item = OsString>) -> Result<Command, Strin
             return Err(format!("{name} is given twice"));
         }
     }
+
     Ok(Command::Serve {
         config: config.ok_or("--config is missing")?.into(),
         role: role
@@ -138,6 +141,7 @@ fn open_sandbox(path: Option<PathBuf>) -> Result<File, Failure> {
             .or_usage("cannot find this program's folder", remedy)?
             .with_file_name("bailiwick-sandbox"),
     };
+
     File::open(&path)
         .and_then(|file| {
             let metadata = file.metadata()?;
@@ -171,6 +175,7 @@ pub fn serve(
             "give the other file, or leave --role out",
         ));
     }
+
     keeping_owner(&config.data.clone(), || {
         run_service(path, async move {
             let stop = shutdown_token(exit_with_parent);
@@ -226,6 +231,7 @@ mod tests {
             parse_line("--role legal-review --config=a=b.toml"),
             Ok(expected)
         );
+
         for (line, reason) in [
             ("", "--config is missing"),
             ("--config", "--config needs a value"),

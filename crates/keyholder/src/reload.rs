@@ -105,16 +105,19 @@ impl Followers {
         if let Some(console) = console {
             console.set(service);
         }
+
         next.vaults.set_seeds(next.config.seeds.clone());
         cluster.set_seeds(next.config.seeds.clone());
         next.limit_to_voters(cluster);
         self.current.replace(next.clone()).replaced.cancel();
+
         for jurisdiction in &next.config.jurisdictions {
             if !self.started.contains(jurisdiction) {
                 next.metrics.add(*jurisdiction);
                 self.spawn(*jurisdiction, None);
             }
         }
+
         Ok(())
     }
 }
@@ -133,12 +136,14 @@ async fn run_followers(
         if stop.is_cancelled() {
             return;
         }
+
         let approver = current.get();
         if !approver.config.jurisdictions.contains(&jurisdiction) {
             stop.run_until_cancelled(approver.replaced.cancelled())
                 .await;
             continue;
         }
+
         // Reading a long log and unwrapping keys must not hold up the other jurisdictions.
         let runtime = Handle::current();
         let built = spawn_blocking(move || {
@@ -146,6 +151,7 @@ async fn run_followers(
                 .block_on(approver.new_follower(jurisdiction))
                 .map(Box::new)
         });
+
         match built.await.unwrap_or_else(|error| Err(error.into())) {
             Ok(follower) => next = Some(follower),
             Err(error) => {
@@ -168,6 +174,7 @@ impl Approver {
             config.pseudonym_keys = on_disk.pseudonym_keys;
             config.seeds = on_disk.seeds;
         }
+
         let trust_file = TrustFile::parse(version.text())?;
         own_trust::check(&config, &self.keystore, &trust_file)?;
         let mut followed = empty_followed_logs(&config);
@@ -176,6 +183,7 @@ impl Approver {
                 *log = existing.clone();
             }
         }
+
         let next = Self {
             options: self.options.clone(),
             tls: self.tls.clone(),
@@ -193,10 +201,12 @@ impl Approver {
             disk_check: self.disk_check.clone(),
             config,
         };
+
         for jurisdiction in &next.config.jurisdictions {
             self.check_reloaded(&next, *jurisdiction)
                 .with_context(|| jurisdiction.to_string())?;
         }
+
         Ok(next)
     }
 

@@ -90,6 +90,7 @@ impl Reporting for Approver {
                 .iter()
                 .map(|policy| policy.digest)
                 .collect();
+
             report.lacks_order_budget =
                 trust.budget().orders.allows_none() || confirmation::has_lapsed();
             if let Some(waits) = all_waits.get(&jurisdiction) {
@@ -102,8 +103,10 @@ impl Reporting for Approver {
                     .collect();
                 room -= report.waiting.len();
             }
+
             reports.push(report);
         }
+
         reports
     }
 

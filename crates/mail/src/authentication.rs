@@ -27,6 +27,7 @@ impl AuthenticationResults {
         let (first_word, _) = split_word(rest, &[';']);
         let mut results = Vec::new();
         let mut pairs = Vec::new();
+
         let mut key = String::new();
         while !rest.is_empty() {
             let word;
@@ -45,8 +46,10 @@ impl AuthenticationResults {
                 }
                 key.push_str(&word);
             }
+
             rest = skip_comments(rest);
         }
+
         results.push(pairs);
         Self {
             first_word,

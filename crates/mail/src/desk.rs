@@ -52,6 +52,7 @@ impl DeskSocket {
             let body = read_body(response.into_body(), ARRIVAL_BODY_BYTES).await?;
             anyhow::Ok((status, body))
         };
+
         let (status, body) = self
             .runtime
             .block_on(async { tokio::time::timeout(CALL_TIMEOUT, exchange).await? })
@@ -59,6 +60,7 @@ impl DeskSocket {
         if status.is_success() {
             return serde_json::from_slice(&body).context("the desk's answer has another form");
         }
+
         match serde_json::from_slice(&body) {
             Ok(ApiErrorBody { error }) => bail!("{}", error.basic.message),
             Err(_) => bail!("the desk answers {status}"),

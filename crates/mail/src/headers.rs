@@ -28,12 +28,14 @@ impl<'a> Headers<'a> {
             if line.is_empty() {
                 break;
             }
+
             if let Some((_, value)) = fields.last_mut().filter(|_| line.starts_with([' ', '\t'])) {
                 value.push_str(line);
             } else if let Some((name, value)) = line.split_once(':') {
                 fields.push((name.trim().to_owned(), value.trim().to_owned()));
             }
         }
+
         let head = &file[..file.len() - body.len()];
         Self { fields, head, body }
     }

@@ -44,6 +44,7 @@ pub(crate) fn read(path: &Path, server: Option<&str>) -> anyhow::Result<Incoming
     File::open(path)?
         .take(ORIGINALS_BYTES as u64 + 1)
         .read_to_end(&mut file)?;
+
     // Otherwise one e-mail that breaks a parser would stop the service after every restart.
     let parsed = std::panic::catch_unwind(|| parse(&file, written, server));
     Ok(parsed.ok().flatten().unwrap_or_else(|| {
@@ -66,6 +67,7 @@ fn parse(file: &[u8], written: Timestamp, server: Option<&str>) -> Option<Incomi
     } else {
         (file, "")
     };
+
     let mail = Mail::parse(kept)?;
     let address = mail.sender.rsplit('<').next().unwrap_or_default();
     let address = address.trim_end_matches('>').to_ascii_lowercase();
@@ -95,14 +97,17 @@ fn parse(file: &[u8], written: Timestamp, server: Option<&str>) -> Option<Incomi
         let body = String::from_utf8_lossy(headers.body);
         references.extend(own_ids(&body).take(MAX_REFERENCES));
     }
+
     let lower_subject = subject.to_lowercase();
     let is_urgent = |word: &str| URGENT.iter().any(|start| word.starts_with(start));
     let title = format!("{warning}{}: {subject}", mail.sender);
+
     let files = if warning.is_empty() {
         with_attachments(vec![kept.to_vec()])
     } else {
         vec![kept.to_vec()]
     };
+
     Some(Incoming {
         fingerprint: fingerprint(is_authenticated),
         other_fingerprint: Some(fingerprint(!is_authenticated)),

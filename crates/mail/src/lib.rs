@@ -97,9 +97,11 @@ pub fn run(
             let folder = options.maildir.join(part);
             std::fs::read_dir(&folder).with_context(|| format!("read {}", folder.display()))?;
         }
+
         let desk = DeskSocket::new(options.socket.clone());
         let mut bridge = Bridge::new(options, desk);
         tracing::info!("the mail service is up");
+
         while !stop.is_cancelled() {
             let pass = move || {
                 bridge.pass(Instant::now());
@@ -108,6 +110,7 @@ pub fn run(
             bridge = tokio::task::spawn_blocking(pass).await?;
             stop.run_until_cancelled(tokio::time::sleep(INTERVAL)).await;
         }
+
         Ok(())
     })
 }
@@ -185,22 +188,27 @@ impl<D: Desk> Bridge<D> {
         for _ in 0..BATCH {
             let next = self.desk.exchange(&self.report())?;
             let earlier = self.attempt.take();
+
             // A mail system that hangs must not keep new orders from being read.
             let is_failing = matches!(earlier, Some((_, Outcome::Deferred)));
             let Some(mail) = next.filter(|_| !is_failing) else {
                 break;
             };
+
             // An e-mail that the desk has not seen may withdraw the order.
             if mail.attachment.is_some() && self.has_untried_mail() {
                 break;
             }
+
             let (outcome, fault) = outgoing::send(&self.options, &mail);
             if let Some(fault) = &fault {
                 tracing::warn!("{fault}");
             }
+
             self.attempt = Some((mail.id, outcome));
             self.sending_fault = fault.filter(|_| outcome == Outcome::Deferred);
         }
+
         Ok(())
     }
 
@@ -231,6 +239,7 @@ impl<D: Desk> Bridge<D> {
         self.stuck
             .retain(|name, _| names.binary_search(name).is_ok());
         names.retain(|name| self.stuck.get(name).is_none_or(|(next, _)| *next <= now));
+
         // E-mails that have never been tried come first.
         names.sort_by_key(|name| self.stuck.contains_key(name));
         for name in names.into_iter().take(BATCH) {
@@ -245,6 +254,7 @@ impl<D: Desk> Bridge<D> {
                 }
             }
         }
+
         Ok(())
     }
 

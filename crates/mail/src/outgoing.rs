@@ -26,6 +26,7 @@ pub(crate) fn send(options: &MailOptions, mail: &Outgoing) -> (Outcome, Option<S
     let Some(message) = compose(&options.from, mail) else {
         return fault(Outcome::Refused, "one of its headers is invalid".to_owned());
     };
+
     if let Some(outbox) = &options.outbox {
         let path = outbox.join(format!("{}.eml", mail.id.short()));
         return match files::replace(&path, message.as_bytes()) {
@@ -33,6 +34,7 @@ pub(crate) fn send(options: &MailOptions, mail: &Outgoing) -> (Outcome, Option<S
             Err(error) => fault(Outcome::Deferred, format!("{}: {error}", path.display())),
         };
     }
+
     match sendmail(options, &mail.to, message) {
         Ok(status) if status.success() => (Outcome::Accepted, None),
         Ok(status) => {
@@ -64,6 +66,7 @@ fn compose(from: &str, mail: &Outgoing) -> Option<String> {
     if !is_safe || !is_address(to) {
         return None;
     }
+
     let now = jiff::Timestamp::from_second(clock::now().seconds().try_into().ok()?).ok()?;
     let date = now.strftime("%a, %d %b %Y %H:%M:%S +0000");
     let (_, domain) = from.split_once('@')?;
@@ -74,6 +77,7 @@ fn compose(from: &str, mail: &Outgoing) -> Option<String> {
     if let Some(earlier) = in_reply_to {
         message += &format!("In-Reply-To: {earlier}\nReferences: {earlier}\n");
     }
+
     let body = format!(
         "Content-Type: text/plain; charset=utf-8\nContent-Transfer-Encoding: 8bit\n\n{text}\n"
     );
@@ -85,16 +89,19 @@ fn compose(from: &str, mail: &Outgoing) -> Option<String> {
         };
         return Some(format!("{message}Auto-Submitted: auto-{kind}\n{body}"));
     };
+
     let boundary = &id.to_string()[..32];
     message += &format!(
         "Content-Type: multipart/mixed; boundary={boundary}\n\n--{boundary}\n{body}\n--{boundary}\n\
          Content-Type: application/octet-stream\nContent-Transfer-Encoding: base64\n\
          Content-Disposition: attachment; filename=\"{name}\"\n\n"
     );
+
     for line in base64.as_bytes().chunks(LINE) {
         message += std::str::from_utf8(line).ok()?;
         message.push('\n');
     }
+
     Some(format!("{message}--{boundary}--\n"))
 }
 
@@ -108,6 +115,7 @@ fn sendmail(options: &MailOptions, to: &str, message: String) -> anyhow::Result<
         .spawn()
         .with_context(|| format!("cannot start {program}"))?;
     let mut input = child.stdin.take().context("no standard input")?;
+
     // Writing blocks if the command does not read, so it must not delay the timeout.
     let writer = std::thread::spawn(move || input.write_all(message.as_bytes()));
     let deadline = Instant::now() + SENDMAIL_TIMEOUT;
@@ -121,6 +129,7 @@ fn sendmail(options: &MailOptions, to: &str, message: String) -> anyhow::Result<
             _ => std::thread::sleep(POLL),
         }
     }
+
     child.kill().and_then(|()| child.wait())?;
     bail!("{program} did not end within a minute")
 }

@@ -79,6 +79,7 @@ fn an_order_is_read_with_its_scan_and_the_time_of_our_own_server() {
     assert_eq!(mail.address.as_deref(), Some("post@ag.example"));
     assert_eq!(mail.message_id.as_deref(), Some("<Ab@ag.example>"));
     assert_eq!(mail.files[0], BASE64_STANDARD.encode("%PDF-1.7"));
+
     let expected = Timestamp::parse_rfc3339("2020-12-21T09:30:00Z").expect("a time");
     assert_eq!(mail.received_at, expected);
     assert!(mail.is_authenticated && !mail.is_automatic && !mail.is_urgent);
@@ -170,6 +171,7 @@ fn the_headers_of_the_large_mail_services_authenticate() {
     };
     let several = format!("Authentication-Results: mx.example.org; arc=none\n{PASSED}");
     assert!(is_authenticated("mx.example.org", &several));
+
     let unnamed = "Authentication-Results: spf=softfail (sender IP is 192.0.2.1);dmarc=pass action=none header.from=ag.example\n";
     assert!(is_authenticated("none", unnamed));
     assert!(!is_authenticated("none", PASSED));
@@ -177,6 +179,7 @@ fn the_headers_of_the_large_mail_services_authenticate() {
         "none",
         &format!("Authentication-Results: spf=none\n{unnamed}")
     ));
+
     for (kinds, is_automatic) in [("DR, OOF", false), ("All", true)] {
         let mail = read(format!("X-Auto-Response-Suppress: {kinds}\n{ORDER}"));
         assert_eq!(mail.is_automatic, is_automatic);
@@ -202,12 +205,14 @@ fn automatic_mail_replies_and_bounces_are_told_apart() {
     ] {
         assert!(read(format!("{header}\n{ORDER}")).is_automatic, "{header}");
     }
+
     let reply = read(format!(
         "From: post@ag.example\nReferences: <x@y>\n <{OWN}@example.org>\n\nDanke, rc-0123456789ab.\n"
     ));
     assert_eq!(reply.references, [OWN]);
     assert_eq!(reply.receipts, receipts_in("RC-0123456789AB"));
     assert!(reply.receipts.len() == 1 && !reply.is_bounce && !reply.is_report);
+
     for (action, is_bounce) in [("failed", true), ("delayed", false)] {
         let report = read(format!(
             "From: MAILER-DAEMON@example.org\nContent-Type: multipart/report;\n report-type=delivery-status; \
@@ -240,9 +245,11 @@ fn an_e_mail_stays_in_the_maildir_until_the_desk_has_it() -> anyhow::Result<()> 
     std::fs::write(maildir.path().join("new/1"), ORDER)?;
     std::fs::write(maildir.path().join("new/2"), format!("{PASSED}{ORDER}"))?;
     desk.is_full.set(true);
+
     let start = Instant::now();
     bridge.pass(start);
     assert_eq!((count("new")?, count("cur")?), (1, 1));
+
     let fault = "e-mails are stuck in the Maildir (1): no room";
     assert_eq!(bridge.report().faults, [fault]);
 
@@ -302,6 +309,7 @@ fn the_desk_learns_how_sendmail_ended() -> anyhow::Result<()> {
         assert_eq!(report.attempt, Some((OWN, outcome)), "{script}");
         assert_eq!(report.faults.is_empty(), outcome != Outcome::Deferred);
     }
+
     let arguments = std::fs::read_to_string(saved.with_extension("arguments"))?;
     assert_eq!(arguments, "-i -f legal@example.org -- post@ag.example\n");
     let sent = Mail::parse(&std::fs::read(&saved)?).context("an e-mail")?;
@@ -337,6 +345,7 @@ fn msmtp_delivers_a_letter_to_mailpit() -> anyhow::Result<()> {
     let port = smtp.local_addr()?.port();
     let address = web.local_addr()?;
     drop((smtp, web));
+
     let port_option = format!("--port={port}");
     let command = ["msmtp", "--host=127.0.0.1", &port_option];
     let options = options(folder.path(), &command);
@@ -351,12 +360,14 @@ fn msmtp_delivers_a_letter_to_mailpit() -> anyhow::Result<()> {
             .spawn()
             .context("run .ci/tools first")?,
     );
+
     let fetch = |path: &str| {
         std::process::Command::new("curl")
             .args(["--silent", "--fail", "--noproxy", "*"])
             .arg(format!("http://{address}/{path}"))
             .output()
     };
+
     let deadline = Instant::now() + Duration::from_secs(120);
     while !fetch("readyz")?.status.success()
         || outgoing::send(&options, &letter()).0 != Outcome::Accepted
@@ -364,10 +375,12 @@ fn msmtp_delivers_a_letter_to_mailpit() -> anyhow::Result<()> {
         anyhow::ensure!(Instant::now() < deadline, "Mailpit takes no e-mail");
         std::thread::sleep(Duration::from_millis(100));
     }
+
     let shown: serde_json::Value = serde_json::from_slice(&fetch("api/v1/message/latest")?.stdout)?;
     let text = shown["Text"].as_str().context("a text")?;
     assert_eq!(text.trim_end().replace('\r', ""), letter().text);
     assert_eq!(shown["MessageID"], format!("{OWN}@example.org"));
+
     let id = shown["ID"].as_str().context("an id")?;
     let file = fetch(&format!("api/v1/message/{id}/part/2"))?.stdout;
     let attached = ("letter.pdf".to_owned(), BASE64_STANDARD.encode(file));

@@ -65,6 +65,7 @@ impl EntryDelay {
         let seconds = |duration: Duration| u32::try_from(duration.as_secs()).unwrap_or(u32::MAX);
         let waited_for = notify.filter(|_| terms.window_s > 0);
         let window_s = waited_for.map_or(0, |notify| seconds(self.wait(notify)));
+
         CaseTerms {
             // The value 0 would mean that there is no deadline.
             decide_within_s: terms.decide_within_s.wrapping_sub(seconds(self.0)).max(1),

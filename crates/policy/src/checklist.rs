@@ -275,6 +275,7 @@ mod tests {
                 assert_eq!(contradicted(&text), Some(QUESTIONS[0]), "{no}");
             }
         }
+
         let corrected = format!("{}{} no", file(QUESTIONS, "yes"), QUESTIONS[8]);
         assert_eq!(contradicted(&corrected), Some(QUESTIONS[8]));
     }

@@ -195,12 +195,14 @@ pub(crate) fn parse(
     if entries.len() > SCOPE_LINES {
         return Err(refuse(&format!("more than {SCOPE_LINES}")));
     }
+
     let connection = |entry: &ConnectionEntry| {
         let address = entry
             .address
             .parse()
             .ok()
             .map(|address: IpAddr| address.to_canonical());
+
         let port = |port: u64| u16::try_from(port).ok().filter(|port| *port != 0);
         let time = entry
             .at
@@ -208,6 +210,7 @@ pub(crate) fn parse(
             .map(parse_time)
             .transpose()
             .map_err(|error| refuse(&format!("a time is invalid: {error}")))?;
+
         Ok(Connection {
             address: address
                 .filter(|address| subjects.contains(&address.to_string()))
@@ -220,6 +223,7 @@ pub(crate) fn parse(
             is_whole_minute: time.is_some_and(|(_, is_whole_minute)| is_whole_minute),
         })
     };
+
     entries.iter().map(connection).collect()
 }
 
@@ -266,6 +270,7 @@ impl OrderScope {
         if !self.is_current {
             return Some(self.minutes());
         }
+
         let mut first = u64::MAX;
         let mut last = 0;
         for used in self.uses(address) {
@@ -273,6 +278,7 @@ impl OrderScope {
             first = first.min(at);
             last = last.max(at + if used.is_whole_minute { 59 } else { 0 });
         }
+
         (last - first <= TIMES_APART_SECONDS).then(|| {
             Minute::around(
                 Timestamp::from_seconds(first.saturating_sub(CLOCK_MARGIN_SECONDS)),
@@ -327,7 +333,9 @@ mod tests {
     #[test]
     fn a_login_fits_by_its_port_its_time_and_its_clocks_error() {
         use Fit::{Close, Exact, Later, OtherPort, Possible};
+
         let start = Timestamp::parse_rfc3339("2026-12-01T20:00:00Z").expect("a time");
+
         // A login is its port, its seconds after 20:00, and its clock's error.
         for (ordered_port, time, (port, seconds, error_seconds), fit) in [
             (None, "20:14:30Z", (Some(7), 870, 0), Exact),
@@ -352,6 +360,7 @@ mod tests {
             let connection = order(&entry).expect("an order").scope.connections[0];
             let again = order(&connection.to_json()).expect("an order");
             assert_eq!(again.scope.connections, [connection]);
+
             let login = SeenLogin {
                 port,
                 minute: Minute(start.minute().0 + seconds / 60),
@@ -381,6 +390,7 @@ mod tests {
             let limited = scope.ports("203.0.113.7".parse().expect("an address"));
             assert_eq!(limited.map(Vec::from_iter), ports, "{entries:?}");
         }
+
         for invalid in [
             entry(r#", "port": 0"#),
             entry(r#", "port": 65536"#),
@@ -399,10 +409,12 @@ mod tests {
                 .expect("a time")
                 .0
         };
+
         let mut scope = Order::parse(include_str!("../../../config/order.json"))
             .expect("an order")
             .scope;
         scope.is_current = true;
+
         for (address, time) in [
             ("203.0.113.7", "13"),
             ("203.0.113.8", "10"),
@@ -414,6 +426,7 @@ mod tests {
                 ..Connection::any(address.parse().expect("an address"))
             });
         }
+
         for (from, to, is_covered) in [
             ("08", "16", true),
             ("17", "22", true),
@@ -448,6 +461,7 @@ mod tests {
                     ..Connection::any(address)
                 });
             }
+
             assert_eq!(scope.address_minutes(address), Some(scope.minutes()));
             scope.is_current = true;
             let window = window.map(|(from, to)| (minute(from).0.minute(), minute(to).0.minute()));

@@ -61,10 +61,12 @@ impl Deadlines {
         } else {
             terms.deadline_hours
         };
+
         let notify = terms.notify;
         let later = terms
             .validate_within_hours
             .filter(|_| emergency && !validated);
+
         Ok(Self {
             correct_within: hours(intake.correct_within_hours),
             decide_by: received_at.plus(hours(due)),

@@ -48,6 +48,7 @@ pub fn evaluate_beside(policy: &Policy, other: &Policy, facts: &RequestFacts<'_>
         .chain(RuleId::ALWAYS)
         .map(|rule| (rule, rules::apply(rule, &context)))
         .collect();
+
     Evaluation {
         policy: policy.digest(),
         quorum_valid: policy.quorum().is_quorum(),
@@ -108,6 +109,7 @@ impl Evaluation {
         if let Some(rule) = self.missing().next() {
             return Some((None, format!("the policy does not enable rule {rule}")));
         }
+
         let first = self
             .findings
             .iter()
@@ -128,6 +130,7 @@ impl Evaluation {
         if !self.quorum_valid || self.missing().next().is_some() {
             return Disposition::Deny;
         }
+
         let mut incomplete = None;
         for (rule, finding) in &self.findings {
             match &finding.outcome {
@@ -143,9 +146,11 @@ impl Evaluation {
                 _ => {}
             }
         }
+
         if let Some(rule) = incomplete {
             return Disposition::Incomplete { rule };
         }
+
         let asks = |rule: &RuleId| {
             let found = self.findings.get(rule);
             // The panel has done its part, and this finding is left for the reviewers.
@@ -157,10 +162,12 @@ impl Evaluation {
         if asks(&RuleId::R23) {
             return Disposition::HoldForAuthority;
         }
+
         let for_victim = Outcome::NeedsHuman {
             reason: Reason::VictimForPanel,
         };
         let waived = || self.findings.iter().find(|(_, f)| f.outcome == for_victim);
+
         let escalating = RuleId::ESCALATING.iter().find(|rule| asks(rule));
         match escalating.or_else(|| Some(waived()?.0)) {
             Some(rule) => Disposition::Escalate { rule: *rule },

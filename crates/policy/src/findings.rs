@@ -158,11 +158,13 @@ impl IntakeFindings {
         if text.len() > ORDER_BYTES {
             return Err(refuse("findings", format!("more than {ORDER_BYTES} bytes")));
         }
+
         let file: FindingsFile =
             serde_json::from_str(text).map_err(|error| refuse("findings", describe(&error)))?;
         if file.points.len() > SCOPE_LINES {
             return Err(refuse("points", format!("more than {SCOPE_LINES}")));
         }
+
         let points: Result<Vec<_>, _> = file.points.into_iter().map(PointEntry::point).collect();
         Ok(Self {
             points: points.map_err(|(field, reason)| refuse(field, reason))?,
@@ -188,6 +190,7 @@ impl Canonical for IntakeFindings {
         dual.map(|dual| dual.establishment).put(encoder);
         encoder.text(self.conflict.map_or("", Conflict::as_str));
         encoder.list(|list| self.protected.iter().for_each(|known| known.put(list)));
+
         let marks = u8::from(self.has_missing_search) + 2 * u8::from(self.needs_panel_elsewhere);
         let has_fits = !self.fits.is_empty() || marks > 0;
         let has_arrival = self.arrived_at.is_some() || has_fits;
@@ -200,6 +203,7 @@ impl Canonical for IntakeFindings {
         if has_fits {
             encoder.items(&self.fits);
         }
+
         if marks > 0 {
             encoder.u8(marks);
         }
@@ -217,17 +221,20 @@ impl Canonical for IntakeFindings {
             }),
             _ => return Err(DecodeError::value(field, "half an answer")),
         };
+
         let said = decoder.text("findings.conflict", 16)?;
         let conflict = Conflict::from_word(&said);
         if conflict.is_none() && !said.is_empty() {
             return Err(DecodeError::value("findings.conflict", "unknown word"));
         }
+
         let field = "findings.protected";
         let mut looked = decoder.list(field)?;
         let protected = (!looked.is_empty())
             .then(|| Field::take(&mut looked, field))
             .transpose()?;
         looked.finish()?;
+
         let mut searches = Vec::new();
         let mut arrived_at = None;
         if !decoder.is_empty() {
@@ -238,6 +245,7 @@ impl Canonical for IntakeFindings {
                 return Err(DecodeError::value("findings.searches", "empty"));
             }
         }
+
         let mut fits = Vec::new();
         let mut marks = 0;
         if !decoder.is_empty() {
@@ -250,8 +258,10 @@ impl Canonical for IntakeFindings {
             } else if fits.is_empty() {
                 return Err(DecodeError::value("findings.fits", "empty"));
             }
+
             arrived_at = arrived_at.filter(|at| at.0 != 0);
         }
+
         Ok(Self {
             points,
             dual_criminality,

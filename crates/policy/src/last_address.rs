@@ -104,6 +104,7 @@ mod tests {
         ] {
             assert_eq!(order(subject, &fields).err(), Some(field), "{fields}");
         }
+
         assert!(order("+33612345678", LAST).is_ok());
     }
 }

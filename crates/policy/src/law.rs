@@ -338,6 +338,7 @@ impl Law {
         if file.instruments.is_empty() {
             return check_absent(file).map(|()| None);
         }
+
         let missing = |name| field(name, "missing beside [instruments]");
         let law = Self {
             intake: file.intake.ok_or_else(|| missing("intake"))?,
@@ -352,9 +353,11 @@ impl Law {
             report: file.report.ok_or_else(|| missing("report"))?,
         };
         law.check()?;
+
         for (name, instrument) in &law.instruments {
             check_emergency_evidence(name, instrument, file.quorum.rights_panel.is_some())?;
         }
+
         Ok(Some(law))
     }
 
@@ -363,6 +366,7 @@ impl Law {
             let reason = format!("there can be at most {INSTRUMENTS}");
             return Err(field("instruments", reason));
         }
+
         period(
             "intake.correct_within_hours",
             self.intake.correct_within_hours,
@@ -371,9 +375,11 @@ impl Law {
             let reason = "must be at least 1; to allow no emergencies, leave emergency_hours out";
             return Err(field("intake.emergencies_per_officer_day", reason));
         }
+
         for (name, instrument) in &self.instruments {
             check_instrument(name, instrument)?;
         }
+
         let kept = self.preservation;
         period(
             "preservation.initial_days",
@@ -383,13 +389,16 @@ impl Law {
             "preservation.extension_days",
             kept.extension_days.saturating_mul(24),
         )?;
+
         if kept.quorum == 0 {
             return Err(field("preservation.quorum", "must be at least 1"));
         }
+
         period(
             "notice.gag_max_days",
             self.notice.gag_max_days.saturating_mul(24),
         )?;
+
         for (name, kept) in [
             ("retention.ip", self.retention.ip),
             ("retention.phone", self.retention.phone),
@@ -401,12 +410,14 @@ impl Law {
                 ));
             }
         }
+
         if self.report.band == 0 {
             return Err(field(
                 "report.band",
                 "must be at least 1, which shows exact counts",
             ));
         }
+
         Ok(())
     }
 }
@@ -442,11 +453,13 @@ fn check_instrument(name: &Name, instrument: &Instrument) -> Result<(), PolicyEr
         let reason = format!("{name}: a text is empty or too long");
         return Err(field("instruments", reason));
     }
+
     let has_offices = !instrument.offices.is_empty();
     if has_offices && name.as_str() != SUBJECT_ACCESS {
         let reason = format!("{name}.offices: only the instrument {SUBJECT_ACCESS} has offices");
         return Err(field("instruments", reason));
     }
+
     let mut reached = false;
     for category in DataCategory::ALL {
         if let Some(terms) = instrument.terms(*category) {
@@ -458,9 +471,11 @@ fn check_instrument(name: &Name, instrument: &Instrument) -> Result<(), PolicyEr
             }
         }
     }
+
     if reached {
         return Ok(());
     }
+
     let reason = format!("{name}: it has no category of data");
     Err(field("instruments", reason))
 }
@@ -495,6 +510,7 @@ fn check_terms(
             format!("{name}.{category}.{key}: {reason}"),
         ))
     };
+
     let within = |hours: u32| (1..=PERIOD_HOURS).contains(&hours);
     if terms.purposes.contains(&Purpose::Search) {
         return wrong("purposes", "`search` is not a purpose of an order");
@@ -502,6 +518,7 @@ fn check_terms(
     if !within(terms.deadline_hours) {
         return wrong("deadline_hours", "zero or too long");
     }
+
     if terms
         .emergency_hours
         .is_some_and(|hours| hours == 0 || hours > terms.deadline_hours)
@@ -511,6 +528,7 @@ fn check_terms(
             "must be at least 1, and not longer than the ordinary deadline",
         );
     }
+
     match (terms.emergency_hours, terms.validate_within_hours) {
         (None, Some(_)) => {
             return wrong(
@@ -523,28 +541,33 @@ fn check_terms(
         }
         _ => {}
     }
+
     if let Some(notify) = terms.notify
         && !(within(notify.window_hours) && within(notify.objection_hours))
     {
         return wrong("notify", "a period is zero or too long");
     }
+
     if let Some(notify) = terms.notify
         && !(notify.fewest_confirmations()..=Slot::LIMIT).contains(&notify.confirmations())
     {
         let reason = "must be 1 to 7, and at least 2 if the issuing authority notifies";
         return wrong("notify.confirmations", reason);
     }
+
     if terms.max_subjects == 0 || terms.max_subjects > SCOPE_LINES as u32 {
         return wrong("max_subjects", "zero or too many");
     }
     if terms.max_window_minutes == 0 {
         return wrong("max_window_minutes", "must be at least 1");
     }
+
     if terms.minimum_offence_years == Some(0) {
         return wrong(
             "minimum_offence_years",
             "must be at least 1; to accept any offence, leave it out",
         );
     }
+
     Ok(())
 }

@@ -124,6 +124,7 @@ pub fn first_state(records: u32, has_order: bool) -> RequestState {
 /// Returns the state after `event`, or `None` if the event cannot occur in `state`.
 pub fn next_state(state: RequestState, event: Event) -> Option<RequestState> {
     use RequestState as State;
+
     let is_releasing = state.may_release() && !state.is_disclosed();
     let (is_possible, next) = match event {
         Event::Refused => (state.is_pending(), State::Refused),
@@ -156,5 +157,6 @@ pub fn next_state(state: RequestState, event: Event) -> Option<RequestState> {
         Event::NoticeSettled => (state == State::Delivered, State::Closed),
         Event::NothingFound => (state.is_pending(), State::NoData),
     };
+
     is_possible.then_some(next)
 }

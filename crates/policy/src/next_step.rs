@@ -33,6 +33,7 @@ pub struct NextStep {
 /// Returns the next step of a request, or `None` if no further action is needed.
 pub fn next_step(view: &RequestView) -> Option<NextStep> {
     let is_delivered = matches!(view.state, RequestState::Delivered | RequestState::Closed);
+
     // After delivery, validation takes priority over informing the subject, because an answered
     // order is recalled if it is not validated.
     let is_next = |step: &&Awaited| is_delivered && matches!(step, Awaited::Validation(_));
@@ -42,6 +43,7 @@ pub fn next_step(view: &RequestView) -> Option<NextStep> {
         .iter()
         .filter(|step| discriminant(*step) == discriminant(first))
         .collect();
+
     let lapses = view.request.not_after;
     let decide_by = Some(decide_by(view).map_or(lapses, |due| due.min(lapses)));
     let (awaited, due) = match first {
@@ -88,6 +90,7 @@ pub fn next_step(view: &RequestView) -> Option<NextStep> {
             (words.to_owned(), Some(*until))
         }
     };
+
     let priority = view.case.as_ref().map(|case| case.ticket.priority);
     Some(NextStep {
         awaited,
@@ -176,6 +179,7 @@ fn correction(view: &RequestView) -> Correction {
     let Some(case) = &view.case else {
         return Correction::Signature;
     };
+
     let entered_by = &view.request.entered_by;
     let lacks_evidence = is_sent_back(case, RuleId::R02);
     if lacks_evidence && !is_transcribed(case) {
@@ -185,6 +189,7 @@ fn correction(view: &RequestView) -> Correction {
         // For a transcribed order, the validating authority must be called back too.
         return Correction::CallBack(entered_by.clone());
     }
+
     // An incomplete emergency most often lacks its call-back too.
     if !lacks_evidence && !is_sent_back(case, RuleId::R21) {
         Correction::Order

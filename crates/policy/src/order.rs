@@ -322,6 +322,7 @@ impl Order {
             file.gag_until.as_deref(),
         ]
         .map(|text| text.and_then(UtcOffset::stated_in));
+
         let mut order = Self {
             offsets: WrittenOffsets::default(),
             scope: scope(file.scope, &file.issued_at, &file.valid_until)?,
@@ -353,12 +354,14 @@ impl Order {
             threat: file.threat,
             documents: file.documents,
         };
+
         // An order may give the start and the end of its day in UTC.
         if order.issued_offset.is_utc()
             && let Some(end) = order.scope.last_address.and_then(|last| last.day_end())
         {
             order.issued_offset = UtcOffset::of_day(order.issued_at, end).unwrap_or_default();
         }
+
         let [from, to, valid_until, gag_until] = stated.map(|it| it.unwrap_or(order.issued_offset));
         order.offsets = WrittenOffsets {
             from,
@@ -367,9 +370,11 @@ impl Order {
             gag_until,
         };
         order.check_texts()?;
+
         if order.valid_from >= order.valid_until {
             return Err(ends_before_start("valid_until", "ends before it starts"));
         }
+
         Ok(order)
     }
 
@@ -417,6 +422,7 @@ impl Order {
                 return Err(refuse(RefusalCode::ManifestErrors, field, reason));
             }
         }
+
         Ok(())
     }
 }
@@ -425,6 +431,7 @@ impl Order {
 pub(crate) fn describe(error: &serde_json::Error) -> String {
     let text = error.to_string();
     let place = format!("line {} column {}", error.line(), error.column());
+
     // Key names are safe to show, but quoted values come from the sender and may identify a person.
     if text.starts_with("unknown variant") {
         // The allowed values are our own, and come after the sender's.
@@ -434,6 +441,7 @@ pub(crate) fn describe(error: &serde_json::Error) -> String {
             |allowed| format!("unknown variant, expected {allowed}"),
         );
     }
+
     let named = ["missing field", "unknown field", "duplicate field"];
     match named.iter().find(|kind| text.starts_with(**kind)) {
         Some(kind) => {
@@ -462,6 +470,7 @@ fn scope(file: ScopeFile, issued_at: &str, valid_until: &str) -> Result<OrderSco
         let reason = format!("{count} subjects are more than {SCOPE_LINES}");
         return Err(refuse(RefusalCode::Overbroad, "scope.subjects", reason));
     }
+
     let subjects = file
         .subjects
         .iter()
@@ -474,14 +483,17 @@ fn scope(file: ScopeFile, issued_at: &str, valid_until: &str) -> Result<OrderSco
         let refusal = refuse(RefusalCode::ManifestErrors, "scope.subjects", reason);
         return Err(refusal.because(ErrorCause::DuplicateSubject));
     }
+
     if file.kinds.is_empty() {
         return Err(refuse(RefusalCode::Incomplete, "scope.kinds", "none"));
     }
+
     let purpose = file
         .purpose
         // An order cannot have the purpose `search`. Intake derives a search from an order.
         .filter(|purpose| *purpose != Purpose::Search)
         .ok_or_else(|| missing("scope.purpose", "missing: identify or history"))?;
+
     let unbounded = || {
         refuse(RefusalCode::Overbroad, "scope.to", "the window has no end")
             .because(ErrorCause::NoEnd)
@@ -489,17 +501,20 @@ fn scope(file: ScopeFile, issued_at: &str, valid_until: &str) -> Result<OrderSco
     let last_address = last_address(&file, &subjects, issued_at)?;
     let is_current = last_address.is_some()
         || (file.from.is_none() && file.to.is_none() && !file.kinds.contains(&Category::Ip));
+
     let extent = file.extent.unwrap_or(Extent::Stated);
     let fits = match extent {
         Extent::Stated => true,
         Extent::ToDate | Extent::All => !is_current,
         Extent::Other => last_address.is_some(),
     };
+
     if !fits {
         let reason =
             "to-date and all need scope.from and scope.to, and other needs scope.last_address";
         return Err(refuse(RefusalCode::ManifestErrors, "scope.extent", reason));
     }
+
     let (from, to) = if is_current {
         (
             instant("issued_at", issued_at)?,
@@ -513,6 +528,7 @@ fn scope(file: ScopeFile, issued_at: &str, valid_until: &str) -> Result<OrderSco
             instant("scope.to", &file.to.ok_or_else(unbounded)?)?,
         )
     };
+
     if from >= to {
         let (field, reason) = if is_current {
             ("valid_until", "ends before the order was issued")
@@ -521,6 +537,7 @@ fn scope(file: ScopeFile, issued_at: &str, valid_until: &str) -> Result<OrderSco
         };
         return Err(ends_before_start(field, reason));
     }
+
     Ok(OrderScope {
         connections: connection::parse(&file.connections, &subjects)?,
         subjects,
@@ -547,6 +564,7 @@ fn last_address(
             None => Ok(None),
         };
     }
+
     let is_address = |subject: &String| {
         account::number_or_address(subject).is_some_and(|(kind, _)| kind == Category::Ip)
     };
@@ -557,12 +575,14 @@ fn last_address(
     if !file.kinds.contains(&Category::Ip) {
         return wrong(field, "scope.kinds does not ask for IP addresses");
     }
+
     if subjects.iter().any(is_address) {
         return wrong(
             field,
             "an order for the last address names only accounts and phone numbers",
         );
     }
+
     let day_end = file
         .day_end
         .as_deref()

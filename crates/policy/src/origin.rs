@@ -102,6 +102,7 @@ mod tests {
             authority: Some(&authority),
             instrument: Some(&instrument),
         };
+
         for (place, (old, new), is_accepted) in [
             ("FR", ("", ""), true),
             ("US", ("", ""), false),

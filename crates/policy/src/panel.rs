@@ -47,6 +47,7 @@ pub fn demanding_panel(
     let is_lawful_here = findings
         .dual_criminality
         .is_some_and(|found| !found.custody || !found.establishment);
+
     let demands = |policy: &Policy| {
         policy.law().is_some_and(|law| {
             let safeguards = &law.safeguards;
@@ -57,6 +58,7 @@ pub fn demanding_panel(
                 || (is_waived && waives(policy) && needs_waiver)
         })
     };
+
     let (own, others): (Vec<&Policy>, Vec<&Policy>) = policies
         .iter()
         .partition(|policy| policy.jurisdiction() == lead || is_forum(policy));
@@ -65,6 +67,7 @@ pub fn demanding_panel(
         || findings.protected.iter().any(|groups| !groups.is_empty())
         || own.iter().any(|policy| demands(policy))
         || own.iter().all(|policy| policy.law().is_none());
+
     let refusing = Origin::of_order(order).refusing(policies.iter().copied(), false);
     others
         .into_iter()

@@ -212,6 +212,7 @@ impl Policy {
         if text.len() > POLICY_BYTES {
             return Err(PolicyError::TooLong(text.len()));
         }
+
         let mut file: PolicyFile = toml::from_str(text)
             .map_err(|error| PolicyError::Form(describe_toml_error(text, &error)))?;
         let in_force = Timestamp::parse_rfc3339(&file.in_force)
@@ -220,11 +221,13 @@ impl Policy {
         if !file.quorum.is_quorum() {
             return Err(field("quorum", "each role must need 2 to 7 approvals"));
         }
+
         check_limits(&file.limits)?;
         check_reach(&file.reach)?;
         if let Some(search) = &file.search {
             check_search(search, &file.limits)?;
         }
+
         check_unverified(text, &file.unverified)?;
         let law = Law::from_sections(&mut file)?;
         if law.is_none() && !file.reach.registered.is_empty() {
@@ -236,6 +239,7 @@ impl Policy {
             let reason = "missing beside [instruments]: it separates identification from traffic";
             return Err(field("limits.max_identify_minutes", reason));
         }
+
         Ok(Self {
             in_force,
             rules: parse_rules(&file.rules)?,
@@ -406,19 +410,23 @@ fn check_limits(limits: &Limits) -> Result<(), PolicyError> {
             format!("must be 1 to {lines}"),
         ));
     }
+
     if limits.max_window_minutes == 0 {
         return Err(field("limits.max_window_minutes", "must be at least 1"));
     }
+
     if limits.last_address == Some(DataCategory::Subscriber) {
         return Err(field(
             "limits.last_address",
             "must be identification or traffic",
         ));
     }
+
     if limits.max_records == 0 || limits.max_records > SELECTION_RECORDS {
         let reason = format!("must be 1 to {SELECTION_RECORDS}");
         return Err(field("limits.max_records", reason));
     }
+
     Ok(())
 }
 
@@ -433,6 +441,7 @@ fn check_reach(reach: &Reach) -> Result<(), PolicyError> {
         };
         return Err(field("reach.registered", format!("{forum} {reason}")));
     }
+
     match reach.forums.intersection(&reach.never).next() {
         Some(both) => Err(field(
             "reach.never",
@@ -449,6 +458,7 @@ fn check_search(search: &Search, limits: &Limits) -> Result<(), PolicyError> {
             "empty: to allow no searches, leave [search] out",
         ));
     }
+
     if search.max_minutes == 0 {
         return Err(field("search.max_minutes", "must be at least 1"));
     }
@@ -456,6 +466,7 @@ fn check_search(search: &Search, limits: &Limits) -> Result<(), PolicyError> {
         let reason = "more than limits.max_window_minutes";
         return Err(field("search.max_minutes", reason));
     }
+
     if (1..=SEARCH_PEOPLE).contains(&search.max_people) {
         Ok(())
     } else {
@@ -472,6 +483,7 @@ fn check_unverified(text: &str, paths: &BTreeSet<String>) -> Result<(), PolicyEr
     if paths.is_empty() {
         return Ok(());
     }
+
     let root: toml::Table = text
         .parse()
         .map_err(|error| PolicyError::Form(describe_toml_error(text, &error)))?;
@@ -485,6 +497,7 @@ fn check_unverified(text: &str, paths: &BTreeSet<String>) -> Result<(), PolicyEr
             ));
         }
     }
+
     Ok(())
 }
 
@@ -516,9 +529,11 @@ pub fn describe_toml_error(text: &str, error: &toml::de::Error) -> String {
     let (Some(before), Some(at)) = (text.get(..span.start), text.get(span)) else {
         return reason;
     };
+
     let line = before.matches('\n').count() + 1;
     let begun = before.rsplit('\n').next().unwrap_or(before);
     let key_byte = |c: char| c.is_ascii_alphanumeric() || matches!(c, '_' | '-' | '.');
+
     // The error's span is either a value, which follows its key and `=`, or a key.
     let field = match begun.rsplit_once('=') {
         Some((left, _)) => {
@@ -528,6 +543,7 @@ pub fn describe_toml_error(text: &str, error: &toml::de::Error) -> String {
         None if at.chars().all(key_byte) => at,
         None => "",
     };
+
     if field.is_empty() {
         format!("line {line}: {reason}")
     } else {

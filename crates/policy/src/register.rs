@@ -134,17 +134,20 @@ impl Register {
         if text.len() > REGISTER_BYTES {
             return Err(RegisterError::TooLarge(text.len(), "bytes"));
         }
+
         let authorities = parse_in_pieces(text)?;
         let titles = titles(&authorities)?;
         let encryption = authorities
             .iter()
             .filter_map(|file| Some((file.name.clone(), file.encryption?)))
             .collect();
+
         let languages = authorities
             .iter()
             .filter_map(|file| Some((file.name.clone(), file.language?)))
             .collect();
         let entries: Result<Vec<_>, _> = authorities.into_iter().map(entry).collect();
+
         Ok(Self {
             titles,
             encryption,
@@ -162,6 +165,7 @@ impl Register {
         if entries.len() > AUTHORITIES {
             return Err(RegisterError::TooLarge(entries.len(), "authorities"));
         }
+
         let mut authorities = BTreeMap::new();
         let mut keys = BTreeSet::new();
         let mut seals = BTreeSet::new();
@@ -173,11 +177,13 @@ impl Register {
             if !entry.seals.iter().all(|seal| seals.insert(*seal)) {
                 return Err(entry.wrong("seals", "one appears twice in the register"));
             }
+
             let name = entry.name.clone();
             if authorities.insert(name.clone(), entry).is_some() {
                 return Err(RegisterError::Twice(name));
             }
         }
+
         Ok(Self {
             authorities,
             ..Self::default()
@@ -289,9 +295,11 @@ impl AuthorityEntry {
         if self.officers.len() > OFFICERS {
             return Err(self.wrong("officers", "more than 256"));
         }
+
         if !self.officers.is_sorted_by(|a, b| a.name < b.name) {
             return Err(self.wrong("officers", "must be sorted by name, each listed once"));
         }
+
         if self
             .officers
             .iter()
@@ -299,6 +307,7 @@ impl AuthorityEntry {
         {
             return Err(self.wrong("officers.valid_until", "ends before it starts"));
         }
+
         Ok(())
     }
 
@@ -323,6 +332,7 @@ impl OfficerEntry {
 /// a phone number and letter case in an address are ignored.
 pub fn typed_contact_digest(contact: &str) -> Digest {
     let contact: String = account::plain(contact).split_whitespace().collect();
+
     // A copied number may include a `tel:` prefix, and often starts with a parenthesis.
     let number = contact
         .strip_prefix("tel:")
@@ -343,6 +353,7 @@ pub fn typed_contact_digest(contact: &str) -> Digest {
     } else {
         contact.to_lowercase()
     };
+
     contact_digest(&plain)
 }
 
@@ -408,6 +419,7 @@ fn parse_in_pieces(text: &str) -> Result<Vec<AuthorityFile>, RegisterError> {
         authorities.extend(piece.authorities);
         start = end;
     }
+
     Ok(authorities)
 }
 
@@ -418,6 +430,7 @@ fn titles(authorities: &[AuthorityFile]) -> Result<BTreeMap<Name, String>, Regis
         let Some(title) = title else {
             continue;
         };
+
         let is_empty = title.trim().is_empty();
         if is_empty || title.len() > TEXT_BYTES || title.contains(char::is_control) {
             return Err(RegisterError::Field {
@@ -426,8 +439,10 @@ fn titles(authorities: &[AuthorityFile]) -> Result<BTreeMap<Name, String>, Regis
                 reason: "empty, too long or no line",
             });
         }
+
         titles.insert(name.clone(), title.clone());
     }
+
     Ok(titles)
 }
 
@@ -440,6 +455,7 @@ fn entry(file: AuthorityFile) -> Result<AuthorityEntry, RegisterError> {
             reason: "no instant of RFC 3339 with an offset",
         })
     };
+
     let officer = |officer: OfficerFile| {
         Ok(OfficerEntry {
             valid_from: instant("officers.valid_from", &officer.valid_from)?,
@@ -449,6 +465,7 @@ fn entry(file: AuthorityFile) -> Result<AuthorityEntry, RegisterError> {
             status: officer.status,
         })
     };
+
     let officers: Result<Vec<_>, RegisterError> = file.officers.into_iter().map(officer).collect();
     let mut officers = officers?;
     officers.sort_by(|a, b| a.name.cmp(&b.name));
@@ -496,6 +513,7 @@ impl Canonical for AuthorityEntry {
             officers: decoder.items("authority.officers", OFFICERS)?,
             seals: seals(decoder)?,
         };
+
         match entry.check() {
             Ok(()) => Ok(entry),
             Err(_) => Err(DecodeError::value(

@@ -211,6 +211,7 @@ impl PastRequest {
         let digest = policy.digest();
         let mut request = self.request.clone();
         (request.forum_policy, request.custody_policy) = (digest, digest);
+
         let recipient = &request.recipient;
         let recipients = [RecipientFact {
             name: recipient.name.clone(),
@@ -220,6 +221,7 @@ impl PastRequest {
             any_authority: false,
             searches: false,
         }];
+
         let nobody = TrustedCommittee {
             needed: 2,
             members: Vec::new(),
@@ -259,6 +261,7 @@ impl PastRequest {
         let instant = |field: &str, text: &str| {
             Timestamp::parse_rfc3339(text).map_err(|error| wrong(field, error.to_string()))
         };
+
         let order = Order::from_file(entry.order)
             .map_err(|refusal: OrderRefusal| wrong(refusal.field, refusal.reason))?;
         let received_at = instant("received_at", &entry.received_at)?;
@@ -272,6 +275,7 @@ impl PastRequest {
         let case = entry
             .findings
             .into_case(order, &request, &instant, &wrong)?;
+
         Ok(Self {
             label: entry.label,
             received_at,
@@ -312,6 +316,7 @@ fn request(
     };
     let mut scope: Vec<ScopeLine> = asked.subjects.iter().map(line).collect();
     scope.sort();
+
     DisclosureRequest {
         jurisdiction: custody,
         forum: order.forum,
@@ -353,6 +358,7 @@ impl FindingsEntry {
             competences: entry.competences,
             callback_contact: Digest(STAND_IN),
         });
+
         let signed = self.officer.as_ref().is_some_and(|officer| officer.signed);
         let officer = self.officer.map(|entry| OfficerFact {
             name: order.officer.clone(),
@@ -362,6 +368,7 @@ impl FindingsEntry {
             earlier_orders: entry.earlier_orders,
             emergencies_today: entry.emergencies_today,
         });
+
         let document = self
             .document
             .map(|entry| entry.into_fact(&order, signed, instant))
@@ -375,6 +382,7 @@ impl FindingsEntry {
             }),
             confirmed: entry.confirmed,
         });
+
         let notification = match self.notification {
             Some(entry) => Some(NotificationFact {
                 notified_at: instant("notification.notified_at", &entry.notified_at)?,
@@ -382,6 +390,7 @@ impl FindingsEntry {
             }),
             None => None,
         };
+
         let notice = self.notice.and_then(|word| match word {
             NoticeWord::ProviderInforms => Some(NoticeFact::ProviderInforms),
             NoticeWord::AuthorityInforms => Some(NoticeFact::AuthorityInforms),
@@ -389,6 +398,7 @@ impl FindingsEntry {
             // ends, treat the notice to the subject as not recorded.
             NoticeWord::Gagged => order.gag_until.map(|until| NoticeFact::Gagged { until }),
         });
+
         let hold = match self.hold {
             Some(entry) => Some(HoldFact {
                 placed_at: instant("hold.placed_at", &entry.placed_at)?,
@@ -396,16 +406,19 @@ impl FindingsEntry {
             }),
             None => None,
         };
+
         let points = self
             .points
             .into_iter()
             .map(PointEntry::point)
             .collect::<Result<Vec<_>, _>>()
             .map_err(|(field, reason)| wrong(field, reason))?;
+
         let validate_by = self
             .validate_by
             .map(|text| instant("validate_by", &text))
             .transpose()?;
+
         Ok(CaseFacts {
             order,
             arrived_at: None,

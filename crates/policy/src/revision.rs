@@ -34,6 +34,7 @@ pub fn check_narrowing(
     same("recipient", &earlier.recipient, &later.recipient)?;
     same("purpose", &earlier.purpose, &later.purpose)?;
     same("policies", &policies(earlier), &policies(later))?;
+
     let is_inside = |line: &ScopeLine| earlier.scope.iter().any(|wide| contains(wide, line));
     if !later.scope.iter().all(is_inside) {
         return Err(RevisionError::Wider("scope"));
@@ -47,6 +48,7 @@ pub fn check_narrowing(
     if later.scope == earlier.scope && later.cap == earlier.cap {
         return Err(RevisionError::Unchanged);
     }
+
     Ok(())
 }
 

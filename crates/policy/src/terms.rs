@@ -27,6 +27,7 @@ fn terms(law: &Law) -> PolicyTerms {
         max: period.max_days,
     };
     let preservation = law.preservation;
+
     PolicyTerms {
         preservation: Some(PreservationTerms {
             initial_days: preservation.initial_days,

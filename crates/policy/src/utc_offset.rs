@@ -123,6 +123,7 @@ mod tests {
                 "subjects": ["ada"], "kinds": ["ip"], "purpose": "identify", "last_address": true,
                 "day_end": day_end.map(|end| format!("2026-11-{end}:00:00Z")),
             });
+
             let order = Order::parse(&order.to_string()).expect("an order");
             let offset = order.issued_offset;
             let at = order.issued_at;

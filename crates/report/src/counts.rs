@@ -193,6 +193,7 @@ impl Counts {
         if self.closed {
             return Err(CountError::AfterTheEnd(leaf));
         }
+
         let counted = tuple.map(|tuple| &tuple.counted);
         if !self.has_begun {
             return match counted {
@@ -203,6 +204,7 @@ impl Counts {
                 _ => Err(CountError::NoBeginning(leaf)),
             };
         }
+
         if let Some(totals) = &mut self.totals {
             match (counted, totals.remaining_leaves) {
                 (None | Some(Counted::Total(_)), 1..) => totals.remaining_leaves -= 1,
@@ -210,6 +212,7 @@ impl Counts {
                 _ => return Err(CountError::NoTotal(leaf)),
             }
         }
+
         match counted {
             None => self.withheld += 1,
             Some(Counted::Nothing) => {}
@@ -233,6 +236,7 @@ impl Counts {
             }
             Some(Counted::Total(total)) => self.add_total(leaf, total)?,
         }
+
         Ok(())
     }
 
@@ -241,6 +245,7 @@ impl Counts {
         if matches!(total, QuarterTotal::Begin { .. }) != self.totals.is_none() {
             return Err(CountError::NoTotal(leaf));
         }
+
         match total {
             QuarterTotal::Begin { leaves } => {
                 let cases = std::mem::take(&mut self.classes);
@@ -269,6 +274,7 @@ impl Counts {
                 self.users.insert(*forum, u64::from(*users));
             }
         }
+
         Ok(())
     }
 
@@ -285,11 +291,13 @@ impl Counts {
             };
             cases.len() == self.classes.len() && self.classes.iter().all(is_same)
         };
+
         // Totals that were not published might account for a difference from the individual cases,
         // so compare the two only if all totals are published.
         if self.withheld == 0 && !cases.is_none_or(agrees) {
             return Err(CountError::OtherTotals(leaf));
         }
+
         self.closed = true;
         Ok(())
     }

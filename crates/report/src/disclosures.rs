@@ -135,6 +135,7 @@ pub fn check_all_disclosures(
         if is_search(&request) || !steps.releases.iter().any(is_in_quarter) {
             continue;
         }
+
         let mut quorum = Vec::new();
         for role in Role::ALL {
             let of_role = steps
@@ -147,6 +148,7 @@ pub fn check_all_disclosures(
                 .unwrap_or(u8::MAX);
             quorum.push((role, of_role));
         }
+
         if let Some(last) = steps
             .release_completing_quorum(&quorum)
             .filter(|last| is_in_quarter(last))
@@ -155,6 +157,7 @@ pub fn check_all_disclosures(
             uncounted.insert(last.leaf, (request, last.intent.count));
         }
     }
+
     match uncounted.pop_first() {
         Some((leaf, (request, records))) => Err(DisclosuresError::Uncounted {
             request,
@@ -204,6 +207,7 @@ fn steps_by_request(
             _ => {}
         }
     }
+
     requests
 }
 
@@ -216,6 +220,7 @@ fn is_counted(after: &[OpenedLeaf], records: u32) -> bool {
             LeafContent::QuarterTotal(_) | LeafContent::ReportPeriod(_) | LeafContent::Carried(_)
         )
     };
+
     after
         .iter()
         .find(|leaf| !begins_quarter(leaf))

@@ -54,6 +54,7 @@ pub(crate) fn render_share_bar(shares: &[Share]) -> String {
         let colour = share.colour;
         let count = share.count;
         let label = escape_html(share.label);
+
         let _ = write!(
             bar,
             "<rect class=\"{colour}\" x=\"{from}\" width=\"{width}\" height=\"1\"/>"
@@ -64,6 +65,7 @@ pub(crate) fn render_share_bar(shares: &[Share]) -> String {
              <b>{count}</b> {label}</li>"
         );
     }
+
     format!("<svg class=\"shares\" {DRAWING}>{bar}</svg>\n<ul class=\"legend\">\n{legend}</ul>\n")
 }
 
@@ -86,6 +88,7 @@ pub(crate) fn render_bar_chart(title: &str, bars: &[Bar]) -> String {
             escape_html(&bar.caption),
         );
     }
+
     table.push_str("</table>\n");
     table
 }

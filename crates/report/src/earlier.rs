@@ -83,6 +83,7 @@ pub(crate) fn render_share_bar(title: &str, shares: &[Share]) -> String {
             share.count,
         );
     }
+
     svg.push_str("</svg>\n");
     svg
 }
@@ -94,6 +95,7 @@ pub(crate) fn render_bar_chart(title: &str, bars: &[Bar]) -> String {
     let length = |count: u64| (WIDTH - LEFT - RIGHT) * count / largest;
     for (index, bar) in bars.iter().enumerate() {
         let y = STEP * index as u64;
+
         // Keep every count above zero visible, however small it is.
         let bar_length = length(bar.count).max(2 * u64::from(bar.count > 0));
         let _ = writeln!(
@@ -113,6 +115,7 @@ pub(crate) fn render_bar_chart(title: &str, bars: &[Bar]) -> String {
             escape_html(&bar.caption),
         );
     }
+
     svg.push_str("</svg>\n");
     svg
 }

@@ -151,6 +151,7 @@ impl Openings {
             .iter()
             .position(|leaf| begins(leaf, &|q| q == period))
             .ok_or(OpeningsError::NotCounted(period))?;
+
         let next = log.iter().position(|leaf| begins(leaf, &|q| q > period));
         let count = next.map_or(log.len(), |next| next + 1) - first;
         let hashes: Vec<Hash> = log.iter().map(|leaf| leaf_hash(&leaf.data())).collect();
@@ -160,6 +161,7 @@ impl Openings {
             private: opened.commitments().private,
             report: ReportHalf::Opened(opened.report_salt, opened.report_tuple()),
         };
+
         Ok(Self {
             heading: Heading {
                 format: FORMAT.to_owned(),
@@ -195,10 +197,12 @@ impl Openings {
             .leaves
             .iter()
             .position(|half| half.tuple().is_some_and(begins_totals));
+
         for (index, half) in self.leaves.iter_mut().enumerate() {
             let ReportHalf::Opened(salt, tuple) = &half.report else {
                 continue;
             };
+
             let is_summed = totals.is_some_and(|begin| index < begin);
             let hidden = match &tuple.counted {
                 Counted::Period(_) => false,
@@ -241,9 +245,11 @@ impl Openings {
             }
             counts.take(half.leaf, half.tuple())?;
         }
+
         if self.leaves.len() as u64 != heading.count {
             return Err(OpeningsError::Gap(heading.first + self.leaves.len() as u64));
         }
+
         if counts.closed == heading.closed {
             Ok(counts)
         } else {

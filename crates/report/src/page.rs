@@ -192,10 +192,12 @@ pub(crate) fn render_page(tables: &Tables, look: PageDesign, provider_html: &str
             own_data.add(tables.main.cell(row, "received"));
             continue;
         }
+
         all.add(tables, row);
         let forum = tables.main.cell(row, "forum").to_string();
         countries.entry(forum).or_default().add(tables, row);
     }
+
     let users = affected_users(tables);
     let period = tables.period;
     let period_text = format!(
@@ -205,17 +207,20 @@ pub(crate) fn render_page(tables: &Tables, look: PageDesign, provider_html: &str
     );
     let mut html = look.render_head(period, &period_text, provider_html);
     html.push_str("<h1>Who asked about our users, and what they got</h1>\n");
+
     if !tables.closed {
         let uncounted = match users {
             Some(_) => "",
             None => " How many users are affected is counted when it is over.",
         };
+
         let _ = writeln!(
             html,
             "<p class=\"note\">These are the numbers so far: the quarter is not over, and they will \
              change.{uncounted}</p>",
         );
     }
+
     let requesting = countries
         .values()
         .filter(|figures| figures.asked.count > 0 || figures.asked.is_least)
@@ -225,6 +230,7 @@ pub(crate) fn render_page(tables: &Tables, look: PageDesign, provider_html: &str
     render_requesting_countries(&mut html, &countries, look);
     render_refusal_reasons(&mut html, tables, look);
     every_country(&mut html, tables, &countries);
+
     if drills.count > 0 || drills.is_least {
         let _ = writeln!(
             html,
@@ -232,6 +238,7 @@ pub(crate) fn render_page(tables: &Tables, look: PageDesign, provider_html: &str
             count_with_noun(drills, "time", "times"),
         );
     }
+
     if own_data.count > 0 || own_data.is_least {
         let _ = writeln!(
             html,
@@ -239,6 +246,7 @@ pub(crate) fn render_page(tables: &Tables, look: PageDesign, provider_html: &str
             count_with_noun(own_data, "time", "times"),
         );
     }
+
     check(&mut html, tables);
     html.push_str(look.closing_html());
     html
@@ -280,6 +288,7 @@ fn render_summary(html: &mut String, all: &Figures, users: Option<Sum>, countrie
             all_asked = all.asked
         ),
     };
+
     let answered = match (all.answered.count, all.answered.is_least) {
         (0, false) => "We handed over nothing.".to_owned(),
         _ => {
@@ -291,6 +300,7 @@ fn render_summary(html: &mut String, all: &Figures, users: Option<Sum>, countrie
             format!("{answered} answered, with the phone number or IP addresses of {affected}.")
         }
     };
+
     let users = users.map_or_else(|| "–".to_owned(), |users| users.to_string());
     let _ = writeln!(
         html,
@@ -332,6 +342,7 @@ fn render_requesting_countries(
     if requesting.is_empty() {
         return;
     }
+
     requesting
         .sort_by_key(|(code, figures)| (std::cmp::Reverse(figures.asked.count), (*code).clone()));
     let bar = |label: String, figures: &Figures| Bar {
@@ -345,6 +356,7 @@ fn render_requesting_countries(
         .take(BARS)
         .map(|(code, figures)| bar(country_name(code), figures))
         .collect();
+
     if requesting.len() > BARS {
         let mut others = Figures::default();
         for (_, figures) in &requesting[BARS..] {
@@ -353,6 +365,7 @@ fn render_requesting_countries(
         }
         bars.push(bar(format!("{} others", requesting.len() - BARS), &others));
     }
+
     html.push_str("<h2>Who asked</h2>\n");
     html.push_str(
         &look.render_bar_chart("Requests by country; the darker part was answered", &bars),
@@ -380,9 +393,11 @@ fn render_refusal_reasons(html: &mut String, tables: &Tables, look: PageDesign) 
                 .add(&Cell::parse_number(count));
         }
     }
+
     if reasons.is_empty() {
         return;
     }
+
     let mut reasons: Vec<_> = reasons.into_iter().collect();
     reasons.sort_by_key(|(reason, sum)| (std::cmp::Reverse(sum.count), reason.clone()));
     let bar = |(label, sum): (String, Sum)| Bar {
@@ -437,6 +452,7 @@ fn every_country(html: &mut String, tables: &Tables, countries: &BTreeMap<String
         "<h2>Every country</h2>\n<table>\n<tr><th>country</th><th>asked</th><th>answered</th><th>refused</th>\
          <th>open</th><th>users</th></tr>\n",
     );
+
     let users: BTreeMap<String, &Cell> = tables
         .short
         .rows
@@ -446,6 +462,7 @@ fn every_country(html: &mut String, tables: &Tables, countries: &BTreeMap<String
             (cell("country").to_string(), cell("affected_users"))
         })
         .collect();
+
     for (code, figures) in countries {
         let country = country_name(code);
         let users = users
@@ -462,11 +479,13 @@ fn every_country(html: &mut String, tables: &Tables, countries: &BTreeMap<String
             escape_html(&users),
         );
     }
+
     let _ = write!(
         html,
         "</table>\n{NOTES} are not listed asked for nothing of what is kept in the places named \
          below. A number with a plus is the least that it can be: for that country, small numbers are not shown.",
     );
+
     let mut rows = tables.main.rows.iter();
     let column = "affected_users_distinct";
     if rows.any(|row| *tables.main.cell(row, column) == Cell::Nothing) {
@@ -476,6 +495,7 @@ fn every_country(html: &mut String, tables: &Tables, countries: &BTreeMap<String
              twice."
         );
     }
+
     html.push_str("</small></p>\n");
 }
 
@@ -487,11 +507,13 @@ fn check(html: &mut String, tables: &Tables) {
          out, and the numbers above are counted from it. Anyone can count again:</p>\n{COMMAND}\n\
          <table>\n<tr><th>records kept in</th><th>entries</th><th>fingerprint of the log</th></tr>\n",
     );
+
     let mut logs: BTreeMap<String, (String, String)> = BTreeMap::new();
     for row in &tables.main.rows {
         let cell = |name| tables.main.cell(row, name).to_string();
         logs.insert(cell("custody"), (cell("log_size"), cell("log_root")));
     }
+
     for (code, (size, root)) in logs {
         let _ = writeln!(
             html,
@@ -500,6 +522,7 @@ fn check(html: &mut String, tables: &Tables) {
             escape_html(root.get(..16).unwrap_or(&root)),
         );
     }
+
     html.push_str("</table>\n");
 }
 

@@ -107,6 +107,7 @@ impl Tables {
                 rows.push(build_row(&shown, part, &class, &counts, rule));
             }
         }
+
         rows.sort();
         Self {
             period,
@@ -195,6 +196,7 @@ fn build_row(
         Cell::text(class.priority.map_or("", |priority| priority.as_str())),
     ];
     row.extend(numeric_cells(counts, rule));
+
     let kind = match rule.hides() {
         false => "exact",
         true if rule.band > 1 => "band",
@@ -203,15 +205,18 @@ fn build_row(
     row.push(Cell::text(kind));
     row.push(Cell::Count(part.log_size));
     row.push(Cell::text(part.log_root));
+
     row
 }
 
 /// Builds a row's numeric cells, which come between its key and its log columns.
 fn numeric_cells(counts: &ClassCounts, rule: DisplayRule) -> Vec<Cell> {
     use CaseEvent as Event;
+
     let count = |event| rule.show(counts.of(event));
     let to_cell = |count: Option<u64>| count.map_or(Cell::Nothing, |count| rule.show(count));
     let full = counts.of(Event::Disclosed) - counts.of(Event::DisclosedPartial);
+
     // With few cases, their durations could identify them.
     let time = |minutes: &BTreeMap<u32, u64>, share| {
         if rule.hides() {
@@ -220,6 +225,7 @@ fn numeric_cells(counts: &ClassCounts, rule: DisplayRule) -> Vec<Cell> {
             percentile_cell(minutes, share)
         }
     };
+
     vec![
         count(Event::Received),
         count(Event::Authenticated),
@@ -289,13 +295,16 @@ fn short_table(period: &str, parts: &[Part], rules: &Rules) -> Table {
             }
         }
     }
+
     let row = |(jurisdiction, fulfilled): (Jurisdiction, u64)| {
         let rule = rules.get(&jurisdiction).copied().unwrap_or_default();
+
         // Sum the jurisdictions' counts. Users cannot be matched across logs.
         let users: Option<u64> = parts
             .iter()
             .map(|part| part.counts.users_of(jurisdiction))
             .sum();
+
         vec![
             Cell::text(name(jurisdiction)),
             Cell::text(period),
@@ -303,6 +312,7 @@ fn short_table(period: &str, parts: &[Part], rules: &Rules) -> Table {
             users.map_or(Cell::Nothing, |users| rule.show(users)),
         ]
     };
+
     let mut rows: Vec<_> = fulfilled.into_iter().map(row).collect();
     rows.sort();
     Table {

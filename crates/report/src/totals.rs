@@ -81,9 +81,11 @@ pub fn check_totals<'a>(
             _ => {}
         }
     }
+
     if !is_over {
         return Ok(());
     }
+
     for forum in stated_users.keys().chain(countries.keys()).copied() {
         let most = countries.get(&forum).copied().unwrap_or(0);
         let stated_users = stated_users.get(&forum).copied().unwrap_or(0);
@@ -96,5 +98,6 @@ pub fn check_totals<'a>(
             });
         }
     }
+
     Ok(())
 }

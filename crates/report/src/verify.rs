@@ -85,6 +85,7 @@ pub fn check(files: &Files, parts: &[Part]) -> Result<Checked, Box<Difference>> 
     };
     let header: ReportHeader = serde_json::from_str(file("report.json")?)
         .map_err(|_| whole_file_difference("report.json", "no report", "a report"))?;
+
     let counted = parts.first().map(|part| part.counts.period);
     if counted != Some(header.period) {
         let counted = counted.map_or_else(String::new, |period| period.to_string());
@@ -94,6 +95,7 @@ pub fn check(files: &Files, parts: &[Part]) -> Result<Checked, Box<Difference>> 
             &counted,
         ));
     }
+
     let mut seen = BTreeSet::new();
     let once = "each jurisdiction's of that quarter once";
     for counts in parts.iter().map(|part| &part.counts) {
@@ -102,6 +104,7 @@ pub fn check(files: &Files, parts: &[Part]) -> Result<Checked, Box<Difference>> 
             let other = format!("{jurisdiction}'s of {}", counts.period);
             return Err(whole_file_difference("openings", &other, once));
         }
+
         if !seen.insert(jurisdiction) {
             return Err(whole_file_difference(
                 "openings",
@@ -110,11 +113,13 @@ pub fn check(files: &Files, parts: &[Part]) -> Result<Checked, Box<Difference>> 
             ));
         }
     }
+
     let hides = header.shown.values().any(|rule| rule.hides());
     if !hides && parts.iter().any(|part| part.counts.withheld > 0) {
         let none = "none, where exact numbers are shown";
         return Err(whole_file_difference("openings", "withheld leaves", none));
     }
+
     let mut tables = Tables::of(header.period, parts, &header.shown);
     let mut rows = Vec::new();
     let mut countries = Vec::new();
@@ -127,6 +132,7 @@ pub fn check(files: &Files, parts: &[Part]) -> Result<Checked, Box<Difference>> 
         };
         let forums: BTreeSet<Jurisdiction> = header.shown.keys().copied().filter(hides).collect();
         let forum_codes: BTreeSet<String> = forums.iter().map(Jurisdiction::to_string).collect();
+
         let names: BTreeSet<String> = forums
             .iter()
             .map(|jurisdiction| name(*jurisdiction).to_owned())
@@ -134,6 +140,7 @@ pub fn check(files: &Files, parts: &[Part]) -> Result<Checked, Box<Difference>> 
         rows = adopt_withheld_rows(&mut tables.main, file("report.csv")?, 2, KEYS, &forum_codes);
         countries = adopt_withheld_rows(&mut tables.short, file("short.csv")?, 0, 2, &names);
     }
+
     compare_table("report.csv", file("report.csv")?, &tables.main, KEYS)?;
     compare_table("short.csv", file("short.csv")?, &tables.short, 2)?;
     let computed_files = tables.files();
@@ -142,10 +149,12 @@ pub fn check(files: &Files, parts: &[Part]) -> Result<Checked, Box<Difference>> 
         file("report.json")?,
         &computed_files["report.json"],
     )?;
+
     let published = page::with_present_wording(file("index.html")?);
     let provider = page::published_provider(&published);
     let page = page::render_page(&tables, PageDesign::detect(&published), provider);
     compare_lines("index.html", &published, &page)?;
+
     let checked =
         |table: &Table, taken: &[String]| (table.rows.len() - taken.len()) * table.columns.len();
     let closed: Vec<String> = parts
@@ -157,6 +166,7 @@ pub fn check(files: &Files, parts: &[Part]) -> Result<Checked, Box<Difference>> 
             format!("{jurisdiction}: {leaves} closed leaves")
         })
         .collect();
+
     Ok(Checked {
         cells: checked(&tables.main, &rows) + checked(&tables.short, &countries),
         tables,
@@ -192,11 +202,13 @@ fn adopt_withheld_rows(
     table
         .rows
         .retain(|row| !is_hidden(row.get(forum).map(Cell::to_string).as_deref()));
+
     for line in file.lines().skip(1) {
         let cells: Vec<&str> = line.split(',').collect();
         if cells.len() != table.columns.len() || !is_hidden(cells.get(forum).copied()) {
             continue;
         }
+
         let cell = |(index, text): (usize, &&str)| {
             if index < keys || WORDS.contains(&table.columns[index]) {
                 Cell::text(text)
@@ -204,10 +216,12 @@ fn adopt_withheld_rows(
                 Cell::parse_number(text)
             }
         };
+
         let row = cells.iter().enumerate().map(cell).collect();
         adopted.push(cells[..keys].join(" "));
         table.rows.push(row);
     }
+
     table.rows.sort();
     adopted
 }
@@ -225,6 +239,7 @@ fn compare_table(
     };
     let stated_rows = rows(stated);
     let counted_rows = rows(&counted);
+
     let key = |row: &[String]| row[..keys.min(row.len())].join(" ");
     for (index, counted) in counted_rows.iter().enumerate() {
         let none = Vec::new();
@@ -239,6 +254,7 @@ fn compare_table(
                 &counted,
             ));
         }
+
         let mut cells = stated.iter().zip(counted).enumerate();
         if let Some((column, (stated, counted))) = cells.find(|(_, (s, c))| s != c) {
             let mut difference = row_difference(file, key(&counted_rows[index]), stated, counted);
@@ -246,6 +262,7 @@ fn compare_table(
             return Err(difference);
         }
     }
+
     // Any remaining difference is in extra rows or in line endings.
     compare_lines(file, stated, &counted)
 }
@@ -256,6 +273,7 @@ fn compare_lines(file: &str, stated: &str, counted: &str) -> Result<(), Box<Diff
     if stated == counted {
         return Ok(());
     }
+
     let mut stated = stated.split('\n');
     let mut counted = counted.split('\n');
     for number in 1.. {
@@ -267,6 +285,7 @@ fn compare_lines(file: &str, stated: &str, counted: &str) -> Result<(), Box<Diff
         if stated_line == computed_line {
             continue;
         }
+
         let stated_line = stated_line.unwrap_or_default();
         let computed_line = computed_line.unwrap_or_default();
         let row = format!("line {number}");
@@ -276,6 +295,7 @@ fn compare_lines(file: &str, stated: &str, counted: &str) -> Result<(), Box<Diff
             &truncate_for_message(stated_line),
             &truncate_for_message(computed_line),
         );
+
         if let (Some(stated_line), Some(computed_line)) = (
             parse_json_object(stated_line),
             parse_json_object(computed_line),
@@ -289,8 +309,10 @@ fn compare_lines(file: &str, stated: &str, counted: &str) -> Result<(), Box<Diff
                 .map_or_else(String::new, Value::to_string);
             difference.counted = value.to_string();
         }
+
         return Err(difference);
     }
+
     Ok(())
 }
 

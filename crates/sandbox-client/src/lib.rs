@@ -78,6 +78,7 @@ pub fn find_seal(
     if files.is_empty() || signers.is_empty() {
         return Ok(None);
     }
+
     let question = codec::encode_file(&(FIND_SEAL, files, signers, received_at))
         .map_err(|_| SealFailure::Crashed)?;
     let key = bailiwick_envelope::sha256(&question);
@@ -89,6 +90,7 @@ pub fn find_seal(
     if place >= files.len() || !signers.contains(&certificate) {
         return Err(SealFailure::Crashed);
     }
+
     let (signed_at, valid_from, valid_until) = times;
     let signature = VerifiedSignature {
         signer,
@@ -131,6 +133,7 @@ pub fn ask(question: &[u8], answer_bytes: usize) -> Result<Vec<u8>, SealFailure>
             return Err(SealFailure::Pending);
         }
     };
+
     let mut command = Command::new(path);
     command.arg0(name).arg(ARGUMENT);
     let limits = Limits {

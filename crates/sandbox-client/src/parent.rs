@@ -51,6 +51,7 @@ fn run(
     limits: Limits,
 ) -> io::Result<Result<Vec<u8>, SealFailure>> {
     let end = Instant::now() + limits.deadline;
+
     // The systemd units forbid pipes, but allow a pair of sockets.
     let (socket, childs_socket) = UnixStream::pair()?;
     let mut child = command
@@ -59,6 +60,7 @@ fn run(
         .stdout(Stdio::null())
         .stderr(Stdio::null())
         .spawn()?;
+
     // The command still has the child's socket, which would hide the child's exit.
     drop(command);
     let mut socket = TimedSocket { socket, end };
@@ -66,6 +68,7 @@ fn run(
         if answer.len() > limits.answer_bytes {
             return Ok(Err(SealFailure::Crashed));
         }
+
         loop {
             if let Some(status) = child.try_wait()? {
                 return judge(status, answer);
@@ -74,6 +77,7 @@ fn run(
             std::thread::sleep(EXIT_POLL);
         }
     });
+
     // Both calls do nothing to a child whose exit has been seen.
     child.kill().and_then(|()| child.wait())?;
     ended
@@ -92,6 +96,7 @@ fn exchange(socket: &mut TimedSocket, question: &[u8], limits: Limits) -> io::Re
         }
         tracing::warn!("cannot filter the system calls of the process that reads signed files");
     }
+
     socket.write_all(question)?;
     socket.socket.shutdown(Shutdown::Write)?;
     let mut answer = Vec::new();

@@ -63,6 +63,7 @@ impl Verdicts {
             if let Some(verdict) = state.verdict(key) {
                 return verdict;
             }
+
             if state.running.len() < CHILDREN
                 && !state.running.contains(&key)
                 && let Some(work) = work.take()
@@ -72,10 +73,12 @@ impl Verdicts {
                     .map_err(|_| SealFailure::Pending)?;
                 state.running.push(key);
             }
+
             let left = end.saturating_duration_since(Instant::now());
             if left.is_zero() {
                 return Err(SealFailure::Pending);
             }
+
             (state, _) = self
                 .changed
                 .wait_timeout(state, left)
@@ -116,15 +119,18 @@ mod tests {
             finished.recv().expect("the test goes on");
             Err(SealFailure::TooSlow)
         };
+
         let good = || Ok(vec![1]);
         let pending = Err(SealFailure::Pending);
         assert_eq!(VERDICTS.wait_for(slow, Duration::ZERO, stall), pending);
         assert_eq!(VERDICTS.wait_for(quick, DEADLINE, good), good());
+
         let busy = || Err(SealFailure::Pending);
         assert_eq!(VERDICTS.wait_for(unlucky, DEADLINE, busy), pending);
         finish.send(()).expect("still running");
         std::thread::sleep(Duration::from_secs(2));
         assert_eq!(VERDICTS.wait_for(unlucky, DEADLINE, good), good());
+
         let remembered = VERDICTS.wait_for(slow, DEADLINE, good);
         assert_eq!(remembered, Err(SealFailure::TooSlow));
     }

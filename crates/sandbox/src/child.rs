@@ -33,22 +33,27 @@ pub(crate) fn serve(processor_seconds: u64, work: fn(&[u8]) -> Option<Vec<u8>>) 
 /// Returns the exit code.
 fn answer_confined(processor_seconds: u64, work: fn(&[u8]) -> Option<Vec<u8>>) -> io::Result<i32> {
     let mut socket = File::from(io::stdin().as_fd().try_clone_to_owned()?);
+
     // If the machine is short of memory, fail now, so that the files are not blamed later.
     let mut room = Vec::<u8>::new();
     room.try_reserve_exact(MEMORY_BYTES)?;
     drop(std::hint::black_box(room));
     set_dumpable_behavior(DumpableBehavior::NotDumpable)?;
+
     // The kernel sends SIGXCPU at the soft limit, which tells the parent why the child ended.
     limit(Resource::Cpu, processor_seconds, processor_seconds + 5)?;
     limit(Resource::Data, MEMORY_BYTES as u64, MEMORY_BYTES as u64)?;
+
     // Even without the filter, the child can then open no file or socket, and start no process.
     for resource in [Resource::Core, Resource::Nofile, Resource::Nproc] {
         limit(resource, 0, 0)?;
     }
+
     let is_filtered = filter_system_calls(&socket).is_ok();
     socket.write_all(&[if is_filtered { FILTERED } else { UNFILTERED }])?;
     let mut question = Vec::new();
     socket.read_to_end(&mut question)?;
+
     let Some(answer) = work(&question) else {
         return Ok(1);
     };
@@ -74,6 +79,7 @@ fn filter_system_calls(socket: &File) -> Result<(), Box<dyn Error>> {
             .and_then(|condition| SeccompRule::new(vec![condition]))
             .map(|rule| vec![rule])
     };
+
     let socket = u64::try_from(socket.as_raw_fd())?;
     let anonymous = u64::try_from(libc::MAP_ANONYMOUS)?;
     let mut rules = BTreeMap::from([
@@ -84,6 +90,7 @@ fn filter_system_calls(socket: &File) -> Result<(), Box<dyn Error>> {
             only_if(3, SeccompCmpOp::MaskedEq(anonymous), anonymous)?,
         ),
     ]);
+
     let always = [
         libc::SYS_brk,
         libc::SYS_exit,
@@ -100,6 +107,7 @@ fn filter_system_calls(socket: &File) -> Result<(), Box<dyn Error>> {
         libc::SYS_sigaltstack,
     ];
     rules.extend(always.map(|call| (call, Vec::new())));
+
     // Other calls fail instead of ending the child, because a library may try one and do without.
     let refused = SeccompAction::Errno(u32::try_from(libc::EPERM)?);
     let architecture = TargetArch::try_from(std::env::consts::ARCH)?;

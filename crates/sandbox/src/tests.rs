@@ -122,10 +122,12 @@ fn a_file_is_blamed_for_a_crash_or_a_stall_but_not_for_a_busy_machine() {
         },
         _ => Some(question.to_vec()),
     };
+
     for question in ["panic", "memory", "long answer"] {
         let ended = in_child(misbehave, question.as_bytes(), DEADLINE);
         assert_eq!(ended, Err(SealFailure::Crashed), "{question}");
     }
+
     let ended = in_child(misbehave, b"loop", DEADLINE);
     assert_eq!(ended, Err(SealFailure::TooSlow));
     let ended = in_child(misbehave, b"no processor", Duration::from_millis(500));

@@ -79,10 +79,12 @@ impl WriterKey {
                 Some((digits, region)) => (digits, Some(region.parse().ok()?)),
                 None => (text.trim(), None),
             };
+
             let bytes = Zeroizing::new(hex::decode(digits).ok()?);
             let (secret, public) = bytes.split_first_chunk::<32>()?;
             let public = EncapsulationKey::new(public).ok()?;
             hpke::check_recipient(&public).ok()?;
+
             let secret = Zeroizing::new(*secret);
             Some(Self {
                 secret,
@@ -90,6 +92,7 @@ impl WriterKey {
                 region,
             })
         };
+
         parse().with_context(|| {
             format!(
                 "{} is not the .{WRITER_EXTENSION} file from `bailiwick key generate backup`",
@@ -247,6 +250,7 @@ fn write_files(private: &Path, key: &BackupKey, writer: &WriterKey) -> anyhow::R
         "the private key's name must not end in .{WRITER_EXTENSION}"
     );
     ensure!(!path.exists(), "{} exists already", path.display());
+
     files::write_secret(private, &key.seed)?;
     let secret = Zeroizing::new(hex::encode(writer.secret.as_slice()));
     let public = hex::encode(writer.public.as_bytes());
@@ -265,8 +269,10 @@ fn write_files(private: &Path, key: &BackupKey, writer: &WriterKey) -> anyhow::R
             region.as_deref().unwrap_or("")
         )?;
         file.sync_all()?;
+
         files::sync_parent(&path)
     };
+
     write().with_context(|| format!("cannot write {}", path.display()))?;
     Ok(path)
 }
@@ -295,10 +301,12 @@ mod tests {
         let path = generate(&private).expect("generated");
         assert!(generate(&private).is_err(), "no key is overwritten");
         assert!(WriterKey::read(&private).is_err() && BackupKey::read(&path).is_err());
+
         let writer = WriterKey::read(&path).expect("read");
         let key = BackupKey::read(&private).expect("read");
         let sealed = writer.seal(PLACE, b"rows").expect("sealed");
         assert_eq!(key.open(PLACE, &sealed), Some(b"rows".to_vec()));
+
         let object = "DE/1.base";
         let number = 4;
         let is_last = true;
@@ -309,6 +317,7 @@ mod tests {
         ] {
             assert_eq!(key.open(other, &sealed), None, "{other:?}");
         }
+
         assert_eq!(BackupKey::from_seed(&[1; 32]).open(PLACE, &sealed), None);
 
         let only_public = WriterKey {
@@ -333,6 +342,7 @@ mod tests {
             (eu_writer.region(), us_writer.region()),
             (Some(&eu), Some(&us))
         );
+
         let sealed = [
             eu_writer.seal(PLACE, b"rows")?,
             us_writer.seal(PLACE, b"rows")?,

@@ -77,6 +77,7 @@ mod tests {
             }))
             .expect("a released report");
             report.damaged = damaged;
+
             report.has_damage()
         };
         assert!(has_damage("FR/0: kaputt", Some(true)));

@@ -24,14 +24,17 @@ pub(crate) fn adopt(machine: &mut Machine<'_>, version: CommandVersion) -> Resul
         write(machine.store, ADOPTED, &[], &version)?;
         machine.adopted.set(Some(version));
     }
+
     let turns_on = |feature: Feature| !feature.is_in(before) && feature.is_in(version);
     if turns_on(Feature::LivePeriods) {
         live_periods::begin(machine)?;
     }
+
     if turns_on(Feature::CaseDeletion) {
         deletions::begin(machine)?;
     } else if turns_on(Feature::ReadingEndedOrders) {
         deletions::begin_to_ask(machine)?;
     }
+
     Ok(Outcome::Accepted)
 }

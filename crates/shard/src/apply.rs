@@ -72,6 +72,7 @@ fn decode_and_apply(
         let results = apply_blocks(store, stamp, by, salt, blocks)?;
         return Ok(Outcome::BlocksStored(results).to_bytes());
     }
+
     let Ok(command) = codec::decode::<Command>(command) else {
         check_undecodable::<ShardHead, CommandBody>(command, adopted(store)?)?;
         return Err(Rejection::Malformed.into());
@@ -85,6 +86,7 @@ fn decode_and_apply(
     {
         return Err(Rejection::Malformed.into());
     }
+
     apply_command(store, stamp, command)
 }
 
@@ -104,12 +106,14 @@ fn apply_blocks<'a>(
     if state.leaves == 0 {
         return Err(ContinuationRejection::Closed.into());
     }
+
     let stamp = stamp.max(state.last_stamp);
     let jump = if ClockJump::is_jump(state.last_stamp, stamp) {
         ClockJump::at(store, state.last_stamp, stamp)?
     } else {
         None
     };
+
     let mut machine = Machine {
         store,
         state,
@@ -120,6 +124,7 @@ fn apply_blocks<'a>(
         logged: 0,
         adopted: Cell::new(None),
     };
+
     let mut results = Vec::new();
     for block in list {
         let stored = block
@@ -131,9 +136,11 @@ fn apply_blocks<'a>(
             Err(failure @ Stop::Store(_)) => return Err(failure),
         });
     }
+
     if results.iter().any(Result::is_ok) {
         save_state(machine, false)?;
     }
+
     Ok(results)
 }
 
@@ -147,6 +154,7 @@ fn apply_command(
         losses::apply(store, from)?;
         return Ok(Outcome::Accepted.to_bytes());
     }
+
     let state = match (read::<ShardState>(store, STATE, &[])?, &command.body) {
         // An initialised shard has no leaves only while its audit log waits to be continued under a
         // new origin.
@@ -165,7 +173,9 @@ fn apply_command(
         ) => genesis::first_state(*cluster, *shard, origin)?,
         (None, _) => return Err(Rejection::NotInitialised.into()),
     };
+
     let digest = command_digest(&command.body).ok_or(Rejection::Malformed)?;
+
     // Fail if the shard has adopted a command version that is too new for this build.
     let version = adopted(store)?;
     match recall(store, &command.key, &digest)? {
@@ -173,6 +183,7 @@ fn apply_command(
         KeyStatus::Same(outcome) => return Ok(outcome),
         KeyStatus::Other => return Err(Rejection::KeyReused.into()),
     }
+
     let stamp = stamp.max(state.last_stamp);
     let jump = ClockJump::at(store, state.last_stamp, stamp)?;
     let mut machine = Machine {
@@ -185,14 +196,17 @@ fn apply_command(
         logged: 0,
         adopted: Cell::new(Some(version)),
     };
+
     let (body, signature) = signed::check(&mut machine, command.body)?;
     let job = into_job(&machine, body)?;
+
     // A restore applies this job itself, before the group resumes its work.
     let is_offline = matches!(job, Job::BeginAnew { .. });
     let outcome = dispatch(&mut machine, command.key, job)?.to_bytes();
     if let Some(signature) = signature {
         signature.spend(&mut machine)?;
     }
+
     let remembered = &mut machine.state.remembered;
     remember(machine.store, remembered, &command.key, digest, &outcome)?;
     save_state(machine, is_offline)?;
@@ -223,6 +237,7 @@ fn dispatch(machine: &mut Machine<'_>, key: CommandKey, job: Job) -> Result<Outc
     if job.is_home_only() {
         machine.check_home()?;
     }
+
     match job {
         Job::Genesis {
             cluster,

@@ -157,6 +157,7 @@ impl ShardAudit {
                 found: leaves,
             });
         }
+
         Ok(ShardFacts {
             cluster: state.cluster,
             shard: state.shard,

@@ -100,6 +100,7 @@ pub(crate) fn begin_anew(machine: &mut Machine<'_>, reason: String) -> Result<Ou
     if machine.store.last(CERTIFICATES)?.is_none() {
         return Err(ContinuationRejection::NoCommittee.into());
     }
+
     let leaves = machine.state.leaves;
     let root = bailiwick_tlog::root(&log_nodes(machine.store), leaves).map_err(store_error)?;
     let earlier: Option<ContinuationRow> = read(machine.reader(), CONTINUATION, &[])?;
@@ -113,14 +114,17 @@ pub(crate) fn begin_anew(machine: &mut Machine<'_>, reason: String) -> Result<Ou
         reason: reason.clone(),
         signed: Vec::new(),
     };
+
     for table in OLD_LOG_TABLES {
         machine.store.drop_table(table)?;
     }
+
     retention::begin_anew(machine)?;
     period_end::begin_anew(machine)?;
     stored_blocks::begin_anew(machine)?;
     indexes::begin_anew(machine)?;
     write(machine.store, CONTINUATION, &[], &row)?;
+
     let by = machine.by.clone();
     let state = &mut machine.state;
     state.origin = next_origin(&state.origin);
@@ -143,6 +147,7 @@ pub(crate) fn sign(
     if continuation != continuation_statement(&machine.state, &row, cosigned) {
         return Err(ContinuationRejection::Other.into());
     }
+
     let role = signature.role;
     let slot = signature.slot;
     let (_, newest) = machine
@@ -158,15 +163,18 @@ pub(crate) fn sign(
     if !matches!(verified, Some(Ok(()))) {
         return Err(ContinuationRejection::Signature { role, slot }.into());
     }
+
     if machine.state.leaves > 0 {
         return Ok(Outcome::Accepted);
     }
+
     row.signed
         .retain(|(_, known)| (known.role, known.slot) != (role, slot));
     row.signed.push((cosigned, signature));
     row.signed
         .sort_by_key(|(_, known)| (known.role, known.slot));
     write(machine.store, CONTINUATION, &[], &row)?;
+
     // A member that knows a different cosigned tree has signed a different statement.
     let signatures: Vec<MemberSignature> = row
         .signed
@@ -178,6 +186,7 @@ pub(crate) fn sign(
         let have = signatures.iter().filter(|known| known.role == role).count();
         have >= usize::from(body.committee(role).threshold.needed())
     });
+
     if enough {
         begin(
             machine,
@@ -187,6 +196,7 @@ pub(crate) fn sign(
             },
         )?;
     }
+
     Ok(Outcome::Accepted)
 }
 
@@ -214,20 +224,24 @@ fn begin(machine: &mut Machine<'_>, signed: SignedContinuation) -> Result<(), St
     let origin = machine.state.origin.clone();
     machine.log(LeafContent::Genesis { origin })?;
     machine.log(LeafContent::Continuation(Box::new(signed)))?;
+
     // Approvers recognise a repeated update by its place before the first certificate.
     if machine.has(Feature::RostersInNewLog)? {
         rosters::log_all(machine)?;
     }
+
     for (number, mut row) in read_numbered::<CertificateRow>(machine.reader(), CERTIFICATES)? {
         let certificate = row.certificate.body.id();
         row.leaf_index = machine.log(LeafContent::Certificate { certificate })?;
         write(machine.store, CERTIFICATES, &number.to_be_bytes(), &row)?;
     }
+
     partitions::growth::log_all(machine)?;
     enrolment::log_all(machine)?;
     retractions::log_all(machine)?;
     if let Some((reason, by)) = machine.state.frozen.clone() {
         machine.log(LeafContent::Freeze { reason, by })?;
     }
+
     Ok(())
 }

@@ -109,6 +109,7 @@ pub(crate) fn forget(machine: &mut Machine<'_>) -> Result<Outcome, Stop> {
         deleted: u32::try_from(deleted).unwrap_or(u32::MAX),
         more,
     };
+
     // In a frozen shard, this command only advances the log time.
     let row: Option<ForgettingRow> = read(machine.reader(), FORGETTING, &[])?;
     let Some(mut row) = row.filter(|_| machine.state.frozen.is_none()) else {
@@ -119,6 +120,7 @@ pub(crate) fn forget(machine: &mut Machine<'_>) -> Result<Outcome, Stop> {
         write(machine.store, FORGETTING, &[], &row)?;
         return Ok(swept(0, true));
     }
+
     if let Some(last) = row.old_nonces {
         let first = live_periods::all(machine.reader())?;
         if first.first().is_none_or(|(first, _)| *first > last) {
@@ -127,6 +129,7 @@ pub(crate) fn forget(machine: &mut Machine<'_>) -> Result<Outcome, Stop> {
             write(machine.store, FORGETTING, &[], &row)?;
         }
     }
+
     let due = due_deletions(machine.reader(), machine.deletion_time(), NOTED_PER_STEP)?;
     let mut deleted = 0;
     let mut more = due.len() == NOTED_PER_STEP;
@@ -138,12 +141,15 @@ pub(crate) fn forget(machine: &mut Machine<'_>) -> Result<Outcome, Stop> {
             more = true;
             break;
         }
+
         machine.store.delete(OUTDATED, &key)?;
     }
+
     if deleted > 0 {
         row.forgotten += deleted as u64;
         write(machine.store, FORGETTING, &[], &row)?;
     }
+
     Ok(swept(deleted, more))
 }
 
@@ -158,24 +164,29 @@ fn forget_one(
     if room == 0 {
         return Ok((0, false));
     }
+
     match what {
         DeletionKind::Request => return forget_request(machine, &RequestId(*id)),
         DeletionKind::Hold => return forget_hold(machine, &HoldId(*id)),
         DeletionKind::Copies | DeletionKind::Part => {}
     }
+
     let gone = delete_prefix(machine, SELECTIONS, id, room)?;
     if gone == room {
         return Ok((gone, false));
     }
+
     machine.store.delete(PARTS, id)?;
     if machine.store.get(PART_SEARCHES, id)?.is_some() {
         machine.store.delete(PART_SEARCHES, id)?;
     }
+
     if what == DeletionKind::Copies {
         forget_copies(machine, &RequestId(*id))?;
     } else {
         extensions::forget(machine, &RequestId(*id))?;
     }
+
     Ok((gone + 1, true))
 }
 
@@ -233,6 +244,7 @@ fn forget_request(machine: &mut Machine<'_>, rd: &RequestId) -> Result<(usize, b
     let Some(row) = request_rows::load(machine.reader(), rd)? else {
         return Ok((1, true));
     };
+
     let now = machine.deletion_time();
     let is_notice_owed = triage_people::is_notice_owed(machine.reader(), &row)?;
     let is_secret =
@@ -241,9 +253,11 @@ fn forget_request(machine: &mut Machine<'_>, rd: &RequestId) -> Result<(usize, b
         schedule_deletion(machine, now.plus(COPIES_KEPT), DeletionKind::Request, &rd.0)?;
         return Ok((1, true));
     }
+
     // A statement that the subjects were informed may have added index rows since they were first
     // deleted.
     forget_indexes(machine, &row)?;
+
     let number = row.number.to_be_bytes();
     let order = [&request_rows::order_digest(&row.request)[..], &number].concat();
     machine.store.delete(ORDERS, &order)?;
@@ -252,9 +266,11 @@ fn forget_request(machine: &mut Machine<'_>, rd: &RequestId) -> Result<(usize, b
     delete_prefix(machine, SECOND_LOOKS, &rd.0, usize::MAX)?;
     delete_prefix(machine, UNSEARCHABLE, &rd.0, usize::MAX)?;
     delete_prefix(machine, CASE_LEAVES, &rd.0, usize::MAX)?;
+
     for table in [ENTERED_FOR, TALLIES, REQUESTS] {
         machine.store.delete(table, &rd.0)?;
     }
+
     Ok((6, true))
 }
 
@@ -262,6 +278,7 @@ fn forget_hold(machine: &mut Machine<'_>, id: &HoldId) -> Result<(usize, bool), 
     let Some(row) = hold_rows::load(machine.reader(), *id)? else {
         return Ok((1, true));
     };
+
     // An order that was signed this long ago can no longer place a hold, so its use need not be
     // remembered.
     if let HoldOrigin::Authority(ticket) = &row.origin {
@@ -270,12 +287,15 @@ fn forget_hold(machine: &mut Machine<'_>, id: &HoldId) -> Result<(usize, bool), 
             machine.store.delete(HOLD_OF_ORDER, order)?;
         }
     }
+
     if machine.store.get(HOLD_PASSKEYS, &id.0)?.is_some() {
         machine.store.delete(HOLD_PASSKEYS, &id.0)?;
     }
+
     for table in [ENTERED_FOR, TALLIES, HOLDS] {
         machine.store.delete(table, &id.0)?;
     }
+
     Ok((4, true))
 }
 

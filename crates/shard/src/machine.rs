@@ -138,6 +138,7 @@ fn list_under_request(
             | LeafContent::Recall { .. }
             | LeafContent::Delivery { .. }
     );
+
     match content.request() {
         Some(request) if is_listed && has_feature(&*store, Feature::RequestHistory)? => {
             let index = index.to_be_bytes();

@@ -46,6 +46,7 @@ pub fn owner_of_command(bytes: &[u8]) -> CommandOwner {
     let Ok(command) = codec::decode::<Command>(bytes) else {
         return CommandOwner::Malformed;
     };
+
     match command.body {
         CommandBody::Genesis { shard, .. } => CommandOwner::Shard(shard),
         CommandBody::OpenSession { header } => CommandOwner::Opens(header.id(), header.body.shard),

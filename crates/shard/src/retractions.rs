@@ -84,6 +84,7 @@ fn enter(
     if load(machine.reader(), retraction.id())?.is_some() {
         return Ok(());
     }
+
     machine.check_not_frozen()?;
     check_form(machine, &retraction)?;
     let now = machine.stamp;
@@ -94,6 +95,7 @@ fn enter(
     if !spend_budget(machine, ERASED_TODAY, b"retractions", 1, ENTRIES_A_DAY)? {
         return Err(RetractionRejection::TooMany(ENTRIES_A_DAY).into());
     }
+
     Ok(save(machine, &RetractionState::new(retraction, count))?)
 }
 
@@ -156,6 +158,7 @@ fn decide(machine: &mut Machine<'_>, decision: SignedHoldDecision) -> Result<(),
     if state.decisions.iter().any(|(known, _)| *known == decision) {
         return Ok(());
     }
+
     // A freeze must not keep reviewers from saving records.
     if action == RetractionAction::Agree {
         machine.check_not_frozen()?;
@@ -163,20 +166,24 @@ fn decide(machine: &mut Machine<'_>, decision: SignedHoldDecision) -> Result<(),
     if !state.allows(action, machine.stamp) {
         return Err(RetractionRejection::Phase(state.phase_at(machine.stamp)).into());
     }
+
     let person = reviewer(machine, &decision)?.ok_or(RetractionRejection::NotReviewer)?;
     decision
         .verify_in(&machine.state.origin)
         .map_err(|_| RetractionRejection::Signature)?;
+
     let seat = (decision.role, decision.slot);
     state.decisions.retain(|(known, _)| {
         known.statement != decision.statement || (known.role, known.slot) != seat
     });
+
     let has_signed = |(known, by): &(SignedHoldDecision, Name)| {
         known.statement == decision.statement && *by == person
     };
     if person == state.retraction.entered_by || state.decisions.iter().any(has_signed) {
         return Err(RetractionRejection::SamePerson(person).into());
     }
+
     state.decisions.push((decision, person));
     let is_signed = is_signed(machine, &state, action)?;
     match action {
@@ -188,6 +195,7 @@ fn decide(machine: &mut Machine<'_>, decision: SignedHoldDecision) -> Result<(),
         RetractionAction::Undo if is_signed => undo(machine, &mut state)?,
         _ => {}
     }
+
     Ok(save(machine, &state)?)
 }
 
@@ -228,6 +236,7 @@ fn copy(machine: &mut Machine<'_>, given: RetractionState) -> Result<(), Stop> {
     if given.decisions.len() > DECISIONS {
         return Err(Rejection::Malformed.into());
     }
+
     let known = load(machine.reader(), given.retraction.id())?;
     let needed = match (known.as_ref().map(|known| known.phase), given.phase) {
         (Some(RetractionPhase::Undone), _) => return Ok(()),
@@ -235,11 +244,13 @@ fn copy(machine: &mut Machine<'_>, given: RetractionState) -> Result<(), Stop> {
         (None, _) => Some(RetractionAction::Agree),
         (Some(_), _) => None,
     };
+
     if let Some(action) = needed
         && !is_signed(machine, &given, action)?
     {
         return Err(RetractionRejection::Unproven.into());
     }
+
     let is_final = given.phase == RetractionPhase::Final;
     let mut state = known.unwrap_or(given);
     match needed {
@@ -247,12 +258,14 @@ fn copy(machine: &mut Machine<'_>, given: RetractionState) -> Result<(), Stop> {
         Some(_) => take_effect(machine, &mut state)?,
         None => {}
     }
+
     // Until the home group says so, it may have undone the retraction without reaching this partition.
     if is_final && state.phase == RetractionPhase::InEffect {
         state.phase = RetractionPhase::Final;
         let since = state.effective_at.unwrap_or(machine.stamp);
         deletion::schedule(machine, state.retraction.id(), since)?;
     }
+
     Ok(save(machine, &state)?)
 }
 

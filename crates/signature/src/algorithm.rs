@@ -129,6 +129,7 @@ impl Scheme {
                 .children()
                 .next_if_tagged(SEQUENCE)?,
         )?;
+
         let mask = parts
             .next_if_tagged(CONTEXT_1)?
             .children()
@@ -141,6 +142,7 @@ impl Scheme {
         if function != [MGF1] || Hash::read(mask.next_if_tagged(SEQUENCE)?)? != hash {
             return None;
         }
+
         let salt = match parts.next_if_tagged(CONTEXT_2) {
             None => DEFAULT_SALT_BYTES,
             Some(salt) => match *salt.children().next_if_tagged(INTEGER)?.value {
@@ -149,6 +151,7 @@ impl Scheme {
                 _ => return None,
             },
         };
+
         let salt = Some(salt);
         Some(Self { hash, salt })
     }
@@ -167,6 +170,7 @@ impl Scheme {
                 .contains(&bits)
                 .then(|| rsa.verify_sig(key, message, signature).is_ok());
         }
+
         match name {
             ED25519 => Some(lc::ED25519.verify_sig(key, message, signature).is_ok()),
             EC_KEY => {
@@ -210,6 +214,7 @@ impl Scheme {
                     .is_ok_and(|signature| key.verify_prehash(&digest, &signature).is_ok())
             }};
         }
+
         let algorithms = match curve {
             BRAINPOOL_256 => return Some(brainpool!(bp256::r1::BrainpoolP256r1)),
             BRAINPOOL_384 => return Some(brainpool!(bp384::r1::BrainpoolP384r1)),
@@ -230,6 +235,7 @@ impl Scheme {
             ],
             _ => return None,
         };
+
         let algorithm = self.hash.pick(algorithms);
         Some(algorithm.verify_sig(key, message, signature).is_ok())
     }

@@ -34,10 +34,12 @@ pub fn unpack(file: &[u8]) -> Option<Vec<u8>> {
 pub(crate) fn without_armour(file: &[u8]) -> Cow<'_, [u8]> {
     let text = file.strip_prefix(b"\xef\xbb\xbf").unwrap_or(file);
     let text = text.trim_ascii();
+
     // A message starts with a `SEQUENCE`, whose tag is `M` in base64.
     if file.first() == Some(&SEQUENCE) || !(text.starts_with(b"-----") || text.starts_with(b"M")) {
         return Cow::Borrowed(file);
     }
+
     let is_boundary = |line: &&[u8]| line.starts_with(b"-----");
     let digits: Vec<u8> = text
         .split(|byte| matches!(byte, b'\r' | b'\n'))
@@ -97,15 +99,18 @@ pub(crate) fn unsupported_format(file: &[u8]) -> Option<&'static str> {
             Some("a ZIP archive")
         };
     }
+
     if message::is_encrypted(&without_armour(file)) {
         return Some("an encrypted CMS message");
     }
+
     let is_mail = file_contains(b"pkcs7-signature")
         || file_contains(b"pkcs7-mime")
         || file_contains(b"pgp-signature");
     if is_mail && !file.starts_with(b"%PDF") {
         return Some("a signed or encrypted e-mail");
     }
+
     file_contains(b"-----BEGIN PGP SIGN").then_some("an OpenPGP message")
 }
 

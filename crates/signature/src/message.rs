@@ -78,6 +78,7 @@ impl<'a> Message<'a> {
         if info.next_if_tagged(OBJECT_IDENTIFIER)?.value != SIGNED_DATA {
             return None;
         }
+
         let mut signed = info
             .next_if_tagged(CONTEXT_0)?
             .children()
@@ -85,6 +86,7 @@ impl<'a> Message<'a> {
             .children();
         signed.next_if_tagged(INTEGER)?;
         signed.next_if_tagged(SET)?;
+
         let mut content = signed.next_if_tagged(SEQUENCE)?.children();
         let kind = content.next_if_tagged(OBJECT_IDENTIFIER)?.value;
         let document = content
@@ -95,6 +97,7 @@ impl<'a> Message<'a> {
             let start = document.encoding.as_ptr().addr() - bytes.as_ptr().addr();
             [&bytes[..start], &bytes[start + document.encoding.len()..]]
         });
+
         let certificates = sequence_encodings(signed.next_if_tagged(CONTEXT_0));
         let lists = sequence_encodings(signed.next_if_tagged(CONTEXT_1));
         let signers: Vec<_> = signed
@@ -103,6 +106,7 @@ impl<'a> Message<'a> {
             .take(SIGNERS)
             .map(Signer::read)
             .collect::<Option<_>>()?;
+
         Some(Self {
             certificates: certificates.take(CERTIFICATES).collect(),
             lists: lists

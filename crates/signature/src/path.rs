@@ -148,6 +148,7 @@ impl<'a> PathSearch<'a> {
                 }
             }
         }
+
         for issuer in self.others {
             let is_anchor = || {
                 self.trusted
@@ -162,6 +163,7 @@ impl<'a> PathSearch<'a> {
                 path.pop();
             }
         }
+
         false
     }
 
@@ -170,6 +172,7 @@ impl<'a> PathSearch<'a> {
         let Some(last) = path.last() else {
             return false;
         };
+
         let is_candidate = self.signatures_left > 0
             && path.len() < LENGTH
             && issuer.may_have_issued(last)
@@ -177,12 +180,14 @@ impl<'a> PathSearch<'a> {
         if !is_candidate {
             return false;
         }
+
         self.signatures_left -= 1;
         let verdict = has_signed(issuer.key(), last.der);
         if verdict.is_none() && self.distrust == DistrustReason::Unknown {
             self.distrust =
                 DistrustReason::Path("is signed with an algorithm that is not accepted");
         }
+
         verdict == Some(true)
     }
 }
@@ -207,6 +212,7 @@ fn validate<'a>(
             "has too many levels of name constraints",
         ));
     }
+
     let path: Option<Vec<_>> = path
         .iter()
         .map(|certificate| for_library(certificate))
@@ -221,6 +227,7 @@ fn validate<'a>(
         &policy,
         &SkipSignatureCheck,
     );
+
     validated.map(drop).map_err(|error| match error {
         Error::ValidityPeriod { .. } => DistrustReason::NotValid,
         Error::UnhandledCriticalExtension { .. } => {
@@ -247,8 +254,10 @@ fn check_anchor(
     if !anchor.is_valid_at(at) {
         return Err(DistrustReason::NotValid);
     }
+
     let usage = anchor.read.key_usage().map_err(|_| NOT_PERMITTED)?;
     let constraints = anchor.read.basic_constraints().map_err(|_| NOT_PERMITTED)?;
+
     // A certificate that an issuer has made for its own new key does not count as a level.
     let levels = path
         .iter()
@@ -258,6 +267,7 @@ fn check_anchor(
     let is_short_enough = constraints
         .and_then(|constraints| constraints.value.path_len_constraint)
         .is_none_or(|limit| levels <= limit as usize);
+
     if is_short_enough && usage.is_none_or(|usage| usage.value.key_cert_sign()) {
         Ok(())
     } else {

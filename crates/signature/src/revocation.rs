@@ -54,6 +54,7 @@ pub(crate) fn check(
         let Some(list) = RevocationList::read(list) else {
             continue;
         };
+
         for (place, certificate) in path.iter().enumerate() {
             let issuer = path.get(place + 1);
             let is_genuine = || issuer.is_some_and(|issuer| list.is_from(issuer));
@@ -69,6 +70,7 @@ pub(crate) fn check(
             }
         }
     }
+
     Ok(if is_cleared && !is_named {
         Revocation::NotRevoked
     } else {
@@ -97,18 +99,22 @@ impl<'a> RevocationList<'a> {
         let issuer = parts.next_if_tagged(SEQUENCE)?.encoding;
         let _this_update = read_time(&mut parts)?;
         let next_update = read_time(&mut parts);
+
         let entries = Elements(
             parts
                 .next_if_tagged(SEQUENCE)
                 .map_or(&[][..], |all| all.value),
         );
+
         let extensions = parts
             .next_if_tagged(CONTEXT_0)
             .and_then(|all| all.children().next_if_tagged(SEQUENCE));
+
         // A damaged entry would hide all those after it.
         let mut rest = entries.clone();
         let is_whole = rest.all(|element| Entry::read(element).is_some()) && rest.0.is_empty();
         let is_delta = Extension::parse_all(extensions).any(|extension| extension.name == DELTA);
+
         (is_whole && parts.0.is_empty() && !is_delta).then_some(Self {
             der,
             issuer,
@@ -155,6 +161,7 @@ fn is_in_scope(signer: &Certificate<'_>, scope: &[u8]) -> bool {
     let Some(scope) = Elements(scope).next_if_tagged(SEQUENCE) else {
         return false;
     };
+
     let points = signer
         .read
         .extensions()
@@ -166,6 +173,7 @@ fn is_in_scope(signer: &Certificate<'_>, scope: &[u8]) -> bool {
             windows.any(|window| window == name.encoding)
         })
     };
+
     scope.children().all(|field| match field.tag {
         CONTEXT_0 => field
             .children()

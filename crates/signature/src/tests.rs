@@ -86,6 +86,7 @@ impl Court {
                 &digits[2..]
             )
         });
+
         for (name, text) in [
             ("settings", SETTINGS),
             ("number", "01\n"),
@@ -93,6 +94,7 @@ impl Court {
         ] {
             fs::write(self.folder().join(name), text).unwrap();
         }
+
         self.run_openssl("ca -gencrl -config settings -cert issuer -keyfile issuer.key -out list");
         fs::read(self.folder().join("list")).unwrap()
     }
@@ -111,6 +113,7 @@ fn trusted_issuer_identifies_the_signer() {
         let verified = verify(ORDER, Some(&signature), &trusted, now()).unwrap();
         assert_eq!(verified.len(), 1, "{key}");
         assert_eq!(verified[0].organization.as_deref(), Some("Amtsgericht"));
+
         let age = now().since(verified[0].signed_at.unwrap());
         assert!(age < Duration::from_secs(60), "{age:?}");
 
@@ -119,11 +122,13 @@ fn trusted_issuer_identifies_the_signer() {
         };
         let changed = refused(b"<order>2026/4712</order>\n", &trusted, now());
         assert_eq!(changed, SignatureRefusal::OtherDocument);
+
         let refusal = refused(ORDER, &TrustedCertificates::default(), now());
         assert!(
             matches!(refusal, SignatureRefusal::Untrusted(_)),
             "{refusal}"
         );
+
         let in_a_month = now().plus(Duration::from_secs(30 * 86_400));
         let expired = refused(ORDER, &trusted, in_a_month);
         assert!(
@@ -139,6 +144,7 @@ fn a_seal_that_is_trusted_itself_vouches_for_nobody_else() {
     let trusted = court.trusted_certificates("seal");
     let signature = court.sign(ORDER, "");
     let verified = verify(ORDER, Some(&signature), &trusted, now()).unwrap();
+
     // A signer can be trusted by the SHA-256 hash of its certificate alone.
     let trusted_signers = TrustedCertificates::from_signers([verified[0].certificate].into());
     let files: [&[u8]; 3] = [b"a letter", &signature, ORDER];
@@ -153,7 +159,9 @@ fn a_seal_that_is_trusted_itself_vouches_for_nobody_else() {
             ["forged", "seal"].map(|stem| court.folder().join(format!("{stem}{name}")));
         fs::rename(from, to).unwrap();
     }
+
     let signature = court.sign(ORDER, "");
+
     // An unknown signer is rejected before any hashing, because an attacker could send thousands of
     // signatures.
     let stranger = verify(b"another order", Some(&signature), &trusted_signers, now()).unwrap_err();
@@ -161,6 +169,7 @@ fn a_seal_that_is_trusted_itself_vouches_for_nobody_else() {
         matches!(stranger, SignatureRefusal::Untrusted(_)),
         "{stranger}"
     );
+
     for trusted in [trusted, trusted_signers] {
         let refused = verify(ORDER, Some(&signature), &trusted, now()).unwrap_err();
         assert!(
@@ -176,6 +185,7 @@ fn invalid_signatures_get_specific_errors() {
     let trusted = court.trusted_certificates("issuer");
     let refused = |signature: Option<&[u8]>| verify(ORDER, signature, &trusted, now()).unwrap_err();
     assert_eq!(refused(None), SignatureRefusal::Missing);
+
     let xml = b"<order><Signature xmlns='http://www.w3.org/2000/09/xmldsig#'/></order>";
     assert_eq!(
         verify(xml, None, &trusted, now()),
@@ -189,6 +199,7 @@ fn invalid_signatures_get_specific_errors() {
         refused(Some(&court.sign(ORDER, " -md sha1"))),
         SignatureRefusal::Algorithm
     );
+
     let mut damaged = court.sign(ORDER, " -noattr");
     assert_eq!(refused(Some(&damaged)), SignatureRefusal::Malformed);
     damaged = court.sign(ORDER, "");
@@ -222,6 +233,7 @@ fn a_seal_counts_until_it_is_revoked() {
         let verified = verify(ORDER, Some(&signature), trusted, hours_from_now(hours));
         verified.map(|signatures| signatures[0].revocation)
     };
+
     let trusted = court.trusted_certificates("issuer");
     assert_eq!(revocation(&trusted, 0), Ok(Revocation::Unknown));
     let mut listed = trusted.clone();
@@ -229,6 +241,7 @@ fn a_seal_counts_until_it_is_revoked() {
         .add_revocation_list(&court.revocation_list(None))
         .unwrap();
     assert_eq!(revocation(&listed, 0), Ok(Revocation::NotRevoked));
+
     let expired = revocation(&listed, 30);
     assert_eq!(
         expired,
@@ -246,12 +259,14 @@ fn a_seal_counts_until_it_is_revoked() {
             matches!(early, SignatureRefusal::RevokedSince(_)),
             "{early}"
         );
+
         // A revocation is permanent, so it still counts after the list has expired.
         for hours in [2, 30] {
             let refused = revocation(&trusted, hours).unwrap_err();
             assert!(matches!(refused, SignatureRefusal::Revoked(_)), "{refused}");
         }
     }
+
     let none = TrustedCertificates::default().add_revocation_list(ORDER);
     assert_eq!(none, Err(TrustedError::NoList));
 }
@@ -301,6 +316,7 @@ fn signatures_in_a_pdf_hold_when_others_follow() {
     let trusted = court.trusted_certificates("issuer");
     court.revocation_list(None);
     court.run_openssl("crl -in list -outform DER -out list.der");
+
     let list = fs::read(court.folder().join("list.der")).unwrap();
     let stored = sealed_pdf(&court).save(&[
         (10, stream_object(&list)),
@@ -313,6 +329,7 @@ fn signatures_in_a_pdf_hold_when_others_follow() {
             (1, catalogue("3 0 R 11 0 R", STORE)),
         ])
         .sign(|_| court.sign(b"the hash of the file", TIME_STAMP));
+
     let verified = verify(&stamped.bytes, None, &trusted, now()).unwrap();
     assert_eq!(verified.len(), 1);
     assert_eq!(verified[0].revocation, Revocation::NotRevoked);
@@ -332,6 +349,7 @@ fn signatures_in_a_pdf_hold_when_others_follow() {
     let refused = verify(&turned.bytes, None, &trusted, now());
     let pages = SignatureRefusal::AddedTo(signed, Addition::Pages);
     assert_eq!(refused, Err(pages));
+
     let earlier = earlier_revisions(&turned.bytes, &trusted, now());
     assert_eq!((earlier.len(), earlier[0].bytes), (2, signed));
     let empty_trust = TrustedCertificates::default();

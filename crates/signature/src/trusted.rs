@@ -78,6 +78,7 @@ impl TrustedCertificates {
         if certificates.len() > CERTIFICATES {
             return Err(TrustedError::TooMany);
         }
+
         if certificates
             .iter()
             .all(|certificate| X509Certificate::from_der(certificate).is_ok())
@@ -104,9 +105,11 @@ impl TrustedCertificates {
             if rest.next().is_none() || !rest.0.trim_ascii().is_empty() {
                 return Err(TrustedError::NoList);
             }
+
             self.lists.push(file.to_vec());
             return Ok(());
         }
+
         let lists: Vec<Vec<u8>> = Pem::iter_from_buffer(file)
             .filter(|block| !block.as_ref().is_ok_and(|pem| pem.label == "CERTIFICATE"))
             .map(|block| block.map(|pem| pem.contents))
@@ -119,6 +122,7 @@ impl TrustedCertificates {
         {
             return Err(TrustedError::NoList);
         }
+
         self.lists.extend(lists);
         Ok(())
     }
@@ -153,6 +157,7 @@ impl TrustedCertificates {
             .filter_map(|certificate| Certificate::read(certificate))
             .collect();
         let mut search = PathSearch::new(&trusted, &others);
+
         let mut path = if !is_known {
             search.path(&signer, at)?
         } else if signer.is_valid_at(at) {
@@ -161,6 +166,7 @@ impl TrustedCertificates {
             return Err(DistrustReason::NotValid);
         };
         search.add_issuers(&mut path);
+
         revocation::check(&path, &self.lists, lists, at)
     }
 }

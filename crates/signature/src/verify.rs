@@ -114,6 +114,7 @@ pub fn verify(
         Some(message) => verify_detached_file(message, document, trusted, received_at),
         None => verify_container(document, LAYERS, trusted, received_at),
     };
+
     let mut refusal = None;
     let mut verified = Vec::new();
     for result in results {
@@ -122,6 +123,7 @@ pub fn verify(
             Err(reason) => refusal = refusal.or(Some(reason)),
         }
     }
+
     match refusal {
         _ if !verified.is_empty() => Ok(verified),
         Some(refusal) => Err(refusal),
@@ -143,6 +145,7 @@ pub fn earlier_revisions(
         else {
             continue;
         };
+
         for signed in verify_signers(&message, embedded.signed, trusted)
             .into_iter()
             .flatten()
@@ -159,6 +162,7 @@ pub fn earlier_revisions(
             }
         }
     }
+
     earlier
 }
 
@@ -224,6 +228,7 @@ fn verify_container(
     let Some(message) = Message::read(&bytes).filter(|_| layers > 0) else {
         return verify_pdf(file, trusted, received_at);
     };
+
     let Some(document) = message.document() else {
         return vec![Err(if message.is_time_stamp {
             SignatureRefusal::Missing
@@ -231,9 +236,11 @@ fn verify_container(
             SignatureRefusal::Detached
         })];
     };
+
     if container::hides_content(file, &bytes, &message) {
         return vec![Err(SignatureRefusal::Outside)];
     }
+
     let mut results = verify_message(&message, &document, trusted, received_at);
     results.extend(verify_container(
         &document,
@@ -241,6 +248,7 @@ fn verify_container(
         trusted,
         received_at,
     ));
+
     results
 }
 
@@ -257,6 +265,7 @@ fn verify_pdf(
     if signatures.is_empty() && pdf::mentions_signature(document) {
         results.push(Err(SignatureRefusal::Malformed));
     }
+
     for embedded in signatures {
         let Some(message) = Message::read(&embedded.message) else {
             results.push(Err(SignatureRefusal::Malformed));
@@ -265,11 +274,13 @@ fn verify_pdf(
         if message.is_time_stamp {
             continue;
         }
+
         // The obsolete `adbe.pkcs7.sha1` signs a SHA-1 hash of the file, and includes that hash.
         if message.document().is_some_and(|hash| hash.len() == 20) {
             results.push(Err(SignatureRefusal::Algorithm));
             continue;
         }
+
         for signed in verify_signers(&message, embedded.signed, trusted) {
             // Parse the PDF only after the signature has matched, because parsing is expensive.
             results.push(signed.and_then(|signed| {
@@ -282,6 +293,7 @@ fn verify_pdf(
             }));
         }
     }
+
     results
 }
 
@@ -317,6 +329,7 @@ impl ValidSignature<'_> {
         let others: Vec<&[u8]> = message.certificates.iter().copied().chain(added).collect();
         let added = proof.lists.iter().map(Vec::as_slice);
         let lists: Vec<&[u8]> = message.lists.iter().copied().chain(added).collect();
+
         let signer = self.details.signer.clone();
         match trusted.check(self.certificate, &others, &lists, received_at) {
             Ok(revocation) => Ok(VerifiedSignature {
@@ -352,6 +365,7 @@ fn verify_signers<'a>(
     if let (true, Some(stranger)) = (candidates.is_empty(), message.certificates.first()) {
         return vec![Err(SignatureRefusal::Untrusted(name(stranger)))];
     }
+
     message
         .signers
         .iter()
@@ -386,6 +400,7 @@ fn find_signing_certificate<'a>(
     let scheme =
         Scheme::from_signer_algorithm(signer.algorithm, hash).ok_or(SignatureRefusal::Algorithm)?;
     let stated_hash = signer.attribute(MESSAGE_DIGEST);
+
     // Signed attributes are required. A signature directly over the document could be confused with
     // one over another message's attributes.
     let (stated_hash, signed) = stated_hash
@@ -394,6 +409,7 @@ fn find_signing_certificate<'a>(
     if stated_hash.value != hash.digest(&document) {
         return Err(SignatureRefusal::OtherDocument);
     }
+
     let mut refusal = SignatureRefusal::NoCertificate;
     let matching = candidates.iter().filter(|certificate| {
         is_identified(signer, &certificate.read) && is_named(signer, certificate.der)
@@ -405,6 +421,7 @@ fn find_signing_certificate<'a>(
             None => refusal = SignatureRefusal::Algorithm,
         }
     }
+
     Err(refusal)
 }
 
@@ -418,6 +435,7 @@ fn is_identified(signer: &Signer<'_>, certificate: &X509Certificate<'_>) -> bool
         let own_serial = without_zeros(certificate.raw_serial());
         return serial.is_some_and(|serial| without_zeros(serial.value) == own_serial);
     }
+
     certificate
         .extensions()
         .iter()
@@ -435,6 +453,7 @@ fn is_named(signer: &Signer<'_>, certificate: &[u8]) -> bool {
     let Some(attribute) = signer.attribute(SIGNING_CERTIFICATE) else {
         return true;
     };
+
     let Some(mut first) = attribute
         .children()
         .next_if_tagged(SEQUENCE)
@@ -443,6 +462,7 @@ fn is_named(signer: &Signer<'_>, certificate: &[u8]) -> bool {
     else {
         return false;
     };
+
     let hash = first
         .next_if_tagged(SEQUENCE)
         .map_or(Some(Hash::Sha256), Hash::read);
@@ -464,6 +484,7 @@ fn describe_signer(
     if !is_for_documents(&read) {
         return Err(SignatureRefusal::Purpose(name));
     }
+
     let organization = subject
         .iter_organization()
         .next()
@@ -472,10 +493,12 @@ fn describe_signer(
         .attribute(SIGNING_TIME)
         .and_then(|time| ASN1Time::from_der(time.encoding).ok())
         .and_then(|(_, time)| u64::try_from(time.timestamp()).ok());
+
     let validity = read.validity();
     let instant = |time: ASN1Time| {
         Timestamp::from_seconds(u64::try_from(time.timestamp()).unwrap_or_default())
     };
+
     Ok(VerifiedSignature {
         signer: name,
         organization: organization.map(str::to_owned),

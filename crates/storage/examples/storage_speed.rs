@@ -31,15 +31,18 @@ fn main() {
             (key, vec![7; 8])
         },
     );
+
     record_store(
         &disk,
         "sequential.redb",
         "8-byte sequential keys, 150-byte values",
         |_, row| (row.to_be_bytes().to_vec(), vec![7; 150]),
     );
+
     for groups in [1, 64] {
         measure_log_appends(&disk, groups, 300, 20_000);
     }
+
     measure_log_appends(&disk, 4, 1 << 20, 300);
 }
 
@@ -56,6 +59,7 @@ fn record_store(
     let store = RecordStore::open(disk, path, &options).expect("opens");
     let layout = Layout::new(1, &[(1, Access::Ranges)]);
     store.use_files(&layout).expect("durable");
+
     let mut rng = rand::rng();
     let start = Instant::now();
     for transaction in 0..TRANSACTIONS {
@@ -72,14 +76,17 @@ fn record_store(
             .expect("written");
         while store.maintain().expect("maintained") {}
     }
+
     let seconds = start.elapsed().as_secs_f64();
     let rows = TRANSACTIONS * ROWS_PER_TRANSACTION;
     let start = Instant::now();
     store.checkpoint().expect("durable");
+
     let checkpoint = start.elapsed().as_secs_f64();
     let bytes = store.file_bytes().expect("bytes");
     let start = Instant::now();
     store.rewrite().expect("rewritten");
+
     let rewriting = start.elapsed().as_secs_f64();
     let rewritten = store.file_bytes().expect("bytes");
     println!(
@@ -98,6 +105,7 @@ fn measure_log_appends(disk: &Arc<dyn Disk>, groups: u32, bytes: usize, appends:
     };
     let wal = Wal::open(Arc::clone(disk), options).expect("opens");
     let payload = Bytes::from(vec![7; bytes]);
+
     let (sender, receiver) = mpsc::channel();
     let append = |group: u32, index: u64| {
         let sender = sender.clone();
@@ -105,6 +113,7 @@ fn measure_log_appends(disk: &Arc<dyn Disk>, groups: u32, bytes: usize, appends:
             index,
             payload: payload.clone(),
         };
+
         let done = Box::new(move |result: Result<(), _>| {
             result.expect("the disk is well");
             // The last answers may arrive after the receiver has been dropped.
@@ -112,14 +121,17 @@ fn measure_log_appends(disk: &Arc<dyn Disk>, groups: u32, bytes: usize, appends:
         });
         wal.group(GroupId(group)).append(vec![record], done);
     };
+
     let start = Instant::now();
     for group in 0..groups {
         append(group, 0);
     }
+
     for _ in 0..appends {
         let (group, index) = receiver.recv().expect("answered");
         append(group, index + 1);
     }
+
     let seconds = start.elapsed().as_secs_f64();
     let statistics = wal.statistics();
     println!(

@@ -143,11 +143,13 @@ impl BackupFile {
                 "the file was cut off, or is longer than its header says",
             ));
         }
+
         let (stored_digest, digest) = computed_and_stored_digests(&mut file, snapshot_bytes, hash)
             .map_err(io_error_for(path))?;
         if stored_digest != digest {
             return Err(damaged_file_error(path, "the digest does not match"));
         }
+
         Ok(Self {
             path: path.to_owned(),
             header,
@@ -224,10 +226,12 @@ fn read_preamble(file: &mut File, path: &Path) -> Result<(Vec<u8>, u64, Sha256),
     if length < START_BYTES as u64 {
         return Err(damaged_file_error(path, "too short for a backup file"));
     }
+
     file.read_exact(&mut start).map_err(io_error_for(path))?;
     if &start[..8] != MAGIC {
         return Err(damaged_file_error(path, "not a backup file"));
     }
+
     let version = u32_at(&start, 8);
     if version != BACKUP_VERSION {
         return Err(BackupError::UnsupportedVersion {
@@ -235,16 +239,19 @@ fn read_preamble(file: &mut File, path: &Path) -> Result<(Vec<u8>, u64, Sha256),
             found: version,
         });
     }
+
     let header_bytes = u32_at(&start, 12) as usize;
     let snapshot_at = (START_BYTES + header_bytes + 8) as u64;
     if header_bytes > MAXIMUM_HEADER_BYTES || snapshot_at > length {
         return Err(damaged_file_error(path, "invalid header length"));
     }
+
     let mut header = vec![0; header_bytes];
     let mut snapshot_bytes = [0; 8];
     file.read_exact(&mut header).map_err(io_error_for(path))?;
     file.read_exact(&mut snapshot_bytes)
         .map_err(io_error_for(path))?;
+
     let hash = Sha256::new_with_prefix(start)
         .chain_update(&header)
         .chain_update(snapshot_bytes);
@@ -330,6 +337,7 @@ mod tests {
         store
             .write(|rows| rows.put(table, b"key", b"value"))
             .expect("written");
+
         let view = store.read();
         write_snapshot(&*disk, "s.snapshot", b"meta", &view).expect("a snapshot");
         let snapshot = std::fs::read(folder.path().join("s.snapshot")).expect("read");
@@ -338,6 +346,7 @@ mod tests {
         encoder.pass(&snapshot);
         bytes.extend_from_slice(&snapshot);
         bytes.extend_from_slice(&encoder.finish());
+
         let path = folder.path().join("s.save");
         std::fs::write(&path, bytes).expect("written");
         (folder, path)

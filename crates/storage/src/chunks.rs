@@ -87,6 +87,7 @@ impl Chunks {
         if last.is_none_or(|chunk| chunk.capacity() - chunk.len() < length) {
             self.add_chunk(length);
         }
+
         let number = self.chunks.len() - 1;
         let chunk = &mut self.chunks[number];
         let own = Series {
@@ -105,6 +106,7 @@ impl Chunks {
         if !continues_last {
             self.series.push(own);
         }
+
         chunk.extend_from_slice(key);
         chunk.extend_from_slice(bytes);
         self.count += 1;
@@ -190,13 +192,16 @@ mod tests {
             let mut chunks = Chunks::default();
             let value = [round; ROW_BYTES - 1];
             (0..ROWS).for_each(|row| chunks.push((&[row as u8], Some(&value))));
+
             for place in chunks.places(0..ROWS as u32) {
                 let key = [place.index as u8];
                 assert_eq!(chunks.row(place), (&key[..], Some(&value[..])));
             }
+
             let used: usize = chunks.chunks.iter().map(Vec::len).sum();
             assert_eq!(used, ROWS * ROW_BYTES);
             drop(chunks);
+
             // Other tests of this process may take a few chunks meanwhile.
             assert!((1..=MAX_SPARE_CHUNKS).contains(&lock_ignoring_poison(&SPARE).len()));
         }

@@ -256,12 +256,15 @@ impl Disk for OsDisk {
                 _ => break,
             }
         }
+
         fs::create_dir_all(&path)?;
+
         // A new directory's name is stored in its parent, so sync the parent.
         for directory in missing {
             let parent = directory.parent().filter(|p| !p.as_os_str().is_empty());
             File::open(parent.unwrap_or(".".as_ref()))?.sync_all()?;
         }
+
         Ok(())
     }
 

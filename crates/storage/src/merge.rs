@@ -55,6 +55,7 @@ impl<'rows> Merge<'rows> {
             self.order.remove(position);
             return;
         };
+
         while let Some(&(other_head, other)) = self.order.get(position + 1) {
             let is_behind = key_head > other_head
                 || (key_head == other_head
@@ -62,9 +63,11 @@ impl<'rows> Merge<'rows> {
             if !is_behind {
                 break;
             }
+
             self.order[position] = (other_head, other);
             position += 1;
         }
+
         self.order[position] = (key_head, source);
     }
 }

@@ -150,6 +150,7 @@ impl Layer {
             };
             writes.history.push((sequence, status));
         }
+
         if writes
             .starts
             .last()
@@ -157,6 +158,7 @@ impl Layer {
         {
             writes.starts.push((sequence, writes.chunks.count()));
         }
+
         writes.chunks.push(row);
     }
 
@@ -317,12 +319,15 @@ impl TableWrites {
                     latest.insert(key, value);
                 }
             }
+
             return latest.into_iter().take(limit).map(copy).collect();
         }
+
         for (index, key) in self.keys_after(indexes.same_key.len()) {
             let earlier = indexes.ordered.insert(key.into(), index);
             indexes.same_key.push(earlier.unwrap_or(NONE));
         }
+
         self.index_bytes.store(indexes.bytes(), Ordering::Relaxed);
         let earlier = &indexes.same_key[..];
         indexes
@@ -346,12 +351,14 @@ impl TableWrites {
             .map(|place| (key_prefix_as_number(key(place)), place))
             .collect();
         order.sort_unstable_by_key(|(head, _)| *head);
+
         for tied in order.chunk_by_mut(|first, next| first.0 == next.0) {
             tied.sort_unstable_by(|(_, first), (_, other)| {
                 let by_key = key(*first).cmp(key(*other));
                 by_key.then(other.index.cmp(&first.index))
             });
         }
+
         order.dedup_by(|older, newer| older.0 == newer.0 && key(older.1) == key(newer.1));
         (0..order.len()).map(move |position| {
             if position.is_multiple_of(FETCHED_TOGETHER) {

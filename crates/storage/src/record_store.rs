@@ -188,18 +188,21 @@ impl Inner {
         let value = change(&mut writer, &mut catalogue)?;
         catalogue.save(&before.catalogue, &writer)?;
         drop(writer);
+
         let has_files = catalogue.layout.is_some();
         let names = if has_files {
             self.folder.sync_names()
         } else {
             Ok(())
         };
+
         // If the commit fails, either catalogue may be the durable one. The flag is set while both
         // still claim their files.
         let redb = names
             .and_then(|()| transaction.commit().map_err(store_error))
             .and_then(|()| RedbSnapshot::take(database))
             .inspect_err(|_| self.is_broken.store(true, Ordering::SeqCst))?;
+
         let mut state = self.state_mut();
         state.base = Base {
             redb: Arc::new(redb),
@@ -208,6 +211,7 @@ impl Inner {
         publish(&mut state);
         drop(state);
         self.has_work.fetch_or(has_files, Ordering::SeqCst);
+
         Ok(value)
     }
 
@@ -260,6 +264,7 @@ impl Inner {
             if !status.exists {
                 continue;
             }
+
             let mut small = redb.open(table)?;
             let mut rows = writes.sorted_rows(status);
             let Some(target) = self.segment_target(&before.catalogue, table) else {
@@ -271,12 +276,14 @@ impl Inner {
                 }
                 continue;
             };
+
             let has_older_rows = !status.was_dropped
                 && (!catalogue.runs(table).is_empty() || before.redb.has_rows(table)?);
             let mut writer = RunWriter::new(target, has_older_rows);
             rows.try_for_each(|row| writer.push(row))?;
             catalogue.add_run(table, writer.finish()?);
         }
+
         Ok(())
     }
 }
@@ -333,6 +340,7 @@ impl RecordStore {
             let file = file.map_err(store_error)?;
             RedbFile::open(file, path, options.cache_bytes, damage.clone())
         };
+
         let unfinished = format!("{path}{UNFINISHED}");
         let database = if disk.exists(path).map_err(store_error)? {
             open(disk.open(path))?
@@ -341,6 +349,7 @@ impl RecordStore {
             disk.rename(&unfinished, path).map_err(store_error)?;
             database
         };
+
         let folder = Arc::new(Folder::open(disk, path, options.cache_bytes)?);
         folder.sync_names()?;
         let redb = Arc::new(RedbSnapshot::take(&Arc::new(database))?);
@@ -351,6 +360,7 @@ impl RecordStore {
             let synced = disk.open(path).and_then(|file| file.sync_data());
             synced.map_err(store_error)?;
         }
+
         Ok(Self::with_base(folder, Base { redb, catalogue }, options))
     }
 
@@ -519,6 +529,7 @@ impl RecordStore {
         if inner.is_abandoned.load(Ordering::SeqCst) {
             return Ok(());
         }
+
         // First write any rows that a failed earlier flush left in memory.
         inner.flush()?;
         {
@@ -528,6 +539,7 @@ impl RecordStore {
                 state.frozen = Some(std::mem::take(&mut state.active));
             }
         }
+
         inner.close_replaced_files();
         Ok(inner.flush()?)
     }

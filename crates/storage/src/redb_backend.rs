@@ -65,6 +65,7 @@ impl RedbFile {
                 | DatabaseError::UpgradeRequired(_) => damaged(path, error),
                 _ => store_error(error),
             })?;
+
         Ok(Self {
             database,
             file: Some(file),
@@ -193,8 +194,10 @@ impl CheckedFile {
                     return Err(wrong_checksum(&self.path, offset));
                 }
             }
+
             Ok(bytes.len())
         };
+
         // Commits must not wait for the disk, so read without the lock first. A commit may change
         // the page meanwhile.
         let before = expected(&lock_ignoring_poison(&self.checksums));

@@ -80,6 +80,7 @@ impl RedbSnapshot {
         if let Some(open) = pieces.open.get() {
             return Ok(open);
         }
+
         let mut open = Vec::new();
         for number in &pieces.numbers {
             let name = pieces::name(table, *number);
@@ -91,6 +92,7 @@ impl RedbSnapshot {
                 open.push(piece);
             }
         }
+
         Ok(pieces.open.get_or_init(|| open).as_slice())
     }
 
@@ -216,6 +218,7 @@ impl<'transaction> RedbWriter<'transaction> {
                     .map_err(store_error)?,
             );
         }
+
         Ok(OpenTable(open))
     }
 

@@ -460,11 +460,14 @@ impl State {
                     return false;
                 }
             }
+
             true
         });
+
         if let Some(kind) = failure {
             return Err(io::Error::new(kind, "simulated failure"));
         }
+
         self.operations += 1;
         Ok(())
     }
@@ -474,6 +477,7 @@ impl State {
         self.power_cuts += 1;
         self.power_fails_at = None;
         self.planned.clear();
+
         if torn {
             let paths: Vec<String> = self
                 .names
@@ -487,6 +491,7 @@ impl State {
                 }
             }
         }
+
         self.names = self.durable_names.clone();
         for inode in self.inodes.values_mut() {
             if torn && !inode.pending.is_empty() {
@@ -498,9 +503,11 @@ impl State {
                     change.apply_torn(&mut inode.durable, &mut self.random);
                 }
             }
+
             inode.pending.clear();
             inode.content = inode.durable.clone();
         }
+
         let linked_inodes: Vec<u64> = self.names.values().copied().collect();
         self.inodes
             .retain(|number, _| linked_inodes.contains(number));
@@ -556,11 +563,13 @@ impl Disk for SimulatedDisk {
         {
             return Err(not_found_error(path));
         }
+
         state.begin(Operation::Name)?;
         let number = state.next_inode;
         state.next_inode += 1;
         state.inodes.insert(number, Inode::default());
         state.names.insert(path.to_owned(), number);
+
         let epoch = state.epoch;
         drop(state);
         Ok(self.file_handle(number, epoch))
@@ -690,6 +699,7 @@ impl SimulatedFile {
         if state.epoch != self.epoch {
             return Err(io::Error::other("handle from before the simulated crash"));
         }
+
         let outcome = operation.map_or(Ok(()), |operation| state.begin(operation));
         let inode = state
             .inodes
@@ -701,6 +711,7 @@ impl SimulatedFile {
             }
             return Err(error);
         }
+
         act(inode)
     }
 

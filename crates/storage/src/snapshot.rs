@@ -143,6 +143,7 @@ pub fn write_snapshot_of(
         },
     };
     writer.put(&header).map_err(io_error("writing", &part))?;
+
     for table in tables {
         let mut after: Option<Vec<u8>> = None;
         loop {
@@ -153,12 +154,14 @@ pub fn write_snapshot_of(
                     .write_row(*table, key, value)
                     .map_err(io_error("writing", &part))?;
             }
+
             match rows.into_iter().next_back() {
                 Some((key, _)) => after = Some(key),
                 None => break,
             }
         }
     }
+
     let info = writer.finish().map_err(io_error("writing", &part))?;
     file.sync_data().map_err(io_error("syncing", &part))?;
     rename_durably(disk, &part, path)?;
@@ -210,6 +213,7 @@ impl Writer<'_> {
                 "a key or value of the store is longer than 32 MiB",
             ));
         }
+
         let key_length = key.len() as u32;
         let value_length = value.len() as u32;
         let mut header = [0; ROW_HEADER_BYTES];
@@ -217,6 +221,7 @@ impl Writer<'_> {
         header[2..6].copy_from_slice(&table.period.to_le_bytes());
         header[6..10].copy_from_slice(&key_length.to_le_bytes());
         header[10..].copy_from_slice(&value_length.to_le_bytes());
+
         for mut part in [&header[..], key, value] {
             while !part.is_empty() {
                 let room = MAXIMUM_CHUNK_BYTES - self.chunk.len();
@@ -228,6 +233,7 @@ impl Writer<'_> {
                 }
             }
         }
+
         self.info.rows += 1;
         Ok(())
     }
@@ -305,6 +311,7 @@ impl SnapshotReader {
         if &start[..8] != MAGIC {
             return Err(reader.damage_error(0, "not a snapshot"));
         }
+
         let version = u32_at(&start, 8);
         if version != SNAPSHOT_VERSION {
             return Err(SnapshotError::UnsupportedVersion {
@@ -312,15 +319,18 @@ impl SnapshotReader {
                 found: version,
             });
         }
+
         let metadata_bytes = u32_at(&start, 12) as usize;
         if metadata_bytes > MAXIMUM_METADATA_BYTES {
             return Err(reader.damage_error(12, "more than 1 MiB of metadata"));
         }
+
         let header = reader.read_bytes(0, 16 + metadata_bytes + 4)?;
         let (content, crc) = header.split_at(16 + metadata_bytes);
         if crc32c::crc32c(content) != u32_at(crc, 0) {
             return Err(reader.damage_error(0, "wrong header checksum"));
         }
+
         reader.metadata = content[16..].to_vec();
         reader.first_chunk_at = header.len() as u64;
         Ok(reader)
@@ -389,6 +399,7 @@ impl SnapshotReader {
             let (kind, bytes) = self.read_frame(offset, chunks)?;
             let frame_at = offset;
             offset += (FRAME_BYTES + bytes.len()) as u64;
+
             if kind == TRAILER {
                 if bytes.len() != 16 || u64_at(&bytes, 0) != rows || u64_at(&bytes, 8) != chunks {
                     return Err(self.damage_error(frame_at, "counts do not match"));
@@ -399,6 +410,7 @@ impl SnapshotReader {
                 if offset != self.length {
                     return Err(self.damage_error(offset, "there are bytes after the end"));
                 }
+
                 let bytes = offset;
                 return Ok(SnapshotInfo {
                     rows,
@@ -406,6 +418,7 @@ impl SnapshotReader {
                     bytes,
                 });
             }
+
             chunks += 1;
             stream.extend_from_slice(&bytes);
             rows += self.whole_rows(&mut stream, frame_at, take)?;
@@ -432,15 +445,18 @@ impl SnapshotReader {
             if key_bytes > MAXIMUM_FIELD_BYTES || value_bytes > MAXIMUM_FIELD_BYTES {
                 return Err(self.damage_error(frame_at, "a row is longer than its limit"));
             }
+
             let key_at = start + ROW_HEADER_BYTES;
             let Some(fields) = stream.get(key_at..key_at + key_bytes + value_bytes) else {
                 break;
             };
+
             let (key, value) = fields.split_at(key_bytes);
             take(table, key, value)?;
             start = key_at + key_bytes + value_bytes;
             rows += 1;
         }
+
         stream.drain(..start);
         Ok(rows)
     }

@@ -111,6 +111,7 @@ impl StoreView {
             let Some(status) = status else {
                 continue;
             };
+
             sources.push(Box::new(LayerCursor::new(
                 layer,
                 table,
@@ -121,6 +122,7 @@ impl StoreView {
                 return Ok(sources);
             }
         }
+
         sources.extend(runs::row_sources(self.base.catalogue.runs(table), keys)?);
         sources.extend(self.base.redb.row_sources(table, keys)?);
         Ok(sources)
@@ -154,12 +156,14 @@ impl ReadStore for StoreView {
             let Some((writes, status)) = layer.table_writes(table, self.sequence) else {
                 continue;
             };
+
             match writes.get(key, self.sequence, status) {
                 Some(value) => return Ok(value),
                 None if status.was_dropped => return Ok(None),
                 None => {}
             }
         }
+
         let in_runs = runs::get(self.base.catalogue.runs(table), key);
         match self.base.damage().note(in_runs)? {
             Some(value) => Ok(value),
@@ -171,6 +175,7 @@ impl ReadStore for StoreView {
         if keys.len() < MIN_KEYS_TOGETHER {
             return keys.iter().map(|key| self.get(table, key)).collect();
         }
+
         let values =
             |results: Vec<LookupResult>| results.into_iter().map(Option::flatten).collect();
         let mut results: Vec<LookupResult> = keys.iter().map(|_| None).collect();
@@ -183,6 +188,7 @@ impl ReadStore for StoreView {
                 }
             }
         }
+
         let in_runs = runs::get_many(self.base.catalogue.runs(table), keys, &mut results);
         self.base.damage().note(in_runs)?;
         if self.base.redb.has_rows(table)? {
@@ -192,6 +198,7 @@ impl ReadStore for StoreView {
                 }
             }
         }
+
         Ok(values(results))
     }
 

@@ -215,11 +215,13 @@ impl Wal {
             is_new,
             recovered.has_lost_end,
         )?);
+
         let directory = options.directory.clone();
         let cache_bytes = options.cache_bytes;
         let mut writer = Writer::new(Arc::clone(&disk), options, recovered, Arc::clone(&end_mark));
         let shared = Arc::new(writer.initial_shared_state(cache_bytes));
         writer.prepare(&shared)?;
+
         let owner = ThreadOwner {
             shared,
             disk,
@@ -463,6 +465,7 @@ impl GroupLog {
         let Some(group) = state.groups.get(&self.group) else {
             return sources;
         };
+
         let mut bytes = 0;
         for index in range.start.max(group.first)..range.end.min(group.end_index()) {
             let Some(slot) = group.slot(index) else { break };
@@ -474,12 +477,15 @@ impl GroupLog {
                 },
                 (None, None) => break,
             };
+
             bytes += slot.payload_bytes;
             if bytes > max_bytes && !sources.is_empty() {
                 break;
             }
+
             sources.push((index, source));
         }
+
         sources
     }
 
@@ -518,12 +524,15 @@ impl State {
                     found: index,
                 });
             }
+
             next = Some(index + 1);
         }
+
         let log = self.groups.entry(group).or_default();
         if let (true, Some(first)) = (log.slots.is_empty(), records.first()) {
             log.first = first.index;
         }
+
         let mut pending = Vec::with_capacity(records.len());
         for LogRecord { index, payload } in records {
             log.slots.push_back(Slot {
@@ -532,11 +541,13 @@ impl State {
                 payload: Some(payload.clone()),
                 location: None,
             });
+
             let mut record = PendingRecord::new(group, Kind::Entry, index, payload);
             record.serial = self.next_serial;
             self.next_serial += 1;
             pending.push(record);
         }
+
         Ok(pending)
     }
 }

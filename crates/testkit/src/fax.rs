@@ -14,9 +14,11 @@ pub fn white_pages(compressions: &[u32]) -> Vec<u8> {
             file.extend(one_long_integer);
             file.extend(value.to_le_bytes());
         }
+
         let is_last = page == compressions.len();
         let next = if is_last { 0 } else { file.len() as u32 + 4 };
         file.extend(next.to_le_bytes());
     }
+
     file
 }

@@ -59,6 +59,7 @@ pub fn explore<M: Model>(
             let result = model.apply(&state, &step);
             let mut steps = before.clone();
             steps.push(step);
+
             match result {
                 Ok(next) => {
                     if seen.insert(model.key(&next)) {
@@ -69,5 +70,6 @@ pub fn explore<M: Model>(
             }
         }
     }
+
     Ok(seen.len())
 }

@@ -36,6 +36,7 @@ async fn until_stall(mut test: Pin<Box<impl Future<Output = ()>>>) -> bool {
             std::thread::sleep(BEAT);
         }
     });
+
     poll_fn(|context| {
         let last_beat = *last_beat.lock().unwrap_or_else(PoisonError::into_inner);
         if last_beat.elapsed() > LONGEST_PAUSE {

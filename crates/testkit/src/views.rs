@@ -23,11 +23,13 @@ pub fn view_about(subjects: &[SubjectPseudonym]) -> RequestView {
     };
     let mut scope: Vec<_> = subjects.iter().map(line).collect();
     scope.sort();
+
     let request = DisclosureRequest {
         scope,
         authority: name("amtsgericht-berlin"),
         ..request("DE")
     };
+
     RequestView {
         logged_at: Timestamp::from_seconds(1_798_000_000),
         awaited: Vec::new(),

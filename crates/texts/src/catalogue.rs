@@ -37,10 +37,12 @@ pub(crate) fn read(sources: &[String]) -> Result<Vec<Text>, Vec<TextError>> {
         .map(|(locale, source)| parse(locale, source, &mut errors))
         .collect();
     let english = &files[0];
+
     for (locale, file) in LOCALES.iter().zip(&files) {
         let surplus = file.keys().filter(|id| !english.contains_key(*id));
         errors.extend(surplus.map(|id| text_error(locale, id, Fault::Surplus)));
     }
+
     let mut texts = Vec::new();
     for (id, message) in english {
         match read_text(message, &files) {
@@ -48,6 +50,7 @@ pub(crate) fn read(sources: &[String]) -> Result<Vec<Text>, Vec<TextError>> {
             Err((locale, fault)) => errors.push(text_error(locale, id, fault)),
         }
     }
+
     if errors.is_empty() {
         Ok(texts)
     } else {
@@ -73,8 +76,10 @@ fn parse<'a>(locale: &Locale, source: &'a str, errors: &mut Vec<TextError>) -> M
                 cause: mistake.to_string(),
             }
         }));
+
         resource
     });
+
     let mut messages = Messages::new();
     for entry in resource.body {
         match entry {
@@ -87,6 +92,7 @@ fn parse<'a>(locale: &Locale, source: &'a str, errors: &mut Vec<TextError>) -> M
             _ => {}
         }
     }
+
     messages
 }
 
@@ -100,6 +106,7 @@ fn read_text(
         .split_once('-')
         .filter(|(section, name)| is_name(section, '_') && is_name(name, '-'))
         .ok_or(in_english(Fault::InvalidId))?;
+
     let values = declared_values(english).map_err(in_english)?;
     let mut patterns = Vec::new();
     for (locale, file) in LOCALES.iter().zip(files) {
@@ -108,6 +115,7 @@ fn read_text(
             .map_err(|fault| (locale, fault))?;
         patterns.push(pattern);
     }
+
     let is_used = |name: &str| {
         let mut uses = patterns.iter().map(Pattern::used_values);
         uses.any(|used| used.shown.contains(name) || used.selectors.contains(name))
@@ -115,6 +123,7 @@ fn read_text(
     if let Some(unused) = values.iter().find(|value| !is_used(&value.name)) {
         return Err(in_english(Fault::UnusedValue(unused.name.clone())));
     }
+
     Ok(Text {
         section: section.to_owned(),
         name: name.to_owned(),
@@ -177,11 +186,13 @@ fn check_values(pattern: &Pattern, english: &Pattern, declared: &[Value]) -> Res
             Some(_) => {}
         }
     }
+
     if let Some(&name) = expected.shown.difference(&used.shown).next() {
         return Err(Fault::MissingValue(name.to_owned()));
     }
     if let Some(&name) = used.shown.difference(&expected.shown).next() {
         return Err(Fault::SurplusValue(name.to_owned()));
     }
+
     Ok(())
 }

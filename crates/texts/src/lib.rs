@@ -74,6 +74,7 @@ pub fn build(name: &str) -> ExitCode {
     for path in &paths {
         println!("cargo::rerun-if-changed={path}");
     }
+
     match write_code(&paths) {
         Ok(()) => ExitCode::SUCCESS,
         Err(errors) => {

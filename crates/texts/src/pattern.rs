@@ -83,6 +83,7 @@ fn read_placeable(expression: &Expression<&str>, locale: &Locale) -> Result<Part
             if !last.default || key_of(last) != "other" {
                 return Err(Fault::InvalidVariant(key_of(last).to_owned()));
             }
+
             Ok(Part::Choice {
                 selector: id.name.to_owned(),
                 variants: others

@@ -17,11 +17,13 @@ pub(crate) fn generate(texts: &[Text]) -> String {
         };
         sections.entry(&text.section).or_default().push_str(&item);
     }
+
     // `Language::of` uses a language's number as the index into a constant.
     let order = LOCALES.iter().enumerate().map(|(index, locale)| {
         let variant = locale.variant;
         format!("const _: () = assert!(Language::{variant} as usize == {index});\n")
     });
+
     let modules = sections.iter().map(|(section, items)| {
         format!(
             "\n#[deny(dead_code, reason = \"delete an unused text from `crates/texts/locales`\")]\n\
@@ -99,5 +101,6 @@ fn expression(pattern: &Pattern) -> String {
             }
         }
     }
+
     format!("format!({template:?}{arguments})")
 }

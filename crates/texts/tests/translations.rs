@@ -84,6 +84,7 @@ fn every_text_is_translated() {
         if path.starts_with(&english) {
             continue;
         }
+
         let originals = texts(&english.join(path.file_name().unwrap()));
         for (id, text) in texts(&path) {
             let has_words = text.contains(char::is_alphabetic);
@@ -93,6 +94,7 @@ fn every_text_is_translated() {
             count += 1;
         }
     }
+
     assert!(copies.is_empty(), "not translated: {copies:?}");
     assert!(count > 2000, "the files were read: {count} texts");
 }
@@ -136,6 +138,7 @@ fn translations_in(code: &str) -> Vec<&str> {
         let is_prose = ![first, second, third].into_iter().all(is_code);
         (is_prose && rest.trim_start().starts_with(']')).then_some(first)
     });
+
     let arms = code.lines().filter(|line| {
         line.split_once("=>")
             .is_some_and(|(pattern, _)| pattern.contains("::French"))
@@ -168,6 +171,7 @@ fn no_translation_is_written_in_rust() {
             if !name.ends_with(".rs") || name.contains("test") {
                 continue;
             }
+
             let source = std::fs::read_to_string(&path).unwrap();
             let code = source.split("#[cfg(test)]\nmod tests {").next().unwrap();
             for text in translations_in(code) {
@@ -175,9 +179,11 @@ fn no_translation_is_written_in_rust() {
                     found.push(format!("{}: {text}", path.display()));
                 }
             }
+
             count += 1;
         }
     }
+
     assert!(found.is_empty(), "move these to `locales`: {found:#?}");
     assert!(count > 100, "the sources were read: {count} files");
 }

@@ -36,11 +36,13 @@ fn median_micros(mut work: impl FnMut(), items: usize) -> f64 {
             let wall = Instant::now();
             let cpu = cpu_nanoseconds();
             let mut times = 0;
+
             // The system counts CPU time in ticks of some milliseconds.
             while times == 0 || wall.elapsed() < ROUND {
                 work();
                 times += 1;
             }
+
             let items = items * times;
             let wall = wall.elapsed().as_secs_f64() * 1e9;
             cpu_nanoseconds()
@@ -52,6 +54,7 @@ fn median_micros(mut work: impl FnMut(), items: usize) -> f64 {
         })
         .collect();
     rounds.sort_by(f64::total_cmp);
+
     rounds[ROUNDS / 2]
 }
 
@@ -69,6 +72,7 @@ fn measure((needed, members): (u8, u8)) {
     let mut world = World::with_thresholds((needed, members), (needed, members));
     let mut parameters = world.parameters();
     parameters.max_block = 4096;
+
     let mut rng = FixedRng::new(1);
     let (header, mut sealer) = open_session(&mut rng, parameters).unwrap();
     let header = world.verify(header).unwrap();
@@ -78,6 +82,7 @@ fn measure((needed, members): (u8, u8)) {
             _ => address(number as u8, "203.0.113.9"),
         })
         .collect();
+
     println!("{needed}-of-{members} and {needed}-of-{members}");
     let mut block = None;
     let seal = median_micros(
@@ -85,15 +90,18 @@ fn measure((needed, members): (u8, u8)) {
         RECORDS,
     );
     print_timing("seal a record", seal);
+
     let selected = selected_records(&header, &block.unwrap(), 0);
     let mut part = world.part(&header, Role::Workflow, slot(1));
     let inputs: Vec<_> = selected
         .iter()
         .map(|record| (record.index, record.label.record_input(&record.alpha)))
         .collect();
+
     let number = selected[0].label.block;
     let values = median_micros(|| drop(part.values(number, &inputs)), RECORDS);
     print_timing("one member's values for a record", values);
+
     let slots: Vec<u8> = (1..=needed).collect();
     let chunk = &selected[..1024];
     let partials = world.partials(&header, chunk, [&slots, &slots]);
@@ -102,6 +110,7 @@ fn measure((needed, members): (u8, u8)) {
         1024,
     );
     print_timing("open a record", open);
+
     let session = median_micros(|| drop(world.session()), 1);
     print_timing("open and verify a session", session);
     let acknowledge = median_micros(|| drop(world.part(&header, Role::Workflow, slot(1))), 1);

@@ -49,10 +49,12 @@ pub fn adjudicate(
         Some(committed) if bool::from(key.commitment(&context).ct_eq(committed)) => {}
         _ => return Finding::NotTheCommittedKey,
     }
+
     let mut chain = key.start_chain(&context);
     for _ in 0..block {
         chain.advance();
     }
+
     let expected = chain.block_key().mac(MacTag::Value, &x.0);
     if bool::from(expected.ct_eq(value)) {
         Finding::AsCommitted

@@ -119,12 +119,14 @@ pub fn seal_capsules(
     if !hold.is_live(now) {
         return Err(CapsuleError::Ended(hold.id()));
     }
+
     for (index, (label, _)) in records.iter().enumerate() {
         let of_session = label.sid == header.sid() && label.block < header.body().max_block;
         if !of_session || !hold.order().may_keep(label) {
             return Err(CapsuleError::OutOfHold(index));
         }
     }
+
     let mut opened = open_sealed_part(header, certificate, part, key)?;
     let mut capsules = Vec::with_capacity(records.len());
     for (label, alpha) in records {
@@ -135,10 +137,12 @@ pub fn seal_capsules(
             slot: part.slot,
             x: label.record_input(alpha),
         };
+
         for values in opened.values(label.block, &[(0, place.x)]) {
             capsules.push(seal(hold_key, place, &values));
         }
     }
+
     Ok(capsules)
 }
 

@@ -105,16 +105,19 @@ mod tests {
             salt: [1; 32],
             case: None,
         };
+
         let mut rng = StdRng::from_seed([2; 32]);
         let mut seal = |document: &OrderDocument, number: u8, file| {
             seal_file(&mut rng, document, number, file).expect("a short file")
         };
         let mut sealed = seal(&document, 1, files[1]);
         assert_eq!(open_file(&document, &sealed), Ok(files[1].to_vec()));
+
         sealed.number = 0;
         assert_eq!(open_file(&document, &sealed), Err(OpenError.into()));
         let other = seal(&document, 0, files[1]);
         assert_eq!(open_file(&document, &other), Err(OpenFileError::Other));
+
         sealed.number = 1;
         document.salt = [3; 32];
         assert_eq!(open_file(&document, &sealed), Err(OpenError.into()));

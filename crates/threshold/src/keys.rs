@@ -173,9 +173,11 @@ mod tests {
         for role in Role::ALL {
             contexts.extend(sets.map(|set| context_hash(&kid, &nonce, Some((role, set)))));
         }
+
         let first = Some((Role::Workflow, sets[0]));
         contexts.push(context_hash(&KeyId([3; 32]), &nonce, first));
         contexts.push(context_hash(&kid, &SessionNonce([3; 16]), first));
+
         let key = SessionKey(Zeroizing::new([7; 32]));
         let mut derived = BTreeSet::new();
         let mut count = 0;
@@ -184,13 +186,16 @@ mod tests {
             let from_commitment = SessionKey(Zeroizing::new(commitment)).start_chain(context);
             let mut chain = key.start_chain(context);
             derived.extend([commitment, from_commitment.bytes(), context.0]);
+
             for _ in 0..3 {
                 derived.insert(chain.bytes());
                 derived.insert(Prf::new(&chain.bytes()).mac(MacTag::Block, &[0; 32]));
                 chain.advance();
             }
+
             count += 9;
         }
+
         assert_eq!(derived.len(), count);
     }
 }

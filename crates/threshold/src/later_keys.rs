@@ -223,10 +223,12 @@ mod tests {
                 "fa177c011a952184b59a71f3c6215fc5"
             ]
         );
+
         for (number, subject) in (1..).zip(all) {
             assert_eq!(keys.pseudonym_under(number, first), subject);
             assert_eq!(keys.first_pseudonym(number, subject), Some(first));
         }
+
         assert_eq!(keys.first_pseudonym(4, first), None);
         assert_eq!(*keys.private_name(1, "alice"), "alice");
         assert_eq!(

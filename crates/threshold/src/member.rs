@@ -85,10 +85,12 @@ impl MemberPart {
             SEARCH_BLOCK => Vec::new(),
             block => self.block_keys(block),
         };
+
         let keys = match block {
             SEARCH_BLOCK => &self.search,
             _ => &of_block,
         };
+
         let values_of = |(index, x): &(u32, Digest)| RecordValues {
             index: *index,
             values: self
@@ -183,11 +185,13 @@ pub fn open_sealed_part(
         .iter()
         .map(|(_, key, context)| key.start_chain(context))
         .collect();
+
     let search = keys
         .iter()
         .map(|(_, key, context)| key.search_key(context))
         .collect();
     let cursor = Cursor::start(&roots);
+
     Ok(MemberPart {
         sid: header.sid(),
         role,
@@ -232,11 +236,13 @@ pub(crate) fn open_held_keys(
     if certificate.period_of(&body.kid).is_none() || !threshold.has(slot) {
         return Err(PartError);
     }
+
     let info = part_info(&body.hash(), role, slot);
     let plaintext = hpke::open(key, &info, &part.sealed).map_err(|_| PartError)?;
     let sets = holder_sets_with(threshold, slot);
     let keys = decode_sets(&plaintext, &sets, SessionKey::new).ok_or(PartError)?;
     let mut hold = Choice::from(1);
+
     let mut held_keys = Vec::with_capacity(keys.len());
     for (set, key) in keys {
         let committed = header_commitment(body, role, set).ok_or(PartError)?;
@@ -244,6 +250,7 @@ pub(crate) fn open_held_keys(
         hold &= key.commitment(&context).ct_eq(committed);
         held_keys.push((set, key, context));
     }
+
     bool::from(hold).then_some(held_keys).ok_or(PartError)
 }
 

@@ -206,6 +206,7 @@ pub fn open_records_and_accounts(
         tried: 0,
     };
     let answers = collect_answers(certificates, selection, partials, &mut opening.unfit);
+
     let mut last_good = BTreeMap::new();
     for (record, x) in records.iter().zip(inputs) {
         let search = Search { x, record };
@@ -216,6 +217,7 @@ pub fn open_records_and_accounts(
             &search,
             &mut opening,
         );
+
         match outcome {
             Ok((opened, account)) => {
                 if let Some(account) = account {
@@ -229,6 +231,7 @@ pub fn open_records_and_accounts(
             }),
         }
     }
+
     match opening.unopened.first() {
         Some(first) if opening.records.is_empty() => Err(first.error.clone()),
         _ => Ok((opening, accounts)),
@@ -306,6 +309,7 @@ pub(crate) fn collect_answers<'a>(
             }
             reason = Some(UnfitReason::SecondBody);
         }
+
         match reason {
             None => {
                 bodies.insert(chunk, partial);
@@ -316,6 +320,7 @@ pub(crate) fn collect_answers<'a>(
             }),
         }
     }
+
     let mut answers = Answers::new();
     for ((kid, role, slot, _), partial) in bodies {
         let member = answers.entry((kid, role, slot)).or_default();
@@ -324,11 +329,13 @@ pub(crate) fn collect_answers<'a>(
             .0
             .extend(given.map(|values| (values.index, (values, partial.signed()))));
     }
+
     // The sort is stable, so an answer in a lower chunk wins over another for the same record.
     for member in answers.values_mut() {
         member.0.sort_by_key(|(index, _)| *index);
         member.0.dedup_by_key(|(index, _)| *index);
     }
+
     answers
 }
 
@@ -348,6 +355,7 @@ fn unfit_reason(
     let Some(certificate) = certificates.get(&place.kid) else {
         return Some(UnfitReason::UnknownPeriod);
     };
+
     let may_speak = certificate
         .speakers(place.role, place.slot)
         .any(|speaker| speaker == *partial.member());
@@ -387,12 +395,15 @@ fn open_record(
                 .map(|(slot, answer)| (*slot, answer.0)),
         )
     });
+
     for (role, side) in Role::ALL.into_iter().zip(&sides) {
         side.check_enough(index, role)?;
     }
+
     let first = last_good.get(&record.kid).copied();
     let (shares, tried) = search.run(&sides[0], &sides[1], first);
     opening.tried += tried;
+
     let shares = shares.ok_or_else(|| {
         if sides.iter().all(CommitteeShares::all_answered) {
             OpeningError::EdgeFaultOrTooManyLiars { index }
@@ -402,6 +413,7 @@ fn open_record(
     })?;
     last_good.insert(record.kid, shares.subsets);
     note_contradictions(record, &responders, &sides, &shares, opening);
+
     let padded = &shares.opened[RHO..];
     let plaintext = Plaintext::from_padded(record.label.category, padded)
         .map_err(|source| OpeningError::Plaintext { index, source })?;
@@ -482,6 +494,7 @@ mod tests {
             },
             signature: Signature::MISSING,
         });
+
         let given = signed.body.records.iter();
         let member = MemberAnswers(
             given

@@ -165,11 +165,13 @@ mod tests {
             let xs = draw(2, records);
             let mut keys = vec![[0; 32]; records];
             kdf.derive_keys(&value_keys, &xs, &mut keys);
+
             for (x, key) in xs.iter().zip(keys) {
                 let value = |secret| mac(secret, MacTag::Value, x);
                 let values: Vec<u8> = secrets.iter().flat_map(value).collect();
                 let mut info = Encoder::new();
                 info.text("rec").bytes(x);
+
                 let mut expected = [0; 32];
                 Hkdf::<Sha256>::new(Some(&sid), &values)
                     .expand(info.as_bytes(), &mut expected)

@@ -211,6 +211,7 @@ mod tests {
                 accuracy_ms: 0,
             })
         });
+
         let phone = Plaintext::Phone(PhoneRecord {
             digits: "33612345678".to_owned(),
             confirmed_at: Timestamp(0),

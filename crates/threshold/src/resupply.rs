@@ -65,6 +65,7 @@ pub fn resupply(
     if part.role != update.role() || holder == update.slot() || !is_holder {
         return Err(ResupplyError::NotAHolder(holder));
     }
+
     let to = update
         .period_key(&header.body().kid)
         .ok_or(ResupplyError::OtherCertificate)?;
@@ -74,6 +75,7 @@ pub fn resupply(
         .filter(|(set, _, _)| set.contains(update.slot()))
         .map(|(set, key, _)| (*set, &*key.0));
     let plaintext = encode_sets(shared);
+
     let place = ResupplyPlace {
         sid: header.sid(),
         update: update.id(),
@@ -176,6 +178,7 @@ impl<'a> ResuppliedKeys<'a> {
         if *place != expected {
             return Err(ResupplyRefusal::OtherPlace);
         }
+
         let identity = self
             .update
             .holder(holder)
@@ -184,10 +187,12 @@ impl<'a> ResuppliedKeys<'a> {
         message
             .verify(&identity)
             .map_err(|source| ResupplyRefusal::Signature { holder, source })?;
+
         let plaintext = hpke::open(key, &place.info(), &message.sealed)
             .map_err(|_| ResupplyRefusal::Sealed(holder))?;
         let mut sets = self.sets();
         sets.retain(|set| set.contains(holder));
+
         let keys =
             decode_sets(&plaintext, &sets, SessionKey::new).ok_or(ResupplyRefusal::Sets(holder))?;
         for (holders, key) in &keys {
@@ -196,6 +201,7 @@ impl<'a> ResuppliedKeys<'a> {
                 return Err(ResupplyRefusal::NotTheCommittedKey { holder, holders });
             }
         }
+
         self.keys.extend(keys);
         Ok(())
     }

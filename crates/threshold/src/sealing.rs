@@ -120,6 +120,7 @@ impl UnsealedRow<'_> {
         let start = wire.len();
         wire.extend_from_slice(rho);
         wire.extend_from_slice(padded);
+
         let cipher = Aes256Gcm::new(key.into());
         let nonce = Nonce::<Aes256Gcm>::default();
         let tag = cipher
@@ -129,6 +130,7 @@ impl UnsealedRow<'_> {
         if let Some(token) = &self.token {
             wire.extend_from_slice(&token.0);
         }
+
         if let Some(details) = &self.details {
             if let Some(login) = &details.login {
                 wire.extend_from_slice(login);
@@ -149,11 +151,13 @@ pub(crate) fn seal_rows(
     // Records are encrypted in place, so reallocating would leave a plaintext in memory.
     let row_length = |row: &UnsealedRow<'_>| row.suffix().row_length(row.category());
     wire.reserve_exact(rows.iter().map(row_length).sum());
+
     let kdf = RecordKdf::new(&place.sid.0);
     let most = rows.len().min(RECORDS_AT_ONCE);
     let template = label_template(place);
     let mut labels = template.repeat(most);
     let mut plaintexts = Zeroizing::new(Vec::with_capacity(most * PADDED));
+
     let mut buffers = [(); 4].map(|()| SecretDigests::new(most));
     for (first, rows) in (0..)
         .step_by(RECORDS_AT_ONCE)
@@ -168,6 +172,7 @@ pub(crate) fn seal_rows(
             written.map_err(|source| SealError::Plaintext { index, source })?;
             plaintexts.resize((offset + 1) * PADDED, 0);
         }
+
         let label = |at: usize| &labels[at * template.len()..][..template.len()];
         let padded = |at: usize| &plaintexts[at * PADDED..][..rows[at].category().padded_length()];
         let [secrets, rhos, alphas, xs] = buffers.each_mut().map(|all| &mut all[..rows.len()]);
@@ -178,15 +183,18 @@ pub(crate) fn seal_rows(
         hash_each(HashTag::Alpha, alphas, |at, message| {
             message.field(label(at)).field(&rhos[at]).field(padded(at));
         });
+
         hash_each(HashTag::RecordInput, xs, |at, message| {
             message.field(label(at)).field(&alphas[at]);
         });
         kdf.derive_keys(&keys.values, xs, secrets);
+
         for (at, row) in rows.iter().enumerate() {
             row.write_head(wire, &alphas[at]);
             row.encrypt(wire, &secrets[at], &Digest(xs[at]), &rhos[at], padded(at));
         }
     }
+
     Ok(())
 }
 

@@ -42,6 +42,7 @@ impl SearchKeys {
         let mut values = SecretDigests::new(count * at_once);
         let mut scratch = SecretDigests::new(2 * at_once);
         let mut tokens = Vec::with_capacity(requests.len());
+
         let mut logins = Vec::with_capacity(at_once);
         for requests in requests.chunks(RECORDS_AT_ONCE) {
             let (digests, pads) = scratch.split_at_mut(requests.len());
@@ -52,6 +53,7 @@ impl SearchKeys {
                     .field(&[request.category.code()])
                     .field(&request.identifier.0);
             });
+
             Prf::mac_under_each(&self.0, MacTag::Value, digests, &mut values);
             let write_values = |index: usize, message: &mut Message| {
                 for value in &values[index * count..][..count] {
@@ -61,6 +63,7 @@ impl SearchKeys {
             hash_each(HashTag::SearchToken, digests, write_values);
             logins.clear();
             logins.extend((0..requests.len()).filter(|index| requests[*index].login.is_some()));
+
             hash_each(
                 HashTag::SearchToken,
                 &mut pads[..logins.len()],
@@ -73,6 +76,7 @@ impl SearchKeys {
                     write_values(logins[login], message);
                 },
             );
+
             let mut pads = pads.iter();
             tokens.extend(requests.iter().zip(digests).map(|(request, digest)| {
                 let token = SearchToken(std::array::from_fn(|byte| digest[byte]));
@@ -82,6 +86,7 @@ impl SearchKeys {
                 (token, login)
             }));
         }
+
         tokens
     }
 }
@@ -149,6 +154,7 @@ pub fn find_tokens(
     if selection.request != request || Selection::of(request, inputs) != *selection {
         return Err(OpeningError::NotTheSelection);
     }
+
     let mut unfit: Vec<UnfitPartial> = Vec::new();
     let answers = collect_answers(certificates, selection, partials, &mut unfit);
     let mut tokens = Vec::with_capacity(entries.len());
@@ -159,6 +165,7 @@ pub fn find_tokens(
             first_error.get_or_insert(missing);
             continue;
         };
+
         let sides = Role::ALL.map(|role| {
             let threshold = certificate.body().committee(role).threshold;
             let given = threshold.slots().filter_map(|slot| {
@@ -171,6 +178,7 @@ pub fn find_tokens(
             .into_iter()
             .zip(&sides)
             .try_for_each(|(role, side)| side.check_enough(index, role));
+
         match enough {
             Ok(()) => tokens.extend(tokens_from_shares(index, &sides)),
             Err(error) => {
@@ -178,6 +186,7 @@ pub fn find_tokens(
             }
         }
     }
+
     match first_error {
         Some(error) if tokens.is_empty() => Err(error),
         _ => Ok(tokens),
@@ -216,6 +225,7 @@ mod tests {
         let secrets: Vec<[u8; 32]> = (0..6).map(|byte| [byte; 32]).collect();
         let keys = SearchKeys::new(secrets.iter().map(Prf::new).collect());
         let sid = SessionId([8; 32]);
+
         let login = |number: u16| IpRecord {
             address: [192, 0, 2, 1].into(),
             port: Some(40_000 + number),
@@ -224,6 +234,7 @@ mod tests {
             seen_at: Timestamp(u64::from(number) * 1_000_000),
             accuracy_ms: 0,
         };
+
         let logins: Vec<IpRecord> = (0..256).map(login).collect();
         let request = |number: u8| TokenRequest {
             index: 300 + 2 * u16::from(number),

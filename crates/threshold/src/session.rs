@@ -99,12 +99,14 @@ impl SessionParameters<'_> {
         if self.high_water.is_some_and(|mark| period.not_before < mark) {
             return Err(SessionError::OlderPeriod);
         }
+
         if self.lifetime.as_micros() == 0 || self.lifetime > SESSION_LIFETIME_CEILING {
             return Err(SessionError::Lifetime);
         }
         if !(1..=SESSION_BLOCKS).contains(&self.max_block) {
             return Err(SessionError::Blocks(self.max_block));
         }
+
         Ok((kid, period))
     }
 }
@@ -160,12 +162,14 @@ fn open(
     let (kid, period) = parameters.check()?;
     let mut nonce = SessionNonce([0; 16]);
     rng.fill_bytes(&mut nonce.0);
+
     let dealt = draw_keys(rng, parameters.certificate, &kid, &nonce);
     let commitments = dealt.iter().map(|key| Commitment {
         role: key.role,
         holders: key.holders,
         value: key.key.commitment(&key.context),
     });
+
     let edge = parameters.edge;
     let body = HeaderBody {
         suite: SUITE,
@@ -182,6 +186,7 @@ fn open(
         max_block: parameters.max_block,
         commitments: commitments.collect(),
     };
+
     let parts = deal_parts(
         rng,
         parameters.certificate,
@@ -189,6 +194,7 @@ fn open(
         &body,
         &dealt,
     )?;
+
     let rho = SessionKey::generate(rng).start_chain(&context_hash(&kid, &nonce, None));
     let ratchet = Ratchet::enter_first(&dealt, rho);
     let search = SearchKeys::new(
@@ -197,6 +203,7 @@ fn open(
             .map(|key| key.key.search_key(&key.context))
             .collect(),
     );
+
     drop(dealt);
     let header = SessionHeader::sign(body, parts, parameters.edge_key);
     let sealer = Sealer::new(&header, parameters.period, parameters.edge_key, ratchet);
@@ -524,6 +531,7 @@ impl Sealer {
         let Some(keys) = &self.search else {
             return rows;
         };
+
         let mut requests = Vec::with_capacity(records.len());
         requests.extend((0..).zip(records).filter_map(|(index, given)| {
             Some(TokenRequest {
@@ -536,6 +544,7 @@ impl Sealer {
                 },
             })
         }));
+
         let tokens = keys.tokens(&self.sid, self.next_block, &requests);
         for (request, (token, login)) in requests.iter().zip(tokens) {
             let index = usize::from(request.index);
@@ -546,6 +555,7 @@ impl Sealer {
                 padding,
             });
         }
+
         rows
     }
 
@@ -556,6 +566,7 @@ impl Sealer {
         now: Timestamp,
     ) -> Result<WireBlock, SealError> {
         let keys = self.ratchet.keys.as_ref().ok_or(SealError::Exhausted)?;
+
         // The root and the signature depend on the rows, so the head is written again at the end.
         let mut head = SealedBlock {
             manifest: BatchManifest {
@@ -570,15 +581,18 @@ impl Sealer {
             pseudonym_version,
             records: Vec::new(),
         };
+
         let place = head.place(self.jurisdiction, &self.edge);
         let mut bytes = head.to_wire();
         let head_length = bytes.len();
         seal_rows(keys, &place, rows, &mut bytes)?;
+
         let sealed = BorrowedBlock::from_wire(&bytes).expect("a sealer writes valid rows");
         head.manifest.root = root_of_leaves(&sealed.leaves(&place));
         self.leave_block(&head.manifest);
         head.signature = head.manifest.sign(&self.edge_key);
         bytes[..head_length].copy_from_slice(&head.to_wire());
+
         Ok(WireBlock {
             manifest: head.manifest,
             bytes,

@@ -164,6 +164,7 @@ impl Search<'_> {
         let mut lefts = workflow.candidate_share_lists(first.map(|pair| pair[0]));
         let mut rights = legal_review.candidate_share_lists(first.map(|pair| pair[1]));
         let mut tried = 0;
+
         // Reserve room for both roles' values. Reallocating would leave a copy in memory.
         let sets = workflow.sets.len() + legal_review.sets.len();
         let mut values = Zeroizing::new(Vec::with_capacity(32 * sets));
@@ -173,6 +174,7 @@ impl Search<'_> {
                 values.clear();
                 values.extend_from_slice(left);
                 values.extend_from_slice(right);
+
                 let key = kdf.key(&values, &record_info(&self.x));
                 if let Some(opened) = self.open_with(&key) {
                     let shares = WorkingShares {
@@ -187,6 +189,7 @@ impl Search<'_> {
                 }
             }
         }
+
         (None, tried)
     }
 
@@ -284,6 +287,7 @@ mod tests {
         let x = record.label.record_input(&record.alpha);
         let mut other_keys = keys.clone();
         other_keys.insert((Role::Workflow, SlotMask(0b011)), [0xee; 32]);
+
         let key_of = |keys| {
             let values = by_hand::all_values(&header, keys, &x);
             by_hand::record_key(&header.sid(), &values, &x)
@@ -298,12 +302,14 @@ mod tests {
         let fix = field_multiply(gap, field_power(slope, u128::MAX - 1));
         let changed = field_elements(&body)[0] ^ fix;
         body[..16].copy_from_slice(&changed.to_be_bytes());
+
         let tag = first.authentication_tag(&x, &body);
         assert_eq!(
             tag,
             second.authentication_tag(&x, &body),
             "one tag for two keys"
         );
+
         record.ciphertext = [&body[..], &tag.to_be_bytes()].concat();
         let opened = |cipher: &Cipher| by_hand::decrypt(&cipher.0, &x, &record.ciphertext);
         let first_reading = opened(&first).expect("opens");
@@ -312,6 +318,7 @@ mod tests {
 
         let search = Search { x, record: &record };
         assert!(search.open_with(&first.0).is_none() && search.open_with(&second.0).is_none());
+
         // If alpha commits to either plaintext, the other is rejected.
         for (kept, refused, reading) in [(&first, &second, &first_reading), (&second, &first, &two)]
         {

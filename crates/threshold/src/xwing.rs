@@ -106,6 +106,7 @@ impl PrivateKey {
         let mut hash = Shake256::default();
         hash.update(seed);
         hash.finalize_xof_reset_into(expanded.as_mut());
+
         let (of_ml_kem, of_x25519) = expanded.split_at(64);
         let (ml_kem, public) = ml_kem_key(of_ml_kem.try_into().map_err(|_| INVALID)?)?;
         let (x25519, x25519_public) = x25519_key(of_x25519).ok_or(INVALID)?;
@@ -227,6 +228,7 @@ impl Kem for XWing {
             .ml_kem
             .decapsulate(ciphertext.into())
             .map_err(|_| HpkeError::DecapError)?;
+
         combine_secrets(
             of_ml_kem.as_ref(),
             &key.x25519,
@@ -246,6 +248,7 @@ impl Kem for XWing {
         authenticates_nobody(sender, HpkeError::EncapError)?;
         let mut random = Zeroizing::new([[0; 32]; 2]);
         rng.fill_bytes(random.as_flattened_mut());
+
         let [of_ml_kem, of_x25519] = &*random;
         let (ciphertext, secret) = to.ml_kem.encapsulate_deterministic(of_ml_kem.into());
         let secret = Zeroizing::new(secret);
@@ -325,6 +328,7 @@ mod tests {
             point[0] = low;
             let mut bytes = encapsulated.to_bytes();
             bytes[ML_KEM_CIPHERTEXT..].copy_from_slice(&point);
+
             let encapsulated = EncappedKey::from_bytes(&bytes).expect("as long as before");
             let opened = XWing::decap(&key, None, &encapsulated);
             assert_eq!(opened.err(), Some(HpkeError::DecapError));
@@ -333,6 +337,7 @@ mod tests {
             assert!(to.takes_messages());
             to.x25519 = point;
             assert!(!to.takes_messages());
+
             let sealed = XWing::encap_with_rng(&to, None, &mut rng);
             assert_eq!(sealed.err(), Some(HpkeError::EncapError));
         }

@@ -104,12 +104,14 @@ fn verify_line(verifier: &NoteVerifier, body: &str, bytes: &[u8]) -> Result<u64,
                 bytes: bytes.len(),
             })?;
     let time_seconds = u64::from_be_bytes(*time);
+
     if time_seconds > MAX_TIME_SECONDS {
         return Err(NoteVerifyError::Time {
             key_id,
             time_seconds,
         });
     }
+
     let message = cosigned_message(time_seconds, body);
     verify_bytes(verifier, message.as_bytes(), signature)?;
     Ok(time_seconds)

@@ -53,6 +53,7 @@ impl Comparison {
             if differences.len() >= limit {
                 break;
             }
+
             let expected = read(expected, level, index)?;
             let found = read(found, level, index)?;
             if expected == found {
@@ -63,12 +64,14 @@ impl Comparison {
                 subtrees.push((level - 1, 2 * index));
                 continue;
             }
+
             differences.push(Difference {
                 index,
                 expected,
                 found,
             });
         }
+
         let next_expected = (expected_size > size).then(|| read(expected, 0, size));
         let next_found = (found_size > size).then(|| read(found, 0, size));
         Ok(Self {
@@ -89,6 +92,7 @@ impl Comparison {
                 expected: *expected,
                 found: *found,
             });
+
         Self {
             differences: differences.collect(),
             more: false,
@@ -107,6 +111,7 @@ impl Comparison {
         let (Some(first), Some(last)) = (differences.first(), differences.last()) else {
             return Vec::new();
         };
+
         let neighbours = || differences.windows(2);
         let index = first.index;
         if neighbours().all(|pair| pair[1].index == pair[0].index + 1) {
@@ -115,11 +120,13 @@ impl Comparison {
             if up && (many || self.next.0 == Some(last.found)) {
                 return vec![Change::Removed { index }];
             }
+
             let down = neighbours().all(|pair| pair[1].found == pair[0].expected);
             if down && (many || self.next.1 == Some(last.expected)) {
                 return vec![Change::Inserted { index }];
             }
         }
+
         if self.more {
             vec![Change::Rewritten { from: index }]
         } else {
@@ -159,6 +166,7 @@ fn classify_differences(differences: &[Difference]) -> Vec<Change> {
             None => Change::Edited { index: first.index },
         });
     }
+
     changes
 }
 

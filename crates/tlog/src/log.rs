@@ -84,10 +84,12 @@ pub fn append<R: NodeReader + ?Sized>(
     if size >= MAX_TREE_SIZE {
         return Err(ProofError::TooLarge { size });
     }
+
     let mut level = 0_u8;
     let mut index = size;
     let mut hash = leaf;
     let mut stored = vec![(level, index, hash)];
+
     // A right child completes its parent, and so on upwards.
     while index & 1 == 1 {
         let left = read(reader, level, index - 1)?;
@@ -96,6 +98,7 @@ pub fn append<R: NodeReader + ?Sized>(
         index >>= 1;
         stored.push((level, index, hash));
     }
+
     Ok(stored)
 }
 
@@ -129,6 +132,7 @@ pub fn prove_inclusion<R: NodeReader + ?Sized>(
     if index >= size {
         return Err(ProofError::IndexOutOfRange { index, size });
     }
+
     let mut begin = 0;
     let mut width = size;
     let mut proof = Vec::new();
@@ -143,6 +147,7 @@ pub fn prove_inclusion<R: NodeReader + ?Sized>(
             width -= left;
         }
     }
+
     proof.reverse();
     Ok(proof)
 }
@@ -169,8 +174,10 @@ pub fn prove_consistency<R: NodeReader + ?Sized>(
     if old_size == 0 {
         return Ok(Vec::new());
     }
+
     let mut begin = 0;
     let mut width = new_size;
+
     // Whether the current subtree is the whole old tree, whose root the verifier already has.
     let mut is_complete_subtree = true;
     let mut proof = Vec::new();
@@ -186,9 +193,11 @@ pub fn prove_consistency<R: NodeReader + ?Sized>(
             is_complete_subtree = false;
         }
     }
+
     if !is_complete_subtree {
         proof.push(range_root(reader, begin, width)?);
     }
+
     proof.reverse();
     Ok(proof)
 }

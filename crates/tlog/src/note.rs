@@ -182,6 +182,7 @@ impl NoteVerifier {
         let (&type_byte, key) = key.split_first().ok_or(NoteVerifierError::Format)?;
         let key_type =
             KeyType::from_byte(type_byte).ok_or(NoteVerifierError::KeyType(type_byte))?;
+
         let key: &[u8; PUBLIC_KEY_LENGTH] =
             key.try_into().map_err(|_| NoteVerifierError::PublicKey)?;
         let key = VerifyingKey::from_bytes(key).map_err(|_| NoteVerifierError::PublicKey)?;

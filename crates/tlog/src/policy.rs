@@ -197,6 +197,7 @@ impl LogPolicy {
             if line.chars().any(|c| c.is_ascii_control() && c != '\t') {
                 return Err(error_on_line(PolicyFault::Character));
             }
+
             let words: Vec<&str> = line
                 .split([' ', '\t'])
                 .filter(|word| !word.is_empty())
@@ -205,6 +206,7 @@ impl LogPolicy {
                 parser.parse_line(&words).map_err(error_on_line)?;
             }
         }
+
         let whole = |reason| PolicyError { line: 0, reason };
         let quorum = parser.quorum.ok_or(whole(PolicyFault::Missing))?;
         let policy = Self {
@@ -216,6 +218,7 @@ impl LogPolicy {
         };
         let all = vec![Some(0); policy.witnesses.len()];
         let is_reachable = quorum.is_none_or(|quorum| policy.witnessed_at(quorum, &all).is_some());
+
         match (policy.logs.is_empty(), parser.has_log) {
             (true, false) => Err(whole(PolicyFault::Missing)),
             (true, true) => Err(whole(PolicyFault::Unsupported("the log"))),
@@ -309,6 +312,7 @@ impl LogPolicy {
         if !expected.contains(&offered) {
             return Err(NotTrusted::OtherOrigin { expected, offered });
         }
+
         if !self.is_signed(note) {
             return Err(if self.keys().any(|key| note.signature_of(key).is_ok()) {
                 NotTrusted::NotSigned
@@ -316,9 +320,11 @@ impl LogPolicy {
                 NotTrusted::OtherKeys
             });
         }
+
         let Some(quorum) = self.quorum else {
             return Ok(None);
         };
+
         let times = self.cosignature_times(note, now_seconds);
         match self.witnessed_at(quorum, &times) {
             Some(time) => Ok(Some(time)),
@@ -412,6 +418,7 @@ impl Parser {
                     Some(verifier) => self.witnesses.push(PolicyWitness { name, verifier }),
                     None => self.unsupported.push(name),
                 }
+
                 check_line_limit(self.witnesses.len() + self.unsupported.len())
             }
             ["group", name, needed, members @ ..] if !members.is_empty() => {
@@ -424,6 +431,7 @@ impl Parser {
                 if !(1..=members.len()).contains(&needed) {
                     return Err(PolicyFault::Needed);
                 }
+
                 let members = members
                     .iter()
                     .map(|member| {
@@ -438,6 +446,7 @@ impl Parser {
                     needed,
                     members,
                 });
+
                 check_line_limit(self.groups.len())
             }
             ["quorum", name] if self.quorum.is_none() => {

@@ -58,15 +58,18 @@ pub fn range_root(
     if size > MAX_TREE_SIZE {
         return Err(VerifyError::TooLarge { size });
     }
+
     let end = first.saturating_add(leaves.len() as u64);
     if leaves.is_empty() || end > size {
         return Err(VerifyError::IndexOutOfRange { index: end, size });
     }
+
     let hashes = proof.len();
     let wrong_length = VerifyError::Length { hashes };
     if hashes > 2 * MAX_PROOF_HASHES {
         return Err(wrong_length);
     }
+
     let mut walk = Walk {
         first,
         end,
@@ -74,6 +77,7 @@ pub fn range_root(
         proof: proof.iter(),
     };
     let root = walk.subtree_hash(0, size).ok_or(wrong_length)?;
+
     match walk.proof.len() {
         0 => Ok(root),
         _ => Err(wrong_length),
@@ -129,6 +133,7 @@ mod tests {
                     let part = &all[first..first + count];
                     let computed = range_root(size as u64, first as u64, part, &proof);
                     assert_eq!(computed, Ok(root), "{first}, {count} of {size}");
+
                     let mut other = part.to_vec();
                     other[count / 2] = leaf_hash(b"another");
                     let computed = range_root(size as u64, first as u64, &other, &proof);
@@ -144,6 +149,7 @@ mod tests {
         let mut proof = prove_range(&all, 2, 3);
         assert!(range_root(9, 2, &[], &proof).is_err());
         assert!(range_root(9, 7, &all[2..5], &proof).is_err());
+
         proof.push([0; 32]);
         let longer = range_root(9, 2, &all[2..5], &proof);
         assert_eq!(
@@ -152,6 +158,7 @@ mod tests {
                 hashes: proof.len()
             })
         );
+
         proof.truncate(1);
         let shorter = range_root(9, 2, &all[2..5], &proof);
         assert_eq!(shorter, Err(VerifyError::Length { hashes: 1 }));

@@ -191,12 +191,14 @@ impl SignedCheckpoint {
         if text.len() > MAX_NOTE_BYTES {
             return Err(NoteError::TooLong { bytes: text.len() });
         }
+
         // A checkpoint has no empty line, so the first blank line ends it.
         let blank = text.find("\n\n").ok_or(NoteError::NoBlankLine)?;
         let body = &text[..=blank];
         let lines = &text[blank + 2..];
         let checkpoint = Checkpoint::parse_extended(body)?;
         let lines = lines.strip_suffix('\n').ok_or(NoteError::NoSignature)?;
+
         let mut note = Self {
             checkpoint,
             body: body.to_owned(),
@@ -208,6 +210,7 @@ impl SignedCheckpoint {
             note.push(signature)
                 .map_err(|source| NoteError::Add { line, source })?;
         }
+
         Ok(note)
     }
 

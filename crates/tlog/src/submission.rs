@@ -97,11 +97,13 @@ impl Submission {
             if line.is_empty() {
                 break;
             }
+
             proof.push(parse_hash(line).ok_or(SubmissionError::Proof)?);
             if proof.len() > MAX_SUBMITTED_HASHES {
                 return Err(SubmissionError::Proof);
             }
         }
+
         Ok(Self {
             old_size,
             proof,
@@ -173,6 +175,7 @@ impl WitnessState {
                 Err(_) => return Err(NotAdded::BadSignature),
             }
         }
+
         if !is_signed {
             return Err(NotAdded::NotSigned);
         }
@@ -185,12 +188,14 @@ impl WitnessState {
         if checkpoint.size == self.size && checkpoint.root != self.root {
             return Err(NotAdded::Forked { size: self.size });
         }
+
         let size = checkpoint.size;
         let root = checkpoint.root;
         let extends = verify_consistency(self.size, &self.root, size, &root, &submission.proof);
         if checkpoint.origin != self.origin || extends.is_err() {
             return Err(NotAdded::Proof);
         }
+
         let origin = self.origin.clone();
         Ok(Self { origin, size, root })
     }

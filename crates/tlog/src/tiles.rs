@@ -142,19 +142,23 @@ impl fmt::Display for Tile {
             TileKind::Hashes { level } => write!(formatter, "tile/{level}")?,
             TileKind::Entries => formatter.write_str("tile/entries")?,
         }
+
         let mut groups = vec![self.index % 1000];
         let mut rest = self.index / 1000;
         while rest > 0 {
             groups.push(rest % 1000);
             rest /= 1000;
         }
+
         while let Some(group) = groups.pop() {
             let mark = if groups.is_empty() { "" } else { "x" };
             write!(formatter, "/{mark}{group:03}")?;
         }
+
         if self.is_full() {
             return Ok(());
         }
+
         write!(formatter, ".p/{}", self.width)
     }
 }
@@ -175,10 +179,12 @@ impl FromStr for Tile {
                 level: level.parse().map_err(|_| NoSuchTile)?,
             },
         };
+
         let (index, width) = match rest.split_once(".p/") {
             Some((index, width)) => (index, width.parse().map_err(|_| NoSuchTile)?),
             None => (rest, TILE_WIDTH),
         };
+
         let mut number = 0_u64;
         for group in index.split('/') {
             let digits: u64 = group
@@ -191,6 +197,7 @@ impl FromStr for Tile {
                 .and_then(|number| number.checked_add(digits))
                 .ok_or(NoSuchTile)?;
         }
+
         let tile = Self::new(kind, number, width)?;
         if tile.to_string() == path {
             Ok(tile)
@@ -278,6 +285,7 @@ impl TreeEdge {
             if hashes == 0 {
                 break;
             }
+
             let kind = TileKind::Hashes { level };
             levels.push(match hashes % TILE_WIDTH {
                 0 => Vec::new(),
@@ -287,6 +295,7 @@ impl TreeEdge {
                 },
             });
         }
+
         Ok(Self { size, levels })
     }
 
@@ -305,20 +314,25 @@ impl TreeEdge {
             if self.levels.len() == usize::from(level) {
                 self.levels.push(Vec::new());
             }
+
             let hashes = &mut self.levels[usize::from(level)];
             hashes.push(hash);
             if (hashes.len() as u64) < TILE_WIDTH {
                 break;
             }
+
             let hashes = std::mem::take(hashes);
             hash = subtree_root(&hashes);
             let index = (self.size >> (TILE_HEIGHT * level)) / TILE_WIDTH;
+
             // This cannot fail, because the tree has just filled this tile.
             if let Ok(tile) = Tile::new(TileKind::Hashes { level }, index, TILE_WIDTH) {
                 full.push(FullTile { tile, hashes });
             }
+
             level += 1;
         }
+
         self.size += 1;
         full
     }

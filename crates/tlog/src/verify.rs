@@ -127,6 +127,7 @@ fn verify_inclusion_with<'proof>(
     if index >= size {
         return Err(VerifyError::IndexOutOfRange { index, size });
     }
+
     let mut position = Position {
         node: index,
         last: size - 1,
@@ -134,6 +135,7 @@ fn verify_inclusion_with<'proof>(
     let wrong_length = VerifyError::Length {
         hashes: proof.len(),
     };
+
     let mut hash = *leaf;
     for (step, sibling) in proof.enumerate() {
         hash = match position.climb().ok_or(wrong_length)? {
@@ -141,9 +143,11 @@ fn verify_inclusion_with<'proof>(
             Side::Right => parent(step, &hash, sibling),
         };
     }
+
     if position.last != 0 {
         return Err(wrong_length);
     }
+
     if hash == *root {
         Ok(())
     } else {
@@ -171,9 +175,11 @@ pub fn verify_consistency(
     if old_size == 0 || old_size == new_size {
         return verify_without_proof(old_size, old_root, new_size, new_root, proof);
     }
+
     let wrong_length = VerifyError::Length {
         hashes: proof.len(),
     };
+
     // RFC 9162: "If first is an exact power of 2, then prepend first_hash to
     // the consistency_path array."
     let (seed, rest) = if old_size.is_power_of_two() {
@@ -181,13 +187,16 @@ pub fn verify_consistency(
     } else {
         proof.split_first().ok_or(wrong_length)?
     };
+
     let mut position = Position {
         node: old_size - 1,
         last: new_size - 1,
     };
+
     // Climb to the largest complete subtree that ends the old tree. RFC 9162: "If LSB(fn) is set,
     // then right-shift both fn and sn equally until LSB(fn) is not set."
     position.ascend(position.node.trailing_ones());
+
     let mut old_hash = *seed;
     let mut new_hash = *seed;
     for sibling in rest {
@@ -199,12 +208,14 @@ pub fn verify_consistency(
             Side::Right => new_hash = node_hash(&new_hash, sibling),
         }
     }
+
     if position.last != 0 {
         return Err(wrong_length);
     }
     if old_hash != *old_root {
         return Err(VerifyError::OldRootMismatch);
     }
+
     if new_hash == *new_root {
         Ok(())
     } else {

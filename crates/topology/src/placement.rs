@@ -44,13 +44,16 @@ pub fn desired_voters(
     let mut voters: Vec<NodeId> = current.iter().copied().filter(sound).collect();
     voters.sort_by_key(|id| (view.load(*id), *id));
     voters.truncate(replicas);
+
     let missing = replicas.saturating_sub(voters.len());
     let others = candidates(view, allowed, &voters);
     voters.extend(others.into_iter().take(missing));
+
     // Prefer a draining node, which still answers, to a lost one.
     let mut rest: Vec<NodeId> = current.iter().copied().filter(here).collect();
     rest.retain(|id| !voters.contains(id));
     rest.sort_by_key(|id| (view.standing(*id).lost_since.is_some(), *id));
+
     let missing = replicas.saturating_sub(voters.len());
     voters.extend(rest.into_iter().take(missing));
     voters.sort();
@@ -66,12 +69,14 @@ pub fn directory_voters(view: &ClusterView) -> Vec<NodeId> {
         3..=4 => 3,
         _ => DIRECTORY_VOTERS,
     };
+
     let current = &view.directory_voters;
     let sound = |id: &NodeId| view.standing(*id).is_sound();
     let known = |id: &&NodeId| view.node(**id).is_some();
     let mut voters: Vec<NodeId> = current.iter().filter(known).copied().collect();
     voters.retain(|id| view.keeps_groups(*id));
     voters.truncate(count);
+
     while voters.len() < count {
         let here = |region: &Region| {
             voters
@@ -80,6 +85,7 @@ pub fn directory_voters(view: &ClusterView) -> Vec<NodeId> {
                 .filter(|node| node.region == *region)
                 .count()
         };
+
         let next = view
             .nodes
             .iter()
@@ -91,6 +97,7 @@ pub fn directory_voters(view: &ClusterView) -> Vec<NodeId> {
             None => break,
         }
     }
+
     // The directory needs at least one voter. A draining node still answers, and a lost one may
     // come back.
     if voters.is_empty() {
@@ -101,10 +108,12 @@ pub fn directory_voters(view: &ClusterView) -> Vec<NodeId> {
                 .min_by_key(|id| (view.standing(*id).lost_since.is_some(), *id)),
         );
     }
+
     // An even number of voters tolerates no more failures than one voter fewer.
     if voters.len().is_multiple_of(2) {
         voters.pop();
     }
+
     voters.sort();
     voters
 }

@@ -119,6 +119,7 @@ impl ClusterView {
         };
         view.standings.retain(|standing| standing.node != node);
         view.standings.push(standing);
+
         let stays = |group: &&GroupEntry| {
             let Some(entry) = view.jurisdiction(group.shard.jurisdiction) else {
                 return false;
@@ -127,6 +128,7 @@ impl ClusterView {
             group.voters.contains(&node)
                 && desired_voters(&view, &group.voters, allowed, entry.replicas).contains(&node)
         };
+
         self.groups
             .iter()
             .filter(stays)

@@ -60,6 +60,7 @@ fn issue(
     std::fs::create_dir_all(&directory)?;
     let mut params = CertificateParams::default();
     params.subject_alt_names = vec![SanType::URI(uri.try_into()?)];
+
     let key = KeyPair::generate()?;
     let files = TlsFiles {
         certificate: directory.join("certificate.pem"),
@@ -71,6 +72,7 @@ fn issue(
     std::fs::write(&files.certificate, params.signed_by(&key, issuer)?.pem())?;
     std::fs::write(&files.key, key.serialize_pem())?;
     std::fs::write(&files.authorities, authority)?;
+
     Ok(TlsIdentity::load(files, "bailiwick.example".parse()?)?)
 }
 
@@ -90,14 +92,17 @@ async fn calls(connection: &Connection, callers: usize, payload: usize) -> Outco
                         .await?;
                     done += u64::from(Instant::now() >= begin);
                 }
+
                 Outcome::Ok(done)
             })
         })
         .collect();
+
     let mut total = 0;
     for task in tasks {
         total += task.await??;
     }
+
     Ok(total as f64 / MEASURE.as_secs_f64())
 }
 
@@ -122,6 +127,7 @@ async fn main() -> Outcome<()> {
     let directory = tempfile::tempdir()?;
     let mut params = CertificateParams::default();
     params.is_ca = IsCa::Ca(BasicConstraints::Unconstrained);
+
     let key = KeyPair::generate()?;
     let authority = params.self_signed(&key)?.pem();
     let issuer = Issuer::new(params, key);
@@ -130,6 +136,7 @@ async fn main() -> Outcome<()> {
     let server_tls = issue(&issuer, &authority, directory.path(), vault)?;
     let client_tls = issue(&issuer, &authority, directory.path(), edge)?;
     let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await?;
+
     let options = ServerOptions::default();
     let server = Server::serve(listener, server_tls, Arc::new(Sink), options)?;
     let address = server.local_addr().to_string();
@@ -138,10 +145,12 @@ async fn main() -> Outcome<()> {
         Connection::connect(&address, &client_tls, ExpectedPeer::vault(), options).await?;
     let single_caller = calls(&connection, 1, 100).await?;
     println!("1 caller, 100 B: {single_caller:.0} calls/s");
+
     let small = calls(&connection, 64, 100).await?;
     println!("64 callers, 100 B: {small:.0} calls/s");
     let large = calls(&connection, 8, 1 << 20).await?;
     println!("8 callers, 1 MiB: {:.0} MB/s", large * 1.048_576);
+
     let streamed = stream(&connection, 1 << 20).await?;
     println!("one stream, 1 MiB messages: {streamed:.0} MB/s");
     Ok(())

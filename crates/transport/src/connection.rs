@@ -171,6 +171,7 @@ impl Connection {
             stop,
             options.idle_timeout,
         ));
+
         Self {
             shared,
             owner: Arc::new(closed.drop_guard()),
@@ -237,6 +238,7 @@ impl Connection {
             if self.is_closed() {
                 return Err(CallError::NotSent);
             }
+
             let milliseconds = deadline.as_millis().clamp(1, u128::from(u32::MAX));
             let frame = Frame {
                 kind: Kind::Call,
@@ -275,6 +277,7 @@ impl Connection {
             if self.is_closed() {
                 return Err(CallError::NotSent);
             }
+
             let id = self.shared.next.fetch_add(1, Ordering::Relaxed);
             let owner: Arc<dyn Send + Sync> = self.owner.clone();
             let (state, sender, receiver) = StreamState::new(id, &self.shared.link, Some(owner));
@@ -285,6 +288,7 @@ impl Connection {
                     AddStream::Busy => CallError::Busy,
                     AddStream::Closed | AddStream::Reused => CallError::NotSent,
                 })?;
+
             let mut frame = Frame::new(Kind::Open, id, header);
             frame.operation = operation.code();
             self.shared.link.outbound.send(frame).await?;
@@ -356,12 +360,14 @@ impl ConnectionState {
         if let Err(error) = ended {
             tracing::debug!(peer = %self.peer, %error, "connection ended");
         }
+
         self.closed.cancel();
         let waiting = {
             let mut calls = lock(&self.calls);
             calls.open = false;
             std::mem::take(&mut calls.waiting)
         };
+
         // Dropping the senders makes the pending calls fail.
         drop(waiting);
         self.link.close();
@@ -463,16 +469,19 @@ async fn shake_hands(
         .await
         .map_err(handshake_failed)?;
     let peer = established_peer(&stream).map_err(handshake_failed)?;
+
     if expect.check(&peer).is_err() {
         return Err(ConnectError::UnexpectedPeer {
             address: address.to_owned(),
             found: Box::new(peer),
         });
     }
+
     let certificates = stream.get_ref().1.peer_certificates().unwrap_or_default();
     let validity = pending.dialled(certificates);
     let (socket, session) = stream.get_mut();
     enlarge_buffers(socket, session);
+
     let (read, mut writer) = split(stream);
     let mut reader = FrameReader::new(read);
     let hello = exchange_hello(&mut reader, &mut writer, options, handshake_failed).await?;
@@ -508,6 +517,7 @@ async fn exchange_hello(
     options.hello.frame().encode_whole(&mut buffer);
     writer.write_all(&buffer).await.map_err(&failed)?;
     writer.flush().await.map_err(&failed)?;
+
     let frame = reader
         .next(HEADER_BYTES + HELLO_BYTES, options.connect_timeout)
         .await
@@ -515,6 +525,7 @@ async fn exchange_hello(
             ReadError::Io(source) => failed(source),
             other => failed(std::io::Error::other(other)),
         })?;
+
     let malformed = |error: FrameError| failed(std::io::Error::other(error));
     let ours = options.hello;
     let other_protocol = |theirs| ConnectError::Protocol {
@@ -522,6 +533,7 @@ async fn exchange_hello(
         oldest: ours.oldest,
         theirs,
     };
+
     let theirs = match frame.kind {
         Kind::Hello => Hello::decode(&frame).map_err(malformed)?,
         Kind::Error => {
@@ -533,6 +545,7 @@ async fn exchange_hello(
         }
         kind => return Err(malformed(FrameError::Unexpected(kind))),
     };
+
     // The server must have chosen a version from the range that we offered.
     if !(ours.oldest..=ours.protocol).contains(&theirs.protocol) {
         return Err(other_protocol(theirs.protocol));
@@ -540,6 +553,7 @@ async fn exchange_hello(
     if !ours.same_cluster(&theirs) {
         return Err(ConnectError::Cluster);
     }
+
     Ok(theirs)
 }
 

@@ -95,6 +95,7 @@ impl Link {
         let Some(state) = self.stream(frame.stream) else {
             return Ok(());
         };
+
         match frame.kind {
             Kind::Data => state
                 .data(frame.payload)
@@ -116,6 +117,7 @@ impl Link {
             }
             kind => return Err(FrameError::Unexpected(kind).into()),
         }
+
         Ok(())
     }
 }

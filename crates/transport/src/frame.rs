@@ -275,12 +275,14 @@ impl Hello {
             )),
             _ => return Err(malformed),
         };
+
         let protocol = u16::from_be_bytes(*protocol);
         let oldest = match frame.operation {
             0 => protocol,
             oldest if oldest <= protocol => oldest,
             _ => return Err(malformed),
         };
+
         Ok(Self {
             cluster,
             protocol,
@@ -403,14 +405,17 @@ mod tests {
             decode(&mut long, FRAME_BYTES),
             Err(FrameError::TooLong { .. })
         ));
+
         let mut short = BytesMut::from(&[0u8, 0, 0, 3][..]);
         assert_eq!(
             decode(&mut short, FRAME_BYTES),
             Err(FrameError::TooShort { length: 3 })
         );
+
         let mut unknown = encode(&Frame::new(Kind::End, 1, Bytes::new()));
         unknown[4] = 99;
         assert_eq!(decode(&mut unknown, FRAME_BYTES), Err(FrameError::Kind(99)));
+
         for payload in [&[][..], &[0, 1], &[0, 1, 1, 9], &[0, 1, 0, 9], &[0, 1, 2]] {
             let hello = Frame::new(Kind::Hello, 0, Bytes::copy_from_slice(payload));
             assert!(Hello::decode(&hello).is_err(), "{payload:?}");
@@ -448,6 +453,7 @@ mod tests {
             assert_eq!(ours.common(&theirs), common, "{ours:?} {theirs:?}");
             assert_eq!(theirs.common(&ours), common, "{ours:?} {theirs:?}");
         }
+
         let mut turned = range(1, 2).frame();
         turned.operation = 3;
         assert!(Hello::decode(&turned).is_err(), "oldest above newest");

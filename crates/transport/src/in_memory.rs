@@ -41,6 +41,7 @@ where
     let (from_callee, callee_frames) = Outbound::channel();
     let caller = Link::new(from_caller);
     let callee = Link::new(from_callee);
+
     // With an owner, the stream's sender and receiver abort the stream when they are dropped, as a
     // real client's do.
     let (near, sender, receiver) = StreamState::new(STREAM, &caller, Some(Arc::new(())));
@@ -49,10 +50,12 @@ where
         link.add_stream(STREAM, state, 1)
             .expect("a new link takes its first stream");
     }
+
     let ends = [Arc::downgrade(&caller), Arc::downgrade(&callee)];
     let [near, far_end] = ends.clone();
     tokio::spawn(carry(caller_frames, there, [near.clone(), far_end.clone()]));
     tokio::spawn(carry(callee_frames, back, [far_end, near]));
+
     let handled = handler(far_sender, far_receiver);
     tokio::spawn(async move {
         let ended = tokio::select! {
@@ -64,17 +67,21 @@ where
             }
             ended = handled => ended,
         };
+
         let frames = match ended {
             _ if far.given_up.is_cancelled() => Vec::new(),
             Ok(()) => far.closing_frames(),
             Err(refusal) => vec![refusal_frame(STREAM, &refusal)],
         };
+
         for frame in frames {
             // Sending fails if the stream is broken, and then there is no receiver to notify.
             let _ = callee.outbound.send(frame).await;
         }
+
         callee.forget_stream(STREAM);
     });
+
     (sender, receiver)
 }
 
@@ -91,6 +98,7 @@ async fn carry(mut frames: mpsc::Receiver<QueuedFrame>, mut delay: Delay, ends: 
                 None => pending().await,
             }
         };
+
         tokio::select! {
             biased;
             () = arrival => {
@@ -113,6 +121,7 @@ async fn carry(mut frames: mpsc::Receiver<QueuedFrame>, mut delay: Delay, ends: 
             },
         }
     }
+
     if is_open || !under_way.is_empty() {
         ends.iter()
             .filter_map(Weak::upgrade)
@@ -158,6 +167,7 @@ mod tests {
                 .await
                 .expect("the stream is open");
         }
+
         assert_eq!(receiver.recv().await, Ok(Some(Bytes::from_static(b"a"))));
         assert_eq!(receiver.recv().await, Ok(Some(Bytes::from_static(b"b"))));
         sender.finish().await.expect("the stream is open");
@@ -169,6 +179,7 @@ mod tests {
             .send(Bytes::from_static(b"no"))
             .await
             .expect("the stream is open");
+
         let refused = CallError::Refused {
             code: 7,
             message: Bytes::from_static(b"no"),

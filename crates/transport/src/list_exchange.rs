@@ -100,6 +100,7 @@ pub async fn read_lists(
             .map(|authority| (authority, Edition::default()))
             .collect();
         send(&mut stream, &without_lists).await?;
+
         let (_, lists): (Editions, Lists) = receive(&mut stream).await?;
         send(&mut stream, &Lists::new()).await?;
         let _: Editions = receive(&mut stream).await?;
@@ -122,6 +123,7 @@ async fn connect(
     let session = stream.get_ref().1;
     let peer =
         peer_identity(session.peer_certificates().unwrap_or_default()).map_err(io::Error::other)?;
+
     if session.alpn_protocol() != Some(ALPN_LISTS) {
         // The server chose the framed protocol. Greet it before leaving, so that it does not count
         // a refused connection.
@@ -133,6 +135,7 @@ async fn connect(
         stream.shutdown().await?;
         return Err(ExchangeError::NotSupported);
     }
+
     Ok((stream, peer))
 }
 

@@ -63,6 +63,7 @@ pub fn peer_identity(certificates: &[CertificateDer<'_>]) -> Result<Identity, Id
     if !rest.is_empty() {
         return Err(IdentityError::Malformed);
     }
+
     let names = parsed
         .subject_alternative_name()
         .map_err(|_| IdentityError::Malformed)?;
@@ -74,6 +75,7 @@ pub fn peer_identity(certificates: &[CertificateDer<'_>]) -> Result<Identity, Id
             _ => None,
         })
         .collect();
+
     match uris.as_slice() {
         [uri] => uri.parse().map_err(IdentityError::Parse),
         other => Err(IdentityError::UriNames { found: other.len() }),

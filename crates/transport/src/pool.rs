@@ -111,16 +111,19 @@ impl Pool {
                     }),
                 };
             }
+
             if state.retry_at.is_some_and(|at| Instant::now() < at) {
                 return Err(ConnectError::BackingOff {
                     failures: state.failures,
                     reason: state.reason.clone(),
                 });
             }
+
             let pool = self.clone();
             let to = address.to_owned();
             let expect = expect.clone();
             let attempt = tokio::spawn(async move { pool.connect(&mut state, &to, expect).await });
+
             attempt.await.map_err(|error| ConnectError::Unreachable {
                 address: address.to_owned(),
                 source: error.into(),
@@ -141,6 +144,7 @@ impl Pool {
                 if slot.failures > 0 && slot.reached.is_some() {
                     tracing::info!(address, peer = %connection.peer().id, "a peer is back");
                 }
+
                 *slot = Slot {
                     connection: Some(connection.clone()),
                     reached: Some(connection.peer().id.clone()),
@@ -159,6 +163,7 @@ impl Pool {
                         "lost a peer"
                     );
                 }
+
                 slot.failures = slot.failures.saturating_add(1);
                 slot.reason = error.to_string();
                 slot.retry_at = Some(Instant::now() + self.backoff(slot.failures));

@@ -48,11 +48,13 @@ pub async fn copy_both_ways(
             buffer.reserve(READ_BYTES);
         }
     };
+
     let inward = async {
         while let Ok(Some(bytes)) = receiver.recv().await
             && writer.write_all(&bytes).await.is_ok()
         {}
     };
+
     tokio::select! {
         () = outward => {}
         () = inward => {}

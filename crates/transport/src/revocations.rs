@@ -61,11 +61,13 @@ impl List {
             made: instant(list.last_update().timestamp()),
             ends: instant(list.next_update()?.timestamp()),
         };
+
         let digits = list.crl_number().map(|number| number.to_bytes_be());
         let mut number = [0; 20];
         for (place, digit) in number.iter_mut().rev().zip(digits.iter().flatten().rev()) {
             *place = *digit;
         }
+
         let made = summary.made;
         let issuer = list.issuer().as_raw().to_vec();
         Some(Self {
@@ -174,6 +176,7 @@ pub(crate) fn is_authentic(
     let Ok(([], parsed)) = CertificateRevocationList::from_der(&list.encoded) else {
         return false;
     };
+
     let signed = &parsed.tbs_cert_list;
     let has_signed = |authority: &Authority| {
         algorithms.all.iter().any(|algorithm| {
@@ -192,10 +195,12 @@ pub(crate) fn is_authentic(
                 .is_ok()
         })
     };
+
     let mut named = authorities
         .iter()
         .filter(|authority| authority.name == list.issuer)
         .peekable();
+
     signed
         .find_extension(&OID_X509_EXT_ISSUER_DISTRIBUTION_POINT)
         .is_none()

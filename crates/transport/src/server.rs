@@ -201,6 +201,7 @@ impl Server {
             open: Mutex::default(),
             pending: Mutex::default(),
         });
+
         let local_address = listener.local_addr()?;
         tokio::spawn(context.clone().accept(listener));
         Ok(ServerHandle {
@@ -228,6 +229,7 @@ impl Context {
                     continue;
                 }
             };
+
             self.counters.count_accepted();
             number += 1;
             let give_way = self.enter_handshake(number);
@@ -269,6 +271,7 @@ impl Context {
             }
             () = self.stop.cancelled() => return,
         };
+
         self.leave_handshake(number);
         match greeted {
             Ok(None) => {}
@@ -307,9 +310,11 @@ impl Context {
         let Some(mut stream) = stream else {
             return Ok(None);
         };
+
         let peer = Self::authenticate_peer(&stream, pending)?;
         let (socket, session) = stream.get_mut();
         enlarge_buffers(socket, session);
+
         let (read, mut write) = split(stream);
         let mut reader = FrameReader::new(read);
         match self.exchange_hellos(&mut reader, &mut write, peer).await {
@@ -342,6 +347,7 @@ impl Context {
             kind => Err(FrameError::Unexpected(kind)),
         }
         .map_err(|_| (RefusalReason::Hello, None))?;
+
         let ours = self.options.hello;
         let refusal = |class| Some(error_frame(0, class, ours.protocol));
         let Some(protocol) = ours.common(&theirs) else {
@@ -350,6 +356,7 @@ impl Context {
         if !ours.same_cluster(&theirs) {
             return Err((RefusalReason::Hello, refusal(ErrorClass::Cluster)));
         }
+
         let place = self
             .take_place(peer)
             .map_err(|reason| (reason, refusal(ErrorClass::Busy)))?;
@@ -385,6 +392,7 @@ impl Context {
         if open.total >= self.options.connections_total {
             return Err(RefusalReason::ConnectionsTotal);
         }
+
         open.total += 1;
         *open.by_peer.entry((*peer.identity).clone()).or_default() += 1;
         self.counters.opened();

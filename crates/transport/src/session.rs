@@ -52,6 +52,7 @@ pub(crate) async fn run(
     };
     let (outbound, writer) = spawn_writer(writer, timing, stop.clone());
     let link = Link::new(outbound);
+
     let in_flight = context.options.calls_in_flight_per_connection.max(1);
     let session = Session {
         peer: place.peer.clone(),
@@ -67,6 +68,7 @@ pub(crate) async fn run(
         reason = session.age(&place.validity) => Some(reason),
         () = stop.cancelled() => None,
     };
+
     stop.cancel();
     link.close();
     match writer.await {
@@ -104,6 +106,7 @@ impl Session {
                 Err(ReadError::Idle) => return Some(RefusalReason::Idle),
                 Err(ReadError::Frame(error)) => Err(error.into()),
             };
+
             match handled {
                 Ok(()) => {}
                 Err(StreamFrameError::Credit) => return Some(RefusalReason::Credit),
@@ -127,12 +130,14 @@ impl Session {
         self.link
             .outbound
             .try_send(Frame::new(Kind::Reset, 0, Bytes::new()));
+
         let rest = async {
             sleep(options.age_grace).await;
             if reason == RefusalReason::Age {
                 self.snapshots_end().await;
             }
         };
+
         tokio::select! {
             () = rest => reason,
             invalidated = validity.invalidated() => self.withdrawn(&invalidated),
@@ -203,6 +208,7 @@ impl Session {
         let Some(permits) = self.permits(frame.payload.len()).await else {
             return;
         };
+
         let id = frame.stream;
         let operation = match self.authorise(frame.operation) {
             Ok(_) if frame.deadline_ms == 0 => {
@@ -210,10 +216,12 @@ impl Session {
             }
             other => other,
         };
+
         let operation = match operation {
             Ok(operation) => operation,
             Err(refused) => return self.answer_refusal(id, refused, permits),
         };
+
         let allowance = Duration::from_millis(frame.deadline_ms.into()).min(DEADLINE_CEILING);
         let deadline = arrived + allowance;
         let context = self.context.clone();
@@ -221,6 +229,7 @@ impl Session {
         let link = self.link.clone();
         self.spawn(permits, async move {
             context.counters.count_call();
+
             // Call the handler inside the future, so that a panic in its synchronous part is caught
             // too.
             let run = async {
@@ -230,6 +239,7 @@ impl Session {
                     .await
             };
             let ended = timeout_at(deadline, AssertUnwindSafe(run).catch_unwind()).await;
+
             let answer = match ended {
                 Ok(Ok(Ok(reply))) if reply.len() > MESSAGE_BYTES => {
                     error_frame(id, ErrorClass::ReplyTooLarge, 0)
@@ -245,6 +255,7 @@ impl Session {
                     error_frame(id, ErrorClass::Deadline, 0)
                 }
             };
+
             // If the connection has closed, the answer is simply dropped.
             let _ = link.outbound.send(answer).await;
         });
@@ -264,6 +275,7 @@ impl Session {
                 return Ok(());
             }
         };
+
         let (state, sender, receiver) = StreamState::new(id, &self.link, None);
         match self
             .link
@@ -280,6 +292,7 @@ impl Session {
                 return Ok(());
             }
         }
+
         let context = self.context.clone();
         let peer = self.peer.clone();
         let link = self.link.clone();
@@ -296,6 +309,7 @@ impl Session {
                 ended = AssertUnwindSafe(run).catch_unwind() => ended,
                 () = state.given_up.cancelled() => Ok(Ok(())),
             };
+
             let frames = match ended {
                 _ if state.given_up.is_cancelled() => Vec::new(),
                 Ok(Ok(())) => state.closing_frames(),
@@ -308,8 +322,10 @@ impl Session {
             for frame in frames {
                 let _ = link.outbound.send(frame).await;
             }
+
             link.forget_stream(id);
         });
+
         Ok(())
     }
 

@@ -76,6 +76,7 @@ impl StreamState {
             remote_ended: AtomicBool::new(false),
             given_up: CancellationToken::new(),
         });
+
         let sender = StreamSender {
             state: state.clone(),
             owner: owner.clone(),
@@ -215,16 +216,20 @@ impl StreamSender {
         if self.state.local_ended.load(Ordering::Acquire) {
             return Err(StreamError::Finished);
         }
+
         loop {
             if let Some(error) = self.state.failed.get() {
                 return Err(error.clone());
             }
+
             // No wakeup is lost between this check and the wait, because `Notify` stores a permit.
             if self.state.credit.load(Ordering::Acquire) > 0 {
                 break;
             }
+
             self.state.credit_came.notified().await;
         }
+
         self.state
             .credit
             .fetch_sub(signed(cost(length)), Ordering::AcqRel);
@@ -297,6 +302,7 @@ impl StreamReceiver {
         if self.uncredited >= CREDIT_STEP_BYTES {
             self.return_credit().await;
         }
+
         let outcome = match self.queue.recv().await {
             Some(Inbound::Message(message)) => {
                 self.uncredited += cost(message.len());

@@ -401,6 +401,7 @@ impl TlsIdentity {
                     identity.current.load().warn_of_ends();
                     reminded = Instant::now();
                 }
+
                 let stamps = identity.files.stamps();
                 if stamps == seen {
                     continue;
@@ -482,6 +483,7 @@ impl Material {
                 path: files.certificate.clone(),
                 source,
             })?;
+
         let mut authorities = Vec::new();
         let roots = roots_by_role(files, &mut authorities)?;
         let lists = files
@@ -489,6 +491,7 @@ impl Material {
             .as_deref()
             .map(List::read_all)
             .transpose()?;
+
         Ok(Self {
             identity,
             not_after,
@@ -517,6 +520,7 @@ impl TlsConfigs {
     fn build(material: Arc<Material>, kept: Vec<List>) -> Result<Self, TlsError> {
         let provider = Arc::new(provider());
         let Material { chain, key, .. } = &*material;
+
         // The sort is stable, so the file's list wins over a kept one of the same edition.
         let lists = newest_first([&material.lists[..], &kept[..]].concat());
         let of_clients = |expired| client_verifier(&material, &lists, expired, &provider);
@@ -525,11 +529,13 @@ impl TlsConfigs {
         let server_verifier = of_servers(ExpiredLists::Refuse)?;
         let server_verifier_lists = of_servers(ExpiredLists::Tolerate)?;
         let server = server_config(&provider, verifier.clone(), chain, key)?;
+
         let client = client_config(&provider, &server_verifier, chain.clone(), key.clone_key())?;
         let mut server_http = server.clone();
         let mut client_http = client.clone();
         server_http.alpn_protocols = ALPN_HTTP.map(<[u8]>::to_vec).to_vec();
         client_http.alpn_protocols = server_http.alpn_protocols.clone();
+
         let mut server_lists =
             server_config(&provider, of_clients(ExpiredLists::Tolerate)?, chain, key)?;
         server_lists.alpn_protocols = vec![ALPN_LISTS.to_vec()];
@@ -557,6 +563,7 @@ impl TlsConfigs {
         if not_after < now {
             tracing::error!(%not_after, "this process's certificate has expired, and peers refuse it: install a new one");
         }
+
         for list in &self.revocations {
             let RevocationList { issuer, ends, .. } = &list.summary;
             if *ends <= now {
@@ -628,6 +635,7 @@ fn roots_by_role(
             let path = family.authorities.clone();
             return Err(TlsError::NoRoles { path });
         }
+
         let authorities: Vec<CertificateDer<'_>> = read_pem(&family.authorities)?;
         all.extend(authorities.iter().filter_map(Authority::parse));
         for role in &family.roles {
@@ -637,11 +645,13 @@ fn roots_by_role(
             }
         }
     }
+
     let mut general = RootCertStore::empty();
     for authority in read_pem::<CertificateDer<'static>>(&files.authorities)? {
         all.extend(Authority::parse(&authority));
         general.add(authority)?;
     }
+
     Ok(ByRole {
         general: Arc::new(general),
         families: families
@@ -684,9 +694,11 @@ fn server_verifier(
             ExpiredLists::Refuse => builder.enforce_revocation_expiration().build()?,
             ExpiredLists::Tolerate => builder.build()?,
         };
+
         let roots = roots.clone();
         Ok::<_, TlsError>(ServerChain { chain, roots })
     })?;
+
     Ok(ServerVerifier {
         chains,
         algorithms: provider.signature_verification_algorithms,
@@ -776,6 +788,7 @@ fn read_bounded(path: &Path) -> Result<Vec<u8>, TlsError> {
             .read_to_end(&mut bytes)?;
         Ok(bytes)
     };
+
     let bytes: Vec<u8> = read().map_err(|source| TlsError::Read {
         path: path.to_owned(),
         source,
@@ -785,6 +798,7 @@ fn read_bounded(path: &Path) -> Result<Vec<u8>, TlsError> {
             path: path.to_owned(),
         });
     }
+
     Ok(bytes)
 }
 

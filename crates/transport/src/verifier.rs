@@ -159,6 +159,7 @@ impl ServerVerifier {
             now,
             self.algorithms.all,
         )?;
+
         let verified = chain.verify_server_cert(end_entity, intermediates, server_name, &[], now);
         match verified {
             Ok(_)

@@ -82,6 +82,7 @@ impl<R: AsyncRead + Unpin> FrameReader<R> {
             let missing = &mut self.length[self.length_bytes..];
             self.length_bytes += bytes_read(self.io.read(missing).await)?;
         }
+
         let length = frame::decode_length(self.length, limit)?;
         while self.body.len() < length {
             let arrived = self.body.len();
@@ -90,9 +91,11 @@ impl<R: AsyncRead + Unpin> FrameReader<R> {
                 let room = missing.min(arrived.max(RESERVED_FRAME_BYTES));
                 self.body.reserve_exact(room);
             }
+
             let mut room = (&mut self.body).limit(missing);
             bytes_read(self.io.read_buf(&mut room).await)?;
         }
+
         self.length_bytes = 0;
         Ok(frame::decode_body(std::mem::take(&mut self.body).into())?)
     }
@@ -271,6 +274,7 @@ impl<W: AsyncWrite + Unpin> Writer<W> {
                 Ok(_) => gather(&mut frames, &mut batch).await,
                 Err(_) => batch.push(QueuedFrame::new(Frame::credit(0, 0), Vec::new())),
             }
+
             // A writer that is blocked on a peer that does not read must still notice `stop`.
             let written = tokio::select! {
                 written = self.write(&batch) => written,
@@ -279,6 +283,7 @@ impl<W: AsyncWrite + Unpin> Writer<W> {
             if let Err(end) = written {
                 return end;
             }
+
             batch.clear();
         }
     }
@@ -314,11 +319,13 @@ impl<W: AsyncWrite + Unpin> Writer<W> {
             .iter()
             .map(|queued| queued.frame.header(queued.piece_bytes()))
             .collect();
+
         let mut slices = Vec::with_capacity(2 * batch.len());
         for (header, queued) in headers.iter().zip(batch) {
             slices.extend([IoSlice::new(header), IoSlice::new(&queued.frame.payload)]);
             slices.extend(queued.pieces.iter().map(|piece| IoSlice::new(piece)));
         }
+
         let mut unwritten = &mut slices[..];
         while !unwritten.is_empty() {
             match self.io.write_vectored(unwritten).await? {
@@ -326,6 +333,7 @@ impl<W: AsyncWrite + Unpin> Writer<W> {
                 written => IoSlice::advance_slices(&mut unwritten, written),
             }
         }
+
         self.io.flush().await
     }
 }
@@ -358,6 +366,7 @@ mod tests {
         let pieces = ["", "in three ", "pieces", ""].map(Bytes::from).to_vec();
         let sent = outbound.send_with_pieces(data(b"a payload "), pieces).await;
         assert!(sent.is_ok() && outbound.try_send(data(b"")) && outbound.try_send(data(b"last")));
+
         let mut reader = FrameReader::new(far);
         for expected in ["a payload in three pieces", "", "last"] {
             let frame = loop {
@@ -367,6 +376,7 @@ mod tests {
                 }
             };
             assert_eq!(frame, data(expected.as_bytes()));
+
             let buffer = frame.payload.try_into_mut().expect("shared with no other");
             assert_eq!(buffer.capacity(), expected.len());
         }

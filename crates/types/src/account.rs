@@ -432,6 +432,7 @@ mod tests {
             assert_eq!(number_or_address(&form), Some((kind, form.clone())));
             assert!(canonical(&form).is_err(), "{form}");
         }
+
         for other in [
             "alice",
             "33612345678",
@@ -502,6 +503,7 @@ mod tests {
             assert_eq!(number_or_address(&name), None, "{name}");
             assert_eq!(unmarked(&name), id);
         }
+
         assert_eq!(named("+33612345678"), Err(AccountError::Number));
         assert_eq!(named("who?"), Err(AccountError::Wildcard));
     }

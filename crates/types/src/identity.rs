@@ -130,14 +130,17 @@ impl FromStr for Identity {
             .ok_or(ParseIdentityError::Scheme)?
             .split('/')
             .collect();
+
         let name = |segment: &str| {
             segment
                 .parse::<Name>()
                 .map_err(|_| ParseIdentityError::Name)
         };
+
         let (Some(domain), Some(role)) = (segments.first(), segments.get(1)) else {
             return Err(ParseIdentityError::Path);
         };
+
         let role = PeerRole::from_word(role).ok_or(ParseIdentityError::Role)?;
         let (region, id) = match (role, &segments[2..]) {
             (PeerRole::Vault, [region, id]) => (Some(name(region)?), name(id)?),
@@ -145,6 +148,7 @@ impl FromStr for Identity {
             (_, [id]) => (None, name(id)?),
             _ => return Err(ParseIdentityError::Path),
         };
+
         Ok(Self {
             trust_domain: name(domain)?,
             role,
@@ -172,6 +176,7 @@ mod tests {
                 Ok(good.to_owned())
             );
         }
+
         for bad in [
             "https://bailiwick.example/edge/edge-1",
             "spiffe://bailiwick.example/vault/1",

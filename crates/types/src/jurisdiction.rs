@@ -157,12 +157,14 @@ mod tests {
             .map(|(first, second)| format!("{first}{second}"))
             .filter(|pair| pair.parse::<Jurisdiction>().is_ok());
         assert!(parsed.eq(codes));
+
         for good in ["FR", "DE", "US", "GB", "AE"] {
             assert_eq!(
                 good.parse::<Jurisdiction>().map(|code| code.to_string()),
                 Ok(good.into())
             );
         }
+
         assert_eq!(
             "EU".parse::<Jurisdiction>(),
             Err(ParseJurisdictionError::European)
@@ -171,6 +173,7 @@ mod tests {
             "UK".parse::<Jurisdiction>(),
             Err(ParseJurisdictionError::UnitedKingdom)
         );
+
         for bad in ["XK", "xx", "fr", "", "FRA", "F", " FR"] {
             assert_eq!(
                 bad.parse::<Jurisdiction>(),

@@ -289,6 +289,7 @@ mod tests {
             (RejectionCode::Directory, "directory"),
             (RejectionCode::GroupFull, "group_full"),
         ];
+
         for (code, word) in words {
             assert_eq!(code.as_str(), word);
             assert_eq!(RejectionCode::from(word.to_owned()), code);

@@ -247,6 +247,7 @@ mod tests {
         ] {
             store.put(table, key, b"v").expect("memory");
         }
+
         let keys = |prefix: &[u8]| -> Vec<Vec<u8>> {
             store
                 .scan_prefix(table, prefix, 10)
@@ -266,6 +267,7 @@ mod tests {
         let table = Table::new(1);
         let mut store = MemoryStore::default();
         store.put(table, b"b", b"v").expect("memory");
+
         let scan = |from, to| store.scan(table, (from, to), 9).expect("memory").len();
         assert_eq!(
             scan(Bound::Included(&b"c"[..]), Bound::Included(&b"a"[..])),

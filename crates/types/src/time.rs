@@ -135,12 +135,14 @@ fn without_offset(text: &str) -> Option<String> {
         }
         _ => return None,
     };
+
     let time: Vec<&str> = time.trim().split(':').collect();
     let (hour, minute, second) = match time[..] {
         [hour, minute] => (hour, minute, "00"),
         [hour, minute, second] => (hour, minute, second),
         _ => return None,
     };
+
     let local = format!("{year}-{month:0>2}-{day:0>2}T{hour:0>2}:{minute:0>2}:{second:0>2}");
     let is_time = OffsetDateTime::parse(&format!("{local}Z"), &Rfc3339).is_ok();
     is_time.then_some(local)
@@ -234,6 +236,7 @@ mod tests {
                 None
             }
         };
+
         for text in [
             "22.12.2026 09:03",
             "22/12/2026, 9:03",
@@ -247,6 +250,7 @@ mod tests {
                 "{text}"
             );
         }
+
         for text in [
             "03.04.2026 09:03",
             "22.12.2026",

@@ -63,17 +63,21 @@ impl Vault {
             if request.is_some() && selection.is_none() {
                 return Ok(None);
             }
+
             let root = match size {
                 0 => None,
                 size => query::log_root(store, size)?,
             };
+
             let origin = query::shard_info(store)?.map(|info| info.origin);
             Ok(Some((selection, origin.zip(root))))
         };
+
         let (selection, tree) = self
             .wait_for_local_replica(asked.shard, look)
             .await?
             .unwrap_or_default();
+
         let sign = |(origin, root): (String, _)| {
             let checkpoint = Checkpoint::new(&origin, size, root).ok()?;
             Some(
@@ -82,6 +86,7 @@ impl Vault {
                     .note(),
             )
         };
+
         Ok(OwnReplica {
             selection,
             checkpoint: tree.and_then(sign),
@@ -166,6 +171,7 @@ impl Vault {
                 self.ask_node_within(voter, calls::CONFIRM_CLOSING, &asked, BEHIND)
                     .await?
             };
+
             reply.ok()?.closed
         });
         join_all(replies).await.iter().flatten().count()
@@ -199,11 +205,13 @@ impl Vault {
             }
             Ok(has_quorum(store, sid)?.then_some(HeldSession::Open))
         };
+
         let status = || self.host.status_of(self.group(asked.shard).ok()?);
         let committed = status().map_or(u64::MAX, |group| group.applied + group.behind);
         if let Some(held) = self.wait_for_local_replica(asked.shard, held).await? {
             return Ok(held);
         }
+
         status()
             .filter(|group| is_current_voter(self.config.node, group, committed))
             .map(|_| HeldSession::Nothing)
@@ -221,6 +229,7 @@ impl Vault {
             .group(shard)
             .map_err(|_| VaultRefusal::GroupNotRunning(shard.to_string()))?;
         let mut applied = self.host.watch_applied(group).ok_or(Refusal::Unavailable)?;
+
         let until = Instant::now() + BEHIND;
         loop {
             applied.borrow_and_update();
@@ -229,6 +238,7 @@ impl Vault {
             if found.is_some() {
                 return Ok(found);
             }
+
             let changed = tokio::time::timeout_at(until, applied.changed()).await;
             if !matches!(changed, Ok(Ok(()))) {
                 return Ok(None);
@@ -277,6 +287,7 @@ mod tests {
         assert!(!is_current_voter(NodeId(2), &group, 10), "it is behind");
         assert!(!is_current_voter(NodeId(3), &group, 9), "a learner");
         assert!(!is_current_voter(NodeId(4), &group, 0), "a new vault");
+
         group.leader = None;
         assert!(!is_current_voter(NodeId(2), &group, 9));
     }

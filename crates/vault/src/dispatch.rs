@@ -117,6 +117,7 @@ impl Vault {
             procedure,
             payload,
         };
+
         let name = &peer.id;
         if procedure == calls::APPEND_BLOCKS.procedure() {
             let message = codec::decode_borrowed(payload)
@@ -131,6 +132,7 @@ impl Vault {
         {
             check_report_size(peer, payload)?;
         }
+
         route! {
             procedure, payload;
             reply(calls::DIRECTORY, || ready(Ok(self.directory())));
@@ -331,6 +333,7 @@ impl Vault {
             answer(calls::READ_FREEZE, |m| self.read_freeze(peer, m));
             answer(calls::LOG_ANSWER, |m| self.log_answer(call, m));
         }
+
         Err(calls::unknown_operation(procedure))
     }
 
@@ -459,11 +462,13 @@ impl Handler for Vault {
                 let node = self.raft_node(&peer)?;
                 return self.host.handle_call(node, operation, payload).await;
             }
+
             let answered = self
                 .dispatch(&peer, procedure, &payload)
                 .await
                 .map_err(|refusal| self.retry_if_damaged(refusal));
             self.metrics.answered(procedure, answered.is_ok());
+
             answered.map_err(|refusal| {
                 tracing::debug!(operation = %procedure, peer = %peer, %refusal, "refused");
                 refuse(&refusal)
@@ -487,6 +492,7 @@ impl Handler for Vault {
                     .handle_stream(node, operation, header, sender, receiver)
                     .await;
             }
+
             let served = match operation {
                 Operation::AppendRecords => shared_calls::serve(self, &peer, &header, sender).await,
                 Operation::Attend => self.attend(&peer, &header, sender, receiver).await,
@@ -499,6 +505,7 @@ impl Handler for Vault {
                     "stream {operation} on this node"
                 ))),
             };
+
             served.map_err(|refusal| refuse(&refusal))
         })
     }

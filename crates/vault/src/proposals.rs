@@ -60,6 +60,7 @@ impl CallContext<'_> {
             | Procedure::AppendNumbers => &self.payload[..self.payload.len().min(BLOCK_KEY_BYTES)],
             _ => self.payload,
         };
+
         command_key(|e| {
             e.text(&self.peer.to_string())
                 .u16(self.procedure.code())

@@ -93,12 +93,14 @@ pub fn run_with_regions(
         let tls = service::read_identity(&config.tls, &config.trust_domain, &config.data)?;
         let accepted = watcher::start(&tls, None);
         service::prepare_data(&config.data)?;
+
         let _lock = DataLock::take(&config.data)?;
         anyhow::ensure!(
             !is_unfinished(&config.data),
             "a restore into {} was interrupted: empty the folder and restore again",
             config.data.display()
         );
+
         let log_was_there = config.data.join("wal").exists();
         let disk =
             DiskFile::open(&config.data, log_was_there).context("cannot check this node's disk")?;
@@ -109,6 +111,7 @@ pub fn run_with_regions(
         host.incarnations = Arc::new(move || drawn.draw_incarnation());
         host.severed = abandoned_nodes(&config.data)
             .context("cannot read which nodes were given up for lost")?;
+
         let host = Host::start(host).context("cannot open the stores")?;
         let watched_bundle = accepted.clone();
         let roster_regions = RosterRegions::load(accepted.clone(), regions_file, &host)?;
@@ -119,6 +122,7 @@ pub fn run_with_regions(
                 "this vault has no file of regions, so a lying directory could take records abroad: see docs/operators/hand-written.md"
             );
         }
+
         let follow = roster_regions.clone().follow(host.clone());
         tokio::spawn(stop.clone().run_until_cancelled_owned(follow));
         let mut registry = prometheus_client::registry::Registry::default();
@@ -168,16 +172,19 @@ pub fn run_with_regions(
             failure: Mutex::default(),
         });
         vault.set_peers(vault.seeds());
+
         let others = vault
             .seeds()
             .into_iter()
             .filter(|seed| seed.id != vault.config.node)
             .map(|seed| seed.address);
         bailiwick_daemon::revocations::follow(&tls, others.collect(), stop.clone());
+
         let mirror = vault.bundles.clone().mirror(vault.peers.clone());
         tokio::spawn(stop.clone().run_until_cancelled_owned(mirror));
         let listener = service::listen(&vault.config.listen).await?;
         process::register(&mut registry, vault.clone(), &tls, &vault.config.data);
+
         let serving = ServerOptions {
             hello: options.hello,
             ..ServerOptions::default()
@@ -186,6 +193,7 @@ pub fn run_with_regions(
             Server::serve(listener, tls, vault.clone(), serving).context("cannot serve")?;
         let server = Arc::new(server);
         vault.services.watch(&server);
+
         registry.register_collector(Box::new(Scrape {
             vault: vault.clone(),
             server: server.clone(),
@@ -193,6 +201,7 @@ pub fn run_with_regions(
         health::serve(&vault.config.health, vault.clone(), registry, stop.clone()).await?;
         vault.serve_public().await?;
         tracing::info!(node = %vault.config.node, listen = vault.config.listen, "vault node is up");
+
         let entered = match vault.wait_to_join().await {
             // A directory whose log is damaged can wait minutes for the other vaults.
             Ok(joins) => stop
@@ -201,6 +210,7 @@ pub fn run_with_regions(
                 .unwrap_or_else(|| Err(anyhow::anyhow!("the vault was stopped"))),
             Err(refusal) => Err(refusal),
         };
+
         // These tasks are aborted when the set is dropped.
         let mut work = JoinSet::new();
         if entered.is_ok() {
@@ -213,11 +223,13 @@ pub fn run_with_regions(
             stop.cancelled().await;
             tracing::info!("vault node is stopping");
         }
+
         server.shutdown();
         vault.host.shutdown().await;
         if let Some(failure) = crate::lock(&vault.failure).take() {
             return Err(failure);
         }
+
         match entered {
             // It is not an error if the vault was told to stop while it was waiting to join.
             Err(_) if stop.is_cancelled() => Ok(()),
@@ -240,11 +252,14 @@ fn host_options(
         ..RaftTimings::default()
     };
     options.set_memory_budget(usize::from(config.cache_mib) << 20);
+
     if config.backup.is_some() {
         options.backup_bytes = crate::archive::WAITING_BYTES;
     }
+
     options.hello = build.hello;
     options.reserve_bytes = reserve_bytes(&config.data);
+
     // With fewer vaults, the others have no majority that could take this one back.
     options.replaces_damaged_log = config.seeds.len() >= 3;
     options.fatal = Arc::new(|reason| {
@@ -254,8 +269,10 @@ fn host_options(
     if build.commands < CommandVersion::NEWEST {
         options.machines = machines_up_to(build.commands);
     }
+
     let allowed = allowed.clone();
     let region = config.region.clone();
+
     // The vault itself refuses any group whose jurisdiction is unknown, or does not allow this
     // region.
     options.placement = Arc::new(move |kind| match kind {
@@ -265,6 +282,7 @@ fn host_options(
             .get(&shard.jurisdiction)
             .is_some_and(|regions| regions.contains(&region)),
     });
+
     options
 }
 
@@ -291,12 +309,14 @@ impl Vault {
         let seeds = if joins { &[][..] } else { &self.config.seeds };
         let mut ids: Vec<NodeId> = seeds.iter().map(|seed| seed.id).collect();
         ids.sort();
+
         let most = ids.len().min(DIRECTORY_VOTERS);
         let voters = if most > 0 && most.is_multiple_of(2) {
             most - 1
         } else {
             most
         };
+
         let learners = ids.split_off(voters);
         let spec = GroupSpec {
             id: GroupId::DIRECTORY,
@@ -308,6 +328,7 @@ impl Vault {
             .ensure_group(spec)
             .await
             .context("cannot start the directory")?;
+
         self.check_build().await
     }
 }

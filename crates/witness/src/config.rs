@@ -73,6 +73,7 @@ impl WitnessConfig {
         if config.logs.is_empty() {
             return Err(refuse(path, "logs", "empty: name at least one log"));
         }
+
         let mut origins = BTreeSet::new();
         for log in &config.logs {
             if !origins.insert(&log.origin) {
@@ -83,6 +84,7 @@ impl WitnessConfig {
                 return Err(refuse(path, "logs.keys", reason));
             }
         }
+
         Ok(config)
     }
 }

@@ -91,6 +91,7 @@ impl Log {
                     size: checkpoint.size,
                     root: checkpoint.root,
                 };
+
                 // A checkpoint saved by an earlier version lacks the witness's own cosignature, so
                 // it cannot be served to outside readers.
                 let note = note.signature_of(own).is_ok().then_some(note);
@@ -101,6 +102,7 @@ impl Log {
                 note: None,
             },
         };
+
         Ok(Self {
             keys: log.keys.clone(),
             path,
@@ -160,6 +162,7 @@ pub fn run(
             .iter()
             .map(open)
             .collect::<anyhow::Result<_>>()?;
+
         let mut registry = Registry::default();
         let witness = Witness::new(public.clone(), key, logs, &mut registry)?;
         let witness = Arc::new(witness);
@@ -168,6 +171,7 @@ pub fn run(
         health::serve(&config.health, witness, registry, stop.clone()).await?;
         tracing::info!(key = %public, listen = config.listen, "witness is up; policies and vaults name this key");
         http::serve_plain(listener, router, stop).await;
+
         Ok(())
     })
 }
@@ -216,6 +220,7 @@ impl Witness {
             .state
             .add(&log.keys, &submission)
             .map_err(CosignRefusal::NotAdded)?;
+
         let now = clock::now().seconds();
         let line = cosign_note(self.public.name(), &self.key, note, now)
             .map_err(|error| CosignRefusal::Disk(std::io::Error::other(error)))?;
@@ -224,6 +229,7 @@ impl Witness {
             .ok_or(CosignRefusal::NotAdded(NotAdded::NotSigned))?;
         next.add_signature(line.clone())
             .map_err(|error| CosignRefusal::Disk(std::io::Error::other(error)))?;
+
         let path = log.path.clone();
         let kept = next.to_text();
         tokio::task::spawn_blocking(move || files::replace(&path, kept.as_bytes()))
@@ -235,6 +241,7 @@ impl Witness {
             note: Some(next),
         };
         self.cosigned.inc();
+
         Ok(line.to_line() + "\n")
     }
 
@@ -280,6 +287,7 @@ async fn last_checkpoint(
         Some(log) => log.last.lock().await.note.clone(),
         None => None,
     };
+
     let Some(note) = note else {
         return (
             StatusCode::NOT_FOUND,
@@ -287,6 +295,7 @@ async fn last_checkpoint(
         )
             .into_response();
     };
+
     let headers = [
         (CONTENT_TYPE, "text/plain; charset=utf-8"),
         (CACHE_CONTROL, "public, max-age=5"),
@@ -300,6 +309,7 @@ async fn add_checkpoint(State(witness): State<Arc<Witness>>, body: String) -> Re
         Err(refused) => refused,
     };
     witness.count(&refused);
+
     match refused {
         CosignRefusal::Malformed(why) => answer(why.status(), &why),
         CosignRefusal::UnknownLog => (StatusCode::NOT_FOUND, "unknown log\n").into_response(),

@@ -120,6 +120,7 @@ async fn each_answer_follows_the_specification() {
     let first = signed(&honest, 20);
     let (status, _, line) = add(&witness, submission(&honest, 0, &first)).await;
     assert_eq!(status, 200, "{line}");
+
     let cosigned = SignedCheckpoint::parse(&format!("{first}{line}")).expect("a signature line");
     verify_cosignature(&own_key(), &cosigned).expect("over the extension line, too");
 
@@ -138,9 +139,11 @@ async fn each_answer_follows_the_specification() {
         let (status, _, text) = add(&witness, body).await;
         assert_eq!(status, expected, "{text}");
     }
+
     let (status, headers, size) = add(&witness, submission(&honest, 0, &first)).await;
     assert_eq!((status, size.as_str()), (409, "20\n"));
     assert_eq!(headers[CONTENT_TYPE], "text/x.tlog.size");
+
     let (status, _, _) = add(&witness, submission(&honest, 20, &signed(&honest, 40))).await;
     assert_eq!(status, 200);
 }
@@ -154,6 +157,7 @@ async fn the_last_checkpoint_is_shown_to_monitors() {
     let sent = note(&tree, 20, &[(9, true), (1, true)]);
     let (status, _, line) = add(&witness(folder.path()), submission(&tree, 0, &sent)).await;
     assert_eq!(status, 200);
+
     let again = witness(folder.path());
     let expected = note(&tree, 20, &[(1, true)]) + &line;
     assert_eq!(last(&again, ORIGIN).await, (200, expected));
@@ -163,6 +167,7 @@ async fn the_last_checkpoint_is_shown_to_monitors() {
     // is not served to monitors.
     let path = folder.path().join(hash_of(ORIGIN));
     std::fs::write(path, &sent).expect("written");
+
     let old = witness(folder.path());
     assert_eq!(last(&old, ORIGIN).await.0, 404);
     let (status, _, size) = add(&old, submission(&tree, 0, &sent)).await;
@@ -174,6 +179,7 @@ async fn the_last_checkpoint_is_shown_to_monitors() {
 fn keys_of_unknown_kinds_are_passed_over() {
     let folder = tempfile::tempdir().expect("a folder");
     let path = folder.path().join("witness.toml");
+
     // An ML-DSA-44 key has type 6 and 1,312 bytes. Here all of those bytes are 6 too.
     let other = format!("{ORIGIN}+0badcafe+{}BgY=", "BgYG".repeat(437));
     let load = |keys: &[&str]| {
@@ -184,6 +190,7 @@ fn keys_of_unknown_kinds_are_passed_over() {
         std::fs::write(&path, config).expect("written");
         WitnessConfig::load(&path)
     };
+
     let config = load(&[&other, &log_key(1).to_vkey()]).expect("one key is enough");
     assert_eq!(config.logs[0].keys, [log_key(1)]);
     let refused = load(&[&other]).expect_err("no key is left").to_string();

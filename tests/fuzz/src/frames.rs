@@ -40,6 +40,7 @@ async fn has_frames(input: &[u8]) -> bool {
         let frame = reader.next(FRAME_BYTES, Duration::from_secs(60)).await.ok();
         let decoded = frame::decode(&mut buffer, FRAME_BYTES).ok().flatten();
         assert_eq!(frame, decoded);
+
         let Some(frame) = frame else { break };
         frame.encode_whole(&mut written);
         is_valid &= match frame.kind {
@@ -48,6 +49,7 @@ async fn has_frames(input: &[u8]) -> bool {
             _ => true,
         };
     }
+
     assert!(input.starts_with(&written));
     is_valid && written == input
 }
@@ -57,6 +59,7 @@ fn has_records(body: &[u8]) -> bool {
     let mut rules = Rules::default();
     rules.ranges.allow_documentation = true;
     rules.served = ["DE".parse().expect("a jurisdiction")].into();
+
     let now = Timestamp::parse_rfc3339("2026-12-22T12:00:00Z").expect("a time");
     let mut is_valid = true;
     let split = split::split(body, 1000, |piece| {
@@ -68,6 +71,7 @@ fn has_records(body: &[u8]) -> bool {
             };
             assert!(validate(usual) == validate(general), "the readers differ");
         }
+
         is_valid &= general.is_ok();
     });
     split.is_ok() && is_valid

@@ -22,6 +22,7 @@ pub fn accepts(input: &[u8]) -> bool {
         write(&disk, "snapshot", &file);
         return SnapshotReader::open(&disk, "snapshot").is_ok_and(|file| file.check().is_ok());
     }
+
     disk.create_directory("wal").expect("a directory");
     for (number, part) in (1..5).zip(crate::parts(input)) {
         let mut segment = part.to_vec();
@@ -29,6 +30,7 @@ pub fn accepts(input: &[u8]) -> bool {
         inspect_entries(&segment, |_, _| {});
         write(&disk, &format!("wal/{number:016x}.wal"), &segment);
     }
+
     let options = WalOptions {
         reserve_bytes: 0,
         ..WalOptions::new(NodeId(1))

@@ -34,18 +34,21 @@ fn assemble(input: &[u8]) -> Option<(Vec<u8>, FileEntry)> {
     let [first, last, filter, index, ref pages @ ..] = crate::parts(input)[..] else {
         return None;
     };
+
     let mut file = HEADER.to_vec();
     let mut append = |bytes: &[u8]| {
         file.extend(bytes);
         let offset = file.len() - bytes.len();
         [offset as u32, bytes.len() as u32, crc32c(bytes)]
     };
+
     let mut index = index.to_vec();
     for (number, page) in pages.iter().take(number_at(&index, 0)?).enumerate() {
         for (field, correct) in append(page).into_iter().enumerate() {
             fill_in(&mut index, 8 + 16 * number + 4 * field, correct);
         }
     }
+
     let description = json!({
         "number": 1,
         "filter": (!filter.is_empty()).then(|| append(filter)),
@@ -73,10 +76,12 @@ fn read_and_erase(disk: &SimulatedDisk, entry: FileEntry) -> Result<bool, StoreE
     let view = store.read();
     let rows = view.scan(TABLE, ALL_KEYS, 1000)?;
     view.last(TABLE)?;
+
     for (key, _) in rows.iter().take(20) {
         view.get(TABLE, key)?;
         view.scan_prefix(TABLE, key, 2)?;
     }
+
     drop(view);
 
     let Some((key, _)) = rows.get(rows.len() / 2) else {
@@ -84,9 +89,11 @@ fn read_and_erase(disk: &SimulatedDisk, entry: FileEntry) -> Result<bool, StoreE
     };
     store.write_durably(|rows| rows.delete(TABLE, key))?;
     store.rewrite()?;
+
     let pinned = store.pin()?;
     for file in &pinned.files().files {
         pinned.read(file, 0, usize::MAX)?;
     }
+
     Ok(true)
 }

@@ -30,6 +30,7 @@ fn main() -> ExitCode {
     let Some((options, build)) = other_build(&arguments) else {
         return bailiwick_cli::main_with(arguments);
     };
+
     match service::vault_with(&options, build) {
         Ok(()) => ExitCode::SUCCESS,
         Err(failure) => {
@@ -44,6 +45,7 @@ fn other_build(arguments: &[OsString]) -> Option<(ServiceOptions, VaultOptions)>
     if arguments.get(1)? != "vault" {
         return None;
     }
+
     let mut config = arguments.iter().skip_while(|word| *word != "--config");
     let config = Path::new(config.nth(1)?);
     let build = std::fs::read_to_string(config.with_file_name("build")).ok()?;
@@ -52,6 +54,7 @@ fn other_build(arguments: &[OsString]) -> Option<(ServiceOptions, VaultOptions)>
         protocol,
         ..Hello::default()
     };
+
     let build = match build.trim() {
         "earlier" => VaultOptions {
             commands: CommandVersion::FIRST,
@@ -62,6 +65,7 @@ fn other_build(arguments: &[OsString]) -> Option<(ServiceOptions, VaultOptions)>
             ..VaultOptions::default()
         },
     };
+
     let options = ServiceOptions {
         config: config.to_owned(),
         exit_with_parent: true,

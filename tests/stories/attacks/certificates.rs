@@ -85,6 +85,7 @@ fn certificate_of(
         workflow: committee(Role::Workflow),
         legal_review: committee(Role::LegalReview),
     };
+
     let signatures = Role::ALL
         .into_iter()
         .flat_map(|role| (1..=3).map(move |slot| (role, slot)))
@@ -114,6 +115,7 @@ fn trust() -> TrustRoster {
             })
             .collect(),
     };
+
     TrustRoster {
         workflow: committee(Role::Workflow),
         legal_review: committee(Role::LegalReview),
@@ -133,6 +135,7 @@ fn a_certificate_of_other_members_is_refused() {
     // The attacker holds all keys, and its own approvers have signed correctly.
     let rogue = certificate(|role, slot| key(seed(role, slot) + 100), 2);
     assert!(rogue.check_signed_by_its_members().is_ok(), "it is whole");
+
     let refused = rogue.verify(&trust()).expect_err("not the trusted members");
     assert!(
         matches!(refused, CertificateError::NotTrusted { .. }),
@@ -161,6 +164,7 @@ fn a_certificate_of_other_members_is_refused() {
     // The body is genuine, but one real approver's signature is forged.
     let mut unsigned = certificate(honest, 2);
     unsigned.signatures[4].signature = unsigned.body.sign(&key(200));
+
     let refused = unsigned
         .verify(&trust())
         .expect_err("one signature is forged");
@@ -203,6 +207,7 @@ async fn the_directory_cannot_hand_out_its_own_keys() -> anyhow::Result<()> {
                 _ => reply,
             }
         };
+
         let liar = LyingVault::start(cluster, &["edge-1"], Arc::new(lie)).await?;
         let reach = cluster_at(vec![liar.address.clone()], cluster.tls("edge-1")?);
         let trust = cluster
@@ -215,6 +220,7 @@ async fn the_directory_cannot_hand_out_its_own_keys() -> anyhow::Result<()> {
             let now = bailiwick_client::now();
             live_certificate(&reach, &trust, home(), now).await
         };
+
         let tell = |lie: Forge| *forge.lock().expect("nothing panics here") = Some(lie);
 
         // Control: the real leader's answer is accepted, although it passes through the lying
@@ -227,11 +233,13 @@ async fn the_directory_cannot_hand_out_its_own_keys() -> anyhow::Result<()> {
             let lasts = (body.not_before, body.not_after);
             found.certificate = certificate_of(lasts, |role, slot| key(seed(role, slot) + 100), 2);
         }));
+
         let refused = read().await.err().context("a rogue certificate")?;
         let source = match &refused {
             CertificatesError::Certificate { source, .. } => Some(source),
             _ => None,
         };
+
         // Untrusted approvers must be the only reason for the refusal.
         ensure!(
             matches!(source, Some(CertificateError::NotTrusted { .. })),
@@ -247,6 +255,7 @@ async fn the_directory_cannot_hand_out_its_own_keys() -> anyhow::Result<()> {
             let signature = body.sign(&thief);
             found.certificate.signatures[5].signature = signature;
         }));
+
         let refused = read().await.err().context("a rogue member")?;
         ensure!(
             matches!(refused, CertificatesError::Certificate { .. }),
@@ -258,6 +267,7 @@ async fn the_directory_cannot_hand_out_its_own_keys() -> anyhow::Result<()> {
             let fresh = DecapsulationKey::generate(&mut rand::rng()).1;
             found.certificate.body.workflow.members[0].periods[0] = fresh;
         }));
+
         let refused = read().await.err().context("a rogue period key")?;
         ensure!(
             matches!(refused, CertificatesError::Certificate { .. }),
@@ -318,11 +328,13 @@ async fn members_sign_no_certificate_with_a_stranger_among_them() -> anyhow::Res
         let mut rogue = call(1)?;
         rogue.legal_review.members[2].name = name("legal-9");
         rogue.legal_review.members[2].identity = IdentityKey::of(&identity);
+
         let draft = operator.call_for_keys(rogue.clone()).await?;
         let offer = stranger_offer(draft, &rogue, &identity);
         let _: Accepted = stranger
             .call(Some(shard), Operation::OfferKeys, &offer)
             .await?;
+
         let body = eventually("the rogue certificate's body", PATIENCE, || async {
             let found = operator
                 .certificates(america)
@@ -338,6 +350,7 @@ async fn members_sign_no_certificate_with_a_stranger_among_them() -> anyhow::Res
             slot: Slot::new(3)?,
             signature: body.sign(&identity),
         };
+
         let certificate = body.id();
         let signing = SignCertificate {
             shard,
@@ -356,9 +369,11 @@ async fn members_sign_no_certificate_with_a_stranger_among_them() -> anyhow::Res
             Ok(read.valid.iter().any(begins).then_some(read))
         })
         .await?;
+
         tokio::time::sleep(NOTHING).await;
         let strangers = |found: &LoggedCertificate| found.certificate.body == body;
         ensure!(!read.valid.iter().any(strangers), "it is no certificate");
+
         let signed = operator
             .certificates(america)
             .await?

@@ -41,6 +41,7 @@ async fn session(
         .map_err(failed)?
         .trust_file()
         .map_err(failed)?;
+
     let now = bailiwick_client::now();
     let live = live_certificate(reach, &trust, jurisdiction, now).await?;
     let shard = ShardId::home(jurisdiction);
@@ -96,6 +97,7 @@ async fn an_edge_cannot_write_where_it_is_not_enrolled_end_to_end() -> anyhow::R
         let america: Jurisdiction = "US".parse()?;
         let backend = edge(&cluster.stage.profile(BACKEND).map_err(failed)?).map_err(failed)?;
         let at = inside(window(), 3);
+
         // Use a new port each time, because the same record again would be a duplicate.
         let port = std::cell::Cell::new(4071);
         let both = || {
@@ -107,6 +109,7 @@ async fn an_edge_cannot_write_where_it_is_not_enrolled_end_to_end() -> anyhow::R
                 ],
             }
         };
+
         let stored = |of: usize| {
             let backend = &backend;
             let both = both();
@@ -115,6 +118,7 @@ async fn an_edge_cannot_write_where_it_is_not_enrolled_end_to_end() -> anyhow::R
                 Ok((status == RecordStatus::Stored).then_some(()))
             }
         };
+
         eventually("both are taken while it is enrolled", PATIENCE, || {
             stored(1)
         })
@@ -125,6 +129,7 @@ async fn an_edge_cannot_write_where_it_is_not_enrolled_end_to_end() -> anyhow::R
         operator
             .revoke(america, EnrolmentKind::Edge, EDGE.parse()?)
             .await?;
+
         let before = american_records(cluster).await?;
         for _ in 0..3 {
             let reply = backend.put(&both()).await?;
@@ -134,6 +139,7 @@ async fn an_edge_cannot_write_where_it_is_not_enrolled_end_to_end() -> anyhow::R
             let refused = american.status != RecordStatus::Stored && american.error.is_some();
             ensure!(refused, "the United States: {american:?}");
         }
+
         let after = american_records(cluster).await?;
         ensure!(after == before, "{after} records where there were {before}");
 
@@ -154,6 +160,7 @@ async fn an_edge_cannot_write_where_it_is_not_enrolled_end_to_end() -> anyhow::R
         let (german, _) = session(cluster, &reach, germany, "edge-2", &key).await?;
         refused_with(open(&reach, &french).await, "session-not-enrolled")?;
         refused_with(open(&reach, &german).await, "session-not-enrolled")?;
+
         let name = "edge-2".parse()?;
         let key = IdentityKey::of(&key);
         operator
@@ -161,6 +168,7 @@ async fn an_edge_cannot_write_where_it_is_not_enrolled_end_to_end() -> anyhow::R
             .await?;
         open(&reach, &german).await.context("Germany took it in")?;
         refused_with(open(&reach, &french).await, "session-not-enrolled")?;
+
         // A German session that is sent to France is refused for naming the wrong shard, whichever
         // edge sends it.
         let astray = OpenSession {
@@ -219,6 +227,7 @@ async fn an_edge_cannot_write_under_another_edges_id_end_to_end() -> anyhow::Res
             subject: cluster.subject("zoe")?,
             plaintext: Plaintext::Ip(address),
         };
+
         let block = sealer.seal(&[record], 1, bailiwick_client::now())?;
         let block = AppendBlock {
             shard,
@@ -231,11 +240,13 @@ async fn an_edge_cannot_write_under_another_edges_id_end_to_end() -> anyhow::Res
                     as Result<BlockStored, CallFailure>
             }
         };
+
         refused_with(append(thief).await, "block-other-edge")?;
         ensure!(
             cluster.request("zoe", "zoe-1").await?.selection.count == 0,
             "nothing was stored"
         );
+
         append(owner).await.context("its owner may")?;
         ensure!(
             cluster.request("zoe", "zoe-2").await?.selection.count == 1,
@@ -278,6 +289,7 @@ async fn no_two_records_have_the_same_id() -> anyhow::Result<()> {
                 id: Some(id.clone()),
                 ..ip("same-id", "FR", address, 4084, &inside(window(), 1))
             };
+
             let backend = &backend;
             let first = record("192.0.2.84");
             let other = record("192.0.2.85");
@@ -290,6 +302,7 @@ async fn no_two_records_have_the_same_id() -> anyhow::Result<()> {
                 Ok((other.status == RecordStatus::Refused).then_some(other))
             }
         };
+
         let error = eventually("the other record is refused", PATIENCE, attempt)
             .await?
             .error

@@ -28,8 +28,10 @@ async fn an_edge_sends_nothing_to_a_false_leader_abroad() -> anyhow::Result<()> 
                     .map(|found| found.certificate.body.jurisdiction.to_string());
                 noted.lock().expect("nothing panics here").extend(codes);
             }
+
             reply
         };
+
         let liar = LyingVault::start(cluster, &["edge-1"], Arc::new(listen)).await?;
         let path = cluster.root().join("edge-1/edge-1.toml");
         let honest = std::fs::read_to_string(&path)?;
@@ -39,6 +41,7 @@ async fn an_edge_sends_nothing_to_a_false_leader_abroad() -> anyhow::Result<()> 
         })?;
         cluster.stage.stop("edge-1").map_err(failed)?;
         cluster.stage.start_one("edge-1").map_err(failed)?;
+
         let so_far = || -> Vec<String> {
             asked
                 .lock()
@@ -47,6 +50,7 @@ async fn an_edge_sends_nothing_to_a_false_leader_abroad() -> anyhow::Result<()> 
                 .cloned()
                 .collect()
         };
+
         let called = eventually("a call", PATIENCE, || async { Ok(so_far().pop()) }).await;
         tokio::time::sleep(NOTHING).await;
         std::fs::write(&path, honest)?;

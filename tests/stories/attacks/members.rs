@@ -34,6 +34,7 @@ async fn a_liar_is_contradicted_and_survived() -> anyhow::Result<()> {
             Ok((view.releases.len() == 6).then_some(()))
         })
         .await?;
+
         let (_, opened) = cluster
             .stage
             .open(request, PATIENCE, true)
@@ -47,6 +48,7 @@ async fn a_liar_is_contradicted_and_survived() -> anyhow::Result<()> {
         values.sort();
         ensure!(values == ["+33612345699", "192.0.2.99"], "{values:?}");
         ensure!(opened.members.len() == 6, "all six were read");
+
         let contradicted = &opened.opening.contradicted;
         ensure!(!contradicted.is_empty(), "the liar was noticed");
         for found in contradicted {
@@ -107,12 +109,14 @@ async fn adjudicate(cluster: &mut Running, request: RequestId) -> anyhow::Result
         .context("legal-1")?;
     let config = member.config.display().to_string();
     let card = file("auditor.card.toml");
+
     let revealed = file("revealed");
     let reveal = [
         "dispute", "reveal", &dispute, "--config", &config, "--to", &card, "--out", &revealed,
     ];
     let said = refused(cluster, PROGRAM, &reveal).await?;
     ensure!(said.contains("stop the approver"), "{said}");
+
     cluster.stage.stop("legal-1").map_err(failed)?;
     operated(cluster, PROGRAM, &reveal).await?;
     cluster.stage.start_one("legal-1").map_err(failed)?;

@@ -56,6 +56,7 @@ async fn opened_by(
         .map_err(failed)?
         .trust_file()
         .map_err(failed)?;
+
     let now = bailiwick_client::now();
     let certificates = read_certificates(&reach, &trust, home(), now).await?;
     let body = certificates.last().context("a certificate")?.body();
@@ -69,6 +70,7 @@ async fn opened_by(
             .identity;
         opened += usize::from(open_partial(key, partial, &identity).is_ok());
     }
+
     Ok(opened)
 }
 
@@ -101,6 +103,7 @@ async fn another_recipient_reads_nothing_of_the_spool() -> anyhow::Result<()> {
         let (tls, certificate) = cluster.stranger(PeerRole::Recipient, "desk-2")?;
         let other = cluster.as_peer(tls);
         let other_key = DecapsulationKey::generate(&mut rand::rng()).0;
+
         let reads_nothing = async || {
             for answer in [
                 spool(&other, request).await.map(|partials| partials.len()),
@@ -109,9 +112,11 @@ async fn another_recipient_reads_nothing_of_the_spool() -> anyhow::Result<()> {
                 let missing = matches!(answer, Err(CallFailure::Refused(Refusal::NotFound(_))));
                 ensure!(missing, "as if it did not exist: {answer:?}");
             }
+
             anyhow::Ok(())
         };
         reads_nothing().await?;
+
         let operator = cluster.stage.operator().map_err(failed)?;
         let enrolment = Enrolment::Recipient {
             name: "desk-2".parse()?,
@@ -132,6 +137,7 @@ async fn another_recipient_reads_nothing_of_the_spool() -> anyhow::Result<()> {
             ciphertexts(&own, 0, request).await? == 1,
             "and the ciphertext"
         );
+
         let opens = opened_by(cluster, &partials, &own_key(cluster)?).await?;
         ensure!(opens == 4, "its own key opens all four: {opens}");
         let opens = opened_by(cluster, &partials, &other_key).await?;
@@ -156,6 +162,7 @@ async fn recipient_key_swapped_between_approval_and_release_releases_nothing() -
         let telling = told.clone();
         let attacker = DecapsulationKey::generate(&mut rand::rng());
         let attacker_key = attacker.1;
+
         let lie = move |operation, reply: bytes::Bytes| {
             if operation != Operation::ReadOrder || !lying.load(Ordering::Relaxed) {
                 return reply;
@@ -165,6 +172,7 @@ async fn recipient_key_swapped_between_approval_and_release_releases_nothing() -
             telling.fetch_add(1, Ordering::Relaxed);
             codec::encode(&order).expect("encodes").into()
         };
+
         let members = ["workflow-1", "workflow-2", "workflow-3"];
         let tricks = Arc::new(Tricks::default());
         let liar = LyingVault::start_voter(cluster, &members, Arc::new(lie), tricks).await?;
@@ -179,16 +187,19 @@ async fn recipient_key_swapped_between_approval_and_release_releases_nothing() -
             Ok((releases_of(&view, Role::LegalReview) == 2).then_some(()))
         })
         .await?;
+
         eventually("the lie to anna's and ben's members", PATIENCE, || async {
             Ok((told.load(Ordering::Relaxed) >= 2).then_some(()))
         })
         .await?;
         tokio::time::sleep(NOTHING).await;
+
         let view = cluster.view(request).await?;
         ensure!(
             releases_of(&view, Role::Workflow) == 0,
             "nothing of workflow"
         );
+
         cluster.opens_nothing(request).await?;
         let own = cluster.stage.cluster(RECIPIENT).map_err(failed)?;
         let partials = spool(&own, request).await?;
@@ -198,6 +209,7 @@ async fn recipient_key_swapped_between_approval_and_release_releases_nothing() -
                 .all(|partial| partial.place.role == Role::LegalReview),
             "no workflow partial was made"
         );
+
         let opens = opened_by(cluster, &partials, &attacker.0).await?;
         ensure!(opens == 0, "the attacker's key opens {opens} partials");
 
@@ -225,6 +237,7 @@ async fn a_recipient_enrolled_anew_with_another_key_reads_nothing() -> anyhow::R
         let card = RecipientCard::load(&cluster.stage.layout.recipient_card()).map_err(failed)?;
         let (attacker, attacker_key) = DecapsulationKey::generate(&mut rand::rng());
         let operator = cluster.stage.operator().map_err(failed)?;
+
         let enrol = |key| Enrolment::Recipient {
             name: card.name.clone(),
             key,
@@ -240,6 +253,7 @@ async fn a_recipient_enrolled_anew_with_another_key_reads_nothing() -> anyhow::R
         operator.enrol(home(), enrol(attacker_key.clone())).await?;
         drop(sleeping);
         released(cluster, before.id).await?;
+
         let own = cluster.stage.cluster(RECIPIENT).map_err(failed)?;
         let partials = eventually("the partials", PATIENCE, || async {
             let partials = spool(&own, before.id).await?;
@@ -248,6 +262,7 @@ async fn a_recipient_enrolled_anew_with_another_key_reads_nothing() -> anyhow::R
         .await?;
         let opens = opened_by(cluster, &partials, &attacker).await?;
         ensure!(opens == 0, "the attacker's key opens {opens} of them");
+
         let opens = opened_by(cluster, &partials, &own_key(cluster)?).await?;
         ensure!(opens == 4, "the approved key opens all four: {opens}");
 
@@ -257,24 +272,28 @@ async fn a_recipient_enrolled_anew_with_another_key_reads_nothing() -> anyhow::R
         request.recipient.key = attacker_key;
         request.reference = "reseat-2".to_owned();
         request.salt = rand::random();
+
         let copies = cluster.seal(&mut request, &["reseated".to_owned()]).await?;
         let after = Intake::new(cluster.stage.cluster(INTAKE).map_err(failed)?)
             .submit(request, None, copies)
             .await?
             .id;
         cluster.approve(after, &BOTH_QUORUMS).await?;
+
         let view = eventually("every approver's refusal", PATIENCE, || async {
             let view = cluster.view(after).await?;
             Ok((view.member_refusals.len() >= 4).then_some(view))
         })
         .await?;
         ensure!(view.releases.is_empty(), "nobody released anything");
+
         let about_the_recipient = view
             .member_refusals
             .iter()
             .all(|(_, _, reason)| reason.contains("request.recipient"));
         ensure!(about_the_recipient, "{:?}", view.member_refusals);
         ensure!(spool(&own, after).await?.is_empty(), "no partial was made");
+
         operator.enrol(home(), enrol(card.key.clone())).await?;
         Ok(())
     })

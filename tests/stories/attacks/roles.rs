@@ -67,6 +67,7 @@ async fn check(who: &str, role: PeerRole, vault: &Connection) -> anyhow::Result<
             );
         }
     }
+
     Ok(())
 }
 
@@ -81,12 +82,14 @@ async fn a_certificate_of_the_wrong_role_cannot_do_anothers_work() -> anyhow::Re
         let records = PutRecords {
             records: vec![record],
         };
+
         let (witness, _) = cluster.stranger(PeerRole::Witness, "witness-1")?;
         for who in CALLERS {
             let tls: Arc<TlsIdentity> = match who {
                 "witness" => witness.clone(),
                 known => cluster.tls(known)?,
             };
+
             let options = ConnectOptions::default();
             let connection = Connection::connect(&vault, &tls, ExpectedPeer::vault(), options)
                 .await
@@ -104,6 +107,7 @@ async fn a_certificate_of_the_wrong_role_cannot_do_anothers_work() -> anyhow::Re
                 ensure!(refused, "{who} hands in no records: {put:?}");
             }
         }
+
         Ok(())
     })
     .await

@@ -29,15 +29,18 @@ async fn pseudonym_checked_by_each_role() -> anyhow::Result<()> {
                 ip("swap-neighbour", "FR", "192.0.2.122", 4122, &at),
             ])
             .await?;
+
         let intake = Intake::new(cluster.stage.cluster(INTAKE).map_err(failed)?);
         let honest = cluster.request("swap-suspect", "swap-1").await?;
         let mut swapped = honest.request.clone();
         swapped.salt = rand::random();
         swapped.scope[0].subject = cluster.subject("swap-neighbour")?;
+
         let accounts = ["swap-suspect".to_owned()];
         let documents = cluster.seal(&mut swapped, &accounts).await?;
         let request = intake.submit(swapped, None, documents).await?.id;
         cluster.approve(request, &BOTH_QUORUMS).await?;
+
         let refusals = eventually("four refusals", PATIENCE, || async {
             let refusals = cluster.view(request).await?.member_refusals;
             Ok((refusals.len() == 4).then_some(refusals))
@@ -47,6 +50,7 @@ async fn pseudonym_checked_by_each_role() -> anyhow::Result<()> {
             let of_role = refusals.iter().filter(|(of, _, _)| *of == role);
             ensure!(of_role.count() == 2, "each role by itself: {refusals:?}");
         }
+
         let named = |reason: &str| reason.starts_with("subjects: ");
         ensure!(
             refusals.iter().all(|(_, _, reason)| named(reason)),
@@ -56,6 +60,7 @@ async fn pseudonym_checked_by_each_role() -> anyhow::Result<()> {
             cluster.view(request).await?.releases.is_empty(),
             "nothing is released"
         );
+
         cluster.opens_nothing(request).await?;
 
         // Control: the same approvers release for the subject whom the order names.
@@ -89,6 +94,7 @@ async fn file(
         "scope": {"subjects": [account], "kinds": ["phone", "ip"], "purpose": "history",
             "from": line.from.start().to_string(), "to": line.to.start().to_string()},
     });
+
     let order = order.to_string().into_bytes();
     let order_salt = rand::random();
     let unsigned = OrderTicket {
@@ -100,6 +106,7 @@ async fn file(
         priority: TicketPriority::Routine,
         signature: None,
     };
+
     let key = cluster.root().join("keys").join(format!("{officer}.key"));
     let key = bailiwick_daemon::files::read_signing_key(&key)?;
     let ticket = unsigned.sign(&key, bailiwick_client::now());
@@ -118,6 +125,7 @@ async fn file(
         }),
     };
     (request.documents, request.salt) = (document.digest(), rand::random());
+
     let intake = Intake::new(cluster.stage.cluster(INTAKE).map_err(failed)?);
     let profile = cluster.stage.profile(INTAKE).map_err(failed)?;
     let trust = profile.trust_file().map_err(failed)?;
@@ -141,9 +149,11 @@ async fn a_ticket_of_another_officer_is_refused_before_review() -> anyhow::Resul
         let at = inside(window(), 2);
         let record = ip("ticket-suspect", "FR", "192.0.2.123", 4123, &at);
         cluster.put(vec![record]).await?;
+
         let forged = file(cluster, "ticket-suspect", "ticket-1", "officer-nobody").await?;
         ensure!(forged.state == RequestState::Triage, "{:?}", forged.state);
         reaches(cluster, forged.id, RequestState::Refused).await?;
+
         let view = cluster.view(forged.id).await?;
         ensure!(view.refusal == Some(RefusalCode::Authenticity) && view.decisions.is_empty());
 

@@ -108,6 +108,7 @@ async fn replicas(people: &Stage, codes: &[Jurisdiction], memory: &Memory) -> an
         for node in 1..=MEMBERS.len() as u64 {
             replicas.push(replica(people, codes, node).await?);
         }
+
         let positions = |replica: &Replica| {
             replica
                 .iter()
@@ -119,6 +120,7 @@ async fn replicas(people: &Stage, codes: &[Jurisdiction], memory: &Memory) -> an
             .all(|two| positions(&two[0]) == positions(&two[1]));
         Ok(level.then_some(replicas))
     };
+
     let replicas = eventually("all replicas at one index", CATCH_UP_TIMEOUT, look).await?;
     for (number, other) in replicas.iter().enumerate().skip(1) {
         for (group, (position, tables)) in other {
@@ -134,6 +136,7 @@ async fn replicas(people: &Stage, codes: &[Jurisdiction], memory: &Memory) -> an
                     .filter(|table| !tables.contains_key(*table))
                     .cloned(),
             );
+
             if !differ.is_empty() {
                 memory.violation(format!(
                     "{group} at {position}: vault-{} holds other rows than vault-1 in {differ:?}",
@@ -142,6 +145,7 @@ async fn replicas(people: &Stage, codes: &[Jurisdiction], memory: &Memory) -> an
             }
         }
     }
+
     Ok(())
 }
 
@@ -155,6 +159,7 @@ async fn replica(people: &Stage, codes: &[Jurisdiction], node: u64) -> anyhow::R
     };
     let saved = save(&cluster, &options).await.map_err(failed)?;
     ensure!(saved.len() == codes.len(), "a group for each jurisdiction");
+
     saved
         .into_iter()
         .map(|line| {

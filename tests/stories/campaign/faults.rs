@@ -156,12 +156,14 @@ impl Fault {
             .filter(|member| *member != leader)
             .collect();
         followers.shuffle(rng);
+
         let first = followers[0];
         let second = followers[1];
         let wait = || tokio::time::sleep(lasts);
         let delay = DELAYS_MS.choose(rng).copied().unwrap_or_default();
         let delay = Duration::from_millis(delay);
         let begun = Instant::now();
+
         match self {
             Self::FollowerKilled => kill(machines, &[first], lasts).await?,
             Self::LeaderKilled => kill(machines, &[leader], lasts).await?,
@@ -196,6 +198,7 @@ impl Fault {
                 machines.fill_disk()?;
                 wait().await;
                 machines.enlarge_disk()?;
+
                 // The vault has ended if it wrote before it could give up its spare file.
                 kill(machines, &[SMALL], Duration::ZERO).await?;
             }
@@ -212,6 +215,7 @@ impl Fault {
                 move_clocks(machines, &[leader, first], OFF_SECONDS, lasts).await?;
             }
         }
+
         let mended = Instant::now();
         Ok(FaultSpan { begun, mended })
     }

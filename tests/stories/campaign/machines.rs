@@ -83,6 +83,7 @@ impl Machines {
         let running =
             blank_cluster_of(Size::Full, usual_committee(), &program, &names, none).await?;
         let layout = running.stage.layout.clone();
+
         // Open the same folder a second time. This must happen while its ports are still free.
         let root = Some(layout.root().to_owned());
         let people = Stage::build(root, layout.ports().base(), true, PathBuf::from(&program))
@@ -93,22 +94,27 @@ impl Machines {
             clocks,
             _control: control,
         };
+
         network::move_in(layout.root(), layout.ports())?;
         machines.mount_small()?;
         for name in names {
             machines.running.stage.start_one(name).map_err(failed)?;
         }
+
         for (number, _) in VAULTS {
             machines
                 .says_yes(&format!("vault-{number}"), "/livez")
                 .await?;
         }
+
         ceremony::set_up(&layout, &mut |_| {})
             .await
             .map_err(failed)?;
+
         for name in services() {
             machines.ready(&name).await?;
         }
+
         Ok((machines, people))
     }
 
@@ -162,6 +168,7 @@ impl Machines {
         strace.args(["-f", "-qq", "-o", "/dev/null", "-e", "trace=fdatasync"]);
         strace.args(["-e", &inject, "-p", &process]);
         strace.stdin(Stdio::null()).stderr(Stdio::null());
+
         let slow = SlowDisk {
             tracer: strace.spawn().context("apt-get install strace")?,
         };
@@ -171,6 +178,7 @@ impl Machines {
             Ok((!status.contains("TracerPid:\t0\n")).then_some(()))
         };
         eventually("strace at work", ATTACH_TIMEOUT, look).await?;
+
         Ok(slow)
     }
 
@@ -260,10 +268,12 @@ fn program(
         cases += &format!("*/{name}.toml) exec {enter} env {environment} {binary} \"$@\" ;;\n");
         clocks.insert(name, clock);
     }
+
     for (number, _) in &VAULTS[MEMBERS.len()..] {
         let enter = network.enter(*number);
         cases += &format!("*/vault-{number}.toml) exec {enter} {binary} \"$@\" ;;\n");
     }
+
     // A service is started as `VERB --config FILE ..`, so `$3` is its configuration file.
     let path = folder.join("process");
     let text = format!("#!/bin/sh\ncase \"$3\" in\n{cases}esac\nexec {binary} \"$@\"\n");

@@ -142,6 +142,7 @@ impl Memory {
             .iter()
             .map(|(_, leaf)| leaf.report_salt)
             .collect();
+
         let mut known = self.observations();
         let other = known
             .leaves

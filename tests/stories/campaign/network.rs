@@ -82,6 +82,7 @@ impl Network {
         ))?;
         ip(&format!("address add {}/24 dev hub", address(OTHERS)))?;
         ip("link set hub up")?;
+
         let cables = round_trip_ms.map(long_cables).transpose()?;
         let mut machines = Vec::new();
         for (number, _) in VAULTS {
@@ -94,9 +95,11 @@ impl Network {
             } else {
                 ip(&format!("link add cable{number} type veth peer {far_end}"))?;
             }
+
             ip(&format!("link set cable{number} master hub up"))?;
             machines.push(machine);
         }
+
         let network = Self {
             machines,
             _cables: cables,
@@ -108,12 +111,14 @@ impl Network {
             )?;
             network.ip(number, "link set cable up")?;
         }
+
         let everybody = network.everybody();
         for from in &everybody {
             for to in everybody.iter().filter(|to| *to != from) {
                 network.send(*from, *to, *to)?;
             }
         }
+
         Ok(network)
     }
 
@@ -169,6 +174,7 @@ pub(super) fn move_in(root: &Path, ports: Ports) -> anyhow::Result<()> {
         if path.extension().is_none_or(|end| end != "toml") {
             continue;
         }
+
         let before = std::fs::read_to_string(&path)?;
         let mut text = before.clone();
         for (number, _) in VAULTS {
@@ -182,10 +188,12 @@ pub(super) fn move_in(root: &Path, ports: Ports) -> anyhow::Result<()> {
                 text = text.replace(&on_loopback, &format!("\"{}:{port}\"", address(number)));
             }
         }
+
         if text != before {
             std::fs::write(&path, text)?;
         }
     }
+
     Ok(())
 }
 

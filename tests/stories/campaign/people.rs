@@ -91,6 +91,7 @@ impl Service {
             .map(|at| self.record(&account, at))
             .collect();
         self.memory.send(&account, open.iter().filter_map(id));
+
         while !open.is_empty() && !self.over.load(Ordering::Relaxed) {
             let records = PutRecords {
                 records: open.clone(),
@@ -110,12 +111,14 @@ impl Service {
                         let stored = stored.iter().filter_map(|(record, _)| id(record));
                         self.memory.acknowledge(&account, stored);
                     }
+
                     for (_, result) in &left {
                         if result.status == RecordStatus::Refused {
                             self.memory
                                 .violation(format!("a good record is refused: {result:?}"));
                         }
                     }
+
                     let unknown = left
                         .into_iter()
                         .filter(|(_, result)| result.status == RecordStatus::Unknown);
@@ -128,6 +131,7 @@ impl Service {
                     return;
                 }
             }
+
             if !open.is_empty() {
                 tokio::time::sleep(REST).await;
             }
@@ -224,6 +228,7 @@ pub(super) fn audit(
         .map_err(failed)?
         .trust_file()
         .map_err(failed)?;
+
     let cluster = people.cluster(AUDITOR).map_err(failed)?;
     Ok(tokio::spawn(async move {
         while !over.load(Ordering::Relaxed) {
@@ -268,6 +273,7 @@ pub(super) async fn disclose_one(
         &inside(window(), 5),
     );
     people.put(vec![record], 1).await.map_err(failed)?;
+
     let request = people
         .request(account, window(), account)
         .await
@@ -276,6 +282,7 @@ pub(super) async fn disclose_one(
     for person in APPROVING {
         people.approve(person, request).await.map_err(failed)?;
     }
+
     let (recipient, opened) = people
         .open(request, PATIENCE, false)
         .await
@@ -288,6 +295,7 @@ pub(super) async fn disclose_one(
     if values != [address] {
         memory.violation(format!("{account} opens as {values:?}"));
     }
+
     recipient.acknowledge(&disclosure).await?;
     memory.finish(request);
     Ok(())

@@ -44,7 +44,9 @@ fn group_by_group(
             .map(drop)
             .map_err(|error| StoreError(error.to_string()))
     })?;
+
     node.close();
+
     // A vault opens its groups as soon as it has joined, so create their empty stores.
     let disk: std::sync::Arc<dyn bailiwick_storage::Disk> = std::sync::Arc::new(OsDisk::new(data));
     let placed = view
@@ -57,17 +59,20 @@ fn group_by_group(
         let store = format!("{own}/records.redb");
         RecordStore::open(&disk, &store, &RecordStoreOptions::default())?;
     }
+
     desk.set("CONFIG", config(running, 1).display());
     desk.set("FILES", file_of(folder, "US")?.display());
     desk.run("restore-group")?
         .refused("US may not be in region eu")?;
     desk.set("FILES", desk.folder.join("FR-foreign.bwsave").display());
     desk.run("restore-group")?.refused("from cluster 0707")?;
+
     for subject in ["FR", "DE"] {
         desk.set("FILES", file_of(folder, subject)?.display());
         desk.run("restore-group")?.done()?;
         desk.run("restore-group")?.refused("never overwrites")?;
     }
+
     Ok(())
 }
 
@@ -79,6 +84,7 @@ fn of_another_cluster(file: &Path, to: &Path) -> anyhow::Result<()> {
     let cluster = hex::decode(header["cluster"].as_str().context("a cluster id")?)?;
     let other = vec![7; cluster.len()];
     header["cluster"] = hex::encode(&other).into();
+
     let folder = tempfile::tempdir()?;
     let disk: std::sync::Arc<dyn bailiwick_storage::Disk> =
         std::sync::Arc::new(OsDisk::new(folder.path().to_owned()));
@@ -86,6 +92,7 @@ fn of_another_cluster(file: &Path, to: &Path) -> anyhow::Result<()> {
     let snapshot = backup.snapshot()?;
     snapshot.load_into(&store)?;
     store.write_durably(|rows| replace_bytes(rows, &cluster, &other))?;
+
     let view = store.read();
     bailiwick_storage::write_snapshot(&*disk, "s.snapshot", snapshot.metadata(), &view)?;
     let bytes = std::fs::read(folder.path().join("s.snapshot"))?;
@@ -95,6 +102,7 @@ fn of_another_cluster(file: &Path, to: &Path) -> anyhow::Result<()> {
     out.extend_from_slice(&bytes);
     out.extend_from_slice(&encoder.finish());
     std::fs::write(to, out)?;
+
     Ok(())
 }
 
@@ -124,11 +132,14 @@ async fn everything_is_lost_and_comes_back() -> anyhow::Result<()> {
     desk.run("save")?.done()?;
     put(&running, "late", 30).await?;
     ensure!(disclose(&running, "early", "case-1").await?.len() == 40);
+
     at_rest(&running).await?;
     let records = stored(&running).await?;
     ensure!(records == 70, "{records}");
+
     desk.set("BACKUPS", new.display());
     desk.run("save")?.done()?;
+
     // The download has a leaf of its own.
     let leaves = at_rest(&running).await?;
     let said = desk.run("verify")?;
@@ -168,6 +179,7 @@ async fn everything_is_lost_and_comes_back() -> anyhow::Result<()> {
     desk.set("NODES", nodes.display());
     new_note_keys(&mut running, &mut desk)?;
     group_by_group(&running, &mut desk, &new, &nodes)?;
+
     let script = block("restore")?;
     restore_all(&mut running, &mut desk, &new, &script).await?;
     let back = eventually("all records", RETURN, || async {
@@ -177,10 +189,12 @@ async fn everything_is_lost_and_comes_back() -> anyhow::Result<()> {
     .await?;
     ensure!(back == records, "{back} of {records}");
     ensure!(labels(&running, "early").await? == 40 && labels(&running, "late").await? == 30);
+
     eventually("a cosigned log", RETURN, || async {
         Ok((cosigned(&running).await? >= leaves).then_some(()))
     })
     .await?;
+
     // The cluster works again: it stores new records, and discloses old and new ones.
     eventually("a record stored again", RETURN, || async {
         put(&running, "after", 1).await.map(Some)
@@ -197,31 +211,39 @@ fn refusals(running: &Running, desk: &mut Desk, old: &Path, new: &Path) -> anyho
     desk.run("restore")?.refused("the new nodes")?;
     let nodes = renumber(running, 10)?;
     desk.set("NODES", nodes.display());
+
     // A jurisdiction must not be restored into a region that it does not allow.
     desk.set("CONFIG", config(running, 4).display());
     desk.set("FILES", files_of(new, "eu")?);
     desk.run("restore")?.refused("FR may not be in region us")?;
+
     // No group that belongs on this vault may be omitted, because it would start empty.
     desk.set("CONFIG", config(running, 1).display());
     let directory = file_of(new, "directory")?;
     desk.set("FILES", directory.display());
     desk.run("restore")?.refused("would start empty")?;
+
     // The snapshot must not be older than the cosigned checkpoint.
     desk.set("FILES", files_of(old, "eu")?);
     desk.run("restore")?.refused("were cosigned")?;
+
     // A cosigned checkpoint is required, unless the operator explicitly waives it.
     desk.set("FILES", files_of(new, "eu")?);
     desk.shell("bailiwick operator snapshot restore --config $CONFIG --nodes $NODES --yes $FILES")?
         .refused("no cosigned checkpoint")?;
+
     // A snapshot from another cluster is refused, even if it is consistent in itself.
     let foreign = desk.folder.join("FR-foreign.bwsave");
     of_another_cluster(&file_of(new, "FR")?, &foreign)?;
+
     let german = file_of(new, "DE")?;
     let files = [directory.display(), foreign.display(), german.display()];
     desk.set("FILES", files.map(|file| file.to_string()).join(" "));
     desk.run("restore")?.refused("from cluster 0707")?;
+
     let data = running.root().join("vault-1/data/groups");
     ensure!(!data.exists(), "what was refused has written nothing");
+
     // The manual's commands for a restore drill work as written.
     desk.set("BACKUPS", new.display());
     desk.set("FILES", files_of(new, "eu")?);
@@ -261,12 +283,15 @@ async fn every_partition_comes_back() -> anyhow::Result<()> {
         ip(&account, "FR", "192.0.2.7", 1024 + number, &at)
     };
     running.put((0..200).map(record).collect()).await?;
+
     let before = disclose(&running, "person-1", "case-1").await?;
     ensure!(before.len() == 10, "{before:?}");
     at_rest(&running).await?;
+
     let folder = desk.folder.join("saved");
     desk.set("BACKUPS", folder.display());
     desk.run("save")?.done()?;
+
     let records = |subject: &str| {
         let header = verify(&file_of(&folder, subject)?)?.header;
         anyhow::Ok(header.records)
@@ -277,12 +302,14 @@ async fn every_partition_comes_back() -> anyhow::Result<()> {
         home > 0 && further > 0 && home + further == 200,
         "{home} and {further}"
     );
+
     desk.set(
         "APPROVER",
         running.root().join("legal-2/legal-2.toml").display(),
     );
     desk.run("checkpoint")?.done()?;
     destroy(&mut running)?;
+
     let nodes = renumber(&running, 10)?;
     desk.set("NODES", nodes.display());
     new_note_keys(&mut running, &mut desk)?;
@@ -291,10 +318,12 @@ async fn every_partition_comes_back() -> anyhow::Result<()> {
         cosigned(&running).await.map(Some)
     })
     .await?;
+
     for number in 0..20 {
         let account = format!("person-{number}");
         ensure!(labels(&running, &account).await? == 10, "{account}");
     }
+
     let values = disclose(&running, "person-2", "case-2").await?;
     ensure!(values.len() == 10, "{values:?}");
     let status = desk.shell("bailiwick status")?.text;
@@ -310,6 +339,7 @@ async fn the_last_voter_is_recovered() -> anyhow::Result<()> {
     let mut desk = Desk::new(&running)?;
     put(&running, "early", 40).await?;
     ensure!(disclose(&running, "early", "case-1").await?.len() == 40);
+
     let leaves = at_rest(&running).await?;
     desk.set(
         "APPROVER",
@@ -320,10 +350,12 @@ async fn the_last_voter_is_recovered() -> anyhow::Result<()> {
     desk.set("LOST", "--lost 1 --lost 2");
     desk.run("recover-plan")?
         .refused("another process is using")?;
+
     for number in [1, 2] {
         running.stage.kill(&vault(number)).map_err(failed)?;
         std::fs::remove_dir_all(running.root().join(vault(number)).join("data"))?;
     }
+
     running.stage.kill("vault-3").map_err(failed)?;
 
     let said = desk.run("recover-plan")?;
@@ -333,14 +365,17 @@ async fn the_last_voter_is_recovered() -> anyhow::Result<()> {
         "{plan}"
     );
     ensure!(plan.contains("keeps its quorum"), "the directory: {plan}");
+
     // With only one voter lost the group keeps its majority, so there is nothing to recover.
     desk.set("LOST", "--lost 1");
     desk.run("recover")?.refused("no group of this node")?;
+
     // Recovery is refused without a cosigned checkpoint.
     desk.shell("bailiwick operator recover --config $CONFIG --lost 1 --lost 2 --yes")?
         .refused("no cosigned checkpoint")?;
     desk.set("LOST", "--lost 1 --lost 2");
     desk.run("recover")?.done()?;
+
     // Running the recovery a second time changes nothing.
     desk.run("recover")?.refused("no group of this node")?;
 
@@ -351,13 +386,16 @@ async fn the_last_voter_is_recovered() -> anyhow::Result<()> {
     })
     .await?;
     ensure!(labels(&running, "early").await? == 40);
+
     eventually("a record stored again", RETURN, || async {
         put(&running, "after", 1).await.map(Some)
     })
     .await?;
     ensure!(plan.contains("FR/0: records stored from"), "{plan}");
+
     let status = desk.shell("bailiwick status")?.text;
     ensure!(status.contains("may have lost records in FR/0"), "{status}");
+
     // Approvers do not release on one voter's confirmation, unless their own trust files list only
     // that voter.
     let alone = running.request("after", "case-3").await?.id;
@@ -365,6 +403,7 @@ async fn the_last_voter_is_recovered() -> anyhow::Result<()> {
         .approve(alone, &["anna", "ben", "dora", "emil"])
         .await?;
     running.opens_nothing(alone).await?;
+
     for (role, slot) in [
         (Role::Workflow, 1),
         (Role::Workflow, 2),
@@ -375,6 +414,7 @@ async fn the_last_voter_is_recovered() -> anyhow::Result<()> {
         believe_only(&running, member.as_str(), "vault-3")?;
         running.restart(member.as_str()).await?;
     }
+
     ensure!(!disclose(&running, "after", "case-2").await?.is_empty());
     Ok(())
 }

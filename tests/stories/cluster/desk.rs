@@ -102,6 +102,7 @@ impl Desk {
             .stdin(Stdio::null())
             .output()
             .context("run sh")?;
+
         let text = [output.stdout, output.stderr].concat();
         Ok(CommandOutput {
             code: output.status.code(),
@@ -178,10 +179,12 @@ pub(crate) fn renumber(running: &Running, shift: i64) -> anyhow::Result<PathBuf>
         for seed in seeds.iter_mut() {
             add(seed.as_table_mut().context("a seed")?, "id", shift)?;
         }
+
         nodes.clone_from(seeds);
         add(&mut file, "node", shift)?;
         std::fs::write(&path, toml::to_string(&file)?)?;
     }
+
     let path = running.root().join("new-nodes.toml");
     let list = toml::Table::from_iter([("nodes".to_owned(), toml::Value::Array(nodes))]);
     std::fs::write(&path, toml::to_string(&list)?)?;
@@ -196,6 +199,7 @@ pub(crate) fn new_note_keys(running: &mut Running, desk: &mut Desk) -> anyhow::R
         let data = running.root().join(vault(number)).join("data");
         std::fs::create_dir_all(&data)?;
         desk.set("DATA", data.display());
+
         let said = desk.run("note-key")?;
         let public = said
             .done()?
@@ -206,6 +210,7 @@ pub(crate) fn new_note_keys(running: &mut Running, desk: &mut Desk) -> anyhow::R
             .to_owned();
         keys.insert(vault(number), public);
     }
+
     for (role, slot, _) in REVIEWERS {
         let approver = approver(role, slot);
         let path = running.root().join(approver.as_str()).join("trust.toml");
@@ -214,6 +219,7 @@ pub(crate) fn new_note_keys(running: &mut Running, desk: &mut Desk) -> anyhow::R
             .get_mut("jurisdictions")
             .and_then(toml::Value::as_array_mut)
             .context("jurisdictions")?;
+
         for jurisdiction in jurisdictions {
             let voters = jurisdiction
                 .get_mut("voters")
@@ -226,10 +232,12 @@ pub(crate) fn new_note_keys(running: &mut Running, desk: &mut Desk) -> anyhow::R
                 voter.insert("key".to_owned(), key.into());
             }
         }
+
         std::fs::write(&path, toml::to_string(&trust)?)?;
         running.stage.stop(approver.as_str()).map_err(failed)?;
         running.stage.start_one(approver.as_str()).map_err(failed)?;
     }
+
     Ok(())
 }
 
@@ -252,6 +260,7 @@ pub(crate) async fn restore_all(
         if data.exists() {
             continue;
         }
+
         desk.set("CONFIG", config(running, number).display());
         desk.set("FILES", files_of(folder, region)?);
         let plan = desk.run("restore-plan");
@@ -259,15 +268,19 @@ pub(crate) async fn restore_all(
             plan?.done()?;
             ensure!(!data.exists(), "a dry run writes nothing");
         }
+
         let said = desk.shell(script)?;
         said.done()?;
     }
+
     for (number, _) in VAULTS {
         running.stage.start_one(&vault(number)).map_err(failed)?;
     }
+
     for (number, _) in VAULTS {
         running.ready(&vault(number)).await?;
     }
+
     Ok(())
 }
 

@@ -33,6 +33,7 @@ async fn an_edge_with_a_wrong_clock_loses_nothing() -> anyhow::Result<()> {
         abroad.environment()
     );
     write_script(&program, &script)?;
+
     let cluster = cluster(&program.display().to_string(), &[]).await?;
 
     let at = now().to_string();
@@ -46,9 +47,11 @@ async fn an_edge_with_a_wrong_clock_loses_nothing() -> anyhow::Result<()> {
     // The calls follow the jump at once, as those that have waited for a paused machine do.
     edge.ahead(-600)?;
     expect(&cluster, "record", &fresh, 202, "clock").await?;
+
     for event in [&fresh, &ending, &deletion] {
         expect(&cluster, "ingest", event, 503, "clock").await?;
     }
+
     expect(&cluster, "deletions", &deletion, 503, "clock").await?;
     refuses_the_future(&cluster).await?;
     status_reports(&cluster, "DE", "behind").await?;
@@ -64,6 +67,7 @@ async fn an_edge_with_a_wrong_clock_loses_nothing() -> anyhow::Result<()> {
     abroad.ahead(1800)?;
     status_reports(&cluster, "US", "behind").await?;
     ensure!(clock_problem(&cluster, "DE").await?.is_none());
+
     expect(&cluster, "record", &fresh, 201, "stored").await?;
     expect(&cluster, "record", &old, 201, "stored").await?;
     refuses_the_future(&cluster).await

@@ -90,6 +90,7 @@ async fn partials(
     };
     let payload = codec::encode(&read)?.into();
     let asked = node.call(Operation::ReadPartials, payload, Duration::from_secs(40));
+
     match asked.await {
         Ok(answer) => Ok(Some(codec::decode(&answer)?)),
         Err(CallError::Refused { message, .. }) => match codec::decode(&message)? {
@@ -124,10 +125,12 @@ async fn a_suspended_leader_holds_no_approver_and_hands_out_nothing_recalled() -
     cluster
         .put(vec![record("recalled"), record("disclosed")])
         .await?;
+
     let people = ["anna", "ben", "dora", "emil"];
     let recalled = cluster.request("recalled", "case-1").await?.id;
     let disclosed = cluster.request("disclosed", "case-2").await?.id;
     cluster.approve(recalled, &people).await?;
+
     let leader = cluster.stage.leader().await.map_err(failed)?;
     let node = as_recipient(&cluster, &leader).await?;
     eventually("values in the leader's spool", PATIENCE, || async {
@@ -147,12 +150,15 @@ async fn a_suspended_leader_holds_no_approver_and_hands_out_nothing_recalled() -
             tokio::spawn(async move { partials(&node, recalled, 100).await })
         })
         .collect();
+
     cluster.approve(disclosed, &people).await?;
     let approved = begun.elapsed();
     let values = cluster.values(disclosed).await?;
     ensure!(values == ["192.0.2.7"], "{values:?}");
+
     println!("leader suspended -> an order approved after {approved:?}");
     benchmark::report("the disclosure", begun.elapsed(), DISCLOSURE_GOAL)?;
+
     // The approvers have left the leader before an ordinary connection does, so the calls still wait.
     ensure!(!node.is_closed(), "the recipient has left the leader first");
     let intake = Intake::new(cluster.stage.cluster(INTAKE).map_err(failed)?);
@@ -163,6 +169,7 @@ async fn a_suspended_leader_holds_no_approver_and_hands_out_nothing_recalled() -
         let given = asked.await??.map_or(0, |answer| answer.partials.len());
         ensure!(given == 0, "{given} values of a recalled request");
     }
+
     for _ in 0..20 {
         let given = partials(&node, recalled, 0)
             .await?
@@ -173,5 +180,6 @@ async fn a_suspended_leader_holds_no_approver_and_hands_out_nothing_recalled() -
         );
         tokio::time::sleep(Duration::from_millis(20)).await;
     }
+
     Ok(())
 }

@@ -38,6 +38,7 @@ async fn a_leader_that_no_approver_follows_hands_over() -> anyhow::Result<()> {
     operated(&cluster, binary(), &join).await?;
     seventh.start()?;
     seventh.ready().await?;
+
     let promote = [
         "operator",
         "raft",
@@ -61,6 +62,7 @@ async fn a_leader_that_no_approver_follows_hands_over() -> anyhow::Result<()> {
         Ok(is_named.then_some(()))
     })
     .await?;
+
     let transfer = [
         "operator",
         "transfer",
@@ -84,6 +86,7 @@ async fn a_leader_that_no_approver_follows_hands_over() -> anyhow::Result<()> {
             Ok((now != "vault-7").then_some(now))
         })
         .await?;
+
         let begun = Instant::now();
         cluster.stage.kill(&leader).map_err(failed)?;
         eventually("another leader", PATIENCE, || async {
@@ -91,6 +94,7 @@ async fn a_leader_that_no_approver_follows_hands_over() -> anyhow::Result<()> {
             Ok((now != leader && now != "vault-7").then_some(()))
         })
         .await?;
+
         let handed = std::fs::read_to_string(&log)?.contains(HANDOVER_MESSAGE);
         took = handed.then(|| begun.elapsed());
         cluster.stage.start_one(&leader).map_err(failed)?;
@@ -99,6 +103,7 @@ async fn a_leader_that_no_approver_follows_hands_over() -> anyhow::Result<()> {
             break;
         }
     }
+
     let took = took.context("the new node was never elected")?;
     benchmark::report("a followed vault leads again", took, HANDOVER_GOAL)?;
 
@@ -108,10 +113,12 @@ async fn a_leader_that_no_approver_follows_hands_over() -> anyhow::Result<()> {
     cluster
         .put(vec![ip("followed", "FR", "192.0.2.9", 4000, &at)])
         .await?;
+
     let request = cluster.request("followed", "case-followed").await?.id;
     cluster
         .approve(request, &["anna", "ben", "dora", "emil"])
         .await?;
+
     let values = cluster.values(request).await?;
     ensure!(values == ["192.0.2.9"], "{values:?}");
     Ok(())

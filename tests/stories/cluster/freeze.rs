@@ -103,6 +103,7 @@ async fn nothing_is_written(cluster: &Running) -> anyhow::Result<()> {
         anyhow::bail!("the write was answered {refused:?}");
     };
     ensure!(error.code == "frozen", "{error:?}");
+
     benchmark::report("the refusal of a write", begun.elapsed(), GOAL)?;
     let profile = cluster.stage.profile(BACKEND).map_err(failed)?;
     let mixed = PutRecords {
@@ -114,11 +115,14 @@ async fn nothing_is_written(cluster: &Running) -> anyhow::Result<()> {
     };
     ensure!(german.status == RecordStatus::Stored, "{german:?}");
     ensure!(french.status == RecordStatus::Unknown, "{french:?}");
+
     let code = french.error.as_ref().map(|error| error.code.as_str());
     ensure!(code == Some("frozen"), "{french:?}");
+
     // The edge stays ready, so a load balancer keeps using it for other jurisdictions.
     let (ready, missing) = cluster.get("edge-1", "/readyz").await?;
     ensure!(ready == 200, "the edge says {ready}: {missing}");
+
     let frozen = cluster
         .scrape("edge-1")
         .await?
@@ -156,6 +160,7 @@ async fn a_frozen_jurisdiction_is_only_read_until_it_is_unfrozen() -> anyhow::Re
     let arguments = ["operator", "freeze", "FR", "--reason", "a drill"];
     let frozen = operator(&cluster, &arguments)?;
     ensure!(frozen.status.success(), "{frozen:?}");
+
     let (leaves, is_frozen) = log_of_home(&cluster).await?;
     ensure!(is_frozen, "the status shows the freeze");
     let what = "the freeze's leaf at every approver";
@@ -188,11 +193,13 @@ async fn a_frozen_jurisdiction_is_only_read_until_it_is_unfrozen() -> anyhow::Re
     let arguments = ["operator", "unfreeze", "FR", "--reason", "over", "--yes"];
     let thawed = operator(&cluster, &arguments)?;
     ensure!(thawed.status.success(), "{thawed:?}");
+
     eventually("a write after the freeze", PATIENCE, async || {
         let stored = put(&cluster, vec![record("writer", "FR", 1104)]).await;
         Ok(matches!(stored.as_deref(), Ok([RecordStatus::Stored])).then_some(()))
     })
     .await?;
+
     let values = cluster.values(request).await?;
     ensure!(values.len() == 1, "the release goes on: {values:?}");
     Ok(())

@@ -64,16 +64,19 @@ async fn an_import_meets_a_freeze_and_loses_nothing() -> anyhow::Result<()> {
         "the import was over before: {}",
         import.said()
     );
+
     let freeze = ["operator", "freeze", "FR", "--reason", "a drill"];
     operated(&cluster, binary(), &freeze).await?;
     let at_freeze = agreed(&cluster).await?;
     ensure!(at_freeze < RECORDS as u64, "the import was over before");
+
     tokio::time::sleep(FROZEN).await;
     let after = agreed(&cluster).await?;
     ensure!(
         after == at_freeze,
         "{after} records, {at_freeze} at the freeze"
     );
+
     if !import.runs()? {
         let said = import.said();
         ensure!(
@@ -91,6 +94,7 @@ async fn an_import_meets_a_freeze_and_loses_nothing() -> anyhow::Result<()> {
             done = again.end(Duration::from_secs(120)).await?;
         }
     }
+
     let log = std::fs::read_to_string(file.with_extension("log"))?;
     ensure!(done, "the import never ends well: {log}");
     let stored = agreed(&cluster).await?;

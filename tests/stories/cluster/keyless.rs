@@ -61,6 +61,7 @@ async fn an_approver_without_its_keys_is_not_ready_and_does_not_count() -> anyho
         Ok(line.filter(|line| line.contains("bailiwick key certify FR")))
     })
     .await?;
+
     count(&mut cluster, 2.0).await?;
 
     operated(&cluster, binary(), &["key", "certify", "FR"]).await?;

@@ -70,6 +70,7 @@ fn use_colliding_key(root: &Path) -> anyhow::Result<()> {
         },
         ..Rules::default()
     };
+
     for seed in 0..10_000_u32 {
         let bytes = bailiwick_envelope::sha256(&seed.to_be_bytes()).0;
         let key = RecordKey::new(bytes);
@@ -77,6 +78,7 @@ fn use_colliding_key(root: &Path) -> anyhow::Result<()> {
         for login in logins(0) {
             ids.insert(identify(login, &rules, bailiwick_client::now(), &key)?.0.id);
         }
+
         if ids.len() < BATCH {
             let file = root.join("record.key");
             bailiwick_daemon::files::write_secret(&file, &bytes)?;
@@ -86,6 +88,7 @@ fn use_colliding_key(root: &Path) -> anyhow::Result<()> {
             });
         }
     }
+
     bail!("no key makes two ids collide")
 }
 
@@ -135,9 +138,11 @@ impl Inflow {
                 if over.load(Ordering::Relaxed) {
                     break;
                 }
+
                 let records = logins(batch);
                 let begun = Instant::now();
                 let put = client.put(&PutRecords { records }).await;
+
                 // Records that are not acknowledged may or may not be stored.
                 if let Some(why) = shortfall(put) {
                     let took = begun.elapsed();
@@ -145,11 +150,14 @@ impl Inflow {
                     tokio::time::sleep(PAUSE).await;
                     continue;
                 }
+
                 whole.push(batch);
                 count.fetch_add(1, Ordering::Relaxed);
             }
+
             Ok(whole)
         });
+
         let layout = &cluster.stage.layout;
         Ok(Self {
             ends,
@@ -183,6 +191,7 @@ impl Inflow {
         let whole = self.task.await??;
         let intake = Intake::new(cluster.stage.cluster(INTAKE).map_err(failed)?);
         let from = window().from.minute();
+
         let to = window().to.minute();
         for batch in &whole {
             let subject = cluster.subject(&account(*batch))?;
@@ -196,6 +205,7 @@ impl Inflow {
                 "batch {batch}: {there} of {BATCH} acknowledged records"
             );
         }
+
         Ok(whole.len())
     }
 }
@@ -252,6 +262,7 @@ async fn nodes_join_drain_are_replaced_and_leave_while_records_come_in() -> anyh
     let mut cluster = cluster(binary(), &[]).await?;
     hurry(&cluster).await?;
     votes(&cluster, "FR", &[1, 2, 3]).await?;
+
     let inflow = Inflow::begin(&cluster)?;
     inflow.goes_on("at first").await?;
 
@@ -277,6 +288,7 @@ async fn nodes_join_drain_are_replaced_and_leave_while_records_come_in() -> anyh
     ];
     let joined = operated(&cluster, binary(), &join).await?;
     ensure!(joined["node"] == "7", "{joined}");
+
     seventh.start()?;
     seventh.ready().await?;
     inflow.goes_on("after a node joined").await?;
@@ -289,8 +301,10 @@ async fn nodes_join_drain_are_replaced_and_leave_while_records_come_in() -> anyh
     )
     .await?;
     ensure!(drained["state"] == "drained", "{drained}");
+
     votes(&cluster, "FR", &[2, 3, 7]).await?;
     votes(&cluster, "DE", &[2, 3, 7]).await?;
+
     // "Drained" must mean that no jurisdiction's data is left on the disk, not just that the
     // directory places none there.
     for group in std::fs::read_dir(cluster.root().join("vault-1/data/groups"))? {
@@ -298,6 +312,7 @@ async fn nodes_join_drain_are_replaced_and_leave_while_records_come_in() -> anyh
         let files = std::fs::read_dir(group.path())?.count();
         ensure!(group.file_name() == "0" || files == 0, "{group:?}");
     }
+
     inflow.goes_on("after a node drained").await?;
     let removed = operated(
         &cluster,
@@ -306,6 +321,7 @@ async fn nodes_join_drain_are_replaced_and_leave_while_records_come_in() -> anyh
     )
     .await?;
     ensure!(removed["state"] == "removed", "{removed}");
+
     cluster.stage.stop("vault-1").map_err(failed)?;
 
     // A leader steps down.
@@ -313,6 +329,7 @@ async fn nodes_join_drain_are_replaced_and_leave_while_records_come_in() -> anyh
     let step = ["operator", "step-down", "--jurisdiction", "FR"];
     let handed = operated(&cluster, binary(), &step).await?;
     ensure!(handed["leader"] != before.as_str(), "{handed}");
+
     inflow.goes_on("after the leader stepped down").await?;
 
     // A vault's disk is wiped. It is refused under its old id, and replaced on the same machine
@@ -320,11 +337,14 @@ async fn nodes_join_drain_are_replaced_and_leave_while_records_come_in() -> anyh
     seventh.kill();
     std::fs::remove_dir_all(seventh.data())?;
     seventh.start()?;
+
     let log = seventh.ends(PATIENCE).await?;
     ensure!(log.contains("must not return under its old id"), "{log}");
     inflow.goes_on("while a node is gone").await?;
+
     let mut eighth = Joiner::on_machine_of(&seventh, &cluster, 8, "eu")?;
     let replace = ["operator", "replace", "vault-7", "vault-8", "--yes"];
+
     // The new vault may start before it has joined. It waits until it is admitted.
     eighth.start()?;
     let replaced = operated(&cluster, binary(), &replace).await?;
@@ -332,6 +352,7 @@ async fn nodes_join_drain_are_replaced_and_leave_while_records_come_in() -> anyh
         replaced["new"] == "8" && replaced["state"] == "replaced",
         "{replaced}"
     );
+
     votes(&cluster, "FR", &[2, 3, 8]).await?;
     inflow.goes_on("after a node was replaced").await?;
 
@@ -361,6 +382,7 @@ async fn a_lost_node_is_replaced_after_the_grace() -> anyhow::Result<()> {
     operated(&cluster, binary(), &join).await?;
     seventh.start()?;
     seventh.ready().await?;
+
     let inflow = Inflow::begin(&cluster)?;
     inflow.goes_on("at first").await?;
 
@@ -371,6 +393,7 @@ async fn a_lost_node_is_replaced_after_the_grace() -> anyhow::Result<()> {
         voters(&cluster, "FR").await? == [1, 2, 3],
         "moved too early"
     );
+
     let config = ["operator", "autopilot", "config"];
     let grace = [
         "--last-contact-threshold",
@@ -382,14 +405,17 @@ async fn a_lost_node_is_replaced_after_the_grace() -> anyhow::Result<()> {
     let tried = operated(&cluster, binary(), &[&grace[..], &["--dry-run"]].concat()).await?;
     let said = tried["dry_run"].as_str().unwrap_or_default();
     ensure!(said.contains("silent for 2.0 s"), "{tried}");
+
     let set = operated(&cluster, binary(), &[&grace[..], &["--yes"]].concat()).await?;
     ensure!(
         set["dead_server_last_contact_threshold"] == "2.0 s",
         "{set}"
     );
+
     votes(&cluster, "FR", &[1, 2, 7]).await?;
     votes(&cluster, "DE", &[1, 2, 7]).await?;
     inflow.goes_on("after a node was lost").await?;
+
     let state = |nodes: &Value| {
         nodes
             .as_array()
@@ -398,10 +424,12 @@ async fn a_lost_node_is_replaced_after_the_grace() -> anyhow::Result<()> {
             .find(|node| node["name"] == "vault-3")
             .map(|node| node["state"].clone())
     };
+
     // Restore the default. Otherwise a vault that stalls for two seconds would count as lost too,
     // and its replicas would move to the one that returns.
     let default = ["--dead-server-last-contact-threshold", "300", "--yes"];
     operated(&cluster, binary(), &[&config[..], &default].concat()).await?;
+
     // A new leader of the directory has not heard from the vault either.
     eventually("another leader of the directory", PATIENCE, || async {
         let step_down = operated(&cluster, binary(), &["operator", "step-down"]);
@@ -409,6 +437,7 @@ async fn a_lost_node_is_replaced_after_the_grace() -> anyhow::Result<()> {
     })
     .await?;
     tokio::time::sleep(Duration::from_secs(2)).await;
+
     let members = operated(&cluster, binary(), &["operator", "members"]).await?;
     ensure!(state(&members) == Some("lost".into()), "{members}");
     let default = ["--last-contact-threshold", "10", "--yes"];
@@ -424,6 +453,7 @@ async fn a_lost_node_is_replaced_after_the_grace() -> anyhow::Result<()> {
     votes(&cluster, "FR", &[1, 2, 7]).await?;
     inflow.goes_on("after it came back").await?;
     inflow.end(&cluster).await?;
+
     let look = || async {
         let check = operated(&cluster, binary(), &["operator", "placement", "check"]).await?;
         Ok((check["clean"] == true).then_some(()))

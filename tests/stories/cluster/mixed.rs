@@ -40,10 +40,12 @@ async fn set_up_cluster(cluster: &Running) -> anyhow::Result<()> {
     let layout = &cluster.stage.layout;
     let nodes = layout.root().join("nodes.toml").display().to_string();
     operated(cluster, binary(), &["operator", "init", "--nodes", &nodes]).await?;
+
     let policy = layout.policy("FR").display().to_string();
     let create = ["operator", "jurisdiction", "create", "FR", "--region", "eu"];
     let create = [&create[..], &["--policy", &policy]].concat();
     operated(cluster, binary(), &create).await?;
+
     let key = IdentityKey::of(&read_signing_key(&layout.key(EDGE))?).to_string();
     let edge = ["operator", "enrol", "edge", "FR", EDGE, "--key", &key];
     operated(cluster, binary(), &edge).await?;
@@ -53,6 +55,7 @@ async fn set_up_cluster(cluster: &Running) -> anyhow::Result<()> {
         &["operator", "enrol", "intake", "FR", INTAKE],
     )
     .await?;
+
     let card = layout.recipient_card().display().to_string();
     let recipient = ["operator", "enrol", "recipient", "FR", "--card", &card];
     operated(cluster, binary(), &recipient).await?;
@@ -122,9 +125,11 @@ async fn an_upgrade_is_whole_when_the_last_node_has_it() -> anyhow::Result<()> {
     })
     .await?;
     ensure!(import.runs()?, "the import ended early: {}", import.said());
+
     play(cluster.root(), LAST, "later")?;
     cluster.restart(LAST).await?;
     in_force(&cluster, CommandVersion::NEWEST.0.into(), &[]).await?;
+
     // The vault that checks the request may learn of the upgrade slightly later than the one that
     // reported the status.
     let request = eventually("a request after the upgrade", PATIENCE, || async {
@@ -140,6 +145,7 @@ async fn an_upgrade_is_whole_when_the_last_node_has_it() -> anyhow::Result<()> {
     play(cluster.root(), LAST, "earlier")?;
     cluster.stage.stop(LAST).map_err(failed)?;
     cluster.stage.start_one(LAST).map_err(failed)?;
+
     let log = cluster.root().join("logs").join(format!("{LAST}.log"));
     eventually("the earlier build's refusal", PATIENCE, || async {
         let said = std::fs::read_to_string(&log)?;
@@ -155,6 +161,7 @@ async fn an_upgrade_is_whole_when_the_last_node_has_it() -> anyhow::Result<()> {
         let again = Import::start(binary(), &cluster, &file)?;
         done = again.end(Duration::from_secs(120)).await?;
     }
+
     ensure!(
         done && stored(&cluster).await? == RECORDS as u64,
         "not whole"
@@ -181,19 +188,23 @@ async fn replicas_are_equal(cluster: &mut Running) -> anyhow::Result<()> {
             .filter(|group| group.id.0 == 1)
             .map(|group| group.applied)
             .collect();
+
         let same = applied.iter().all(|index| *index == applied[0]);
         let mut rests = rests.lock().expect("nothing panics while it is held");
         if rests.1 != applied {
             *rests = (Instant::now(), applied);
         }
+
         let is_done = rests.1.len() == 3 && same && rests.0.elapsed() >= IDLE_TIME;
         Ok(is_done.then_some(()))
     })
     .await?;
+
     let names = ["vault-1", "vault-2", LAST];
     for name in names {
         cluster.stage.stop(name).map_err(failed)?;
     }
+
     let first = rows(cluster, names[0])?;
     ensure!(first.len() > RECORDS, "{} rows", first.len());
     for name in &names[1..] {
@@ -208,5 +219,6 @@ async fn replicas_are_equal(cluster: &mut Running) -> anyhow::Result<()> {
             "{name} has other rows, first in table {table:?}"
         );
     }
+
     Ok(())
 }

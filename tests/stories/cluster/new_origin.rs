@@ -98,6 +98,7 @@ async fn the_loss_is_remembered(running: &Running, desk: &mut Desk) -> anyhow::R
         "BAILIWICK_PROFILE",
         running.stage.layout.profile(INTAKE).display(),
     );
+
     let lost = running.request("late", "case-4").await?.id;
     let command = format!("bailiwick request letter {lost} --language en");
     let letter = desk.shell(&command)?;
@@ -107,6 +108,7 @@ async fn the_loss_is_remembered(running: &Running, desk: &mut Desk) -> anyhow::R
             && !text.contains("found no data of the requested"),
         "{text}"
     );
+
     let refusal = desk.shell(&format!("{command} --code overbroad"))?;
     ensure!(!refusal.done()?.contains("lost"), "{}", refusal.text);
 
@@ -118,6 +120,7 @@ async fn the_loss_is_remembered(running: &Running, desk: &mut Desk) -> anyhow::R
     );
     desk.shell(&format!("bailiwick disclose open {found} --package answer"))?
         .done()?;
+
     let manifest = std::fs::read_to_string(desk.folder.join("answer/manifest.json"))?;
     ensure!(manifest.contains("possible_losses"), "{manifest}");
     Ok(())
@@ -130,6 +133,7 @@ async fn a_log_goes_on_under_a_new_origin_once_both_committees_agree() -> anyhow
     let mut desk = Desk::new(&running)?;
     let saved = desk.folder.join("saved");
     put(&running, "early", 40).await?;
+
     // The restore and the new log must also bring back a partition that was added later.
     desk.shell("bailiwick operator jurisdiction change FR --partitions 2 --yes")?
         .done()?;
@@ -137,13 +141,16 @@ async fn a_log_goes_on_under_a_new_origin_once_both_committees_agree() -> anyhow
     desk.run("save")?.done()?;
     put(&running, "late", 30).await?;
     ensure!(disclose(&running, "early", "case-1").await?.len() == 40);
+
     let open = running.request("early", "case-2").await?.id;
     jump_for_months(&running, &clock).await?;
     let cosigned_before = at_rest(&running).await?;
     destroy(&mut running)?;
+
     let nodes = renumber(&running, 10)?;
     desk.set("NODES", nodes.display());
     new_note_keys(&mut running, &mut desk)?;
+
     // The leader may have added leaves until it was killed, so only now are the checkpoints final.
     let leaves = save_largest_checkpoint(&running, &mut desk)?;
     ensure!(leaves >= cosigned_before, "{leaves} of {cosigned_before}");
@@ -157,6 +164,7 @@ async fn a_log_goes_on_under_a_new_origin_once_both_committees_agree() -> anyhow
         .refused("no cosigned checkpoint")?;
     desk.shell("bailiwick operator snapshot restore --config $CONFIG --nodes $NODES --new-origin FR --checkpoint FR.checkpoint --without-checkpoint --stayed-frozen FR --yes $FILES")?
         .refused("it was not frozen")?;
+
     let planned = desk.run("new-origin-plan")?;
     let plan = planned.done()?;
     ensure!(
@@ -164,6 +172,7 @@ async fn a_log_goes_on_under_a_new_origin_once_both_committees_agree() -> anyhow
         "{plan}"
     );
     ensure!(plan.contains("works again may be lost"), "{plan}");
+
     let lines = trust_lines(plan)?;
     restore_all(&mut running, &mut desk, &saved, &block("new-origin")?).await?;
 
@@ -176,6 +185,7 @@ async fn a_log_goes_on_under_a_new_origin_once_both_committees_agree() -> anyhow
         Ok(alarmed(&running, "legal-3")?.then_some(()))
     })
     .await?;
+
     // One committee's agreement alone changes nothing.
     tell_services(
         &mut running,
@@ -196,6 +206,7 @@ async fn a_log_goes_on_under_a_new_origin_once_both_committees_agree() -> anyhow
         "BAILIWICK_PROFILE",
         running.stage.layout.profile(AUDITOR).display(),
     );
+
     let verified = desk.run("new-origin-verify")?;
     ensure!(verified.done()?.contains("are lost"), "{}", verified.text);
     desk.set(
@@ -209,6 +220,7 @@ async fn a_log_goes_on_under_a_new_origin_once_both_committees_agree() -> anyhow
         put(&running, "frozen", 1).await.is_err(),
         "it begins frozen"
     );
+
     operated(&running, binary(), &UNFREEZE).await?;
     eventually("a record stored again", RETURN, async || {
         put(&running, "after", 1).await.map(Some)

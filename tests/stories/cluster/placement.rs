@@ -76,6 +76,7 @@ fn plant_block(from: &Path, to: &Path) -> anyhow::Result<SessionId> {
             }
         });
     }
+
     let (sid, record) = found.context("a block in the French log")?;
     let disk: Arc<dyn Disk> = Arc::new(OsDisk::new(to.to_owned()));
     let wal = Wal::open(disk, WalOptions::new(NodeId(4)))?;
@@ -87,6 +88,7 @@ fn plant_block(from: &Path, to: &Path) -> anyhow::Result<SessionId> {
     group.append(vec![LogRecord { index, payload }], done);
     receiver.recv()??;
     wal.close();
+
     Ok(sid)
 }
 
@@ -128,6 +130,7 @@ async fn a_false_leaders_error_does_not_end_a_freeze(cluster: &Running) -> anyho
             .await
             .is_err()
     );
+
     // The client still has the false description.
     reach.set_seeds(cluster.vaults());
     let voters = ["vault-1".parse()?].into();
@@ -165,6 +168,7 @@ async fn disallowed_placement_is_refused_and_planted_files_are_reported() -> any
     ];
     let why = refused(&cluster, binary(), &nowhere).await?;
     ensure!(why.contains("0 nodes are in the allowed regions"), "{why}");
+
     let promote = [
         "operator",
         "raft",
@@ -179,10 +183,12 @@ async fn disallowed_placement_is_refused_and_planted_files_are_reported() -> any
         why.contains("is in us, which the jurisdiction does not allow"),
         "{why}"
     );
+
     // A dry run changes nothing.
     let dry = ["operator", "jurisdiction", "retire", "FR", "--dry-run"];
     let tried = bailiwick_tests::joiner::operate(&cluster, binary(), &dry).await?;
     ensure!(tried.status.success(), "{tried:?}");
+
     let list = operated(&cluster, binary(), &["operator", "jurisdiction", "list"]).await?;
     let states = list.as_array().context("a list")?.iter();
     ensure!(
@@ -204,16 +210,19 @@ async fn disallowed_placement_is_refused_and_planted_files_are_reported() -> any
     let explained = operated(&cluster, binary(), &explain).await?;
     let replicas = explained.as_array().context("a list")?;
     ensure!(replicas.len() == 3, "{explained}");
+
     let allowed = |replica: &serde_json::Value| {
         replica["region"] == "eu" && replica["why"] == "one of 3 voters; eu is allowed"
     };
     ensure!(replicas.iter().all(allowed), "{explained}");
+
     let live = operated(&cluster, binary(), &["operator", "placement", "check"]).await?;
     ensure!(live["clean"] == true, "{live}");
 
     // The check also works on the files of stopped vaults.
     let data = |n: usize| cluster.root().join(format!("vault-{n}/data"));
     let folders: Vec<PathBuf> = (1..=6).map(data).collect();
+
     // A new group writes segment files only after it has adopted the newest command version.
     eventually("a segment file", PATIENCE * 3, || async {
         let names = std::fs::read_dir(folders[0].join("groups/1"))?;
@@ -221,36 +230,45 @@ async fn disallowed_placement_is_refused_and_planted_files_are_reported() -> any
         Ok(paths.find(|path| path.extension().is_some_and(|end| end == "rows")))
     })
     .await?;
+
     for n in 1..=6 {
         cluster.stage.stop(&format!("vault-{n}")).map_err(failed)?;
     }
+
     let (clean, said) = check(&folders)?;
     ensure!(clean, "{said}");
     let american = &folders[3];
+
     // Plant a group's folder, then its store in place of another group's, then a Raft log segment,
     // and finally an arbitrary file.
     let planted = american.join("groups/1");
     copy_folder(&folders[0].join("groups/1"), &planted)?;
+
     let (clean, said) = check(&folders)?;
     ensure!(
         !clean && said.contains("vault-4: groups/1/records.redb: group 1 is FR"),
         "{said}"
     );
+
     std::fs::remove_dir_all(&planted)?;
     let own = american.join("groups/3/records.redb");
     let kept = std::fs::read(&own)?;
     std::fs::copy(folders[0].join("groups/1/records.redb"), &own)?;
+
     let (clean, said) = check(&folders)?;
     ensure!(
         !clean && said.contains("a record store of FR/0 instead of group 3, US/0"),
         "{said}"
     );
+
     std::fs::write(&own, kept)?;
+
     // A single segment file is recognised in another group's folder.
     let segment = bailiwick_tests::files(&folders[0].join("groups/1"))?
         .into_iter()
         .find(|path| path.extension().is_some_and(|end| end == "rows"))
         .context("a segment file")?;
+
     let planted = american.join("groups/3/records.redb.99999999.rows");
     std::fs::copy(segment, &planted)?;
     let (clean, said) = check(&folders)?;
@@ -258,7 +276,9 @@ async fn disallowed_placement_is_refused_and_planted_files_are_reported() -> any
         !clean && said.contains("it belongs to the record store of group 1"),
         "{said}"
     );
+
     std::fs::remove_file(&planted)?;
+
     // A planted store is found under another file name too.
     for (from, name, said_of_it) in [
         (
@@ -275,40 +295,49 @@ async fn disallowed_placement_is_refused_and_planted_files_are_reported() -> any
         ensure!(!clean && said.contains(&named), "{said}");
         std::fs::remove_file(&planted)?;
     }
+
     let segment = std::fs::read_dir(folders[0].join("wal"))?
         .next()
         .context("a segment")??
         .path();
     let planted = american.join("wal/00000000000000ff.wal");
     std::fs::copy(segment, &planted)?;
+
     let (clean, said) = check(&folders)?;
     ensure!(
         !clean && said.contains("wal/00000000000000ff.wal: group 1 is FR"),
         "{said}"
     );
+
     std::fs::remove_file(&planted)?;
+
     // A French block under the id of an allowed group is found, because the check does not trust
     // the id.
     let log = american.join("wal");
     let kept = american.with_file_name("wal-as-it-was");
     copy_folder(&log, &kept)?;
+
     let planted = plant_block(&folders[0], american)?;
     let (clean, said) = check(&folders)?;
     let named = format!("1 blocks of records in the log of group 3, US/0, under session {planted}");
     ensure!(!clean && said.contains(&named), "{said}");
     ensure!(said.contains("of group 1, FR/0"), "whose it is: {said}");
+
     // The US vault's folder alone is enough to report the block, though not to tell which group it
     // belongs to.
     let (clean, said) = check(std::slice::from_ref(american))?;
     ensure!(!clean && said.contains(&named), "{said}");
+
     std::fs::remove_dir_all(&log)?;
     std::fs::rename(&kept, &log)?;
     std::fs::write(american.join("groups/notes.txt"), "addresses")?;
+
     let (clean, said) = check(&folders)?;
     ensure!(
         !clean && said.contains("vault-4: groups/notes.txt: not a file of a vault node"),
         "{said}"
     );
+
     std::fs::remove_file(american.join("groups/notes.txt"))?;
     let (clean, said) = check(&folders)?;
     ensure!(clean, "as before: {said}");

@@ -55,16 +55,19 @@ async fn lost_majority_is_reported_everywhere() -> anyhow::Result<()> {
     for other in &others {
         cluster.stage.kill(other).map_err(failed)?;
     }
+
     eventually("the last vault to say so", PATIENCE, async || {
         let (status, report) = health(&cluster, &leader).await?;
         let says = status == 503 && report.standing == HealthState::NotReady;
         Ok((says && names_france(&report.missing)).then_some(()))
     })
     .await?;
+
     for metric in ["bailiwick_group_has_leader", "bailiwick_group_leading"] {
         let value = figure(&cluster, &leader, metric).await?;
         ensure!(value == Some(0.0), "{metric} is {value:?}");
     }
+
     // The edge reports itself as degraded but stays ready, because backends need it for other
     // jurisdictions.
     eventually("the edge to say so", PATIENCE, async || {
@@ -73,6 +76,7 @@ async fn lost_majority_is_reported_everywhere() -> anyhow::Result<()> {
         Ok(names_france(&report.degraded).then_some(()))
     })
     .await?;
+
     let value = figure(&cluster, "edge-1", "bailiwick_edge_has_leader").await?;
     ensure!(value == Some(0.0), "{value:?}");
     benchmark::report("the report of the outage", begun.elapsed(), GOAL)?;
@@ -81,15 +85,18 @@ async fn lost_majority_is_reported_everywhere() -> anyhow::Result<()> {
     for word in ["FR/0", "2 of 3 voters do not answer", others[0], others[1]] {
         ensure!(why.contains(word), "{word} is not in {why}");
     }
+
     status_is_good(&cluster, &["status", "--jurisdiction", "US"]).await?;
 
     // Once both vaults are back, everything recovers.
     for other in &others {
         cluster.stage.start_one(other).map_err(failed)?;
     }
+
     for name in ["vault-1", "vault-2", "vault-3"] {
         cluster.ready(name).await?;
     }
+
     eventually("the edge to store everywhere", PATIENCE, async || {
         let (_, report) = health(&cluster, "edge-1").await?;
         Ok((report.missing.is_empty() && report.degraded.is_empty()).then_some(()))

@@ -41,18 +41,22 @@ async fn an_import_goes_on_through_a_restore_and_loses_nothing() -> anyhow::Resu
     let freeze = ["operator", "freeze", "FR", "--reason", "a restore"];
     operated(&running, binary(), &freeze).await?;
     at_rest(&running).await?;
+
     let saved = desk.folder.join("saved");
     desk.set("BACKUPS", saved.display());
     desk.run("save")?.done()?;
+
     // The checkpoint must cover the download's own leaf.
     at_rest(&running).await?;
     let approver = running.root().join("legal-1/legal-1.toml");
     desk.set("APPROVER", approver.display());
     desk.run("checkpoint")?.done()?;
     destroy(&mut running)?;
+
     let nodes = renumber(&running, 10)?;
     desk.set("NODES", nodes.display());
     new_note_keys(&mut running, &mut desk)?;
+
     let script = block("restore")?.replace("--yes", "--stayed-frozen FR --yes");
     restore_all(&mut running, &mut desk, &saved, &script).await?;
 
@@ -61,6 +65,7 @@ async fn an_import_goes_on_through_a_restore_and_loses_nothing() -> anyhow::Resu
         Ok((records > 0).then_some(records))
     })
     .await?;
+
     let known = acknowledged(&file)?;
     ensure!(
         (known..RECORDS).contains(&back),
@@ -86,13 +91,16 @@ async fn an_import_goes_on_through_a_restore_and_loses_nothing() -> anyhow::Resu
         !file.with_extension("ndjson.refused.ndjson").exists(),
         "no line was refused"
     );
+
     let records = stored(&running).await?;
     ensure!(records == RECORDS, "{records} of {RECORDS}");
     for number in (0..RECORDS).step_by(1777) {
         let there = labels(&running, &format!("rolling-{number}")).await?;
         ensure!(there == 1, "account {number} has {there} records");
     }
+
     ensure!(cosigned(&running).await? > 0);
+
     // Only the jurisdictions that were not frozen remember a loss.
     let status = desk.shell("bailiwick status")?.text;
     ensure!(

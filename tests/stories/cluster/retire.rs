@@ -41,6 +41,7 @@ async fn a_jurisdiction_with_records_is_deleted_only_frozen_and_by_their_count()
     let (clocks, program) = bailiwick_tests::clocks::Clocks::around(binary())?;
     let mut cluster = cluster(&program, &[]).await?;
     put(&cluster, "resident", RECORDS).await?;
+
     let snapshot = scheduled_snapshot(&mut cluster, &program).await?;
     not_deleted(&cluster, &["--yes"], "FR is serving").await?;
     let retire = ["operator", "jurisdiction", "retire", "FR", "--yes"];
@@ -51,22 +52,26 @@ async fn a_jurisdiction_with_records_is_deleted_only_frozen_and_by_their_count()
         said.contains("the roster does not allow DE in the region us"),
         "{said}"
     );
+
     set_roster_regions(cluster.root(), "DE", &["eu", "us"])?;
     eventually("the new roster", RETURN, || async {
         operated(&cluster, binary(), &widen).await.map(Some)
     })
     .await?;
+
     for command in [&retire[..], &widen[..]] {
         for _ in 0..2 {
             let first = operated(&cluster, binary(), command).await?;
             ensure!(first["awaits"] == "a second operator", "{first}");
         }
+
         let second = done_as(&cluster, binary(), SECOND_OPERATOR, command).await?;
         ensure!(
             second["state"] == "serving" && second["regions"] == "eu",
             "{second}"
         );
     }
+
     one_operator_changes_no_directory(&cluster).await?;
     clocks.forward(25)?;
     germany_enters_a_region(&cluster, &program).await?;
@@ -75,13 +80,16 @@ async fn a_jurisdiction_with_records_is_deleted_only_frozen_and_by_their_count()
         Ok(list.to_string().contains("retired").then_some(()))
     })
     .await?;
+
     // The edge gets no more sessions for the retired jurisdiction, but still becomes ready for the
     // others.
     cluster.restart("edge-1").await?;
     not_deleted(&cluster, &["--yes", "--force", "9"], "FR is not frozen").await?;
+
     let freeze = ["operator", "freeze", "FR", "--reason", "it ends", "--yes"];
     let frozen = operate(&cluster, binary(), &freeze).await?;
     ensure!(frozen.status.success(), "{frozen:?}");
+
     eventually("a freeze that every node knows", RETURN, || async {
         let said = refused(&cluster, binary(), &[&DELETE[..], &["--yes"]].concat()).await?;
         Ok(said.contains("still has 9 records").then_some(()))
@@ -93,6 +101,7 @@ async fn a_jurisdiction_with_records_is_deleted_only_frozen_and_by_their_count()
         "--force says 8 records",
     )
     .await?;
+
     let counted = ["--force", "9", "--dry-run"];
     let tried = operate(&cluster, binary(), &[&DELETE[..], &counted].concat()).await?;
     let said = String::from_utf8_lossy(&tried.stderr).into_owned();
@@ -101,15 +110,18 @@ async fn a_jurisdiction_with_records_is_deleted_only_frozen_and_by_their_count()
         "{said}"
     );
     ensure!(stored(&cluster).await? == u64::from(RECORDS), "a dry run");
+
     let forced = ["--force", "9", "--yes"];
     for _ in 0..2 {
         not_deleted(&cluster, &forced, "1 of 2 operators have agreed").await?;
     }
+
     needs_its_signing_key(&cluster).await?;
     let delete = [&DELETE[..], &forced].concat();
     let second = done_as(&cluster, binary(), SECOND_OPERATOR, &delete).await;
     let said = format!("{:#}", second.err().context("deleted without a delay")?);
     ensure!(said.contains("can be deleted from"), "{said}");
+
     the_directory_refuses(&cluster).await?;
     ensure!(snapshot.exists(), "a retired jurisdiction keeps its files");
     clocks.forward(50)?;
@@ -118,6 +130,7 @@ async fn a_jurisdiction_with_records_is_deleted_only_frozen_and_by_their_count()
         Ok(ran.status.success().then_some(()))
     })
     .await?;
+
     eventually("nothing left of it", RETURN, || async {
         Ok((stored(&cluster).await? == 0 && !snapshot.exists()).then_some(()))
     })
@@ -139,6 +152,7 @@ async fn scheduled_snapshot(cluster: &mut Running, program: &str) -> anyhow::Res
         &out,
     ];
     operated(cluster, program, &save).await?;
+
     let snapshot = files(&folder)?.pop().context("a snapshot")?;
     rewrite(&cluster.root().join("vault-1/vault-1.toml"), |config| {
         let section: toml::Table =
@@ -147,6 +161,7 @@ async fn scheduled_snapshot(cluster: &mut Running, program: &str) -> anyhow::Res
         Ok(())
     })?;
     cluster.restart("vault-1").await?;
+
     Ok(snapshot)
 }
 
@@ -164,6 +179,7 @@ async fn one_operator_changes_no_directory(cluster: &Running) -> anyhow::Result<
         replicas: None,
         policy: None,
     };
+
     for body in [
         DirectoryCommandBody::ChangeJurisdiction(change),
         DirectoryCommandBody::RetireJurisdiction {
@@ -177,6 +193,7 @@ async fn one_operator_changes_no_directory(cluster: &Running) -> anyhow::Result<
         let refused = sent.err().context("changed without the groups")?;
         ensure!(refused.code() == Some("change-two-persons"), "{refused}");
     }
+
     let shard = ShardId::home(jurisdiction);
     let message = (shard, Residency::new(vec!["eu".parse()?], 1, false));
     let sent = reach.send(shard, CHANGE_RESIDENCY.unsigned(), &message);
@@ -206,6 +223,7 @@ async fn an_earlier_program_adds_replicas(cluster: &Running) -> anyhow::Result<(
         replicas: Some(5),
         policy: None,
     };
+
     let message = (
         CommandKey([3; 16]),
         DirectoryCommandBody::ChangeJurisdiction(change),
@@ -213,6 +231,7 @@ async fn an_earlier_program_adds_replicas(cluster: &Running) -> anyhow::Result<(
     let Accepted = reach
         .call(None, Operation::ChangeDirectory, &message)
         .await?;
+
     Ok(())
 }
 
@@ -231,12 +250,14 @@ async fn germany_enters_a_region(cluster: &Running, program: &str) -> anyhow::Re
         Ok((voters.count() == 5).then_some(()))
     })
     .await?;
+
     let narrow = "operator jurisdiction change DE --region eu --yes";
     let said = refused(cluster, binary(), &narrow.split(' ').collect::<Vec<_>>()).await?;
     ensure!(
         said.contains("3 nodes are in the allowed regions"),
         "{said}"
     );
+
     // A roster without the region reports its replicas.
     set_roster_regions(cluster.root(), "DE", &["eu"])?;
     eventually("the report", RETURN, || async {
@@ -246,6 +267,7 @@ async fn germany_enters_a_region(cluster: &Running, program: &str) -> anyhow::Re
         Ok(Some(()))
     })
     .await?;
+
     set_roster_regions(cluster.root(), "DE", &["eu", "us"])?;
     let folder = cluster.root().join("saved").display().to_string();
     let save = [
@@ -260,6 +282,7 @@ async fn germany_enters_a_region(cluster: &Running, program: &str) -> anyhow::Re
         &folder,
     ];
     operated(cluster, program, &save).await?;
+
     eventually("the leaves", RETURN, || async {
         let log = operated(cluster, program, &["log", "tail", "DE", "-n", "1000"]).await?;
         let log = log.to_string();
@@ -273,6 +296,7 @@ async fn germany_enters_a_region(cluster: &Running, program: &str) -> anyhow::Re
         ] {
             ensure!(log.contains(said), "{said}: {log}");
         }
+
         Ok(Some(()))
     })
     .await

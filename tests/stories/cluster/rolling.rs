@@ -39,6 +39,7 @@ fn keep_snapshots(root: &Path) -> anyhow::Result<()> {
 /// the vaults report them in their metrics.
 async fn scheduled_snapshots_are_good(running: &Running, desk: &Desk) -> anyhow::Result<()> {
     let kept = ["eu", "us"].map(|region| running.root().join(kept_in(region)));
+
     // Copy the snapshots, because the vaults delete them within seconds.
     let own = tempfile::tempdir_in(running.root())?;
     let files = eventually("snapshots of every group", PATIENCE, || async {
@@ -51,6 +52,7 @@ async fn scheduled_snapshots_are_good(running: &Running, desk: &Desk) -> anyhow:
             std::fs::copy(&file, &copy)?;
             Ok(copy)
         };
+
         ["directory", "FR", "DE", "US"]
             .into_iter()
             .map(keep)
@@ -58,16 +60,19 @@ async fn scheduled_snapshots_are_good(running: &Running, desk: &Desk) -> anyhow:
             .map(Some)
     })
     .await?;
+
     for file in &files {
         let shown = file.display();
         desk.shell(&format!("bailiwick operator snapshot verify {shown}"))?
             .done()?;
     }
+
     tokio::time::sleep(Duration::from_secs(5)).await;
     let is_french = |path: &&PathBuf| {
         let name = path.file_name().unwrap_or_default().to_string_lossy();
         name.starts_with("FR-") && name.ends_with(".bwsave")
     };
+
     // A vault deletes old snapshots after it has written the new one.
     eventually("the deletion of old snapshots", PATIENCE, || async {
         let french = bailiwick_tests::files(&kept[0])?
@@ -77,6 +82,7 @@ async fn scheduled_snapshots_are_good(running: &Running, desk: &Desk) -> anyhow:
         Ok((1..=3).contains(&french).then_some(()))
     })
     .await?;
+
     let metrics = promised("kept snapshots")?;
     let of = [("jurisdiction", "FR"), ("partition", "0")];
     eventually(
@@ -92,6 +98,7 @@ async fn scheduled_snapshots_are_good(running: &Running, desk: &Desk) -> anyhow:
                     return Ok(Some(()));
                 }
             }
+
             Ok(None)
         },
     )
@@ -109,21 +116,26 @@ async fn a_rolling_restart_under_an_import_loses_nothing() -> anyhow::Result<()>
         Ok((stored(&running).await? > 0).then_some(()))
     })
     .await?;
+
     // Save a snapshot under load. It has many chunks, and the import continues.
     let mut desk = Desk::new(&running)?;
     desk.set("BACKUPS", desk.folder.join("under-load").display());
     desk.run("save")?.done()?;
+
     let mut under_load = 0;
     for (number, _) in VAULTS {
         under_load += usize::from(import.runs()?);
         running.restart(&vault(number)).await?;
     }
+
     ensure!(
         under_load >= 2,
         "{under_load} nodes were restarted under load"
     );
+
     let log = file.with_extension("log");
     let mut done = import.end(Duration::from_secs(120)).await?;
+
     // The import exits if the edge had no leader for too long. Running it again resumes it.
     for _ in 0..3 {
         if !done {
@@ -131,6 +143,7 @@ async fn a_rolling_restart_under_an_import_loses_nothing() -> anyhow::Result<()>
             done = again.end(Duration::from_secs(120)).await?;
         }
     }
+
     ensure!(done, "{}", std::fs::read_to_string(log).unwrap_or_default());
     let now = stored(&running).await?;
     ensure!(now == RECORDS as u64, "{now} of {RECORDS}");

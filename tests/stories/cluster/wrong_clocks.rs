@@ -63,10 +63,12 @@ pub(crate) async fn jump_for_months(cluster: &Running, clock: &Clock) -> anyhow:
         Ok((ahead > MONTHS_AHEAD as f64 / 2.0).then_some(()))
     })
     .await?;
+
     clock.ahead(0)?;
     let entered = cluster.request("early", "case-after-jump").await;
     let why = format!("{:#}", entered.err().context("a request was taken")?);
     ensure!(why.contains("by the log's time"), "{why}");
+
     // The leader has refused cosignatures because of their dates. Add a leaf, so that it asks for
     // them again at once instead of after a minute. The freeze has to stay: an unfreeze is dated by
     // the home group's time, and a partition whose time did not jump rejects it as too early.
@@ -131,6 +133,7 @@ async fn service_continues_while_log_time_is_ahead() -> anyhow::Result<()> {
     for (number, _) in VAULTS {
         cluster.restart(&vault(number)).await?;
     }
+
     wait_until_stored(&cluster, "restarted", PATIENCE).await?;
     disclosed(&cluster, "restarted").await?;
     let ahead = log_time_ahead(&cluster).await?;

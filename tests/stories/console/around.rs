@@ -27,6 +27,7 @@ impl Story<'_> {
         let [first, second, _] =
             PANEL.map(|(_, member)| request.replace(&clerks, &format!("/{member}/")));
         browser.open(request).await?;
+
         let read = browser.find("main").await?.text().await?;
         ensure!(!read.contains(OBJECTION), "the clerk reads the reason");
         Box::pin(objection_is_audited(&cluster.layout, request)).await?;
@@ -36,9 +37,11 @@ impl Story<'_> {
         browser.open(&first).await?;
         self.use_by_keys(SIGN).await?;
         browser.find(APPROVE).await?;
+
         let (_, member) = PANEL[0];
         let list = format!("{}/{member}", cluster.address);
         browser.open(&list).await?;
+
         let id = request.rsplit('/').next().unwrap_or_default();
         let task = format!("{TASK}[href$='{id}']");
         browser.find(&task).await?;
@@ -47,6 +50,7 @@ impl Story<'_> {
         self.use_by_keys(&task).await?;
         browser.find(APPROVE).await?;
         self.inspect("panel-request").await?;
+
         let reason = browser.find("#objections blockquote").await?.text().await?;
         ensure!(reason == OBJECTION, "{reason}");
         let read = browser.find("main").await?.text().await?;
@@ -54,6 +58,7 @@ impl Story<'_> {
             read.contains("example-"),
             "the panel lacks the order: {read}"
         );
+
         self.answer_checklist().await?;
         browser.find(SIGN).await?;
         self.inspect("panel-decision").await?;
@@ -105,10 +110,12 @@ async fn objection_is_audited(layout: &Layout, request: &str) -> anyhow::Result<
         )
         .await
     };
+
     let other = open("desk-1").await?;
     let is_closed = other["objections"][0]["code"] == "overbroad"
         && other["objections"][0]["answers"].is_null();
     ensure!(is_closed, "{other}");
+
     let opened = open(PANEL_KEY).await?;
     ensure!(opened["order"].is_string(), "{opened}");
     let answers = opened["objections"][0]["answers"]
@@ -118,6 +125,7 @@ async fn objection_is_audited(layout: &Layout, request: &str) -> anyhow::Result<
     let file = layout.root().join("signed.txt").display().to_string();
     let check = ["log", "answers", &code, &file];
     std::fs::write(&file, answers)?;
+
     let found = eventually("the logged objection", PATIENCE, || async {
         run(AUDITOR, &check).await.map(Some)
     })
@@ -126,6 +134,7 @@ async fn objection_is_audited(layout: &Layout, request: &str) -> anyhow::Result<
         found[0]["says"] == "workflow 1 overbroad, by a passkey",
         "{found}"
     );
+
     std::fs::write(&file, answers.replace("longer", "shorter"))?;
     ensure!(run(AUDITOR, &check).await.is_err(), "changed answers match");
     Ok(())

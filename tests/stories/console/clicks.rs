@@ -61,6 +61,7 @@ async fn routine_orders_take_few_clicks() -> anyhow::Result<()> {
     for (order, _) in &mut orders {
         order.store_records(&team.cluster.layout).await?;
     }
+
     team.follow_start_page().await?;
     for (order, goal) in orders {
         order.arrive(&team.cluster.layout).await?;
@@ -69,6 +70,7 @@ async fn routine_orders_take_few_clicks() -> anyhow::Result<()> {
             Box::pin(team.change_hands_and_withdraw(further)).await?;
         }
     }
+
     Ok(())
 }
 
@@ -105,6 +107,7 @@ impl Team {
         let browser = Browser::start().await?;
         browser.open(&cluster.address).await?;
         browser.find(SEND_ORDER).await?;
+
         for person in [CLERK, COLLEAGUE].into_iter().chain(REVIEWERS) {
             browser
                 .open(&format!("{}/{person}", cluster.address))
@@ -112,6 +115,7 @@ impl Team {
             browser.find(DEVELOPMENT).await?.click().await?;
             browser.find(".tabs").await?;
         }
+
         Ok(Self {
             browser,
             cluster,
@@ -152,18 +156,21 @@ impl Team {
             self.open_case(CLERK, order).await?;
             self.leave_by("form[action$='/search'] button").await?;
         }
+
         self.enter_and_approve(order, 1).await?;
         if let Some(further) = &order.followed_by {
             self.pass_further_mail(order, further).await?;
         } else {
             self.open_case(CLERK, order).await?;
         }
+
         if self.count(SEND_ANSWER).await? == 0 {
             self.leave_by(TAKE_ANSWER).await?;
             self.leave_by("form[action$='/mail'] button").await?;
         } else {
             self.leave_by(SEND_ANSWER).await?;
         }
+
         let passphrase = self.browser.find("dl div:last-child dd").await?;
         let passphrase = passphrase.text().await?;
         self.leave_by("#passphrase-given").await?;
@@ -175,11 +182,13 @@ impl Team {
         self.open_case(CLERK, order).await?;
         ensure!(self.count("#typing").await? == 0, "the form comes first");
         self.leave_by("#new-order").await?;
+
         let height = self.browser.script(TYPE_PERIOD, json!([])).await?;
         ensure!(
             height.as_u64().is_some_and(|pixels| pixels <= 2500),
             "{height} px"
         );
+
         for (name, value) in [
             ("asked", order.asked),
             ("subject_role", "suspect"),
@@ -189,6 +198,7 @@ impl Team {
             self.click(&format!("input[name='{name}'][value='{value}']"))
                 .await?;
         }
+
         self.browser.script(TYPE, json!([order.typed()])).await?;
         self.leave_by("button[name='step']").await?;
         self.click("#usual-findings").await
@@ -202,24 +212,29 @@ impl Team {
         let requests: Vec<String> = serde_json::from_value(requests)?;
         let entered = count + usize::from(order.is_abroad());
         ensure!(requests.len() == entered, "entered: {requests:?}");
+
         self.wait_until(&requests, RequestState::Incomplete).await?;
         if self.count(DEVELOPMENT).await? == 0 {
             // On a busy machine, the page appears before the approvers have checked the request.
             self.browser.open(&requests[0]).await?;
         }
+
         self.sign(entered).await?;
         self.open_case(COLLEAGUE, order).await?;
         self.sign(1).await?;
+
         for _ in 1..entered {
             let note = self.browser.find("#earlier-call").await?.text().await?;
             ensure!(note.contains("need not call again"), "{note}");
             self.sign(1).await?;
         }
+
         let (lead, requests): (Vec<_>, Vec<_>) = requests
             .into_iter()
             .partition(|address| order.is_abroad() && address.contains("/requests/DE/"));
         self.wait_until(&lead, RequestState::NoData).await?;
         self.wait_until(&requests, RequestState::InReview).await?;
+
         for reviewer in REVIEWERS {
             self.open_case(reviewer, order).await?;
             for _ in 0..count {
@@ -227,6 +242,7 @@ impl Team {
                 self.sign(1).await?;
             }
         }
+
         self.wait_until(&requests, RequestState::Disclosed).await
     }
 

@@ -54,15 +54,18 @@ pub(crate) async fn faults(browser: &Browser, page: &str) -> anyhow::Result<Vec<
     if bytes.as_u64().is_none_or(|bytes| bytes >= PAGE_BYTES) {
         faults.push(format!("{bytes} bytes are loaded"));
     }
+
     faults.extend(find_exposed_identifier(browser).await?);
     faults.extend(find_broken_words(browser).await?);
     browser.resize(PHONE, WINDOW.1).await?;
     faults.extend(find_broken_words(browser).await?);
+
     let width = browser.script(WIDTH, json!([])).await?;
     browser.resize(WINDOW.0, WINDOW.1).await?;
     if width.as_u64().is_none_or(|width| width > u64::from(PHONE)) {
         faults.push(format!("a phone shows {PHONE} of {width} pixels"));
     }
+
     Ok(faults
         .iter()
         .map(|fault| format!("{page}: {fault}"))

@@ -72,6 +72,7 @@ impl<'a> Court<'a> {
                 rows.concat()
             ),
         )?;
+
         let [profile, table] =
             [layout.profile(BACKEND), table].map(|path| path.display().to_string());
         said(["--profile", &profile, "record", "import", &table]).await?;
@@ -83,13 +84,16 @@ impl<'a> Court<'a> {
         let mut order = self.model.clone();
         order["reference"] = reference.into();
         order["scope"]["subjects"] = json!([subject]);
+
         for (name, value) in other.as_object().context("fields")? {
             order[name] = value.clone();
         }
+
         let name = reference.replace([' ', '/'], "-");
         let [plain, signed] =
             ["json", "signed.json"].map(|end| self.layout.root().join(format!("{name}.{end}")));
         std::fs::write(&plain, order.to_string())?;
+
         let key = self
             .layout
             .key(order["officer"].as_str().context("an officer")?);
@@ -119,6 +123,7 @@ impl Story<'_> {
             self.click(DEVELOPMENT).await?;
             self.browser.find(".tabs").await?;
         }
+
         let desk = format!("{}/{CLERK}/", cluster.address);
         Box::pin(self.one_order(cluster, &desk))
             .await
@@ -129,6 +134,7 @@ impl Story<'_> {
         Box::pin(self.preserved_number(cluster, &desk))
             .await
             .context("the preservation of a number")?;
+
         Box::pin(self.phone_number(cluster, &court, &desk))
             .await
             .context("the phone number")?;
@@ -138,6 +144,7 @@ impl Story<'_> {
         Box::pin(self.refusal(&court, &desk))
             .await
             .context("the refusal")?;
+
         Box::pin(self.closed_case(&desk))
             .await
             .context("the closed case")?;
@@ -147,6 +154,7 @@ impl Story<'_> {
         Box::pin(self.new_authority(&desk))
             .await
             .context("the new authority")?;
+
         Box::pin(self.erasure(&desk)).await.context("the erasure")?;
         Box::pin(self.report(&desk)).await.context("the report")?;
         Box::pin(self.retraction(cluster, &desk))
@@ -173,6 +181,7 @@ impl Story<'_> {
             CHECK,
         )
         .await?;
+
         browser.find("#legal_basis").await?;
         let typed = json!({
             "officer": "not-listed", "reference": "LKA 17/26", "legal_basis": "Regulation (EU) 2023/1543",
@@ -182,12 +191,14 @@ impl Story<'_> {
         browser.find(READY).await?;
         self.inspect("preservation request").await?;
         self.click(PRESERVE).await?;
+
         let incomplete = self.address(HOLD).await?;
         self.inspect("preservation entered").await?;
 
         // The quotes tell the page that the digits are an account id, and not a phone number.
         let both = json!({"scope.subjects": format!("{}\n\"{}\"", PRESERVED.0, ABROAD.0)});
         self.preserve_again(desk, &scan, Some(both)).await?;
+
         let corrected = self.address(HOLD).await?;
         ensure!(corrected != incomplete, "the second account has no hold");
         let listed = self.listed_holds(desk).await?;
@@ -197,15 +208,18 @@ impl Story<'_> {
             self.listed_holds(desk).await? == listed,
             "a repetition added a hold"
         );
+
         for cancelled in [&incomplete, &corrected] {
             browser.open(cancelled).await?;
             self.submit("form[action$='/cancel'] button").await?;
             browser.open(cancelled).await?;
             self.is_in(STATE, "Cancelled").await?;
         }
+
         self.preserve_again(desk, &scan, None).await?;
         let hold = self.address(HOLD).await?;
         ensure!(hold != corrected, "a cancelled hold was called entered");
+
         let confirmation = self.confirmation_page().await?;
         browser.open(&confirmation).await?;
         self.is_in("main", "still waits for reviewers").await?;
@@ -229,6 +243,7 @@ impl Story<'_> {
         let accounts = format!("{}, {}", PRESERVED.0, ABROAD.0);
         let kept = format!("Kennungen: {accounts}. Die Sicherung dauert bis");
         self.is_in(LETTER_TEXT, &kept).await?;
+
         let reservation = format!("Datensätze speichern: {accounts}.");
         self.is_in(LETTER_TEXT, &reservation).await?;
         self.inspect("confirmation of a preservation").await?;
@@ -241,11 +256,13 @@ impl Story<'_> {
         self.inspect("hold for a clerk").await?;
         self.upload(&court.order("31 Gs 101/26", PRESERVED.0, json!({})).await?)
             .await?;
+
         let request = self.enter().await?;
         self.is_in("main", "linked to the hold").await?;
         browser.open(&hold).await?;
         self.is_in(STATE, "Production order entered").await?;
         self.all_approve(&request).await?;
+
         let answer = self.answer(cluster, &request).await?;
         ensure!(answer.contains(PRESERVED.1), "{answer}");
         Ok(())
@@ -315,6 +332,7 @@ impl Story<'_> {
             .await?;
         browser.find(READY).await?;
         self.inspect("order for a phone number").await?;
+
         let search = self.enter().await?;
         self.all_approve(&search).await?;
         self.wait_for(&search, run).await?;
@@ -323,6 +341,7 @@ impl Story<'_> {
         browser.find(to_order).await?;
         self.inspect("search result").await?;
         self.submit(".sheet form[action$='/enter'] button").await?;
+
         let request = self.address(ENTERED).await?;
         ensure!(request != search, "the search was entered again");
         self.all_approve(&request).await?;
@@ -331,12 +350,14 @@ impl Story<'_> {
         let to_list = "a[href$='/accounts']";
         self.wait_for(&request, to_list).await?;
         self.click(to_list).await?;
+
         let root = cluster.layout.root();
         std::fs::write(root.join("others.txt"), PRESERVED.0)?;
         self.send_list(&root.join("others.txt")).await?;
         self.is_in(ERRORS, "lacks an account").await?;
         self.inspect("list without the account").await?;
         self.send_list(&root.join("team.csv")).await?;
+
         let answer = self.download_answer(cluster, &request).await?;
         ensure!(
             answer.contains(SEARCHED.1)
@@ -364,6 +385,7 @@ impl Story<'_> {
         self.browser.open(&format!("{desk}orders")).await?;
         self.upload(&court.order("31 Gs 303/26", IN_DANGER.0, threat).await?)
             .await?;
+
         let request = self.enter().await?;
         let colleagues = page_of(COLLEAGUE, &request);
         self.wait_for(&colleagues, CONFIRMED).await?;
@@ -371,14 +393,17 @@ impl Story<'_> {
         self.open_home(COLLEAGUE, desk).await?;
         self.is_in("table.cases tbody tr", "Emergency").await?;
         self.inspect("to do with an emergency").await?;
+
         let wanted = json!({"q": "303/26", "filter": "calls"});
         self.browser.script(FILL_IN, json!([wanted])).await?;
         self.submit("form[role='search'] button").await?;
+
         let found = self
             .browser
             .script(ADDRESSES, json!(["table th a"]))
             .await?;
         ensure!(found == json!([colleagues]), "{found}");
+
         self.state(&colleagues, CONFIRMED).await?;
         self.all_approve(&request).await?;
         let answer = self.answer(cluster, &request).await?;
@@ -394,15 +419,18 @@ impl Story<'_> {
         browser.open(&format!("{desk}orders")).await?;
         self.upload(&court.order(REFUSED_REFERENCE, SPARED.0, json!({})).await?)
             .await?;
+
         let request = self.enter().await?;
         self.refuse(&page_of("anna", &request)).await?;
         self.sign_here().await?;
+
         for member in PANEL {
             self.wait_for(&page_of(member, &request), "#objections blockquote")
                 .await?;
             if member == PANEL[0] {
                 self.inspect("objection before the panel").await?;
             }
+
             browser
                 .find("#reason option[value='overbroad']")
                 .await?
@@ -411,6 +439,7 @@ impl Story<'_> {
             self.click("button[value='refuse']").await?;
             self.sign_here().await?;
         }
+
         self.wait_for(&request, write).await?;
         self.inspect("refused request").await?;
         self.click(write).await?;
@@ -419,12 +448,14 @@ impl Story<'_> {
             .await?
             .write(&format!("\n{addition}"))
             .await?;
+
         self.inspect("edited letter").await?;
         let letter = self.letter().await?;
         ensure!(
             letter.contains(addition) && letter.contains(REFUSED_REFERENCE),
             "{letter}"
         );
+
         self.click("form[action$='/sent'] button").await?;
         browser
             .find(".tabs a:first-child[aria-current]")
@@ -443,9 +474,11 @@ impl Story<'_> {
             "form[role='search'] button",
         )
         .await?;
+
         browser
             .find(&format!("#q[value='{REFUSED_REFERENCE}']"))
             .await?;
+
         let found = browser
             .script(ADDRESSES, json!(["table.cases th a"]))
             .await?;
@@ -453,6 +486,7 @@ impl Story<'_> {
             found.as_array().is_some_and(|found| found.len() == 1),
             "{found}"
         );
+
         self.inspect("cases found").await?;
         self.click("table.cases th a").await?;
         self.is_in("h1 + .lead", "Refused").await?;
@@ -475,6 +509,7 @@ impl Story<'_> {
             .await?;
         browser.find(ERRORS).await?;
         self.inspect("authority with errors").await?;
+
         let typed = json!({
             "name": "landgericht-bonn", "kind": "court", "competences": ["subscriber", "traffic"],
             "contact": "+49 228 7020", "call": "Ms Klein of the registry confirmed the number.",
@@ -511,6 +546,7 @@ impl Story<'_> {
         self.click(task).await?;
         self.click(confirm).await?;
         self.sign_here().await?;
+
         self.is_in("main", "Suspended").await
     }
 
@@ -525,6 +561,7 @@ impl Story<'_> {
             SUBMIT,
         )
         .await?;
+
         let hold = self.address(HOLD).await?;
         self.decide_hold("ben", &hold, "places").await?;
 
@@ -538,6 +575,7 @@ impl Story<'_> {
         self.is_in("main", "The letter does not reveal this")
             .await?;
         self.inspect("erasure receipt").await?;
+
         let letter = self.letter().await?;
         ensure!(
             letter.contains("Your request for erasure") && letter.contains(SPARED.0),

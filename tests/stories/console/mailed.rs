@@ -68,10 +68,12 @@ impl Story<'_> {
         let arrived = bailiwick_client::now().minus(UNREAD_FOR);
         let order = MailedOrder::new(4711, arrived);
         import_users(&cluster.layout, &order).await?;
+
         let annex: Vec<u8> = (0..=250).cycle().take(ANNEX_BYTES).collect();
         let [mail, scan] = ["order.eml", "annex.tif"].map(|name| cluster.layout.root().join(name));
         std::fs::write(&mail, order.mail())?;
         std::fs::write(&scan, &annex)?;
+
         let original = [
             "Please find the court's order attached".to_owned(),
             sha256(&order.pdf()).to_string(),
@@ -81,6 +83,7 @@ impl Story<'_> {
         // The upload is already a case with a deadline, before anything is transcribed.
         let console = format!("{}/{CLERK}", cluster.address);
         browser.open(&format!("{console}/orders")).await?;
+
         let both = format!("{}\n{}", mail.display(), scan.display());
         browser.find(FILES).await?.write(&both).await?;
         let typed = json!({"received_at": &arrived.to_string()[..16]});
@@ -88,6 +91,7 @@ impl Story<'_> {
         self.use_by_keys(READ).await?;
         browser.find("#deadline").await?;
         browser.open(&console).await?;
+
         let arrival = browser.find("table.cases a[href*='/orders/']").await?;
         ensure!(arrival.text().await?.contains(&order.reference));
         arrival.click().await?;
@@ -96,11 +100,13 @@ impl Story<'_> {
         self.choose_authority(order.sender.0).await?;
         self.inspect("transcription").await?;
         self.type_in(&order, "fraud").await?;
+
         let request = browser.script(ADDRESSES, json!([REQUEST])).await?;
         let request = request[0].as_str().context("a request's address")?;
         self.inspect("transcription to sign").await?;
         self.state(request, TRANSCRIBED).await?;
         browser.open(request).await?;
+
         let offered = browser.script(ADDRESSES, json!([CONFIRMED])).await?;
         ensure!(offered == json!([]), "the clerk is offered the call");
 
@@ -160,15 +166,18 @@ impl Story<'_> {
             .await?
             .write(&mail.display().to_string())
             .await?;
+
         self.use_by_keys(READ).await?;
         self.choose_authority(order.sender.0).await?;
         self.type_in(&order, "defamation").await?;
+
         let request = browser.script(ADDRESSES, json!([REQUEST])).await?;
         let request = request[0].as_str().context("a request's address")?;
         let page_of = |person| request.replace(&format!("/{CLERK}/"), &format!("/{person}/"));
         self.state(request, TRANSCRIBED).await?;
         self.state(&page_of(COLLEAGUE), CONFIRMED).await?;
         self.wait_for(&page_of("gina"), APPROVE).await?;
+
         let original = [sha256(&order.pdf()).to_string()];
         self.compares(&page_of("gina"), &order, &original).await
     }
@@ -246,9 +255,11 @@ impl Story<'_> {
         browser.script(FILL_IN, json!([typed])).await?;
         browser.find(CHECK).await?.click().await?;
         browser.find(READY).await?;
+
         for finding in FINDINGS {
             browser.find(finding).await?.click().await?;
         }
+
         self.use_by_keys(ENTER_FILE).await?;
         browser.find(REQUEST).await.map(drop)
     }
@@ -300,6 +311,7 @@ async fn import_users(layout: &Layout, order: &MailedOrder) -> anyhow::Result<()
     for (id, (account, number, at)) in (1..).zip(order.numbers()) {
         writeln!(numbers, "{id},{account},DE,{number},{},t", timestamptz(at))?;
     }
+
     let mut logins =
         "id,username,country,client_addr,client_port,created_at,user_agent\n".to_owned();
     for (id, (account, address, at)) in (1..).zip(order.logins()) {
@@ -311,6 +323,7 @@ async fn import_users(layout: &Layout, order: &MailedOrder) -> anyhow::Result<()
             "{id},{account},DE,{address},{port},{at},\"Android 15, Pixel\""
         )?;
     }
+
     let profile = layout.profile(BACKEND);
     for (name, table, columns) in [
         (
@@ -340,6 +353,7 @@ async fn import_users(layout: &Layout, order: &MailedOrder) -> anyhow::Result<()
             "{name}: {summary}"
         );
     }
+
     Ok(())
 }
 
@@ -371,6 +385,7 @@ fn check_answer(text: &str, order: &MailedOrder, arrived: Timestamp) -> anyhow::
     ensure!(received.contains(&bailiwick_answer::Language::German.date(arrived)));
     ensure!(letter.contains(&order.reference) && letter.contains("Sam Example"));
     ensure!(certificate.contains("Sam Example"));
+
     let (number, _) = RECORDS[0];
     let (first_page, _) = text.split_once('\u{c}').context("a page")?;
     ensure!(first_page.contains("Telefonnummer: +49") && letter.contains(number));
@@ -387,6 +402,7 @@ fn check_answer(text: &str, order: &MailedOrder, arrived: Timestamp) -> anyhow::
             listed.push((account, first));
         }
     }
+
     let mut expected: Vec<(&str, &str)> = order
         .accounts
         .iter()
@@ -395,16 +411,20 @@ fn check_answer(text: &str, order: &MailedOrder, arrived: Timestamp) -> anyhow::
             [(account.as_str(), number), (account.as_str(), address)]
         })
         .collect();
+
     listed.sort_unstable();
     expected.sort_unstable();
     ensure!(listed == expected, "{listed:?}");
+
     let (_, _, confirmed) = order.numbers()[0];
     ensure!(
         records.contains(&confirmed.to_string()[..10]),
         "the start of the oldest number"
     );
+
     for other in REPLACED_NUMBERS.into_iter().chain([EARLIER_ADDRESS]) {
         ensure!(!text.contains(other), "{other} was not ordered");
     }
+
     Ok(())
 }

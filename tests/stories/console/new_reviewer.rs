@@ -44,10 +44,12 @@ struct MemberConsole {
 impl MemberConsole {
     async fn start(layout: &Layout) -> anyhow::Result<Self> {
         let ports = layout.ports();
+
         // The ports just above a development cluster's range are free.
         let port = ports.base() + Ports::SPAN;
         let folder = layout.root().join("console-1");
         std::fs::create_dir(&folder)?;
+
         let config = folder.join("console.toml");
         let log = folder.join("log");
         let socket = layout.root().join(MEMBER).join(CONSOLE_SOCKET);
@@ -58,6 +60,7 @@ impl MemberConsole {
             socket.display()
         );
         std::fs::write(&config, text)?;
+
         let mut command = ending(env!("CARGO_BIN_EXE_bailiwick-process"));
         command.args(["console", "--config"]).arg(&config);
         let process = Group::start(command, &log)?;
@@ -67,6 +70,7 @@ impl MemberConsole {
         })
         .await
         .with_context(|| told().unwrap_or_default())?;
+
         Ok(Self {
             config,
             log,
@@ -92,6 +96,7 @@ impl MemberConsole {
                 "{said}"
             );
         }
+
         Ok(())
     }
 
@@ -113,6 +118,7 @@ impl Story<'_> {
         let browser = self.browser;
         let console = MemberConsole::start(&cluster.layout).await?;
         console.lose_invitations(PERSON)?;
+
         let invited = console.invite(PERSON).await?;
         let code = invited["code"].as_str().context("a code")?;
         let page = invited["page"].as_str().context("a page")?;
@@ -122,11 +128,13 @@ impl Story<'_> {
         self.reach(CODE).await?;
         browser.press(code).await?;
         self.use_by_keys(CONTINUE).await?;
+
         for step in [MAKE, TRY, MAKE, TRY] {
             browser.find(step).await?;
             self.inspect("a step of the enrolment").await?;
             self.use_by_keys(step).await?;
         }
+
         self.compare_digits().await?;
 
         self.use_by_keys(SIGN_IN).await?;
@@ -135,15 +143,18 @@ impl Story<'_> {
         let case = format!("{}/cases/{id}", console.origin);
         browser.find(SIGNED_IN).await?;
         browser.open(&case).await?;
+
         let told = browser.find("h1").await?.text().await?;
         ensure!(told == "You do not have access", "{told}");
         let trust = cluster.layout.root().join(MEMBER).join("trust.toml");
         let before = std::fs::read_to_string(&trust)?;
         std::fs::write(&trust, before.replace("\"anna\"", &format!("\"{PERSON}\"")))?;
         browser.open(&case).await?;
+
         let told = browser.find(OBSTACLE).await?.text().await?;
         let expected = "trust file does not name your passkey";
         ensure!(told.contains(expected), "{told}");
+
         std::fs::write(&trust, before)?;
         authenticator.remove().await?;
 
@@ -155,13 +166,16 @@ impl Story<'_> {
             Ok(Some(log))
         })
         .await?;
+
         let (_, request) = id.split_once('/').context("a request")?;
         let mut named = log.lines().filter(|line| line.contains(PERSON));
         let is_refusal = |line: &str| line.contains("access was refused");
         ensure!(named.all(is_refusal), "{log}");
+
         for name in [request, code] {
             ensure!(!log.contains(name), "{name}: {log}");
         }
+
         Ok(())
     }
 

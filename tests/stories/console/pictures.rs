@@ -61,12 +61,14 @@ pub(crate) async fn stale(browser: &Browser, name: &str) -> anyhow::Result<Optio
         } else {
             u32::try_from(height)?
         };
+
         let picture = browser.screenshot(WINDOW.0, height, false).await?;
         std::fs::create_dir_all(&folder)?;
         std::fs::write(folder.join(format!("{name}.png")), picture)?;
         std::fs::write(&path, &text)?;
         return Ok(None);
     }
+
     match std::fs::read_to_string(&path) {
         Ok(shown) if shown == text => Ok(None),
         Ok(shown) => Ok(Some(format!(
@@ -83,10 +85,12 @@ pub(crate) async fn save(browser: &Browser, name: &str) -> anyhow::Result<()> {
         return Ok(());
     };
     std::fs::create_dir_all(&folder)?;
+
     let name = name.replace(|letter: char| !letter.is_alphanumeric(), "-");
     let seen = browser.script(SEEN, json!([])).await?;
     let text = masked(seen[0].as_str().context("a text")?);
     std::fs::write(folder.join(format!("{name}.txt")), text)?;
+
     for width in [WINDOW.0, PHONE] {
         browser.resize(width, WINDOW.1).await?;
         let seen = browser.script(SEEN, json!([])).await?;
@@ -94,6 +98,7 @@ pub(crate) async fn save(browser: &Browser, name: &str) -> anyhow::Result<()> {
         let picture = browser.screenshot(width, height, false).await?;
         std::fs::write(folder.join(format!("{name}-{width}.png")), picture)?;
     }
+
     Ok(())
 }
 

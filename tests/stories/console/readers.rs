@@ -68,11 +68,13 @@ impl Story<'_> {
         let browser = self.browser;
         browser.open(&cluster.address).await?;
         self.use_by_keys("form[action='/order'] button").await?;
+
         let subject = browser
             .find("[data-stage^='Typing'] [aria-current] b")
             .await?
             .text()
             .await?;
+
         let tasks = format!("{}/{CLERK}", cluster.address);
         let order = eventually("the court's e-mail", PATIENCE, || async {
             browser.open(&tasks).await?;
@@ -82,6 +84,7 @@ impl Story<'_> {
         .await?;
         self.translated(&[("question", order.as_str())]).await?;
         self.submit("#new-order").await?;
+
         let known = browser.find("#prefilled").await?.text().await?;
         ensure!(known.contains("Amtsgericht Musterstadt"), "{known}");
 
@@ -96,6 +99,7 @@ impl Story<'_> {
             .click()
             .await?;
         browser.find("#reference:focus").await?;
+
         self.inspect("step with errors").await
     }
 
@@ -109,6 +113,7 @@ impl Story<'_> {
         let shown = browser.script(SHOWN, json!([])).await?;
         ensure!(shown[1] == 0 && shown[2] == 0, "on a screen: {shown}");
         browser.print(true).await?;
+
         let shown = browser.script(SHOWN, json!([])).await?;
         ensure!(shown == json!([0, 1, 1]), "on paper: {shown}");
         browser.print(false).await?;
@@ -121,6 +126,7 @@ impl Story<'_> {
         self.use_by_keys(APPROVE).await?;
         browser.find(PROBLEM).await?;
         self.inspect("open questions").await?;
+
         let list = format!("{console}?show=all");
         let pages = [("list", list.as_str()), ("case", case)];
         self.translated(&pages).await?;
@@ -135,6 +141,7 @@ impl Story<'_> {
         let orders = format!("{console}/orders");
         browser.open(&orders).await?;
         self.use_by_keys(DEVELOPMENT).await?;
+
         let scan = layout.root().join("scan.pdf");
         std::fs::write(&scan, b"%PDF-1.7 \xff")?;
         self.drop_file(&scan).await?;
@@ -143,11 +150,13 @@ impl Story<'_> {
             .await?
             .click()
             .await?;
+
         self.use_by_keys("form:has(#fill-in) button").await?;
         browser.find("#officer").await?;
         let typed = browser.script(TYPED, json!([])).await?;
         let typed = typed.as_str().context("a text")?;
         ensure!(typed.contains("18:00"), "{typed}");
+
         let paper = browser.script("return location.href;", json!([])).await?;
         let paper = paper.as_str().context("an address")?;
         let pages = [
@@ -160,9 +169,11 @@ impl Story<'_> {
         browser.open(&orders).await?;
         self.drop_file(&about_nobody(layout).await?).await?;
         browser.find(READY).await?;
+
         for finding in FINDINGS {
             browser.find(finding).await?.click().await?;
         }
+
         self.use_by_keys(ENTER_FILE).await?;
         let request = self.address(REQUEST).await?;
         self.wait_for(&request, WRITE).await?;
@@ -190,9 +201,11 @@ impl Story<'_> {
             Ok(logs[0].as_str().map(str::to_owned))
         })
         .await?;
+
         self.inspect("logs").await?;
         browser.open(&log).await?;
         self.inspect("log").await?;
+
         let report = repository().join("docs/vectors/report/index.html");
         let report = format!("file://{}", report.canonicalize()?.display());
         browser.open(&report).await?;

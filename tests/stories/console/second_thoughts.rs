@@ -70,6 +70,7 @@ impl Story<'_> {
         self.refuse(&case).await?;
         let read = browser.find(SENTENCE).await?.text().await?;
         ensure!(read.starts_with("You refuse"), "{read}");
+
         browser.script(LIE, json!([QUESTIONS.len()])).await?;
         self.sign().await?;
         Box::pin(self.look_elsewhere(&cluster.layout, &case)).await?;
@@ -97,6 +98,7 @@ impl Story<'_> {
         self.answer_checklist().await?;
         self.sign().await?;
         in_a_terminal(&cluster.layout, &case).await?;
+
         authenticator.remove().await
     }
 
@@ -109,6 +111,7 @@ impl Story<'_> {
         command
             .args(["review", "look", "--no-browser", "--profile"])
             .arg(other_device(layout)?);
+
         let _device = Group::start(command, &printed)?;
         let page = eventually("the page's address", PATIENCE, || async {
             let printed = std::fs::read_to_string(&printed)?;
@@ -116,6 +119,7 @@ impl Story<'_> {
             Ok(words.find(|word| word.starts_with("http://")))
         })
         .await?;
+
         let id = short_id(case)?;
 
         self.is_shown(&page, id, "You approve the disclosure")
@@ -131,6 +135,7 @@ impl Story<'_> {
         self.use_by_keys(OFFERED).await?;
         self.browser.find(LOGGED).await?;
         self.is_shown(&page, id, "has been taken back").await?;
+
         self.translated(&[("second look", page.as_str())]).await
     }
 
@@ -194,8 +199,10 @@ fn other_device(layout: &Layout) -> anyhow::Result<PathBuf> {
                 .context("a table")?
                 .remove("second_look");
         }
+
         Ok(())
     })?;
+
     let profile = layout.profile("patient");
     std::fs::copy(layout.profile(REVIEWER), &profile)?;
     rewrite(&profile, |profile| {

@@ -38,6 +38,7 @@ impl Authorities {
         for family in ["storage", "service", "workflow", "legal-review"] {
             authorities.does(&["authority", family])?;
         }
+
         for wanted in [
             "issue storage vault vault-1 eu",
             "issue service edge edge-1",
@@ -46,6 +47,7 @@ impl Authorities {
         ] {
             authorities.does(&wanted.split(' ').collect::<Vec<_>>())?;
         }
+
         authorities.does(&["bundle"])?;
         Ok(authorities)
     }
@@ -151,6 +153,7 @@ async fn certificates_of_the_script_are_identities_of_the_product() -> anyhow::R
         .call(Operation::OpenSession, Bytes::new(), SOON)
         .await?;
     ensure!(done == Bytes::from_static(b"done"), "an edge may");
+
     for id in ["edge-1", "workflow-1", "legal-1"] {
         let voted = connect(authorities.load(id)?, ExpectedPeer::vault())
             .await?
@@ -161,6 +164,7 @@ async fn certificates_of_the_script_are_identities_of_the_product() -> anyhow::R
             "{id} voted: {voted:?}"
         );
     }
+
     // A client refuses a server that does not have the expected role.
     let wrong = ExpectedPeer::role(PeerRole::Edge);
     let refused = connect(authorities.load("edge-1")?, wrong).await;
@@ -205,6 +209,7 @@ async fn a_renewal_is_taken_by_a_running_process_and_a_revocation_ends_it() -> a
     vault.reload()?;
     edge.reload()?;
     dial().await.context("both with new certificates")?;
+
     // The certificate from before the renewal stays valid until it expires or is revoked.
     let thief = TlsIdentity::load(stolen.1, DOMAIN.parse()?)?;
     let old = Connection::connect(&address, &thief, ExpectedPeer::vault(), options()).await;
@@ -214,6 +219,7 @@ async fn a_renewal_is_taken_by_a_running_process_and_a_revocation_ends_it() -> a
     authorities.does(&["bundle"])?;
     vault.reload()?;
     ensure!(dial().await.is_err(), "the revoked certificate");
+
     let old = Connection::connect(&address, &thief, ExpectedPeer::vault(), options()).await;
     ensure!(old.is_err(), "the one before it is revoked as well");
     authorities.does(&["renew", "service", "edge-1"])?;

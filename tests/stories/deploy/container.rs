@@ -64,6 +64,7 @@ fn every_service_has_what_the_script_prepares() -> anyhow::Result<()> {
     let root = prepare_folder(folder.path())?;
     let compose = compose()?;
     let services = compose["services"].as_object().context("services")?;
+
     let mut regions = std::collections::BTreeSet::new();
     for (id, service) in services {
         confined(id, service)?;
@@ -79,11 +80,13 @@ fn every_service_has_what_the_script_prepares() -> anyhow::Result<()> {
             let inside = Path::new(from).starts_with(format!("./cluster/{own}"));
             ensure!(inside && root.join(from).is_dir(), "{id} sees {from}");
         }
+
         if id != "client" {
             let name = configured(service, &root.join("cluster").join(id), &mut regions)?;
             ensure!(name == *id, "{id} is configured as {name}");
         }
     }
+
     ensure!(regions.len() == 3, "the regions {regions:?}");
     for id in [
         "workflow-1",
@@ -95,6 +98,7 @@ fn every_service_has_what_the_script_prepares() -> anyhow::Result<()> {
     ] {
         follows(&root.join("cluster"), id)?;
     }
+
     ensure!(services.len() == 17, "{} services", services.len());
     Ok(())
 }
@@ -109,6 +113,7 @@ fn prepare_folder(folder: &Path) -> anyhow::Result<std::path::PathBuf> {
         env!("CARGO_BIN_EXE_bailiwick-process"),
         programs.join("bailiwick"),
     )?;
+
     let path = std::env::var_os("PATH").unwrap_or_default();
     let path = std::iter::once(programs).chain(std::env::split_paths(&path));
     let mut script = Command::new(shipped("container/prepare.sh"));
@@ -116,6 +121,7 @@ fn prepare_folder(folder: &Path) -> anyhow::Result<std::path::PathBuf> {
         .env("PATH", std::env::join_paths(path)?)
         .env("BAILIWICK_FOLDER", &root);
     told(&mut script, "")?;
+
     // A second run refuses to touch the existing files.
     let again = run(&mut script, "")?;
     ensure!(again.status.code() == Some(2), "made twice");
@@ -134,6 +140,7 @@ fn follows(cluster: &Path, member: &str) -> anyhow::Result<()> {
             .and_then(toml::Value::as_array)
             .with_context(|| format!("{member} trusts no vault's note key"))?;
         ensure!(voters.len() == 3, "{member} trusts {} voters", voters.len());
+
         for voter in voters {
             let name = voter["name"].as_str().context("a name")?;
             let key = files::read_secret(&cluster.join(name).join("data/note.key"))?;
@@ -142,6 +149,7 @@ fn follows(cluster: &Path, member: &str) -> anyhow::Result<()> {
             ensure!(listed == hex::encode(key.as_bytes()), "{name}'s key");
         }
     }
+
     Ok(())
 }
 
@@ -157,11 +165,13 @@ fn confined(id: &str, service: &Value) -> anyhow::Result<()> {
         service["mem_limit"] == service["memswap_limit"],
         "{id}: swap"
     );
+
     let ports = service["ports"].as_array().into_iter().flatten();
     for port in ports {
         let port = port.as_str().context("a port")?;
         ensure!(port.starts_with("127.0.0.1:"), "{id} is open at {port}");
     }
+
     ensure!(
         id == "edge-1" || service["ports"].is_null(),
         "{id} is reachable"
@@ -197,6 +207,7 @@ fn configured(
             (config.name, config.tls)
         }
     };
+
     let mode = std::fs::metadata(&tls.key)?.permissions().mode() & 0o777;
     ensure!(mode == 0o600, "{:?} has mode {mode:o}", tls.key);
     let identity = bailiwick_transport::TlsIdentity::load(tls, "bailiwick.example".parse()?)

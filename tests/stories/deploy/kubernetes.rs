@@ -42,6 +42,7 @@ fn the_chart_fits_the_schemas_and_protects_every_pod() -> anyhow::Result<()> {
     let text = told(&mut helm(), TOOLS)?;
     std::fs::write(&file, text.replace("replicas:", "replikas:"))?;
     ensure!(!fits_schemas(&file)?, "an unknown key passes");
+
     std::fs::write(&file, text)?;
     ensure!(fits_schemas(&file)?, "the chart does not fit the schemas");
 
@@ -52,6 +53,7 @@ fn the_chart_fits_the_schemas_and_protects_every_pod() -> anyhow::Result<()> {
         .map(|set| &set["spec"]["template"])
         .collect();
     ensure!(pods.len() == 5, "{} pods", pods.len());
+
     for pod in pods {
         let labels = &pod["metadata"]["labels"];
         let is_vault = labels["app.kubernetes.io/component"] == "vault";
@@ -62,6 +64,7 @@ fn the_chart_fits_the_schemas_and_protects_every_pod() -> anyhow::Result<()> {
         ensure!(only("PodDisruptionBudget")?["minAvailable"] == if is_vault { 2 } else { 1 });
         ensure!(only("Service")?["publishNotReadyAddresses"] == is_vault);
         ensure!(only("NetworkPolicy")?["policyTypes"] == json!(["Ingress", "Egress"]));
+
         for list in ["initContainers", "containers"] {
             for container in pod["spec"][list].as_array().context(list)? {
                 ensure!(container["securityContext"]["readOnlyRootFilesystem"] == true);
@@ -69,6 +72,7 @@ fn the_chart_fits_the_schemas_and_protects_every_pod() -> anyhow::Result<()> {
             }
         }
     }
+
     Ok(())
 }
 
@@ -80,9 +84,11 @@ fn the_chart_has_a_scrape_job_for_each_role_with_a_target() -> anyhow::Result<()
     let mut command = helm();
     command.args(["--show-only", "templates/monitoring.yaml"]);
     std::fs::write(&file, told(command.args(["--set-json", targets]), TOOLS)?)?;
+
     let map = yaml(&file)?.pop().context("a config map")?;
     let text = map["data"]["scrape-jobs.yml"].as_str();
     std::fs::write(&file, text.context("the jobs")?)?;
+
     let config = yaml(&file)?.pop().context("a configuration")?;
     let jobs = config["scrape_configs"].as_array().context("a list")?;
     let names: Vec<Value> = jobs.iter().map(|job| job["job_name"].clone()).collect();

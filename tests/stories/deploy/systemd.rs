@@ -104,9 +104,11 @@ fn a_service_with_a_console_is_exposed_as_promised() -> anyhow::Result<()> {
         for part in parts {
             text.push_str(&std::fs::read_to_string(shipped("systemd").join(part))?);
         }
+
         std::fs::write(&unit, without_programs(&text))?;
         let level = rate(&unit)?;
         ensure!(level <= EXPOSURE, "{name} is at {level}");
+
         let output = super::run(
             Command::new("systemd-analyze").arg("verify").arg(&unit),
             SYSTEMD,
@@ -117,6 +119,7 @@ fn a_service_with_a_console_is_exposed_as_promised() -> anyhow::Result<()> {
             "{name}: {errors}"
         );
     }
+
     Ok(())
 }
 
@@ -159,22 +162,26 @@ fn every_timer_has_a_unit_and_a_time() -> anyhow::Result<()> {
         if path.extension().is_none_or(|end| end != "timer") {
             continue;
         }
+
         timers += 1;
         ensure!(
             path.with_extension("service").exists(),
             "{}",
             path.display()
         );
+
         let text = std::fs::read_to_string(&path)?;
         let time = text
             .lines()
             .find_map(|line| line.strip_prefix("OnCalendar="))
             .with_context(|| format!("{} has no time", path.display()))?;
+
         let mut command = Command::new("systemd-analyze");
         let next = told(command.args(["calendar", time]), SYSTEMD)?;
         ensure!(next.contains("Next elapse"), "{}: {next}", path.display());
         ensure!(text.contains("Persistent=yes"), "{}", path.display());
     }
+
     ensure!(
         timers == 5,
         "keys, revocation lists, the drill, the rehearsal and e-mails have timers"
@@ -219,6 +226,7 @@ pub(crate) fn allowed_calls(filters: &[String]) -> anyhow::Result<BTreeSet<Strin
             } else {
                 calls.insert(name.to_owned());
             }
+
             if denied {
                 allowed.retain(|call| !calls.contains(call))
             } else {
@@ -226,6 +234,7 @@ pub(crate) fn allowed_calls(filters: &[String]) -> anyhow::Result<BTreeSet<Strin
             }
         }
     }
+
     ensure!(allowed.contains("read"), "a unit that may not even read");
     Ok(allowed)
 }
@@ -299,6 +308,7 @@ async fn no_service_needs_a_system_call_that_its_unit_forbids() -> anyhow::Resul
         }
         ensure!(own == first, "the units differ");
     }
+
     let allowed = allowed_calls(&first)?;
     let folder = tempfile::tempdir()?;
     let product = env!("CARGO_BIN_EXE_bailiwick-process");
@@ -309,12 +319,14 @@ async fn no_service_needs_a_system_call_that_its_unit_forbids() -> anyhow::Resul
         cluster
             .put(vec![ip("filtered", "FR", "192.0.2.7", 4711, &at)])
             .await?;
+
         let request = cluster.request("filtered", "filter-1").await?.id;
         cluster
             .approve(request, &["anna", "ben", "dora", "emil"])
             .await?;
         ensure!(cluster.values(request).await? == ["192.0.2.7"], "opened");
     }
+
     let (files, calls) = forbidden_calls(folder.path(), &allowed)?;
     ensure!(files >= 13, "{files} services were watched");
     ensure!(calls.is_empty(), "forbidden calls were made: {calls:#?}");

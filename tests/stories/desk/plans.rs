@@ -62,25 +62,30 @@ pub(super) async fn a_period_is_halved(cluster: &Running) -> anyhow::Result<()> 
         ip("busy", "FR", "192.0.2.10", port, &at)
     });
     cluster.put(logins.into()).await?;
+
     let mut desk = client(cluster, BACKEND)?;
     let entry = arrive(&mut desk, "halved-1").await? + "/entry";
     let mut capped = request("halved-1", "busy");
     capped["cap"] = json!(2);
+
     let plan = json!({"requests": [{"jurisdiction": "FR", "request": capped, "periods": 1}]});
     for _ in 0..2 {
         let (status, reply) = desk.json("POST", &entry, &plan).await?;
         ensure!(status == 200, "{reply}");
         let results = &reply["requests"];
         ensure!(each(results, "/entered/count") == [2, 1, 1], "{reply}");
+
         let starts = each(results, "/from");
         let ends = each(results, "/to");
         ensure!(starts.len() == 3 && starts[1..] == ends[..2], "{reply}");
+
         let stored = in_vaults(cluster, "halved-1").await?;
         ensure!(
             each(results, "/entered/id") == stored,
             "{stored:?}: {reply}"
         );
     }
+
     Ok(())
 }
 
@@ -97,6 +102,7 @@ pub(super) async fn an_entry_survives_a_kill(
     let ask = request(REFERENCE, "busy");
     let plan = json!({"requests": [{"jurisdiction": "FR", "request": ask, "periods": PERIODS}]});
     let entry = format!("{case}/entry");
+
     let begun = async {
         while in_vaults(cluster, REFERENCE).await?.is_empty() {}
         anyhow::Ok(())
@@ -105,6 +111,7 @@ pub(super) async fn an_entry_survives_a_kill(
         begun = begun => begun?,
         reply = desk.json("POST", &entry, &plan) => bail!("the entry was not interrupted: {reply:?}"),
     }
+
     drop(process);
     let before = in_vaults(cluster, REFERENCE).await?;
     ensure!(before.len() < PERIODS, "the entry was not interrupted");
@@ -120,6 +127,7 @@ pub(super) async fn an_entry_survives_a_kill(
         Ok(Some(entered))
     })
     .await?;
+
     let (_, again) = client(cluster, BACKEND)?
         .json("POST", &entry, &plan)
         .await?;
@@ -127,6 +135,7 @@ pub(super) async fn an_entry_survives_a_kill(
         each(&again["requests"], "/entered/id") == entered,
         "{again}"
     );
+
     let stored = in_vaults(cluster, REFERENCE).await?;
     ensure!(stored == entered, "{stored:?}: {entered:?}");
     Ok(process)

@@ -62,12 +62,14 @@ pub(super) async fn an_account_is_deleted_everywhere(cluster: &Running) -> anyho
         format!("US,,,192.0.2.52,40052,{}", hours_ago(7)),
         format!(",,,192.0.2.53,40053,{}", hours_ago(6)),
     ];
+
     let header = "account,residence,phone,confirmed_at,address,port,seen_at";
     let file = cluster.root().join("three-places.csv");
     std::fs::write(
         &file,
         format!("{header}\ndel-1,{}\n", rows.join("\ndel-1,")),
     )?;
+
     let file = file.display().to_string();
     let import = ["record", "import", &file];
     done(cluster, BACKEND, &import)?;
@@ -75,11 +77,13 @@ pub(super) async fn an_account_is_deleted_everywhere(cluster: &Running) -> anyho
     let deleted_at = hours_ago(1);
     let operator = cluster.stage.operator().map_err(failed)?;
     operator.freeze("US".parse()?, true, "an incident").await?;
+
     let reply = delete(cluster, "del-1", deleted_at).await?;
     ensure!(
         statuses(&reply) == ["DE accepted", "FR kept", "US not_reached"] && reply.error.is_some(),
         "{reply:?}"
     );
+
     let five_years = deleted_at
         .minute()
         .end()
@@ -88,12 +92,14 @@ pub(super) async fn an_account_is_deleted_everywhere(cluster: &Running) -> anyho
         reply.jurisdictions[1].kept_until == Some(five_years.to_string()),
         "{reply:?}"
     );
+
     operator.freeze("US".parse()?, false, "it is over").await?;
     let reply = delete(cluster, "del-1", deleted_at).await?;
     ensure!(
         statuses(&reply) == ["DE accepted", "FR kept", "US accepted"] && reply.error.is_none(),
         "{reply:?}"
     );
+
     eventually("the deletion of the records", FORGOTTEN, || async {
         Ok((count_records(cluster, "del-1").await? == [0, 1, 0]).then_some(()))
     })
@@ -103,6 +109,7 @@ pub(super) async fn an_account_is_deleted_everywhere(cluster: &Running) -> anyho
         .err()
         .context("the import has stored erased records")?;
     ensure!(said.contains("the account was deleted"), "{said}");
+
     let old = ip(
         "del-1",
         "US",
@@ -119,6 +126,7 @@ pub(super) async fn an_account_is_deleted_everywhere(cluster: &Running) -> anyho
         result.status == RecordStatus::Refused && is_erased,
         "{result:?}"
     );
+
     let of_new_account = ip(
         "del-1",
         "US",
@@ -159,11 +167,13 @@ pub(super) async fn a_hold_does_not_show(
     cluster
         .put(vec![ip(free, "FR", "192.0.2.55", 40055, &at)])
         .await?;
+
     let before = kept(cluster, held).await?;
     let deleted_at = hours_ago(0);
     let of_held = delete(cluster, held, deleted_at).await?;
     ensure!(of_held.error.is_none(), "{of_held:?}");
     ensure!(of_held == delete(cluster, free, deleted_at).await?);
+
     eventually("the deletion of the record", FORGOTTEN, || async {
         Ok((kept(cluster, free).await? == 0).then_some(()))
     })

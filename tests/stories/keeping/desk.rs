@@ -39,6 +39,7 @@ fn signed(
         shown["id"] == json!(order.id()),
         "the id is computed, not believed"
     );
+
     let profile = cluster.stage.profile(person).map_err(failed)?;
     let (section, key) = profile.reviewer().map_err(failed)?;
     let statement = HoldStatement {
@@ -77,18 +78,22 @@ async fn holds(cluster: &Running, team: &mut HttpsClient) -> anyhow::Result<()> 
         status == 200 && nothing["state"] == "not-available",
         "nothing is known of the account: {nothing}"
     );
+
     let known = ip("asked", "FR", "192.0.2.45", 4500, &inside(window(), 1));
     cluster.put(vec![known]).await?;
     ask["days"] = json!(29);
+
     let (status, refused) = team.json("POST", "/v1/holds/FR", &ask).await?;
     ensure!(status == 200 && refused["state"] == "received", "{refused}");
     refuse(cluster, team, &refused).await?;
     ask["days"] = json!(28);
+
     let (status, placed) = team.json("POST", "/v1/holds/FR", &ask).await?;
     ensure!(
         status == 200 && placed["state"] == "received" && placed["entered_by"] == BACKEND,
         "{status}: {placed}"
     );
+
     let path = format!("/v1/holds/FR/{}", placed["id"].as_str().context("an id")?);
     let decisions = format!("{path}/decisions");
     let until = Timestamp::parse_rfc3339(placed["until"].as_str().context("an end")?)?;
@@ -105,9 +110,11 @@ async fn holds(cluster: &Running, team: &mut HttpsClient) -> anyhow::Result<()> 
             status == 200 && first["state"] == before["state"],
             "one person is no quorum: {first}"
         );
+
         let dora = signed(cluster, "dora", &placed, action, until)?;
         let (status, second) = team.json("POST", &decisions, &dora).await?;
         ensure!(status == 200 && second["state"] == state, "{second}");
+
         let text = dora["signed"].as_str().context("hexadecimal")?;
         let last = if text.ends_with('0') { "1" } else { "0" };
         let forged = json!({ "signed": format!("{}{last}", &text[..text.len() - 1]) });
@@ -117,6 +124,7 @@ async fn holds(cluster: &Running, team: &mut HttpsClient) -> anyhow::Result<()> 
             "{refused}"
         );
     }
+
     let (_, listed) = team.json("GET", "/v1/holds/FR", &Value::Null).await?;
     let listed = listed["holds"].as_array().context("holds")?;
     ensure!(
@@ -147,6 +155,7 @@ async fn changes(cluster: &Running, team: &mut HttpsClient, policy: &Policy) -> 
         status == 409 && code_of(&refused) == "change-person",
         "{refused}"
     );
+
     let (status, taken) = team
         .json("POST", "/v1/changes/FR", &propose("gina")?)
         .await?;
@@ -154,6 +163,7 @@ async fn changes(cluster: &Running, team: &mut HttpsClient, policy: &Policy) -> 
         status == 200 && taken["change"] == json!(change.id()),
         "{taken}"
     );
+
     let path = format!("/v1/changes/FR/{}/confirmations", change.id());
     let own = json!({ "signed": word("gina", ChangeStep::Confirm)? });
     let (status, refused) = team.json("POST", &path, &own).await?;
@@ -161,6 +171,7 @@ async fn changes(cluster: &Running, team: &mut HttpsClient, policy: &Policy) -> 
         status == 409,
         "nobody confirms what they proposed: {refused}"
     );
+
     let other = json!({ "signed": word("hugo", ChangeStep::Confirm)? });
     let (status, confirmed) = team.json("POST", &path, &other).await?;
     let due = Timestamp::parse_rfc3339(confirmed["due"].as_str().unwrap_or_default());
@@ -168,6 +179,7 @@ async fn changes(cluster: &Running, team: &mut HttpsClient, policy: &Policy) -> 
         status == 200 && due? > bailiwick_client::now().plus(DAY / 2),
         "{confirmed}"
     );
+
     let (_, listed) = team.json("GET", "/v1/changes/FR", &Value::Null).await?;
     let found = listed["changes"]
         .as_array()
@@ -179,6 +191,7 @@ async fn changes(cluster: &Running, team: &mut HttpsClient, policy: &Policy) -> 
         found["proposed_by"] == "gina" && found["confirmed_by"] == "hugo",
         "{found}"
     );
+
     let (status, known) = team.json("GET", "/v1/authorities/FR", &Value::Null).await?;
     ensure!(status == 200 && known["more"] == false, "{known}");
     Ok(())

@@ -52,6 +52,7 @@ async fn a_partition_that_missed_a_hold_keeps_the_held_record() -> anyhow::Resul
     let records =
         [&held, &unheld, &elsewhere].map(|account| ip(account, "FR", "192.0.2.46", 4600, &seen));
     cluster.put(records.into()).await?;
+
     let hold = a_hold_waits_for_its_second_person(&cluster, &held).await?;
     the_partition_is_allowed_to_delete(&cluster).await?;
 
@@ -91,11 +92,13 @@ async fn cluster_in_both_regions(program: &str) -> anyhow::Result<Running> {
     let operator = cluster.stage.operator().map_err(failed)?;
     let nodes = NodesFile::load(&cluster.root().join("nodes.toml")).map_err(failed)?;
     operator.initialise(nodes.nodes).await?;
+
     let policy = read_new_policy(&cluster.stage.layout.policy("FR"), home()).map_err(failed)?;
     let regions = vec!["eu".parse()?, "us".parse()?];
     operator
         .create_partitioned(home(), regions, 3, PARTITIONS, policy.digest())
         .await?;
+
     // The setup would create the jurisdiction again if it asked a vault that does not know it yet.
     for address in cluster.vaults() {
         let tls = cluster.tls(OPERATOR)?;
@@ -110,10 +113,12 @@ async fn cluster_in_both_regions(program: &str) -> anyhow::Result<Running> {
                 let voters = &described.group(shard).context("a group")?.voters;
                 ensure!(*voters == vaults.map(NodeId), "{shard} is on {voters:?}");
             }
+
             Ok(Some(()))
         })
         .await?;
     }
+
     cluster.stage.set_up(|_| {}).await.map_err(failed)?;
     Ok(cluster)
 }
@@ -201,11 +206,13 @@ async fn the_second_person_agrees(cluster: &Running, hold: &HoldView) -> anyhow:
         root: Digest::default(),
     };
     let decision = HoldDecision::sign(statement, section.role, section.slot, &key);
+
     let dora = cluster.stage.cluster("dora").map_err(failed)?;
     let in_force = eventually("the hold in force", PATIENCE, || async {
         let view = read_hold(&dora, home(), hold.id).await?;
         Ok(view.is_some_and(|view| view.phase.holds()).then_some(()))
     });
+
     tokio::select! {
         waited = in_force => waited,
         answer = decide_hold(&dora, home(), decision) => {
@@ -220,6 +227,7 @@ async fn the_partition_deletes_nothing(cluster: &Running, held: &str) -> anyhow:
         deleted_and_unswept(cluster).await.map(Some)
     })
     .await?;
+
     let intake = cluster.stage.cluster(INTAKE).map_err(failed)?;
     let erasure = erase_subject(&intake, home(), cluster.subject(held)?);
     let (answer, ()) = tokio::join!(
@@ -230,6 +238,7 @@ async fn the_partition_deletes_nothing(cluster: &Running, held: &str) -> anyhow:
         !matches!(answer, Ok(Ok(_))),
         "the partition erased without its home group"
     );
+
     eventually("two records that wait for a sweep", PATIENCE, || async {
         let (deleted, unswept) = deleted_and_unswept(cluster).await?;
         ensure!(

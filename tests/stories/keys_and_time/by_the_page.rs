@@ -50,6 +50,7 @@ impl Instructions {
         };
         let example: Table = block("toml").context("an entry")?.parse()?;
         let entry = example["jurisdictions"]["former"][0].as_table();
+
         let commands = block("text").context("commands")?.lines();
         Ok(Self {
             entry: entry.context("an entry")?.clone(),
@@ -71,6 +72,7 @@ impl Instructions {
             if !codes.contains(&jurisdiction["jurisdiction"].as_str().unwrap_or_default()) {
                 continue;
             }
+
             let slot = self.entry["slot"].as_integer().context("a slot")? as usize;
             let role = self.entry["role"].as_str().context("a role")?;
             let member = &mut jurisdiction["roster"][role]["members"][slot - 1];
@@ -80,11 +82,13 @@ impl Instructions {
                     *value = was.clone();
                 }
             }
+
             entry.insert("departure".to_owned(), departure.into());
             member[change.0] = change.1.clone();
             let former = jurisdiction.entry("former").or_insert(Value::Array(vec![]));
             former.as_array_mut().context("a list")?.push(entry.into());
         }
+
         Ok(())
     }
 }
@@ -122,6 +126,7 @@ impl Story {
             } else {
                 &[LOST]
             };
+
             for machine in machines {
                 let named = ["legal-1.toml", "legal-3.toml"].into_iter();
                 let config = self.config(machine);
@@ -132,17 +137,20 @@ impl Story {
                 } else {
                     format!("{command} --jurisdiction {code}")
                 };
+
                 // No person is present to confirm.
                 let yes = if command.contains("apply") {
                     " --yes"
                 } else {
                     ""
                 };
+
                 let printed = self.printed(folder, &format!("{command}{yes}"))?;
                 let is_told = !command.contains("propose") || printed.contains("This changes");
                 ensure!(is_told, "nothing is said of other jurisdictions: {printed}");
             }
         }
+
         Ok(())
     }
 
@@ -176,6 +184,7 @@ async fn approver_and_reviewer_are_replaced_by_following_the_manual() -> anyhow:
         config.insert("identity_key".to_owned(), "../keys/successor.key".into());
         Ok(())
     })?;
+
     let trust_files = || {
         anyhow::Ok(
             files(&root)?
@@ -183,11 +192,13 @@ async fn approver_and_reviewer_are_replaced_by_following_the_manual() -> anyhow:
                 .filter(|path| path.ends_with("trust.toml")),
         )
     };
+
     for trust in trust_files()? {
         rewrite(&trust, |trust| {
             page.leave(trust, &codes(), "lost", ("identity", &identity))
         })?;
     }
+
     let check = format!(
         "bailiwick config check {}",
         root.join("trust.toml").display()
@@ -197,12 +208,14 @@ async fn approver_and_reviewer_are_replaced_by_following_the_manual() -> anyhow:
         told.contains("nothing is sealed until `bailiwick key rotate`"),
         "{told}"
     );
+
     story.restart(&OTHERS).await?;
     for code in codes() {
         story
             .change_hands(folder.path(), &page, code)
             .context(code)?;
     }
+
     story.cluster.stage.start_one(LOST).map_err(failed)?;
     story.take_over(&[]).await.context("the successor")?;
 
@@ -211,6 +224,7 @@ async fn approver_and_reviewer_are_replaced_by_following_the_manual() -> anyhow:
     story
         .pass(&operator, story.clocks.now().plus(later))
         .await?;
+
     // As the page says, the successor logs when the others have sent it its parts of old sessions.
     let log = root.join(format!("logs/{LOST}.log"));
     eventually("the successor's part", ENDS, || async {
@@ -223,13 +237,16 @@ async fn approver_and_reviewer_are_replaced_by_following_the_manual() -> anyhow:
         Ok(done.then_some(()))
     })
     .await?;
+
     // With another approver of its committee stopped, old records can open only with the
     // successor's shares.
     story.cluster.stage.stop("legal-2").map_err(failed)?;
+
     let request = story.request_old("old")?;
     story.approve(&request, &["anna", "ben", "dora", LEAVES])?;
     let opened = story.open(&request, "90")?.map_err(anyhow::Error::msg)?;
     ensure!(opened.to_string().contains("192.0.2.7"), "{opened}");
+
     story.cluster.stage.start_one("legal-2").map_err(failed)?;
 
     let key = generate_signing_key(&root.join(format!("keys/{NEW_REVIEWER}.key")))?;
@@ -240,19 +257,23 @@ async fn approver_and_reviewer_are_replaced_by_following_the_manual() -> anyhow:
     let people = ("reviewers", &Value::Array(vec![person.into()]));
     let half = folder.path().join("trust.toml");
     std::fs::copy(root.join("trust.toml"), &half)?;
+
     rewrite(&half, |trust| {
         page.leave(trust, &codes()[..1], "retired", people)
     })?;
+
     let told = story.printed(folder.path(), "bailiwick config check trust.toml")?;
     let forgotten = format!(
         "{LEAVES} has left the committees of FR (retired), but this file still lists them in DE, US"
     );
     ensure!(told.contains(&forgotten), "{told}");
+
     for trust in trust_files()? {
         rewrite(&trust, |trust| {
             page.leave(trust, &codes(), "retired", people)
         })?;
     }
+
     let told = story.printed(folder.path(), &check)?;
     ensure!(!told.contains("still lists"), "{told}");
     rewrite(&story.cluster.stage.layout.profile(LEAVES), |profile| {
@@ -262,6 +283,7 @@ async fn approver_and_reviewer_are_replaced_by_following_the_manual() -> anyhow:
     })?;
     story.take_over(&[&OTHERS[..], &[LOST]].concat()).await?;
     story.put("new", "192.0.2.8")?;
+
     let request = story.request("new", &[story.ago(60), story.ago(1)], "new")?;
     story.approve(&request, &["anna", "ben", "dora", LEAVES])?;
     let opened = story.open(&request, "60")?.map_err(anyhow::Error::msg)?;
@@ -280,6 +302,7 @@ async fn keys_that_ran_out_are_made_again() -> anyhow::Result<()> {
     story
         .pass(&operator, story.clocks.now().plus(months))
         .await?;
+
     let now = story.clocks.now();
     story
         .cluster
@@ -287,6 +310,7 @@ async fn keys_that_ran_out_are_made_again() -> anyhow::Result<()> {
         .renew_certificates(now)
         .await
         .map_err(failed)?;
+
     for service in story.cluster.stage.layout.services() {
         eventually("a reloaded TLS certificate", ENDS, || async {
             let end = story
@@ -299,6 +323,7 @@ async fn keys_that_ran_out_are_made_again() -> anyhow::Result<()> {
         .await
         .with_context(|| service.name.to_string())?;
     }
+
     let operator = story.cluster.stage.operator().map_err(failed)?;
     story.pass(&operator, now.plus(months)).await?;
 
@@ -309,11 +334,13 @@ async fn keys_that_ran_out_are_made_again() -> anyhow::Result<()> {
         .iter()
         .find(|row| row["jurisdiction"] == "FR");
     ensure!(french.context("FR")?["keys_until"] == "no keys", "{listed}");
+
     let command = page("docs/operators/hand-written.md")?
         .lines()
         .find(|line| line.starts_with("bailiwick key rotate"))
         .context("a command")?
         .replace("--dry-run", "--wait-seconds 200");
+
     let folder = tempfile::tempdir()?;
     std::os::unix::fs::symlink(&story.program, folder.path().join("bailiwick"))?;
     story.printed(folder.path(), &command)?;

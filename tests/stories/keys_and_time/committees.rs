@@ -111,6 +111,7 @@ impl Delivery {
         let trust = profile.trust_file().map_err(failed)?;
         let desk = stage.cluster(RECIPIENT).map_err(failed)?;
         let shard = ShardId::home(home());
+
         let certificate = read_certificates(&desk, &trust, home(), story.clocks.now())
             .await?
             .into_iter()
@@ -133,6 +134,7 @@ impl Delivery {
             Ok(is_all.then_some(read.partials))
         })
         .await?;
+
         let partials = sealed
             .iter()
             .map(|partial| {
@@ -167,6 +169,7 @@ impl Delivery {
             ciphertext: record.ciphertext.to_vec(),
             kid,
         });
+
         Ok(Self {
             certificate,
             selection: story.cluster.view(request).await?.selection,
@@ -189,6 +192,7 @@ impl Delivery {
             };
             members.contains(place.slot)
         };
+
         let given: Vec<_> = self.partials.iter().filter(is_given).cloned().collect();
         let periods = self
             .records
@@ -197,6 +201,7 @@ impl Delivery {
         let periods = BTreeMap::from_iter(periods);
         let request = self.selection.request;
         let opened = open_records(&periods, request, &self.selection, &self.records, &given)?;
+
         Ok(disclosed(&opened)
             .into_iter()
             .map(|record| record.value)
@@ -216,6 +221,7 @@ async fn every_quorum_of_three_of_five_opens_live_records() -> anyhow::Result<()
     let story = Story::of_five(&[], |_| Ok(())).await?;
     let mut inflow = Inflow::begin(&story, FRANCE, A_DAY).await?;
     story.put("live", ADDRESS)?;
+
     let operator = story.cluster.stage.operator().map_err(failed)?;
     let later = story.clocks.now().plus(LATER);
     story.pass(&operator, later).await?;
@@ -225,10 +231,12 @@ async fn every_quorum_of_three_of_five_opens_live_records() -> anyhow::Result<()
     let asked = story.request("live", &window, "three-of-five")?;
     let request = asked.parse()?;
     story.approve(&asked, &TOO_FEW)?;
+
     let state = story.cluster.view(request).await?.state;
     ensure!(state == RequestState::InReview, "two are enough: {state:?}");
     story.approve(&asked, &THIRD)?;
     story.is_released_by(request, 6).await?;
+
     // A request that is already disclosed still accepts further approvals.
     story.approve(&asked, &OTHERS)?;
     story.is_released_by(request, 10).await?;
@@ -242,10 +250,12 @@ async fn every_quorum_of_three_of_five_opens_live_records() -> anyhow::Result<()
             ensure!(opened == [ADDRESS], "{opened:?}");
         }
     }
+
     for few in groups(NEEDED - 1) {
         let opened = [received.open(few, ALL), received.open(ALL, few)];
         ensure!(opened.iter().all(Result::is_err), "{few:?}: {opened:?}");
     }
+
     inflow.end().await?;
     inflow.is_there(&story, 0).await?;
     inflow.is_there(&story, 1).await

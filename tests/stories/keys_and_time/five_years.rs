@@ -34,6 +34,7 @@ pub(super) async fn restart_after(story: &mut Story, days: u32) -> anyhow::Resul
             stage.stop(service.name.as_str()).map_err(failed)?;
         }
     }
+
     story.clocks.forward(24 * days)?;
     Renewal::begin(&stage.layout, story.clocks.now())?.finish(&mut stage.layout)?;
     let needed: Vec<&str> = services
@@ -42,12 +43,15 @@ pub(super) async fn restart_after(story: &mut Story, days: u32) -> anyhow::Resul
         .filter(|name| name.starts_with("vault-"))
         .chain(USUAL_MEMBERS)
         .collect();
+
     for name in &needed {
         stage.start_one(name).map_err(failed)?;
     }
+
     for name in needed {
         story.cluster.ready(name).await?;
     }
+
     Ok(())
 }
 
@@ -61,6 +65,7 @@ async fn the_first_day(story: &mut Story) -> anyhow::Result<[Loot; 2]> {
         phone(ENDED.0, CODE, ENDED.1, &at),
     ];
     story.cluster.put(records).await?;
+
     // The thief's code finds records through requests. These are never approved, and soon lapse.
     let intake = story.cluster.stage.caller(INTAKE).map_err(failed)?;
     let mut requests = Vec::new();
@@ -73,6 +78,7 @@ async fn the_first_day(story: &mut Story) -> anyhow::Result<[Loot; 2]> {
                 .id,
         );
     }
+
     let file = story.cluster.root().join("endings.csv");
     let ending = format!("{},{CODE},{}", ENDED.0, inside(window(), 3));
     std::fs::write(&file, format!("account,residence,ended_at\n{ending}\n"))?;
@@ -80,6 +86,7 @@ async fn the_first_day(story: &mut Story) -> anyhow::Result<[Loot; 2]> {
         BACKEND,
         &["record", "import", "--endings", &file.display().to_string()],
     )?;
+
     let status = story.done(OPERATOR, &["policy", "status", CODE])?;
     ensure!(
         text(&status, "phone numbers")?.contains("no stored number will be lost"),
@@ -93,6 +100,7 @@ async fn the_first_day(story: &mut Story) -> anyhow::Result<[Loot; 2]> {
     )?;
     story.cluster.stage.start_one("vault-1").map_err(failed)?;
     story.cluster.ready("vault-1").await?;
+
     let mut loot: Vec<Loot> = disk.into_iter().flat_map(|shard| shard.loot).collect();
     loot.sort_by_key(|stolen| requests.iter().position(|id| *id == stolen.request));
     loot.try_into().ok().context("two requests on the disk")
@@ -125,6 +133,7 @@ fn replace_every_reviewer(story: &Story) -> anyhow::Result<()> {
                 generate_signing_key(&path)?.to_string().into(),
             ),
         ]);
+
         for file in &trust_files {
             rewrite(file, |trust| {
                 let entry = trust["jurisdictions"][PLACE].as_table_mut().context(CODE)?;
@@ -134,17 +143,20 @@ fn replace_every_reviewer(story: &Story) -> anyhow::Result<()> {
                 before.insert("role".to_owned(), role.to_string().into());
                 before.insert("departure".to_owned(), "retired".into());
                 member["reviewers"] = vec![reviewer.clone()].into();
+
                 // The development cluster's reviewers are caseworkers too.
                 entry["caseworkers"]
                     .as_array_mut()
                     .context("a list")?
                     .retain(|caseworker| caseworker["person"].as_str() != Some(person));
+
                 let former = entry.entry("former").or_insert(Value::Array(Vec::new()));
                 former.as_array_mut().context("a list")?.push(before.into());
                 Ok(())
             })?;
         }
     }
+
     Ok(())
 }
 
@@ -191,6 +203,7 @@ async fn a_number_in_use_opens_after_five_years() -> anyhow::Result<()> {
     rotate(&story).await?;
     story.cluster.stage.kill(LOST).map_err(failed)?;
     std::fs::remove_dir_all(story.data(LOST))?;
+
     let loss = Departure {
         place: PLACE,
         ..LOSS
@@ -209,6 +222,7 @@ async fn a_number_in_use_opens_after_five_years() -> anyhow::Result<()> {
         enter_order(&story, KEPT.0, &window).map(Some)
     })
     .await?;
+
     // Only the command line runs under the moved clock, which the new TLS certificates need.
     let show = [
         "request",
@@ -223,6 +237,7 @@ async fn a_number_in_use_opens_after_five_years() -> anyhow::Result<()> {
         Ok(Some(()))
     })
     .await?;
+
     // The second workflow slot approves and the third does not, so the successor has to release.
     approve(&story, request)?;
     let opened = open(&story, request, 90)?.map_err(anyhow::Error::msg)?;

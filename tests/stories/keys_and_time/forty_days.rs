@@ -151,12 +151,14 @@ async fn days_pass(
             story.certify_from(certified, CERTIFIED)?;
             certified = certified.plus(Duration::from_secs(CERTIFIED * DAY));
         }
+
         inflow.goes_on(story, day).await?;
         if CHECKED_DAYS.contains(&day) {
             inflow.is_there(story, day - 1).await?;
             story.have_ended(day, 10).await?;
         }
     }
+
     Ok(())
 }
 
@@ -167,6 +169,7 @@ fn live_records_open(story: &Story, inflow: &Inflow) -> anyhow::Result<()> {
         let reference = format!("quorum-{number}");
         let request = story.request(&account(*day), &story.lately(), &reference)?;
         story.approve(&request, people)?;
+
         let opened = match story.open(&request, "60")? {
             Ok(Value::String(lines)) => lines,
             Ok(record) => record.to_string(),
@@ -175,10 +178,12 @@ fn live_records_open(story: &Story, inflow: &Inflow) -> anyhow::Result<()> {
                 bail!("{people:?} do not open day {day}: {failure}; {shown}")
             }
         };
+
         let opened = opened.matches("\"192.0.2.7\"").count();
         let stored = inflow.stored(*day);
         ensure!(are_all(opened, stored), "{people:?}: {opened} of {stored}");
     }
+
     Ok(())
 }
 
@@ -189,6 +194,7 @@ async fn shredded_records_are_gone(story: &Story, inflow: &Inflow) -> anyhow::Re
         let known = story.known(FRANCE, day).await?;
         let stored = inflow.stored(day);
         live += known;
+
         let as_it_should = match DAYS - day {
             0 | 1 => are_all(known, stored),
             2 => known <= inflow.late(day),
@@ -196,6 +202,7 @@ async fn shredded_records_are_gone(story: &Story, inflow: &Inflow) -> anyhow::Re
         };
         ensure!(stored > 0 && as_it_should, "day {day}: {known} of {stored}");
     }
+
     eventually("the same records in every vault", PATIENCE, || async {
         let mut vaults: Vec<f64> = Vec::new();
         for number in story.cluster.stage.layout.vaults() {
@@ -203,6 +210,7 @@ async fn shredded_records_are_gone(story: &Story, inflow: &Inflow) -> anyhow::Re
             let french = [("jurisdiction", "FR")];
             vaults.extend(scrape.value("bailiwick_group_records", &french));
         }
+
         ensure!(vaults == [live as f64; 3], "{live} live ones: {vaults:?}");
         Ok(Some(()))
     })
@@ -236,6 +244,7 @@ fn shredded_records_open_for_nobody(
     let [shredded] = &loot[..] else {
         bail!("one request was entered on the first day");
     };
+
     // Control: the first day's complete disks, with the wrapping keys that backups must omit, do
     // open the records.
     let opened = shredded.opens(&story.keys_of_all(first)?);
@@ -244,12 +253,15 @@ fn shredded_records_open_for_nobody(
     for member in USUAL_MEMBERS {
         restore(&first.join(member), &last.join(member))?;
     }
+
     let keys = story.keys_of_all(last)?;
     let known = shredded.opens_nothing(&keys)?;
     ensure!(known == 0, "{known} values of shredded records are known");
+
     let left = story.loot(&last.join(VAULT))?;
     let same = left.iter().find(|loot| loot.request == shredded.request);
     ensure!(same.is_none_or(|loot| loot.records.is_empty()));
+
     left.iter()
         .find(|loot| !loot.records.is_empty())
         .context("a live request")?
@@ -276,10 +288,12 @@ async fn backups_bring_nothing_back(
         copy(&first.join(member), &data)?;
         ensure!(story.keys(&data)?.contains(key), "{member}: no backup");
     }
+
     shredded_records_open_for_nobody(story, first, last).context("thieves")?;
     for member in USUAL_MEMBERS {
         story.cluster.stage.start_one(member).map_err(failed)?;
     }
+
     for (member, key) in USUAL_MEMBERS.iter().zip(keys) {
         eventually("the key to be destroyed again", ENDS, || async {
             let keys = story.keys(&story.data(member))?;
@@ -288,6 +302,7 @@ async fn backups_bring_nothing_back(
         .await
         .context(*member)?;
     }
+
     Ok(())
 }
 
@@ -296,6 +311,7 @@ async fn forty_days_of_keys_end_on_time_under_records() -> anyhow::Result<()> {
     let mut story = Story::prepared(Size::France, "1", wrap_keys).await?;
     let certified = midnight(story.clocks.now()).plus(4 * A_DAY);
     let mut inflow = Inflow::begin(&story, FRANCE, A_DAY).await?;
+
     // This request is never approved. It only marks the records that the thief tries to open.
     story.request(&account(0), &story.lately(), "stolen")?;
     let disks = tempfile::tempdir()?;

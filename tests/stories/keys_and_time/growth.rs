@@ -31,6 +31,7 @@ fn begin_small(root: &Path) -> anyhow::Result<()> {
         if !trust.ends_with("trust.toml") {
             continue;
         }
+
         std::fs::copy(&trust, trust.with_extension(GROWN))?;
         rewrite(&trust, |trust| {
             let committees = trust["jurisdictions"][0]["roster"]
@@ -43,9 +44,11 @@ fn begin_small(root: &Path) -> anyhow::Result<()> {
                     .context("members")?
                     .truncate(FIRST);
             }
+
             Ok(())
         })?;
     }
+
     Ok(())
 }
 
@@ -87,6 +90,7 @@ async fn a_committee_grows_and_old_records_open_as_before() -> anyhow::Result<()
         );
         ensure!(why.contains("does not belong to a reviewer of"), "{why}");
     }
+
     story.approve(&before, &TWO_OF_EACH)?;
     let values = story.cluster.values(before.parse()?).await;
     ensure!(values.context("before")? == ["192.0.2.1"]);
@@ -102,9 +106,11 @@ async fn a_committee_grows_and_old_records_open_as_before() -> anyhow::Result<()
         let id = request.parse()?;
         let state = story.cluster.view(id).await?.state;
         ensure!(state == RequestState::InReview, "two suffice: {state:?}");
+
         story.approve(&request, &third)?;
         let opened = story.cluster.values(id).await.context(account)?;
         ensure!(opened == values, "{account}: {opened:?}");
     }
+
     Ok(())
 }

@@ -60,10 +60,12 @@ pub(super) fn keep_a_day_from(event: &str, root: &Path) -> anyhow::Result<()> {
             "phone_counts_from = \"end\"",
             &format!("phone_counts_from = \"{event}\""),
         );
+
     let digest = |text: &str| Policy::parse(text).map(|policy| policy.digest().to_string());
     let before = digest(&shipped)?;
     let after = digest(&short)?;
     ensure!(before != after, "the policy states another retention");
+
     for path in files(root)? {
         if path.ends_with(&policy) {
             std::fs::write(&path, &short)?;
@@ -73,6 +75,7 @@ pub(super) fn keep_a_day_from(event: &str, root: &Path) -> anyhow::Result<()> {
             std::fs::write(&path, trust.replace(&before, &after))?;
         }
     }
+
     Ok(())
 }
 
@@ -183,11 +186,13 @@ pub(super) fn enter_order(
         "scope": {"subjects": [account], "kinds": ["phone"], "purpose": "identify",
             "from": window[0], "to": window[1]},
     });
+
     let layout = &story.cluster.stage.layout;
     let key = read_signing_key(&layout.key(officer.as_str()))?;
     let package = sign_order(&order.to_string(), rand::random(), &key, now)?;
     let file = layout.root().join(format!("order-{account}.json"));
     std::fs::write(&file, serde_json::to_string(&package)?)?;
+
     let findings = Path::new(env!("CARGO_MANIFEST_DIR")).join("../config/findings.json");
     let file = file.display().to_string();
     let findings = findings.display().to_string();
@@ -267,13 +272,16 @@ async fn destroying_keys_with_a_bare_quorum_of_capsules_raises_an_alarm() -> any
                 Ok(())
             })?;
         }
+
         Ok(())
     })
     .await?;
     let window = [story.ago(10), story.ago(1)];
+
     let at = story.ago(5);
     let record = phone(HELD.0, DRILLED, HELD.1, &at);
     story.cluster.put(vec![record]).await?;
+
     let held = hold(&story, HELD.0)?;
     story.cluster.stage.stop(AWAY).map_err(failed)?;
     let port = story.cluster.health_port(WATCHED)?;
@@ -283,12 +291,14 @@ async fn destroying_keys_with_a_bare_quorum_of_capsules_raises_an_alarm() -> any
             .value("bailiwick_approver_capsules_thin_total", &[])
             .context("no such figure")
     };
+
     story.clocks.forward(48)?;
     eventually("the capsules of all who are there", ENDS, || async {
         Ok((keepers(&story, &held)? == 5).then_some(()))
     })
     .await?;
     ensure!(alarms().await? == 0.0, "the others' keys wait for a day");
+
     story.clocks.forward(74)?;
     eventually("the alarm", ENDS, || async {
         Ok((alarms().await? == 1.0).then_some(()))
@@ -313,21 +323,25 @@ async fn held_records_open_without_keys_until_the_hold_ends() -> anyhow::Result<
         [HELD, ENDED, UNHELD].map(|(account, number)| phone(account, DRILLED, number, &at));
     story.cluster.put(records.into()).await?;
     ensure!(listed(&story, UNHELD.0)? == 1);
+
     let stands = hold(&story, HELD.0)?;
     let ends = hold(&story, ENDED.0)?;
     inflow.goes_on(&story, 1).await?;
     inflow.is_there(&story, 0).await?;
     the_keys_go(&story).await.context("the keys go")?;
     ensure!(keepers(&story, &stands)? == 6 && keepers(&story, &ends)? == 6);
+
     inflow.goes_on(&story, 2).await?;
 
     // The record is held, and its period's keys are gone. Only the approval of a separate order
     // releases it, not the hold itself.
     let request = order(&story, HELD.0, &window).await?;
     ensure!(link(&story, &stands, request)? == "linked");
+
     let unapproved = open(&story, request, 1)?;
     ensure!(unapproved.is_err(), "opened by the hold: {unapproved:?}");
     approve(&story, request)?;
+
     let opened = open(&story, request, 60)?
         .map_err(|failure| anyhow::anyhow!("held, and not opened: {failure}"))?;
     ensure!(opened["value"] == HELD.1, "{opened}");
@@ -337,12 +351,14 @@ async fn held_records_open_without_keys_until_the_hold_ends() -> anyhow::Result<
     let request = order(&story, ENDED.0, &window).await?;
     sign(&story, "anna", "release", &ends)?;
     ensure!(sign(&story, "dora", "release", &ends)? == "released");
+
     eventually("the end of the capsules", ENDS, || async {
         Ok((keepers(&story, &ends)? == 0).then_some(()))
     })
     .await?;
     ensure!(keepers(&story, &stands)? == 6, "the other hold stands");
     ensure!(listed(&story, ENDED.0)? == 1, "the record is there");
+
     approve(&story, request)?;
     let end = reaches(&story, request, RequestState::Failed).await?;
     let for_want_of_keys = end
@@ -350,6 +366,7 @@ async fn held_records_open_without_keys_until_the_hold_ends() -> anyhow::Result<
         .iter()
         .all(|(.., why)| why.contains("no private key"));
     ensure!(!end.member_refusals.is_empty() && for_want_of_keys);
+
     let opened = open(&story, request, 1)?;
     ensure!(opened.is_err(), "opened after the hold: {opened:?}");
     inflow.end().await?;

@@ -107,6 +107,7 @@ impl Inflow {
             task: tokio::spawn(import_all(sink, code, now, count)),
         };
         inflow.goes_on(story, 0).await?;
+
         Ok(inflow)
     }
 
@@ -179,6 +180,7 @@ async fn import_all(
             break;
         };
         write(&file, code, &now, port)?;
+
         let is_stored = import(&sink, &file)
             .await
             .with_context(|| format!("records of chapter {}", now.number))?;
@@ -186,13 +188,16 @@ async fn import_all(
             tokio::time::sleep(PAUSE).await;
             continue;
         }
+
         stored.send_modify(|stored| {
             stored.resize(stored.len().max(now.number + 1), 0);
             stored[now.number] += LINES;
         });
+
         let stored = stored.borrow()[now.number] as u32;
         tokio::time::sleep(PAUSE * (1 + stored / 100)).await;
     }
+
     Ok(())
 }
 
@@ -238,6 +243,7 @@ async fn import(sink: &Arc<EdgeSink>, file: &Path) -> anyhow::Result<bool> {
             Err(failure) if failure.kind == FailureKind::Unreachable => failure.to_string(),
             Err(failure) => return Err(failed(failure)),
         };
+
         ensure!(Instant::now() < until, "not stored yet: {why}");
     }
 }
@@ -252,8 +258,10 @@ impl Story {
                     // The process is stopped, or is not listening yet.
                     return Ok(Some(()));
                 };
+
                 let health: Value = serde_json::from_str(&health)?;
                 let clock = health["server_time_utc"].as_u64().context("a clock")?;
+
                 // Allow for rounding, because the clocks are moved by whole seconds.
                 Ok((clock + 1 >= to.seconds()).then_some(()))
             };
@@ -261,6 +269,7 @@ impl Story {
                 .await
                 .context(service.name)?;
         }
+
         // Add a leaf to get a fresh checkpoint. No session can start under one that is more than a
         // day old, and an idle audit log is cosigned again only after some real time.
         let name = name(&format!("intake-of-{}", to.seconds()));

@@ -22,6 +22,7 @@ async fn an_answer_waits_for_a_recipient_who_comes_late() -> anyhow::Result<()> 
     let to = story.ago(1);
     let request = story.request_for("72", "early", [&from, &to], "early")?;
     story.approve(&request, &APPROVING)?;
+
     let id = request.parse()?;
     eventually("the release", ENDS, || async {
         let state = story.cluster.view(id).await?.state;
@@ -32,6 +33,7 @@ async fn an_answer_waits_for_a_recipient_who_comes_late() -> anyhow::Result<()> 
     let operator = story.cluster.stage.operator().map_err(failed)?;
     let later = story.clocks.now().plus(Duration::from_secs(2 * DAY));
     story.pass(&operator, later).await?;
+
     // A restarted approver releases again by itself. Its partial must not keep the others from
     // being asked.
     story.restart(&[RESTARTED]).await?;
@@ -41,6 +43,7 @@ async fn an_answer_waits_for_a_recipient_who_comes_late() -> anyhow::Result<()> 
         Ok(released.filter(|records| *records > 0.0))
     })
     .await?;
+
     let opened = story
         .open(&request, "60")?
         .map_err(anyhow::Error::msg)?

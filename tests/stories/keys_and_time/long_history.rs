@@ -74,6 +74,7 @@ async fn a_history_over_ninety_days_of_keys_opens_whole() -> anyhow::Result<()> 
     for day in (FIRST_CERTIFIED..u32::from(DAYS)).step_by(CERTIFIED as usize) {
         story.certify_from(today.plus(A_DAY * day), u64::from(CERTIFIED))?;
     }
+
     let begin = story.ago(1);
     days_pass(&story, today).await?;
 
@@ -82,6 +83,7 @@ async fn a_history_over_ninety_days_of_keys_opens_whole() -> anyhow::Result<()> 
     let operator = story.cluster.stage.operator().map_err(failed)?;
     let later = story.clocks.now().plus(Duration::from_secs(600));
     story.pass(&operator, later).await?;
+
     let request = story.request(ACCOUNT, &[begin, story.ago(1)], "long")?;
     story.approve(&request, &APPROVING)?;
     let opened = story
@@ -92,6 +94,7 @@ async fn a_history_over_ninety_days_of_keys_opens_whole() -> anyhow::Result<()> 
         .map_or_else(|| opened.to_string(), str::to_owned);
     let is_missing = |day: &u8| !opened.contains(&format!("\"{}\"", address(*day)));
     let missing: BTreeSet<u8> = (0..DAYS).filter(is_missing).collect();
+
     let shown = story.done(INTAKE, &["request", "show", &request])?;
     ensure!(missing.is_empty(), "days {missing:?} are missing: {shown}");
     Ok(())

@@ -57,13 +57,16 @@ async fn a_record_that_the_leader_has_lost_is_still_disclosed() -> anyhow::Resul
     let mut story = Story::begin("30").await?;
     story.put("old", "192.0.2.7")?;
     story.put("old", "192.0.2.8")?;
+
     let operator = story.cluster.stage.operator().map_err(failed)?;
     let later = story.clocks.now().plus(SURELY_THERE);
     story.pass(&operator, later).await?;
+
     let leader = story.cluster.stage.leader().await.map_err(failed)?;
     story
         .change_stores(super::FRANCE, Some(&leader), hide_a_record)
         .await?;
+
     let transfer = ["operator", "transfer", "--jurisdiction", FRANCE];
     story.done(OPERATOR, &[&transfer[..], &["--to", &leader]].concat())?;
 
@@ -73,6 +76,7 @@ async fn a_record_that_the_leader_has_lost_is_still_disclosed() -> anyhow::Resul
     })
     .await?;
     story.approve(&request, &PEOPLE)?;
+
     let opened = story.open(&request, "60")?.map_err(anyhow::Error::msg)?;
     let opened = opened.to_string();
     ensure!(
@@ -87,14 +91,17 @@ async fn a_record_that_all_vaults_have_lost_is_missed() -> anyhow::Result<()> {
     let mut story = Story::begin("30").await?;
     story.put("old", "192.0.2.7")?;
     story.put("old", "192.0.2.8")?;
+
     let operator = story.cluster.stage.operator().map_err(failed)?;
     let later = story.clocks.now().plus(Duration::from_secs(25 * 3600));
     story.pass(&operator, later).await?;
+
     let is_indexed = || async {
         let log = story.done(AUDITOR, &["log", "tail", FRANCE])?.to_string();
         Ok(log.contains("index of 2 ip records").then_some(()))
     };
     eventually("an index of the first day", ENDS, is_indexed).await?;
+
     let request = story.request_old("whole")?;
     story.approve(&request, &PEOPLE)?;
     let opened = story.open(&request, "60")?.map_err(anyhow::Error::msg)?;

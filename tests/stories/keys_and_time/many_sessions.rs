@@ -60,6 +60,7 @@ pub(super) fn deal(
         let (header, _) = open_session(&mut rand::rng(), parameters)?;
         Ok((header.id(), header.to_bytes()))
     };
+
     (0..count).map(session).collect()
 }
 
@@ -72,6 +73,7 @@ fn store(records: &RecordStore, sessions: &[Stored]) -> anyhow::Result<()> {
         .filter(|table| table.kind == HEADERS)
         .max()
         .context("a day with sessions")?;
+
     for (part, begin) in sessions.chunks(AT_ONCE).zip((FIRST..).step_by(AT_ONCE)) {
         records.write_durably(|rows| {
             for ((_, header), number) in part.iter().zip(begin..) {
@@ -80,6 +82,7 @@ fn store(records: &RecordStore, sessions: &[Stored]) -> anyhow::Result<()> {
             Ok(())
         })?;
     }
+
     Ok(())
 }
 
@@ -93,6 +96,7 @@ async fn many_sessions(story: &mut Story, count: usize) -> anyhow::Result<Vec<Se
         .map_err(failed)?
         .trust_file()
         .map_err(failed)?;
+
     let reach = story.cluster.stage.cluster(INTAKE).map_err(failed)?;
     let now = story.clocks.now();
     let live = live_certificate(&reach, &trust, home(), now).await?;
@@ -107,6 +111,7 @@ async fn many_sessions(story: &mut Story, count: usize) -> anyhow::Result<Vec<Se
     story
         .change_stores(super::FRANCE, None, |records| store(records, &sessions))
         .await?;
+
     Ok(sessions.into_iter().map(|(sid, _)| sid).collect())
 }
 
@@ -131,26 +136,32 @@ async fn many_old_sessions_are_resupplied_through_the_leader() -> anyhow::Result
         Ok(number) => (number.parse()?, GOAL),
         Err(_) => (SESSIONS, PATIENCE),
     };
+
     let mut story = Story::begin("3").await?;
     let sessions = many_sessions(&mut story, count).await?;
     lose_a_machine(&mut story).await?;
+
     // Let the successor see the roster change in the audit log now, because its delay counts from
     // that moment.
     story.cluster.stage.start_one(LOST).map_err(failed)?;
     story.cluster.ready(LOST).await?;
+
     let seen = story.file(LOST, "successors-data/FR/rosters");
     let looks = || async { Ok(seen.exists().then_some(())) };
     eventually("the change in the log", Duration::from_secs(60), looks).await?;
     story.cluster.stage.stop(LOST).map_err(failed)?;
+
     let operator = story.cluster.stage.operator().map_err(failed)?;
     let later = story.clocks.now().plus(Duration::from_secs(25 * 3600));
     story.pass(&operator, later).await?;
+
     // Approvers check whether the delay is over once a minute, and when they start.
     story.restart(&OTHERS).await?;
 
     let folder = story.file(LOST, "successors-data/FR/parts");
     let parts = PartsFolder::default();
     let begun = Instant::now();
+
     let until = |session: SessionId| {
         let parts = &parts;
         let folder = &folder;
@@ -158,17 +169,20 @@ async fn many_old_sessions_are_resupplied_through_the_leader() -> anyhow::Result
             Ok((count_parts(parts, folder, &[session])? == 1).then_some(()))
         })
     };
+
     story.cluster.stage.start_one(LOST).map_err(failed)?;
     until(sessions[count / 2]).await?;
     story.cluster.stage.kill(LOST).map_err(failed)?;
     story.cluster.stage.start_one(LOST).map_err(failed)?;
     until(sessions[count - 1]).await?;
+
     let taken = begun.elapsed();
     println!(
         "{count} sessions re-supplied, the successor killed once: {:.1} s, {:.2} ms each",
         taken.as_secs_f64(),
         taken.as_secs_f64() * 1000.0 / count as f64
     );
+
     let kept = count_parts(&parts, &folder, &sessions)?;
     ensure!(kept == count, "{kept} of {count} are there");
     crate::benchmark::report("all sessions", taken, within)

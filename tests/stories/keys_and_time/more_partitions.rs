@@ -48,6 +48,7 @@ async fn repeat_a_lost_growth(story: &Story, home: ShardId) -> anyhow::Result<()
         &format!("operator freeze {CODE} --reason test --yes"),
     )?;
     ensure!(grow(story, 4).is_err_and(|error| error.to_string().contains("frozen")));
+
     run(
         story,
         OPERATOR,
@@ -59,11 +60,13 @@ async fn repeat_a_lost_growth(story: &Story, home: ShardId) -> anyhow::Result<()
     let mut history = history(&vault, home.jurisdiction).await?;
     let now = story.clocks.now();
     history.growths.push(Growth::new(4, now, now));
+
     let copied = CopiedLayout {
         history,
         thefts: Vec::new(),
         erasures_a_day: 0,
     };
+
     let fourth = ShardId {
         partition: 3,
         ..home
@@ -71,6 +74,7 @@ async fn repeat_a_lost_growth(story: &Story, home: ShardId) -> anyhow::Result<()
     let Accepted = vault
         .send(fourth, Call::new(Procedure::CopyLayout), &(fourth, copied))
         .await?;
+
     let refusal = listed(story, "nobody")
         .err()
         .context("an incomplete list")?;
@@ -93,9 +97,11 @@ async fn holds_erasures_and_the_end_of_keys_work_across_growths() -> anyhow::Res
         .filter(|account| layout.of_subject(&pseudonym(&key, account)).eq([0, 2, 3]))
         .take(5)
         .collect();
+
     let [held, erased, deleted, asked, probe] = &accounts[..] else {
         unreachable!("five accounts")
     };
+
     let addresses = |accounts: &[String]| {
         accounts
             .iter()
@@ -107,9 +113,11 @@ async fn holds_erasures_and_the_end_of_keys_work_across_growths() -> anyhow::Res
         .cluster
         .put(vec![phone(asked, CODE, NUMBER, &story.ago(5))])
         .await?;
+
     let request = order(&story, asked, &[story.ago(10), story.ago(1)]).await?;
 
     let mut inflow = Inflow::begin(&story, CODE, Duration::from_secs(60)).await?;
+
     // No look-up fails while the new partitions learn who is enrolled.
     let grown = std::thread::scope(|scope| {
         let growth = scope.spawn(|| grow(&story, 3));
@@ -119,10 +127,12 @@ async fn holds_erasures_and_the_end_of_keys_work_across_growths() -> anyhow::Res
         growth.join().expect("no panic")
     })?;
     ensure!(grown["partitions"] == "3");
+
     inflow.goes_on(&story, 1).await?;
     inflow.is_there(&story, 0).await?;
     inflow.end().await?;
     ensure!(grow(&story, 2).is_err_and(|error| error.to_string().contains("above 3")));
+
     grow(&story, 3)?;
     repeat_a_lost_growth(&story, home).await?;
     approve(&story, request)?;
@@ -131,6 +141,7 @@ async fn holds_erasures_and_the_end_of_keys_work_across_growths() -> anyhow::Res
     // The edge sends addresses to the fourth partition without a restart.
     story.clocks.forward(1)?;
     let intake = story.cluster.stage.cluster(INTAKE).map_err(failed)?;
+
     let list = |partition| ListLabels {
         shard: ShardId { partition, ..home },
         subject: pseudonym(&key, probe),
@@ -138,12 +149,14 @@ async fn holds_erasures_and_the_end_of_keys_work_across_growths() -> anyhow::Res
         to: Minute(u32::MAX),
         limit: 10,
     };
+
     eventually("an address in the fourth partition", PATIENCE, || async {
         story.cluster.put(addresses(&accounts[4..])).await?;
         let message = LookUp {
             list: list(3),
             case: String::new(),
         };
+
         Ok(intake
             .send(message.list.shard, calls::LOOK_UP_PART, &message)
             .await?
@@ -151,6 +164,7 @@ async fn holds_erasures_and_the_end_of_keys_work_across_growths() -> anyhow::Res
             .pop())
     })
     .await?;
+
     story.cluster.put(addresses(&accounts[..3])).await?;
     ensure!(listed(&story, deleted)? == 2);
     let earlier_release = intake.send(home, calls::LIST_LABELS, &list(0)).await;
@@ -168,6 +182,7 @@ async fn holds_erasures_and_the_end_of_keys_work_across_growths() -> anyhow::Res
         )?;
         ensure!(listed(&story, account)? == left);
     }
+
     let deletion = DeletionInput::new(deleted, story.clocks.now());
     let reply = story
         .cluster
@@ -175,6 +190,7 @@ async fn holds_erasures_and_the_end_of_keys_work_across_growths() -> anyhow::Res
         .delete_account(&deletion)
         .await?;
     ensure!(reply.error.is_none(), "{reply:?}");
+
     eventually("the deletion", ENDS, || async {
         Ok((listed(&story, deleted)? == 0).then_some(()))
     })
@@ -183,6 +199,7 @@ async fn holds_erasures_and_the_end_of_keys_work_across_growths() -> anyhow::Res
     for person in ["anna", "dora"] {
         sign(&story, person, "release", &placed)?;
     }
+
     // The last address was stored an hour ahead, which may be the next day.
     story.clocks.forward(1 + 48)?;
     eventually(

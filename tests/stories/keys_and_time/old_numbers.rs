@@ -68,6 +68,7 @@ fn copy_session(records: &RecordStore, sessions: &[Stored]) -> anyhow::Result<()
         .find(|table| table.kind == TOKEN_SESSIONS)
         .context("a period with tokens")?;
     let table = |kind| Table { kind, ..listed };
+
     let (key, tokens) = view
         .scan_prefix(listed, &[], 1)?
         .pop()
@@ -76,12 +77,14 @@ fn copy_session(records: &RecordStore, sessions: &[Stored]) -> anyhow::Result<()
     let row = view
         .get(table(SESSION_ROWS), original)?
         .context("its row")?;
+
     drop(view);
     for (part, begin) in sessions.chunks(AT_ONCE).zip((FIRST..).step_by(AT_ONCE)) {
         records.write_durably(|rows| {
             for ((sid, header), number) in part.iter().zip(begin..) {
                 let number = number.to_be_bytes();
                 rows.put(table(HEADERS), &number, header)?;
+
                 // A session's row begins with its id.
                 rows.put(
                     table(SESSION_ROWS),
@@ -90,9 +93,11 @@ fn copy_session(records: &RecordStore, sessions: &[Stored]) -> anyhow::Result<()
                 )?;
                 rows.put(listed, &[prefix, &number[..]].concat(), &tokens)?;
             }
+
             Ok(())
         })?;
     }
+
     Ok(())
 }
 
@@ -104,6 +109,7 @@ async fn add_sessions(story: &mut Story, count: usize) -> anyhow::Result<()> {
         .map_err(failed)?
         .trust_file()
         .map_err(failed)?;
+
     let cluster = stage.cluster(INTAKE).map_err(failed)?;
     let now = story.clocks.now();
     let certificate = read_certificates(&cluster, &trust, CODE.parse()?, now)
@@ -173,6 +179,7 @@ async fn answer(story: &Story, target: &str) -> anyhow::Result<Vec<[String; 2]>>
         "subjects": [target], "kinds": ["phone", "ip"], "purpose": "identify",
         "from": story.ago(55), "to": story.ago(0),
     });
+
     let layout = &story.cluster.stage.layout;
     let key = read_signing_key(&layout.key(officer(&text(&order, "authority")?).as_str()))?;
     let package = sign_order(&order.to_string(), rand::random(), &key, now)?;
@@ -180,6 +187,7 @@ async fn answer(story: &Story, target: &str) -> anyhow::Result<Vec<[String; 2]>>
     let files = folder.path().display();
     std::fs::write(format!("{files}/order"), serde_json::to_string(&package)?)?;
     std::fs::write(format!("{files}/findings"), page("config/findings.json")?)?;
+
     let card = layout.recipient_card();
     let options = format!(
         "--jurisdiction {CODE} --recipient {} --findings {files}/findings",
@@ -198,12 +206,14 @@ async fn answer(story: &Story, target: &str) -> anyhow::Result<Vec<[String; 2]>>
     let request = enter_and_approve(story, &enter).await?;
     let open = format!("disclose open {request} --jurisdiction {CODE} --package {files}/answer");
     run(story, RECIPIENT, &open)?;
+
     let opened = std::fs::read_to_string(format!("{files}/answer/records.json"))?;
     let opened: Vec<Value> = serde_json::from_str(&opened)?;
     let mut records = Vec::new();
     for record in &opened {
         records.push([text(record, "account")?, text(record, "value")?]);
     }
+
     records.sort();
     Ok(records)
 }
@@ -232,11 +242,13 @@ async fn a_search_finds_a_number_after_five_years_and_a_growth() -> anyhow::Resu
     rotate(&story).await?;
     story.cluster.stage.start_one(EDGE).map_err(failed)?;
     store_address(&story, &account, ADDRESSES[0]).await?;
+
     let grow = format!("operator jurisdiction change {CODE} --partitions 4 --yes");
     repeat(&story, OPERATOR, &grow).await?;
     story
         .clocks
         .set(story.clocks.now().plus(Duration::from_secs(33 * 60)))?;
+
     // The edge has had no real time in which to hear of the growth.
     story.cluster.stage.stop(EDGE).map_err(failed)?;
     story.cluster.stage.start_one(EDGE).map_err(failed)?;
@@ -247,12 +259,14 @@ async fn a_search_finds_a_number_after_five_years_and_a_growth() -> anyhow::Resu
     let begun = Instant::now();
     let (before, _) = usage(&story).await?;
     assert_eq!(answer(&story, NUMBER).await?, expected);
+
     let (after, memory) = usage(&story).await?;
     println!(
         "{sessions} sessions searched in {:.0?}: an approver took {:.1} s of processor time, and has {memory:.0} MB",
         begun.elapsed(),
         after - before
     );
+
     // Only the last of the new partitions has this address.
     assert_eq!(answer(&story, ADDRESSES[1]).await?, expected);
     Ok(())
@@ -268,12 +282,14 @@ async fn lasting_keys_end_only_when_every_partition_is_empty() -> anyhow::Result
         program,
         keep_days: "1",
     };
+
     // The first lasting period has a number in the second partition only, and the next has none.
     let account = store_number(&story, Layout::new(2)).await?;
     restart_after(&mut story, 100).await?;
     rotate(&story).await?;
     restart_after(&mut story, 200).await?;
     rotate(&story).await?;
+
     // Nothing is destroyed for a day after the clocks have jumped.
     story.clocks.forward(24 * 200 + 25)?;
     eventually("the end of the empty period", ENDS * 2, || async {

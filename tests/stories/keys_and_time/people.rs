@@ -178,6 +178,7 @@ async fn every_quorum_opens(cluster: &Running) -> anyhow::Result<()> {
     let at = inside(window(), 5);
     let record = ip("live", FRANCE, "192.0.2.1", 4001, &at);
     cluster.put(vec![record]).await?;
+
     let opened = WORKFLOW
         .iter()
         .flat_map(|workflow| {
@@ -230,11 +231,13 @@ pub(super) fn replace(story: &Story, left: &Departure, mut successor: Table) -> 
         config.insert("jurisdictions".to_owned(), served);
         Ok(())
     })?;
+
     for file in files(root)? {
         if file.ends_with("trust.toml") {
             reseat(&file, left, &successor)?;
         }
     }
+
     Ok(())
 }
 
@@ -258,12 +261,14 @@ pub(super) fn change_hands(story: &Story, left: &Departure) -> anyhow::Result<()
     let config = story.config(left.member);
     let slot = left.slot.to_string();
     story.machine(&["roster", "offer", "--config", &config, "--out", &offers])?;
+
     let slot = ["--role", left.role, "--slot", &slot];
     let jurisdiction = JURISDICTIONS[left.place].0;
     let why = ["--departure", left.reason, "--jurisdiction", jurisdiction];
     let paths = ["--offer", &offers, "--out", &change];
     let propose = [&["roster", "propose"][..], &slot, &why, &paths].concat();
     story.done(OPERATOR, &propose)?;
+
     let sign = |member: &str| {
         let config = story.config(member);
         story.machine(&["roster", "sign", &change, "--config", &config])
@@ -272,6 +277,7 @@ pub(super) fn change_hands(story: &Story, left: &Departure) -> anyhow::Result<()
     for member in others {
         sign(member)?;
     }
+
     let apply = [
         "roster",
         "apply",
@@ -282,6 +288,7 @@ pub(super) fn change_hands(story: &Story, left: &Departure) -> anyhow::Result<()
     ];
     let early = story.ask(OPERATOR, &apply)?;
     ensure!(early.is_err(), "one of legal review has signed: {early:?}");
+
     sign(last)?;
     story.done(OPERATOR, &apply).map(drop)
 }
@@ -320,14 +327,17 @@ async fn resupply_goes_on(story: &mut Story) -> anyhow::Result<()> {
     })
     .await?;
     story.cluster.stage.kill(LOST).map_err(failed)?;
+
     let before = std::fs::read(&file)?;
     std::fs::write(&file, &before[..before.len() - 100])?;
     story.cluster.stage.start_one(LOST).map_err(failed)?;
+
     let after = eventually("the torn part", ENDS, || async {
         let bytes = std::fs::read(&file)?;
         Ok((bytes.len() >= before.len()).then_some(bytes))
     })
     .await?;
+
     let before = entries(&before);
     let after = entries(&after);
     let torn = before.len() - 1;
@@ -350,12 +360,14 @@ fn new_name_and_reviewer(story: &Story) -> anyhow::Result<Table> {
         config.insert("name".to_owned(), SUCCESSOR.into());
         Ok(())
     })?;
+
     let key = generate_signing_key(&story.cluster.root().join("keys/gail.key"))?;
     let reviewer = [
         ("person".to_owned(), "gail".into()),
         ("key".to_owned(), key.to_string().into()),
     ];
     let reviewer = toml::Value::Table(Table::from_iter(reviewer));
+
     Ok(Table::from_iter([
         ("name".to_owned(), SUCCESSOR.into()),
         ("reviewers".to_owned(), toml::Value::Array(vec![reviewer])),
@@ -390,9 +402,11 @@ async fn remove_for_cause(story: &mut Story) -> anyhow::Result<()> {
         .stage
         .start_one("workflow-3")
         .map_err(failed)?;
+
     story
         .restart(&["workflow-1", LOST, "legal-1", "legal-2"])
         .await?;
+
     let nobody = story.dealt_to().await?;
     ensure!(nobody.is_empty(), "sessions are dealt to {nobody:?}");
     change_hands(story, &REMOVAL)?;
@@ -400,6 +414,7 @@ async fn remove_for_cause(story: &mut Story) -> anyhow::Result<()> {
     story.cluster.stage.start_one(REMOVED).map_err(failed)?;
     story.cluster.ready(REMOVED).await?;
     story.seal_anew()?;
+
     let members = story.dealt_to().await?;
     let has = |name: &str| members.iter().any(|member| member == name);
     ensure!(has(SUCCESSOR) && !has(REMOVED), "{members:?}");
@@ -412,6 +427,7 @@ async fn members_change_and_old_records_open() -> anyhow::Result<()> {
     let mut inflow = Inflow::begin(&story, FRANCE, A_DAY).await?;
     every_quorum_opens(&story.cluster).await?;
     story.put("old", "192.0.2.7")?;
+
     // A restarted edge seals in a new session.
     story.cluster.restart(EDGE).await?;
     story.put("old", "192.0.2.8")?;
@@ -419,6 +435,7 @@ async fn members_change_and_old_records_open() -> anyhow::Result<()> {
     lose_a_machine(&mut story).await?;
     story.cluster.stage.start_one(LOST).map_err(failed)?;
     story.cluster.ready(LOST).await?;
+
     // New keys are needed, because nothing is sealed under a certificate that lists a departed
     // approver.
     story.seal_anew()?;
@@ -429,6 +446,7 @@ async fn members_change_and_old_records_open() -> anyhow::Result<()> {
     let later = story.clocks.now().plus(Duration::from_secs(25 * 3600));
     story.pass(&operator, later).await?;
     inflow.goes_on(&story, 2).await?;
+
     let request = story.request_old("first")?;
     resupply_goes_on(&mut story).await.context("re-supply")?;
 
@@ -436,6 +454,7 @@ async fn members_change_and_old_records_open() -> anyhow::Result<()> {
     // shares.
     story.cluster.stage.stop("workflow-3").map_err(failed)?;
     story.approve(&request, &["anna", "ben", "dora", "emil"])?;
+
     let opened = story
         .open(&request, "60")?
         .map_err(anyhow::Error::msg)?
@@ -450,14 +469,18 @@ async fn members_change_and_old_records_open() -> anyhow::Result<()> {
     inflow.goes_on(&story, 3).await?;
     let request = story.request_old("second")?;
     story.approve(&request, &["anna", "ben", "dora", "fay"])?;
+
     let opened = story.open(&request, "5")?;
     ensure!(opened.is_err(), "who was removed has decided: {opened:?}");
     story.approve(&request, &["emil"])?;
+
     let opened = story.open(&request, "60")?;
     ensure!(opened.is_ok(), "two of each who are believed: {opened:?}");
     inflow.end().await?;
+
     for chapter in 1..=3 {
         inflow.is_there(&story, chapter).await?;
     }
+
     Ok(())
 }

@@ -45,6 +45,7 @@ async fn a_quarter_that_is_over_is_reported_without_its_cases() -> anyhow::Resul
         &out,
     ]
     .map(str::to_owned);
+
     let build = || {
         let build: Vec<&str> = build.iter().map(String::as_str).collect();
         story.ask(AUDITOR, &[&build[..], &["--jurisdiction", FRANCE]].concat())
@@ -71,6 +72,7 @@ async fn a_quarter_that_is_over_is_reported_without_its_cases() -> anyhow::Resul
         .find(|line| line.contains("France"))
         .with_context(|| format!("a row of France in {short}"))?;
     ensure!(row.ends_with(",1,1"), "one request, one person: {row}");
+
     let openings = std::fs::read_to_string(report.join("openings/FR.jsonl"))?;
     ensure!(
         !openings.contains("case-step"),
@@ -86,11 +88,13 @@ async fn a_quarter_that_is_over_is_reported_without_its_cases() -> anyhow::Resul
     let verify = ["report", "verify", &out, "--trust", &trust, "--partial"];
     let verified = story.run(&verify)?;
     ensure!(verified.is_ok(), "{verified:?}");
+
     let said = story.run(&["log", "policy", FRANCE, "--trust", &trust])?;
     let Ok(Value::String(text)) = said else {
         anyhow::bail!("no policy: {said:?}");
     };
     std::fs::write(&policy, text)?;
+
     let script = Path::new(env!("CARGO_MANIFEST_DIR")).join("../docs/vectors/check_report.py");
     let counted = Command::new("python3")
         .arg(script)

@@ -117,11 +117,13 @@ async fn a_wrong_trust_file_stops_nobody(story: &mut Story) -> anyhow::Result<()
          organisation = \"disclosure-office\"\nidentity = \"{}\"\nreviewers = []\ndeparture = \"lost\"\n",
         "3d4017c3e843895a92b70aa74d1b7ebc9c982ccf2ec4968cc0cd55f12af4660c"
     );
+
     let wrong = ["workflow-1", "workflow-2", EDGE];
     for service in wrong {
         let path = story.file(service, "trust.toml");
         let trust = std::fs::read_to_string(&path)? + &guess;
         std::fs::write(&path, trust)?;
+
         let path = path.display().to_string();
         let why = story
             .run(&["config", "check", &path])?
@@ -129,11 +131,13 @@ async fn a_wrong_trust_file_stops_nobody(story: &mut Story) -> anyhow::Result<()
             .context("the file passes")?;
         ensure!(why.contains("`reviewers` of workflow-0 is empty"), "{why}");
     }
+
     story.restart(&wrong).await?;
     for service in wrong {
         let (_, said) = story.cluster.get(service, "/readyz").await?;
         ensure!(said.contains("stays in force"), "{service}: {said}");
     }
+
     story.put("after", "192.0.2.9")
 }
 
@@ -150,6 +154,7 @@ async fn keys_follow_a_policy_whose_retention_changes() -> anyhow::Result<()> {
         told.contains("\n  - rotating the keys does not save"),
         "{told}"
     );
+
     story.what_is_stored_now("OPENS ONLY UNTIL").await?;
     story.put("early", "192.0.2.1")?;
     story.rotate().await?;
@@ -157,6 +162,7 @@ async fn keys_follow_a_policy_whose_retention_changes() -> anyhow::Result<()> {
     story.put("late", "192.0.2.2")?;
 
     story.days_pass(8).await?;
+
     // After such a clock jump, no key is destroyed for a day of log time. Store a record to advance
     // the log time.
     story.put("then", "192.0.2.3")?;
@@ -169,9 +175,11 @@ async fn keys_follow_a_policy_whose_retention_changes() -> anyhow::Result<()> {
         told.contains("ip records older than 5 days are deleted"),
         "{told}"
     );
+
     let first = told.lines().nth(1).context("an effect")?;
     ensure!(first.ends_with("are deleted then"), "{told}");
     ensure!(!told.contains("does not save"), "{told}");
+
     story.what_is_stored_now("is deleted on time").await?;
     story.is_gone("late").await?;
     story.rotate().await?;

@@ -44,9 +44,11 @@ impl Story {
                 None => name.starts_with("vault-"),
             })
             .collect();
+
         for vault in &vaults {
             self.cluster.stage.stop(vault).map_err(failed)?;
         }
+
         let mut changed = 0;
         for vault in &vaults {
             if let Some(store) = open_store(&self.data(vault), code)? {
@@ -55,14 +57,17 @@ impl Story {
                 changed += 1;
             }
         }
+
         let least = if only.is_some() { 1 } else { 3 };
         ensure!(changed >= least, "{changed} vaults have records of {code}");
         for vault in &vaults {
             self.cluster.stage.start_one(vault).map_err(failed)?;
         }
+
         for vault in &vaults {
             self.cluster.ready(vault).await?;
         }
+
         Ok(())
     }
 }

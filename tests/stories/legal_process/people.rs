@@ -93,6 +93,7 @@ impl People<'_> {
         } else {
             &country.history
         };
+
         let validator = (country.always_validated && !urgent).then_some(&country.validator);
         let issued = now.minus(DAY).to_string();
         let mut order = json!({
@@ -111,14 +112,17 @@ impl People<'_> {
         if urgent {
             order["threat"] = json!({"victim": "child", "statement": "taken an hour ago"});
         }
+
         if let Some(validator) = validator {
             order["validator"] = json!({"kind": validator.kind, "authority": validator.name});
         }
+
         let key = read_signing_key(&officer_key(self.cluster.root(), issuer.name))?;
         let package = sign_order(&order.to_string(), rand::random(), &key, now)?;
         let Some(validator) = validator else {
             return Ok(package);
         };
+
         let key = read_signing_key(&officer_key(self.cluster.root(), validator.name))?;
         Ok(validate_order(package, name(validator.name), &key, now)?)
     }
@@ -230,6 +234,7 @@ impl People<'_> {
                 Ok(Some(view))
             })
             .await?;
+
             match view.state {
                 RequestState::InReview => return Ok(waited),
                 RequestState::Incomplete => {
@@ -242,6 +247,7 @@ impl People<'_> {
                 RequestState::Escalated => self.panel(request, Decision::Approve).await?,
                 other => anyhow::bail!("{}: {:?}, {:?}", other.as_str(), view.refusal, view.case),
             }
+
             waited.push(view.state);
         }
     }
@@ -256,12 +262,14 @@ impl People<'_> {
             let view = self.view(request).await?;
             reviewer.decide(&view, Decision::Approve, "read").await?;
         }
+
         if self.view(request).await?.state == RequestState::HeldForAuthority {
             let code = self.country.code;
             ensure!(
                 code == "DE",
                 "the enforcing authority has no part in {code}"
             );
+
             let state = self
                 .state("anna", request, Stated::EnforcingCleared)
                 .await?
@@ -270,9 +278,11 @@ impl People<'_> {
                 state == RequestState::HeldForAuthority,
                 "one person cleared it"
             );
+
             self.state("dora", request, Stated::EnforcingCleared)
                 .await?;
         }
+
         let profile = self.cluster.stage.profile(RECIPIENT).map_err(failed)?;
         let cluster = self.cluster.stage.cluster(RECIPIENT).map_err(failed)?;
         let key = recipient_key(&profile).map_err(failed)?;
@@ -285,6 +295,7 @@ impl People<'_> {
                 .as_ref()
                 .map_err(|error| anyhow::anyhow!("{error}: {refusals:?}"))?;
         }
+
         let mut values: Vec<_> = disclosed(&opened?.opening)
             .into_iter()
             .map(|record| record.value)

@@ -56,9 +56,11 @@ pub(crate) async fn is_read(
         .await?;
         ensure!(read["order"]["offence"]["label"] == LABEL, "{read}");
         ensure!(read["accounts"] == json!([account]), "{read}");
+
         let rules = read["policies"][0]["rules"].as_array();
         ensure!(rules.is_some_and(|rules| rules.len() == RULES), "{read}");
     }
+
     let words = run_as_approver(people, MEMBERS[0], &["order", "read", &id]).await?;
     ensure!(words.contains(LABEL) && words.contains("R30"), "{words}");
     Ok(())

@@ -32,6 +32,7 @@ pub(crate) async fn start(binary: &str) -> anyhow::Result<(Running, Clocks)> {
     let operator = cluster.stage.operator().map_err(failed)?;
     let nodes = NodesFile::load(&cluster.root().join("nodes.toml")).map_err(failed)?;
     operator.initialise(nodes.nodes).await?;
+
     let reach = cluster.stage.cluster(OPERATOR).map_err(failed)?;
     for country in &COUNTRIES {
         let known = JURISDICTIONS
@@ -42,7 +43,9 @@ pub(crate) async fn start(binary: &str) -> anyhow::Result<(Running, Clocks)> {
         create(layout, &reach, &operator, country.code, region)
             .await
             .map_err(failed)?;
+
         let code = country.code.parse()?;
+
         // Before the first key certificate this takes effect at once. Later it would take a day.
         let authorities = country.authorities();
         let names: Vec<&str> = authorities.iter().map(|authority| authority.name).collect();
@@ -51,6 +54,7 @@ pub(crate) async fn start(binary: &str) -> anyhow::Result<(Running, Clocks)> {
             settle(layout, &operator, code).await.map_err(failed)?;
         }
     }
+
     cluster.stage.set_up(|_| {}).await.map_err(failed)?;
     Ok((cluster, clocks))
 }
@@ -73,11 +77,13 @@ fn prepare(root: &Path) -> anyhow::Result<()> {
                 std::fs::write(own, &policy)?;
             }
         }
+
         if is_new(country) {
             let key = root.join(format!("keys/pseudonym-{}.key", country.code));
             write_secret(&key, &draw()?)?;
         }
     }
+
     let register = register(root)?;
     for path in files(root)? {
         if path.ends_with("register.toml") {
@@ -91,6 +97,7 @@ fn prepare(root: &Path) -> anyhow::Result<()> {
             rewrite(&path, serve)?;
         }
     }
+
     Ok(())
 }
 
@@ -120,6 +127,7 @@ fn believe(trust: &mut Table, root: &Path) -> anyhow::Result<()> {
             .filter_map(Value::as_table)
             .find(|entry| entry["jurisdiction"].as_str() == Some(code))
     };
+
     let mut all = Vec::new();
     for country in &COUNTRIES {
         let code = country.code;
@@ -132,6 +140,7 @@ fn believe(trust: &mut Table, root: &Path) -> anyhow::Result<()> {
             .rsplit_once('/')
             .context("a domain")?;
         let origin = format!("{domain}/{code}");
+
         let policy = [
             ("jurisdiction", code.to_owned()),
             ("path", path),
@@ -141,9 +150,11 @@ fn believe(trust: &mut Table, root: &Path) -> anyhow::Result<()> {
             .into_iter()
             .map(|(key, value)| (key.to_owned(), value.into()))
             .collect();
+
         own.insert("jurisdiction".to_owned(), code.into());
         own.insert("origin".to_owned(), origin.into());
         own.insert("policies".to_owned(), Value::Array(vec![policy.into()]));
+
         let authorities: Value = country
             .authorities()
             .into_iter()
@@ -153,6 +164,7 @@ fn believe(trust: &mut Table, root: &Path) -> anyhow::Result<()> {
         own["recipients"][0]["authorities"] = authorities;
         all.push(Value::Table(own));
     }
+
     trust.insert("jurisdictions".to_owned(), Value::Array(all));
     Ok(())
 }
@@ -190,6 +202,7 @@ valid_until = "2036-01-01T00:00:00Z"
             )?;
         }
     }
+
     let known = Register::parse(&text)?.authorities().count();
     ensure!(known > COUNTRIES.len(), "{known} authorities");
     Ok(text)

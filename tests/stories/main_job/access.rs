@@ -90,6 +90,7 @@ impl Socket {
                 ensure!((status != 403) == may, "{person}: {line}: {status} {said}");
             }
         }
+
         Ok(())
     }
 
@@ -108,18 +109,21 @@ impl Socket {
 
 async fn start_desk(cluster: &Running) -> anyhow::Result<(Socket, Group)> {
     let desk = clerk::desk(&cluster.stage.layout)?;
+
     // Here the backend only delivers notices.
     let mut config: toml::Table = toml::from_str(&std::fs::read_to_string(&desk.config)?)?;
     let callers = config["callers"].as_array_mut().context("callers")?;
     callers.retain(|caller| caller.as_str() != Some(BACKEND));
     config.insert("backends".to_owned(), vec![BACKEND].into());
     std::fs::write(&desk.config, toml::to_string(&config)?)?;
+
     let mut command = ending(BINARY);
     command.args(["desk", "--config"]).arg(&desk.config);
     let process = Group::start(command, &cluster.root().join("logs/clerk.log"))?;
     wait_ready("the desk", desk.health, "/readyz")
         .await
         .map_err(failed)?;
+
     let socket = Socket {
         path: desk.config.with_file_name(CONSOLE_SOCKET),
         log: desk.config.with_file_name("data").join(ACCESS_LOG),
@@ -156,6 +160,7 @@ async fn start_answers(cluster: &Running, folder: &Path) -> anyhow::Result<(Sock
         .args(["disclose", "serve", "--socket", "answers.sock"])
         .args(["--folder", "answers", "--person", "mila", "--person", "zoe"])
         .current_dir(folder);
+
     let process = Group::start(command, &folder.join("said"))?;
     eventually("the socket for answers", PATIENCE, || async {
         Ok(socket.path.exists().then_some(()))
@@ -192,6 +197,7 @@ async fn a_foreign_clerk_states_nothing(
         }
         section.to_owned()
     };
+
     let sections = before.split_inclusive("[[jurisdictions]]");
     std::fs::write(trust, sections.map(abroad).collect::<String>())?;
     let line = format!("POST /v1/arrivals/{arrival}/changes");
@@ -202,6 +208,7 @@ async fn a_foreign_clerk_states_nothing(
         let said = desk.expect(403, "noah", &line, statement).await?;
         ensure!(said.contains("in which you are not a clerk"), "{said}");
     }
+
     for (route, body) in [
         ("comments", json!({"text": "Call after two."})),
         ("passphrase", json!({})),
@@ -210,6 +217,7 @@ async fn a_foreign_clerk_states_nothing(
         let line = format!("POST /v1/arrivals/{arrival}/{route}");
         desk.expect(403, "noah", &line, body).await?;
     }
+
     Ok(std::fs::write(trust, before)?)
 }
 
@@ -223,6 +231,7 @@ async fn an_order(
     let package: OrderPackage = serde_json::from_str(&file)?;
     let own_key = SigningKey::from_bytes(&[9; 32]);
     let forged = sign_order(&package.order, [7; 32], &own_key, bailiwick_client::now())?;
+
     let enter = |package: &OrderPackage| json!({"package": package, "recipient": RECIPIENT});
     for (line, body) in [
         ("POST /v1/orders/check", json!(forged)),
@@ -237,12 +246,14 @@ async fn an_order(
         "from": "2026-01-01T00:00:00Z", "to": "2026-01-02T00:00:00Z",
     });
     desk.post("noah", "/v1/holdings/DE", look).await?;
+
     let files = json!({"title": "an order", "files": ["YW4gb3JkZXI="]});
     let kept = desk.post("mila", "/v1/arrivals", files).await?;
     let arrival = kept["arrival"].as_str().context("an id")?;
     let path = format!("/v1/requests/DE?arrival={arrival}");
     let as_noah = format!("POST {path}&clerk=noah");
     desk.expect(403, "mila", &as_noah, enter(&package)).await?;
+
     let entered = desk.post("mila", &path, enter(&package)).await?;
     let id: RequestId = entered["id"].as_str().context("an id")?.parse()?;
     let order = format!("/v1/requests/DE/{id}/order");
@@ -250,12 +261,15 @@ async fn an_order(
     desk.get(403, "gina", &order).await?;
     desk.get(403, "gina", &order.replace("order", "files/0"))
         .await?;
+
     let trust = cluster.root().join("trust.toml");
     without(&trust, "noah", desk.get(403, "noah", &order)).await?;
     a_foreign_clerk_states_nothing(&trust, desk, arrival).await?;
+
     let withdrawal = order.replace("order", "withdrawal");
     desk.post("mila", &withdrawal, json!({"reason": "entered twice"}))
         .await?;
+
     let logged = desk.logged(id)?;
     ensure!(logged == ["noah read-order", "mila withdraw"], "{logged:?}");
 
@@ -264,6 +278,7 @@ async fn an_order(
     let intake = cluster.stage.profile(INTAKE).map_err(failed)?;
     let key = pseudonym_key(&intake, jurisdiction).map_err(failed)?;
     let looked_up = format!("{} [by noah]", CaseHash::new(&key, "access-1").hash);
+
     eventually("both names in the audit log", PATIENCE, || async {
         let log = read_log(&auditor, &trust, jurisdiction, 0).await?;
         let named = log.leaves.iter().filter(|(_, leaf)| match &leaf.content {
@@ -282,11 +297,13 @@ async fn the_yearly_sheet(desk: &Socket) -> anyhow::Result<()> {
     let wanted = |year: u32| json!({"year": year, "service": "=Chat"});
     let line = "POST /v1/yearly-reports";
     desk.expect(422, "mila", line, wanted(year + 1)).await?;
+
     let said = desk.expect(200, "mila", line, wanted(year)).await?;
     let report: YearlyReport = serde_json::from_str(&said)?;
     let orders = report.orders;
     let unknown = report.without_case_type;
     ensure!((1..orders).contains(&unknown), "{unknown} of {orders}");
+
     let total = report.csv.lines().nth(1).context("a total")?;
     ensure!(
         total.starts_with("All,'=Chat,")
@@ -310,6 +327,7 @@ async fn only_the_right_people_read_orders_and_answers() -> anyhow::Result<()> {
             path: config.console.context("a console")?.socket,
             log: config.data.join(ACCESS_LOG),
         };
+
         let office = [
             ("mila", AccessRole::Clerk),
             ("noah", AccessRole::Clerk),
@@ -320,6 +338,7 @@ async fn only_the_right_people_read_orders_and_answers() -> anyhow::Result<()> {
         approver
             .walk(table::APPROVER, &[("anna", AccessRole::Reviewer)])
             .await?;
+
         answers
             .walk(table::ANSWERS, &[("mila", AccessRole::AnswerClerk)])
             .await?;
@@ -329,6 +348,7 @@ async fn only_the_right_people_read_orders_and_answers() -> anyhow::Result<()> {
         let jurisdiction = view.request.jurisdiction;
         Box::pin(an_order(cluster, &desk, jurisdiction)).await?;
         the_yearly_sheet(&desk).await?;
+
         let case = format!("/v1/cases/{jurisdiction}/{id}");
         approver.get(200, "anna", &case).await?;
         without(&config.trust, "anna", approver.get(403, "anna", &case)).await?;
@@ -337,9 +357,11 @@ async fn only_the_right_people_read_orders_and_answers() -> anyhow::Result<()> {
         example::approve(layout, &view).await.map_err(failed)?;
         let open = json!({"jurisdiction": jurisdiction, "request": id});
         answers.post("mila", "/v1/packages", open).await?;
+
         let package = format!("/v1/packages/{id}");
         let zip = answers.get(200, "mila", &package).await?;
         ensure!(zip.contains("records.csv"));
+
         let trust = cluster.root().join("trust.toml");
         without(&trust, "mila", answers.get(403, "mila", &package)).await?;
 
@@ -347,20 +369,24 @@ async fn only_the_right_people_read_orders_and_answers() -> anyhow::Result<()> {
         operator
             .freeze(jurisdiction, true, "a test of access")
             .await?;
+
         let said = answers.get(409, "mila", &package).await?;
         ensure!(said.contains("is frozen"), "{said}");
         operator
             .freeze(jurisdiction, false, "a test of access")
             .await?;
         answers.get(200, "mila", &package).await?;
+
         let intake = Intake::new(cluster.stage.cluster(INTAKE).map_err(failed)?);
         intake
             .recall(jurisdiction, id, "the order was taken back")
             .await?;
+
         let said = answers.get(409, "mila", &package).await?;
         ensure!(said.contains("recalled"), "{said}");
         let list = answers.get(200, "mila", "/v1/packages").await?;
         ensure!(!list.contains(&id.to_string()), "{list}");
+
         let mut again = ending(BINARY);
         again
             .arg("--profile")
@@ -368,12 +394,14 @@ async fn only_the_right_people_read_orders_and_answers() -> anyhow::Result<()> {
             .args(["disclose", "package", &id.to_string(), "--out", "again"])
             .args(["--records", &format!("answers/{id}/records.json")])
             .current_dir(folder.path());
+
         let refused = tokio::task::spawn_blocking(move || again.output()).await??;
         let said = String::from_utf8(refused.stderr)?;
         ensure!(
             !refused.status.success() && said.contains("withheld"),
             "{said}"
         );
+
         let logged = answers.logged(id)?;
         let download = "mila download-answer";
         ensure!(

@@ -28,6 +28,7 @@ fn paper_order_form(reference: &str) -> String {
     let from = window.from;
     let to = window.to;
     let day = &issued[..10];
+
     format!(
         r#"form = "national"
 instrument = {{ name = "requisition", legal_basis = "an example" }}
@@ -90,6 +91,7 @@ async fn lose_output(cluster: &Running, request: &str) -> anyhow::Result<()> {
     let full_disk = || File::options().write(true).open("/dev/full");
     let (reader, closed_pipe) = std::io::pipe()?;
     drop(reader);
+
     let open = ["disclose", "open", request];
     let attempts: [(&str, &[&str], Stdio); 5] = [
         ("json", &open, full_disk()?.into()),
@@ -98,11 +100,13 @@ async fn lose_output(cluster: &Running, request: &str) -> anyhow::Result<()> {
         ("json", &open, File::open("/dev/null")?.into()),
         ("json", &["openapi"], full_disk()?.into()),
     ];
+
     let profile = cluster.stage.layout.profile(RECIPIENT);
     for (form, arguments, output) in attempts {
         let mut command = Command::new(env!("CARGO_BIN_EXE_bailiwick-process"));
         command.args(["--output", form, "--profile"]).arg(&profile);
         command.args(arguments).stdin(Stdio::null()).stdout(output);
+
         let done = tokio::task::spawn_blocking(move || command.output()).await??;
         let said = String::from_utf8(done.stderr)?;
         ensure!(
@@ -110,6 +114,7 @@ async fn lose_output(cluster: &Running, request: &str) -> anyhow::Result<()> {
             "{arguments:?}: {said}"
         );
     }
+
     let folder = cluster.stage.profile(RECIPIENT).map_err(failed)?.access_log;
     let mut openings = 0;
     AccessLog::new(folder.context("an access log")?).read(|entry, _| {
@@ -129,19 +134,23 @@ pub(crate) async fn answered(cluster: &Running) -> anyhow::Result<()> {
     let desk = Desk { cluster, folder };
     std::fs::write(folder.join("paper.pdf"), "%PDF-1.7")?;
     std::fs::write(folder.join("order.toml"), paper_order_form("2026/77"))?;
+
     let card = cluster.stage.layout.recipient_card().display().to_string();
 
     let paper = ["--attachment", "paper.pdf"];
     let convert = ["order", "convert", "order.toml", "--out", "order.json"];
     desk.does(INTAKE, &[&convert[..], &paper].concat()).await?;
+
     let enter = ["order", "enter", "order.json", "--recipient", &card];
     let entered = desk.does(INTAKE, &[&enter[..], &paper].concat()).await?;
     let request = entered["request"].as_str().context("an id")?;
+
     // Anna decides through the console's API, and the others on their own devices.
     let [_, others @ ..] = BOTH_QUORUMS;
     console::approve(cluster, request.parse()?).await?;
     cluster.approve(request.parse()?, &others).await?;
     look_again(&desk, request).await?;
+
     // Each approver's reviewers can read the document that came with the order.
     let member = cluster
         .root()
@@ -154,12 +163,15 @@ pub(crate) async fn answered(cluster: &Running) -> anyhow::Result<()> {
     ensure!(std::fs::read(folder.join("kept/file-1.pdf"))? == b"%PDF-1.7");
 
     lose_output(cluster, request).await?;
+
     // The recipient needs no file from the clerk.
     let open = ["disclose", "open", "2026/77", "--package", "answer"];
     desk.does(RECIPIENT, &open).await?;
+
     let expected = [("janine", "192.0.2.81"), ("karim", "192.0.2.82")]
         .map(|(account, value)| (account.to_owned(), value.to_owned()));
     ensure!(desk.records("answer")? == expected);
+
     let page = std::fs::read(folder.join("answer/answer.pdf"))?;
     let page = bailiwick_answer::pdf::text_of(&page).context("a PDF")?;
     for said in [
@@ -178,6 +190,7 @@ pub(crate) async fn answered(cluster: &Running) -> anyhow::Result<()> {
         .err()
         .context("it opens once")?;
     ensure!(said.contains("`bailiwick disclose package`"), "{said}");
+
     let package = ["disclose", "package", &request[..8], "--out", "again"];
     let kept = ["--records", "answer/records.json"];
     desk.does(RECIPIENT, &[&package[..], &kept].concat())
@@ -195,15 +208,18 @@ pub(crate) async fn answered(cluster: &Running) -> anyhow::Result<()> {
             .context("it takes the whole log")?;
         ensure!(said.contains("ask an auditor"), "{said}");
     }
+
     numbers_are_not_accounts(&desk).await?;
     let list = ["record", "list", "--subject", "u-1", "--case", "1 Js 47/26"];
     desk.does(INTAKE, &[&list[..], &["--jurisdiction", "FR"]].concat())
         .await?;
     listing_is_logged_as_a_hash(&desk, "1 Js 47/26").await?;
+
     let opened = desk
         .does(INTAKE, &["log", "open-case", "FR", "2026/77"])
         .await?;
     let salted = format!("{} 2026/77", opened["salt"].as_str().context("a salt")?);
+
     both_logged(
         cluster,
         request.parse()?,
@@ -221,6 +237,7 @@ async fn listing_is_logged_as_a_hash(desk: &Desk<'_>, reference: &str) -> anyhow
     let auditor = desk.cluster.stage.profile(AUDITOR).map_err(failed)?;
     let trust = auditor.trust_file().map_err(failed)?;
     let reach = desk.cluster.stage.cluster(AUDITOR).map_err(failed)?;
+
     eventually("the listing's hash in the log", PATIENCE, || async {
         let log = read_log(&reach, &trust, home(), 0).await?;
         let is_logged = log.leaves.iter().any(
@@ -281,6 +298,7 @@ async fn both_logged(cluster: &Running, request: RequestId, hash: &str) -> anyho
             })
             .collect();
         ensure!(looks == [INTAKE, "workflow-1"], "looked up by {looks:?}");
+
         let answers = contents
             .filter(|content| content.kind() == LeafKind::Answer)
             .filter(|content| content.request() == Some(request));
@@ -295,11 +313,13 @@ pub(crate) async fn refused(cluster: &Running) -> anyhow::Result<()> {
     let folder = tempfile::tempdir()?;
     let folder = folder.path();
     let desk = Desk { cluster, folder };
+
     let request = cluster.request("louise", "2026/78").await?.id.to_string();
     for person in ["anna", "ben"] {
         let refuse = ["review", "refuse", &request, "--code", "overbroad", "--yes"];
         desk.does(person, &refuse).await?;
     }
+
     let letter = desk.does(INTAKE, &["request", "letter", "2026/78"]).await?;
     let letter = letter["letter"].as_str().context("a text")?;
     let why = "L'injonction demande plus de données que ce qui est nécessaire";
@@ -307,6 +327,7 @@ pub(crate) async fn refused(cluster: &Running) -> anyhow::Result<()> {
         letter.contains(why) && letter.contains("Votre référence : 2026/78"),
         "{letter}"
     );
+
     let pdf = ["request", "letter", &request[..8], "--out", "letter.pdf"];
     desk.does(INTAKE, &pdf).await?;
     ensure!(std::fs::read(folder.join("letter.pdf"))?.starts_with(b"%PDF-"));

@@ -55,15 +55,18 @@ async fn a_comment_is_restored_from_the_backup() -> anyhow::Result<()> {
         let folder = tempfile::tempdir()?;
         let [backup, key, log] = ["backup", "desk.key", "log"].map(|name| folder.path().join(name));
         std::fs::create_dir(&backup)?;
+
         let writer = backup_key::generate(&key)?;
         let desk = clerk::desk(&cluster.stage.layout)?;
         let section = json!({"key": writer, "folder": backup, "every_seconds": 1});
         configure(&desk, "backup", section)?;
         configure(&desk, "data", json!(folder.path().join("lost")))?;
+
         let process = start(&desk, &log).await?;
         let case = upload(&desk, "Zmlyc3Q=").await?;
         let comment = json!({"text": COMMENT}).to_string();
         call(&desk, CLERK, &format!("POST {case}/comments"), &comment).await?;
+
         // A backup with the next case was written after the comment.
         upload(&desk, "c2Vjb25k").await?;
         eventually("both cases in the backup", PATIENCE, || async {
@@ -72,6 +75,7 @@ async fn a_comment_is_restored_from_the_backup() -> anyhow::Result<()> {
             Ok((copy.arrivals() == 2).then_some(()))
         })
         .await?;
+
         drop(process);
 
         configure(&desk, "data", json!(folder.path().join("restored")))?;
@@ -79,6 +83,7 @@ async fn a_comment_is_restored_from_the_backup() -> anyhow::Result<()> {
         restore.args(["operator", "restore-desk"]).arg(&backup);
         restore.arg("--backup-key").arg(&key);
         restore.arg("--config").arg(&desk.config);
+
         let restored = tokio::task::spawn_blocking(move || restore.output()).await??;
         ensure!(restored.status.success(), "{restored:?}");
         let _process = start(&desk, &log).await?;

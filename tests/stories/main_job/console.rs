@@ -119,10 +119,12 @@ pub(crate) async fn approve(cluster: &Running, request: RequestId) -> anyhow::Re
     .await?;
     let order = file.order.context("the order")?;
     ensure!(order.accounts == ["janine", "karim"], "the accounts");
+
     let mut rules = order.policies.iter().flat_map(|policy| &policy.rules);
     ensure!(rules.any(|rule| rule.outcome == "pass"), "what rules found");
     let found: u32 = file.days.iter().map(|day| day.addresses).sum();
     ensure!(found == 2, "{:?}", file.days);
+
     let queue: QueueReply = console.read("/v1/queue?role=workflow&slot=1").await?;
     ensure!(queue.requests.iter().any(|entry| entry.id == request));
 
@@ -137,6 +139,7 @@ pub(crate) async fn approve(cluster: &Running, request: RequestId) -> anyhow::Re
         .map_err(anyhow::Error::msg)?;
     let statement = ApprovalStatement::from_bytes(&hex::decode(&prepared.statement)?)?;
     ensure!(statement.challenge() == prepared.challenge, "the challenge");
+
     let signed = serde_json::to_string(&SignedObject {
         signed: hex::encode(signer::decide(&statement).to_bytes()),
     })?;
@@ -147,6 +150,7 @@ pub(crate) async fn approve(cluster: &Running, request: RequestId) -> anyhow::Re
         .err()
         .context("ben reviews for another approver")?;
     ensure!(said.contains("not_allowed"), "{said}");
+
     // A client that has lost the response sends the same bytes again.
     for _ in 0..2 {
         let decided = console
@@ -155,6 +159,7 @@ pub(crate) async fn approve(cluster: &Running, request: RequestId) -> anyhow::Re
             .map_err(anyhow::Error::msg)?;
         ensure!(decided.decisions.len() == 1, "{:?}", decided.decisions);
     }
+
     hands_on_its_own_only(cluster, request).await
 }
 
@@ -183,6 +188,7 @@ pub(crate) async fn taken_back(cluster: &Running) -> anyhow::Result<()> {
     let at = bailiwick_client::now();
     let statement = statement_of(id, &view, seat, Decision::Approve, Digest([7; 32]), at)?;
     let approval = signer::decide(&statement);
+
     let reach = cluster.stage.cluster("anna").map_err(failed)?;
     let message = Decide {
         shard,
@@ -191,6 +197,7 @@ pub(crate) async fn taken_back(cluster: &Running) -> anyhow::Result<()> {
     let _: RequestView = reach.call(Some(shard), Operation::Decide, &message).await?;
     cluster.approve(id, &BOTH_QUORUMS[1..]).await?;
     release_early(cluster, &view).await?;
+
     let state = cluster.view(id).await?.state;
     ensure!(state == RequestState::Releasing, "{state:?}");
 
@@ -198,12 +205,14 @@ pub(crate) async fn taken_back(cluster: &Running) -> anyhow::Result<()> {
     let take_back = || anna.look_again(home(), &approval, LookAction::TakeBack);
     let state = take_back().await?.state;
     ensure!(state == RequestState::InReview, "{state:?}");
+
     cluster.approve(id, &["anna"]).await?;
     eventually("four releases", PATIENCE, || async {
         let view = cluster.view(id).await?;
         Ok((view.releases.len() == 4).then_some(()))
     })
     .await?;
+
     // Repeating the take-back does not affect the recipient.
     take_back().await?;
     let out = cluster.values(id).await?;
@@ -226,6 +235,7 @@ async fn release_early(cluster: &Running, view: &RequestView) -> anyhow::Result<
         recipient: view.request.recipient.key.recipient_hash(),
         signature: Signature([0; 64]),
     };
+
     let message = AppendRelease {
         shard,
         answer: MemberAnswer::Release(ReleaseIntent::sign(unsigned, &key)),
@@ -240,6 +250,7 @@ async fn release_early(cluster: &Running, view: &RequestView) -> anyhow::Result<
         .err()
         .context("another member logged it")?;
     ensure!(refused.code() == Some("other_seat"), "{refused}");
+
     log(member).await??;
     Ok(())
 }

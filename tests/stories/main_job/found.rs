@@ -66,6 +66,7 @@ pub(crate) async fn entered(cluster: &Running) -> anyhow::Result<()> {
     cluster
         .put(vec![phone("norah", SEARCHED, NUMBER, &at)])
         .await?;
+
     let key = read_signing_key(&cluster.stage.layout.key(OFFICER))?;
     let package = json!(sign_order(
         &order()?,
@@ -83,6 +84,7 @@ pub(crate) async fn entered(cluster: &Running) -> anyhow::Result<()> {
     let mut team = HttpsClient::new(port, cluster.tls(BACKEND)?, expected);
     let mut search = enter.clone();
     search["search"] = json!(true);
+
     let (status, entered) = team.json("POST", "/v1/requests/DE", &search).await?;
     ensure!(status == 200, "{entered}");
     let search = checked(cluster, &entered).await?;
@@ -99,6 +101,7 @@ pub(crate) async fn entered(cluster: &Running) -> anyhow::Result<()> {
     recipient
         .does(RECIPIENT, &[&find[..], &out].concat())
         .await?;
+
     let found = std::fs::read_to_string(folder.join("found.json"))?;
 
     let ask = json!({ "package": package, "found": [found] });
@@ -109,9 +112,11 @@ pub(crate) async fn entered(cluster: &Running) -> anyhow::Result<()> {
         status == 200 && result["subject"] == NUMBER && people == Some(1),
         "{told}"
     );
+
     let ask = json!({ "enter": enter, "found": [found] });
     let (status, entered) = team.json("POST", "/v1/found/DE/requests", &ask).await?;
     ensure!(status == 200 && entered["count"] == 1, "{entered}");
+
     let request = checked(cluster, &entered).await?;
     ensure!(request.id != search.id, "the search is another request");
     Ok(())

@@ -15,6 +15,7 @@ async fn the_example_order_is_reviewed_and_answered() -> anyhow::Result<()> {
         let view = example::enter(layout).await.map_err(failed)?;
         let is_in_review = view.state == RequestState::InReview;
         ensure!(is_in_review, "{}: {:?}", view.state, view.awaited);
+
         let early = example::open(layout, &view).await;
         ensure!(early.is_err(), "it opens without an approval");
 
@@ -22,6 +23,7 @@ async fn the_example_order_is_reviewed_and_answered() -> anyhow::Result<()> {
         decide(cluster, "anna", "anna", "anna", &view).await??;
         let view = example::look(layout, &view).await.map_err(failed)?;
         example::approve(layout, &view).await.map_err(failed)?;
+
         let view = example::look(layout, &view).await.map_err(failed)?;
         let answer = example::open(layout, &view).await.map_err(failed)?;
         let values: Vec<&str> = answer.iter().map(|record| record.value.as_str()).collect();

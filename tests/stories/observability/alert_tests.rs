@@ -86,17 +86,20 @@ fn promtool_accepts_the_rules_and_their_tests_pass() -> anyhow::Result<()> {
     let tests = std::fs::read_to_string(folder.join("bailiwick.test.yml"))?;
     let (head, cases) = tests.split_once(CASE).context("no case was found")?;
     let scratch = tempfile::tempdir()?;
+
     let mut files = Vec::new();
     for (number, case) in cases.split(CASE).enumerate() {
         let own_rules = rules_for_case(&rules, case);
         ensure!(own_rules.contains("- alert: "), "no alert for {case}");
         let rules_file = format!("{number}.rules.yml");
         std::fs::write(scratch.path().join(&rules_file), own_rules)?;
+
         let file = format!("{number}.test.yml");
         let own_head = head.replace(RULES, &rules_file);
         std::fs::write(scratch.path().join(&file), [&own_head, CASE, case].concat())?;
         files.push(file);
     }
+
     let arguments: Vec<&str> = ["test", "rules"]
         .into_iter()
         .chain(files.iter().map(String::as_str))

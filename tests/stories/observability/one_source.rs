@@ -64,18 +64,22 @@ fn connect(
         let name: Name = format!("{prefix}-{number}").parse()?;
         let mut report = ServiceReport::default();
         report.jurisdictions = vec![JurisdictionReport::new(jurisdiction, Digest([1; 32]))];
+
         let report = (role != PeerRole::Vault).then_some(report);
         let mut seen = Sighting::from(ConnectedService::new(role, name.clone(), report));
         seen.clock_offset_ms = Some(i64::from(number) * 100);
+
         if role.committee().is_some() {
             let keys = vec![CertificateKeys::new(CERTIFICATE, [Holding::Held])];
             let mut check = KeyCheck::new(jurisdiction, NOW, false, keys);
             check.sign(&[], &key_of(&name));
             seen.key_check = Some(check);
         }
+
         observation.sightings.push(seen);
         names.push(name);
     }
+
     Ok(names)
 }
 
@@ -96,12 +100,14 @@ fn sound_cluster(rng: &mut StdRng, older: f64) -> anyhow::Result<Observation> {
                 name,
             });
         }
+
         all.committees.push(Committee {
             role,
             needed,
             members,
         });
     }
+
     all.vaults = connect(&mut all, PeerRole::Vault, "vault", 5)?;
     all.needs.edges = connect(&mut all, PeerRole::Edge, "edge", rng.random_range(1..=3))?;
     all.desks = connect(&mut all, PeerRole::Intake, "desk", rng.random_range(1..=2))?;
@@ -110,12 +116,14 @@ fn sound_cluster(rng: &mut StdRng, older: f64) -> anyhow::Result<Observation> {
         index: 0,
         thresholds: [Threshold::new(needed, size)?; 2],
     });
+
     for seen in &mut all.sightings {
         if rng.random_bool(older) {
             seen.clock_offset_ms = None;
             seen.key_check = None;
         }
     }
+
     Ok(all)
 }
 
@@ -129,14 +137,17 @@ fn stop(all: &mut Observation, what: Stop, console_line: &str, rng: &mut StdRng)
             Stop::ConsoleOf(role) => seen.service.role == role && seen.clock_offset_ms.is_some(),
         }
     };
+
     let candidates: Vec<usize> = (0..all.sightings.len()).filter(is_candidate).collect();
     let index = *candidates.choose(rng)?;
     let service = &mut all.sightings[index].service;
     let name = service.name.to_string();
+
     match what {
         Stop::Service(_) => drop(all.sightings.remove(index)),
         Stop::ConsoleOf(_) => service.report.as_mut()?.degraded.push(console_line.into()),
     }
+
     Some(name)
 }
 
@@ -181,6 +192,7 @@ fn rule_test(title: &str, health: &Assessment) -> Value {
             "values": format!("{}x8", sample.value),
         }));
     }
+
     // `promtool` prints the expression of a failed check, so a comment in it names the scenario.
     let expect = |label: &str, filter: &str, values: Vec<String>| {
         let sample = |value| json!({"labels": format!("{{{label}={value:?}}}"), "value": 1});
@@ -190,6 +202,7 @@ fn rule_test(title: &str, health: &Assessment) -> Value {
             "exp_samples": values.iter().map(sample).collect::<Vec<_>>(),
         })
     };
+
     let pages = [
         ("BailiwickRecordsNotStored", health.stores_records),
         ("BailiwickCommitteeShort", health.answers_orders),
@@ -199,6 +212,7 @@ fn rule_test(title: &str, health: &Assessment) -> Value {
         .filter(|(_, works)| !works)
         .map(|(name, _)| (*name).to_owned())
         .collect();
+
     let members = named_by_status(health).into_iter().collect();
     let mut checks = vec![
         expect("member", r#"member!="""#, members),
@@ -207,6 +221,7 @@ fn rule_test(title: &str, health: &Assessment) -> Value {
     if health.problems.is_empty() {
         checks.push(expect("alertname", r#"severity!="""#, Vec::new()));
     }
+
     json!({"interval": "5m", "input_series": series, "promql_expr_test": checks})
 }
 
@@ -218,6 +233,7 @@ async fn status_and_the_alerts_name_the_same_members() -> anyhow::Result<()> {
         scenarios.push(vec![first]);
         scenarios.extend(STOPS[index..].iter().map(|second| vec![first, *second]));
     }
+
     let mut tests = Vec::new();
     let mut verdicts = BTreeSet::new();
     for (seed, older) in (1..).zip([0.0, 0.5, 1.0]) {
@@ -228,6 +244,7 @@ async fn status_and_the_alerts_name_the_same_members() -> anyhow::Result<()> {
                 .iter()
                 .filter_map(|what| stop(&mut all, *what, &console_line, &mut rng))
                 .collect();
+
             let health = assess(&all, NOW);
             let title = format!("seed {seed}, {stops:?}");
             let problems = &health.problems;
@@ -235,16 +252,19 @@ async fn status_and_the_alerts_name_the_same_members() -> anyhow::Result<()> {
                 named_by_status(&health) == stopped && problems.is_empty() == stopped.is_empty(),
                 "{title}: {stopped:?} stopped, but status says {problems:?}"
             );
+
             verdicts.insert((health.stores_records, health.answers_orders));
             tests.push(rule_test(&title, &health));
         }
     }
+
     ensure!(verdicts.len() == 3, "a verdict was not seen: {verdicts:?}");
 
     let folder = tempfile::tempdir()?;
     let rules = project().join("deploy/prometheus").join(RULES);
     let file = json!({"rule_files": [rules], "evaluation_interval": "5m", "tests": tests});
     std::fs::write(folder.path().join("test.yml"), file.to_string())?;
+
     run_promtool(
         &find_promtool()?,
         folder.path(),

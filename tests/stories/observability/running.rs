@@ -61,6 +61,7 @@ pub(super) async fn sighup_reloads(cluster: &Running) -> anyhow::Result<()> {
             config["log"]["filter"] = "info,hyper=warn".into();
             Ok(())
         })?;
+
         signal("-HUP", cluster.process(name)?)?;
         logs(cluster, name, "info,hyper=warn").await?;
         logs(
@@ -71,6 +72,7 @@ pub(super) async fn sighup_reloads(cluster: &Running) -> anyhow::Result<()> {
         .await?;
         cluster.ready(name).await?;
     }
+
     Ok(())
 }
 
@@ -129,14 +131,17 @@ pub(super) async fn status_names_what_is_wrong(cluster: &mut Running) -> anyhow:
                 .context("reviewers")?
                 .push(toml::from_str(gus)?);
         }
+
         Ok(())
     })?;
+
     cluster.restart("edge-1").await?;
     status_names(
         cluster,
         &["FR: the trust files differ", "edge-1: FR: its trust file"],
     )
     .await?;
+
     let (code, lines) = cluster.get("edge-1", "/readyz").await?;
     ensure!(
         code == 200 && lines.contains("FR: its trust file"),
@@ -153,12 +158,14 @@ pub(super) async fn status_names_what_is_wrong(cluster: &mut Running) -> anyhow:
     for name in ["legal-1", "legal-2"] {
         cluster.stage.kill(name).map_err(failed)?;
     }
+
     let status = status_names(
         cluster,
         &["legal-1 is down", "legal-2 is down", "has no quorum"],
     )
     .await?;
     ensure!(status["answers_orders"] == false, "{status}");
+
     // Without `--check`, the exit code still says only whether the groups work.
     operated(cluster, binary(), &["status"]).await.map(drop)
 }

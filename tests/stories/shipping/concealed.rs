@@ -22,6 +22,7 @@ pub(super) async fn stored_values_cannot_be_tested(cluster: &mut Running) -> any
     let at = inside(window(), 4);
     let key = cluster.root().join("record.key");
     bailiwick_daemon::files::write_secret(&key, &RECORD_KEY)?;
+
     let own_id = |number: u8| format_record_id(&RecordId([number; 16]));
     for (number, is_concealed) in [(1, false), (2, true)] {
         rewrite(&cluster.root().join("edge-1/edge-1.toml"), |config| {
@@ -31,12 +32,14 @@ pub(super) async fn stored_values_cannot_be_tested(cluster: &mut Running) -> any
             Ok(())
         })?;
         cluster.restart("edge-1").await?;
+
         for has_id in [false, true] {
             let account = format!("tested-{number}-{has_id}");
             let mut record = login(&account, "FR", &at);
             if has_id {
                 record = with_id(&record, &own_id(number));
             }
+
             expect(cluster, &record, "stored").await?;
             let is_confirmed = disks_confirm_login(cluster, &account, &at)?;
             ensure!(is_confirmed != is_concealed, "{account}: {is_confirmed}");
@@ -47,6 +50,7 @@ pub(super) async fn stored_values_cannot_be_tested(cluster: &mut Running) -> any
             if has_id {
                 record = with_id(&record, &own_id(10 + number));
             }
+
             expect(cluster, &record, "stored").await?;
             let confirmed = disks_confirm_number(cluster, &account, &at)?;
             ensure!(confirmed == [!is_concealed; 2], "{account}: {confirmed:?}");
@@ -68,6 +72,7 @@ pub(super) async fn stored_values_cannot_be_tested(cluster: &mut Running) -> any
         .await?;
         expect(cluster, &record.replace("tested-", "other-"), "refused").await?;
     }
+
     expect(cluster, &login("tested-2-false", "FR", &at), "stored").await?;
     for number in [1, 2] {
         let account = format!("caller-{number}-true");
@@ -83,9 +88,11 @@ pub(super) async fn stored_values_cannot_be_tested(cluster: &mut Running) -> any
         )
         .await?;
     }
+
     let metrics = cluster.scrape("edge-1").await?;
     let refused = metrics.value("bailiwick_edge_unusable_endings_total", &[]);
     ensure!(refused == Some(2.0), "{refused:?} endings are counted");
+
     let without_id = metrics.value("bailiwick_edge_records_without_id_total", &[]);
     ensure!(without_id == Some(3.0), "{without_id:?} records had no id");
     imports_once(cluster, &at).await
@@ -136,6 +143,7 @@ fn disks_have(cluster: &Running, account: &str, tag: [u8; 4]) -> anyhow::Result<
                 Err(error) if error.kind() == std::io::ErrorKind::NotFound => continue,
                 read => read?,
             };
+
             for start in offsets_of(&subject, &bytes) {
                 let near = &bytes[start.saturating_sub(64)..bytes.len().min(start + 1024)];
                 is_confirmed |= near.windows(4).any(|bytes| bytes == tag);
@@ -143,12 +151,14 @@ fn disks_have(cluster: &Running, account: &str, tag: [u8; 4]) -> anyhow::Result<
             }
         }
     }
+
     ensure!(copies > 0, "no file has the record of {account}");
     Ok(is_confirmed)
 }
 
 async fn imports_once(cluster: &Running, at: &str) -> anyhow::Result<()> {
     let file = cluster.root().join("concealed.csv");
+
     // The first run stores nothing, so it does not stop the corrected file.
     for (address, succeeds, summary) in [
         ("10.0.0.5", false, "stored 0, already there 0"),
@@ -161,6 +171,7 @@ async fn imports_once(cluster: &Running, at: &str) -> anyhow::Result<()> {
         std::fs::write(&file, format!("account,residence,address,seen_at\n{rows}"))?;
         let log = file.with_extension("log");
         std::fs::write(&log, "")?;
+
         let import = Import::start(BINARY, cluster, &file)?;
         let has_succeeded = import.end(Duration::from_secs(60)).await?;
         let said = std::fs::read_to_string(&log)?;
@@ -174,6 +185,7 @@ async fn imports_once(cluster: &Running, at: &str) -> anyhow::Result<()> {
             "{said}"
         );
     }
+
     let numbers = cluster.root().join("concealed-numbers.csv");
     for (change, succeeds, summary) in [
         ("", true, "stored 1, already there 0"),
@@ -190,6 +202,7 @@ async fn imports_once(cluster: &Running, at: &str) -> anyhow::Result<()> {
             "{said}"
         );
     }
+
     let path = file.display().to_string();
     let imported = done_as(
         cluster,

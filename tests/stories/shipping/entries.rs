@@ -46,6 +46,7 @@ async fn expect_one_entry(
         );
         added.push((log_length(cluster).await? - before) as u64);
     }
+
     ensure!(
         added.iter().min() == Some(&1),
         "the calls added {added:?} entries"
@@ -66,6 +67,7 @@ pub(super) async fn a_call_is_one_raft_entry(cluster: &Running) -> anyhow::Resul
     expect_one_entry(cluster, records)
         .await
         .context("records")?;
+
     let ending = |account: &str| {
         vec![json!({ "account": account, "residence": "DE", "ended_at": start + 120 })]
     };
@@ -81,12 +83,14 @@ pub(super) async fn groups_share_a_message(cluster: &Running) -> anyhow::Result<
     };
     let header = codec::encode(&vec![call("DE")?, b"no call".to_vec(), call("FR")?])?;
     let tls = cluster.tls(EDGE)?;
+
     let mut led = Vec::new();
     for address in cluster.vaults().into_iter().take(3) {
         let options = ConnectOptions::default();
         let vault = Connection::connect(&address, &tls, ExpectedPeer::vault(), options).await?;
         let opened = vault.open(Operation::AppendRecords, header.clone().into());
         let (mut sender, mut receiver) = opened.await?;
+
         // The vault may already have ended the stream.
         sender.finish().await.ok();
         let mut answered = Vec::new();
@@ -109,9 +113,11 @@ pub(super) async fn groups_share_a_message(cluster: &Running) -> anyhow::Result<
                 },
             }
         }
+
         answered.sort_unstable();
         ensure!(answered == [0, 1, 2], "{answered:?}");
     }
+
     ensure!(!led.is_empty(), "no vault has answered as a leader");
     Ok(())
 }

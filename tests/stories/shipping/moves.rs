@@ -43,6 +43,7 @@ pub(super) async fn only_a_named_former_custody_hears_of_a_number(
         let phone = json!({ "number": number, "confirmed_at": start + minute * 60 });
         json!({ "account": ACCOUNT, "residence": residence, "phone": phone })
     };
+
     let ending = |residence: &str, minute: u64| json!({ "account": ACCOUNT, "residence": residence, "ended_at": start + minute * 60 });
     store(cluster, &number("US", "+12025550141", 0)).await?;
     let before = american_calls(cluster).await?;
@@ -51,6 +52,7 @@ pub(super) async fn only_a_named_former_custody_hears_of_a_number(
     store(cluster, &number("DE", "+493023125011", 10)).await?;
     store(cluster, &number("DE", "+493023125012", 20)).await?;
     store(cluster, &ending("DE", 30)).await?;
+
     let after = american_calls(cluster).await?;
     ensure!(
         after == before,
@@ -62,6 +64,7 @@ pub(super) async fn only_a_named_former_custody_hears_of_a_number(
     let mut moved = number("DE", "+493023125013", 40);
     moved["former_custody"] = json!("US");
     store(cluster, &moved).await?;
+
     let (_, answer) = ingest(cluster, &ending("US", 40).to_string()).await?;
     ensure!(answer["duplicate"] == 1, "{answer}");
 

@@ -34,13 +34,16 @@ async fn sample_service(cluster: &Running) -> anyhow::Result<()> {
         &start.to_string(),
     ];
     run(cluster.root(), "python3", &arguments)?;
+
     let list = ["record", "list", "--subject", "table-1"];
     let listed = done_as(cluster, BINARY, INTAKE, &list).await?;
     ensure!(listed.as_array().map(Vec::len) == Some(4), "{listed}");
+
     let request = cluster.request("table-1", "table-1").await?.id;
     cluster
         .approve(request, &["anna", "ben", "dora", "emil"])
         .await?;
+
     let values = cluster.values(request).await?;
     ensure!(values == ["+33639980062"], "{values:?}");
 
@@ -51,6 +54,7 @@ async fn sample_service(cluster: &Running) -> anyhow::Result<()> {
         let (_, answer) = ingest(cluster, &ending.to_string()).await?;
         ensure!(answer["duplicate"] == 1, "{residence}: {answer}");
     }
+
     Ok(())
 }
 
@@ -67,6 +71,7 @@ async fn repetitions(cluster: &Running) -> anyhow::Result<()> {
     let since = inside(window(), 1);
     let deletion = json!({ "account": "row-3", "deleted_at": inside(window(), 2) });
     ingest(cluster, &deletion.to_string()).await?;
+
     let row = |account: &str, number: Option<&str>| {
         let number = number.map(str::to_owned);
         NumberInput::new(account.to_owned(), "DE".to_owned(), number, since.clone())
@@ -77,6 +82,7 @@ async fn repetitions(cluster: &Running) -> anyhow::Result<()> {
         row("row-2", None),
         row("row-3", number),
     ]);
+
     let edge = cluster.edge_client()?;
     let before = count(cluster, "account_changes").await?;
     let accepted = json!({ "status": "accepted", "custody": "DE", "basis": "residence" });
@@ -87,11 +93,13 @@ async fn repetitions(cluster: &Running) -> anyhow::Result<()> {
     rows.numbers.pop();
     let again = json!(edge.put_numbers(&rows).await?.results);
     ensure!(again == json!([accepted, accepted]), "{again}");
+
     let file = cluster.root().join("numbers.csv");
     let text = format!(
         "account;residence;number;since\nrow-1;DE;+493023125021;{since}\nrow-2;DE;;{since}\n"
     );
     std::fs::write(&file, text)?;
+
     let file = file.display().to_string();
     let dry_run = ["record", "import", "--numbers", &file, "--dry-run"];
     let checked = done_as(cluster, BINARY, BACKEND, &dry_run).await?;
@@ -100,6 +108,7 @@ async fn repetitions(cluster: &Running) -> anyhow::Result<()> {
         checked["first"][1]["ending"]["account"] == "row-2",
         "{checked}"
     );
+
     let imported = done_as(cluster, BINARY, BACKEND, &dry_run[..4]).await?;
     ensure!(imported["stored"] == 2, "{imported}");
     ensure!(count(cluster, "account_changes").await? == before + 3.0);
@@ -125,6 +134,7 @@ async fn refusals(cluster: &Running) -> anyhow::Result<()> {
         ("numbers", json!({ "records": [row] }), 1.0),
         ("numbers", json!({ "numbers": [row] }), 1.0),
     ];
+
     let port = cluster.stage.layout.ports().edge();
     let mut client = HttpsClient::new(port, cluster.tls(BACKEND)?, ExpectedPeer::edge());
     for (route, body, expected) in calls {
@@ -135,6 +145,7 @@ async fn refusals(cluster: &Running) -> anyhow::Result<()> {
         let counted = count(cluster, "refused_changes").await? - before;
         ensure!(counted == expected, "{route}: {counted} for {answer}");
     }
+
     let line = "a number, an ending or a deletion of backend-1 was refused (field number, code";
     eventually("the edge's report", Duration::from_secs(60), || async {
         let shown = done_as(cluster, BINARY, OPERATOR, &["status"]).await?;
@@ -163,6 +174,7 @@ pub(super) async fn a_freeze_holds_up_no_other_ending(cluster: &Running) -> anyh
         .put_numbers(&PutNumbers::new(rows))
         .await?
         .results;
+
     let statuses: Vec<_> = results
         .iter()
         .map(|result| result.status.as_str())

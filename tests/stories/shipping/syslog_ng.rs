@@ -28,6 +28,7 @@ fn syslog_ng() -> anyhow::Result<Command> {
     .into_iter()
     .find(|root| root.join("usr/sbin/syslog-ng").exists())
     .context("syslog-ng is missing: run .ci/tools")?;
+
     let system = format!("lib/{}-linux-gnu", std::env::consts::ARCH);
     let libraries =
         ["usr/lib/syslog-ng", &system, &format!("usr/{system}")].map(|folder| root.join(folder));
@@ -36,6 +37,7 @@ fn syslog_ng() -> anyhow::Result<Command> {
         .env("LD_LIBRARY_PATH", std::env::join_paths(libraries)?)
         .arg("--module-path")
         .arg(root.join("usr/lib/syslog-ng/3.38"));
+
     Ok(command)
 }
 
@@ -52,9 +54,11 @@ fn start(cluster: &Running, log: &Path) -> anyhow::Result<Group> {
         configuration.contains(&edge),
         "the sample has another address"
     );
+
     std::fs::write(root.join("syslog-ng.conf"), configuration)?;
     let mut command = syslog_ng()?;
     command.args(["--foreground", "--stderr", "--no-caps"]);
+
     for (option, ending) in [
         ("--cfgfile", "conf"),
         ("--persist-file", "persist"),
@@ -65,6 +69,7 @@ fn start(cluster: &Running, log: &Path) -> anyhow::Result<Group> {
             .arg(option)
             .arg(root.join("syslog-ng").with_extension(ending));
     }
+
     Group::start(command, &root.join("syslog-ng.log"))
 }
 
@@ -91,6 +96,7 @@ pub(super) async fn ships_through_faults(cluster: &mut Running) -> anyhow::Resul
     let records: Vec<String> = (0..count)
         .map(|number| {
             let record = login(&format!("shipped-{number}"), ["FR", "US"][number % 2], &at);
+
             // The shipper must give the other half their ids, or its retries store them again.
             match number % 12 {
                 0..6 => with_id(&record, &format!("5419bed0-0000-4000-8000-{number:012}")),
@@ -100,6 +106,7 @@ pub(super) async fn ships_through_faults(cluster: &mut Running) -> anyhow::Resul
             }
         })
         .collect();
+
     let path = cluster.root().join("records.ndjson");
     let write_quarter = |quarter: usize| {
         let mut log = File::options().create(true).append(true).open(&path)?;
@@ -116,8 +123,10 @@ pub(super) async fn ships_through_faults(cluster: &mut Running) -> anyhow::Resul
             text += record;
             text.push('\n');
         }
+
         log.write_all(text.as_bytes())
     };
+
     let before = count_records(cluster, "FR").await? + count_records(cluster, "US").await?;
     let root = cluster.root().to_owned();
     let said = || std::fs::read_to_string(root.join("syslog-ng.log")).unwrap_or_default();
@@ -139,15 +148,18 @@ pub(super) async fn ships_through_faults(cluster: &mut Running) -> anyhow::Resul
     .await?;
     super::numbers::a_freeze_holds_up_no_other_ending(cluster).await?;
     write_quarter(1)?;
+
     eventually("four refused calls", CATCHING_UP, async || {
         Ok((said().matches("status_code='503'").count() >= 4).then_some(()))
     })
     .await
     .with_context(said)?;
+
     // The second quarter has not been accepted, and is now only in the shipper's buffer.
     drop(shipper);
     std::fs::rename(&path, path.with_extension("ndjson.1"))?;
     write_quarter(2)?;
+
     let _shipper = start(cluster, &path)?;
     let at_freeze = count_records(cluster, "US").await?;
     operated(
@@ -156,6 +168,7 @@ pub(super) async fn ships_through_faults(cluster: &mut Running) -> anyhow::Resul
         &["operator", "unfreeze", "US", "--reason", "over", "--yes"],
     )
     .await?;
+
     eventually("records after the freeze", CATCHING_UP, async || {
         Ok((count_records(cluster, "US").await? > at_freeze).then_some(()))
     })
@@ -167,6 +180,7 @@ pub(super) async fn ships_through_faults(cluster: &mut Running) -> anyhow::Resul
     .await?;
     write_quarter(3)?;
     cluster.stage.kill(&leader).map_err(failed)?;
+
     let cluster = &*cluster;
     let total = async || {
         anyhow::Ok(
@@ -186,6 +200,7 @@ pub(super) async fn ships_through_faults(cluster: &mut Running) -> anyhow::Resul
     // The backend's own ids have been kept, and the vaults have no more records than were written.
     let mut with_ids = records.clone();
     with_ids.retain(|record| record.contains("5419bed0-"));
+
     for part in with_ids.chunks(20_000) {
         let (status, answer) = ingest(cluster, &part.join("\n")).await?;
         ensure!(
@@ -193,8 +208,10 @@ pub(super) async fn ships_through_faults(cluster: &mut Running) -> anyhow::Resul
             "{answer}"
         );
     }
+
     let total = total().await?;
     ensure!(total == count, "{total} records of {count}");
+
     // The edge counts a batch's invalid lines when it accepts the batch. If the killed leader left the
     // outcome unknown, that is only after the shipper has sent the stored records again.
     let invalid = count.div_ceil(INVALID_EVERY) as f64;

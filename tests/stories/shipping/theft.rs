@@ -26,6 +26,7 @@ pub(super) async fn ends_the_backends_access(cluster: &Running) -> anyhow::Resul
             "--yes",
         ]
     };
+
     let misspelt = done_as(cluster, BINARY, OPERATOR, &command("backed-1")).await;
     ensure!(misspelt.is_err(), "an unknown name was accepted");
     for (operator, state) in [
@@ -39,6 +40,7 @@ pub(super) async fn ends_the_backends_access(cluster: &Running) -> anyhow::Resul
         let printed = output["state"].as_str().unwrap_or_default();
         ensure!(printed.starts_with(state), "{operator}: {output}");
     }
+
     let status = done_as(cluster, BINARY, OPERATOR, &["status"]).await?;
     ensure!(status["thefts"][0]["name"] == BACKEND, "{status}");
 
@@ -49,6 +51,7 @@ pub(super) async fn ends_the_backends_access(cluster: &Running) -> anyhow::Resul
         }
         tokio::time::sleep(Duration::from_secs(1)).await;
     }
+
     bail!("the edge still accepts the stolen backend")
 }
 

@@ -45,6 +45,7 @@ async fn cosigned_hashes(cluster: &Running) -> anyhow::Result<Vec<Hash>> {
         if page.leaves.is_empty() {
             return Ok(hashes);
         }
+
         hashes.extend(
             page.leaves
                 .iter()
@@ -89,6 +90,7 @@ async fn members_that_were_shown_different_histories_release_nothing_and_come_ba
         let outsider = LyingVault::start(cluster, &[first], Arc::new(truth)).await?;
         let (path, honest) = attend_only(cluster, first, &outsider.address)?;
         restart(cluster, first)?;
+
         // The other approvers cosign and release, but anna's does not.
         let request = cluster.request("forked", "fork-1").await?.id;
         cluster
@@ -98,6 +100,7 @@ async fn members_that_were_shown_different_histories_release_nothing_and_come_ba
             cluster.values(request).await? == ["192.0.2.131"],
             "it opens"
         );
+
         let view = cluster.view(request).await?;
         let released = view
             .releases
@@ -107,6 +110,7 @@ async fn members_that_were_shown_different_histories_release_nothing_and_come_ba
             released.count() == 0,
             "it followed a vault that is no voter"
         );
+
         std::fs::write(&path, honest)?;
 
         let tricks = Arc::new(Tricks::default());
@@ -117,6 +121,7 @@ async fn members_that_were_shown_different_histories_release_nothing_and_come_ba
             before.push(attend_only(cluster, member, &voter.address)?);
             cluster.restart(member).await?;
         }
+
         tricks.fork(cosigned_hashes(cluster).await?);
         let request = cluster.request("forked", "fork-2").await?.id;
         eventually("two histories, each cosigned", PATIENCE, || async {
@@ -130,6 +135,7 @@ async fn members_that_were_shown_different_histories_release_nothing_and_come_ba
             std::fs::write(path, honest)?;
             restart(cluster, member)?;
         }
+
         let evidence =
             MEMBERS.map(|member| cluster.root().join(member).join("data/FR/fork-evidence"));
         for path in &evidence {
@@ -140,6 +146,7 @@ async fn members_that_were_shown_different_histories_release_nothing_and_come_ba
             let text = std::fs::read_to_string(path)?;
             ensure!(proves_a_fork(&text)?, "it proves nothing: {text}");
         }
+
         // The alarm survives a restart.
         restart(cluster, first)?;
         cluster.approve(request, &BOTH_QUORUMS).await?;
@@ -149,12 +156,14 @@ async fn members_that_were_shown_different_histories_release_nothing_and_come_ba
             Ok((released == [1, 1]).then_some(()))
         })
         .await?;
+
         cluster.opens_nothing(request).await?;
         cluster.approve(request, &["chloe", "fay"]).await?;
         ensure!(
             cluster.values(request).await? == ["192.0.2.131"],
             "the others go on"
         );
+
         tokio::time::sleep(NOTHING).await;
         let released = releases_of_members(&cluster.view(request).await?);
         ensure!(released == 0, "a member released under a fork");
@@ -162,9 +171,11 @@ async fn members_that_were_shown_different_histories_release_nothing_and_come_ba
         for path in &evidence {
             std::fs::rename(path, path.with_extension("seen"))?;
         }
+
         for member in MEMBERS {
             cluster.ready(member).await?;
         }
+
         let request = cluster.request("forked", "fork-3").await?.id;
         cluster.approve(request, &BOTH_QUORUMS).await?;
         eventually("the members' releases", PATIENCE, || async {

@@ -115,11 +115,13 @@ async fn a_disclosure_changes_neither_size_nor_timing() -> anyhow::Result<()> {
     let cluster = cluster_of(Size::Europe, binary, prepare).await?;
     let record = ip("quiet", "FR", "192.0.2.78", 4078, &inside(window(), 2));
     cluster.put(vec![record]).await?;
+
     let [with, without] = LOGS;
     let starts = tokio::try_join!(
         grows_regularly(&cluster, with),
         grows_regularly(&cluster, without),
     )?;
+
     let disclosed = OnceLock::new();
     let disclose = async {
         let request = cluster.request("quiet", "quiet-1").await?.id;
@@ -133,5 +135,6 @@ async fn a_disclosure_changes_neither_size_nor_timing() -> anyhow::Result<()> {
         watch(&cluster, without, starts.1, &disclosed),
         Box::pin(disclose),
     )?;
+
     Ok(())
 }

@@ -56,14 +56,17 @@ fn changed(honest: &[Vec<u8>], at: usize, with: usize) -> Vec<(Vec<Vec<u8>>, Fin
     let index = at as u64;
     let mut edited = honest.to_vec();
     edited[at] = b"another".to_vec();
+
     let mut removed = honest.to_vec();
     removed.remove(at);
     let mut inserted = honest.to_vec();
     inserted.insert(at, b"another".to_vec());
+
     let mut exchanged = honest.to_vec();
     exchanged.swap(at, with);
     let first = at.min(with) as u64;
     let second = at.max(with) as u64;
+
     vec![
         (edited, Finding::Leaves(Change::Edited { index })),
         (removed, Finding::Leaves(Change::Removed { index })),
@@ -88,6 +91,7 @@ async fn a_changed_leaf_of_a_copy_is_named_without_a_network() -> anyhow::Result
         publish(&log, &honest[..size as usize], NOON)?;
         look(&log, &copy).await??;
     }
+
     let found_in =
         |copy: &Path| anyhow::Ok(check(&LogFolder::new(copy), &policy()?, NOON)?.findings);
     ensure!(
@@ -104,6 +108,7 @@ async fn a_changed_leaf_of_a_copy_is_named_without_a_network() -> anyhow::Result
         cut.join("tile/entries/039.p/15"),
         cut.join("tile/entries/039.p/16"),
     )?;
+
     let found = LEAVES - 1;
     let signed = LEAVES;
     let findings = found_in(&cut)?;
@@ -119,10 +124,12 @@ async fn a_changed_leaf_of_a_copy_is_named_without_a_network() -> anyhow::Result
         for (number, (leaves, expected)) in changed(&honest, at, with).into_iter().enumerate() {
             let spoilt = folder.path().join(format!("spoilt-{at}-{number}"));
             copy_folder(&copy, &spoilt)?;
+
             // A copy has only the bundles for its size, so leaves that were pushed beyond it are
             // lost.
             let kept = &leaves[..leaves.len().min(honest.len())];
             write_entries(&LogFolder::new(&spoilt), kept)?;
+
             if kept.len() < honest.len() {
                 std::fs::remove_file(spoilt.join("tile/entries/039.p/16"))?;
                 std::fs::rename(
@@ -130,6 +137,7 @@ async fn a_changed_leaf_of_a_copy_is_named_without_a_network() -> anyhow::Result
                     spoilt.join("tile/entries/039.p/16"),
                 )?;
             }
+
             let findings = found_in(&spoilt)?;
             ensure!(
                 findings == [expected.clone()],
@@ -142,13 +150,16 @@ async fn a_changed_leaf_of_a_copy_is_named_without_a_network() -> anyhow::Result
                 Finding::Leaves(Change::Exchanged { first, .. }) => first,
                 _ => continue,
             };
+
             let note = std::fs::read(spoilt.join("checkpoint"))?;
             publish(&spoilt, kept, NOON)?;
             std::fs::write(spoilt.join("checkpoint"), note)?;
+
             let findings = found_in(&spoilt)?;
             let [Finding::Between { from, to }] = findings[..] else {
                 anyhow::bail!("{at}: {findings:?}");
             };
+
             ensure!(
                 (from..to).contains(&first) && to - from <= 4_000,
                 "{first}: {from} to {to}"
@@ -156,6 +167,7 @@ async fn a_changed_leaf_of_a_copy_is_named_without_a_network() -> anyhow::Result
             std::fs::remove_dir_all(&spoilt)?;
         }
     }
+
     Ok(())
 }
 
@@ -168,6 +180,7 @@ async fn packed_bundles_and_missing_partial_tiles_are_read() -> anyhow::Result<(
     let log = folder.path().join("log");
     let honest = leaves(600);
     publish(&log, &honest, NOON)?;
+
     let place = serve(&log).await?;
     let copies = [folder.path().join("web"), folder.path().join("files")];
     let partial =
@@ -177,11 +190,13 @@ async fn packed_bundles_and_missing_partial_tiles_are_read() -> anyhow::Result<(
         honest[..size as usize]
             .iter()
             .for_each(|leaf| drop(tree.push(leaf_hash(leaf))));
+
         // Serve an older checkpoint, as a cache might.
         std::fs::write(
             log.join("checkpoint"),
             checkpoint(&tree, 3, NOON)?.to_text(),
         )?;
+
         for (copy, place) in copies.iter().zip([&place, &log.display().to_string()]) {
             ensure!(look_at(place, copy).await??.checkpoint.checkpoint().size == size);
             let checked = check(&LogFolder::new(copy), &policy()?, NOON)?;
@@ -190,6 +205,7 @@ async fn packed_bundles_and_missing_partial_tiles_are_read() -> anyhow::Result<(
             ensure!(kept == [size < 600, size == 400], "{size}: {kept:?}");
         }
     }
+
     Ok(())
 }
 
@@ -204,11 +220,13 @@ async fn tiles_of_earlier_checkpoints_are_checked() -> anyhow::Result<()> {
     let copy = at("copy");
     let believed = at("policy");
     std::fs::write(&believed, policy_text()?)?;
+
     let honest = leaves(400);
     for size in [300, 400] {
         publish(&log, &honest[..size], NOON)?;
         look(&log, &copy).await??;
     }
+
     // An interrupted mirroring run leaves full tiles next to the partial ones.
     publish(&log, &leaves(512), NOON)?;
     let narrower = ["tile/entries/001.p/44", "tile/0/001.p/44"];
@@ -216,6 +234,7 @@ async fn tiles_of_earlier_checkpoints_are_checked() -> anyhow::Result<()> {
     for name in wider {
         std::fs::copy(log.join(name), copy.join(name))?;
     }
+
     let (holds, said) = second_implementation(&copy, &believed)?;
     ensure!(holds, "{said}");
     for name in narrower.into_iter().chain(wider) {
@@ -224,12 +243,14 @@ async fn tiles_of_earlier_checkpoints_are_checked() -> anyhow::Result<()> {
         let mut spoilt = right.clone();
         spoilt[9] ^= 1;
         std::fs::write(&path, spoilt)?;
+
         let findings = check(&LogFolder::new(&copy), &policy()?, NOON)?.findings;
         ensure!(findings == [Finding::Tile(name.parse()?)], "{findings:?}");
         let (holds, said) = second_implementation(&copy, &believed)?;
         ensure!(!holds && said.contains(name), "{said}");
         std::fs::write(&path, right)?;
     }
+
     Ok(())
 }
 
@@ -245,6 +266,7 @@ async fn checkpoints_of_a_copy_are_verified_one_by_one() -> anyhow::Result<()> {
         publish(&log, &honest[..size], NOON)?;
         look(&log, &copy).await??;
     }
+
     let spoilt = folder.path().join("spoilt");
     let with = |changes: &[(&str, String)]| {
         copy_folder(&copy, &spoilt)?;
@@ -255,19 +277,23 @@ async fn checkpoints_of_a_copy_are_verified_one_by_one() -> anyhow::Result<()> {
         std::fs::remove_dir_all(&spoilt)?;
         anyhow::Ok(checked)
     };
+
     let honest_one = with(&[])?;
     ensure!(
         honest_one.findings.is_empty() && honest_one.unsigned == 0,
         "{honest_one:?}"
     );
+
     let old = "checkpoints/400";
 
     // A different tree of that size proves a fork if the log signed it, and otherwise nothing.
     let mut tree = TreeEdge::default();
     (0..400_u32).for_each(|index| drop(tree.push(leaf_hash(&index.to_be_bytes()))));
+
     let forked = checkpoint(&tree, 3, NOON)?;
     let found = with(&[(old, forked.to_text())])?.findings;
     ensure!(found == [Finding::Remembered { size: 400 }], "{found:?}");
+
     let stranger = ed25519_dalek::SigningKey::from_bytes(&[99; 32]);
     let unsigned = sign_checkpoint("stranger", &stranger, forked.checkpoint())?;
     let unsigned = SignedCheckpoint::new(forked.checkpoint().clone(), unsigned)?;
@@ -277,10 +303,12 @@ async fn checkpoints_of_a_copy_are_verified_one_by_one() -> anyhow::Result<()> {
         "{checked:?}"
     );
     ensure!(checked.unsigned == 1 && checked.verdict() == Verdict::Unproven);
+
     // If the copy's own tree is unsigned, an earlier checkpoint shows that the copy was changed,
     // without blaming the log.
     let mut other = honest[..900].to_vec();
     other[500] = b"another".to_vec();
+
     let rebuilt = folder.path().join("rebuilt");
     copy_folder(&copy, &rebuilt)?;
     let note = publish(&rebuilt, &other, NOON)?;
@@ -289,10 +317,12 @@ async fn checkpoints_of_a_copy_are_verified_one_by_one() -> anyhow::Result<()> {
         Ok(SignedCheckpoint::new(note.checkpoint().clone(), line)?.to_text())
     };
     std::fs::write(rebuilt.join("checkpoint"), stranger_signs(&note)?)?;
+
     let checked = check(&LogFolder::new(&rebuilt), &policy()?, NOON)?;
     let between = Finding::Between { from: 400, to: 900 };
     ensure!(checked.findings.contains(&between), "{checked:?}");
     ensure!(checked.verdict() == Verdict::Changed, "{checked:?}");
+
     // If no checkpoint has a valid signature, the verdict is that the log policy does not match.
     std::fs::remove_dir_all(rebuilt.join("checkpoints"))?;
     let checked = check(&LogFolder::new(&rebuilt), &policy()?, NOON)?;
@@ -301,6 +331,7 @@ async fn checkpoints_of_a_copy_are_verified_one_by_one() -> anyhow::Result<()> {
     // An unreadable checkpoint file is reported, and the rest is still checked.
     let found = with(&[(old, "nothing\n".to_owned())])?.findings;
     ensure!(found == [Finding::Unreadable(old.to_owned())], "{found:?}");
+
     // The copy has no leaves for larger checkpoints, so they are compared with each other.
     let mut first_fork = TreeEdge::default();
     let mut second_fork = TreeEdge::default();
@@ -308,6 +339,7 @@ async fn checkpoints_of_a_copy_are_verified_one_by_one() -> anyhow::Result<()> {
         first_fork.push(leaf_hash(&index.to_be_bytes()));
         second_fork.push(leaf_hash(&index.to_le_bytes()));
     }
+
     let [first_fork, second_fork] = [
         checkpoint(&first_fork, 3, NOON)?,
         checkpoint(&second_fork, 3, NOON)?,
@@ -317,6 +349,7 @@ async fn checkpoints_of_a_copy_are_verified_one_by_one() -> anyhow::Result<()> {
         checked.findings.is_empty() && checked.unseen == [950],
         "{checked:?}"
     );
+
     let found = with(&[
         ("offered/950-a", first_fork.to_text()),
         ("offered/950-b", second_fork.to_text()),
@@ -325,6 +358,7 @@ async fn checkpoints_of_a_copy_are_verified_one_by_one() -> anyhow::Result<()> {
         found.findings == [Finding::Remembered { size: 950 }],
         "{found:?}"
     );
+
     let checked = with(&[("checkpoints/950", first_fork.to_text())])?;
     ensure!(checked.verdict() == Verdict::Behind, "{checked:?}");
 
@@ -334,6 +368,7 @@ async fn checkpoints_of_a_copy_are_verified_one_by_one() -> anyhow::Result<()> {
     let line = |text: &str| text.lines().last().unwrap_or_default().to_owned();
     let bad = present.replace(&line(&present), &line(&other));
     std::fs::write(log.join("checkpoint"), &bad)?;
+
     let mirrored = look(&log, &folder.path().join("fresh")).await??;
     ensure!(mirrored.falsely_signed == [WITNESSES[2]], "{mirrored:?}");
     let found = with(&[("checkpoint", bad)])?.findings;
@@ -352,10 +387,12 @@ async fn checkpoints_of_a_copy_are_verified_one_by_one() -> anyhow::Result<()> {
         found == [Finding::Forked { sizes: (400, 400) }],
         "{found:?}"
     );
+
     for nothing in [unsigned.to_text(), held.clone()] {
         let found = with(&evidence(nothing))?.findings;
         ensure!(found == [Finding::NoEvidence], "{found:?}");
     }
+
     Ok(())
 }
 
@@ -370,11 +407,13 @@ async fn a_check_ends_with_the_code_of_what_it_found() -> anyhow::Result<()> {
     let source = Source::open(&at("log").display().to_string())?;
     mirror(&source, &LogFolder::new(&at("copy")), &policy()?, now).await?;
     std::fs::write(at("policy"), policy_text()?)?;
+
     let other = other_policy("other.example/FR")?;
     std::fs::write(at("other"), &other)?;
     let several = other.replace("quorum none\n", &policy_text()?);
     std::fs::write(at("several"), several)?;
     std::fs::write(at("none"), "[[jurisdictions]]\n")?;
+
     let ended = |policy: &str| {
         let mut command = Command::new(env!("CARGO_BIN_EXE_bailiwick-process"));
         command.args(["log", "check"]).arg(at("copy"));
@@ -382,6 +421,7 @@ async fn a_check_ends_with_the_code_of_what_it_found() -> anyhow::Result<()> {
         let said = [ended.stdout, ended.stderr].concat();
         anyhow::Ok((ended.status.code(), String::from_utf8(said)?))
     };
+
     let expect = |policy: &str, code: i32, word: &str| {
         let (ended, said) = ended(policy)?;
         ensure!(
@@ -403,6 +443,7 @@ async fn a_check_ends_with_the_code_of_what_it_found() -> anyhow::Result<()> {
         let key = ed25519_dalek::SigningKey::from_bytes(&[seed; 32]);
         signed.add_signature(sign_checkpoint(name, &key, note.checkpoint())?)?;
     }
+
     std::fs::write(at("copy/checkpoint"), signed.to_text())?;
     let (code, said) = ended("policy")?;
     let words = said.split_whitespace().collect::<Vec<_>>().join(" ");
@@ -417,6 +458,7 @@ async fn a_check_ends_with_the_code_of_what_it_found() -> anyhow::Result<()> {
         .to_text()
         .replace(&line(&note.to_text()), &line(&other));
     std::fs::write(at("copy/checkpoint"), bad)?;
+
     expect(
         "policy",
         11,
@@ -425,6 +467,7 @@ async fn a_check_ends_with_the_code_of_what_it_found() -> anyhow::Result<()> {
     std::fs::write(at("copy/checkpoint"), note.to_text())?;
     LogFolder::new(&at("copy")).write("fork/held", note.to_text().as_bytes())?;
     std::fs::write(at("copy/fork/offered"), other)?;
+
     expect("policy", 10, "proves a fork")
 }
 
@@ -450,6 +493,7 @@ async fn a_size_without_files_is_not_walked() -> anyhow::Result<()> {
     let signature = sign_checkpoint(ORIGIN, &key, &claimed)?;
     let claimed = SignedCheckpoint::new(claimed, signature)?;
     std::fs::write(log.join("checkpoint"), claimed.to_text())?;
+
     let of_signer = LogPolicy::parse(&other_policy(ORIGIN)?)?;
     let checked = check(&LogFolder::new(&log), &of_signer, NOON)?;
     ensure!(
@@ -457,6 +501,7 @@ async fn a_size_without_files_is_not_walked() -> anyhow::Result<()> {
         "{checked:?}"
     );
     ensure!(checked.verdict() == Verdict::Changed, "{checked:?}");
+
     let checked = check(&LogFolder::new(&log), &policy()?, NOON)?;
     ensure!(checked.verdict() != Verdict::Holds, "{checked:?}");
 
@@ -486,9 +531,11 @@ async fn a_rewritten_log_is_a_fork_with_both_checkpoints_as_evidence() -> anyhow
         rewritten.extend(leaves(LEAVES + 50).split_off(honest.len()));
         std::fs::remove_dir_all(&log)?;
         publish(&log, &rewritten, NOON + 60)?;
+
         let Err(MirrorError::Forked(fork)) = look(&log, &copy).await? else {
             anyhow::bail!("{at}, {expected:?}: the fork was not seen");
         };
+
         let changes: Vec<Finding> = fork.changes.iter().copied().map(Finding::Leaves).collect();
         ensure!(changes == [expected], "{at}: {changes:?}");
 
@@ -499,6 +546,7 @@ async fn a_rewritten_log_is_a_fork_with_both_checkpoints_as_evidence() -> anyhow
         let offered = SignedCheckpoint::parse(&read("offered")?)?;
         policy()?.verify(&held, NOON + 60)?;
         policy()?.verify(&offered, NOON + 60)?;
+
         let proof = ForkProof::parse(&read("proof")?).context("a proof")?;
         ensure!(proof.holds(&held, &offered), "it proves the fork");
         ensure!(!proof.holds(&offered, &offered), "and nothing else");
@@ -511,12 +559,14 @@ async fn a_rewritten_log_is_a_fork_with_both_checkpoints_as_evidence() -> anyhow
             look(&log, &copy).await?,
             Err(MirrorError::ForkKept)
         ));
+
         std::fs::rename(copy.join("fork"), copy.join("seen"))?;
         ensure!(
             look(&log, &copy).await??.before == LEAVES,
             "the copy is what it was"
         );
     }
+
     Ok(())
 }
 
@@ -530,6 +580,7 @@ async fn an_old_copy_and_a_cut_log_are_seen() -> anyhow::Result<()> {
     let honest = leaves(LEAVES);
     publish(&log, &honest, NOON)?;
     look(&log, &copy).await??;
+
     for size in [honest.len() - 1, 300] {
         publish(&log, &honest[..size], NOON + 60)?;
         let shorter = look(&log, &copy).await?;
@@ -538,19 +589,23 @@ async fn an_old_copy_and_a_cut_log_are_seen() -> anyhow::Result<()> {
         };
         ensure!((held, offered) == (LEAVES, size as u64));
     }
+
     // The log continues differently from there, and is still shorter than the mirror.
     let mut other = honest[..500].to_vec();
     other[499] = b"another".to_vec();
     std::fs::remove_dir_all(&log)?;
     publish(&log, &other, NOON + 60)?;
+
     let Err(MirrorError::Forked(fork)) = look(&log, &copy).await? else {
         anyhow::bail!("the fork was not seen");
     };
+
     ensure!(
         fork.changes == [Change::Edited { index: 499 }],
         "{:?}",
         fork.changes
     );
+
     let proof = std::fs::read_to_string(copy.join("fork/proof"))?;
     let proof = ForkProof::parse(&proof).context("a proof")?;
     ensure!(proof.holds(&fork.held, &fork.offered));
@@ -568,11 +623,13 @@ async fn a_checkpoint_without_leaves_is_compared_later() -> anyhow::Result<()> {
     let honest = leaves(LEAVES + 50);
     publish(&log, &honest[..LEAVES as usize], NOON)?;
     look(&log, &copy).await??;
+
     let hidden = |history: &[Vec<u8>]| -> anyhow::Result<()> {
         std::fs::remove_dir_all(&log)?;
         publish(&log, history, NOON + 60)?;
         Ok(std::fs::remove_dir_all(log.join("tile"))?)
     };
+
     let shown = || -> anyhow::Result<()> {
         std::fs::remove_dir_all(&log)?;
         publish(&log, &honest, NOON + 60).map(drop)
@@ -583,6 +640,7 @@ async fn a_checkpoint_without_leaves_is_compared_later() -> anyhow::Result<()> {
         look(&log, &copy).await?,
         Err(MirrorError::Source(_))
     ));
+
     let mut other = honest[..size].to_vec();
     other[size - 1] = b"another".to_vec();
     hidden(&other)?;
@@ -598,14 +656,17 @@ async fn a_checkpoint_without_leaves_is_compared_later() -> anyhow::Result<()> {
     let believed = folder.path().join("policy");
     copy_folder(&copy, &stuck)?;
     std::fs::write(&believed, policy_text()?)?;
+
     let (holds, said) = second_implementation(&stuck, &believed)?;
     ensure!(
         !holds && said.contains("two trees of 10020 leaves"),
         "{said}"
     );
+
     std::fs::copy(copy.join("checkpoint"), log.join("checkpoint"))?;
     let looked = look(&log, &stuck).await?;
     ensure!(matches!(looked, Err(MirrorError::Forked(_))), "{looked:?}");
+
     let findings = check(&LogFolder::new(&stuck), &policy()?, NOON)?.findings;
     let sizes = (LEAVES + 20, LEAVES + 20);
     ensure!(findings == [Finding::Forked { sizes }], "{findings:?}");
@@ -614,6 +675,7 @@ async fn a_checkpoint_without_leaves_is_compared_later() -> anyhow::Result<()> {
     let Err(MirrorError::Forked(fork)) = look(&log, &copy).await? else {
         anyhow::bail!("the other history was forgotten");
     };
+
     let proof = ForkProof::parse(&std::fs::read_to_string(copy.join("fork/proof"))?);
     ensure!(proof.context("a proof")?.holds(&fork.held, &fork.offered));
     std::fs::rename(copy.join("fork"), copy.join("seen"))?;
@@ -631,6 +693,7 @@ async fn interrupted_mirror_resumes_and_verifies_its_files() -> anyhow::Result<(
     let copy = folder.path().join("copy");
     let honest = leaves(3_000);
     publish(&log, &honest, NOON)?;
+
     let hidden = log.join("tile/entries/009");
     std::fs::rename(&hidden, folder.path().join("hidden"))?;
     ensure!(
@@ -638,10 +701,12 @@ async fn interrupted_mirror_resumes_and_verifies_its_files() -> anyhow::Result<(
         "a file is missing"
     );
     ensure!(!copy.join("checkpoint").exists(), "nothing is believed yet");
+
     let first = copy.join("tile/entries/000");
     ensure!(first.exists(), "what was fetched stays");
     std::fs::rename(folder.path().join("hidden"), &hidden)?;
     std::fs::write(&first, b"spoilt meanwhile")?;
+
     let mirrored = look(&log, &copy).await??;
     ensure!(mirrored.checkpoint.checkpoint().size == 3_000);
     let checked = check(&LogFolder::new(&copy), &policy()?, NOON)?;
@@ -651,13 +716,16 @@ async fn interrupted_mirror_resumes_and_verifies_its_files() -> anyhow::Result<(
     // unchanged.
     let more = leaves(4_000);
     publish(&log, &more, NOON + 60)?;
+
     let mut served = more.clone();
     served[3_500] = b"another".to_vec();
     write_entries(&LogFolder::new(&log), &served)?;
+
     let Err(MirrorError::Served(changes)) = look(&log, &copy).await? else {
         anyhow::bail!("leaves that were not signed were believed");
     };
     ensure!(changes == [Change::Edited { index: 3_500 }], "{changes:?}");
+
     let checked = check(&LogFolder::new(&copy), &policy()?, NOON)?;
     ensure!(checked.findings.is_empty() && checked.checkpoint == mirrored.checkpoint);
     Ok(())
@@ -669,6 +737,7 @@ fn the_monitor_tells_states_apart_by_code_and_metric() -> anyhow::Result<()> {
     let folder = tempfile::tempdir()?;
     let at = |name: &str| folder.path().join(name).display().to_string();
     std::fs::write(at("policy"), policy_text()?)?;
+
     let look = |code: i32, state: &str| {
         let ended = Command::new(env!("CARGO_BIN_EXE_bailiwick-process"))
             .args([
@@ -682,11 +751,13 @@ fn the_monitor_tells_states_apart_by_code_and_metric() -> anyhow::Result<()> {
             .args(["--metrics", &at("metrics")])
             .output()?;
         let said = String::from_utf8_lossy(&ended.stderr).into_owned();
+
         let line = String::from_utf8_lossy(&ended.stdout).into_owned();
         let well = match code {
             0 => "all is well: 600 leaves".to_owned(),
             _ => format!("PROBLEM ({state})"),
         };
+
         let year = line.starts_with("20") && line.lines().count() == 1;
         ensure!(
             year && line.contains(ORIGIN) && line.contains(&well),
@@ -697,6 +768,7 @@ fn the_monitor_tells_states_apart_by_code_and_metric() -> anyhow::Result<()> {
             "{state}: {}: {said}",
             ended.status
         );
+
         let metrics = std::fs::read_to_string(at("metrics"))?;
         let present =
             format!("bailiwick_monitor_state{{log=\"log.example/FR\",state=\"{state}\"}} 1");
@@ -706,6 +778,7 @@ fn the_monitor_tells_states_apart_by_code_and_metric() -> anyhow::Result<()> {
         );
         Ok(metrics)
     };
+
     let now = bailiwick_client::now().seconds();
     let honest = leaves(600);
     look(3, "unreachable")?;
@@ -713,6 +786,7 @@ fn the_monitor_tells_states_apart_by_code_and_metric() -> anyhow::Result<()> {
     std::fs::write(at("policy"), other_policy(ORIGIN)?)?;
     look(2, "policy")?;
     std::fs::write(at("policy"), policy_text()?)?;
+
     let metrics = look(0, "ok")?;
     let shown: BTreeMap<String, String> = metrics
         .lines()
@@ -720,12 +794,14 @@ fn the_monitor_tells_states_apart_by_code_and_metric() -> anyhow::Result<()> {
         .map(|(name, kind)| (name.to_owned(), kind.to_owned()))
         .collect();
     ensure!(shown == promised("log monitor")?, "{shown:?}");
+
     publish(&folder.path().join("log"), &honest, now - 90_000)?;
     look(12, "stale")?;
     let mut tree = TreeEdge::default();
     for leaf in &honest {
         tree.push(leaf_hash(leaf));
     }
+
     std::fs::write(at("log/checkpoint"), checkpoint(&tree, 1, now)?.to_text())?;
     look(11, "uncosigned")?;
     let mut other = honest;
@@ -733,6 +809,7 @@ fn the_monitor_tells_states_apart_by_code_and_metric() -> anyhow::Result<()> {
     publish(&folder.path().join("log"), &other, now)?;
     look(10, "forked")?;
     look(10, "forked")?;
+
     Ok(())
 }
 
@@ -742,6 +819,7 @@ fn the_monitor_stops_after_a_signal_that_arrives_during_a_check() -> anyhow::Res
     std::fs::write(folder.path().join("policy"), policy_text()?)?;
     let server = TcpListener::bind("127.0.0.1:0")?;
     server.set_nonblocking(true)?;
+
     let url = format!("http://{}", server.local_addr()?);
     let mut monitor = Command::new(env!("CARGO_BIN_EXE_bailiwick-process"))
         .current_dir(folder.path())
@@ -750,6 +828,7 @@ fn the_monitor_stops_after_a_signal_that_arrives_during_a_check() -> anyhow::Res
         .stdout(Stdio::null())
         .stderr(Stdio::null())
         .spawn()?;
+
     let deadline = Instant::now() + Duration::from_secs(90);
     while monitor.try_wait()?.is_none() && Instant::now() < deadline {
         // The first check writes the metrics. A later one lasts until its connection is dropped.
@@ -759,6 +838,7 @@ fn the_monitor_stops_after_a_signal_that_arrives_during_a_check() -> anyhow::Res
         }
         std::thread::sleep(Duration::from_millis(200));
     }
+
     monitor.kill()?;
     let status = monitor.wait()?;
     ensure!(status.code() == Some(3), "{status}");

@@ -63,6 +63,7 @@ async fn another_client_reads_and_follows_a_log() -> anyhow::Result<()> {
     let now = bailiwick_client::now().seconds();
     let mut history = leaves(LEAVES as u64);
     publish(&log, &history[..EARLIER], now)?;
+
     let address = serve(&log).await?;
     let policy = policy()?;
     let witnesses: Vec<_> = policy
@@ -74,9 +75,11 @@ async fn another_client_reads_and_follows_a_log() -> anyhow::Result<()> {
         log: &policy.logs()[0],
         witnesses: &witnesses,
     };
+
     let keep = ["--save-checkpoint", text(&first)?];
     let (holds, said) = believed.ask("verify-checkpoint", &address, &keep).await?;
     ensure!(holds, "{said}");
+
     for index in [0, 255, EARLIER - 1] {
         let number = index.to_string();
         let wanted = ["--index", &number, "--entry-out", text(&entry)?];
@@ -93,6 +96,7 @@ async fn another_client_reads_and_follows_a_log() -> anyhow::Result<()> {
         .ask("verify-consistency", &address, &earlier)
         .await?;
     ensure!(holds, "it has grown: {said}");
+
     history[7] = b"another".to_vec();
     publish(&log, &history, now)?;
     let (holds, said) = believed
@@ -111,7 +115,9 @@ async fn another_client_asks_our_witness() -> anyhow::Result<()> {
     let history = leaves(LEAVES as u64);
     let mut other = history.clone();
     other[7] = b"another".to_vec();
+
     let now = bailiwick_client::now().seconds();
+
     // The tiles that remain are those of the last log published here.
     for (name, leaves) in [
         ("forked", &other[..]),
@@ -121,6 +127,7 @@ async fn another_client_asks_our_witness() -> anyhow::Result<()> {
         let note = publish(&at("log"), leaves, now)?;
         std::fs::write(at(name), note.to_text())?;
     }
+
     let port = free_ports()?;
     let _process = start(&at("witness"), port, port + 1, &policy()?).await?;
     let key = witness_key()?.to_vkey();
@@ -133,6 +140,7 @@ async fn another_client_asks_our_witness() -> anyhow::Result<()> {
         client.args(checkpoints.iter().map(|name| at(name)));
         run_client(&mut client).await
     };
+
     let (_, said) = ask(&["earlier"]).await?;
     ensure!(said == "cosigned\n", "{said}");
     let (_, said) = ask(&["latest", "forked"]).await?;

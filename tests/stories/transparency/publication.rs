@@ -65,6 +65,7 @@ fn prepare(root: &Path) -> anyhow::Result<()> {
         let path = root.join(format!("vault-{number}/vault-{number}.toml"));
         edit(&path, |table| {
             let public = table["public"].as_table_mut().context("[public]")?;
+
             // One US vault has such a long period that it never publishes during the test.
             let period = if number == 4 { 100 * 365 * 86_400 } else { 3 };
             public.insert("period_seconds".to_owned(), toml::Value::Integer(period));
@@ -72,6 +73,7 @@ fn prepare(root: &Path) -> anyhow::Result<()> {
                 "size_step".to_owned(),
                 toml::Value::Integer(SIZE_STEP.into()),
             );
+
             let witness = |port: u16, key: &str, every: bool| {
                 toml::Value::Table(toml::Table::from_iter([
                     ("url".to_owned(), format!("http://127.0.0.1:{port}").into()),
@@ -79,6 +81,7 @@ fn prepare(root: &Path) -> anyhow::Result<()> {
                     ("every_checkpoint".to_owned(), every.into()),
                 ]))
             };
+
             let witnesses = [
                 witness(port, &key, true),
                 witness(other_port, &other_key, false),
@@ -87,6 +90,7 @@ fn prepare(root: &Path) -> anyhow::Result<()> {
             Ok(())
         })?;
     }
+
     let members = Role::ALL
         .into_iter()
         .flat_map(|role| (1..=3).map(move |slot| (role, slot)));
@@ -105,9 +109,11 @@ fn prepare(root: &Path) -> anyhow::Result<()> {
                 let jurisdiction = jurisdiction.as_table_mut().context("a table")?;
                 jurisdiction.insert("witnesses".to_owned(), witnesses.into());
             }
+
             Ok(())
         })?;
     }
+
     Ok(())
 }
 
@@ -176,13 +182,16 @@ fn foreign_implementations_agree(folder: &Path, policy: &LogPolicy) -> anyhow::R
         .verify(&verifiers)
         .map_err(|error| anyhow::anyhow!("{error:?}"))?;
     ensure!(signed.len() == 1, "one vault has signed in the log's name");
+
     let checkpoint = tlog_tiles::Checkpoint::from_bytes(note.text())
         .map_err(|error| anyhow::anyhow!("{error:?}"))?;
     let files = Files(folder.to_owned());
     let size = checkpoint.size();
     let root = *checkpoint.hash();
     let reader = tlog_tiles::TileHashReader::new(size, root, &files);
+
     let entries = published_entries(folder)?;
+
     // A leaf is two commitments of 32 bytes, each preceded by its length.
     for index in [0, size / 2, size - 1] {
         let at = index as usize * 74;
@@ -191,6 +200,7 @@ fn foreign_implementations_agree(folder: &Path, policy: &LogPolicy) -> anyhow::R
         let proof = tlog::prove_record(size, index, &reader)?;
         tlog::check_record(&proof, size, root, index, leaf)?;
     }
+
     Ok(())
 }
 
@@ -234,16 +244,19 @@ async fn the_public_sees_the_log_and_a_release_waits_for_its_witness() -> anyhow
         "group workflow-committee",
         &format!("{witnesses}group workflow-committee"),
     );
+
     let policy = LogPolicy::parse(&text)?;
 
     let record = ip("public", "FR", "192.0.2.77", 4077, &inside(window(), 2));
     cluster.put(vec![record]).await?;
     let request = cluster.request("public", "public-1").await?.id;
     cluster.approve(request, &BOTH_QUORUMS).await?;
+
     let sent = cluster.values_in_vain(request).await?;
     ensure!(sent == [0, 0], "{sent:?} released without the witness");
     let logged = cluster.view(request).await?.releases;
     ensure!(logged.is_empty(), "nobody says so either: {logged:?}");
+
     let process = start_witness(&cluster, &policy).await?;
     let (_, other_port) = witness_ports(cluster.root())?;
     let other = cluster.root().join("other-witness");
@@ -258,6 +271,7 @@ async fn the_public_sees_the_log_and_a_release_waits_for_its_witness() -> anyhow
         disclosed(&opened.opening)[0].value == "192.0.2.77",
         "it opens"
     );
+
     recipient.acknowledge(&opened).await?;
     the_books_balance(&cluster).await?;
 
@@ -270,20 +284,24 @@ async fn the_public_sees_the_log_and_a_release_waits_for_its_witness() -> anyhow
         .map_err(failed)?;
     let inside_log = read_log(&auditor, &believed, home(), 0).await?;
     let size = inside_log.checkpoint.size();
+
     let folder = tempfile::tempdir()?;
     for vault in [1, 3] {
         let copy = folder.path().join(format!("copy-{vault}"));
         let seen = mirrored(&cluster, vault, size, &copy, &policy).await?;
         let published = seen.checkpoint.checkpoint();
         ensure!(published.origin == believed.jurisdictions[0].origin);
+
         let size = published.size;
         ensure!(
             size % u64::from(SIZE_STEP) == 0,
             "{size} leaves are not padded"
         );
+
         let now = bailiwick_client::now().seconds();
         let checked = check(&LogFolder::new(&copy), &policy, now)?;
         ensure!(checked.findings.is_empty(), "{:?}", checked.findings);
+
         let entries = published_entries(&copy)?;
         for (index, leaf) in &inside_log.leaves {
             let at = *index as usize * 74 + 2;
@@ -292,12 +310,15 @@ async fn the_public_sees_the_log_and_a_release_waits_for_its_witness() -> anyhow
                 "leaf {index}"
             );
         }
+
         foreign_implementations_agree(&copy, &policy)?;
         another_client_agrees(&address(&cluster, vault), &copy, &policy, &seen.checkpoint).await?;
         std::fs::write(copy.join("policy"), &text)?;
+
         let (holds, said) = second_implementation(&copy, &copy.join("policy"))?;
         ensure!(holds, "{said}");
     }
+
     the_report_is_of_the_published_log(&cluster, &folder.path().join("copy-1"), &policy).await?;
     only_what_is_published_is_shown(&cluster).await?;
     a_witness_remembers(&cluster, process, &policy, &folder.path().join("copy-1")).await
@@ -313,9 +334,11 @@ async fn the_report_is_of_the_published_log(
     let folder = tempfile::tempdir()?;
     let out = folder.path().join("report");
     report(cluster, &[home()], &out, true).await?;
+
     let opened = read_openings(&out).map_err(failed)?;
     let heading = &opened[0].heading;
     mirrored(cluster, 1, heading.first + heading.count, copy, policy).await?;
+
     let profile = cluster.stage.profile(AUDITOR).map_err(failed)?;
     let trust = profile.trust_file().map_err(failed)?;
     let options = VerifyOptions {
@@ -326,6 +349,7 @@ async fn the_report_is_of_the_published_log(
         // The report covers only one of several logs.
         partial: true,
     };
+
     verify(
         &options,
         &trust,
@@ -347,6 +371,7 @@ async fn the_books_balance(cluster: &Running) -> anyhow::Result<()> {
         }
         anyhow::Ok(command.args(more).output()?)
     };
+
     let members = [
         "workflow-1",
         "workflow-2",
@@ -364,6 +389,7 @@ async fn the_books_balance(cluster: &Running) -> anyhow::Result<()> {
         ledgers.len() >= 4,
         "both quorums have let something out: {ledgers:?}"
     );
+
     // No command waits for a delivery's leaf, which is cosigned a moment later.
     let books = eventually("the books to balance", PATIENCE, || async {
         let audited = audit(&ledgers, &[])?;
@@ -376,6 +402,7 @@ async fn the_books_balance(cluster: &Running) -> anyhow::Result<()> {
     })
     .await?;
     ensure!(books["differences"] == serde_json::json!([]), "{books}");
+
     let issued = books["members"]
         .as_array()
         .context("members")?
@@ -389,6 +416,7 @@ async fn the_books_balance(cluster: &Running) -> anyhow::Result<()> {
         silent.status.code() == Some(1) && said.contains("no ledger was given for workflow 1"),
         "{said}"
     );
+
     let partial = audit(&ledgers[1..], &["--partial"])?;
     ensure!(partial.status.success(), "{}", partial.status);
 
@@ -401,6 +429,7 @@ async fn the_books_balance(cluster: &Running) -> anyhow::Result<()> {
         "0"
     };
     std::fs::write(&spoilt, format!("{}{other}\n", &text[..last]))?;
+
     let refused = audit(&[spoilt], &[])?;
     ensure!(
         refused.status.code() == Some(1),
@@ -429,15 +458,18 @@ async fn only_what_is_published_is_shown(cluster: &Running) -> anyhow::Result<()
     let metrics = get(ports.vault_health(4), "/metrics").await?.1;
     let leaves = "bailiwick_jurisdiction_log_leaves{jurisdiction=\"US\"} ";
     ensure!(metrics.contains(leaves), "vault-4 has the log");
+
     for file in ["checkpoint", "tile/0/000.p/1", "tile/entries/000.p/1"] {
         let (status, _) = get(ports.vault_public(4), &format!("/log/US/{file}")).await?;
         ensure!(status == 404, "{file} before the period's end: {status}");
     }
+
     let (status, page) = get(ports.vault_public(1), "/").await?;
     ensure!(status == 200 && page.contains("href=\"/log/FR\""), "{page}");
     let (status, page) = get(ports.vault_public(1), "/log/FR").await?;
     ensure!(status == 200 && page.contains("log check copy"), "{page}");
     ensure!(get(ports.vault_public(4), "/log/US").await?.0 == 404);
+
     for path in [
         "FR/tile/0/099.p/255",
         "FR/tile/0/000.p/0",
@@ -447,6 +479,7 @@ async fn only_what_is_published_is_shown(cluster: &Running) -> anyhow::Result<()
         let (status, _) = get(ports.vault_public(1), &format!("/log/{path}")).await?;
         ensure!(status == 404, "{path}: {status}");
     }
+
     Ok(())
 }
 
@@ -466,11 +499,13 @@ async fn a_witness_remembers(
     let body = format!("old 0\n\n{note}");
     let (status, answer) = web.post("add-checkpoint", body.into(), 1_000).await?;
     let cosigned: u64 = String::from_utf8_lossy(&answer).trim().parse()?;
+
     let size = SignedCheckpoint::parse(&note)?.checkpoint().size;
     ensure!(
         status == 409 && cosigned >= size,
         "{status}: {cosigned} and {size}"
     );
+
     let unknown = note.replace("/FR\n", "/GB\n");
     let (status, _) = web
         .post(
@@ -480,6 +515,7 @@ async fn a_witness_remembers(
         )
         .await?;
     ensure!(status == 404, "another log: {status}");
+
     let metrics = get(health, "/metrics").await?.1;
     let own: BTreeMap<String, String> = metrics
         .lines()

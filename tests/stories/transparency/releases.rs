@@ -43,6 +43,7 @@ async fn release_needs_its_leaf_under_a_fresh_fully_cosigned_checkpoint() -> any
         let liar =
             LyingVault::start_voter(cluster, &WORKFLOW, Arc::new(truth), tricks.clone()).await?;
         let misled = liar.mislead(cluster, &WORKFLOW).await?;
+
         // Run an honest disclosure first, so that the approvers are active and an old checkpoint
         // exists.
         let request = cluster.request("tricked", "trick-0").await?.id;
@@ -51,6 +52,7 @@ async fn release_needs_its_leaf_under_a_fresh_fully_cosigned_checkpoint() -> any
             cluster.values(request).await? == ["192.0.2.141"],
             "it opens"
         );
+
         for (number, trick) in [Trick::NoLeaf, Trick::OldCheckpoint, Trick::TooFew]
             .into_iter()
             .enumerate()
@@ -66,6 +68,7 @@ async fn release_needs_its_leaf_under_a_fresh_fully_cosigned_checkpoint() -> any
             .await
             .with_context(|| format!("{trick:?}"))?;
         }
+
         // Control: when the same vault stops lying, another request opens.
         tricks.play(Trick::None);
         let request = cluster.request("tricked", "trick-4").await?.id;
@@ -92,12 +95,14 @@ async fn a_part_that_the_leader_refused_is_sent_again() -> anyhow::Result<()> {
             LyingVault::start_voter(cluster, &WORKFLOW, Arc::new(truth), tricks.clone()).await?;
         let misled = liar.mislead(cluster, &WORKFLOW).await?;
         tricks.play(Trick::NoPartial);
+
         let request = cluster.request("refused", "refused-1").await?.id;
         cluster.approve(request, &BOTH_QUORUMS).await?;
         eventually("both members to be refused", PATIENCE, || async {
             Ok((tricks.played() >= 2).then_some(()))
         })
         .await?;
+
         let [sent, _] = cluster.values_in_vain(request).await?;
         ensure!(sent == 0, "{sent} of workflow have sent their parts");
         tricks.play(Trick::None);
@@ -122,27 +127,33 @@ async fn a_record_that_one_voter_leaves_out_stops_the_release() -> anyhow::Resul
             ip("left-out", "FR", "192.0.2.152", 4152, &at(3)),
         ];
         cluster.put(records).await?;
+
         let lies = Arc::new(AtomicBool::new(true));
         let lying = lies.clone();
         let lie = move |operation, reply: bytes::Bytes| {
             if operation != Operation::CompareReplica || !lying.load(Ordering::Relaxed) {
                 return reply;
             }
+
             let mut own: OwnReplica = codec::decode(&reply).expect("a vault's answer");
             if let Some(selection) = &mut own.selection {
                 // A selection with one record fewer would have a different id.
                 selection.0[0] ^= 1;
             }
+
             codec::encode(&own).expect("encodes").into()
         };
+
         let liar = LyingVault::start_second(cluster, &WORKFLOW, Arc::new(lie)).await?;
         let misled = liar.mislead(cluster, &WORKFLOW).await?;
         let request = cluster.request("left-out", "left-out-1").await?.id;
         cluster.approve(request, &BOTH_QUORUMS).await?;
         only_legal_review_releases(cluster, request).await?;
+
         let view = cluster.view(request).await?;
         let logged = releases_of(&view, Role::Workflow);
         ensure!(logged == 0, "{logged} of workflow logged a release");
+
         let refusals = view.member_refusals;
         ensure!(refusals.is_empty(), "they wait: {refusals:?}");
 

@@ -63,6 +63,7 @@ fn as_the_page_says(cluster: &Running, folder: &std::path::Path) -> anyhow::Resu
         .context("jurisdictions")?
         .retain(|known| known["jurisdiction"].as_str() == Some("FR"));
     std::fs::write(folder.join("trust.toml"), toml::to_string(&trust)?)?;
+
     let page = std::fs::read_to_string(folder.join(PAGE))?;
     let (line, _) = page
         .split_once("<code>bailiwick ")
@@ -94,9 +95,11 @@ async fn receipts(
         ensure!(seen == releases, "{seen} releases: {said}");
         anyhow::Ok(())
     };
+
     let auditor = cluster.stage.caller(AUDITOR).map_err(failed)?;
     let trust = auditor.profile.trust_file().map_err(failed)?;
     let output = auditor.output;
+
     let create = async |reader, name: &str| {
         let out = folder.join(name);
         let options = CreateOptions {
@@ -106,8 +109,10 @@ async fn receipts(
             out: out.clone(),
         };
         receipt::create(&auditor, &options).await.map_err(failed)?;
+
         anyhow::Ok(out)
     };
+
     for (reader, name) in [
         (ReceiptReader::Auditor, "auditor.json"),
         (ReceiptReader::Authority, "authority.json"),
@@ -119,6 +124,7 @@ async fn receipts(
         let said = objection(receipt::verify(&file, &trust, output).map_err(failed))?;
         ensure!(said.contains("the file was changed"), "{said}");
     }
+
     let early = objection(create(ReceiptReader::Subject, "subject.json").await)?;
     ensure!(early.contains("notice is settled"), "{early}");
 
@@ -128,10 +134,12 @@ async fn receipts(
     speaker
         .state(home(), request, Stated::NoticeSettled)
         .await?;
+
     let opened = open_request(&auditor.cluster, &trust, (home(), request)).await?;
     let file = folder.join("opened.json");
     std::fs::write(&file, opened.to_text())?;
     agrees(&file, 4)?;
+
     // The subject's receipt has no releases, because their signatures cover the hash of the
     // recipient's key.
     agrees(&create(ReceiptReader::Subject, "told.json").await?, 0)
@@ -146,6 +154,7 @@ async fn report_matches_the_logs_and_changed_cells_are_identified() -> anyhow::R
         |_| Ok(()),
     )
     .await?;
+
     let at = |minutes| inside(window(), minutes);
     cluster
         .put(vec![
@@ -154,6 +163,7 @@ async fn report_matches_the_logs_and_changed_cells_are_identified() -> anyhow::R
             ip("bob", "FR", "192.0.2.8", 4002, &at(3)),
         ])
         .await?;
+
     let answered = cluster.request("alice", "report-1").await?.id;
     cluster.request("bob", "report-2").await?;
     cluster
@@ -168,10 +178,12 @@ async fn report_matches_the_logs_and_changed_cells_are_identified() -> anyhow::R
     let text = policy_of(trust.jurisdiction(home()).context("France")?);
     std::fs::write(&policy, text.map_err(failed)?)?;
     receipts(&cluster, answered, folder.path(), &policy).await?;
+
     let out = folder.path().join("report");
     let early = report(&cluster, &[home()], &out, false).await;
     let why = objection(early)?;
     ensure!(why.contains("not over"), "{why}");
+
     let tables = report(&cluster, &[home()], &out, true).await?;
     let expected = [
         ("received", 2),
@@ -179,14 +191,17 @@ async fn report_matches_the_logs_and_changed_cells_are_identified() -> anyhow::R
         ("disclosed_full", 1),
         ("pending_end", 1),
     ];
+
     for (column, count) in expected {
         let seen = counted(&tables, "FR", column)?;
         ensure!(seen == count, "{column}: {seen}, not {count}");
     }
+
     let checked = verified(&cluster, &out)?;
     ensure!(checked.tables == tables && checked.auditors_only.is_empty());
     as_the_page_says(&cluster, &out)?;
     against_the_log(&cluster, &out, true).await?;
+
     let unchecked = objection(against_the_log(&cluster, &out, false).await)?;
     ensure!(unchecked.contains("DE: left out"), "{unchecked}");
 
@@ -194,10 +209,12 @@ async fn report_matches_the_logs_and_changed_cells_are_identified() -> anyhow::R
     let counted_again = || second_opinion("check_report.py", [&out, &policy]);
     let (holds, said) = counted_again()?;
     ensure!(holds && said.contains("1 logs"), "{said}");
+
     let path = out.join("report.csv");
     let right = exchange(&path, ",2,", ",3,")?;
     let (holds, said) = counted_again()?;
     ensure!(!holds && said.contains("the log says 2"), "{said}");
+
     std::fs::write(&path, right)?;
 
     // Change one cell.
@@ -208,6 +225,7 @@ async fn report_matches_the_logs_and_changed_cells_are_identified() -> anyhow::R
         named.contains("fulfilled_requests: the file says 7, the log says 1"),
         "{named}"
     );
+
     std::fs::write(&path, right)?;
 
     // Change one of the leaves on which the figures are based.
@@ -218,11 +236,13 @@ async fn report_matches_the_logs_and_changed_cells_are_identified() -> anyhow::R
         .rsplit_once("\"private\":\"")
         .context("a leaf")?;
     exchange(&path, &last[..64], &"0".repeat(64))?;
+
     let named = objection(verified(&cluster, &out))?;
     ensure!(
         named.contains("are not those of the cosigned log"),
         "{named}"
     );
+
     let named = objection(against_the_log(&cluster, &out, true).await)?;
     ensure!(named.contains("differs from the one in the log"), "{named}");
     Ok(())

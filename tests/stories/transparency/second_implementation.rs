@@ -32,17 +32,20 @@ fn second_implementation_agrees_about_receipts() -> anyhow::Result<()> {
         .args(["receipt-1", "dev/trust.toml", "dev/register.toml"])
         .status()?;
     ensure!(unpacked.success(), "tar: {unpacked}");
+
     let trust = std::fs::read_to_string(folder.path().join("dev/trust.toml"))?;
     let trust = TrustFile::parse(&trust)?;
     let trust = trust.jurisdiction("FR".parse()?).context("France")?;
     let receipt = folder.path().join("receipt-1");
     let policy = folder.path().join("policy");
     std::fs::write(&policy, policy_of(trust).map_err(failed)?)?;
+
     let (holds, said) = second_opinion("check_receipt.py", [&receipt, &policy])?;
     ensure!(
         holds && said.contains("workflow 1 (workflow-1) releases 2 records"),
         "{said}"
     );
+
     // Bailiwick's own output starts with its verdict.
     let verified = Command::new(env!("CARGO_BIN_EXE_bailiwick-process"))
         .args([
@@ -55,11 +58,14 @@ fn second_implementation_agrees_about_receipts() -> anyhow::Result<()> {
         .current_dir(folder.path())
         .env_remove("BAILIWICK_PROFILE")
         .output()?;
+
     let said = String::from_utf8_lossy(&verified.stdout);
     let verdict = said.split_whitespace().take(3);
     ensure!(verdict.eq(["state", "valid", "proves"]), "{verified:?}");
     ensure!(said.contains("both committees"), "{said}");
+
     let text = std::fs::read_to_string(&receipt)?;
+
     // Leave the checkpoint alone: a damaged signer's name there is harmless, because enough others
     // have cosigned.
     let (leaves, _) = text.split_once("\"checkpoint\"").context("a checkpoint")?;
@@ -70,6 +76,7 @@ fn second_implementation_agrees_about_receipts() -> anyhow::Result<()> {
         let (holds, said) = second_opinion("check_receipt.py", [&receipt, &policy])?;
         ensure!(!holds, "digit {at}: {said}");
     }
+
     Ok(())
 }
 
@@ -80,6 +87,7 @@ fn second_implementation_agrees_about_logs() -> anyhow::Result<()> {
     let policy = committed.join("policy");
     let (holds, said) = second_implementation(&committed, &policy)?;
     ensure!(holds && said.contains("300 leaves, 3 tiles"), "{said}");
+
     let all = files(&committed, &committed)?;
     for (name, bytes) in all.iter().filter(|(name, _)| !name.ends_with("policy")) {
         let folder = tempfile::tempdir()?;
@@ -88,17 +96,22 @@ fn second_implementation_agrees_about_logs() -> anyhow::Result<()> {
             std::fs::create_dir_all(path.parent().context("a folder")?)?;
             std::fs::write(path, bytes)?;
         }
+
         let mut spoilt = bytes.clone();
         let at = rand::random_range(0..spoilt.len());
         spoilt[at] ^= 1;
         std::fs::write(folder.path().join(name), spoilt)?;
+
         let (holds, said) = second_implementation(folder.path(), &policy)?;
+
         // One of the three cosignatures may be damaged. Two are enough, and four of the five
         // signatures remain valid.
         let spare = name.ends_with("checkpoint") && said.contains("4 signatures");
         ensure!(!holds || spare, "byte {at} of {}: {said}", name.display());
+
         let is_verdict = said.starts_with("not ") && !said.contains("Traceback");
         ensure!(holds || is_verdict, "{said}");
     }
+
     Ok(())
 }

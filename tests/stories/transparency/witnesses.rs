@@ -75,6 +75,7 @@ pub(crate) async fn start(
         );
         std::fs::write(root.join("witness.toml"), config)?;
     }
+
     let log = File::create(root.join("log"))?;
     let child = Command::new(BINARY)
         .args(["witness", "--exit-with-parent", "--config"])
@@ -84,6 +85,7 @@ pub(crate) async fn start(
         .stderr(log)
         .spawn()?;
     let process = Process(child);
+
     wait_ready("the witness", health, "/readyz")
         .await
         .map_err(failed)?;
@@ -103,6 +105,7 @@ pub(crate) async fn start_other(
         "logs": [{ "origin": policy.origin(), "vkeys": keys.collect::<Vec<_>>() }],
     });
     std::fs::write(root.join("witness.json"), config.to_string())?;
+
     let witness = |verb: &str| {
         let mut command = Command::new(tool("aics-witness"));
         command
@@ -111,6 +114,7 @@ pub(crate) async fn start_other(
             .env("WITNESS_SEED_HEX", hex::encode(OTHER_KEY));
         command
     };
+
     let made = witness("init")
         .arg("--new-database")
         .output()
@@ -121,6 +125,7 @@ pub(crate) async fn start_other(
         named.trim_end() == other_key()?.to_vkey(),
         "it calls itself {named}{wrong}"
     );
+
     let log = File::create(root.join("log"))?;
     let child = witness("serve")
         .stdin(Stdio::null())
@@ -133,5 +138,6 @@ pub(crate) async fn start_other(
         Ok(answer.is_ok_and(|(status, _)| status == 200).then_some(()))
     })
     .await?;
+
     Ok(process)
 }

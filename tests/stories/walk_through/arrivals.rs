@@ -43,11 +43,13 @@ fn authorisation(file_number: &str, secret: bool) -> String {
         "EPOCAuthorisationFlag",
         "DelayInformingUser",
     );
+
     let flags = if secret {
         format!("<auth:AuthorisationFlags>{delays}</auth:AuthorisationFlags>")
     } else {
         String::new()
     };
+
     let children = format!(
         "<auth:AuthorisationReference>{file_number}</auth:AuthorisationReference>\
          <auth:AuthorisationTimespan><auth:StartTime>{issued}</auth:StartTime>\
@@ -93,6 +95,7 @@ pub(crate) fn certificate(file_number: &str, whom: &[SubjectIdentifier], secret:
     };
     let ends =
         end("SenderIdentifier", "amtsgericht-berlin") + &end("ReceiverIdentifier", "messenger");
+
     let now = bailiwick_client::now();
     format!(
         r#"<?xml version="1.0" encoding="UTF-8"?>
@@ -125,14 +128,17 @@ fn typed_form(
     let to = window.to;
     let day = &issued[..10];
     let officer = authority.to_lowercase().replace(' ', "-");
+
     let state = match authority {
         "Tribunal Paris" => "FR",
         _ => "DE",
     };
+
     let kind = match authority {
         "Polizei Berlin" => "police",
         _ => "court",
     };
+
     format!(
         r#"form = "{form}"
 authority = {{ state = "{state}", issuing = "{authority}", issuing_file = "{file_number}" }}

@@ -77,6 +77,7 @@ fn prepare(root: &Path) -> anyhow::Result<()> {
             "[\"tribunal-paris\"]",
             "[\"tribunal-paris\", \"amtsgericht-berlin\"]",
         );
+
     let usual = std::fs::read_to_string(root.join("policies/DE.toml"))?;
     let german = usual.replace(r#"reach = ["DE", "FR"]"#, r#"reach = ["DE", "FR", "US"]"#);
     let digest = |policy: &str| -> anyhow::Result<String> {
@@ -100,6 +101,7 @@ fn prepare(root: &Path) -> anyhow::Result<()> {
             rewrite(&path, publish_often)?;
         }
     }
+
     Ok(())
 }
 
@@ -161,13 +163,16 @@ fn believe(trust: &mut Table, digests: &[(&str, String); 2]) -> anyhow::Result<(
             "DE" => POLICE,
             _ => continue,
         };
+
         if further == COURT {
             let policies: Vec<Value> = digests.iter().map(policy).collect();
             entry.insert("policies".to_owned(), policies.into());
         }
+
         let authorities = entry["recipients"][0]["authorities"].as_array_mut();
         authorities.context("a list")?.push(further.into());
     }
+
     Ok(())
 }
 
@@ -190,6 +195,7 @@ pub(crate) async fn of_a_team(cluster: &Running) -> anyhow::Result<()> {
         PEOPLE.map(|(account, jurisdiction, number)| phone(account, jurisdiction, number, &at));
     cluster.put(records.into()).await?;
     cluster.put(search::records()).await?;
+
     futures::stream::iter([
         two_countries(cluster).boxed_local(),
         search::a_phone_number(cluster).boxed_local(),
@@ -224,6 +230,7 @@ async fn two_countries(cluster: &Running) -> anyhow::Result<()> {
     let convert = format!("order convert epoc.xml --out order.json {OFFENCE}");
     case.types(INTAKE, &convert).await?;
     case.signs(COURT_OFFICER, "order").await?;
+
     let enter = format!("order enter order-signed.json {ENTER} epoc.xml");
     case.types(INTAKE, &enter).await?;
     for (jurisdiction, whose) in [
@@ -235,15 +242,18 @@ async fn two_countries(cluster: &Running) -> anyhow::Result<()> {
             let show = "request show 2026/101 --jurisdiction FR";
             case.sees(INTAKE, show, "also asked", "in DE, 2026/101: delivered")
                 .await?;
+
             // Germany leads the order, so its reviewers are not told of the French part.
             let review = "review show 2026/101 --jurisdiction DE";
             let shown = case.types("anna", review).await?;
             let others = shown["also asked"].to_string();
             ensure!(others != "null" && !others.contains("in FR"), "{shown}");
+
             // The court already has the German answer, so the French letter must not say that
             // nothing is disclosed.
             let letter = "request letter 2026/101 --jurisdiction FR --order epoc.xml --code overbroad --out letter.txt";
             case.types(INTAKE, letter).await?;
+
             let letter = case.text("letter.txt")?;
             let is_about_part = letter.contains("Ein Teil Ihrer Anordnung wird nicht ausgeführt");
             ensure!(
@@ -251,10 +261,12 @@ async fn two_countries(cluster: &Running) -> anyhow::Result<()> {
                 "{letter}"
             );
         }
+
         case.is_approved(jurisdiction).await?;
         let of = format!("2026/101 --jurisdiction {jurisdiction} --order epoc.xml");
         let accounts = format!("request accounts {of} --out accounts-{jurisdiction}");
         case.types(INTAKE, &accounts).await?;
+
         let open = format!(
             "disclose open {of} --accounts accounts-{jurisdiction} --package {jurisdiction}"
         );
@@ -264,6 +276,7 @@ async fn two_countries(cluster: &Running) -> anyhow::Result<()> {
             "{jurisdiction}"
         );
     }
+
     Ok(())
 }
 
@@ -276,16 +289,20 @@ async fn an_emergency(cluster: &Running) -> anyhow::Result<()> {
     let convert = "order convert epoc.toml --attachment epoc.pdf --out order.json";
     case.types(INTAKE, convert).await?;
     case.signs(officer(POLICE).as_str(), "order").await?;
+
     let enter = format!("order enter order-signed.json {ENTER} epoc.pdf");
     case.types(INTAKE, &enter).await?;
     case.reaches("DE", RequestState::Incomplete).await?;
+
     let called = format!("request state 2026/103 called-back --contact '{CALLBACK_CONTACT}' --yes");
     case.types("anna", &called).await?;
     case.reaches("DE", RequestState::Escalated).await?;
+
     for person in ["gina", "hugo"] {
         let clear = "panel clear 2026/103 --checklist answers.txt --yes";
         case.types(person, clear).await?;
     }
+
     case.is_approved("DE").await?;
     let open = "disclose open 2026/103 --order epoc.toml --package answer";
     case.types(RECIPIENT, open).await?;
@@ -296,6 +313,7 @@ async fn an_emergency(cluster: &Running) -> anyhow::Result<()> {
         "order validate order-signed.json --authority {COURT} --key {key} --out validated.json"
     );
     case.types(COURT, &validate).await?;
+
     let state = "request state 2026/103 validated --validation validated.json --yes";
     let after = case.types("dora", state).await?;
     let stated = after["stated"].as_str().unwrap_or_default();
@@ -314,12 +332,15 @@ async fn a_preservation(cluster: &Running) -> anyhow::Result<()> {
         ),
     ];
     let case = Case::open(cluster, "2026/104", &files)?;
+
     let convert = "order convert epoc-pr.toml --attachment epoc-pr.pdf --out keep.json";
     case.types(INTAKE, convert).await?;
     case.signs(COURT_OFFICER, "keep").await?;
+
     let place = "hold place --subject frieda --ticket keep-signed.json --yes \
                  --basis 'Regulation (EU) 2023/1543, 2026/104'";
     case.types(INTAKE, place).await?;
+
     let agree = "hold agree 2026/104 --jurisdiction DE --yes";
     let kept = case.types("anna", agree).await?;
     ensure!(kept["state"] == "active", "{kept}");
@@ -327,11 +348,13 @@ async fn a_preservation(cluster: &Running) -> anyhow::Result<()> {
     let convert = format!("order convert epoc.xml --out order.json {OFFENCE}");
     case.types(INTAKE, &convert).await?;
     case.signs(COURT_OFFICER, "order").await?;
+
     let enter = format!("order enter order-signed.json {ENTER} epoc.xml");
     case.types(INTAKE, &enter).await?;
     let link = "hold link 2026/104 --request 2026/104 --jurisdiction DE --yes";
     let linked = case.types(INTAKE, link).await?;
     ensure!(linked["state"] == "linked", "{linked}");
+
     case.is_approved("DE").await?;
     let open = "disclose open 2026/104 --order epoc.xml --package answer";
     case.types(RECIPIENT, open).await?;
@@ -346,13 +369,16 @@ async fn a_refusal(cluster: &Running) -> anyhow::Result<()> {
     let case = Case::open(cluster, "2026/105", &files)?;
     let convert = "order convert order.toml --attachment order.pdf --out order.json";
     case.types(INTAKE, convert).await?;
+
     let enter = format!("order enter order.json {ENTER} order.pdf");
     case.types(INTAKE, &enter).await?;
     case.reaches("FR", RequestState::InReview).await?;
+
     for person in ["anna", "ben"] {
         let refuse = "review refuse 2026/105 --code overbroad --yes";
         case.types(person, refuse).await?;
     }
+
     let letter = "request letter 2026/105 --order order.toml --out letter.txt";
     case.types(INTAKE, letter).await?;
     let letter = case.text("letter.txt")?;
@@ -376,21 +402,26 @@ async fn partly_impossible(cluster: &Running) -> anyhow::Result<()> {
     let convert = format!("order convert epoc.xml --out order.json {OFFENCE}");
     case.types(INTAKE, &convert).await?;
     case.signs(COURT_OFFICER, "order").await?;
+
     let enter = format!("order enter order-signed.json {ENTER} epoc.xml");
     case.types(INTAKE, &enter).await?;
     case.is_approved_by_passkey("DE").await?;
+
     let accounts = "request accounts 2026/106 --order epoc.xml --out accounts";
     case.types(INTAKE, accounts).await?;
     let open = "disclose open 2026/106 --accounts accounts --order epoc.xml --package answer";
     case.types(RECIPIENT, open).await?;
+
     let again = "disclose package 2026/106 --records answer/records.json --out again";
     case.types(RECIPIENT, again).await?;
     for package in ["answer", "again"] {
         ensure!(case.answer(package)? == [["gustav", "+33612345606"].map(str::to_owned)]);
     }
+
     let form = "request letter 2026/106 --order epoc.xml --annex-iii --code data_not_held \
                 --explanation 'Konto: nobody-here.' --out annex.txt";
     case.types(INTAKE, form).await?;
+
     let form = case.text("annex.txt")?;
     let why = "[x] die Daten waren bei Eingang weder vom Anbieter";
     ensure!(
@@ -410,12 +441,15 @@ async fn a_secret(cluster: &Running) -> anyhow::Result<()> {
         format!("order convert epoc.xml --out order.json --set gag_until={until} {OFFENCE}");
     case.types(INTAKE, &convert).await?;
     case.signs(COURT_OFFICER, "order").await?;
+
     let enter = format!("order enter order-signed.json {ENTER} epoc.xml");
     case.types(INTAKE, &enter).await?;
     case.is_approved("DE").await?;
+
     let open = "disclose open 2026/107 --order epoc.xml --package answer";
     case.types(RECIPIENT, open).await?;
     ensure!(case.answer("answer")? == [["ida", "+33612345607"].map(str::to_owned)]);
+
     let settle = "request state 2026/107 notice-settled --yes";
     let said = case
         .tries("anna", settle)

@@ -63,10 +63,12 @@ pub(crate) async fn holds_for_outsiders(cluster: &Running) -> anyhow::Result<()>
     let case = Case::open(cluster, "the day's end", &[])?;
     let erase = "erase request --subject emma --jurisdiction DE --yes";
     case.types(INTAKE, erase).await?;
+
     for settled in ["2026/106 --jurisdiction DE", "2026/105 --jurisdiction FR"] {
         let state = format!("request state {settled} notice-settled --yes");
         case.types("dora", &state).await?;
     }
+
     let receipt = "receipt create 2026/106 --jurisdiction DE";
     for line in [
         format!("{receipt} --out auditor.json"),
@@ -77,6 +79,7 @@ pub(crate) async fn holds_for_outsiders(cluster: &Running) -> anyhow::Result<()>
     ] {
         case.types(AUDITOR, &line).await?;
     }
+
     let folder = case.folder();
     let of_report: Jurisdiction = "DE".parse()?;
     report(cluster, &[of_report], &folder.join("report"), true).await?;
@@ -92,6 +95,7 @@ pub(crate) async fn holds_for_outsiders(cluster: &Running) -> anyhow::Result<()>
         let (holds, said) = said?;
         ensure!(holds, "{script} {file}: {said}");
     }
+
     Ok(())
 }
 
@@ -113,11 +117,13 @@ async fn published(cluster: &Running, folder: &Path) -> anyhow::Result<()> {
     let reach = cluster.stage.cluster(AUDITOR).map_err(failed)?;
     let whole = TrustFile::parse(&std::fs::read_to_string(cluster.root().join("trust.toml"))?)?;
     let mut kinds = BTreeSet::new();
+
     let mut by_passkey = false;
     for code in LOGS {
         let believed = whole.jurisdiction(code.parse()?).context(code)?;
         let text = policy_of(believed).map_err(failed)?;
         std::fs::write(folder.join(code), &text)?;
+
         let log = read_log(&reach, &trust, code.parse()?, 0).await?;
         for (_, leaf) in &log.leaves {
             kinds.insert(leaf.content.kind());
@@ -126,6 +132,7 @@ async fn published(cluster: &Running, folder: &Path) -> anyhow::Result<()> {
                 _ => false,
             };
         }
+
         let port = cluster.stage.layout.ports().vault_public(1);
         let source = Source::open(&format!("http://127.0.0.1:{port}/log/{code}"))?;
         let policy = LogPolicy::parse(&text)?;
@@ -138,6 +145,7 @@ async fn published(cluster: &Running, folder: &Path) -> anyhow::Result<()> {
         })
         .await?;
     }
+
     let missing: Vec<LeafKind> = KINDS
         .into_iter()
         .filter(|kind| !kinds.contains(kind))

@@ -25,10 +25,12 @@ pub(crate) async fn meets_the_panel_for_another_policy(cluster: &Running) -> any
         ("FR.toml", french),
     ];
     let case = Case::open(cluster, "2026/140", &files)?;
+
     let layout = &cluster.stage.layout;
     let usual = std::fs::read_to_string(layout.profile(INTAKE))?;
     let strict = usual.replace("../policies", &case.folder().to_string_lossy());
     ensure!(strict != usual, "{usual}");
+
     std::fs::write(layout.profile(STRICT), strict)?;
 
     case.signs(COURT_OFFICER, "order").await?;

@@ -53,9 +53,11 @@ pub(crate) async fn a_number_from_before_the_window(cluster: &Running) -> anyhow
     ]
     .map(|(number, ago)| format!("nadia,DE,+491511234562{number},{}\n", day(now, ago)));
     let users = format!("account,residence,phone,confirmed_at\n{}", rows.concat());
+
     let mut order: Value = serde_json::from_str(&order("2026/120", "nadia")?)?;
     order["scope"]["from"] = json!(day(now, 50).to_string());
     order["scope"]["to"] = json!(day(now, 50).plus(Duration::from_secs(3600)).to_string());
+
     let files = [("users.csv", users), ("order.json", order.to_string())];
     let case = Case::open(cluster, "2026/120", &files)?;
 
@@ -68,6 +70,7 @@ pub(crate) async fn a_number_from_before_the_window(cluster: &Running) -> anyhow
             .await?
             .err()
             .context("a row is too old")?;
+
         let reason =
             "line 7, phone.confirmed_at: past its retention: DE keeps a phone number for 180 days";
         ensure!(
@@ -81,12 +84,14 @@ pub(crate) async fn a_number_from_before_the_window(cluster: &Running) -> anyhow
         .iter()
         .map(|record| json!([record["value"], record["from"], record["until"]]))
         .collect();
+
     let expected = json!([
         "+4915112345622",
         day(now, 100).to_string(),
         day(now, 10).to_string()
     ]);
     ensure!(shown == [expected], "{records:?}");
+
     // The number was imported just now, and the answer must show that.
     let [from, until] = ["stored_from", "stored_until"]
         .map(|field| Timestamp::parse_rfc3339(records[0][field].as_str().unwrap_or_default()));
@@ -112,14 +117,17 @@ pub(crate) async fn the_current_number(cluster: &Running) -> anyhow::Result<()> 
         format!("{account},DE,+491511234563{number},{}\n", day(now, ago))
     });
     let users = format!("account,residence,phone,confirmed_at\n{}", rows.concat());
+
     let endings = format!(
         "Account;Residence;Ended At\npiet;DE;{ended}\n{};DE;{ended}\n",
         uuid.to_uppercase(),
         ended = day(now, 20)
     );
+
     let mut order: Value = serde_json::from_str(&order("2026/121", "olga")?)?;
     order["scope"] =
         json!({"subjects": ["olga", "piet", uuid], "kinds": ["phone"], "purpose": "identify"});
+
     let files = [
         ("users.csv", users),
         ("endings.csv", endings),
@@ -128,6 +136,7 @@ pub(crate) async fn the_current_number(cluster: &Running) -> anyhow::Result<()> 
     let case = Case::open(cluster, "2026/121", &files)?;
 
     let end = "record import --endings endings.csv";
+
     // The dry run must end nothing, or the first real run would report a duplicate.
     let tried = case.types(BACKEND, &format!("{end} --dry-run")).await?;
     let first = &tried["first"][0];
@@ -135,10 +144,12 @@ pub(crate) async fn the_current_number(cluster: &Running) -> anyhow::Result<()> 
         tried["records"] == 2 && first["custody"] == "DE" && first["ending"]["account"] == "piet",
         "{tried}"
     );
+
     for outcome in ["stored", "duplicate"] {
         let summary = case.types(BACKEND, end).await?;
         ensure!(summary[outcome] == 2, "{summary}");
     }
+
     // The ending has arrived before its number.
     case.types(BACKEND, "record import users.csv").await?;
 
@@ -177,10 +188,12 @@ pub(crate) async fn the_last_address(cluster: &Running) -> anyhow::Result<()> {
         ("rosa", "FR", 6, before(40, 0)),
     ]
     .map(|(account, place, host, at)| format!("{account},{place},192.0.2.12{host},40001,{at}\n"));
+
     let logins = format!("account,residence,address,port,seen_at\n{}", rows.concat());
     order["scope"] = json!({
         "subjects": ["quinn", "rosa"], "kinds": ["ip"], "purpose": "identify", "last_address": true,
     });
+
     let files = [("logins.csv", logins), ("order.json", order.to_string())];
     let case = Case::open(cluster, "2026/122", &files)?;
     case.types(BACKEND, "record import logins.csv").await?;
@@ -193,6 +206,7 @@ pub(crate) async fn the_last_address(cluster: &Running) -> anyhow::Result<()> {
     order["reference"] = json!("2026122");
     let case = Case::open(cluster, "2026/122", &[("order.json", order.to_string())])?;
     case.signs(COURT_OFFICER, "order").await?;
+
     let again = case
         .tries(INTAKE, &format!("{ENTER} --jurisdiction DE"))
         .await?;
@@ -215,6 +229,7 @@ pub(crate) async fn a_mended_typo(cluster: &Running) -> anyhow::Result<()> {
     ]
     .map(|(account, place, last)| format!("{account},{place},+491511234567{last},{at}\n"));
     let users = format!("account,residence,phone,confirmed_at\n{}", rows.concat());
+
     let mut mistyped: Value = serde_json::from_str(&order("2026/123", "sam")?)?;
     mistyped["scope"]["subjects"] = json!(["sam", "sol"]);
     let files = [
@@ -225,9 +240,11 @@ pub(crate) async fn a_mended_typo(cluster: &Running) -> anyhow::Result<()> {
     ];
     let case = Case::open(cluster, "2026/123", &files)?;
     case.types(BACKEND, "record import users.csv").await?;
+
     for file in ["order", "other", "mended"] {
         case.signs(COURT_OFFICER, file).await?;
     }
+
     let entered = case.types(INTAKE, ENTER).await?;
     case.types(INTAKE, &ENTER.replace("order-", "other-"))
         .await?;
@@ -235,6 +252,7 @@ pub(crate) async fn a_mended_typo(cluster: &Running) -> anyhow::Result<()> {
     let id = entered["request"].as_str().context("an id")?;
     let correct = ENTER.replace("enter order-", &format!("correct --replaces {id} mended-"));
     case.types(INTAKE, &correct).await?;
+
     let reach = cluster.stage.cluster(INTAKE).map_err(failed)?;
     for (place, expected) in [("DE", (1, 2)), ("FR", (1, 0))] {
         let shard = ShardId::home(place.parse()?);
@@ -249,5 +267,6 @@ pub(crate) async fn a_mended_typo(cluster: &Running) -> anyhow::Result<()> {
         let open = states().filter(|state| state.is_open()).count();
         ensure!((withdrawn, open) == expected, "{place}: {list:?}");
     }
+
     Ok(())
 }

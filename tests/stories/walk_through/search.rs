@@ -99,6 +99,7 @@ pub(crate) async fn a_phone_number(cluster: &Running) -> anyhow::Result<()> {
     let convert = format!("order convert epoc.xml --out order.json {OFFENCE}");
     case.types(INTAKE, &convert).await?;
     case.signs(COURT_OFFICER, "order").await?;
+
     let enter = format!("order enter order-signed.json {ENTER} epoc.xml");
     let said = case
         .tries(INTAKE, &enter)
@@ -106,6 +107,7 @@ pub(crate) async fn a_phone_number(cluster: &Running) -> anyhow::Result<()> {
         .err()
         .context("nobody knows whose it is")?;
     ensure!(said.contains("bailiwick request search"), "{said}");
+
     let search = format!("{SEARCH} --attachment epoc.xml");
     let elsewhere = format!("{search} --jurisdiction FR");
     let said = case
@@ -113,6 +115,7 @@ pub(crate) async fn a_phone_number(cluster: &Running) -> anyhow::Result<()> {
         .await?
         .err()
         .context("the French policy allows no search")?;
+
     let refused = "a phone number is not an account id (service_not_covered)";
     ensure!(said.contains(refused), "{said}");
 
@@ -122,6 +125,7 @@ pub(crate) async fn a_phone_number(cluster: &Running) -> anyhow::Result<()> {
     let found = case.types(RECIPIENT, find).await?;
     let told = found["phone"].as_str().unwrap_or_default();
     ensure!(told.contains("2 accounts had this number"), "{found}");
+
     let text = case.text("found.json")?;
     ensure!(!text.contains("clara") && !text.contains("612345601"));
 
@@ -129,14 +133,17 @@ pub(crate) async fn a_phone_number(cluster: &Running) -> anyhow::Result<()> {
     case.types(INTAKE, &enter).await?;
     case.is_approved(SEARCHED).await?;
     an_old_recipient_gets_no_shares(cluster, "2026/102").await?;
+
     // The court already has the number, and wants to know which account it belongs to.
     let list = "id,account\n1,rosa\n2,clara\n3,denis\n";
     std::fs::write(case.folder().join("list.csv"), list)?;
+
     let name = "request accounts 2026/102 --order epoc.xml --found found.json --among list.csv --out accounts.json";
     case.types(INTAKE, name).await?;
     let open = "disclose open 2026/102 --order epoc.xml --accounts accounts.json --package answer";
     case.types(RECIPIENT, open).await?;
     ensure!(case.answer("answer")? == [["clara", "+33612345601"].map(str::to_owned)]);
+
     let table = case.text("answer/records.csv")?;
     ensure!(table.contains(",'+33612345601,"), "{table}");
     Ok(())
@@ -148,12 +155,14 @@ pub(crate) async fn an_address(cluster: &Running) -> anyhow::Result<()> {
     let order = order("2026/108", ADDRESS)?;
     let case = Case::open(cluster, "2026/108", &[("order.json", order)])?;
     case.signs(COURT_OFFICER, "order").await?;
+
     // The clerk has forgotten the findings, and repeats the command with them.
     let forgetful = SEARCH.replace(" --findings findings.json", "");
     case.types(INTAKE, &forgetful).await?;
     case.reaches(SEARCHED, RequestState::Incomplete).await?;
     case.types(INTAKE, SEARCH).await?;
     case.is_approved(SEARCHED).await?;
+
     let find = "disclose search 2026/108 --out found.json";
     let found = case.types(RECIPIENT, find).await?;
     let told = found["ip"].as_str().unwrap_or_default();
@@ -167,6 +176,7 @@ pub(crate) async fn an_address(cluster: &Running) -> anyhow::Result<()> {
         .err()
         .context("nobody has said who is meant")?;
     ensure!(said.contains("only one may be meant"), "{said}");
+
     let key = key(cluster)?;
     let [rosa, sven] = ["rosa", "sven"].map(|account| pseudonym(&key, account).to_string());
     let meant = format!("{enter} --person {}", &rosa[..8]);
@@ -194,6 +204,7 @@ pub(crate) async fn an_address(cluster: &Running) -> anyhow::Result<()> {
         )?;
         case.signs(COURT_OFFICER, &name).await?;
     }
+
     let with = |name: &str| enter.replace("order-signed", &format!("{name}-port-signed"));
     let said = case
         .tries(INTAKE, &with("other"))
@@ -201,6 +212,7 @@ pub(crate) async fn an_address(cluster: &Running) -> anyhow::Result<()> {
         .err()
         .context("nobody had that port")?;
     ensure!(said.contains("other ports"), "{said}");
+
     let letter = "request letter 2026/108 --order other-port.json --code data_not_held --found found.json --language en";
     let letter = case.types(INTAKE, letter).await?.to_string();
     ensure!(letter.contains("Others used this address"), "{letter}");
@@ -208,8 +220,10 @@ pub(crate) async fn an_address(cluster: &Running) -> anyhow::Result<()> {
     case.types(INTAKE, &with("order")).await?;
     case.is_approved(SEARCHED).await?;
     an_old_recipient_gets_no_shares(cluster, "2026/108").await?;
+
     let open = "disclose open 2026/108 --out opened.json --package answer";
     case.types(RECIPIENT, open).await?;
+
     // The records name the account, and the answer shows the login that matched.
     let expected = [ADDRESS, "+33612345609"].map(|value| ["sven", value].map(str::to_owned));
     ensure!(
@@ -217,11 +231,13 @@ pub(crate) async fn an_address(cluster: &Running) -> anyhow::Result<()> {
         "{:?}",
         case.answer("answer")
     );
+
     for (records, again) in [("opened.json", "second"), ("answer/records.json", "third")] {
         let package = format!("disclose package 2026/108 --records {records} --out {again}");
         case.types(RECIPIENT, &package).await?;
         ensure!(case.answer(again)? == expected, "{records}");
     }
+
     Ok(())
 }
 
@@ -233,10 +249,12 @@ async fn an_old_recipient_gets_no_shares(cluster: &Running, case: &str) -> anyho
     let (jurisdiction, request) =
         find_request(&clerk, &name, Some(SEARCHED.parse()?), None).await?;
     let shard = ShardId::home(jurisdiction);
+
     // The message has the number of known partials, and the milliseconds to wait for more.
     let operation = Operation::ReadPartials;
     let message = (shard, request, 0_u32, 1_000_u32);
     ensure!(operation.code() == 0x0703);
+
     let recipient = cluster.stage.cluster(RECIPIENT).map_err(failed)?;
     let reply: Result<Partials, _> = recipient
         .call_waiting(Some(shard), operation, &message, Duration::from_secs(1))
@@ -259,6 +277,7 @@ pub(crate) async fn another_persons_proof(cluster: &Running) -> anyhow::Result<(
     for order in ["order", "other"] {
         case.signs(COURT_OFFICER, order).await?;
     }
+
     case.types(INTAKE, SEARCH).await?;
     case.is_approved(SEARCHED).await?;
     let find = "disclose search 2026/109 --out found.json";
@@ -269,10 +288,12 @@ pub(crate) async fn another_persons_proof(cluster: &Running) -> anyhow::Result<(
         let digits = number.trim_start_matches('+').to_owned();
         Identifier::Phone(digits).pseudonym(&key).to_string()
     };
+
     let forged = case.text("found.json")?;
     ensure!(forged.contains(&named(rosa)), "{forged}");
     let forged = forged.replace(&named(rosa), &named(tilda));
     std::fs::write(case.folder().join("forged.json"), forged)?;
+
     let enter = "order enter other-signed.json --found forged.json --recipient desk-1.card.toml \
                  --findings findings.json";
     case.types(INTAKE, enter).await?;

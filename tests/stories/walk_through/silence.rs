@@ -141,11 +141,13 @@ pub(crate) async fn of_the_us(cluster: &Running, binary: &str) -> anyhow::Result
             ),
         ])
         .await?;
+
     // Only the US has vaults of its own to pause, so the desk is told that it accepts German orders.
     let path = cluster.root().join("policies/US.toml");
     let policy = std::fs::read_to_string(&path)?
         .replace("authorities = [", "authorities = [\"amtsgericht-berlin\", ");
     std::fs::write(&path, policy.replace("forums = [", "forums = [\"DE\", "))?;
+
     let _desk = start_desk(cluster, binary).await?;
     let mut found = DeskCase::open(cluster, "2026/190", "sven").await?;
     let mut empty = DeskCase::open(cluster, "2026/191", "tess").await?;
@@ -153,6 +155,7 @@ pub(crate) async fn of_the_us(cluster: &Running, binary: &str) -> anyhow::Result
     let mut urgent: Value = serde_json::from_str(&order("2026/210", "wanda")?)?;
     urgent["priority"] = json!("emergency");
     urgent["threat"] = json!({"victim": "child", "statement": "missing since Monday"});
+
     let mut urgent = DeskCase::of_order(cluster, "2026/210", urgent.to_string()).await?;
 
     let paused = [
@@ -160,15 +163,18 @@ pub(crate) async fn of_the_us(cluster: &Running, binary: &str) -> anyhow::Result
         cluster.pause("vault-5")?,
         cluster.pause("vault-6")?,
     ];
+
     let (emergency, first, second, third) = tokio::try_join!(
         urgent.enter("DE", ""),
         found.enter("DE", ""),
         empty.enter("DE", ""),
         unknown.enter("DE", "")
     )?;
+
     // The emergency's reply does not wait for the look-ups, and its answer is partial.
     let places = &emergency["records"];
     ensure!(places["unknown"] == json!(["FR", "US"]), "{places}");
+
     let warnings = emergency["warnings"].to_string();
     ensure!(warnings.contains(r#""jurisdiction":"US""#), "{warnings}");
     ensure!(urgent.outline().await?.missing().count() > 0);
@@ -188,11 +194,13 @@ pub(crate) async fn of_the_us(cluster: &Running, binary: &str) -> anyhow::Result
     })
     .await?;
     ensure!(denial.contains(UNASKED), "{denial}");
+
     drop(paused);
 
     found.case.is_approved("DE").await?;
     let open = "disclose open 2026/190 --jurisdiction DE --order order.json --package answer --language en";
     found.case.types(RECIPIENT, open).await?;
+
     let answer = text(&std::fs::read(
         found.case.folder().join("answer/answer.pdf"),
     )?)?;
@@ -205,6 +213,7 @@ pub(crate) async fn of_the_us(cluster: &Running, binary: &str) -> anyhow::Result
     cluster.put(vec![login("sven", "FR", 3)]).await?;
     found.enter("FR", "&only=announce").await?;
     ensure!(found.outline().await?.missing().count() == 1);
+
     let entered = found.enter("FR", "").await?;
     ensure!(entered["count"] == 1, "{entered}");
     ensure!(found.outline().await?.missing().count() == 0);
@@ -215,6 +224,7 @@ pub(crate) async fn of_the_us(cluster: &Running, binary: &str) -> anyhow::Result
     ensure!(!unknown.is_final(&third).await?);
     unknown.settle(&[]).await?;
     ensure!(unknown.is_final(&third).await?);
+
     with_records_abroad(cluster).await?;
     without_its_lead(cluster).await?;
     empty_requests_entered_again(cluster).await
@@ -245,6 +255,7 @@ async fn empty_requests_entered_again(cluster: &Running) -> anyhow::Result<()> {
     let from = day(bailiwick_client::now(), 75);
     search["scope"]["from"] = from.to_string().into();
     search["scope"]["to"] = from.plus(Duration::from_secs(1800)).to_string().into();
+
     let case = Case::open(cluster, "2026/194", &[("order.json", search.to_string())])?;
     case.signs(COURT_OFFICER, "order").await?;
     for generation in 1..=2 {
@@ -259,6 +270,7 @@ async fn empty_requests_entered_again(cluster: &Running) -> anyhow::Result<()> {
     let at = day(bailiwick_client::now(), 4).to_string();
     let login = ip(account, "DE", "192.0.2.195", 40001, &at);
     cluster.put(vec![login]).await?;
+
     let unknown = account.replace('f', "a");
     for (number, account, subjects) in [("2026/195", account, 2), ("2026/196", &unknown, 1)] {
         let typed = order(number, &account.to_uppercase())?;
@@ -267,6 +279,7 @@ async fn empty_requests_entered_again(cluster: &Running) -> anyhow::Result<()> {
         let view = view(cluster, entered["id"].as_str().context("an id")?.parse()?).await?;
         ensure!((view.selection.count, view.request.subject_count()) == (0, subjects));
     }
+
     Ok(())
 }
 
@@ -285,6 +298,7 @@ async fn with_records_abroad(cluster: &Running) -> anyhow::Result<()> {
             .is_err_and(|why| why.contains("has not been entered") && !why.contains("in US")),
         "{said:?}"
     );
+
     let entered = abroad.enter("DE", "").await?;
     ensure!(entered["state"] == "no-data", "{entered}");
     for command in [deny.to_owned(), format!("{deny} 2026/193")] {
@@ -295,9 +309,11 @@ async fn with_records_abroad(cluster: &Running) -> anyhow::Result<()> {
             "{said:?}"
         );
     }
+
     let order = abroad.case.text("order.json")?;
     let stranger = order.replace("amtsgericht-berlin", "unknown-police");
     std::fs::write(abroad.case.folder().join("stranger.json"), stranger)?;
+
     for options in ["--code data_not_held", "--whole-order --out stranger.pdf"] {
         let command =
             format!("request letter 2026/193 --jurisdiction DE --order stranger.json {options}");
@@ -308,11 +324,13 @@ async fn with_records_abroad(cluster: &Running) -> anyhow::Result<()> {
             "{said:?}"
         );
     }
+
     let for_germany = format!("{deny} 2026/193 --jurisdiction DE --language en --out part.txt");
     abroad.case.types(INTAKE, &for_germany).await?;
     let letter = abroad.case.text("part.txt")?;
     ensure!(letter.contains("part of your order"), "{letter}");
     ensure!(!abroad.is_final(&entered).await?);
+
     abroad.settle(&["US"]).await?;
     ensure!(abroad.is_final(&entered).await?);
     let whole = "request letter 2026/193 --order order-signed.json --whole-order --jurisdiction DE --language en";
@@ -321,6 +339,7 @@ async fn with_records_abroad(cluster: &Running) -> anyhow::Result<()> {
     colleague
         .types(INTAKE, &format!("{whole} --out part.pdf"))
         .await?;
+
     let by_command = std::fs::read(colleague.folder().join("part.pdf"))?;
     for letter in [by_command, printed(&abroad.outline().await?)] {
         let letter = text(&letter)?;
@@ -329,5 +348,6 @@ async fn with_records_abroad(cluster: &Running) -> anyhow::Result<()> {
             "{letter}"
         );
     }
+
     Ok(())
 }

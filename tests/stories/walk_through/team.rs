@@ -50,6 +50,7 @@ impl<'a> Case<'a> {
         for (name, text) in files {
             keep(name, text)?;
         }
+
         // Add the standard files that every person has on their device.
         keep("findings.json", &page("config/findings.json")?)?;
         let questions = page("config/checklist.txt")?;
@@ -57,6 +58,7 @@ impl<'a> Case<'a> {
             .lines()
             .map(|question| format!("{question} An example.\n"));
         keep("answers.txt", &answers.collect::<String>())?;
+
         let card = folder.path().join("desk-1.card.toml");
         std::fs::copy(cluster.stage.layout.recipient_card(), card)?;
         Ok(Self {
@@ -113,19 +115,23 @@ impl<'a> Case<'a> {
     async fn run(&self, who: &str, line: &str) -> anyhow::Result<Result<Value, String>> {
         let mut command = Command::new(env!("CARGO_BIN_EXE_bailiwick-process"));
         let profile = self.cluster.stage.layout.profile(who);
+
         // An authority's officer has no profile.
         if profile.exists() {
             command.arg("--profile").arg(profile);
         }
+
         command
             .args(["--output", "json"])
             .args(words(line))
             .current_dir(self.folder.path())
             .stdin(Stdio::null());
+
         let done = tokio::task::spawn_blocking(move || command.output()).await??;
         if !done.status.success() {
             return Ok(Err(String::from_utf8(done.stderr)?));
         }
+
         // An order for two jurisdictions prints two JSON values.
         let answers: Vec<Value> = serde_json::Deserializer::from_slice(&done.stdout)
             .into_iter()
@@ -196,6 +202,7 @@ impl<'a> Case<'a> {
         let profile = self.cluster.stage.profile(first).map_err(failed)?;
         let (section, _) = profile.reviewer().map_err(failed)?;
         let seat = (section.role, section.slot);
+
         let now = bailiwick_client::now();
         let answers = checklist_digest("An example.");
         let statement = statement_of(id, &view, seat, Decision::Approve, answers, now)?;
@@ -205,6 +212,7 @@ impl<'a> Case<'a> {
         let approval = Approval::by_passkey(statement, assertion);
         let message = Decide { shard, approval };
         let _: RequestView = reach.call(Some(shard), Operation::Decide, &message).await?;
+
         self.approve(jurisdiction, &others).await
     }
 

@@ -29,11 +29,13 @@ async fn answer(
         "disclose open {number} --jurisdiction {jurisdiction} --out {jurisdiction}.jsonl --package {jurisdiction}"
     );
     case.types(RECIPIENT, &open).await?;
+
     let lines = case.text(&format!("{jurisdiction}.jsonl"))?;
     ensure!(
         case.answer(jurisdiction)?.len() == lines.lines().count(),
         "{lines}"
     );
+
     lines
         .lines()
         .map(|line| {
@@ -74,27 +76,33 @@ pub(crate) async fn an_order_finds_a_user_who_moved(cluster: &Running) -> anyhow
         phone("runa", "FR", number, &moved),
     ];
     cluster.put(records).await?;
+
     let mut order: Value = serde_json::from_str(&order("2026/130", "runa")?)?;
     order["scope"]["from"] = json!(from);
     order["scope"]["to"] = json!(to);
+
     let endings = format!("account,residence,ended_at\nruna,DE,{moved}\n");
     let files = [("order.json", order.to_string()), ("endings.csv", endings)];
     let case = Case::open(cluster, "2026/130", &files)?;
     case.types(BACKEND, "record import --endings endings.csv")
         .await?;
     case.signs(COURT_OFFICER, "order").await?;
+
     let entered = case
         .types(INTAKE, &format!("{ENTER} --jurisdiction FR"))
         .await?;
     let request = entered["request"].as_str().context("the request's id")?;
     let missing = missing_from_outline(&case, request, "partial.json").await?;
     ensure!(missing == ["DE"], "{missing:?}");
+
     let chosen = format!("{request} --jurisdiction FR");
     let missing = missing_from_outline(&case, &chosen, "chosen.json").await?;
     ensure!(missing.is_empty(), "{missing:?}");
+
     case.types(INTAKE, ENTER).await?;
     let missing = missing_from_outline(&case, request, "whole.json").await?;
     ensure!(missing.is_empty(), "{missing:?}");
+
     for (jurisdiction, expected) in [
         ("DE", json!([[number, joined, moved]])),
         ("FR", json!([[number, moved, null]])),
@@ -102,6 +110,7 @@ pub(crate) async fn an_order_finds_a_user_who_moved(cluster: &Running) -> anyhow
         let shown = answer(&case, "2026/130", jurisdiction, &["value", "from", "until"]).await?;
         ensure!(shown == expected, "{jurisdiction}: {shown}");
     }
+
     Ok(())
 }
 
@@ -117,14 +126,17 @@ pub(crate) async fn a_user_gets_their_own_data(cluster: &Running) -> anyhow::Res
             ip("sara", "DE", "192.0.2.62", 40062, &at(2)),
         ])
         .await?;
+
     let usual: Value = serde_json::from_str(&order("2026/131", "sara")?)?;
     let mut asked: Value = serde_json::from_str(&page("config/subject-access.json")?)?;
     for field in ["reference", "issued_at", "valid_from", "valid_until"] {
         asked[field] = usual[field].clone();
     }
+
     asked["scope"]["subjects"] = json!(["sara"]);
     asked["scope"]["from"] = json!(at(365));
     asked["scope"]["to"] = json!(at(0));
+
     let case = Case::open(cluster, "2026/131", &[("order.json", asked.to_string())])?;
 
     let place = "hold place --subject sara --jurisdiction DE --case report-9 --basis terms --yes";
@@ -135,6 +147,7 @@ pub(crate) async fn a_user_gets_their_own_data(cluster: &Running) -> anyhow::Res
         &format!("hold agree {hold} --jurisdiction DE --yes"),
     )
     .await?;
+
     let deletion = DeletionInput::new("sara", day(now, 5));
     let reply = cluster.edge_client()?.delete_account(&deletion).await?;
     ensure!(reply.error.is_none(), "{reply:?}");
@@ -142,6 +155,7 @@ pub(crate) async fn a_user_gets_their_own_data(cluster: &Running) -> anyhow::Res
     case.signs("officer-privacy-office", "order").await?;
     case.types(INTAKE, &format!("{ENTER} --jurisdiction DE"))
         .await?;
+
     let shown = answer(&case, "2026/131", "DE", &["index", "value"]).await?;
     ensure!(shown == json!([[0, "192.0.2.62"]]), "{shown}");
     let selected = case.selected("DE").await?;

@@ -72,6 +72,7 @@ impl Impossibility {
             lines.checkbox_pair(wording::PRESERVATION, self.is_preserved),
             contact_section(heading, lines),
         ];
+
         let mut text = format!(
             "{}\n{}\n",
             underline(language.of(wording::TITLE), '='),
@@ -81,6 +82,7 @@ impl Impossibility {
             let title = underline(language.of(title), '=');
             text += &format!("\n{title}\n{}\n", section.join("\n"));
         }
+
         text
     }
 
@@ -111,9 +113,11 @@ impl Impossibility {
         let mut section = vec![listed];
         section.extend(boxes.map(|(is_ticked, text)| lines.checkbox(is_ticked, text)));
         section.extend([String::new(), explained]);
+
         if boxes.iter().all(|(is_ticked, _)| !is_ticked) {
             section.push(lines.checkbox(true, wording::OTHER_REASON));
         }
+
         let grounds = Grounds {
             certificate: Some(self.certificate),
             ..self.grounds.clone()
@@ -131,6 +135,7 @@ impl Impossibility {
                 .filter(|line| !line.is_empty())
                 .map(|line| format!("{INDENT}{}", line.trim())),
         );
+
         section
     }
 
@@ -167,6 +172,7 @@ impl Impossibility {
             let why = self.grounds.reasons(self.code, language);
             vec![format!("{why} {remedy}")]
         };
+
         std::iter::once(lines.say(wording::FURTHER))
             .chain(answers.iter().map(|line| format!("{INDENT}{line}")))
             .collect()
@@ -184,6 +190,7 @@ fn contact_section(heading: &Heading, lines: Lines) -> Vec<String> {
     };
     let phone = take(|line| begins_with_word(line, &["tel", "tél", "telefon", "phone"]));
     let fax = take(|line| begins_with_word(line, &["fax"]));
+
     let email = take(|line| line.contains('@'));
     let person = heading.signatory.first();
     let values = [
@@ -197,6 +204,7 @@ fn contact_section(heading: &Heading, lines: Lines) -> Vec<String> {
         person.cloned(),
         Some(lines.0.date(heading.written_at)),
     ];
+
     let mut section = lines.fields(wording::CONTACT, values.map(or_blank));
     section.extend([
         String::new(),

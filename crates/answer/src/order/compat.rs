@@ -81,6 +81,7 @@ impl From<OutlineFile> for Outline {
                 .find(|(request, _)| *request == part.request)
                 .map(|(_, at)| *at);
         }
+
         Self {
             heading: file.heading.letter,
             language: file.language,

@@ -22,11 +22,13 @@ impl OrderLetter<'_> {
         if !self.outcomes.iter().flatten().any(is_result) {
             return Vec::new();
         }
+
         let language = self.outline.language;
         let unsearched = self
             .outline
             .unsearched_before
             .map(|start| unsearched::before(start, language));
+
         let mut caveats = self.denials().caveats(language);
         if self
             .outcomes
@@ -36,6 +38,7 @@ impl OrderLetter<'_> {
         {
             caveats = format!("{} {caveats}", self.say(words::ONLY_LAST_ADDRESS));
         }
+
         self.last_address_searches()
             .into_iter()
             .map(|(place, search, end)| describe_search(&search, place, end, language))
@@ -121,9 +124,11 @@ impl OrderLetter<'_> {
                     outcome,
                     Outcome::OtherPorts(_) | Outcome::NoneFits(_) | Outcome::NoneFitsAnywhere
                 );
+
                 let Some(part) = outcome.denial() else {
                     continue;
                 };
+
                 let is_of_number = self.asks_for_numbers(part)
                     || (self.outline.parts[part].is_search && target.kind == Some(Category::Phone));
                 let is_current = self
@@ -137,6 +142,7 @@ impl OrderLetter<'_> {
                 denials.last_address |= self.cutoff(part).is_some();
             }
         }
+
         // A disclosed account can lack one kind of record.
         for (_, annex) in &self.annexes {
             let enclosed: BTreeSet<(&str, bool)> = annex
@@ -154,6 +160,7 @@ impl OrderLetter<'_> {
                 }
             }
         }
+
         denials
     }
 }

@@ -81,6 +81,7 @@ impl<'a> OrderLetter<'a> {
             package,
         };
         letter.shown_parts = letter.parts_with_results();
+
         letter
     }
 
@@ -88,6 +89,7 @@ impl<'a> OrderLetter<'a> {
         let outline = self.outline;
         let mut document = Document::for_answer();
         self.add_letter(&mut document);
+
         for (part, enclosure) in &self.annexes {
             let annex = Annex {
                 heading: &outline.heading,
@@ -100,10 +102,12 @@ impl<'a> OrderLetter<'a> {
                 self.annex_number(*part),
                 self.place(*part),
             );
+
             let request = enclosure.request.to_string();
             let request = self.package.unwrap_or(&request);
             annex.add_to(&mut document, &title, request, &enclosure.files);
         }
+
         document.finish(&outline.heading.reference)
     }
 
@@ -158,6 +162,7 @@ impl<'a> OrderLetter<'a> {
         } else {
             words::TITLE
         }));
+
         let cover = Cover {
             legal_basis: Some(outline.legal_basis.clone()).filter(|cited| !cited.is_empty()),
             issued_at: outline.issued_at,
@@ -168,6 +173,7 @@ impl<'a> OrderLetter<'a> {
         };
         document.facts(&order_facts(heading, &cover, language));
         document.paragraph(self.say(GREETING));
+
         document.paragraph(self.say(match self.package {
             Some(_) => words::PACKAGE_OPENING,
             None => words::OPENING,
@@ -177,15 +183,18 @@ impl<'a> OrderLetter<'a> {
         if self.has_numbers() {
             remarks.push(self.say(words::ON_RECORD).to_owned());
         }
+
         remarks.extend(match self.package {
             Some(_) => self.remarks_on_package(),
             None => self.remarks_on_order(is_partial),
         });
+
         let reasons = self.reasons();
         let sign = |document: &mut Document| {
             document.text(self.say(CLOSING));
             document.signature(&heading.signature_lines(language));
         };
+
         // The signature must not stand alone on a page.
         let following = if remarks.is_empty() && reasons.is_empty() {
             document.measure(|trial| {
@@ -196,12 +205,14 @@ impl<'a> OrderLetter<'a> {
         } else {
             0.0
         };
+
         let heads = words::COLUMNS.map(|head| self.say(head));
         let rows = self.rows().into_iter();
         document.table_before(following, [92.0, 78.0, 305.0], heads, rows);
         if !document.escaped().is_empty() {
             remarks.push(self.say(ESCAPES).to_owned());
         }
+
         let first_reason = remarks.len();
         let paragraphs: Vec<(usize, String)> = (0..).zip([remarks, reasons].concat()).collect();
         let add = |document: &mut Document, paragraphs: &[(usize, String)]| {
@@ -212,6 +223,7 @@ impl<'a> OrderLetter<'a> {
                 document.paragraph(paragraph);
             }
         };
+
         let (first, last) =
             paragraphs.split_at(paragraphs.len().saturating_sub(PARAGRAPHS_WITH_SIGNATURE));
         add(document, first);
@@ -233,6 +245,7 @@ impl<'a> OrderLetter<'a> {
             .iter()
             .zip(&self.outcomes)
             .any(|(target, said)| target.kind.is_none() && said.iter().any(is_not_held));
+
         let paragraph = |sentences: &[(bool, Text)]| {
             let applicable = sentences.iter().filter(|(applies, _)| *applies);
             let texts: Vec<&str> = applicable.map(|(_, texts)| self.say(*texts)).collect();
@@ -267,10 +280,12 @@ impl<'a> OrderLetter<'a> {
                 remarks.extend(is_partial.then(|| self.say(words::PART_OF_PERIOD).to_owned()));
                 remarks.push(self.say(words::PERIOD_END).to_owned());
             }
+
             if !cover.left_out.is_empty() {
                 let names = cover.left_out.join("\n    ");
                 remarks.push(format!("{}\n    {names}", self.say(words::LEFT_OUT)));
             }
+
             // The table has the reservation about addresses without a port.
             let letter = Letter::Answer {
                 records: records.len(),
@@ -279,6 +294,7 @@ impl<'a> OrderLetter<'a> {
             let sentences = letter.body(&Grounds::default(), self.outline.language);
             remarks.push(sentences.join(" "));
         }
+
         remarks
     }
 
@@ -289,6 +305,7 @@ impl<'a> OrderLetter<'a> {
             notes: Notes::new(language),
             accounts: BTreeSet::new(),
         };
+
         let mut rows = Vec::new();
         for (position, target) in self.outline.targets.iter().enumerate() {
             let mut stated = BTreeSet::new();
@@ -303,6 +320,7 @@ impl<'a> OrderLetter<'a> {
                 details.extend(times.into_iter().map(Paragraph::Plain));
                 details.extend(self.results(position, outcome, &mut shown));
                 details.extend(shown.notes.cite(self.of_outcome(position, outcome)));
+
                 let label = has_label.then(|| Cell::from(outcome.label(language).to_owned()));
                 row.push([
                     std::mem::take(&mut name),
@@ -310,8 +328,10 @@ impl<'a> OrderLetter<'a> {
                     Cell(details),
                 ]);
             }
+
             rows.push(row);
         }
+
         rows
     }
 
@@ -328,12 +348,14 @@ impl<'a> OrderLetter<'a> {
             };
             (rank, Reverse(self.last_use(outcome)))
         });
+
         let continues = |outcome: &Outcome| match outcome {
             // A number or an address can lead to another person in each part.
             Outcome::Disclosed { .. } => is_account,
             Outcome::NotHeld { .. } => true,
             _ => false,
         };
+
         outcomes
             .into_iter()
             .enumerate()
@@ -365,9 +387,11 @@ impl<'a> OrderLetter<'a> {
         else {
             return paragraphs;
         };
+
         let Some(enclosure) = self.enclosure(*part) else {
             return paragraphs;
         };
+
         let language = self.outline.language;
         let search = self.address_search(position, enclosure);
         let mut by_account: Vec<(&str, &[AnswerRecord])> = enclosure
@@ -376,10 +400,12 @@ impl<'a> OrderLetter<'a> {
             .map(|records| (records[0].account.as_str(), records))
             .filter(|(account, _)| accounts.contains(*account))
             .collect();
+
         // The annex also names the accounts to which the address led, but which have no records.
         let linked = search.iter().flat_map(|search| &search.accounts);
         let others = linked.filter(|account| !accounts.contains(*account));
         by_account.extend(others.map(|account| (account.as_str(), &[][..])));
+
         for (account, records) in by_account.iter().copied() {
             let name = format_account(account, language);
 
@@ -396,6 +422,7 @@ impl<'a> OrderLetter<'a> {
                     (by_account.len() > 1)
                         .then(|| Paragraph::Bold(words::results_for(language, &name))),
                 );
+
                 let mut summary = Summary {
                     cover: &enclosure.cover,
                     place: self.place(*part),
@@ -407,6 +434,7 @@ impl<'a> OrderLetter<'a> {
                 };
                 summary.add_account(account, records);
             }
+
             let mut doubts = search.map_or_else(Vec::new, |search| {
                 search.reservations(account, &enclosure.records, language)
             });
@@ -416,12 +444,14 @@ impl<'a> OrderLetter<'a> {
                 Some(reason) => *reason = format!("{doubt} {reason}"),
                 None => doubts.push(doubt.to_owned()),
             }
+
             let link = (self.outline.targets[position].name.as_str(), account);
             let cover = &enclosure.cover;
             let records = &enclosure.records;
             doubts.extend(crate::links::reservations(cover, link, records, language));
             paragraphs.extend(shown.notes.cite(doubts));
         }
+
         paragraphs
     }
 
@@ -459,6 +489,7 @@ impl<'a> OrderLetter<'a> {
         if !is_further {
             return format!("{} {question}", words::ambiguous(language, count));
         }
+
         let others = format!("{} {question}", self.say(words::OTHER_MATCHES));
         let is_in_note = self
             .named_accounts(position)
@@ -469,6 +500,7 @@ impl<'a> OrderLetter<'a> {
         if is_in_note {
             return others;
         }
+
         format!("{} {others}", words::match_count(language, count))
     }
 
@@ -556,11 +588,13 @@ impl<'a> OrderLetter<'a> {
             if !self.asks_for_numbers(part) {
                 return no_address;
             }
+
             return format!(
                 "{} {no_address}",
                 words::no_current_number(language, &search, place)
             );
         }
+
         match &self.outline.parts[part].status {
             Status::NoData { kinds, period } => {
                 let name = |kind: &Category| {
@@ -570,6 +604,7 @@ impl<'a> OrderLetter<'a> {
                     })
                 };
                 let kinds: Vec<&str> = kinds.iter().map(name).collect();
+
                 words::no_data(
                     language,
                     &search,
@@ -588,6 +623,7 @@ impl<'a> OrderLetter<'a> {
         if !self.has(|outcome| *outcome == Outcome::Refused) {
             return Vec::new();
         }
+
         let refusals: BTreeSet<&Vec<String>> = self
             .outline
             .parts
@@ -597,6 +633,7 @@ impl<'a> OrderLetter<'a> {
                 _ => None,
             })
             .collect();
+
         let last = self.say(words::NO_INFERENCE).to_owned();
         refusals
             .into_iter()

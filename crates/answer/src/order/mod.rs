@@ -301,6 +301,7 @@ impl Outline {
                     && other.targets.contains(position)
             })
         };
+
         match &part.status {
             Status::Open => true,
             Status::Searched(report) if !report.is_closed => report

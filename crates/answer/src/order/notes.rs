@@ -55,11 +55,13 @@ impl Notes {
                 }
             }
         }
+
         let reference = match earlier.len() {
             0 => return paragraphs,
             1 => words::note_applies,
             _ => words::notes_apply,
         };
+
         let numbers: Vec<String> = earlier.iter().map(usize::to_string).collect();
 
         paragraphs.push(Paragraph::Plain(reference(
@@ -84,6 +86,7 @@ impl OrderLetter<'_> {
         if !is_result(outcome) {
             return Vec::new();
         }
+
         let sources = self.sources(position, outcome);
         let mut reservations = Vec::new();
         if let Some(part) = outcome.denial()
@@ -101,9 +104,11 @@ impl OrderLetter<'_> {
                 reservations.extend(crate::links::reservations(cover, link, records, language));
             }
         }
+
         if reservations.is_empty() {
             reservations.extend(self.about_unnamed(position, outcome, &sources));
         }
+
         if self.outline.targets[position].kind == Some(Category::Phone)
             && matches!(
                 outcome,
@@ -112,9 +117,11 @@ impl OrderLetter<'_> {
         {
             reservations.push(self.say(crate::elsewhere::HOLDER_NOT_CHECKED).to_owned());
         }
+
         reservations.extend(self.about_unasked(position, &sources));
         reservations.extend(self.about_gaps(position, outcome, &sources));
         reservations.extend(self.about_retention(position, outcome, &sources));
+
         for enclosure in sources
             .iter()
             .filter_map(|(number, _)| self.enclosure(*number))
@@ -126,6 +133,7 @@ impl OrderLetter<'_> {
                 reservations.push(format!("{missing} {}", self.say(words::UNREADABLE_EFFECT)));
             }
         }
+
         let is_hidden = |(number, _): &(usize, &Part)| {
             let enclosure = self.enclosure(*number);
             enclosure.is_some_and(|enclosure| enclosure.cover.may_lack_records)
@@ -133,6 +141,7 @@ impl OrderLetter<'_> {
         if self.outline.may_lack_records || sources.iter().any(is_hidden) {
             reservations.push(self.say(MAY_LACK_RECORDS).to_owned());
         }
+
         let leaves_out = |(number, _): &(usize, &Part)| {
             let enclosure = self.enclosure(*number);
             enclosure.is_some_and(|enclosure| enclosure.cover.has_retractions)
@@ -140,6 +149,7 @@ impl OrderLetter<'_> {
         if self.outline.has_retractions || sources.iter().any(leaves_out) {
             reservations.push(self.say(crate::letter::RETRACTED).to_owned());
         }
+
         let is_lossy = |(number, _): &(usize, &Part)| {
             let enclosure = self.enclosure(*number);
             enclosure.is_some_and(|enclosure| !enclosure.cover.losses.is_empty())
@@ -147,6 +157,7 @@ impl OrderLetter<'_> {
         if !self.outline.losses.is_empty() || sources.iter().any(is_lossy) {
             reservations.extend(self.about_losses());
         }
+
         reservations
     }
 
@@ -156,6 +167,7 @@ impl OrderLetter<'_> {
         if !is_result(outcome) {
             return Vec::new();
         }
+
         let mut uses = Vec::new();
         let mut periods = BTreeSet::new();
         for (number, part) in self.sources(position, outcome) {
@@ -165,12 +177,14 @@ impl OrderLetter<'_> {
                 uses.extend_from_slice(&scope.uses);
                 periods.extend(scope.period);
             }
+
             if let Some(enclosure) = self.enclosure(number)
                 && let Some(search) = self.address_search(position, enclosure)
             {
                 uses.extend_from_slice(&search.ordered);
             }
         }
+
         let language = self.outline.language;
         let searched = |period| words::period_searched(language, &format_period(period));
         uses.into_iter()
@@ -196,6 +210,7 @@ impl OrderLetter<'_> {
                 | Outcome::Shared
                 | Outcome::SuccessiveHolders(_)
         );
+
         let target = &self.outline.targets[position].name;
         let language = self.outline.language;
         let mut reservations = Vec::new();
@@ -205,6 +220,7 @@ impl OrderLetter<'_> {
                 && counts_accounts
             {
                 let mut doubts = matches.doubts;
+
                 // Several requests can be about the same account.
                 let mut counted = BTreeSet::new();
                 for (part, cover, account) in self.named_accounts(position) {
@@ -214,14 +230,17 @@ impl OrderLetter<'_> {
                         doubts = doubts.without_stated(cover, (target.as_str(), account));
                     }
                 }
+
                 reservations.extend(doubts.reservations(target, language));
             }
         }
+
         if (counts_accounts || matches!(outcome, Outcome::Disclosed { .. }))
             && self.has_partial_count(position)
         {
             reservations.push(words::counted_apart(language, target));
         }
+
         reservations
     }
 
@@ -252,6 +271,7 @@ impl OrderLetter<'_> {
             | Outcome::SearchIncomplete { part } => Some(*part),
             _ => outcome.denial(),
         };
+
         let parts = &self.outline.parts;
         let is_source = |(number, part): &(usize, &Part)| match (own, &part.status) {
             (Some(own), _) if own == *number => true,
@@ -263,6 +283,7 @@ impl OrderLetter<'_> {
             (None, Status::Opened) => part.targets.contains(&position),
             _ => false,
         };
+
         parts.iter().enumerate().filter(is_source).collect()
     }
 
@@ -270,6 +291,7 @@ impl OrderLetter<'_> {
     /// row has their own result.
     fn about_unasked(&self, position: usize, sources: &[(usize, &Part)]) -> Vec<String> {
         let is_found = self.outline.targets[position].kind.is_some();
+
         // Each jurisdiction's search can have found another account.
         let answered: Vec<Jurisdiction> = self.outcomes[position]
             .iter()
@@ -278,6 +300,7 @@ impl OrderLetter<'_> {
             .filter(|(number, _)| self.unasked(*number).is_some())
             .map(|(_, part)| part.jurisdiction)
             .collect();
+
         sources
             .iter()
             .filter_map(|(number, _)| {
@@ -306,6 +329,7 @@ impl OrderLetter<'_> {
         let Some(kind) = self.outline.targets[position].kind else {
             return Vec::new();
         };
+
         let mut gaps = BTreeSet::<&SearchGap>::new();
         let mut is_partial = false;
         let mut has_report = false;
@@ -316,6 +340,7 @@ impl OrderLetter<'_> {
                 has_report = true;
             }
         }
+
         for enclosure in sources.iter().filter_map(|(part, _)| self.enclosure(*part)) {
             // Intake has read the gaps twice, and their bounds may have moved in between.
             if !has_report || gaps.is_empty() {
@@ -323,12 +348,14 @@ impl OrderLetter<'_> {
             }
             is_partial |= enclosure.cover.is_search_partial;
         }
+
         let gaps: Vec<_> = gaps
             .into_iter()
             .filter(|gap| gap.category == kind)
             .collect();
         let says_so = matches!(outcome, Outcome::SearchIncomplete { .. });
         let partial = (is_partial && !says_so).then(|| self.say(words::PARTIAL_SEARCH).to_owned());
+
         unsearched::reservation(&gaps, self.outline.language)
             .into_iter()
             .chain(partial)
@@ -355,9 +382,11 @@ impl OrderLetter<'_> {
                 .filter(|kind| Some(*kind) == searched || is_asked(*kind));
             affected.extend(kinds.map(|kind| (part.jurisdiction, kind)));
         }
+
         if affected.is_empty() {
             return Vec::new();
         }
+
         // An order's requests are entered at different times, and the latest limit holds for them
         // all. A request whose result the letter hides must not show in that time.
         let describe = |(place, kind)| {
@@ -368,12 +397,14 @@ impl OrderLetter<'_> {
                 .flat_map(|part| self.limits(*part))
                 .filter(|limit| limit.kind == kind)
                 .max_by_key(|limit| limit.kept_from)?;
+
             // The retention cannot have removed a newer address than one that it still keeps.
             let is_harmless = kind == Category::Ip
                 && self.gives_last_address(outcome)
                 && self.last_use(outcome) >= Some(latest.kept_from);
             (!is_harmless).then(|| latest.describe(place, self.outline.language))
         };
+
         affected.into_iter().filter_map(describe).collect()
     }
 

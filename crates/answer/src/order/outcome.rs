@@ -145,6 +145,7 @@ impl TargetInOrder<'_> {
         for place in places {
             outcomes = merge(outcomes, self.in_jurisdiction(place));
         }
+
         let is_unapproved = |outcome: &Outcome| {
             let part = outcome.denial();
             part.is_some_and(|part| parts[part].has_no_records())
@@ -161,6 +162,7 @@ impl TargetInOrder<'_> {
             };
             outcomes = outcomes.into_iter().filter_map(hide).collect();
         }
+
         let is_denial = |outcome: &Outcome| outcome.denial().is_some();
         let is_compared = parts
             .iter()
@@ -169,6 +171,7 @@ impl TargetInOrder<'_> {
             outcomes.retain(|outcome| !is_denial(outcome));
             outcomes.insert(Outcome::Open);
         }
+
         if outcomes.is_empty() {
             // The clerk enters an order's accounts only after its search.
             let is_early = parts
@@ -180,6 +183,7 @@ impl TargetInOrder<'_> {
                 self.in_unexplained_part().unwrap_or(Outcome::NotSearched)
             });
         }
+
         outcomes
     }
 
@@ -254,6 +258,7 @@ impl TargetInOrder<'_> {
         if !is_opened && !outcomes.is_empty() {
             return outcomes;
         }
+
         let has_request = own.clone().any(|(_, part)| !part.is_search);
         let mut is_narrowed = Vec::new();
         let mut has_outdated_denial = false;
@@ -269,14 +274,17 @@ impl TargetInOrder<'_> {
                 },
                 _ => continue,
             };
+
             if outcome.denial().is_some() && self.is_contradicted(part) {
                 has_outdated_denial = true;
                 continue;
             }
+
             let is_complete = self.is_fully_searched(part, &outcome);
             is_narrowed.push(has_rest(part, has_outdated_denial) && !is_complete);
             outcomes.push(outcome);
         }
+
         let matches = own.filter_map(|(_, part)| match &part.status {
             Status::Searched(report) => report.matches.get(&self.position),
             _ => None,
@@ -289,6 +297,7 @@ impl TargetInOrder<'_> {
         if !is_narrowed.is_empty() && !is_narrowed.contains(&false) {
             outcomes.push(Outcome::RestNotSearched);
         }
+
         outcomes
     }
 
@@ -335,6 +344,7 @@ impl TargetInOrder<'_> {
             let Some(enclosure) = self.enclosure(request) else {
                 continue;
             };
+
             let holders = &enclosure.cover.former_holders;
             for (holder, facts) in holders.iter().enumerate() {
                 if facts.number == self.target.name {
@@ -347,14 +357,17 @@ impl TargetInOrder<'_> {
                 }
             }
         }
+
         if former.is_empty() {
             return;
         }
+
         let mut rest = matches.as_mut();
         if let Some(rest) = &mut rest {
             rest.accounts = rest.accounts.saturating_sub(former.len());
             rest.requested = rest.requested.saturating_sub(former.len());
         }
+
         if rest.as_ref().is_none_or(|rest| rest.requested == 0) {
             outcomes.retain(|outcome| outcome.denial().is_none());
             let unnamed = rest.map_or(0, |rest| rest.accounts);
@@ -362,6 +375,7 @@ impl TargetInOrder<'_> {
                 outcomes.push(Outcome::Ambiguous(unnamed));
             }
         }
+
         outcomes.extend(former.into_values());
     }
 
@@ -377,6 +391,7 @@ impl TargetInOrder<'_> {
                 disclosing = Some(*part);
             }
         }
+
         let matching = matches.accounts;
         let Some(part) = disclosing.or_else(|| outcomes.iter().find_map(Outcome::denial)) else {
             return;
@@ -384,6 +399,7 @@ impl TargetInOrder<'_> {
         if matching <= named.len().max(1) {
             return;
         }
+
         if matches.requested < matching {
             outcomes.retain(|outcome| outcome.denial().is_none());
             outcomes.push(if matches.is_shared {
@@ -397,6 +413,7 @@ impl TargetInOrder<'_> {
                     *outcome = Outcome::NothingOfAccounts { part, matching };
                 }
             }
+
             let status = |outcome: &Outcome| outcome.denial().map(|part| &parts[part].status);
             outcomes
                 .dedup_by(|next, first| status(next).is_some() && status(next) == status(first));
@@ -436,6 +453,7 @@ impl TargetInOrder<'_> {
                 Outcome::SearchIncomplete { part }
             });
         };
+
         Some(match matches.accounts {
             0 if has_gap || !report.is_whole => Outcome::SearchIncomplete { part },
             _ if matches.is_outranked => return None,
@@ -455,6 +473,7 @@ impl TargetInOrder<'_> {
         let Some(enclosure) = self.enclosure(part) else {
             return Outcome::NotEnclosed;
         };
+
         let name = self.target.name.as_str();
         let records = self.records_in(enclosure);
         if !records.is_empty() {
@@ -466,6 +485,7 @@ impl TargetInOrder<'_> {
                     && !is_exact_match(enclosure, name),
             };
         }
+
         // Records that no target accounts for could be this one's.
         let is_named = |record: &AnswerRecord| {
             record.found_by.is_some()
@@ -478,9 +498,11 @@ impl TargetInOrder<'_> {
         if !enclosure.records.iter().all(is_named) {
             return Outcome::Unassigned { part: number };
         }
+
         if enclosure.cover.unreadable_records > 0 {
             return Outcome::Unreadable { part: number };
         }
+
         let ruled_out = enclosure.cover.addresses.iter().find(|search| {
             self.target.kind.is_some()
                 && search.address.to_string() == name
@@ -490,6 +512,7 @@ impl TargetInOrder<'_> {
         let Some(search) = ruled_out else {
             return self.denial(number);
         };
+
         match search.accounts_found {
             // The ports of the remaining accounts have not been compared.
             Some(found) if found > search.other_ports => Outcome::NoneFits(found),
@@ -527,12 +550,14 @@ fn is_exact_match(enclosure: &Enclosure, address: &str) -> bool {
     else {
         return false;
     };
+
     let has_login = |account: &String, used: &AddressUse| {
         let is_match = |login| search.is_login_of(account, login) && used.is_matched_by(login);
         enclosure.records.iter().any(is_match)
     };
     let accounts = &search.accounts;
     let uses = &search.ordered;
+
     (1..=uses.len()).contains(&accounts.len())
         && uses
             .iter()

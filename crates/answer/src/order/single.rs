@@ -43,6 +43,7 @@ pub(super) fn describe(
         unasked: Default::default(),
         status: Status::Opened,
     });
+
     let outline = Outline {
         heading: heading.clone(),
         language,
@@ -58,11 +59,13 @@ pub(super) fn describe(
         unsearched_before: cover.unsearched_before,
         leaves_out_places: false,
     };
+
     let mut cover = cover.clone();
     if cover.custody.is_none() {
         // A limit of retention is stated with its jurisdiction.
         cover.retention.clear();
     }
+
     let enclosure = Enclosure {
         request: ONLY_PART,
         cover,
@@ -80,11 +83,13 @@ fn targets(cover: &Cover, records: &[AnswerRecord]) -> Vec<Target> {
         searches.any(|search| search.accounts.contains(account))
             || records.any(|record| record.account == *account && record.found_by.is_some())
     };
+
     let asked = cover.asked.iter().map(|lookup| &lookup.account);
     let mut accounts: Vec<&String> = asked.collect();
     accounts.sort();
     accounts.dedup();
     accounts.retain(|account| !is_found(account));
+
     let named = records.iter().filter(|record| record.found_by.is_none());
     accounts.extend(named.map(|record| &record.account));
     accounts.sort();
@@ -111,6 +116,7 @@ fn targets(cover: &Cover, records: &[AnswerRecord]) -> Vec<Target> {
         kind: None,
         ports: Vec::new(),
     };
+
     let identifier = |(name, kind): (String, Category)| {
         let mut ports: Vec<u16> = cover
             .addresses
@@ -121,9 +127,11 @@ fn targets(cover: &Cover, records: &[AnswerRecord]) -> Vec<Target> {
             .collect();
         ports.sort_unstable();
         ports.dedup();
+
         let kind = Some(kind);
         Target { name, kind, ports }
     };
+
     let accounts = accounts.into_iter().map(account);
     accounts
         .chain(identifiers.into_iter().map(identifier))

@@ -67,7 +67,9 @@ impl Summary<'_> {
                 .and_then(|_| newest_login(records)),
             are_asked: is_asked(Category::Ip),
         };
+
         let users = users::of_account(records, self.language);
+
         // The reader must meet this warning before the records, which may be a stranger's.
         if users.iter().any(|user| user.introduction.is_some()) {
             let reservation = language.of(users::DIFFERENT_PEOPLE).to_owned();
@@ -76,6 +78,7 @@ impl Summary<'_> {
                 self.paragraphs.push(Paragraph::Bold(note));
             }
         }
+
         for user in &users {
             self.paragraphs
                 .extend(user.introduction.clone().map(Paragraph::Bold));
@@ -84,8 +87,10 @@ impl Summary<'_> {
             for number in numbers {
                 self.add_number(number);
             }
+
             self.add_addresses(&addresses, &uses);
         }
+
         let search = self.search;
         let place = self.place;
         if is_asked(Category::Phone) && !records.iter().any(AnswerRecord::is_phone) {
@@ -95,6 +100,7 @@ impl Summary<'_> {
                 words::no_number(language, search, place, self.annex)
             });
         }
+
         if uses.are_asked && records.iter().all(AnswerRecord::is_phone) {
             self.add(match cover.last_address {
                 Some(_) => describe_none(search, place, language),
@@ -122,18 +128,21 @@ impl Summary<'_> {
 
     fn add_number(&mut self, record: &AnswerRecord) {
         let say = |texts| self.language.of(texts);
+
         // The start of a period is the minute of its first confirmation, which may not be enclosed.
         let minute = |instant: &str| instant.get(..16).map(str::to_owned);
         let first = match &record.from {
             Some(from) if minute(from) != minute(&record.at) => from,
             _ => &record.at,
         };
+
         let last = record.last_confirmed_at();
         let confirmed = if first == last {
             words::confirmed(self.language, &format_briefly(first))
         } else {
             words::confirmed_again(self.language, &format_briefly(first), &format_briefly(last))
         };
+
         let end = describe_end(record, self.cover, self.language);
         let is_clause = record.doubt.is_some() || record.elsewhere.confirmed_again.is_some();
         let end = match (&record.until, &record.at_least_until, &record.from) {
@@ -147,6 +156,7 @@ impl Summary<'_> {
                 words::at_least_until(self.language, self.place, &bound)
             }
         };
+
         let times = format!("{confirmed}{} {end}.", say(text::SEMICOLON));
         self.add_value(words::NUMBER, &record.value);
         self.add(times);
@@ -159,6 +169,7 @@ impl Summary<'_> {
         for record in records {
             by_address.entry(&record.value).or_default().push(record);
         }
+
         let is_newest =
             |login: &AnswerRecord| uses.newest.is_some() && uses.newest == newest_login([login]);
         let mut addresses: Vec<Vec<&AnswerRecord>> = by_address.into_values().collect();
@@ -170,6 +181,7 @@ impl Summary<'_> {
                 format_instant(&last.at),
             ))
         });
+
         let further = addresses.split_off(addresses.len().min(ADDRESSES_LISTED));
         for logins in &addresses {
             let last = logins[logins.len() - 1];
@@ -179,9 +191,11 @@ impl Summary<'_> {
             } else {
                 self.add_value(words::ADDRESS, &last.value);
             }
+
             self.add_uses(logins, uses);
             self.add_reservations(logins);
         }
+
         if !further.is_empty() {
             self.add(words::further_addresses(self.language, further.len()));
             self.add_reservations(&further.concat());
@@ -197,6 +211,7 @@ impl Summary<'_> {
         if uses.newest.is_some() {
             return self.add(last_address::last_used(language, &last_use));
         }
+
         let mut closest = uses.closest.clone();
         closest.retain(|login| logins.contains(login));
         for login in &closest {
@@ -207,6 +222,7 @@ impl Summary<'_> {
                 .filter(|search| search.is_login_of(&login.account, login))
                 .flat_map(|search| &search.ordered)
                 .any(|used| used.is_matched_by(login));
+
             let sentence = if is_match {
                 words::matching_use
             } else {
@@ -214,6 +230,7 @@ impl Summary<'_> {
             };
             self.add(sentence(language, &describe_use(login, language)));
         }
+
         // The account may have used the address again after the order's period.
         if closest.is_empty() || (uses.are_asked && !closest.contains(&last)) {
             self.add(words::latest_use(language, &last_use));

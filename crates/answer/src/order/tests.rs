@@ -19,6 +19,7 @@ fn outline(parts: Vec<Part>) -> Outline {
         kind,
         ports: Vec::new(),
     };
+
     Outline {
         heading: Heading {
             sender: Vec::new(),
@@ -134,6 +135,7 @@ fn each_target_gets_the_result_of_its_requests() {
         is_compared: false,
         ..part("DE", &[0, 1], no_data())
     };
+
     let narrowed = Part {
         is_narrowed: true,
         ..part("DE", &[0], no_data())
@@ -202,8 +204,10 @@ fn a_letter_says_only_what_it_knows_about_opened_records() {
             other_ports: 1,
             other_logins: Vec::new(),
         }];
+
         vec![enclosure]
     };
+
     let unassigned = Outcome::Unassigned { part: 0 };
     for (targets, enclosures, outcome) in [
         (&[3][..], vec![unlinked.clone()], unassigned.clone()),
@@ -218,6 +222,7 @@ fn a_letter_says_only_what_it_knows_about_opened_records() {
         let outline = outline(vec![part("DE", targets, Status::Opened)]);
         assert_eq!(outcomes(&outline, &enclosures)[3], [outcome].into());
     }
+
     let outline = outline(vec![part("DE", &[3], Status::Opened)]);
     let letter = text_of(&print(&outline, &[unlinked]).bytes).unwrap();
     let letter = letter.replace('\n', " ");
@@ -234,6 +239,7 @@ fn a_target_is_not_denied_what_another_request_discloses() {
         is_narrower_repeat,
         ..part("DE", &[2], Status::Opened)
     };
+
     let empty = |kind| {
         let period = Period {
             from: Timestamp(0),
@@ -242,11 +248,13 @@ fn a_target_is_not_denied_what_another_request_discloses() {
         let kinds = vec![kind];
         part("DE", &[0, 2], Status::NoData { kinds, period })
     };
+
     let not_at_hand = Part {
         request: RequestId([1; 32]),
         ..repeat(false)
     };
     let phone = Category::Phone;
+
     let ip = Category::Ip;
     for (parts, expected) in [
         ([empty(phone), repeat(true)], "Disclosed + Not searched"),
@@ -272,9 +280,11 @@ fn an_order_is_not_called_ambiguous_if_all_its_matches_were_requested() {
         if let Status::Searched(report) = &mut search.status {
             report.matches.get_mut(&2).unwrap().requested = requested;
         }
+
         let parts = vec![search, part("DE", &[2], status)];
         let letter = text(parts.clone()).replace('\n', " ");
         assert!(letter.contains("Accounts that match: 2."), "{letter}");
+
         let all = format!("Not searched, Not searched, {expected}, Not held");
         assert_eq!(labels(parts), all);
     }
@@ -290,7 +300,9 @@ fn a_match_without_records_is_not_denied_beside_a_part_that_is_refused_or_open()
         }
         [vec![search, part("DE", &[2], Status::Opened)], others].concat()
     };
+
     let number = |parts| outcomes(&outline(parts), &[enclosure()]).remove(2);
+
     // The longer period contains the disclosed record.
     for end in [60, 2_000_000_000] {
         let period = Period {
@@ -299,11 +311,13 @@ fn a_match_without_records_is_not_denied_beside_a_part_that_is_refused_or_open()
         };
         let kinds = vec![Category::Phone];
         let empty = part("DE", &[2], Status::NoData { kinds, period });
+
         let denial = Outcome::NothingOfAccounts {
             part: 2,
             matching: 2,
         };
         assert!(number(order(2, vec![empty.clone()])).contains(&denial));
+
         for status in [refused(), Status::Open] {
             let with_records = number(order(1, vec![part("DE", &[2], status.clone())]));
             let elsewhere = part("FR", &[2], status);
@@ -347,6 +361,7 @@ fn the_table_warns_unless_a_login_has_each_ordered_port_and_second() {
             at: Timestamp::parse_rfc3339(&time(*second)).ok(),
             is_whole_minute: false,
         });
+
         let mut enclosure = enclosure();
         enclosure.records = vec![serde_json::from_value(login).unwrap()];
         enclosure.cover.addresses = vec![AddressSearch {
@@ -357,6 +372,7 @@ fn the_table_warns_unless_a_login_has_each_ordered_port_and_second() {
             other_ports: 0,
             other_logins: Vec::new(),
         }];
+
         let outline = outline(vec![part("DE", &[3], Status::Opened)]);
         let letter = text_of(&print(&outline, &[enclosure]).bytes).unwrap();
         let has_warning = letter.replace('\n', " ").contains("do not prove");
@@ -392,10 +408,12 @@ fn a_denial_of_the_last_address_names_a_silent_jurisdiction_until_that_has_answe
     };
     let mut silent = outline(vec![denial("FR")]);
     assert!(!serde_json::to_string(&silent).unwrap().contains("unasked"));
+
     silent.add_unasked(|_| Unasked {
         named: vec!["US".parse().unwrap()],
         found: Vec::new(),
     });
+
     let silent: Outline = serde_json::from_str(&serde_json::to_string(&silent).unwrap()).unwrap();
     for (later, is_named) in [
         (None, true),
@@ -441,6 +459,7 @@ fn the_retention_does_not_show_a_request_whose_result_is_hidden() {
         }],
         ..part
     };
+
     let letter = text(vec![
         with_limit(search([0, 0], true, true), 0),
         with_limit(part("DE", &[0], no_data()), 1),
@@ -504,11 +523,13 @@ fn results_that_a_loss_can_affect_have_a_reservation_and_refusals_have_none() {
         };
         let mut outline = outline(vec![part("DE", &[0, 2], status)]);
         outline.losses = vec![loss; in_outline];
+
         let mut enclosure = enclosure();
         enclosure.cover.losses = vec![loss; in_package];
         let letter = text_of(&print(&outline, &[enclosure]).bytes).unwrap();
         letter.matches("After a failure of our systems").count()
     };
+
     assert_eq!(count(no_data(), 0, 0), 0);
     assert_eq!(count(no_data(), 1, 0), 1);
     assert_eq!(count(refused(), 1, 1), 0);
@@ -572,6 +593,7 @@ fn an_address_has_its_time_and_names_a_gap_only_if_it_has_one() {
             }),
             is_complete,
         };
+
         let of_number = SearchScope {
             is_complete: true,
             ..SearchScope::default()
@@ -581,9 +603,11 @@ fn an_address_has_its_time_and_names_a_gap_only_if_it_has_one() {
         if let Status::Searched(report) = &mut search.status {
             report.scopes = [(2, of_number), (3, of_address)].into();
         }
+
         let gap = if is_complete { "" } else { " + Not searched" };
         let all = format!("Not searched, Not searched, Not attributed, Not attributed{gap}");
         assert_eq!(labels(vec![search.clone()]), all);
+
         let letter = text(vec![search.clone()]).replace('\n', " ");
         for said in [
             "Your order names: 2026-12-12 14:30 UTC (the whole minute).",
@@ -591,6 +615,7 @@ fn an_address_has_its_time_and_names_a_gap_only_if_it_has_one() {
         ] {
             assert_eq!(letter.matches(said).count(), 1, "{said}: {letter}");
         }
+
         let letter = text(vec![search, part("DE", &[3], refused())]);
         assert!(!letter.contains("14:"), "{letter}");
     }
@@ -616,9 +641,11 @@ fn a_narrowed_search_that_finds_nobody_says_that_the_rest_was_not_searched() {
                 is_complete: true,
             };
             report.scopes = [(2, scope(None)), (3, scope(Some(searched)))].into();
+
             let matches = report.matches.get_mut(&3).unwrap();
             (matches.other_ports, matches.unfitting_users) = (other_ports, unfitting_users);
         }
+
         let all = format!("Not searched, Not searched, Not held, {label} + Not searched");
         assert_eq!(labels(vec![search]), all);
     }
@@ -638,6 +665,7 @@ fn the_line_about_other_holders_asks_for_the_time_and_repeats_no_note() {
         if let Status::Searched(report) = &mut search.status {
             report.matches.get_mut(&2).unwrap().doubts.late_links = late_links;
         }
+
         let mut enclosure = enclosure();
         enclosure.cover.issued_at = Some(at(600));
         enclosure.cover.links.records = vec![LinkingRecord {
@@ -646,18 +674,22 @@ fn the_line_about_other_holders_asks_for_the_time_and_repeats_no_note() {
             origin: RecordOrigin::new("edge-1".parse().unwrap(), at(stored_at), at(stored_at)),
             is_suspect: false,
         }];
+
         let counts = FitCounts {
             successive_holders: noted_holders,
             ..FitCounts::default()
         };
         enclosure.cover.links.fits.insert(NUMBER.to_owned(), counts);
+
         let outline = outline(vec![search, part("DE", &[2], Status::Opened)]);
         let letter = text_of(&print(&outline, &[enclosure]).bytes).unwrap();
         let letter = letter.replace('\n', " ");
         assert_eq!(letter.matches("after the order").count(), late_links);
+
         for said in [": 2. ", late_link, "which time your"] {
             assert_eq!(letter.matches(said).count(), 1, "{said}: {letter}");
         }
+
         assert!(!letter.contains("to the second"), "{letter}");
     }
 }
@@ -686,6 +718,7 @@ fn the_searches_of_two_jurisdictions_give_one_result() {
         };
         part(place, &[3], Status::Searched(report))
     };
+
     let found = |accounts, other_ports, unfitting_users| Matches {
         accounts,
         other_ports,
@@ -696,6 +729,7 @@ fn the_searches_of_two_jurisdictions_give_one_result() {
         is_outranked: true,
         ..found(0, 0, 1)
     };
+
     let shared = Matches {
         is_shared: true,
         is_ambiguous: true,
@@ -722,6 +756,7 @@ fn a_named_account_has_the_reservations_about_other_jurisdictions() {
         ..FitCounts::default()
     };
     enclosure.cover.links.fits = [(NUMBER.to_owned(), counts)].into();
+
     let outline = outline(vec![part("DE", &[2], Status::Opened)]);
     let text = text_of(&print(&outline, &[enclosure]).bytes).unwrap();
     let text = text.replace('\n', " ");
@@ -759,11 +794,13 @@ fn the_date_of_a_denial_is_only_where_an_earlier_recipient_ignores_it() {
     ]);
     let mut dated = undated.clone();
     dated.parts[1].searched_at = Some(Timestamp::from_seconds(1_800_000_000));
+
     let mut file = serde_json::to_value(&dated).unwrap();
     assert_eq!(
         serde_json::from_str::<Outline>(&file.to_string()).unwrap(),
         dated
     );
+
     file["heading"]
         .as_object_mut()
         .unwrap()
@@ -788,6 +825,7 @@ fn a_count_of_one_among_several_jurisdictions_says_so() {
         };
         part(place, &[2], Status::Searched(report))
     };
+
     for (parts, is_said) in [
         (vec![searched("DE")], false),
         (vec![searched("DE"), searched("FR")], true),

@@ -60,6 +60,7 @@ impl UsedGlyphs {
             .iter()
             .flat_map(|(glyph, _)| kept.remap(*glyph).to_be_bytes())
             .collect();
+
         let subset =
             subsetter::subset(self.font.file(), 0, &kept).expect("the built-in fonts are valid");
         let name = self.subset_name(&subset);
@@ -70,12 +71,14 @@ impl UsedGlyphs {
             .encoding_predefined(Name(b"Identity-H"))
             .descendant_font(descendant)
             .to_unicode(unicode_map);
+
         let mut font = pdf.cid_font(descendant);
         font.subtype(CidFontType::Type2)
             .base_font(name)
             .system_info(IDENTITY)
             .font_descriptor(descriptor)
             .cid_to_gid_map_stream(glyph_map);
+
         let width = |(glyph, _): &(u16, String)| 1000.0 * self.font.width(*glyph);
         font.widths().consecutive(0, self.entries.iter().map(width));
         font.finish();
@@ -86,12 +89,14 @@ impl UsedGlyphs {
             .pair(Name(b"Length1"), subset.len() as i32);
         pdf.stream(glyph_map, &compress(&glyphs))
             .filter(Filter::FlateDecode);
+
         let mut texts = UnicodeCmap::<u16>::new(Name(b"Custom"), IDENTITY);
         for (code, (_, text)) in (0..=u16::MAX).zip(&self.entries) {
             if !text.is_empty() {
                 texts.pair_with_multiple(code, text.chars());
             }
         }
+
         pdf.stream(unicode_map, &compress(&texts.finish()))
             .filter(Filter::FlateDecode);
     }

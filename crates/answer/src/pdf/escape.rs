@@ -36,11 +36,13 @@ pub fn warning(escaped: &BTreeSet<char>) -> Option<String> {
         .take(LISTED)
         .map(code_point)
         .collect();
+
     let more = if escaped.len() > LISTED {
         " and more"
     } else {
         ""
     };
+
     (!listed.is_empty()).then(|| {
         format!(
             "the PDF cannot show some characters and has their Unicode code points instead: {}{more}",

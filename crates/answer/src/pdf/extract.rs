@@ -20,6 +20,7 @@ pub fn text_of(pdf: &[u8]) -> Option<String> {
         .map(|stream| stream.lines().filter_map(parse_mapping).collect())
         .collect();
     let mut map = maps.first()?;
+
     let mut text = String::new();
     for line in streams.iter().flat_map(|stream| stream.lines()) {
         if let Some(font) = line.strip_prefix("/F") {
@@ -32,6 +33,7 @@ pub fn text_of(pdf: &[u8]) -> Option<String> {
             text.push('\n');
         }
     }
+
     Some(text)
 }
 
@@ -66,6 +68,7 @@ fn parse_string(written: &str) -> Option<Vec<u8>> {
             .map(|at| u8::from_str_radix(digits.get(at..at + 2)?, 16).ok())
             .collect();
     }
+
     let mut rest = written.strip_prefix('(')?.strip_suffix(')')?.bytes();
     let mut bytes = Vec::new();
     while let Some(byte) = rest.next() {
@@ -73,6 +76,7 @@ fn parse_string(written: &str) -> Option<Vec<u8>> {
             bytes.push(byte);
             continue;
         }
+
         bytes.push(match rest.next()? {
             b'n' => b'\n',
             b'r' => b'\r',
@@ -83,5 +87,6 @@ fn parse_string(written: &str) -> Option<Vec<u8>> {
             other => other,
         });
     }
+
     Some(bytes)
 }

@@ -155,6 +155,7 @@ pub(super) fn split_by_font(text: &str, weight: Weight) -> Vec<(Font, String)> {
             needed.extend(fallback_font(character));
         }
     }
+
     let mut pieces: Vec<(Font, String)> = Vec::new();
     for character in text.chars() {
         let previous = pieces.last().map(|(font, _)| *font);
@@ -164,11 +165,13 @@ pub(super) fn split_by_font(text: &str, weight: Weight) -> Vec<(Font, String)> {
             .chain(needed.iter().copied())
             .find(|font| character >= FIRST_FALLBACK && font.glyph(character).is_some())
             .unwrap_or(weight.font());
+
         match pieces.last_mut() {
             Some((last, piece)) if *last == font => piece.push(character),
             _ => pieces.push((font, character.to_string())),
         }
     }
+
     pieces
 }
 

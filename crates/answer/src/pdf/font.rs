@@ -79,10 +79,12 @@ pub(super) fn break_lines(text: &str, weight: Weight, room: f32) -> Vec<Line> {
         unicode_bidi::Direction::Rtl => Level::rtl(),
         _ => Level::ltr(),
     };
+
     let whole = Line::with_direction(text, weight, level);
     if whole.width() <= room {
         return vec![whole];
     }
+
     let measure = |text: &str| Line::new(text, weight).width();
     let mut lines = Vec::new();
     let mut line = String::new();
@@ -93,6 +95,7 @@ pub(super) fn break_lines(text: &str, weight: Weight, room: f32) -> Vec<Line> {
         } else {
             split_letters(word)
         };
+
         for piece in pieces {
             let needed = measure(piece.trim_end_matches(' '));
             if needed > 0.0 && used + needed > room && !line.is_empty() {
@@ -104,10 +107,12 @@ pub(super) fn break_lines(text: &str, weight: Weight, room: f32) -> Vec<Line> {
                 line.clear();
                 used = 0.0;
             }
+
             line.push_str(piece);
             used += measure(piece);
         }
     }
+
     lines.push(Line::with_direction(
         line.trim_end_matches(' '),
         weight,
@@ -183,6 +188,7 @@ fn shape(text: &str, font: Font, level: Level) -> Vec<Glyph> {
     } else {
         Direction::LeftToRight
     });
+
     // The shaper would guess the script from the first letter, which may be Hebrew.
     if text
         .chars()
@@ -190,7 +196,9 @@ fn shape(text: &str, font: Font, level: Level) -> Vec<Glyph> {
     {
         buffer.set_script(script::ARABIC);
     }
+
     buffer.guess_segment_properties();
+
     // Latin text has neither optional ligatures nor kerning, and other scripts should match it.
     let features = [b"liga", b"kern"].map(|tag| Feature::new(Tag::new(tag), 0, ..));
     let face = font.face();
@@ -199,6 +207,7 @@ fn shape(text: &str, font: Font, level: Level) -> Vec<Glyph> {
     let infos = shaped.glyph_infos();
     let mut starts: Vec<usize> = infos.iter().map(|info| info.cluster as usize).collect();
     starts.sort_unstable();
+
     let mut previous = None;
     let mut glyphs = Vec::new();
     for (info, position) in infos.iter().zip(shaped.glyph_positions()) {
@@ -210,6 +219,7 @@ fn shape(text: &str, font: Font, level: Level) -> Vec<Glyph> {
         } else {
             start
         };
+
         // A TrueType font has at most 65,535 glyphs.
         let id = info.glyph_id as u16;
         let advance = font.scale(position.x_advance);
@@ -223,6 +233,7 @@ fn shape(text: &str, font: Font, level: Level) -> Vec<Glyph> {
             is_plain: offset == [0; 2] && advance == font.width(id),
         });
     }
+
     glyphs
 }
 

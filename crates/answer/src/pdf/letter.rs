@@ -39,6 +39,7 @@ pub fn print_letter(text: &str) -> PrintedPdf {
         .replace(['\u{ad}', '\u{200b}', '\u{feff}'], "");
     let lines: Vec<&str> = text.trim_end().lines().map(str::trim_end).collect();
     let mut document = Document::new();
+
     let rule = lines
         .iter()
         .take_while(|line| !line.is_empty())
@@ -58,6 +59,7 @@ pub fn print_letter(text: &str) -> PrintedPdf {
                 .sum();
             document.keep_together(height + SIGNATURE);
         }
+
         if line.is_empty() {
             document.space(EMPTY_LINE);
         } else if body.get(at + 1).is_some_and(|next| is_rule(next, '=', 3)) {
@@ -69,6 +71,7 @@ pub fn print_letter(text: &str) -> PrintedPdf {
             document.letter_line(line);
         }
     }
+
     document.finish(title.unwrap_or_default())
 }
 
@@ -111,9 +114,11 @@ impl Document {
             .find_map(|(mark, sign)| Some((*sign, words.strip_prefix(mark)?)));
         let (left, words) = item.map_or((indent, words), |(_, rest)| (indent + HANGING, rest));
         let lines = self.lines(words, BODY, WIDTH - left);
+
         // A line that ends with a colon stays with the start of what it introduces.
         let kept = lines.len().min(FIRST_LINES) + usize::from(words.ends_with(':'));
         self.keep_together(kept as f32 * BODY.leading());
+
         // A short line, such as a name in an address, stays with the lines around it.
         let is_flush_right = lines.len() > 1 && get_base_direction(words) == Direction::Rtl;
         let mut sign = item.map(|(sign, _)| (indent, self.lines(sign, BODY, HANGING)));
@@ -123,6 +128,7 @@ impl Document {
             } else {
                 left
             };
+
             let cells: Vec<IndentedLines> = sign
                 .take()
                 .into_iter()
@@ -130,6 +136,7 @@ impl Document {
                 .collect();
             self.row(&cells, BODY);
         }
+
         if item.is_some() {
             self.space(2.0);
         }

@@ -308,10 +308,12 @@ impl Document {
         let mut pdf = Pdf::new();
         let mut next = Ref::new(1);
         let [catalog, tree, info] = [(); 3].map(|()| next.bump());
+
         // Every page lists all fonts, including those that only the foot uses.
         for glyph in &foot[0].glyphs {
             self.font_index(glyph.font);
         }
+
         let fonts: Vec<Ref> = self.glyphs.iter().map(|_| next.bump()).collect();
         let names: Vec<String> = (0..fonts.len()).map(font_resource_name).collect();
         let mut ids = Vec::new();
@@ -319,6 +321,7 @@ impl Document {
             self.page = page;
             let baseline = MARGIN - 24.0;
             self.draw(&foot[0], SMALL, MARGIN, baseline);
+
             let counter = Line::new(&format!("{number} / {count}"), SMALL.weight);
             let left = MARGIN + WIDTH - counter.width() * SMALL.size;
             self.draw(&counter, SMALL, left, baseline);
@@ -327,20 +330,24 @@ impl Document {
             let mut written = pdf.page(id);
             written.media_box(Rect::new(0.0, 0.0, PAGE_WIDTH, PAGE_HEIGHT));
             written.parent(tree).contents(content);
+
             let named = names.iter().map(|name| Name(name.as_bytes()));
             written
                 .resources()
                 .fonts()
                 .pairs(named.zip(fonts.iter().copied()));
             written.finish();
+
             let drawn = std::mem::replace(&mut self.page, Content::new()).finish();
             pdf.stream(content, &compress(&drawn))
                 .filter(Filter::FlateDecode);
             ids.push(id);
         }
+
         for (glyphs, id) in self.glyphs.iter().zip(fonts) {
             glyphs.embed(&mut pdf, id, &mut next);
         }
+
         pdf.pages(tree).count(count as i32).kids(ids);
         pdf.catalog(catalog).pages(tree);
         pdf.document_info(info).title(TextStr(title));
@@ -425,6 +432,7 @@ impl Document {
             if self.glyphs[place].font != run[0].font {
                 place = self.set_font(run[0].font, style.size);
             }
+
             let used = &mut self.glyphs[place];
             let x = left + (pen + run[0].offset[0]) * style.size;
             let y = baseline + run[0].offset[1] * style.size;
@@ -437,6 +445,7 @@ impl Document {
                 .show(Str(&codes));
             pen += run.iter().map(|glyph| glyph.advance).sum::<f32>();
         }
+
         self.page.end_text();
     }
 }

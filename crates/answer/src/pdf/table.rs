@@ -105,12 +105,14 @@ impl Document {
                 self.add_head(&widths, &heads);
                 needs_head = false;
             }
+
             for (number, mut columns) in tiers.into_iter().enumerate() {
                 // A further tier does not start in the last lines of a page, which could split its label.
                 let start = row_height(&columns).min(MIN_TIER_START) - PADDING;
                 if number == 0 || self.top - start >= self.margin {
                     self.draw_cells(&mut columns);
                 }
+
                 while columns.iter().any(|column| !column.lines.is_empty()) {
                     self.rule(WIDTH, 0.15);
                     self.new_page();
@@ -121,8 +123,10 @@ impl Document {
                     self.draw_cells(&mut columns);
                 }
             }
+
             self.rule(WIDTH, 0.15);
         }
+
         self.space(self.body.gap + 3.0);
     }
 
@@ -168,9 +172,11 @@ impl Document {
             } else if let Some(first) = column.lines.front_mut() {
                 first.gap = drop;
             }
+
             columns.push(column);
             left += width;
         }
+
         columns
     }
 
@@ -197,6 +203,7 @@ impl Document {
         let mut lowest = start;
         for column in columns {
             let mut top = start;
+
             // The rule may lie in the margin, so rounding never leaves a measured row unfinished.
             while let Some(next) = column.lines.front()
                 && top - next.gap - next.style.leading() >= self.margin
@@ -207,8 +214,10 @@ impl Document {
                 top -= next.style.leading();
                 column.lines.pop_front();
             }
+
             lowest = lowest.min(top);
         }
+
         self.top = lowest - PADDING;
     }
 }

@@ -93,6 +93,7 @@ impl TaskKind {
             PendingStep::Action(Awaited::Validation(by)) => (Self::Validation, Some(*by)),
             _ => return None,
         };
+
         Some((kind, by.map(Moment)))
     }
 }

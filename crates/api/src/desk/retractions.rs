@@ -91,6 +91,7 @@ impl RetractionCase {
                 .map(|(_, person)| person.clone())
                 .collect()
         };
+
         Self {
             id: retraction.id(),
             jurisdiction: retraction.jurisdiction,

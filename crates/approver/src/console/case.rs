@@ -24,6 +24,7 @@ pub(super) async fn read(console: Call<Console>, params: OfRequest) -> Result<Ca
         .order
         .as_ref()
         .map_or(&[][..], |order| &order.accounts);
+
     let from = view.request.scope.first().map(|line| line.from.start());
     let inquiry = Inquiry::of_request(&view.request, view.logged_at).with_targets(targets, from);
     let (related, unasked, may_be_lost, doubts, earlier_owner, mail) = tokio::join!(
@@ -38,6 +39,7 @@ pub(super) async fn read(console: Call<Console>, params: OfRequest) -> Result<Ca
         requests: Vec::new(),
         missing: console.facts.detail.jurisdictions.clone(),
     });
+
     let secret_until = view.case.as_ref().and_then(CaseView::secret_until);
     let file = CaseFile {
         request: views::detail(&view),
@@ -51,6 +53,7 @@ pub(super) async fn read(console: Call<Console>, params: OfRequest) -> Result<Ca
         own: facts.own,
         taken_back: facts.taken_back,
     };
+
     Ok(CaseReply {
         file,
         earlier_missing: related.missing,

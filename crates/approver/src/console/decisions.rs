@@ -35,6 +35,7 @@ pub(super) async fn prepare_decision(
         Decision::Approve => now.approve,
         Decision::Refuse(_) => now.refuse,
     };
+
     if !is_possible {
         let obstacle = now.obstacle.as_deref().unwrap_or("not-in-review");
         let reason = "this person cannot decide so about the request now";
@@ -45,6 +46,7 @@ pub(super) async fn prepare_decision(
             reason,
         ));
     }
+
     let Seat { role, slot } = console.seat();
     let request = params.request;
     let at = clock::now();
@@ -54,6 +56,7 @@ pub(super) async fn prepare_decision(
             let reason = error.to_string();
             Problem::new(status, "service", "other_request", &reason)
         })?;
+
     Ok(Prepared {
         statement: hex::encode(statement.to_bytes()),
         challenge: statement.challenge(),

@@ -32,10 +32,12 @@ pub(super) async fn search_cases(
         .iter()
         .map(|detail| MailNote::read_number(&cluster, detail.jurisdiction, detail.id))
         .collect();
+
     for number in join_all(reads).await {
         list.case_numbers
             .push(number.map(hex::encode).unwrap_or_default());
     }
+
     Ok(list)
 }
 

@@ -69,6 +69,7 @@ pub(super) async fn submit_hold_decision(
         console.seat(),
         &console.caller.id,
     )?;
+
     let is_same = decision.statement.hold == params.hold;
     check_signature(is_same, "signed.hold", decision.verify_in(&place.origin))?;
     let shard = ShardId::home(params.jurisdiction);

@@ -94,6 +94,7 @@ impl KeyHolder {
                 )
             })?,
         };
+
         codec::decode_file::<Result<Answer, Fault>>(&answer).map_err(|_| {
             let reason = "the console and the key holder run different releases: restart both";
             Denial::new(StatusCode::BAD_GATEWAY, "service", "version", reason)

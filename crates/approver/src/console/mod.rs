@@ -55,12 +55,14 @@ async fn dispatch(key_holder: KeyHolder, mut call: Request) -> Response {
             return problem.into_response();
         }
     };
+
     call.extensions_mut().insert(Arc::new(Identity {
         trust_domain: console.facts.trust_domain.clone(),
         role: PeerRole::Reviewer,
         region: None,
         id: console.person.clone(),
     }));
+
     let router = http::router(routes::routes(), DESK_BODY_BYTES, Arc::new(console));
     router.oneshot(call).await.into_response()
 }

@@ -30,6 +30,7 @@ fn with_offers(
                     .is_some()
         })
     };
+
     let mut case = RetractionCase::new(state, now());
     case.offers = RetractionAction::ALL
         .into_iter()
@@ -40,6 +41,7 @@ fn with_offers(
         .filter(|offer| !is_signed(offer))
         .map(|offer| hex::encode(offer.to_bytes()))
         .collect();
+
     case
 }
 
@@ -53,6 +55,7 @@ pub(super) async fn add_to(console: &Call<Console>, pending: &mut Pending) -> Re
             pending.missing.push(jurisdiction);
             continue;
         };
+
         let roster = &console.place(jurisdiction)?.roster;
         let cases = retractions
             .0
@@ -60,6 +63,7 @@ pub(super) async fn add_to(console: &Call<Console>, pending: &mut Pending) -> Re
             .map(|state| with_offers(console, roster, state));
         pending.retractions.extend(cases);
     }
+
     Ok(())
 }
 
@@ -77,12 +81,14 @@ pub(super) async fn submit_decision(
         console.seat(),
         &console.caller.id,
     )?;
+
     let is_same = decision.statement.root == params.retraction;
     check_signature(
         is_same,
         "signed.retraction",
         decision.verify_in(&place.origin),
     )?;
+
     let home = ShardId::home(params.jurisdiction);
     let message = (home, decision);
     let decided = console

@@ -140,6 +140,7 @@ async fn review_queue(console: Call<Console>, part: QueuePart) -> Result<QueueRe
     if let Some(jurisdiction) = part.jurisdiction {
         console.place(jurisdiction)?;
     }
+
     let own_jurisdictions = console.jurisdictions();
     let mut queue = queue_page(&console.cluster, part, &own_jurisdictions).await?;
     for entry in &mut queue.requests {
@@ -150,6 +151,7 @@ async fn review_queue(console: Call<Console>, part: QueuePart) -> Result<QueueRe
             .unwrap_or(u32::MAX);
         entry.category = LegalCategory::of(entry.purpose, entry.ip_minutes, longest);
     }
+
     categorise_last_addresses(&console.cluster, &mut queue.requests, |entry| {
         let place = console.place(entry.jurisdiction);
         place.is_ok_and(|place| place.last_address_as_traffic.contains(&entry.forum))

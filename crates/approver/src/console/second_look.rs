@@ -59,12 +59,14 @@ pub(super) async fn submit_second_look(
         console.seat(),
         &console.caller.id,
     )?;
+
     let verified = look.verify_in(&place.origin);
     check_signature(
         statement.request == params.request,
         "signed.request",
         verified,
     )?;
+
     let shard = ShardId::home(params.jurisdiction);
     let message = LookAgain { shard, look };
     let looked = console

@@ -87,6 +87,7 @@ fn only_decisions_of_own_reviewers_are_forwarded() {
     let passes = |approval: &Approval, view: &RequestView, person: &Name| {
         check(approval, view, &place, seat(1), person)
     };
+
     let own_approval = signed_decision(1, Decision::Approve, &key());
     assert!(passes(&own_approval, &request_view, &anna).is_ok());
 
@@ -95,6 +96,7 @@ fn only_decisions_of_own_reviewers_are_forwarded() {
         let message = format!("{problem:?}");
         assert!(message.contains(code), "{message}");
     };
+
     let elsewhere = signed_decision(2, Decision::Approve, &key());
     refused(&elsewhere, &request_view, &anna, "other_seat");
     let stranger = SigningKey::from_bytes(&[3; 32]);
@@ -105,9 +107,11 @@ fn only_decisions_of_own_reviewers_are_forwarded() {
     let mut entered = request_view.clone();
     entered.request.entered_by = anna.clone();
     refused(&own_approval, &entered, &anna, "own_request");
+
     let mut other = request_view.clone();
     other.id.0[0] ^= 1;
     refused(&own_approval, &other, &anna, "signed.request");
+
     let mut changed = own_approval;
     changed.statement.decision = Decision::Refuse(RefusalCode::Overbroad);
     refused(&changed, &request_view, &anna, "authenticity");

@@ -71,6 +71,7 @@ impl Cluster {
             let Some(relay) = self.connect_and_probe(&via).await else {
                 continue;
             };
+
             let relayed = relay.relay_to(
                 address,
                 self.tls(),
@@ -86,6 +87,7 @@ impl Cluster {
                 return Some(connection);
             }
         }
+
         None
     }
 }
@@ -110,12 +112,14 @@ async fn keep_detour(inner: Weak<Inner>, address: String) {
         } else {
             cluster.find_detour(&address).await
         };
+
         lock(&cluster.inner.detours).insert(address.clone(), detour.clone());
         let Some(detour) = detour else {
             sleep(SEARCH_PAUSE).await;
             lock(&cluster.inner.detours).remove(&address);
             return;
         };
+
         drop(cluster);
         let _ = timeout(RETRY_DIRECT, detour.closed()).await;
     }
@@ -128,18 +132,21 @@ fn relays(cluster: &ClusterDescription, address: &str) -> Vec<String> {
     let Some(target) = cluster.nodes.iter().find(|node| node.address == address) else {
         return Vec::new();
     };
+
     let is_allowed = |relay: &&VaultNode| {
         let is_beside = |id: &NodeId| {
             cluster
                 .node(*id)
                 .is_some_and(|voter| voter.region == relay.region)
         };
+
         cluster
             .groups
             .iter()
             .filter(|group| group.shard.is_some() && group.voters.contains(&target.id))
             .all(|group| group.voters.iter().any(is_beside))
     };
+
     cluster
         .nodes
         .iter()
@@ -164,6 +171,7 @@ mod tests {
             region: region.parse().expect("a region"),
             address: format!("vault-{id}:9311"),
         };
+
         let group = |id, jurisdiction: Option<&str>, voters: [u64; 3]| GroupDescription {
             id: GroupId(id),
             shard: jurisdiction
@@ -171,6 +179,7 @@ mod tests {
             voters: voters.map(NodeId).into(),
             leader: None,
         };
+
         let cluster = ClusterDescription {
             cluster: None,
             version: 1,

@@ -93,6 +93,7 @@ impl Cluster {
         if results.len() != message.blocks.len() {
             return Err(CallFailure::malformed(procedure));
         }
+
         Ok((vault, results))
     }
 }
@@ -117,12 +118,14 @@ impl Outbox {
             .entry(vault.clone())
             .or_default()
             .push(call);
+
         tokio::task::yield_now().await;
         let waiting = lock(&self.waiting).remove(vault).unwrap_or_default();
         for calls in into_messages(waiting) {
             // The other callers must get their replies even if this one gives up.
             tokio::spawn(send_shared(connection.clone(), calls));
         }
+
         match timeout_at(until, answer).await {
             Ok(Ok(result)) => result,
             Ok(Err(_)) => {
@@ -163,6 +166,7 @@ async fn send_shared(connection: Connection, calls: Vec<WaitingCall>) {
     let (Ok(header), Some(until)) = (codec::encode_exact(&payloads), until) else {
         return;
     };
+
     let mut calls: Vec<Option<WaitingCall>> = calls.into_iter().map(Some).collect();
     let error = match timeout_at(until, exchange(&connection, header.into(), &mut calls)).await {
         // Nothing has run, for example because the vault is too old or has too many streams.

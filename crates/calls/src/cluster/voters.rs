@@ -131,11 +131,13 @@ impl Cluster {
         if self.admit(jurisdiction, vault) {
             return true;
         }
+
         let addresses = self.addresses();
         let mut connecting = FuturesUnordered::new();
         for address in &addresses {
             connecting.push(self.connect(address, deadline.min(CONNECT)));
         }
+
         while let Some(connected) = connecting.next().await {
             if connected.is_ok_and(|other| self.admit(jurisdiction, other.peer()))
                 && self.admit(jurisdiction, vault)
@@ -143,6 +145,7 @@ impl Cluster {
                 return true;
             }
         }
+
         false
     }
 

@@ -154,6 +154,7 @@ mod tests {
         ];
         assert_eq!(too_old, [(true, false); 10]);
         assert_eq!(meaning(READ_REQUEST, "request 25388b61"), (false, true));
+
         for text in ["group 1 on this node", "group 1 here"] {
             assert_eq!(meaning(READ_REQUEST, text), (false, false), "{text}");
         }

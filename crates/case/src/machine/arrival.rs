@@ -26,14 +26,17 @@ impl Work<'_> {
             spares_later_orders: self.cases.is_unattended,
             ..Reading::default()
         });
+
         if case.mail.is_report {
             for other in Vec::from_iter(case.cases()) {
                 case.mark_read(other, self.now);
             }
         }
+
         for other in case.unread_in() {
             self.stop_answers(other)?;
         }
+
         self.save(id, case);
         Ok(())
     }
@@ -68,6 +71,7 @@ impl Work<'_> {
         {
             self.stop_answers(link.case)?;
         }
+
         self.update(id, |case| {
             case.title = title;
             case.notes.emergency |= later.is_emergency() && case.notes.typed.is_empty();
@@ -78,12 +82,15 @@ impl Work<'_> {
             case.mail.authorities = later.authorities;
             case.mail.check = later.check;
             case.mail.words = later.words;
+
             for link in later.other_cases {
                 if !case.is_in(link.case) {
                     case.mail.other_cases.push(link);
                 }
             }
+
             case.mail.dispatches.extend(later.dispatches);
+
             // It may have been closed only because it could hold nothing back.
             if let Some(reading) = case
                 .mail
@@ -107,10 +114,13 @@ impl Work<'_> {
         for (request, part) in std::mem::take(&mut case.parts) {
             self.change_part((part.jurisdiction, request), PartChange::Merged(part))?;
         }
+
         for other in unread_in {
             case.mark(*other);
         }
+
         case.hold_for_check(taken_at);
+
         // The order may have been withdrawn since the backup, so nothing is entered without a clerk.
         let planned = case.plan.extract_if(.., |step| step.cancelled.is_none());
         case.mail
@@ -118,6 +128,7 @@ impl Work<'_> {
             .missing
             .extend(planned.map(|step| (step.jurisdiction, step.is_search)));
         self.save(id, case);
+
         Ok(())
     }
 
@@ -154,16 +165,19 @@ impl Work<'_> {
         let cases = self.cases;
         let now = self.now;
         self.forget_old_parts()?;
+
         let has_done_change = cases
             .iter()
             .any(|(_, case)| case.done_at().is_some() && case.has_expired(kept, now));
         let waiting = cases.iter().filter(|(_, case)| {
             has_done_change && (case.is_unanswered() || case.awaits_passphrase())
         });
+
         let mut holding = BTreeSet::new();
         for order in waiting.filter_map(|(id, _)| cases.standing_order(id)) {
             holding.extend(cases.overtaking(&order).map(|(id, _)| id));
         }
+
         for (id, case) in cases.iter().filter(|(_, case)| case.has_expired(kept, now)) {
             let mut homes = case.cases().filter_map(|home| cases.get(home));
             let is_awaited =
@@ -172,6 +186,7 @@ impl Work<'_> {
                 self.delete(id)?;
             }
         }
+
         Ok(())
     }
 }

@@ -34,8 +34,10 @@ impl Work<'_> {
             } else {
                 "its entry was cancelled"
             };
+
             effects.push(Effect::Stop(*request, reason, change.clone()));
         }
+
         let cancelled = || case.plan.iter().filter(|step| step.cancelled.is_some());
         effects.extend(cancelled().cloned().map(Effect::Trace));
         let is_free = |step: &&Step| {
@@ -47,6 +49,7 @@ impl Work<'_> {
         };
         effects.extend(case.planned().filter(is_free).cloned().map(Effect::Submit));
         self.effects.extend(effects);
+
         Ok(())
     }
 
@@ -55,12 +58,14 @@ impl Work<'_> {
         if self.get(id)?.mail.versions.is_withdrawn() {
             return Err(Refused::WITHDRAWN);
         }
+
         let Some(change) = steps
             .first()
             .map(|step| self.decided(id, step.by.id.clone()))
         else {
             return Ok(());
         };
+
         self.update(id, |case| {
             let goes_on = |old: &Step| {
                 steps
@@ -72,6 +77,7 @@ impl Work<'_> {
 
             case.plan.extend(steps);
         })?;
+
         self.go_on(id)
     }
 
@@ -126,6 +132,7 @@ impl Work<'_> {
             }
         })?;
         self.discard_call(id, call)?;
+
         self.go_on(id)
     }
 
@@ -145,14 +152,17 @@ impl Work<'_> {
             .clone()
             .or_else(|| Some(self.get(id).ok()?.plan.first()?.by.id.clone()));
         let change = by.map(|by| self.decided(id, by));
+
         let text = entry
             .order
             .as_ref()
             .map(|order| sha256(order.order.as_bytes()));
+
         // The reply is due from the moment at which the case has the request.
         if !self.cases.is_unattended {
             self.change_part(request, PartChange::Due)?;
         }
+
         self.update(id, |case| {
             if case.entries.is_empty() && case.assignee.is_none() {
                 case.assignee = entry.clerk;
@@ -160,11 +170,14 @@ impl Work<'_> {
             if is_harmless {
                 case.set_reading_state(ReadingState::Closed);
             }
+
             let is_current = case.mail.versions.count() == entry.corrections;
+
             // An older plan must not replace the text that has just been entered.
             if let Some((change, text)) = change.zip(text).filter(|_| is_current) {
                 case.cancel_steps(&change, |step| step.order != text);
             }
+
             case.mail.requests.insert(request.1);
             let versions = &mut case.mail.versions;
             versions.signed.extend(entry.is_signed.then_some(request.1));
@@ -172,7 +185,9 @@ impl Work<'_> {
             if is_current && !case.notes.preservation {
                 entry.places.add_to(request.0, &mut versions.whereabouts);
             }
+
             case.note_entry(entry.order, now);
+
             // The letter knows nothing of a request that was entered outside the case.
             if case.request_keys().contains(&request) {
                 case.mail
@@ -181,6 +196,7 @@ impl Work<'_> {
                     .remove(&(request.0, entry.is_search));
             }
         })?;
+
         self.change_part(request, PartChange::Gathered)
     }
 
@@ -202,25 +218,30 @@ impl Work<'_> {
             let texts = case.entries.iter().filter(is_outdated);
             let texts = Vec::from_iter(texts.map(|entry| sha256(entry.order.as_bytes())));
             case.abandon_steps(&change, |step| texts.contains(&step.order), &[]);
+
             let versions = &mut case.mail.versions;
             for (key, was_search) in outdated {
                 // Another call for the same entry may have come first.
                 if !versions.replaced.insert(key.1) {
                     continue;
                 }
+
                 versions.retyped.insert(key.1);
                 versions.whereabouts = Whereabouts::default();
                 versions.to_stop.push((*key, change.clone()));
                 case.searches.retain(|search| search.request != key.1);
+
                 match only_in {
                     None => versions.missing.clear(),
                     Some(entered) if entered == key.0 => {}
                     Some(_) => versions.missing.extend([(key.0, *was_search)]),
                 }
             }
+
             let has_lost_all = case.current_entries().next().is_none();
             case.mail.versions.is_reopened |= has_lost_all;
         })?;
+
         self.go_on(id)
     }
 
@@ -241,6 +262,7 @@ impl Work<'_> {
         {
             return Err(Refused::NOT_UNSIGNED);
         }
+
         let change = self.decided(id, by.clone());
         self.update(id, |case| {
             // The replacement gives the case's calls other ids, so the steps of the absent clerk cannot go on.
@@ -260,11 +282,13 @@ impl Work<'_> {
                     .missing
                     .insert((entry.jurisdiction, entry.is_search));
             }
+
             let has_lost_all = case.current_entries().next().is_none();
             case.mail.versions.is_reopened = has_lost_all;
             case.assignee = Some(by);
             case.plan.extend(steps);
         })?;
+
         self.go_on(id)
     }
 
@@ -318,6 +342,7 @@ impl Work<'_> {
                 let reason = format!("the order lacks no request in {place}");
                 return Err(Refused::input("leave_out", "not_missing", &reason));
             }
+
             case.cancel_steps(&change, |step| places.contains(&step.jurisdiction));
             let versions = &mut case.mail.versions;
             versions

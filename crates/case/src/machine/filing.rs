@@ -15,21 +15,25 @@ impl Work<'_> {
         let is_change = matches!(action, FilingAction::Correct | FilingAction::Withdraw);
         let message = self.get(id)?.clone();
         let order = self.cases.standing_order(case);
+
         // An e-mail that holds the case back can be filed like one that matches it, and so can any open change.
         let is_later = order.iter().any(|order| {
             message.meets(order) && !message.verified_senders().is_disjoint(&order.senders)
         });
         let is_in = message.is_in(case) || is_later || (is_change && message.is_open_change());
         self.check_filing(id, &message, action, case, is_in)?;
+
         let is_read = message.is_in(case) && !message.is_unread_in(case);
         if is_change || (action == FilingAction::Move && !is_read) {
             self.stop_answers(case)?;
         }
+
         if is_change {
             self.change_order(id, case, decision)?;
         } else if action == FilingAction::Move {
             self.move_message(id, case)?;
         }
+
         let is_harmless = self.is_harmless(id) && action != FilingAction::Restore;
         self.update(id, |message| {
             match action {
@@ -45,9 +49,11 @@ impl Work<'_> {
                 FilingAction::Restore => message.restore(),
                 FilingAction::Move | FilingAction::FurtherOrder | FilingAction::Compare => {}
             }
+
             let Some(reading) = &mut message.mail.reading else {
                 return;
             };
+
             if is_change && case != id {
                 reading.changed.insert(case);
             } else if is_harmless {
@@ -74,16 +80,19 @@ impl Work<'_> {
                 message.mark(case);
             })?;
         }
+
         let change = self.decided(id, decision.by);
         if decision.action == FilingAction::Withdraw {
             return self.update(case, |stored| stored.withdraw(change));
         }
+
         // A reply to the correction may already take it back, and a later change may outdate it.
         let message = self.get(id)?.clone();
         let versions = &self.get(case)?.mail.versions;
         let replies = self.cases.collect(|other, reply| {
             let may_change_it =
                 reply.is_unread_reply(id) || (other != id && message.mail.versions.rests_on(other));
+
             // A withdrawal may have overtaken the correction.
             let is_withdrawal = versions
                 .withdrawal
@@ -95,9 +104,11 @@ impl Work<'_> {
             (other != case && (outdates_it || (may_change_it && !reply.is_in(case))))
                 .then_some(other)
         });
+
         for reply in replies {
             self.update(reply, |reply| reply.mark(case))?;
         }
+
         self.update(case, |stored| {
             stored.mail.versions.supersede(decision.superseded);
             stored.correct(case, &message, change, decision.due);
@@ -144,6 +155,7 @@ impl Work<'_> {
         is_in: bool,
     ) -> Result<(), Refused> {
         use FilingAction::{Correct, Discard, Dismiss, Move, NewOrder, Read, Withdraw};
+
         let target = self.cases.get(case);
         let is_order = target.is_some_and(|case| !case.mail.is_aside);
         match action {

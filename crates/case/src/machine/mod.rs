@@ -280,6 +280,7 @@ impl Case {
         if !(1..=COMMENT_BYTES).contains(&text.len()) {
             return Err(Refused::input("text", "length", "outside 1 to 4,000 bytes"));
         }
+
         if self.comments.len() >= COMMENTS {
             return Err(Refused::conflict(
                 "text",
@@ -287,12 +288,14 @@ impl Case {
                 "the case has 500 comments already",
             ));
         }
+
         let is_repeated = |last: &Comment| {
             (&last.by, &last.text) == (&by, &text) && at.since(last.at).as_secs() < 60
         };
         if !self.comments.last().is_some_and(is_repeated) {
             self.comments.push(Comment { by, at, text });
         }
+
         Ok(())
     }
 }

@@ -23,6 +23,7 @@ impl Work<'_> {
                 self.note_lost_places(id)?;
             }
         }
+
         match &change {
             PartChange::TakenBack => self.reopen(request)?,
             PartChange::Settled | PartChange::Sent(_) | PartChange::Answered(_) => {
@@ -34,6 +35,7 @@ impl Work<'_> {
             }
             _ => {}
         }
+
         self.update_part(request, |part| match change {
             PartChange::Due => part.is_due = true,
             PartChange::Settled | PartChange::TakenBack => part.is_due = false,
@@ -78,12 +80,14 @@ impl Work<'_> {
                     .part(entry.request)
                     .is_some_and(|part| part.sent.is_some())
             };
+
             if case.current_entries().any(is_sent)
                 && (case.mail.versions.is_answered_by_hand
                     || case.mail.dispatches.iter().any(Dispatch::has_result))
             {
                 self.note_lost_places(id)?;
             }
+
             let case = self.get(id)?;
             let serves = |other: RequestId| {
                 cases
@@ -99,8 +103,10 @@ impl Work<'_> {
             {
                 self.update(id, |case| case.mail.versions.is_reopened = true)?;
             }
+
             self.effects.push(Effect::Discard(id, kept_call(request.1)));
         }
+
         Ok(())
     }
 
@@ -138,6 +144,7 @@ impl Work<'_> {
         };
         let home = self.cases.home(request.1).or_else(new_home);
         let held = home.and_then(|id| self.get(id).ok()?.parts.get(&request.1).cloned());
+
         let lone = self.lone(request.1);
         let mut part = held
             .clone()
@@ -149,6 +156,7 @@ impl Work<'_> {
         if let Some(lone) = &lone {
             part.merge(lone);
         }
+
         change(&mut part);
         let mut part = Some(part).filter(|part| !part.is_empty());
         if let Some(id) = home {
@@ -160,10 +168,12 @@ impl Work<'_> {
                 })?;
             }
         }
+
         if part != lone {
             self.effects
                 .push(Effect::SaveLone(request, part.map(Box::new)));
         }
+
         Ok(())
     }
 

@@ -55,6 +55,7 @@ impl Work<'_> {
             .reading
             .clone()
             .ok_or(Refused::NOT_ASKED)?;
+
         let now = self.now;
         match statement {
             ChangeStatement::Read { content } => self.read(id, content, &reading),
@@ -101,6 +102,7 @@ impl Work<'_> {
         if matches!(content, Content::NewOrder | Content::Both) {
             self.check_unused_in_home(id)?;
         }
+
         let now = self.now;
         self.update(id, |mail| match content {
             Content::NewOrder => {
@@ -136,11 +138,13 @@ impl Work<'_> {
         if !self.cases.untyped(id, mail).is_empty() {
             return Err(Refused::UNTYPED);
         }
+
         let is_order = |case: &Digest| {
             self.cases
                 .get(*case)
                 .is_some_and(|case| !case.mail.is_aside)
         };
+
         let is_loose =
             mail.mail.is_aside && mail.mail.reply_to.is_none() && mail.entries.is_empty();
         let home = reading
@@ -152,11 +156,13 @@ impl Work<'_> {
         if let Some(home) = home {
             self.move_message(id, home)?;
         }
+
         self.update(id, |mail| {
             mail.close_reading();
             if let Some(reading) = &mut mail.mail.reading {
                 reading.done_at.get_or_insert(now);
             }
+
             if let Some(home) = mail.matched_home() {
                 mail.mark_read(home, now);
             } else if is_loose && home.is_none() {
@@ -178,6 +184,7 @@ impl Work<'_> {
             }
             self.stop_answers(*case)?;
         }
+
         // A page may show a version of an order that has since been replaced.
         let cases = self.cases;
         let present = cases.collect(|id, case| {
@@ -185,6 +192,7 @@ impl Work<'_> {
             is_candidate.then(|| cases.standing_order(id)?.clearance)?
         });
         cleared.retain(|clearance| present.contains(clearance));
+
         self.update(id, |mail| {
             for case in changed {
                 // An unread e-mail still needs its question, because it may also have a new order.
@@ -193,6 +201,7 @@ impl Work<'_> {
                 }
                 mail.mark(*case);
             }
+
             if let Some(reading) = &mut mail.mail.reading {
                 reading.cleared.extend(cleared);
             }

@@ -17,10 +17,12 @@ impl Work<'_> {
         {
             return Err(Refused::REPEATED);
         }
+
         let case = self.get(id)?;
         if !case.entries.is_empty() && self.cases.unchecked_since(id).is_some() {
             return Err(Refused::UNCHECKED);
         }
+
         let versions = &case.mail.versions;
         let mut answered = dispatch.completes.iter();
         if (dispatch.has_result() && (versions.is_withdrawn() || versions.awaits_entry()))
@@ -31,6 +33,7 @@ impl Work<'_> {
         if self.cases.is_held_back(id, &dispatch) {
             return Err(Refused::UNREAD);
         }
+
         dispatch.needs_call = dispatch.mail.kind == MailKind::AnswerWithPassphrase;
         self.update(id, |case| case.mail.dispatches.push(dispatch))
     }
@@ -65,6 +68,7 @@ impl Work<'_> {
         if delivery == Delivery::Sent && own.has_result() {
             self.note_lost_places(id)?;
         }
+
         for (request, is_reply) in own.completes.iter().copied() {
             let is_answered_otherwise = others.iter().any(|other| {
                 other.is_delivered() && other.completes.iter().any(|(key, _)| *key == request)
@@ -80,6 +84,7 @@ impl Work<'_> {
                 _ => {}
             }
         }
+
         let now = self.now;
         self.update(id, |case| {
             for dispatch in case
@@ -93,6 +98,7 @@ impl Work<'_> {
             }
         })?;
         self.effects.push(Effect::Discard(id, mail.to_string()));
+
         Ok(())
     }
 }

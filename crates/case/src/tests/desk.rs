@@ -54,11 +54,13 @@ impl Paper {
             issued_at,
             ..
         } = self;
+
         let priority = if self.is_emergency {
             "emergency"
         } else {
             "routine"
         };
+
         format!(
             r#"{{"forum": "DE", "instrument": "european-production-order", "legal_basis": "Regulation (EU) 2023/1543",
             "authority": "{court}", "officer": "judge", "issuer": "court", "reference": "{reference}", "case_type": "fraud",

@@ -28,6 +28,7 @@ fn sent_hours(
         halvings,
         ..Paper::new("busy", START).step(place("DE"), name("ada"), START)
     };
+
     let hour = |at: Timestamp| at.since(START).as_secs() / 3600;
     let mut effects = desk.change(id, Change::Planned(vec![step]));
     let mut sent = Vec::new();
@@ -36,15 +37,18 @@ fn sent_hours(
         let from = hour(period.from);
         let to = hour(period.to);
         sent.push((from, to));
+
         let report = || Change::Submitted {
             call: step.call,
             period: Some(period),
             is_too_large: is_too_large(from, to),
         };
         desk.change(id, report());
+
         // A repeated report must not skip the next period.
         effects = desk.change(id, report());
     }
+
     assert!(!desk.conversation(id).is_entering);
     sent
 }
@@ -71,6 +75,7 @@ fn the_plan_for_a_mistyped_text_does_not_go_on() {
         id,
         Change::Planned(vec![mistyped.step(place("FR"), name("ada"), START)]),
     );
+
     let outdated = vec![(desk.enter(id, &mistyped), false)];
     let effects = desk.change(
         id,
@@ -94,6 +99,7 @@ fn a_takeover_cancels_the_absent_clerks_plan_and_loses_none_of_its_requests() {
         id,
         Change::Planned(vec![step("DE", "ada"), step("FR", "ada")]),
     );
+
     let unsigned = vec![desk.enter(id, &paper)];
     let effects = desk.change(
         id,
@@ -103,14 +109,17 @@ fn a_takeover_cancels_the_absent_clerks_plan_and_loses_none_of_its_requests() {
             steps: vec![step("DE", "ben")],
         },
     );
+
     let reason = "a colleague has taken the order over";
     assert!(matches!(effects[0], Effect::Stop(_, given, _) if given == reason));
     let case = desk.cases.get(id).expect("the case");
     assert!(case.mail.versions.retyped.is_empty(), "no text has changed");
+
     let planned = case
         .planned()
         .map(|step| (step.jurisdiction, step.by.id.clone()));
     assert_eq!(Vec::from_iter(planned), [(place("DE"), name("ben"))]);
+
     let missing = case
         .missing_parts()
         .into_iter()
@@ -125,17 +134,21 @@ fn an_answer_by_hand_does_not_end_an_order_whose_other_request_was_taken_back() 
         let id = desk.receive();
         let paper = Paper::new("suspect", START);
         desk.read(id, Content::NewOrder);
+
         let home = desk.enter(id, &paper);
         let abroad = (place("FR"), RequestId([7; 32]));
         desk.change(id, paper.entered(abroad, 0, name("ada")));
+
         let mut events = [
             Event::Part(home, PartChange::Answered(name("ada"))),
             Event::Part(abroad, PartChange::TakenBack),
         ];
         events.rotate_left(usize::from(is_taken_back_first));
+
         for event in events {
             desk.happen(event);
         }
+
         assert_eq!(
             duties(&desk, id, Reader::Person),
             (Phase::Entering, vec![Duty::Enter])

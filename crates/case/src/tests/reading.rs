@@ -54,10 +54,12 @@ fn an_unread_email_is_due_in_four_hours_whoever_has_sent_it() {
                 state.tasks[0].due.map(|due| due.0),
             )
         };
+
         assert_eq!(
             next(&desk),
             (Phase::Unread, duty, Some(START.plus(HOUR * 4)))
         );
+
         desk.read(id, Content::NewOrder);
         assert_eq!(
             next(&desk),
@@ -73,6 +75,7 @@ fn a_done_change_meets_only_an_order_that_it_may_have_overtaken() {
     let change = desk.receive();
     let seen = desk.order(&Paper::new("seen", START));
     desk.finish(change);
+
     let overtaken = desk.order(&Paper::new("overtaken", arrived_at));
     let newer = desk.order(&Paper::new("newer", arrived_at.plus(HOUR)));
     let foreign = desk.receive_from("office@south.example", Some("south"));
@@ -83,9 +86,11 @@ fn a_done_change_meets_only_an_order_that_it_may_have_overtaken() {
             ..Paper::new("foreign", START)
         },
     );
+
     for case in [seen, overtaken, newer, foreign] {
         assert_eq!(desk.cases.is_held_by_mail(case), case == overtaken);
     }
+
     assert_eq!(desk.later(overtaken), [change]);
     let cleared = Vec::from_iter(desk.conversation(overtaken).clearance);
     desk.state(
@@ -131,10 +136,12 @@ fn a_done_change_is_kept_like_a_closed_case_and_while_it_holds_an_order_back() {
     let case = desk.receive();
     desk.read(case, Content::NewOrder);
     desk.happen(Event::Expired(kept));
+
     let request = desk.enter(case, &Paper::new("overtaken", START));
     desk.now = desk.now.plus(kept);
     desk.happen(Event::Expired(kept));
     assert_eq!(desk.later(case), [change]);
+
     let posted = Event::Case(
         case,
         answer(desk.new_id(), &[request], name("ada"), desk.now),
@@ -143,6 +150,7 @@ fn a_done_change_is_kept_like_a_closed_case_and_while_it_holds_an_order_back() {
         apply(&desk.cases, posted, desk.now).err(),
         Some(Refused::UNREAD)
     );
+
     let cleared = Vec::from_iter(desk.conversation(case).clearance);
     desk.state(
         change,
@@ -169,6 +177,7 @@ fn a_change_whose_own_order_was_closed_is_kept_from_the_time_of_done() {
             note: "It names no order of ours.".to_owned(),
         },
     );
+
     for is_kept in [true, false] {
         desk.happen(Event::Expired(kept));
         assert_eq!(desk.cases.get(change).is_some(), is_kept);
@@ -199,9 +208,11 @@ fn a_finished_change_has_a_closed_note_and_only_other_closed_emails_have_a_no() 
     let id = desk.receive();
     let yes = |text: &str| ChangeStatement::Yes { note: text.into() };
     desk.state(id, yes("Unclear."));
+
     for clerk in ["ada", "bea"] {
         desk.change(id, Change::Stated(ChangeStatement::GiveUp, name(clerk)));
     }
+
     let closed_at = desk.cases.get(id).and_then(crate::Case::done_at);
     assert!(closed_at.is_some());
     let closed = ChangeNote {

@@ -117,6 +117,7 @@ fn an_order_is_held_back_after_the_upgrade_exactly_if_it_was_before() {
             false,
         ),
     ];
+
     for (kind, at, text, comparison, is_emergency, is_held) in table {
         let mut desk = Desk::new();
         let case = desk.order(&Paper {
@@ -125,6 +126,7 @@ fn an_order_is_held_back_after_the_upgrade_exactly_if_it_was_before() {
         });
         desk.upgrade(at, text, comparison);
         assert_eq!(desk.cases.is_held_by_mail(case), is_held, "{kind}");
+
         let again = crate::apply(&desk.cases, Event::Started, desk.now);
         assert!(
             again.is_ok_and(|effects| effects.is_empty()),
@@ -138,6 +140,7 @@ fn a_closed_note_counts_as_done_and_becomes_a_comment() {
     let mut desk = Desk::new();
     let at = START.minus(HOUR * 9);
     desk.upgrade(at, "", noted("a withdrawal", Some(at)));
+
     let page = desk.conversation(MAIL);
     assert_eq!(page.comments[0].text, "a withdrawal");
     let note = page
@@ -149,6 +152,7 @@ fn a_closed_note_counts_as_done_and_becomes_a_comment() {
         (note.text.as_str(), note.closed_at.is_some()),
         ("a withdrawal", true)
     );
+
     let overtaken = desk.order(&Paper::new("overtaken", at));
     let newer = desk.order(&Paper::new("newer", START));
     assert_eq!(

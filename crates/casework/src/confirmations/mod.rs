@@ -238,15 +238,18 @@ impl<'a> ConfirmationLookup<'a> {
         let Some(others) = self.others(here).await else {
             return unasked;
         };
+
         let asked = others.iter().map(|other| {
             timeout(patience, proofs::ask(self, *other, accounts, false))
                 .map(|reply| reply.ok().flatten())
         });
+
         // The account may have moved back, and a foreign vault may have hidden a theft. The request's
         // own vaults are asked in any case, or the question would show them what the others replied.
         let own = (!others.is_empty() || wants_traces)
             .then(|| proofs::ask(self, here, accounts, wants_traces));
         let (replies, own) = join(join_all(asked), OptionFuture::from(own)).await;
+
         let mut found = unasked.clone();
         for (index, account) in found.iter_mut().enumerate() {
             account.is_complete = replies.iter().all(Option::is_some);
@@ -254,21 +257,25 @@ impl<'a> ConfirmationLookup<'a> {
                 account.elsewhere.extend_from_slice(&reply.accounts[index]);
             }
         }
+
         let Some(own) = own.flatten() else {
             let has_any = found.iter().any(Confirmations::has_any);
             return if has_any { unasked } else { found };
         };
+
         for ((account, confirmed), traces) in found.iter_mut().zip(own.accounts).zip(own.traces) {
             account.split = Split::new(&traces);
             for other in &mut account.elsewhere {
                 other.mark(&own.thefts);
             }
+
             account.elsewhere.sort();
             if account.has_any() || !account.split.is_empty() {
                 account.here = confirmed.iter().map(|record| record.minute).collect();
                 account.here.sort();
             }
         }
+
         found
     }
 
@@ -280,9 +287,11 @@ impl<'a> ConfirmationLookup<'a> {
             .ticket
             .as_ref()
             .is_some_and(|ticket| ticket.instrument.as_str() == SUBJECT_ACCESS);
+
         let asks_for_numbers = |line: &ScopeLine| line.categories.contains(&Category::Phone);
         let mut names = entered.document.accounts.clone();
         names.retain(|name| Identifier::parse(name).is_none());
+
         if names.is_empty()
             || is_own_data
             || request.purpose == Purpose::Search
@@ -290,6 +299,7 @@ impl<'a> ConfirmationLookup<'a> {
         {
             return BTreeMap::new();
         }
+
         let ordered = entered.ordered.as_ref().filter(|scope| !scope.is_current);
         let period = period(request, ordered.map(|scope| (scope.from, scope.to)));
         let here = request.jurisdiction;
@@ -304,6 +314,7 @@ impl<'a> ConfirmationLookup<'a> {
             }
             account.keep_around(&period);
         }
+
         let spellings = names.iter().map(|name| one_spelling(name));
         spellings.zip(found).collect()
     }
@@ -324,9 +335,11 @@ impl<'a> ConfirmationLookup<'a> {
             {
                 return BTreeSet::new();
             }
+
             if self.others(here).await.is_none_or(|all| all.is_empty()) {
                 return BTreeSet::new();
             }
+
             let found = self
                 .ask_jurisdictions(here, &ids(asked.accounts), false, Duration::MAX)
                 .await;
@@ -335,12 +348,14 @@ impl<'a> ConfirmationLookup<'a> {
                 let account = found.get(*index);
                 account.is_some_and(|account| account.is_away_during(&(line.from..line.to)))
             });
+
             // This question must not depend on the other jurisdictions' replies either.
             if line.categories.contains(&Category::Ip) {
                 let with_logins = self.with_logins(here, asked).await;
                 replaced
                     .retain(|index| with_logins.as_ref().is_some_and(|all| !all.contains(index)));
             }
+
             replaced
         })
     }
@@ -364,11 +379,13 @@ impl<'a> ConfirmationLookup<'a> {
                 });
             }
         }
+
         let intake = Intake::new(self.cluster.clone());
         let found = intake
             .accounts_with_records_under((here, key), &lines, self.case)
             .await
             .ok()?;
+
         Some(
             found
                 .iter()
@@ -420,6 +437,7 @@ pub(crate) mod tests {
             is_complete: false,
             ..confirmed(&[20], &[])
         };
+
         let mut failed = Confirmations::default();
         failed.split.is_unknown = true;
         let mut known = intake.clone();
@@ -514,6 +532,7 @@ pub(crate) mod tests {
                 theft,
                 Timestamp::from_seconds(declared_at),
             )];
+
             let mut account = confirmed(&[10], &[20]);
             account.elsewhere[0].mark(&thefts);
             let replacement = account.replacement(Minute(10), Minute(100));

@@ -73,12 +73,14 @@ async fn read(
         .get(&jurisdiction)
         .context("this machine does not have its pseudonym key")?;
     pseudonym_keys::check_current(cluster, jurisdiction, key).await?;
+
     let pseudonyms: Vec<_> = accounts
         .iter()
         .map(|account| all_pseudonyms(key, account))
         .collect();
     let trust = lookup.trust.jurisdiction(jurisdiction);
     let edges = trust.map_or(&[][..], |trust| &trust.edges[..]);
+
     read_subjects(
         cluster,
         &logged_case(key, lookup.case),
@@ -126,12 +128,14 @@ async fn read_subjects(
             owners.entry(*subject).or_default().insert(index);
         }
     }
+
     let layout = partitions::layout(cluster, jurisdiction).await?;
     let subjects: Vec<SubjectPseudonym> = owners.keys().copied().collect();
     let asked: BTreeSet<u16> = subjects
         .iter()
         .map(|subject| layout.of_numbers(subject))
         .collect();
+
     let mut reply = Reply {
         accounts: vec![Vec::new(); accounts.len()],
         traces: vec![Vec::new(); accounts.len()],
@@ -144,16 +148,19 @@ async fn read_subjects(
         };
         let mut question = LookUpConfirmations::new(shard, subjects.clone(), case.to_owned());
         question.wants_traces = wants_traces;
+
         let part = read_partition(cluster, edges, question).await?;
         for trace in part.traces {
             for index in owners.get(&trace.subject).into_iter().flatten() {
                 reply.traces[*index].push(trace);
             }
         }
+
         let found = part.confirmations;
         if found.is_empty() {
             continue;
         }
+
         let thefts = cluster.send(shard, calls::READ_THEFTS, &shard).await?;
         for (subject, mut confirmation) in found {
             confirmation.mark(&thefts);
@@ -161,8 +168,10 @@ async fn read_subjects(
                 reply.accounts[*index].push(confirmation.clone());
             }
         }
+
         reply.thefts.extend(thefts);
     }
+
     Ok(reply)
 }
 
@@ -210,6 +219,7 @@ async fn read_partition(
         if page.evidence.records.is_empty() {
             return Ok(part);
         }
+
         for record in &page.evidence.records {
             let label = &record.label;
             question.after = Some((label.subject, label.minute));
@@ -217,11 +227,13 @@ async fn read_partition(
                 let confirmation = verify(&question, edges, &page.evidence, record)?;
                 part.confirmations.push((label.subject, confirmation));
             }
+
             let kind = TraceKind::Record(label.record);
             part.traces
                 .push(NumberTrace::new(label.subject, label.minute, kind));
         }
     }
+
     bail!("its reply has more than {PAGES} pages")
 }
 
@@ -239,6 +251,7 @@ fn verify(
             && question.subjects.contains(&label.subject),
         "a record has another kind, jurisdiction or account than was asked for"
     );
+
     let edge = edges
         .iter()
         .find(|edge| edge.name == label.edge)
@@ -252,10 +265,12 @@ fn verify(
     manifest
         .verify(&edge.key, &block.signature)
         .context("the edge did not sign a record's block")?;
+
     let leaf = label.manifest_leaf(&record.alpha, &record.ciphertext_hash);
     manifest
         .includes(label.index, &leaf, &record.proof)
         .context("a record is not in its block")?;
+
     Ok(Confirmation {
         minute: label.minute,
         is_suspect: edge.stolen_since.is_some(),
@@ -322,6 +337,7 @@ mod tests {
                 proof: Vec::new(),
             }],
         };
+
         let key = IdentityKey::of(&SigningKey::from_bytes(&[1; 32]));
         let edge = serde_json::from_value(json!({"name": "edge-1", "key": key}))?;
         let shard = ShardId::home(label().jurisdiction);
@@ -363,13 +379,16 @@ mod tests {
             (|label| label.edge = name("edge-2"), "not in the trust file"),
             (|label| label.block = 1, "without its block"),
         ];
+
         for (change, reason) in changes {
             let mut other = label();
             change(&mut other);
+
             // The vault shows another genuine record, either as it is or under the expected label.
             assert!(refusal(check(&other, 1, other.clone())).contains(reason));
             assert!(refusal(check(&other, 1, label())).contains("not in its block"));
         }
+
         let backdated = Label {
             minute: Minute(19),
             ..label()

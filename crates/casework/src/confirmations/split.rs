@@ -40,12 +40,14 @@ impl Split {
             .filter(|trace| trace.kind == TraceKind::Handover)
             .map(|trace| trace.minute)
             .collect();
+
         let confirmed_in = |id: RecordId| {
             let record = traces
                 .iter()
                 .find(|trace| trace.kind == TraceKind::Record(id));
             record.map(|record| record.minute)
         };
+
         let last_confirmed_before = |minute: Minute| {
             traces
                 .iter()
@@ -53,6 +55,7 @@ impl Split {
                 .map(|record| record.minute)
                 .max()
         };
+
         let stray = |trace: &NumberTrace| {
             let (held_in, doubt) = match trace.kind {
                 // The retention may have deleted the named record, and kept a later one of its number.
@@ -63,6 +66,7 @@ impl Split {
                 TraceKind::EndingOfMinute(minute, doubt) => (Some(minute), doubt),
                 _ => return None,
             };
+
             // A record that is gone can still have a number that went on under another pseudonym.
             let earliest = held_in.or(handovers.first().copied())?;
             (earliest <= trace.minute).then_some(StrayEnding {
@@ -71,6 +75,7 @@ impl Split {
                 doubt,
             })
         };
+
         Self {
             endings: traces.iter().filter_map(stray).collect(),
             handovers,

@@ -124,6 +124,7 @@ pub fn match_people(
         })
         .filter(|(_, person)| *person != Person::default())
         .collect();
+
     if known.len() == asked.len() {
         Ok(known)
     } else {
@@ -168,6 +169,7 @@ pub fn seal(view: &RequestView, people: &People) -> Result<String, Failure> {
         let remedy = "enter the order again with a new recipient card";
         Failure::refused(what, error.to_string(), remedy)
     };
+
     let (format, plaintext) = serialise_people(people);
     let plaintext = plaintext.map_err(|error| wrong(&error))?;
     let recipient = &view.request.recipient.key;
@@ -201,12 +203,14 @@ pub fn open(file: &Path, request: RequestId, key: &DecapsulationKey) -> Result<P
     if read.request != request {
         return Err(wrong("the file belongs to another request"));
     }
+
     let sealed = hex::decode(&read.sealed).for_file(file)?;
     let opened = hpke::open(key, &info(request), &sealed)
         .map_err(|_| wrong("the file is sealed to another recipient's key"))?;
     if read.format == FOUND_FORMAT {
         return serde_json::from_slice(&opened).for_file(file);
     }
+
     let accounts: Accounts = serde_json::from_slice(&opened).for_file(file)?;
     let named = |(subject, account)| (subject, Person::named(account));
     Ok(accounts.into_iter().map(named).collect())
@@ -231,6 +235,7 @@ mod tests {
                 .collect()
         };
         let order = accounts(&["zoe", "alice", "somebody-else"]);
+
         let nobody = Accounts::new();
         let known = match_people(&view, &order, &nobody).unwrap();
         let named: BTreeSet<&str> = known
@@ -238,6 +243,7 @@ mod tests {
             .filter_map(|person| person.account.as_deref())
             .collect();
         assert_eq!(named, BTreeSet::from(["alice", "zoe"]));
+
         let lacking = match_people(&view, &accounts(&["alice"]), &nobody).unwrap_err();
         assert!(
             lacking.why.contains("names only 1 of its 2 accounts"),
@@ -246,13 +252,16 @@ mod tests {
 
         let file = tempfile::NamedTempFile::new().unwrap();
         let text = seal(&view, &known).unwrap();
+
         // The older format is used, because recipients may still run an earlier release.
         assert!(text.contains(FORMAT) && !text.contains("alice"));
         std::fs::write(file.path(), text).unwrap();
         assert_eq!(open(file.path(), view.id, &recipient()).unwrap(), known);
+
         let other = DecapsulationKey::from_bytes(&[9; 32]);
         let refused = open(file.path(), view.id, &other).unwrap_err();
         assert!(refused.why.contains("another recipient"), "{refused}");
+
         let refused = open(file.path(), RequestId([0; 32]), &recipient()).unwrap_err();
         assert!(refused.why.contains("another request"), "{refused}");
     }

@@ -111,6 +111,7 @@ impl Coverage {
         let mut others = Vec::new();
         let mut coverage = Self::within_order(view, order, key);
         coverage.may_lack_records = may_lack_records(cluster, view).await?;
+
         let request = &view.request;
         if has_result(view) {
             let ordered_from = order
@@ -122,12 +123,14 @@ impl Coverage {
                 .losses(cluster, request.jurisdiction)
                 .await?;
         }
+
         let jurisdictions = cluster.describe().await?.jurisdictions();
         for jurisdiction in jurisdictions {
             if !places.contains(&jurisdiction) {
                 coverage.has_unchecked_places = true;
                 continue;
             }
+
             let list = match others_of_case(cluster, jurisdiction, view).await {
                 Ok(list) => list,
                 Err(error) if is_out_of_reach(&error) => {
@@ -137,12 +140,14 @@ impl Coverage {
                 Err(error) => return Err(error.into()),
             };
             coverage.has_unchecked_places |= list.more;
+
             for summary in list.requests {
                 let other = read_request(cluster, jurisdiction, summary.id).await?;
                 coverage.other_parts = coverage.other_parts.max(classify(view, &other));
                 others.push(other);
             }
         }
+
         Ok((coverage, others))
     }
 
@@ -158,6 +163,7 @@ impl Coverage {
             if request.asks_for_last_address() {
                 return !is_covered_by(view, &Vec::from_iter(&request.scope), scope);
             }
+
             // A line that only opens the logins which a search matched is an addition to the order.
             let is_ordered = |line: &&ScopeLine| {
                 is_search
@@ -166,9 +172,11 @@ impl Coverage {
                         .iter()
                         .any(|kind| scope.kinds.contains(kind))
             };
+
             let mut lines = request.scope.iter().filter(is_ordered);
             lines.any(|line| is_narrower(line, scope, is_search))
         });
+
         let Some(key) = key else {
             return Self {
                 has_other_targets: request.subject_count() < order.targets.len(),
@@ -176,9 +184,11 @@ impl Coverage {
                 ..Self::default()
             };
         };
+
         let aliases = key.aliases_in(&request.scope);
         let mut unnamed = subjects(view);
         unnamed.retain(|subject| !aliases.contains_key(subject));
+
         let mut targets = Vec::new();
         let mut omitted = Vec::new();
         for target in &order.targets {
@@ -186,12 +196,14 @@ impl Coverage {
             for pseudonym in pseudonyms(key, target) {
                 unnamed.remove(&pseudonym);
             }
+
             if unnamed.len() < before {
                 targets.push(unmarked(plain(target)).to_owned());
             } else {
                 omitted.push(target);
             }
         }
+
         // The request that follows a search names the accounts that were found, and not what was searched for.
         if !is_search && !unnamed.is_empty() {
             let (identifiers, accounts): (Vec<&String>, Vec<&String>) = omitted
@@ -203,10 +215,12 @@ impl Coverage {
             } else if !targets.is_empty() {
                 targets.push(BLANK.to_owned());
             }
+
             if identifiers.len() <= unnamed.len() {
                 omitted = accounts;
             }
         }
+
         Self {
             targets,
             has_other_targets: !omitted.is_empty(),
@@ -282,6 +296,7 @@ pub(crate) fn is_covered_by(view: &RequestView, lines: &[&ScopeLine], order: &Or
             .map(|line| (line.from, line.to))
             .collect();
         windows.sort();
+
         let reached = windows.iter().fold(from, |reached, (start, end)| {
             if *start <= reached {
                 reached.max(*end)
@@ -291,6 +306,7 @@ pub(crate) fn is_covered_by(view: &RequestView, lines: &[&ScopeLine], order: &Or
         });
         !windows.is_empty() && (order.is_current || reached >= to)
     };
+
     subjects(view)
         .iter()
         .all(|subject| order.kinds.iter().all(|kind| covers(subject, kind)))
@@ -301,6 +317,7 @@ pub(crate) fn classify(view: &RequestView, other: &RequestView) -> OtherParts {
     if was_answered(other) || other.state.is_open() {
         return OtherParts::Answerable;
     }
+
     let is_void = matches!(
         other.state,
         RequestState::Withdrawn | RequestState::Recalled
@@ -308,6 +325,7 @@ pub(crate) fn classify(view: &RequestView, other: &RequestView) -> OtherParts {
     let is_search = |view: &RequestView| view.request.purpose == Purpose::Search;
     let has_other_subjects =
         is_search(view) == is_search(other) && !subjects(other).is_subset(&subjects(view));
+
     let is_elsewhere = other.request.jurisdiction != view.request.jurisdiction;
     if !is_void && (is_elsewhere || has_other_subjects) {
         OtherParts::Ended
@@ -378,6 +396,7 @@ mod tests {
             assert_eq!(coverage.targets.join(" "), targets);
             assert_eq!(coverage.is_part(false), has_others, "{requested:?}");
         }
+
         let mut search = request_for(&[NUMBER]);
         search.request.purpose = Purpose::Search;
         let coverage = compare(&search, &["ada", NUMBER]);

@@ -114,6 +114,7 @@ fn candidates(searched: &Searched) -> String {
         ),
         _ => in_words(searched),
     };
+
     let parts: Vec<String> = [fitting].into_iter().chain(rivals(searched)).collect();
     let target = searched.target.as_ref().map(|name| format!("for {name}, "));
     target.unwrap_or_default() + &parts.join("; ")
@@ -137,6 +138,7 @@ pub fn in_words(searched: &Searched) -> String {
         Category::Phone => "had this number",
         Category::Ip => "used this address",
     };
+
     match searched.people.as_slice() {
         [] => format!("nobody {did}"),
         [only_person] => format!("one account {did}: {}", person(only_person)),
@@ -150,6 +152,7 @@ pub fn in_words(searched: &Searched) -> String {
                      key, and intake will count it once: {people}"
                 );
             }
+
             let meant = match searched.kind {
                 Category::Phone => "an order means the one that had it during its period",
                 Category::Ip => "only one may be meant",
@@ -189,6 +192,7 @@ mod tests {
                     "logins": [{logins}]}}"#
             )
         };
+
         let login =
             r#"{"minute": 29935200, "second": 50, "port": 50000, "session": 0, "proof": ""}"#;
         let people = [
@@ -197,6 +201,7 @@ mod tests {
             person("3", "2026-12-01T08:00:00Z", login),
         ]
         .join(", ");
+
         let request = "0".repeat(64);
         let identifier = "9".repeat(32);
         let text = format!(

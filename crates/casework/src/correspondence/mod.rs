@@ -119,9 +119,11 @@ impl OrderSaid {
                 None => vec![file],
             })
             .find_map(|file| bailiwick_intake::read(&file).ok());
+
         let Some(said) = received.as_ref().map(Self::from_received) else {
             return entered;
         };
+
         Self {
             issued_at: entered.issued_at.or(said.issued_at),
             order_date: entered.order_date.or(said.order_date),
@@ -140,12 +142,14 @@ impl OrderSaid {
             .contacts
             .iter()
             .flat_map(|contact| &contact.languages);
+
         let name = |authority: Option<&Authority>| authority?.name.clone();
         let reference = |authority: Option<&Authority>| authority?.reference.clone();
         let people = || order.parts.iter().flat_map(|part| &part.identifiers);
         let accounts: Option<Vec<_>> = people().map(account).collect();
         let identifiers: Option<Vec<_>> = people().map(number_or_address).collect();
         let targets = people().filter_map(|person| account(person).or(number_or_address(person)));
+
         Self {
             authority: issuing.name.clone(),
             address: issuing
@@ -183,11 +187,13 @@ impl OrderSaid {
             .into_iter()
             .flatten()
             .filter_map(Value::as_str);
+
         let forum = order["forum"].as_str().and_then(|code| code.parse().ok());
         let issued = order["issued_at"].as_str().unwrap_or_default();
         let issued_at = Timestamp::parse_rfc3339(issued).ok();
         let offset = Order::parse(&order.to_string())
             .map_or_else(|_| UtcOffset::of_time(issued), |valid| valid.issued_offset);
+
         Self {
             authority: text(&order["authority"]),
             address: None,
@@ -368,6 +374,7 @@ issuing = { kind = "court", date = 2026-12-21, address = "Rue Exemple 1, Liège"
         assert_eq!(said.reference.as_deref(), Some("2026/4711"));
         assert_eq!(said.accounts, ["alice", "zoe"]);
         assert_eq!(said.language(None, None), Language::French);
+
         let chosen = Some(Language::German);
         assert_eq!(said.language(chosen, None), Language::German);
         let users = r#"users = ["zoe", "alice"]"#;
@@ -377,6 +384,7 @@ issuing = { kind = "court", date = 2026-12-21, address = "Rue Exemple 1, Liège"
             numbered.accounts.is_empty() && numbered.identifiers.is_empty(),
             "not everybody is named by an account, nor by a number"
         );
+
         let numbered = read(&CERTIFICATE.replace(users, r#"phone_numbers = ["+49 30 1234567"]"#));
         assert_eq!(numbered.identifiers, ["+49301234567"]);
     }
@@ -388,6 +396,7 @@ issuing = { kind = "court", date = 2026-12-21, address = "Rue Exemple 1, Liège"
         let folder = tempfile::tempdir().unwrap();
         let register = include_str!("../../../../config/register.toml");
         std::fs::write(folder.path().join("register.toml"), register).unwrap();
+
         let text = "name = \"desk-1\"\ntrust_domain = \"bailiwick.example\"\nregister = \"register.toml\"\n\
             [tls]\ncertificate = \"a\"\nkey = \"b\"\nauthorities = \"c\"\n";
         let profile = Profile::parse(text, folder.path()).unwrap();

@@ -131,14 +131,17 @@ impl Answer {
             }
             None => None,
         };
+
         let declared = read_declared(cluster, view).await?;
         let mut answer = Self::with_note(profile, view, options, note.unwrap_or_default())?;
         let hides_numbers = may_hide_numbers(cluster, view, &declared).await;
         answer.set_thefts(declared, view);
         answer.cover.may_lack_records |= hides_numbers;
+
         let retractions = Retractions::for_answer(cluster, view, answer.is_found).await?;
         answer.cover.has_retractions =
             retractions.must_mention(view) || answer.is_found && retractions.hide_records();
+
         let inquiry = answer.inquiry(view);
         answer.cover.losses = inquiry
             .losses(cluster, view.request.jurisdiction)
@@ -219,6 +222,7 @@ impl Answer {
             .transpose()?
             .unwrap_or_default();
         order.check_is_of(view)?;
+
         let has_note = note != CoverNote::default();
         let is_current = note.is_for_current_number(&view.request);
         order.authority = note.authority.or(order.authority);
@@ -227,25 +231,31 @@ impl Answer {
             .language
             .and_then(|code| code.parse().ok())
             .or(order.language);
+
         order.issued_at = note.issued_at.or(order.issued_at);
+
         // A vault can withhold the cover note. The request's salt therefore also says whether the
         // answer must be encrypted, and a vault cannot change that.
         let marked = must_encrypt(&view.request).then(Vec::new);
         order.certificates = note.certificates.or(order.certificates).or(marked);
+
         let mut sealed = match &options.accounts {
             Some(file) => accounts::open(file, view.id, &recipient_key(profile)?)?,
             None => People::new(),
         };
+
         let named = note
             .people
             .values()
             .filter_map(|noted| noted.account.clone())
             .collect();
+
         for (subject, noted) in note.people {
             let person = sealed.entry(subject).or_default();
             person.account = noted.account.or(person.account.take());
             person.found_by = noted.found_by.or(person.found_by.take());
         }
+
         let mut subjects = subjects(view);
         let mut aliases = note.aliases;
         if let (true, 1, Some(first)) = (
@@ -255,19 +265,23 @@ impl Answer {
         ) {
             aliases.extend(subjects.iter().skip(1).map(|alias| (*alias, *first)));
         }
+
         subjects.retain(|subject| !aliases.contains_key(subject));
         let mut scope = view.request.scope.clone();
         scope.retain(|line| subjects.contains(&line.subject));
+
         let only = match (subjects.len(), &order.accounts[..], &order.identifiers[..]) {
             (1, [name], []) | (1, [], [name]) => Person::named(name.clone()),
             _ => Person::default(),
         };
+
         let is_named = order.identifiers.is_empty() || !order.accounts.is_empty();
         let is_found = !is_named || sealed.values().any(|person| person.found_by.is_some());
         let people = subjects.iter().map(|subject| {
             let person = sealed.get(subject).unwrap_or(&only);
             (unnamed(subject), person.clone())
         });
+
         let now = bailiwick_client::now();
         let only_for = match (&options.encrypt_to, &order.certificates) {
             // A clerk's upload must not replace the authority's usable certificate with the clerk's own.
@@ -281,11 +295,13 @@ impl Answer {
             }
             (None, _) => None,
         };
+
         let mut heading = order.heading(profile, Some(view))?;
         heading.received_at = note.received_at.unwrap_or(heading.received_at);
         if let Some(address) = &order.address {
             heading.authority = format!("{}\n{address}", heading.authority);
         }
+
         let authority = only_for.as_ref().map(|_| &view.request.authority);
         let handout = Handout::new(profile, authority)?;
         Ok(Self {
@@ -440,6 +456,7 @@ impl Answer {
                 period,
             }));
         }
+
         // Saved records may use account names that are unknown here. In that case, do not claim
         // that any account has no records, because it could be false.
         let named: BTreeSet<&str> = records
@@ -452,6 +469,7 @@ impl Answer {
         {
             asked.retain(|line| named.contains(line.account.as_str()));
         }
+
         asked
     }
 
@@ -463,6 +481,7 @@ impl Answer {
             .iter()
             .map(|(name, person)| (self.display_name(name, false), &person.found_by))
             .filter(|(account, _)| lookups.iter().any(|lookup| lookup.account == *account));
+
         let with_records = records
             .iter()
             .map(|record| (record.account.clone(), &record.found_by));
@@ -474,12 +493,14 @@ impl Answer {
         {
             accounts.entry(*address).or_default();
         }
+
         for (account, stored) in people.chain(with_records) {
             for address in found_by::targets(stored.as_deref()).filter_map(|target| target.address)
             {
                 accounts.entry(address).or_default().insert(account.clone());
             }
         }
+
         accounts
             .into_iter()
             .map(|(address, accounts)| {
@@ -561,15 +582,18 @@ impl Answer {
                 "give --accounts the file that `bailiwick request accounts` writes",
             ));
         }
+
         let mut records = kept.records()?;
         for record in &mut records {
             self.name(record);
         }
+
         let opened_by = bailiwick_client::now();
         self.thefts.mark(&mut records, opened_by);
         let logins = records
             .iter()
             .filter(|record| record.kind == Category::Ip.as_str());
+
         let unreadable_records = kept.unreadable_records()?;
         let lacks_logins = logins.count() + unreadable_records < self.logins;
         if !kept.is_from_package() && !self.addresses.is_empty() && lacks_logins {
@@ -579,6 +603,7 @@ impl Answer {
                 "open the records again when more members have released",
             ));
         }
+
         let mut asked = self.lookups(&records);
         self.check_has_holders(kept, &asked, &records)?;
         if kept.is_from_package() {
@@ -590,6 +615,7 @@ impl Answer {
                     .any(|record| record.account == lookup.account)
             };
             let is_lost = |lookup: &Lookup| self.may_be_left_out(lookup) && !is_enclosed(lookup);
+
             if asked.iter().any(is_lost) {
                 return Err(Failure::usage(
                     format!("cannot write the answer again from {}", kept.file.display()),
@@ -599,8 +625,10 @@ impl Answer {
                      is none, use the earlier package",
                 ));
             }
+
             asked.retain(|lookup| self.has_note || is_enclosed(lookup));
         }
+
         let mut cover = Cover {
             addresses: self.address_searches(&asked, &records),
             links: self
@@ -620,11 +648,13 @@ impl Answer {
                     .is_some_and(|noted| noted.opens_all_matches)
             },
         );
+
         self.remove_former_holders(&mut cover, &mut records);
         self.thefts.mark_links(&mut cover);
         if self.opens_matched_logins {
             other_ports::keep_matched_logins(&mut cover, &mut records);
         }
+
         let made = crate::gate::package(
             &self.heading,
             &cover,
@@ -634,6 +664,7 @@ impl Answer {
             records,
         )
         .for_file(kept.file)?;
+
         Ok(Package {
             records: made.records,
             files: made.files,
@@ -669,12 +700,14 @@ impl Answer {
         let is_logged = try_log_answer(cluster, jurisdiction, view.id, package.manifest())
             .await
             .or_fail("could not log the answer")?;
+
         if self.is_served {
             package.write_served(folder)?;
         } else {
             package.sign(&self.handout)?;
             package.write(folder)?;
         }
+
         Ok(Written {
             warning: pdf::warning(&package.escaped),
             records: package.records,

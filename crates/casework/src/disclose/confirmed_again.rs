@@ -46,25 +46,30 @@ impl CheckedAccount<'_> {
             if record.account != self.name {
                 return true;
             }
+
             record.elsewhere.former_holder.clone_from(&former_holder);
             let is_incomplete = !self.confirmations.is_complete;
             if let Some(confirmed) = confirmed_in(record) {
                 record.elsewhere.not_asked_elsewhere = is_incomplete;
                 self.apply_split(record, confirmed);
                 self.limit_span(record, confirmed);
+
                 // A former holder's record carries its mark to the package, which leaves it out.
                 let replacement = self.confirmations.replacement(confirmed, self.start);
                 return replacement.is_none() || !former_holder.is_empty();
             }
+
             if numbers.is_empty() && !self.found_by.is_empty() {
                 record.elsewhere.not_asked_elsewhere = is_incomplete;
                 let confirmed = self.confirmations.last_here_before(self.period.start);
                 let split = &self.confirmations.split;
                 record.elsewhere.period_not_checked = split.is_unknown;
+
                 let stray = split.endings_since(confirmed).next();
                 if let Some(ending) = stray.filter(|ending| ending.minute < self.period.end) {
                     record.doubt.get_or_insert(doubtful_end(ending, None));
                 }
+
                 let first_here = self.confirmations.here.first().copied();
                 let next =
                     self.next_after(first_here.map_or(confirmed, |first| first.max(confirmed)));
@@ -72,6 +77,7 @@ impl CheckedAccount<'_> {
                     self.state(&mut record.elsewhere, confirmed, next);
                 }
             }
+
             true
         });
     }
@@ -83,12 +89,14 @@ impl CheckedAccount<'_> {
         let Some(left) = self.confirmations.replacement(last, self.period.start) else {
             return Vec::new();
         };
+
         // A confirmation that was not opened may be of the order's number.
         let is_opened = |minute: &Minute| opened.iter().any(|(at, _)| at == minute);
         let here = self.confirmations.here.iter();
         if !here.filter(|at| self.period.contains(at)).all(is_opened) {
             return Vec::new();
         }
+
         let is_back = |number: &str| {
             let later = opened.iter().filter(|(at, _)| left <= *at);
             later
@@ -96,6 +104,7 @@ impl CheckedAccount<'_> {
                 .flat_map(|value| value.forms())
                 .any(|form| Some(form) == Identifier::parse(number))
         };
+
         self.found_by
             .iter()
             .filter(|number| !is_back(number))
@@ -133,6 +142,7 @@ impl CheckedAccount<'_> {
         let Some(span) = &mut record.in_force else {
             return;
         };
+
         let start = minute(&span.from).unwrap_or(confirmed);
         record.elsewhere.may_start_earlier = split.is_handover(start);
         let (earlier, later): (Vec<&StrayEnding>, Vec<&StrayEnding>) = split
@@ -143,6 +153,7 @@ impl CheckedAccount<'_> {
             span.from = resumed.fold(confirmed, Minute::min).to_string();
             record.elsewhere.may_start_earlier = true;
         }
+
         let end = span
             .until
             .as_deref()
@@ -167,6 +178,7 @@ impl CheckedAccount<'_> {
             }
             return;
         };
+
         let Confirmations {
             here, elsewhere, ..
         } = self.confirmations;
@@ -175,15 +187,18 @@ impl CheckedAccount<'_> {
             let later = here.iter().copied().filter(|at| away.minute < *at);
             later.fold(confirmed, Minute::min).to_string()
         };
+
         let mut absences = elsewhere
             .iter()
             .filter(|other| (start..confirmed).contains(&other.minute));
+
         // Events of the same minute have no known order, so the account may have been back at once.
         let is_certain = |away: &&Confirmation| !away.is_suspect && !here.contains(&away.minute);
         if let Some(away) = absences.clone().rfind(is_certain) {
             span.from = return_after(away);
             record.elsewhere.may_start_earlier = false;
         }
+
         let unbroken_from = absences.next_back().map(return_after);
         record.elsewhere.unbroken_from = unbroken_from.filter(|back| *back != span.from);
         let end = span
@@ -191,6 +206,7 @@ impl CheckedAccount<'_> {
             .as_deref()
             .or(span.at_least_until.as_deref())
             .and_then(minute);
+
         if let Some(next) = next.filter(|next| end.is_none_or(|end| next.minute < end)) {
             self.state(&mut record.elsewhere, confirmed, next);
             let despite_doubt = record.doubt.as_ref().and_then(|end| end.ended_by.clone());
@@ -257,6 +273,7 @@ mod tests {
                 confirmed_at: Minute(at).start(),
             }),
         };
+
         let mut records = disclosed(&Opening {
             records: vec![opened],
             unopened: Vec::new(),
@@ -264,6 +281,7 @@ mod tests {
             unfit: Vec::new(),
             tried: 1,
         });
+
         let end = until.map_or(NumberEnd::Open, |until| NumberEnd::At(Minute(until)));
         DisclosedRecord {
             account: "ada".to_owned(),
@@ -329,6 +347,7 @@ mod tests {
             );
             assert_eq!(found, expected, "{elsewhere}");
         }
+
         let mut forged = confirmed(&[10], &[50]);
         forged.elsewhere[0].is_suspect = true;
         let kept = apply(&[OLD], &forged, vec![number(OLD, 10, 10, None)]);
@@ -389,6 +408,7 @@ mod tests {
                     ended_by: until.map(|end| Minute(end).to_string()),
                 });
             }
+
             assert_eq!((after.in_force, after.doubt), expected, "{traces:?}");
         }
     }
@@ -504,11 +524,13 @@ mod tests {
             let marks = &records[0].elsewhere.former_holder;
             assert_eq!(marks.len(), usize::from(is_former), "{here:?} {records:?}");
         }
+
         let unsure = apply(&[OLD], &confirmed(&[10, 150], &[50]), vec![login(160)]);
         assert_eq!(
             unsure[0].elsewhere.confirmed_again,
             Some(Minute(50).to_string())
         );
+
         // The account had its first number here only after the one elsewhere.
         let arrived = apply(&[OLD], &confirmed(&[150], &[50]), vec![login(160)]);
         assert_eq!(arrived[0].elsewhere, Elsewhere::default());

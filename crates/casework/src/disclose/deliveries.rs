@@ -75,6 +75,7 @@ pub async fn acknowledge_noted(
                 return;
             }
         }
+
         let path = path(folder, request);
         if let Err(error) = std::fs::remove_file(&path) {
             tracing::error!(%error, path = %path.display(), "a note is not deleted");
@@ -97,6 +98,7 @@ mod tests {
         for request in [whole, unfinished] {
             note(folder.path(), request, "FR".parse()?)?;
         }
+
         let package = folder.path().join(whole.to_string());
         create_private_folder(&package)?;
         std::fs::write(package.join(MANIFEST), "{}")?;
@@ -114,10 +116,12 @@ mod tests {
                 Ok(())
             }
         };
+
         for expected in [1, 2, 2] {
             acknowledge_noted(folder.path(), &acknowledge).await;
             assert_eq!(*heard.borrow(), vec![("FR".to_owned(), whole); expected]);
         }
+
         Ok(())
     }
 }

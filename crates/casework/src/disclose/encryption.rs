@@ -157,16 +157,19 @@ impl AuthorityCertificate {
         if now.is_some_and(|now| now > until) {
             return Err(CertificateError::Expired(until));
         }
+
         let key = PublicKey::from_der(read.public_key().raw).ok_or(CertificateError::Key)?;
         let usage = read.key_usage().map_err(|_| CertificateError::Malformed)?;
         if usage.is_some_and(|usage| !key.may_be_used(usage.value)) {
             return Err(CertificateError::Usage);
         }
+
         let serial = TaggedDerValue::from_tag_and_bytes(TAG_INTEGER, read.raw_serial().to_vec());
         let identifier = sequence(|identifier| {
             identifier.next().write_der(read.issuer().as_raw());
             identifier.next().write_tagged_der(&serial);
         });
+
         Ok(Self {
             subject: read.subject().to_string(),
             fingerprint: sha256(der),
@@ -189,6 +192,7 @@ impl AuthorityCertificate {
         let mut encrypted = file.to_vec();
         let context = PaddedBlockEncryptingKey::cbc_pkcs7(cipher)?.encrypt(&mut encrypted)?;
         let iv = <&[u8]>::try_from(&context)?;
+
         // The version is 0 if every `RecipientInfo` has version 0, and 2 otherwise (RFC 5652,
         // section 6.1).
         let (version, recipient) = match &self.key {
@@ -198,6 +202,7 @@ impl AuthorityCertificate {
             PublicKey::Rsa(public) => (0, self.transport(public, key)?),
             PublicKey::Ec(curve, public) => (2, self.agree(curve, public, key)?),
         };
+
         let enveloped = sequence(|enveloped| {
             enveloped.next().write_u8(version);
             let recipients = enveloped.next();
@@ -208,11 +213,13 @@ impl AuthorityCertificate {
                     write_oid(algorithm.next(), AES_256_CBC);
                     algorithm.next().write_bytes(iv);
                 });
+
                 let tagged = content.next();
                 tagged
                     .write_tagged_implicit(Tag::context(0), |bytes| bytes.write_bytes(&encrypted));
             });
         });
+
         Ok(sequence(|message| {
             write_oid(message.next(), ENVELOPED_DATA);
             let tagged = message.next();
@@ -230,6 +237,7 @@ impl AuthorityCertificate {
         let mut encrypted = vec![0; public.ciphertext_size()];
         let encrypted = public.encrypt(&OAEP_SHA256_MGF1SHA256, key, &mut encrypted, None)?;
         let hash = sequence(|hash| write_oid(hash.next(), SHA_256));
+
         Ok(sequence(|info| {
             info.next().write_u8(0);
             info.next().write_der(&self.identifier);
@@ -293,6 +301,7 @@ impl AuthorityCertificate {
                     });
                 });
             });
+
             info.next().write_sequence(|algorithm| {
                 write_oid(algorithm.next(), ECDH_SHA256_KDF);
                 algorithm.next().write_der(&wrap);
@@ -304,6 +313,7 @@ impl AuthorityCertificate {
                 });
             });
         };
+
         Ok(construct_der(|writer| {
             writer.write_tagged_implicit(Tag::context(1), |writer| writer.write_sequence(info));
         }))
@@ -423,9 +433,11 @@ mod tests {
             let now = bailiwick_client::now();
             let read = AuthorityCertificate::load(&folder.join("certificate"), now).unwrap();
             assert!(read.subject.contains("Registry"), "{}", read.subject);
+
             let sealed = read.encrypt(&file).unwrap();
             assert!(is_enveloped(&sealed) && !is_enveloped(&read.der));
             std::fs::write(folder.join("sealed"), sealed).unwrap();
+
             let open = "cms -decrypt -binary -inform DER -in sealed -recip certificate -inkey key -out opened";
             openssl(folder, open);
             assert_eq!(std::fs::read(folder.join("opened")).unwrap(), file, "{key}");
@@ -437,11 +449,13 @@ mod tests {
         let folder = tempfile::tempdir().unwrap();
         let folder = folder.path();
         certificate(folder, "rsa:2048", "keyEncipherment");
+
         let read = AuthorityCertificate::load(&folder.join("certificate"), bailiwick_client::now())
             .unwrap()
             .in_form(EncryptionForm::Pkcs1);
         let sealed = read.encrypt(b"an answer").unwrap();
         std::fs::write(folder.join("sealed"), sealed).unwrap();
+
         let script = "trap 'gpgconf --homedir . --kill gpg-agent' EXIT
             openssl pkcs12 -export -in certificate -inkey key -out pair -passout pass:word \
                 -keypbe PBE-SHA1-3DES -certpbe NONE -macalg sha1
@@ -458,6 +472,7 @@ mod tests {
             .output()
             .unwrap();
         assert!(run.status.success(), "{run:?}");
+
         for opened in ["by-nss", "by-gnupg"] {
             assert_eq!(std::fs::read(folder.join(opened)).unwrap(), b"an answer");
         }
@@ -467,6 +482,7 @@ mod tests {
     fn what_cannot_be_encrypted_to_is_refused_by_name() {
         let folder = tempfile::tempdir().unwrap();
         let (folder, file) = (folder.path(), folder.path().join("certificate"));
+
         // OpenSSL dates each certificate when it creates it, which is later than this line.
         let now = bailiwick_client::now().plus(std::time::Duration::from_secs(3_600));
         let refused = |now| AuthorityCertificate::load(&file, now).err().unwrap().why;
@@ -476,20 +492,24 @@ mod tests {
             "nonRepudiation",
         );
         assert_eq!(refused(now), CertificateError::Usage.to_string());
+
         let in_a_week = now.plus(std::time::Duration::from_secs(7 * 86_400));
         assert!(refused(in_a_week).contains("expired at"));
         certificate(folder, "ed25519", "digitalSignature");
         assert_eq!(refused(now), CertificateError::Key.to_string());
+
         // If the first certificate is damaged, the next one in the file must not be used instead.
         certificate(
             folder,
             "ec -pkeyopt ec_paramgen_curve:P-256",
             "keyAgreement",
         );
+
         let sound = std::fs::read_to_string(&file).unwrap();
         assert!(AuthorityCertificate::load(&file, now).is_ok());
         std::fs::write(&file, format!("\u{feff}{sound}{sound}")).unwrap();
         assert!(AuthorityCertificate::load(&file, now).is_ok());
+
         for (whole, damaged) in [
             ("MII", "M*I"),
             ("-----BEGIN", "----BEGIN"),
@@ -501,6 +521,7 @@ mod tests {
             let expected = CertificateError::Malformed.to_string();
             assert_eq!(refused(now), expected, "{whole}");
         }
+
         std::fs::write(&file, "no certificate").unwrap();
         assert_eq!(refused(now), CertificateError::Malformed.to_string());
     }

@@ -64,6 +64,7 @@ impl FileList {
                 faults.push(format!("{name} is not in the answer's folder"));
                 continue;
             }
+
             let path = folder.join(name);
             match optional(std::fs::read(&path)).for_file(&path)? {
                 None => faults.push(format!("{name} is missing")),
@@ -71,6 +72,7 @@ impl FileList {
                 Some(_) => faults.push(format!("{name} has been changed")),
             }
         }
+
         if !faults.is_empty() {
             return Err(Failure::refused(
                 "the files are not those that were signed",
@@ -78,6 +80,7 @@ impl FileList {
                 "put all files beside the list, and decrypt those that end in .p7m; if they still differ, ask for the answer again",
             ));
         }
+
         let mut others = Vec::new();
         for entry in std::fs::read_dir(folder).for_file(folder)? {
             let name = entry.for_file(folder)?.file_name();
@@ -86,6 +89,7 @@ impl FileList {
                 others.push(name.to_string_lossy().into_owned());
             }
         }
+
         others.sort();
         Ok(others)
     }
@@ -102,15 +106,18 @@ mod tests {
         let files = ["answer.pdf", "records.csv"].map(|name| (name.to_owned(), name.into()));
         let list = serde_json::to_vec(&FileList::new("1 Js 2/26", files.iter()))?;
         let mut list = FileList::parse(&list).expect("a list");
+
         for name in ["answer.pdf", "records.csv", "receipt.txt", SIGNATURE] {
             std::fs::write(folder.join(name), name)?;
         }
+
         assert_eq!(list.check(folder), Ok(vec!["receipt.txt".to_owned()]));
 
         std::fs::write(folder.join("records.csv"), "records.CSV")?;
         std::fs::remove_file(folder.join("answer.pdf"))?;
         let why = list.check(folder).expect_err("two differ").why;
         assert_eq!(why, "answer.pdf is missing; records.csv has been changed");
+
         list.files[0].name = "../answer.pdf".to_owned();
         let why = list.check(folder).expect_err("it leaves the folder").why;
         assert!(why.contains("not in the answer's folder"), "{why}");

@@ -100,6 +100,7 @@ impl Handout {
         let Some(mut manifest) = read(MANIFEST)? else {
             return Ok(None);
         };
+
         // The whole order's letter cannot enclose a package of an early release, which stays as it is.
         let Some(findings) = read(FINDINGS)? else {
             return Ok(Some(PackageArchive {
@@ -107,6 +108,7 @@ impl Handout {
                 new_manifest: None,
             }));
         };
+
         let findings: Findings = serde_json::from_slice(&findings).for_file(kept)?;
         let mut listed: Manifest = serde_json::from_slice(&manifest).for_file(kept)?;
         if !has_letter {
@@ -116,6 +118,7 @@ impl Handout {
             manifest = serde_json::to_vec_pretty(&listed).for_file(kept)?;
             manifest.push(b'\n');
         }
+
         let mut files = Vec::new();
         for file in listed.files {
             let path = kept.join(&file.name);
@@ -125,6 +128,7 @@ impl Handout {
             }
             files.push((file.name, bytes));
         }
+
         let certificate = findings.certificate.map(|der| {
             AuthorityCertificate::of_package(&der)
                 .ok_or_else(|| Error::other("its certificate is damaged"))
@@ -136,6 +140,7 @@ impl Handout {
             .map(|(name, bytes)| Entry { name, bytes })
             .collect();
         let bytes = archive(&entries).ok_or_else(|| Error::other("more than 4 GiB"));
+
         Ok(Some(PackageArchive {
             bytes: bytes.for_file(kept)?,
             new_manifest,

@@ -77,15 +77,18 @@ pub fn add_spans(
         {
             return None;
         }
+
         let lines = request
             .scope
             .iter()
             .filter(|line| line.may_carry(&record.label));
+
         lines
             .map(|line| line.from)
             .min()
             .filter(|_| !request.covers(&record.label))
     };
+
     let suspects = records
         .iter()
         .filter(|record| record.storage.as_ref().is_some_and(|stored| stored.suspect))
@@ -119,21 +122,25 @@ fn in_force(
                 .push((record, phone));
         }
     }
+
     let mut found = BTreeMap::new();
     for mut numbers in by_subject.into_values() {
         numbers.sort_by_key(|(_, phone)| phone.confirmed_at);
+
         // A phone number may be imported again before the keys of its first record are destroyed.
         // It is then stored twice for a while, so drop the duplicate.
         numbers.dedup_by(|(number, a), (other, b)| {
             number.label.sid != other.label.sid
                 && (&a.digits, a.confirmed_at) == (&b.digits, b.confirmed_at)
         });
+
         let mut shown = Vec::new();
         for minute in numbers.chunk_by(|(a, _), (b, _)| a.label.minute == b.label.minute) {
             shown.extend(minute.iter().copied().filter(|(record, phone)| {
                 let Some(window) = carried_into(record) else {
                     return true;
                 };
+
                 let end = spans.of(&record.label).map(|span| span.end);
                 let is_replaced = minute.iter().any(|(other, later)| {
                     phone.confirmed_at < later.confirmed_at
@@ -143,8 +150,10 @@ fn in_force(
                 !is_replaced && !matches!(end, Some(NumberEnd::At(end)) if end < window)
             }));
         }
+
         found.extend(runs(&shown, spans, suspects));
     }
+
     found
 }
 
@@ -159,6 +168,7 @@ fn runs(
         let end = spans.of(&record.label).and_then(|span| span.end.minute());
         end.is_some_and(|end| end < next.label.minute)
     };
+
     // A number can end and be confirmed again within one minute.
     let is_interrupted = |(record, _): &Number<'_>, (next, _): &Number<'_>| {
         let span = spans.of(&record.label);
@@ -168,6 +178,7 @@ fn runs(
     let runs: Vec<&[Number<'_>]> = numbers
         .chunk_by(|a, b| a.1.digits == b.1.digits && !ends_before(a, b) && !is_interrupted(a, b))
         .collect();
+
     let mut found = Vec::new();
     for (at, run) in runs.iter().enumerate() {
         let (first, _) = run[0];
@@ -182,6 +193,7 @@ fn runs(
                 let next_number = next.filter(|next| {
                     last.1.confirmed_at < next.1.confirmed_at && !ends_before(last, next)
                 });
+
                 InForce::new(
                     if overlaps {
                         first.label.minute
@@ -199,6 +211,7 @@ fn runs(
             });
         found.extend(run.iter().map(|(record, _)| (record.index, span.clone())));
     }
+
     found
 }
 
@@ -240,6 +253,7 @@ mod tests {
                 minute: confirmed_at.minute(),
             };
             spans.insert(&label, NumberSpan::new(Minute(*from), *end));
+
             let digits = (*digits).to_owned();
             opened.push(OpenedRecord {
                 index: u32::from(index),
@@ -250,6 +264,7 @@ mod tests {
                 }),
             });
         }
+
         let carried_into =
             |record: &OpenedRecord| (record.label.minute.0 < WINDOW).then_some(Minute(WINDOW));
         in_force(&opened, carried_into, &spans, suspects)

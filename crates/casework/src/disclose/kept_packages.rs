@@ -35,11 +35,13 @@ pub fn line(package: &Path, kept: Duration) -> Option<PackageLine> {
     let path = package.join(MANIFEST);
     let manifest: Manifest = serde_json::from_slice(&std::fs::read(&path).ok()?).ok()?;
     let made_at = timestamp(std::fs::metadata(&path).ok()?.modified().ok()?);
+
     // Packages from earlier releases do not have this file.
     let about: PackageDetails = std::fs::read(package.join(ABOUT))
         .ok()
         .and_then(|bytes| serde_json::from_slice(&bytes).ok())
         .unwrap_or_default();
+
     Some(PackageLine {
         encrypted_to: about.encrypted_to,
         has_escapes: about.has_escapes.then_some(true),
@@ -69,6 +71,7 @@ pub fn packages(folder: &Path, kept: Duration) -> Vec<(PathBuf, PackageLine)> {
 pub fn delete_old(folder: &Path, kept: Duration, now: Timestamp) {
     let is_old = |path: &PathBuf| {
         let name = path.file_name().and_then(OsStr::to_str);
+
         // A package without an unencrypted manifest is as old as its folder.
         let made_at = std::fs::metadata(path.join(MANIFEST))
             .or_else(|_| std::fs::metadata(path))
@@ -78,6 +81,7 @@ pub fn delete_old(folder: &Path, kept: Duration, now: Timestamp) {
         (is_package || path.extension().is_some_and(|end| end == FOUND))
             && made_at.is_ok_and(|at| timestamp(at).plus(kept) <= now)
     };
+
     for path in paths(folder).filter(is_old) {
         let deleted = if path.is_dir() {
             std::fs::remove_dir_all(&path)
@@ -134,6 +138,7 @@ pub fn zipped(package: &Path) -> std::io::Result<Vec<u8>> {
     } else {
         (package, "")
     };
+
     let files = manifest
         .files
         .iter()
@@ -170,10 +175,12 @@ mod tests {
             received_at: Timestamp(0),
             written_at: Timestamp(0),
         };
+
         let salt = Digest([1; 32]);
         let id = request.to_string();
         let path = folder.join(&id);
         create_private_folder(&path)?;
+
         for file in crate::gate::package(
             &heading,
             &Cover::default(),
@@ -186,6 +193,7 @@ mod tests {
         {
             std::fs::write(path.join(file.name), file.bytes)?;
         }
+
         Ok(path)
     }
 
@@ -209,20 +217,24 @@ mod tests {
         let folder = tempfile::tempdir()?;
         let [whole, broken] = [1, 2].map(|byte| RequestId([byte; 32]));
         let path = written(folder.path(), whole)?;
+
         // An attempt that was interrupted before it wrote the manifest has not acknowledged the
         // delivery.
         let unfinished = written(folder.path(), broken)?;
         std::fs::remove_file(unfinished.join(MANIFEST))?;
+
         let people =
             ["order", "accounts"].map(|ending| folder.path().join(format!("{broken}.{ending}")));
         for file in &people {
             std::fs::write(file, "whom it is about")?;
         }
+
         let received =
             [whole, broken].map(|request| folder.path().join(format!("{request}.{RECEIVED}")));
         for note in &received {
             std::fs::write(note, "FR")?;
         }
+
         let listed = || -> Vec<RequestId> {
             packages(folder.path(), DAY)
                 .into_iter()
@@ -230,12 +242,14 @@ mod tests {
                 .collect()
         };
         assert_eq!(listed(), [whole]);
+
         let others = folder.path().join("notes");
         std::fs::create_dir(&others)?;
         delete_unfinished(folder.path());
         assert!(!unfinished.exists() && !people.iter().any(|file| file.exists()));
         assert!(path.exists() && others.exists());
         assert_eq!(received.map(|note| note.exists()), [true, false]);
+
         let zip = zipped(&path)?;
         for name in ["records.csv", "answer.pdf", MANIFEST] {
             assert!(zip.windows(name.len()).any(|part| part == name.as_bytes()));
@@ -244,6 +258,7 @@ mod tests {
         let now = bailiwick_client::now();
         delete_old(folder.path(), DAY, now);
         assert_eq!(listed(), [whole]);
+
         delete_old(folder.path(), DAY, now.plus(DAY));
         assert!(listed().is_empty() && !path.exists());
         Ok(())

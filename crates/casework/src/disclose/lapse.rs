@@ -74,9 +74,11 @@ mod tests {
             (patience(view, 60).as_secs(), failure.map(|said| said.why))
         };
         let (wait, why) = late(&view);
+
         let end = view.request.not_after.to_string();
         assert!(why.is_some_and(|why| why.contains(&end)), "{end}");
         assert_eq!(wait, LATE_SECONDS);
+
         view.request.not_after = bailiwick_client::now().plus(Duration::from_secs(3600));
         assert_eq!(late(&view), (60, None));
         view.selection.count = 100_000;

@@ -75,12 +75,14 @@ impl DisclosedRecord {
         if self.elsewhere.may_start_earlier {
             parts.push("may have begun earlier".to_owned());
         }
+
         if self.elsewhere.period_not_checked {
             parts.push("not all reports about the account could be checked".to_owned());
         }
         if !self.elsewhere.former_holder.is_empty() {
             parts.push("former holder of the order's number".to_owned());
         }
+
         parts.join("; ")
     }
 }
@@ -136,6 +138,7 @@ pub fn disclosed(opening: &Opening) -> Vec<DisclosedRecord> {
                 (address, ip.port, Some(circumstances(ip)), ip.seen_at)
             }
         };
+
         DisclosedRecord {
             index: opened.index,
             record: opened.label.record.to_string(),
@@ -154,6 +157,7 @@ pub fn disclosed(opening: &Opening) -> Vec<DisclosedRecord> {
             subject: None,
         }
     };
+
     opening.records.iter().map(record).collect()
 }
 
@@ -278,6 +282,7 @@ mod tests {
                 confirmed_at,
             }),
         };
+
         let opening = Opening {
             records: vec![record],
             unopened: Vec::new(),
@@ -285,6 +290,7 @@ mod tests {
             unfit: Vec::new(),
             tried: 1,
         };
+
         for (shown, now, period) in [
             (&own, "12:00:00", Some(("07:59:00", "08:12:00"))),
             // The session is still open.
@@ -301,6 +307,7 @@ mod tests {
                 period.map(|(from, until)| (at(from).to_string(), at(until).to_string()))
             );
         }
+
         // Only a theft that overlaps the session marks the record.
         for (sender, id, since, declared_at, is_suspect) in [
             (Sender::Backend, "backend-1", "08:05:00", "11:00:00", true),

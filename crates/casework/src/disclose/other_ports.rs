@@ -35,10 +35,12 @@ pub(super) fn remove<'a>(
         .filter(|lookup| lookup.kind == Category::Ip && covers_order(lookup.period))
         .map(|lookup| lookup.account.as_str())
         .collect();
+
     let mut unlinked = BTreeSet::new();
     for search in &mut cover.addresses {
         for account in std::mem::take(&mut search.accounts) {
             let is_opened = opened.contains(account.as_str()) || opens_all_matches(search.address);
+
             // An unreadable login may have the ordered port too.
             let is_complete = is_opened && cover.unreadable_records == 0;
             if is_complete && search.rules_out(&account, records) {
@@ -51,12 +53,14 @@ pub(super) fn remove<'a>(
                         is_whole_minute: false,
                     })
                     .collect();
+
                 for (index, login) in logins.iter().enumerate() {
                     // A retry may have stored a login several times.
                     if !logins[..index].contains(login) {
                         search.other_logins.push(*login);
                     }
                 }
+
                 search.other_ports += 1;
                 unlinked.insert((account, search.address));
             } else {
@@ -64,6 +68,7 @@ pub(super) fn remove<'a>(
             }
         }
     }
+
     let is_unlinked = |account: &str, target: &SearchTarget<'_>| {
         target
             .address
@@ -80,6 +85,7 @@ pub(super) fn remove<'a>(
     cover
         .asked
         .retain(|lookup| !removed.contains(lookup.account.as_str()));
+
     records.retain(|record| !removed.contains(record.account.as_str()));
     for record in records {
         let remaining = record

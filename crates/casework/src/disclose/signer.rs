@@ -75,6 +75,7 @@ impl AnswerSigner {
             scalar.as_slice(),
             point.as_ref(),
         )?;
+
         // ECDSA is randomised, so a self-signed certificate would have a new fingerprint each time.
         let issuer_key =
             Ed25519KeyPair::from_seed_unchecked(seed("answer certificate key").as_slice())?;
@@ -90,6 +91,7 @@ impl AnswerSigner {
                 .next()
                 .write_bitvec_bytes(signature, 8 * signature.len());
         });
+
         Ok(Self {
             key,
             issuer,
@@ -111,6 +113,7 @@ impl AnswerSigner {
                 construct_der(|digest| digest.write_bytes(&sha256(file).0)),
             ),
         ];
+
         let write_attributes = |set: &mut DERWriterSet<'_>| {
             for (kind, value) in &attributes {
                 set.next().write_sequence(|attribute| {
@@ -121,6 +124,7 @@ impl AnswerSigner {
                 });
             }
         };
+
         // The attributes are signed as a `SET OF`, and sent under another tag (section 5.4).
         let signed = construct_der(|writer| writer.write_set_of(write_attributes));
         let signature = self.key.sign(&SystemRandom::new(), &signed)?;
@@ -137,6 +141,7 @@ impl AnswerSigner {
             signer.next().write_der(&algorithm(ECDSA_SHA256));
             signer.next().write_bytes(signature.as_ref());
         });
+
         let data = sequence(|data| {
             data.next().write_u8(1);
             data.next()
@@ -150,6 +155,7 @@ impl AnswerSigner {
             data.next()
                 .write_set_of(|set| set.next().write_der(&signer));
         });
+
         Ok(sequence(|message| {
             write_oid(message.next(), SIGNED_DATA);
             message
@@ -184,6 +190,7 @@ fn certificate_body(issuer: &[u8], subject: &[u8], point: &[u8]) -> Vec<u8> {
         extension.next().write_bool(true);
         extension.next().write_bytes(FOR_SIGNATURES);
     });
+
     sequence(|body| {
         body.next()
             .write_tagged(Tag::context(0), |version| version.write_u8(2));
@@ -199,6 +206,7 @@ fn certificate_body(issuer: &[u8], subject: &[u8], point: &[u8]) -> Vec<u8> {
                 validity.next().write_tagged_der(&time);
             }
         });
+
         body.next().write_der(subject);
         body.next().write_sequence(|key| {
             key.next().write_sequence(|algorithm| {
@@ -207,6 +215,7 @@ fn certificate_body(issuer: &[u8], subject: &[u8], point: &[u8]) -> Vec<u8> {
             });
             key.next().write_bitvec_bytes(point, 8 * point.len());
         });
+
         body.next().write_tagged(Tag::context(3), |extensions| {
             extensions.write_sequence(|extensions| extensions.next().write_der(&usage));
         });
@@ -235,6 +244,7 @@ mod tests {
         let folder = tempfile::tempdir()?;
         let folder = folder.path();
         std::fs::write(folder.join("list.p7s"), signer(1).sign(b"the list\n")?)?;
+
         for (list, secret, is_valid) in [
             ("the list\n", 1, true),
             ("the List\n", 1, false),
@@ -251,6 +261,7 @@ mod tests {
                 .output()?;
             assert_eq!(run.status.success(), is_valid, "{run:?}");
         }
+
         Ok(())
     }
 }

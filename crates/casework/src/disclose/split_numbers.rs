@@ -17,6 +17,7 @@ pub fn join_periods(records: &mut [DisclosedRecord], account_of: impl Fn(&str) -
             record.value.clone(),
         )
     };
+
     let mut numbers: Vec<&mut DisclosedRecord> = records
         .iter_mut()
         .filter(|record| record.in_force.is_some())
@@ -24,6 +25,7 @@ pub fn join_periods(records: &mut [DisclosedRecord], account_of: impl Fn(&str) -
         .collect();
     numbers
         .sort_by_cached_key(|record| (holder(record), Timestamp::parse_rfc3339(&record.at).ok()));
+
     for holding in numbers.chunk_by_mut(|a, b| holder(a) == holder(b) && continues(a, b)) {
         let last = &holding[holding.len() - 1];
         let end = last.in_force.clone();
@@ -32,6 +34,7 @@ pub fn join_periods(records: &mut [DisclosedRecord], account_of: impl Fn(&str) -
             .iter()
             .filter_map(|record| Some(record.in_force.as_ref()?.from.clone()))
             .min();
+
         let has_end = doubt.is_some() || end.as_ref().is_some_and(|span| span.until.is_some());
         for record in holding {
             // A reported end is never set aside.
@@ -128,6 +131,7 @@ mod tests {
                 NotBefore(minute) => unconfirmed("a2", 20, minute),
                 _ => number("a2", 20, end),
             };
+
             let expected = (Some(InForce::new(Minute(10), end)), last.doubt.clone());
             for record in join([last, number("a1", 10, first_end)]) {
                 assert_eq!(
@@ -158,6 +162,7 @@ mod tests {
             account_deleted_at: Some(Minute(20).to_string()),
             ..repeated()
         };
+
         let forged = DisclosedRecord {
             storage: Some(Storage {
                 stored_from: String::new(),
@@ -166,6 +171,7 @@ mod tests {
             }),
             ..repeated()
         };
+
         let other_number = DisclosedRecord {
             value: "+493023125115".to_owned(),
             ..repeated()

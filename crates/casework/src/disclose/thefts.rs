@@ -43,6 +43,7 @@ impl Thefts {
     pub(crate) fn mark(&self, records: &mut [AnswerRecord], opened_by: Timestamp) -> bool {
         let had_begun = |declared: &DeclaredTheft| declared.theft.since <= opened_by;
         let parse = |text: &Option<String>| Timestamp::parse_rfc3339(text.as_deref()?).ok();
+
         // A thief can backdate an ending, so the end's own time does not show who sent it.
         let doubts_ends = self.later.iter().any(had_begun);
         let mut has_changed = false;
@@ -57,6 +58,7 @@ impl Thefts {
             };
             has_changed |= is_suspect && !record.suspect;
             record.suspect |= is_suspect;
+
             if let Some(end) = record.until.take_if(|_| doubts_ends) {
                 record.at_least_until = Some(end.clone());
                 record.doubt = Some(DoubtfulEnd {
@@ -66,6 +68,7 @@ impl Thefts {
                 });
                 has_changed = true;
             }
+
             has_changed |= doubts_ends && record.elsewhere.doubt();
             if let Some(doubt) = record.doubt.as_mut().filter(|_| doubts_ends) {
                 has_changed |= doubt.ended_by.take().is_some();
@@ -75,6 +78,7 @@ impl Thefts {
                 }
             }
         }
+
         has_changed
     }
 }
@@ -110,6 +114,7 @@ mod tests {
     #[test]
     fn saved_records_are_marked_for_thefts_that_their_opening_may_have_missed() {
         use Sender::{Backend, Edge};
+
         for (sender, since, declared_at, stored, is_suspect, keeps_end) in [
             (Backend, 10, 40, Some(12), true, false),
             (Backend, 10, 40, Some(8), false, false),
@@ -133,6 +138,7 @@ mod tests {
             let theft = Theft::new(sender, name("stolen-1"), at(since));
             let thefts = Thefts::around(vec![DeclaredTheft::new(theft, at(declared_at))], at(20));
             let has_changed = thefts.mark(&mut records, at(30));
+
             let [record] = records;
             assert_eq!(record.suspect, is_suspect, "{thefts:?} {stored:?}");
             let end = Some(at(2).to_string());

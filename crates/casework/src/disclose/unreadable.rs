@@ -38,6 +38,7 @@ pub fn failure(count: usize, are_unreadable: bool) -> Failure {
             remedy,
         );
     }
+
     Failure::refused(
         what,
         "the shares of every approver that could release do not open them",
@@ -65,6 +66,7 @@ mod tests {
             have: 1,
             need: 2,
         };
+
         for (error, released, wait_seconds, expected) in [
             (&failed, first, 10, true),
             (&failed, first, 9, false),

@@ -44,6 +44,7 @@ pub(super) fn of_target(
             own.extend(is_own.then(|| digits.to_owned()));
             continue;
         }
+
         let targets: Vec<String> = results
             .iter()
             .filter(|(_, searched)| searched.offers(choice))
@@ -55,6 +56,7 @@ pub(super) fn of_target(
             _ => return Err(FoundError::SeveralTargets(choice.clone(), targets)),
         }
     }
+
     Ok(own)
 }
 
@@ -105,6 +107,7 @@ mod tests {
         // Person 1 fits both addresses. Persons 2 and 4 had the number one after another.
         let mut holders = searched(&[2, 4]);
         holders.is_settled = true;
+
         let found = [searched(&[1, 2]), searched(&[1, 3]), holders];
         let results: Vec<_> = TARGETS.map(str::to_owned).into_iter().zip(found).collect();
         let counts_for = |choice: &str| -> Result<Vec<usize>, FoundError> {
@@ -115,6 +118,7 @@ mod tests {
         assert_eq!(counts_for("02020202"), Ok(vec![1, 0, 0]));
         assert_eq!(counts_for("01010101@2001:DB8:0::1"), Ok(vec![0, 1, 0]));
         assert_eq!(counts_for("04040404"), Ok(vec![1, 1, 1]));
+
         let addresses = TARGETS[..2].iter().map(|it| (*it).to_owned()).collect();
         let unclear = FoundError::SeveralTargets("01010101".to_owned(), addresses);
         assert_eq!(counts_for("01010101"), Err(unclear));

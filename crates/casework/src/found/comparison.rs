@@ -47,6 +47,7 @@ pub fn compare(
                     .or_insert(person);
             }
         }
+
         for file in files.iter_mut() {
             let others: Vec<FoundPerson> = found
                 .iter()
@@ -87,6 +88,7 @@ impl FoundFile {
             .extend(others.iter().filter(|person| !is_own(person)).cloned());
 
         let mut best = self.best_of(&all, order, target);
+
         // Holders who follow one another are all meant, and each policy limits only its own.
         let is_shared =
             best.needs_choice() && !best.is_successive && !best.users.is_subset(&subjects);
@@ -98,6 +100,7 @@ impl FoundFile {
             best.is_successive = people.len() > 1;
             best.is_settled = people.len() <= self.most_people as usize;
         }
+
         let rivals = best.rivals.iter().filter(|rival| !is_own(rival)).count();
         best.comparison = Comparison {
             is_outranked: has_candidates && people.is_empty() && !elsewhere.is_empty(),
@@ -109,6 +112,7 @@ impl FoundFile {
         best.rivals.retain(is_own);
         best.users.retain(|user| subjects.contains(user));
         best.other_ports.retain(|user| subjects.contains(user));
+
         best
     }
 }
@@ -151,25 +155,30 @@ mod tests {
             ..Connection::any(address)
         });
         order.scope.connections.extend(used);
+
         let identifier = Identifier::parse(target).expect("no account");
         let mut files = [("DE", 1), ("FR", 2)].map(|(place, account)| {
             let (offset, port, is_late) = records[usize::from(account) - 1];
             let stored = json!({"at": order.issued_at.seconds() + u64::from(is_late)});
             let mut result = searched(&[account]);
             (result.identifier, result.kind) = (identifier.pseudonym(&key), identifier.category());
+
             let person = &mut result.people[0];
             let confirmed = json!([{"at": minute(offset), "stored": stored}]);
             person.confirmations = serde_json::from_value(confirmed).expect("a confirmation");
+
             if used.is_some() {
                 let login = json!([{
                     "minute": minute(offset), "second": 0, "port": port, "stored": stored, "session": 0, "proof": "",
                 }]);
                 person.logins = serde_json::from_value(login).expect("a login");
             }
+
             let mut found = file(vec![result]);
             found.jurisdiction = place.parse().expect("a state");
             found
         });
+
         let keys = files.iter().map(|file| (file.jurisdiction, &key)).collect();
         compare(&mut files, &order, &keys);
         (order, files)
@@ -261,6 +270,7 @@ mod tests {
             let rival = files[1].searched[0].people.remove(0);
             files[0].searched[0].people.push(rival);
             files[0].elsewhere.clear();
+
             let keys = files.iter().map(|file| (file.jurisdiction, &key)).collect();
             compare(&mut files, &order, &keys);
 

@@ -51,8 +51,10 @@ impl SearchTotals {
                     };
                     elsewhere.insert(target.clone(), counts);
                 }
+
                 people.extend(result.people);
             }
+
             for person in people {
                 late_ends.extend(person.late_end.map(|end| LateEnd {
                     target: target.clone(),
@@ -62,6 +64,7 @@ impl SearchTotals {
                 }));
             }
         }
+
         Self {
             counts: count_accounts(searches, order, key),
             fits: count_fits(searches, order, key),
@@ -143,11 +146,13 @@ pub fn count_accounts(searches: &[FoundFile], order: &Order, key: &PseudonymKey)
             .filter(|result| !result.comparison.is_outranked)
             .collect();
         let users: BTreeSet<_> = results.iter().flat_map(|result| &result.users).collect();
+
         let has_other_ports = |user: &SubjectPseudonym| {
             results
                 .iter()
                 .all(|result| result.other_ports.contains(user) || !result.users.contains(user))
         };
+
         let mut people = results.iter().flat_map(|result| &result.people);
         let other_ports = users.iter().filter(|user| has_other_ports(user)).count();
         let count = AccountCount {
@@ -159,6 +164,7 @@ pub fn count_accounts(searches: &[FoundFile], order: &Order, key: &PseudonymKey)
         };
         (!results.is_empty()).then_some((address, count))
     };
+
     order.scope.addresses().filter_map(count).collect()
 }
 
@@ -185,6 +191,7 @@ pub fn count_fits(searches: &[FoundFile], order: &Order, key: &PseudonymKey) -> 
             .filter(|fit| (fit.chosen_among, fit.successive_holders, fit.rivals) != (0, 0, 0))
             .max_by_key(|fit| (fit.chosen_among, fit.successive_holders, fit.rivals))
     };
+
     order.scope.subjects.iter().filter_map(count).collect()
 }
 

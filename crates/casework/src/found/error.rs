@@ -60,6 +60,7 @@ impl From<FoundError> for Problem {
             }
             FoundError::TooMany(_) => ("enter.subjects", "length"),
         };
+
         Self::input(field, code, &error.to_string())
     }
 }

@@ -44,6 +44,7 @@ impl FoundPerson {
         if confirmations.any(|confirmation| confirmation.lasts_into(start, end)) {
             return None;
         }
+
         let rules_out = |end: &&StoredEnd| is_late(end, order.issued_at) && end.minute <= start;
         let mut found = self
             .confirmations
@@ -62,6 +63,7 @@ impl FoundPerson {
             .ends
             .iter()
             .find(rules_out)?;
+
         // A repetition ends a confirmation too, but the account kept the number until that one ended.
         while let Some(later) = self
             .confirmations
@@ -72,6 +74,7 @@ impl FoundPerson {
         {
             found = later;
         }
+
         Some(*found)
     }
 }
@@ -92,6 +95,7 @@ impl Searched {
             }
             !is_listed || !person.confirmations.is_empty()
         });
+
         let mut holders = sound.within_window(start, end);
         let mut doubtful = self.within_window(start, end).people;
         doubtful.retain(|person| {
@@ -100,14 +104,17 @@ impl Searched {
                 .iter()
                 .all(|other| other.subject != person.subject)
         });
+
         for person in &mut doubtful {
             person.is_doubtful = true;
         }
+
         if holders.people.is_empty() {
             holders.people = doubtful;
         } else {
             holders.rivals = doubtful;
         }
+
         let everybody = holders.people.iter().chain(&holders.rivals);
         holders.users = everybody.map(|person| person.subject).collect();
         let is_period = !order.scope.is_current && end.0.saturating_sub(start.0) > 1;
@@ -135,6 +142,7 @@ impl Searched {
             confirmation.at < end
                 && (self.kind == Category::Ip || start <= confirmation.at || is_carried)
         };
+
         let mut during = self.clone();
         during
             .people
@@ -155,6 +163,7 @@ impl Searched {
                 *accounts.entry(minute).or_default() += 1;
             }
         }
+
         let carried = accounts.range(..start).next_back();
         let within = accounts.range(start..end);
         carried
@@ -175,6 +184,7 @@ mod tests {
     fn an_order_means_successive_holders_and_prefers_earlier_records() {
         let order = Order::parse(ORDER).expect("an order");
         let (Minute(start), _) = order.scope.minutes();
+
         // Each of two accounts confirms at a minute of the window. Its record may be late.
         for (confirmed, most_people, meant, rivals, needs_choice) in [
             ([(-90, false), (20, false)], 2, vec![1, 2], vec![], false),
@@ -199,6 +209,7 @@ mod tests {
                     },
                 }];
             }
+
             let holders = number.match_holders(&order, most_people);
             let numbers = |people: &[FoundPerson]| -> Vec<u8> {
                 people.iter().map(|person| person.subject.0[0]).collect()
@@ -221,6 +232,7 @@ mod tests {
         let (Minute(start), _) = order.scope.minutes();
         let stored = |is_late: bool| order.issued_at.seconds() + u64::from(is_late);
         let minute = |offset: i32| start.saturating_add_signed(offset);
+
         // The first account confirmed at -90, and has these ends. The second is planted at -10.
         for (is_holder_late, ends, meant, late_end) in [
             (false, vec![(-20, false)], 2, None),
@@ -238,12 +250,14 @@ mod tests {
                 },
                 ..Confirmation::default()
             };
+
             let report = |(offset, is_late): &(i32, bool)| {
                 StoredEnd::new(
                     Minute(minute(*offset)),
                     Timestamp::from_seconds(stored(*is_late)),
                 )
             };
+
             let mut number = searched(&[1, 2]);
             number.kind = Category::Phone;
             number.people[0].confirmations = vec![Confirmation {
@@ -252,10 +266,12 @@ mod tests {
                 ..confirmation(-90, is_holder_late)
             }];
             number.people[1].confirmations = vec![confirmation(-10, true)];
+
             let holders = number.match_holders(&order, 1);
             let [person] = &holders.people[..] else {
                 panic!("{ends:?} gives {:?}", holders.people);
             };
+
             let found = (person.subject.0[0], person.late_end.map(|end| end.minute.0));
             assert_eq!(found, (meant, late_end.map(minute)), "{ends:?}");
             assert_eq!(holders.rivals.len(), usize::from(meant == 1));
@@ -278,6 +294,7 @@ mod tests {
                 stored: Storage { at, suspect: false },
             })
             .into();
+
         let holders = number.match_holders(&order, 1);
         assert_eq!(holders.people[0].late_end, Some(ends[1]));
     }
@@ -289,6 +306,7 @@ mod tests {
         let late = Timestamp::from_seconds(order.issued_at.seconds() + 1);
         let first = StoredEnd::new(Minute(start - 89), order.issued_at);
         let second = StoredEnd::new(Minute(start - 20), late);
+
         let also_late = StoredEnd::new(first.minute, late);
         for ends in [[first, second], [second, first], [second, also_late]] {
             let confirmations = ends.map(|end| Confirmation {
@@ -297,9 +315,11 @@ mod tests {
                 ends: vec![end],
                 ..Confirmation::default()
             });
+
             let mut number = searched(&[1]);
             number.kind = Category::Phone;
             number.people[0].confirmations = confirmations.into();
+
             let holders = number.match_holders(&order, 1);
             assert_eq!(holders.people[0].late_end, Some(second));
         }

@@ -60,10 +60,12 @@ impl Login {
     /// is most of a proof, and many logins share one.
     pub(super) fn new(record: &FoundRecord, sessions: &mut Vec<String>) -> Self {
         let mut header = hex::encode(record.to_bytes());
+
         // The header is the first field, and follows its length of four bytes.
         let proof = header.split_off(2 * (4 + record.header.to_bytes().len()));
         let session = sessions.iter().position(|known| *known == header);
         let seen = SeenLogin::of_record(record);
+
         Self {
             minute: seen.minute.0,
             second: seen.second,
@@ -163,6 +165,7 @@ impl FoundPerson {
                 .ok_or_else(missing)?,
         ];
         ends.dedup_by_key(|login| login.minute);
+
         ends.into_iter()
             .map(|login| {
                 let header = sessions.get(login.session).ok_or_else(missing)?;
@@ -225,9 +228,11 @@ impl Searched {
                 best.fit != Fit::Possible || !self.fits_only_from_afar(&best.used, &uses)
             })
             .collect();
+
         let mut meant = BTreeSet::new();
         let mut rivals = BTreeSet::new();
         self.is_settled = true;
+
         for BestFit {
             used,
             fit,
@@ -236,6 +241,7 @@ impl Searched {
         {
             let fitting = self
                 .subjects(|person| person.fit_among(used, *is_doubtful, issued_at) == Some(*fit));
+
             // A login that is merely not ruled out names its account only if no other comes into question.
             let in_question = self.subjects(|person| person.fit(used) != Fit::OtherPort);
             self.is_contested |= *fit == Fit::Possible && in_question.len() > 1;
@@ -246,9 +252,11 @@ impl Searched {
                 doubtful.is_some_and(|doubtful| doubtful <= *fit)
             }));
         }
+
         self.users = self.subjects(|_| true);
         self.other_ports =
             self.subjects(|person| uses.iter().all(|used| person.fit(used) == Fit::OtherPort));
+
         for mut person in std::mem::take(&mut self.people) {
             let is_meant = meant.contains(&person.subject);
             for login in &mut person.logins {
@@ -258,6 +266,7 @@ impl Searched {
                         && is_doubtful == (best.is_doubtful || !is_meant)
                 });
             }
+
             if is_meant {
                 self.people.push(person);
             } else if rivals.contains(&person.subject) {
@@ -377,6 +386,7 @@ mod tests {
                 "{logins:?}"
             );
         }
+
         let others = matched(&[used(PORT)], &[login(OTHER, 0), login(PORT, 2400)]);
         assert_eq!((others.accounts_found(), others.other_ports()), (2, 1));
     }

@@ -37,9 +37,11 @@ impl FoundFile {
             let named = Identifier::parse(subject);
             asked.as_ref().is_none_or(|asked| asked.contains(&named))
         };
+
         choice::check_targets(chosen, &order.scope.subjects)?;
         let mut results = self.people_of(order, key)?;
         results.retain(|(subject, _)| is_asked(subject));
+
         let mut proofs = Vec::new();
         for (subject, searched) in &results {
             let searched = Searched {
@@ -51,6 +53,7 @@ impl FoundFile {
                 proofs.extend(records.into_iter().map(|record| (subject.clone(), record)));
             }
         }
+
         Ok(proofs)
     }
 
@@ -83,6 +86,7 @@ impl FoundFile {
             let reason = "it needs a newer pseudonym key: give this machine the newest bundle";
             return Err(FoundError::Damaged(reason.to_owned()));
         }
+
         let people: Vec<(String, Searched)> = order
             .scope
             .subjects
@@ -137,6 +141,7 @@ impl FoundFile {
             .iter()
             .filter_map(|connection| connection.port)
             .collect();
+
         for searched in &mut self.searched {
             // Keep subjects who had the number before the order's window. Some numbers can be
             // written in two forms, and such a subject may have taken the number over from an
@@ -145,8 +150,10 @@ impl FoundFile {
             searched
                 .people
                 .retain_mut(|person| person.keep_logins_within(logins));
+
             for person in &mut searched.people {
                 person.drop_needless_proofs(&ports);
+
                 // Keep damaged proofs unchanged. They are reported when the order is entered.
                 if let (Ok(earlier), Ok(last)) = (
                     person.proof(end, Some(order.issued_at)),
@@ -159,6 +166,7 @@ impl FoundFile {
                 }
             }
         }
+
         self
     }
 
@@ -197,6 +205,7 @@ impl FoundFile {
         });
         let first = forms.next()?;
         let mut searched = Searched::new(first.identifier, first.kind, Vec::new());
+
         let mut positions = BTreeMap::<SubjectPseudonym, usize>::new();
         for person in std::iter::once(first)
             .chain(forms)
@@ -210,6 +219,7 @@ impl FoundFile {
                 None => searched.people.push(person),
             }
         }
+
         Some(searched)
     }
 }

@@ -24,6 +24,7 @@ impl FoundPerson {
         let first = records.first()?;
         let last = records.last()?;
         let is_address = first.label.category == Category::Ip;
+
         Some(Self {
             subject,
             key: Some(first.label.pseudonym_version).filter(|version| *version > 1),
@@ -113,6 +114,7 @@ impl FoundPerson {
             .map_err(FoundError::Damaged)?;
         records.retain(|record| record.label.minute < end);
         records.sort_by_key(|record| record.manifest.edge_time);
+
         let mut periods = BTreeSet::new();
         let best = match issued_at {
             None => records

@@ -64,6 +64,7 @@ impl FoundFile {
                     .collect();
             }
         }
+
         self
     }
 

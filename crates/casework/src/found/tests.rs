@@ -48,6 +48,7 @@ fn a_person_who_was_found_under_two_keys_counts_once() {
     let key = PseudonymKey::new(1, [1; 32]).with_successor(&[2; 32], Minute(0));
     let mut order = Order::parse(ORDER).expect("an order");
     order.scope.subjects = vec!["203.0.113.7".to_owned()];
+
     let (start, _) = order.scope.minutes();
     let first = SubjectPseudonym([1; 16]);
     let records = [1, 2].map(|number| {
@@ -57,10 +58,12 @@ fn a_person_who_was_found_under_two_keys_counts_once() {
         login.label.subject = key.pseudonym_under(number, first);
         login
     });
+
     let address = Identifier::parse("203.0.113.7").expect("an address");
     let mut file = file(Vec::new());
     let people = people(records.iter(), &mut file.sessions);
     file.searched = vec![Searched::new(address.pseudonym(&key), Category::Ip, people)];
+
     let file = FoundFile::parse(&serde_json::to_string(&file).expect("JSON")).expect("a file");
 
     let (_, result) = &file.people_of(&order, &key).expect("people")[0];
@@ -69,6 +72,7 @@ fn a_person_who_was_found_under_two_keys_counts_once() {
         (result.accounts_found(), result.people[0].subject),
         (1, first)
     );
+
     let proofs = file
         .proofs(&order, None, &key, &[])
         .expect("no choice is needed");
@@ -95,6 +99,7 @@ fn record(minute: u32, period: u8) -> FoundRecord {
         max_block: 1,
         commitments: Vec::new(),
     };
+
     let header = SessionHeader::sign(body, Vec::new(), &SigningKey::from_bytes(&[1; 32]));
     let label = Label {
         sid: header.id(),
@@ -108,6 +113,7 @@ fn record(minute: u32, period: u8) -> FoundRecord {
         category: Category::Phone,
         minute: Minute(minute),
     };
+
     let manifest = BatchManifest {
         sid: label.sid,
         block: 0,
@@ -116,6 +122,7 @@ fn record(minute: u32, period: u8) -> FoundRecord {
         previous: Digest::default(),
         edge_time: Timestamp(1),
     };
+
     FoundRecord {
         header,
         manifest,
@@ -214,6 +221,7 @@ fn several_matches_require_an_explicit_choice() {
     };
     assert_eq!(subjects(&searched(&[]), &[]), Ok(Vec::new()));
     assert_eq!(subjects(&searched(&[1]), &[]), Ok(vec![1]));
+
     let several = searched(&[1, 2]);
     let nobody = Err(FoundError::Choice(Box::new(several.clone())));
     assert_eq!(subjects(&several, &[]), nobody);
@@ -231,11 +239,14 @@ fn every_account_that_used_an_address_is_counted_once() {
         searched.identifier = Identifier::parse(address)
             .expect("no account")
             .pseudonym(&key);
+
         for person in &mut searched.people {
             person.first = order.scope.from.to_string();
         }
+
         file(vec![searched])
     };
+
     let counts = count_accounts(&[search(&[1, 2]), search(&[2, 3])], &order, &key);
     assert_eq!(
         Vec::from_iter(counts.values().map(|count| count.found)),
@@ -256,6 +267,7 @@ fn the_proofs_of_an_address_are_its_first_and_last_login() {
             login.label.category = Category::Ip;
             login
         });
+
     let mut whole = file(Vec::new());
     let identifier = Identifier::parse(address)
         .expect("no account")
@@ -265,6 +277,7 @@ fn the_proofs_of_an_address_are_its_first_and_last_login() {
         .searched
         .push(Searched::new(identifier, Category::Ip, users));
     assert_eq!(whole.sessions.len(), 2);
+
     let ends = [1, 3].map(|index| (address.to_owned(), logins[index].clone()));
     for written in [whole.clone().brief(&order), whole] {
         let read = FoundFile::parse(&serde_json::to_string(&written).expect("JSON"));
@@ -291,9 +304,11 @@ fn a_reused_number_leads_to_its_holder_during_the_window() {
         until,
         ..Confirmation::default()
     };
+
     // The first account's backend never said that it had lost the number.
     number.people[0].confirmations = vec![confirmed(10, None), confirmed(70, None)];
     number.people[1].confirmations = vec![confirmed(30, Some(50))];
+
     for (window, holders) in [
         ((0, 10), &[][..]),
         ((15, 30), &[1]),
@@ -327,6 +342,7 @@ fn brief_keeps_one_proof_per_holder_in_time() {
     let [first, last, mut late] =
         [(end - 9, 1), (end - 1, 2), (end, 3)].map(|(minute, period)| record(minute, period));
     late.label.subject = SubjectPseudonym([2; 16]);
+
     let named = Identifier::parse(number).expect("no account");
     let found = file(vec![Searched::new(
         named.pseudonym(&key),
@@ -338,6 +354,7 @@ fn brief_keeps_one_proof_per_holder_in_time() {
         panic!("{:?}", brief.searched);
     };
     assert_eq!(person.proofs, [hex::encode(last.to_bytes())]);
+
     let proven = Ok(vec![(number.to_owned(), last)]);
     for file in [found, brief] {
         assert_eq!(file.proofs(&order, None, &key, &[]), proven);
@@ -357,6 +374,7 @@ fn brief_keeps_the_holder_who_ended_a_claim_under_another_form() {
     let key = PseudonymKey::new(1, [1; 32]);
     let order = Order::parse(&ORDER.replace("account-4711", number)).expect("an order");
     let (Minute(start), _) = order.scope.minutes();
+
     let form = |digits: &str, person: u8, at: u32, until: Option<u32>| {
         let mut form = searched(&[person]);
         form.identifier = Identifier::Phone(digits.to_owned()).pseudonym(&key);
@@ -366,8 +384,10 @@ fn brief_keeps_the_holder_who_ended_a_claim_under_another_form() {
             until,
             ..Confirmation::default()
         }];
+
         form
     };
+
     let found = file(vec![
         form("541123456789", 1, start - 90, None),
         form("5491123456789", 2, start - 60, Some(start - 30)),

@@ -160,6 +160,7 @@ impl Facts {
         {
             return None;
         }
+
         let entered = self.lead_requests().next_back();
         let is_silent = |lead: &Jurisdiction| self.silent.contains(lead);
         let silent = [self.lead, self.search_lead]
@@ -247,6 +248,7 @@ impl Facts {
         let mut others = self.requests.clone();
         others.retain(|other| other.id != view.id);
         let parts = PartStanding::of_others(&others, &self.targets, self.now);
+
         // A reference can lead to a search that was taken back. The one that replaced it then decides.
         let replacement = parts.iter().copied().rfind(|other| {
             is_search(view) && other.is_search && other.jurisdiction == view.request.jurisdiction
@@ -256,12 +258,14 @@ impl Facts {
         if let Some(refused) = self.refused_by_panel() {
             return Err(Obstacle::Panel(refused.request.jurisdiction));
         }
+
         if own.stage != Stage::Released && view.case.is_some() {
             self.lead_of(own.is_search).ok_or(Obstacle::Unknown)?;
             if let Some((lead, _)) = self.uncleared_lead(own.is_search) {
                 return Err(Obstacle::Lead(lead));
             }
         }
+
         Ok((own, parts))
     }
 
@@ -287,10 +291,12 @@ impl Facts {
             Status::Searched(report) => report.matches.values().all(|found| found.accounts == 0),
             _ => part.has_no_records(),
         };
+
         let unknown = self.notes.is_none().then_some(Status::Open);
         let withheld = refusal.or(unknown);
         for part in &mut outline.parts {
             let denies = only_denies(part);
+
             // Outdated records are withheld when their package is made.
             let is_outdated = self.outdated.contains(&part.request)
                 && (denies || matches!(part.status, Status::Searched(_)));
@@ -301,18 +307,22 @@ impl Facts {
                 part.retention.clear();
             }
         }
+
         outline.has_retractions = outline.parts.iter().any(|part| {
             let has_result = !matches!(part.status, Status::Open | Status::Refused(_));
             has_result && !part.is_unmentioned && self.with_retractions.contains(&part.request)
         });
+
         let missing = self.notes.iter().flat_map(|notes| notes.missing.clone());
         let entered = outline.parts.len();
         Standing::new(Vec::new(), missing.collect(), false).complete(outline);
+
         for part in &mut outline.parts[entered..] {
             part.is_unmentioned |= self
                 .awaited_lead(part.jurisdiction, part.is_search)
                 .is_some();
         }
+
         for for_search in [true, false] {
             let mentioned = || outline.parts.iter().filter(|part| !part.is_unmentioned);
             if let Some(lead) = self.uncleared_lead(for_search)
@@ -322,6 +332,7 @@ impl Facts {
                 outline.add_missing(lead.0, lead.1);
             }
         }
+
         outline.leaves_out_places = self.unanswered_place().is_some() && has_result(outline);
     }
 }

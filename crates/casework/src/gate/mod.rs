@@ -126,6 +126,7 @@ fn letter(facts: &Facts, content: Content<'_>) -> Result<Statement, Obstacle> {
         coverage.other_parts = facts.other_parts(view);
         coverage.has_retractions = draft.is_denial() && facts.with_retractions.contains(&view.id);
     }
+
     let is_denial = draft.is_denial();
     if is_denial {
         let view = draft.view.ok_or(Obstacle::NotEntered)?;
@@ -134,6 +135,7 @@ fn letter(facts: &Facts, content: Content<'_>) -> Result<Statement, Obstacle> {
             coverage.leave_out_jurisdiction();
         }
     }
+
     let name = content.form.map_or("letter", |_| "annex-iii");
     let content = Content {
         draft: Draft {
@@ -161,6 +163,7 @@ fn letters(facts: &Facts, contents: Vec<Content<'_>>) -> Result<Statement, Obsta
             Err(obstacle) => return Err(obstacle),
         }
     }
+
     let mut written = written.into_iter();
     let mut whole = written
         .next()
@@ -169,6 +172,7 @@ fn letters(facts: &Facts, contents: Vec<Content<'_>>) -> Result<Statement, Obsta
         let name = name.replace(".txt", &format!("-{number}.txt"));
         whole.files.push((name, text));
     }
+
     Ok(whole)
 }
 

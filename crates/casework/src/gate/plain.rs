@@ -119,6 +119,7 @@ impl PlainBody<'_> {
                 (SUBJECT, confirmation.paragraphs(kinds, language))
             }
         };
+
         Ok(heading.letter(subject, &body))
     }
 }
@@ -145,6 +146,7 @@ impl PlainHeading<'_> {
         let theirs = self
             .reference
             .map(|number| labelled(text::YOUR_REFERENCE, number));
+
         let ours = labelled(text::OUR_CASE, self.case);
         let letter = PlainLetter {
             sender: self.sender,
@@ -155,6 +157,7 @@ impl PlainHeading<'_> {
             body,
             signatory: self.signatory,
         };
+
         LetterText {
             subject: language.of(subject).to_owned(),
             text: letter.write(language),

@@ -49,6 +49,7 @@ fn vote(view: &mut RequestView, decision: Decision) {
         key: IdentityKey::of(&SigningKey::from_bytes(&[seat; 32])),
         signature: DecisionSignature::Key(Signature([0; 64])),
     });
+
     let case = view.case.as_mut().unwrap();
     case.panel = votes.into();
     case.terms = Some(CaseTerms {
@@ -114,6 +115,7 @@ fn outline_of(facts: &Facts, language: Language) -> Outline {
     let key = key();
     let order = order("ada");
     let is_own = |view: &&RequestView| !facts.unrelated.contains(&view.id);
+
     let request = |view: &RequestView| OrderRequest {
         view: view.clone(),
         key: &key,
@@ -124,6 +126,7 @@ fn outline_of(facts: &Facts, language: Language) -> Outline {
         events: DoubtfulEvents::default(),
         is_unread: false,
     };
+
     let requests: Vec<_> = facts.requests.iter().filter(is_own).map(request).collect();
     let whole = WholeOrder {
         heading: heading(),
@@ -147,6 +150,7 @@ fn a_missing_fact_blocks_a_denial() {
     let known = facts(&views);
     assert!(letter_about(&known, &views[0]).unwrap().contains("no data"));
     assert_eq!(said(&known), [Outcome::NotHeld { part: 0 }]);
+
     let without_notes = Facts {
         notes: None,
         ..known.clone()
@@ -157,6 +161,7 @@ fn a_missing_fact_blocks_a_denial() {
         Err(Obstacle::Unknown)
     );
     assert_eq!(said(&without_notes), [Outcome::Open]);
+
     let without_lead = Facts {
         lead: None,
         ..known
@@ -195,10 +200,12 @@ fn a_correction_has_the_same_words_with_and_without_records() {
             )
         };
         assert_eq!(correct(NoData).unwrap(), correct(Delivered).unwrap());
+
         for unanswered in [Refused, Escalated, Incomplete] {
             assert!(correct(unanswered).is_err(), "{unanswered:?}");
         }
     }
+
     // A denial may have been sent before the order needed its lead.
     let views = [part("FR", NoData)];
     let heading = heading();
@@ -210,6 +217,7 @@ fn a_correction_has_the_same_words_with_and_without_records() {
         )
     };
     assert_eq!(correct(&facts), Err(Obstacle::Lead(code("DE"))));
+
     facts.sent = vec![views[0].id];
     assert!(correct(&facts).is_ok());
 }
@@ -254,6 +262,7 @@ fn another_part_is_heard_once_the_lead_is_cleared() {
         let mut lead = part("DE", state);
         assess(&mut lead, disposition);
         vote(&mut lead, Decision::Approve);
+
         let facts = facts(&[abroad.clone(), lead.clone()]);
         assert_eq!(
             letter_about(&facts, &abroad).is_ok(),
@@ -343,6 +352,7 @@ fn a_result_that_leaves_a_jurisdiction_out_is_partial() {
         let views = [part("DE", state)];
         let mut facts = facts(&views);
         facts.notes.as_mut().unwrap().left_out.insert(code("FR"));
+
         let letter = letter_about(&facts, &views[0]).unwrap();
         assert_eq!(
             letter.contains("part of your order"),
@@ -350,6 +360,7 @@ fn a_result_that_leaves_a_jurisdiction_out_is_partial() {
             "{letter}"
         );
         assert!(!letter.contains("separately"), "{letter}");
+
         let outline = outline_of(&facts, Language::English);
         let pdf = say(&facts, Ask::Answer(&outline)).unwrap().into_bytes();
         let text = text_of(&pdf).unwrap();

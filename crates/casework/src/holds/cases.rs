@@ -24,6 +24,7 @@ pub fn detail(view: &HoldView) -> HoldDetail {
         step: decision.statement.action.as_str().to_owned(),
         until: decision.statement.until.into(),
     });
+
     HoldDetail {
         id: view.id,
         jurisdiction: order.jurisdiction,
@@ -64,6 +65,7 @@ pub fn case_for(view: &HoldView, person: &Name, (role, slot): (Role, Slot)) -> H
         _ if view.extensions < view.terms.extensions => &[HoldAction::Extend, HoldAction::Release],
         _ => &[HoldAction::Release],
     };
+
     // A slot counts once for each step, and cannot both agree to a hold and refuse it.
     let is_signed = |offer: &SignedHoldDecision| {
         view.decisions.iter().any(|(known, _)| {
@@ -71,6 +73,7 @@ pub fn case_for(view: &HoldView, person: &Name, (role, slot): (Role, Slot)) -> H
                 && (known.statement == offer.statement || view.phase == PreservationPhase::Received)
         })
     };
+
     let mut case = case(view);
     case.offers = actions
         .iter()
@@ -78,6 +81,7 @@ pub fn case_for(view: &HoldView, person: &Name, (role, slot): (Role, Slot)) -> H
         .filter(|offer| !is_signed(offer))
         .map(|offer| hex::encode(offer.to_bytes()))
         .collect();
+
     case
 }
 

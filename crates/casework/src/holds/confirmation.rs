@@ -56,15 +56,18 @@ impl Confirmation {
                     Cover::Open => is_whole = false,
                 }
             }
+
             if terms.is_some() && !is_whole {
                 confirmation.partly_protected.push(subject.clone());
             }
+
             let names = match terms {
                 Some(terms) => confirmation.preserved.entry(terms).or_default(),
                 None => &mut confirmation.unprotected,
             };
             names.push(subject.clone());
         }
+
         confirmation
     }
 
@@ -80,19 +83,23 @@ impl Confirmation {
                 language, &kinds, &stored_by, &subjects, &until,
             ));
         }
+
         let mut subjects = self.preserved.values().flatten();
         if subjects.any(|subject| number_or_address(subject).is_some()) {
             paragraphs.push(language.of(text::BY_SEARCH).to_owned());
         }
+
         if !self.partly_protected.is_empty() {
             paragraphs.push(text::not_everywhere(
                 language,
                 &list(&self.partly_protected),
             ));
         }
+
         if !self.unprotected.is_empty() {
             paragraphs.push(text::unprotected(language, &list(&self.unprotected)));
         }
+
         paragraphs.push(language.of(text::NO_DISCLOSURE).to_owned());
         paragraphs
     }
@@ -156,6 +163,7 @@ mod tests {
             assert_eq!(confirmation.unprotected.len(), unprotected, "{covers:?}");
             assert!(!confirmation.is_waiting);
         }
+
         assert!(confirmation([held(9), Cover::Waiting]).is_waiting);
     }
 
@@ -174,11 +182,13 @@ mod tests {
         ] {
             assert!(whole.contains(part), "{part}: {whole}");
         }
+
         let partial = letter([held(9), Cover::Open]);
         let (preserved, rest) = partial.split_once("every place").expect("the reservation");
         for list in [preserved, rest] {
             assert!(list.contains("+33612345678, ada"), "{partial}");
         }
+
         assert!(!partial.contains("FR") && !whole.contains("every place"));
     }
 }

@@ -87,6 +87,7 @@ pub fn cover(
     if people.is_empty() {
         return Cover::Nobody;
     }
+
     let covers = |hold: &&HoldView| {
         people.iter().all(|person| {
             hold.order.scope.iter().any(|line| {
@@ -94,12 +95,15 @@ pub fn cover(
             })
         })
     };
+
     let covering: Vec<&HoldView> = holds.iter().filter(covers).collect();
+
     // A hold that found no records counts like any other, so that a letter does not tell them apart.
     let end = |hold: &&HoldView| match hold.phase {
         PreservationPhase::NotAvailable => Some((hold.order.expires_at, hold.logged_at)),
         phase => phase.holds().then_some((hold.until, hold.logged_at)),
     };
+
     let is_waiting = |hold: &&HoldView| hold.phase == PreservationPhase::Received;
     match covering.iter().filter_map(end).max() {
         Some((until, stored_by)) if now < until => Cover::Held { stored_by, until },
@@ -135,12 +139,14 @@ impl Preserved {
                 })
             })
         };
+
         let concerns = |hold: &HoldView| {
             // The provider's own hold ends at once if it finds no records, which the form must not show.
             let is_open = match hold.phase {
                 PreservationPhase::NotAvailable => now < hold.order.expires_at,
                 phase => phase.holds() || phase == PreservationPhase::Received,
             };
+
             let mut lines = hold.order.scope.iter();
             is_open
                 && lines.any(|held| {
@@ -150,6 +156,7 @@ impl Preserved {
                         .any(|asked| asked.subject == held.subject)
                 })
         };
+
         let until = holds
             .iter()
             .filter(|hold| hold.phase.holds() && hold.order.authority == request.authority)
@@ -189,6 +196,7 @@ pub(crate) mod tests {
             expires_at: Timestamp(50),
             salt: [0; 32],
         };
+
         HoldView {
             id: order.id(),
             order,
@@ -211,6 +219,7 @@ pub(crate) mod tests {
     #[test]
     fn only_a_hold_in_force_on_all_people_and_kinds_protects() {
         use PreservationPhase::{Cancelled, Extended, NotAvailable, Received};
+
         let held = |until| Cover::Held {
             stored_by: Timestamp(5),
             until: Timestamp(until),
@@ -232,6 +241,7 @@ pub(crate) mod tests {
                 "{phase:?}"
             );
         }
+
         let mut phones = hold(Extended);
         phones.order.scope[0].categories = vec![Category::Phone];
         assert_eq!(

@@ -75,6 +75,7 @@ impl NewHold<'_> {
         } else {
             self.kinds
         };
+
         let mut scope: Vec<_> = self
             .accounts
             .iter()
@@ -84,6 +85,7 @@ impl NewHold<'_> {
             .map(|subject| scope_line(subject, kinds.to_vec(), self.from, self.to))
             .collect();
         key.cover(&mut scope, &mut salt);
+
         HoldOrder {
             jurisdiction,
             scope,
@@ -197,11 +199,13 @@ pub fn statement(view: &HoldView, action: HoldAction, days: Option<u32>) -> Hold
         // hold.
         HoldAction::Release => known.until <= now(),
     };
+
     let mut same = view
         .decisions
         .iter()
         .map(|(decision, _)| &decision.statement)
         .filter(|known| known.action == action);
+
     let further = DAY.saturating_mul(days.unwrap_or(view.terms.extension_days));
     HoldStatement {
         hold: view.id,
@@ -230,6 +234,7 @@ pub fn placed(wanted: usize, missed: Vec<(Jurisdiction, Failure)>) -> Result<(),
         .iter()
         .map(|(jurisdiction, failure)| format!("{jurisdiction}: {}", failure.why))
         .collect();
+
     match missed.into_iter().next() {
         None => Ok(()),
         Some((_, failure)) if wanted == 1 => Err(failure),
@@ -265,6 +270,7 @@ mod tests {
                 placed_at: Timestamp(0),
                 days: 1,
             };
+
             let order = hold.order("FR".parse().expect("a state"), &key, [0; 32]);
             let subjects: Vec<_> = order.scope.iter().map(|line| line.subject).collect();
             assert_eq!(subjects, [pseudonym(&key, id)], "{id}");

@@ -79,6 +79,7 @@ fn matching_holds<'a>(name: &str, holds: &'a [HoldView]) -> Vec<&'a HoldView> {
                 is_open(other) && has_same_authority_and_subjects(&view.order, &other.order)
             })
     };
+
     holds
         .iter()
         // The id is a hash that covers the basis, so a vault cannot show one hold with another's
@@ -129,6 +130,7 @@ mod tests {
             expires_at: Timestamp(1),
             salt: [salt; 32],
         };
+
         HoldView {
             id: order.id(),
             order,
@@ -151,12 +153,14 @@ mod tests {
     #[test]
     fn a_hold_is_named_by_its_id_or_its_case() {
         use PreservationPhase::{Active, Expired, Received};
+
         let law = "Regulation (EU) 2023/1543, 2026/104";
         let holds = [
             hold(1, law, Expired),
             hold(2, law, Active),
             hold(3, "2026/105", Received),
         ];
+
         let jurisdiction = "DE".parse().expect("a state");
         let named =
             |name: &str| resolve_hold(name, jurisdiction, &holds).map_err(|failure| failure.why);
@@ -169,6 +173,7 @@ mod tests {
         assert_eq!(named("mod-1"), Ok(holds[0].id), "people read those, too");
         assert_eq!(named(&holds[0].id.to_string()[..8]), Ok(holds[0].id));
         assert!(named("2023/1543").is_err_and(|why| why.contains("has no hold")));
+
         let both = [hold(1, law, Active), hold(2, law, Active)];
         let several = resolve_hold("2026/104", jurisdiction, &both).expect_err("two are open");
         assert!(several.why.contains("several"), "{several}");
@@ -179,11 +184,13 @@ mod tests {
     #[test]
     fn ambiguous_or_forged_hold_names_are_rejected() {
         use PreservationPhase::{Active, Expired};
+
         let jurisdiction = "DE".parse().expect("a state");
         let named = |name: &str, holds: &[HoldView]| resolve_hold(name, jurisdiction, holds);
         let is_several = |found: Result<HoldId, Failure>| {
             found.is_err_and(|failure| failure.why.contains("several"))
         };
+
         let ended = hold(1, "2026/104", Expired);
 
         let mut other = hold(2, "2026/104", Active);

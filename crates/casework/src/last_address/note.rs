@@ -29,6 +29,7 @@ pub(crate) async fn send(cluster: &Cluster, view: &RequestView, unasked: &Unaske
     if !has_note(view) {
         return;
     }
+
     let places: BTreeSet<_> = unasked.named.iter().chain(&unasked.found).collect();
     let json = serde_json::to_vec(&places).expect("a list of states is valid JSON");
     let file = SealedFile {
@@ -37,8 +38,10 @@ pub(crate) async fn send(cluster: &Cluster, view: &RequestView, unasked: &Unaske
     };
     let mut part = FilePart::of(&file).next().expect("JSON is never empty");
     part.part = NOTE_PART;
+
     let shard = ShardId::home(view.request.jurisdiction);
     let message = SubmitFilePart::new(shard, view.id, part);
+
     // If this fails, the reviewers' page says that the list is unknown.
     let _ = cluster
         .ask_shard(shard, calls::SUBMIT_FILE_PART, &message)

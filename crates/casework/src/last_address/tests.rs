@@ -74,9 +74,11 @@ fn a_request_that_can_release_nothing_has_opened_no_minute() {
     let mut earlier = request("DE");
     earlier.generation = 1;
     earlier.scope = vec![whole_window(subject, END)];
+
     let mut properties = RequestProperties::under_keys(1);
     properties.is_for_last_address = true;
     properties.bind(&mut earlier, [1; 32]);
+
     for (state, generation, asked, count) in [
         (RequestState::InReview, 1, subject, 1),
         (RequestState::InReview, 2, subject, 0),
@@ -101,6 +103,7 @@ fn an_order_with_only_a_date_keeps_the_cutoff_of_its_first_entry() {
     let mut earlier = [in_review(request("DE"), Awaited::Recipient)];
     earlier[0].logged_at = at("10:00");
     earlier[0].request.reference = "1 Js 47/26".to_owned();
+
     for (reference, expected) in [
         ("1 Js 47/26", "10:01"),
         ("1JS 47-26", "10:01"),

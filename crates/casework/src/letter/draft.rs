@@ -75,18 +75,21 @@ impl<'a> Draft<'a> {
         if !self.denies_records() {
             return Vec::new();
         }
+
         let request = &view.request;
         let language = self.language;
         let is_search = request.purpose == Purpose::Search;
         let scope = self.order.scope.as_ref();
         let has_stated_period =
             scope.is_some_and(|scope| scope.is_current || scope.extent == Extent::Stated);
+
         // The window of a search for a phone number is a time of storage, and not of use.
         let line = request
             .scope
             .iter()
             .find(|line| !is_search || line.categories.contains(&Category::Ip))
             .filter(|_| self.coverage.is_narrowed || !has_stated_period);
+
         let mut sentences = vec![scope_words::name_place(request.jurisdiction, language)];
         sentences.extend(line.map(|line| scope_words::name_period(line, language)));
         sentences
@@ -98,7 +101,9 @@ impl<'a> Draft<'a> {
         if !self.denies_records() {
             return Vec::new();
         }
+
         let mut reservations = Vec::new();
+
         // Only a reply that names its jurisdiction may state that jurisdiction's retention.
         if let Some(view) = self.view.filter(|view| has_looked(view)) {
             let request = &view.request;
@@ -110,6 +115,7 @@ impl<'a> Draft<'a> {
                     .iter()
                     .map(|limit| limit.describe(place, self.language)),
             );
+
             if request.last_address_lines().next().is_some() {
                 let unasked = &self.coverage.unasked;
                 reservations.extend(unasked.reservation(false, self.language));
@@ -117,6 +123,7 @@ impl<'a> Draft<'a> {
                     reservations.extend(unasked.reservation(true, self.language));
                 }
             }
+
             let start = ordered.and_then(|scope| scope.unsearched_before());
             reservations.extend(start.map(|start| unsearched::before(start, self.language)));
             let is_of_number = request
@@ -131,6 +138,7 @@ impl<'a> Draft<'a> {
             };
             reservations.push(denials.caveats(self.language));
         }
+
         let hidden = self.language.of(MAY_LACK_RECORDS).to_owned();
         reservations
             .into_iter()
@@ -159,6 +167,7 @@ impl<'a> Draft<'a> {
             .view
             .and_then(|view| Reply::nobody_found(view, self.language));
         let looked = self.view.filter(|view| has_looked(view));
+
         Cleared {
             denies_records: self.denies_records(),
             searched_at: looked.map(|view| view.logged_at),
@@ -182,6 +191,7 @@ impl<'a> Draft<'a> {
         } else {
             Cleared::default()
         };
+
         let coverage = self.coverage;
         Writer {
             heading: self.heading,

@@ -89,6 +89,7 @@ fn assessed(state: RequestState, dispositions: &[AssessedDisposition]) -> Reques
         panel: Vec::new(),
         decide_by: None,
     });
+
     view
 }
 
@@ -107,6 +108,7 @@ fn a_refusal_needs_nothing_but_the_request_and_the_order() {
     ] {
         assert!(letter.contains(said), "{said}: {letter}");
     }
+
     let other = OrderSaid {
         reference: Some("2026/4712".to_owned()),
         ..order()
@@ -147,6 +149,7 @@ fn letter_never_denies_an_earlier_disclosure() {
         unanswered.contains("keine Daten herausgegeben"),
         "{unanswered}"
     );
+
     recalled.releases = vec![(Role::Workflow, Slot::new(1).unwrap(), 7)];
     let refused = write(&profile(), &stated, &order(), Some(&recalled)).unwrap_err();
     assert!(refused.remedy.contains("must not use them"), "{refused}");
@@ -154,6 +157,7 @@ fn letter_never_denies_an_earlier_disclosure() {
     let mut search = view(RequestState::Delivered);
     search.request.purpose = Purpose::Search;
     write(&profile(), &stated, &order(), Some(&search)).unwrap();
+
     let remedy = write(
         &profile(),
         &LetterRequest::default(),
@@ -177,14 +181,17 @@ fn a_letter_about_part_of_an_order_says_nothing_of_the_rest() {
         };
         let letter = about(&LetterRequest::default());
         assert!(letter.contains("Teil Ihrer Anordnung"), "{letter}");
+
         for claim in ["keine Daten herausgegeben", "haben Ihre Anordnung"] {
             assert!(!letter.contains(claim), "{letter}");
         }
+
         let mut form = LetterRequest {
             annex_iii: true,
             ..LetterRequest::default()
         };
         assert!(about(&form).contains("nur einen Teil Ihrer Anordnung"));
+
         form.explanation = Some("Konto: zoe.".to_owned());
         assert!(about(&form).contains("Konto: zoe. Das betrifft nur einen Teil"));
     }
@@ -212,6 +219,7 @@ fn every_letter_about_a_part_names_its_targets() {
     refused.refusal = Some(RefusalCode::Overbroad);
     let mut search = view(RequestState::NoData);
     search.request.purpose = Purpose::Search;
+
     let line = &search.request.scope[0];
     let gap = SearchGap::new(Category::Ip, GapCause::NoTokens, line.from, line.to);
     let no_data = view(RequestState::NoData);
@@ -226,6 +234,7 @@ fn every_letter_about_a_part_names_its_targets() {
                     ..LetterRequest::default()
                 };
                 let text = text_about(&view, &options, &part());
+
                 for said in [
                     ": ada, bob.",
                     language.of(scope_words::OTHER_TARGETS),
@@ -233,6 +242,7 @@ fn every_letter_about_a_part_names_its_targets() {
                 ] {
                     assert!(text.contains(said), "{said}: {text}");
                 }
+
                 let closing = language.of([".\n\nYours", ".\n\nVeuillez agr", ".\n\nMit freund"]);
                 let (_, rest) = text.split_once(": ada, bob.").unwrap();
                 assert!(annex_iii || rest.contains(closing), "{text}");
@@ -284,6 +294,7 @@ fn a_letter_denies_only_what_its_writer_can_know() {
         has_unchecked_places: true,
         ..beside_refusal
     };
+
     let claim = "Auf diese Anordnung haben wir keine Daten herausgegeben.\n\n";
     assert!(checked.contains(claim), "{checked}");
     assert_eq!(
@@ -300,6 +311,7 @@ fn a_denial_that_leaves_a_jurisdiction_out_answers_only_a_part() {
         if is_left_out {
             coverage.leave_out_jurisdiction();
         }
+
         let [letter, form] = [false, true].map(|annex_iii| {
             let options = LetterRequest {
                 language: Some(Language::English),
@@ -310,6 +322,7 @@ fn a_denial_that_leaves_a_jurisdiction_out_answers_only_a_part() {
         });
         let answers_all = letter.contains("Answer to your order: no data");
         assert_eq!(answers_all, !is_left_out, "{letter}");
+
         let has_nothing = form.contains("[x] are not being preserved");
         assert_eq!(has_nothing, !is_left_out, "{form}");
     }
@@ -331,6 +344,7 @@ fn a_denial_promises_no_answer_for_a_jurisdiction_that_is_left_out() {
                     annex_iii,
                     ..LetterRequest::default()
                 };
+
                 let coverage = Coverage {
                     other_parts,
                     ..Coverage::default()
@@ -364,6 +378,7 @@ fn an_order_that_people_refuse_is_not_entered_again() {
     let refuses = AssessedDisposition::Refuse { rule: 30, code };
     let mut view = assessed(RequestState::Refused, &[refuses]);
     view.refusal = Some(code);
+
     let statement = ApprovalStatement {
         request: view.id,
         selection: view.selection.id(),
@@ -375,6 +390,7 @@ fn an_order_that_people_refuse_is_not_entered_again() {
         decided_at: Timestamp(0),
     };
     view.decisions = vec![Approval::sign(statement, &SigningKey::from_bytes(&[1; 32]))];
+
     let letter = write(&profile(), &LetterRequest::default(), &order(), Some(&view)).unwrap();
     assert!(letter.contains("von Ihrer Behörde stammt"), "{letter}");
 }
@@ -409,6 +425,7 @@ fn the_authority_is_asked_for_what_only_it_can_state() {
         letter.contains("- Auf welche Rechtsvorschriften"),
         "{letter}"
     );
+
     let form = LetterRequest {
         annex_iii: true,
         language: Some(Language::English),
@@ -424,6 +441,7 @@ fn the_authority_is_asked_for_what_only_it_can_state() {
     ] {
         assert!(form.contains(said), "{said}: {form}");
     }
+
     let ours = write(&profile(), &options, &order(), Some(&incomplete([27, 21])));
     assert!(ours.unwrap_err().remedy.contains("--question"));
 }
@@ -440,10 +458,12 @@ fn an_order_that_was_never_entered_is_answered_too() {
         letter.contains("eingegangen am 20. Dezember 2026"),
         "{letter}"
     );
+
     let blank = write(&profile(), &options, &OrderSaid::default(), None).unwrap();
     assert!(blank.contains("Your reference: ______"), "{blank}");
     let nothing = write(&profile(), &LetterRequest::default(), &order(), None);
     assert!(nothing.unwrap_err().what.contains("nothing to write"));
+
     let national = OrderSaid {
         instrument: Some("requisition".parse().unwrap()),
         ..order()
@@ -463,6 +483,7 @@ fn an_incomplete_search_names_what_was_not_searched() {
     let gap = SearchGap::new(Category::Ip, GapCause::NoTokens, Minute(60), Minute(120));
     let mut search = view(RequestState::Delivered);
     search.request.purpose = Purpose::Search;
+
     for annex_iii in [false, true] {
         let options = LetterRequest {
             code: Some("data_not_held".to_owned()),
@@ -476,6 +497,7 @@ fn an_incomplete_search_names_what_was_not_searched() {
             text.contains("- IP addresses seen between 1970-01-01T01:00"),
             "{text}"
         );
+
         for claim in [
             "We do not hold",
             "did not find the requested",
@@ -496,9 +518,11 @@ fn a_search_that_could_examine_nothing_names_its_gaps() {
         gaps: vec![gap],
         ..LetterRequest::default()
     };
+
     let mut search = view(RequestState::Refused);
     search.request.purpose = Purpose::Search;
     search.refusal = Some(RefusalCode::InsufficientInformation);
+
     // If a refused search had records to examine, people refused it. The letter then must not
     // give unsearchable records as the reason.
     for count in [0, 1] {
@@ -528,6 +552,7 @@ fn section_g_is_ticked_only_if_the_answer_is_known() {
             ..LetterRequest::default()
         };
         let text = write(&profile(), &options, &order(), Some(&view)).unwrap();
+
         let boxes = ["[x] werden gesichert", "[x] werden nicht gesichert"];
         assert_eq!(boxes.map(|label| text.contains(label)), ticked, "{text}");
         assert_eq!(text.contains("ankreuzen"), ticked == [false; 2], "{text}");
@@ -540,6 +565,7 @@ fn a_refusal_for_an_excluded_offence_names_offence_rule_and_recourse() {
     let refuses = AssessedDisposition::Refuse { rule: 12, code };
     let mut view = assessed(RequestState::Refused, &[refuses]);
     view.refusal = Some(code);
+
     let order = OrderSaid {
         offence: Some("Verunglimpfung\ndes Staates.".to_owned()),
         ..order()
@@ -569,6 +595,7 @@ fn a_refusal_names_its_signatory() {
     view.refusal = Some(RefusalCode::Overbroad);
     let mut signed = profile();
     signed.signatory = vec!["Zoë Example".to_owned(), "Head of Legal".to_owned()];
+
     for (profile, annex_iii, expected) in [
         (&signed, false, "___\nZoë Example\nHead of Legal\n"),
         (&signed, true, "Zoë Example\nFunktion: Head of Legal\n"),
@@ -598,6 +625,7 @@ fn at_desk(view: &RequestView, reply: Option<Reply>, language: Language) -> Stri
         gaps: &[],
         policies: &[&policy],
     };
+
     let text = draft.letter().text;
     if let Some(folder) = std::env::var_os("BAILIWICK_TESTS_LETTERS") {
         let digest = bailiwick_envelope::sha256(text.as_bytes());
@@ -605,6 +633,7 @@ fn at_desk(view: &RequestView, reply: Option<Reply>, language: Language) -> Stri
         let printed = bailiwick_answer::pdf::print_letter(&text);
         std::fs::write(Path::new(&folder).join(name), printed.bytes).unwrap();
     }
+
     text
 }
 
@@ -655,10 +684,12 @@ fn a_refusal_states_the_limit_of_the_policy_that_applied() {
         let refuses = AssessedDisposition::Refuse { rule, code };
         let mut view = assessed(RequestState::Refused, &[refuses]);
         view.refusal = Some(code);
+
         let under_another_policy = at_desk(&view, None, Language::English);
         assert_eq!(under_another_policy.contains(said[0]), rule == 13);
         view.request.forum_policy = european().digest();
         view.request.custody_policy = european().digest();
+
         for language in Language::ALL {
             let text = at_desk(&view, None, language);
             assert!(text.contains(language.of(said)), "{text}");
@@ -672,6 +703,7 @@ fn a_search_that_found_nobody_is_answered_and_not_refused() {
     let mut search = view(RequestState::Delivered);
     assert_eq!(Reply::nobody_found(&search, Language::English), None);
     search.request.purpose = Purpose::Search;
+
     let said = [
         "We have carried out your order. Our search of ",
         "Nous avons exécuté votre injonction. Notre recherche du ",
@@ -685,6 +717,7 @@ fn a_search_that_found_nobody_is_answered_and_not_refused() {
         let erasure = language.of(["or an erasure", "ou un effacement", "ein Löschantrag"]);
         assert!(text.contains(erasure), "{text}");
     }
+
     search.state = RequestState::InReview;
     assert_eq!(Reply::nobody_found(&search, Language::English), None);
 }
@@ -736,6 +769,7 @@ fn a_loss_changes_a_denial_and_no_other_letter() {
         }],
         ..Coverage::default()
     };
+
     let no_data = view(RequestState::NoData);
     for annex_iii in [false, true] {
         let mut options = LetterRequest {

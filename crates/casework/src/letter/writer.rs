@@ -84,13 +84,16 @@ impl Writer<'_> {
     /// the records nor on the jurisdiction.
     fn scope_sentences(&self) -> Vec<String> {
         let denies_records = self.cleared.denies_records;
+
         // If the request was answered, only the clerk knows which of its targets the reply is about.
         if self.blind.is_none_or(|blind| blind.was_answered) || !(self.is_part || denies_records) {
             return Vec::new();
         }
+
         let language = self.language;
         let mut sentences = vec![scope_words::name_targets(self.targets, language)];
         sentences.extend_from_slice(&self.cleared.place);
+
         let is_refusal = !denies_records && self.reply.questions.is_empty();
         let remarks = [
             (is_refusal, scope_words::NO_INFERENCE),
@@ -106,6 +109,7 @@ impl Writer<'_> {
                 .filter(|(applies, _)| *applies)
                 .map(|(_, texts)| language.of(texts).to_owned()),
         );
+
         sentences
     }
 
@@ -118,11 +122,13 @@ impl Writer<'_> {
             AssessedDisposition::Refuse { rule, code } if code == self.reply.code => Some(rule),
             _ => None,
         });
+
         let request = self.blind.map(|blind| blind.request);
         let applied = request
             .and_then(|request| Some((RequestPolicies::find(request, self.policies)?, request)));
         let was_incomplete = assessments()
             .any(|said| matches!(said.disposition, AssessedDisposition::Incomplete { .. }));
+
         Grounds {
             issued_at: self.order.issued_locally(),
             cited: request.map(|request| request.legal_basis.clone()),
@@ -155,9 +161,11 @@ impl Writer<'_> {
         if let Some(address) = &self.order.address {
             self.heading.authority = format!("{}\n{address}", self.heading.authority);
         }
+
         let grounds = self.grounds();
         let mut scope = self.scope_sentences();
         scope.extend_from_slice(sentences);
+
         let cleared = self.cleared;
         scope.extend(cleared.reservations);
         let found_nothing = cleared.has_no_data || cleared.found_nobody;
@@ -170,6 +178,7 @@ impl Writer<'_> {
         } else {
             self.reply.letter(found_nothing, self.is_part)
         };
+
         let is_silent_about_part = matches!(
             letter,
             Letter::Questions(_) | Letter::NotSearched(_) | Letter::PossiblyLost
@@ -177,17 +186,21 @@ impl Writer<'_> {
         if self.is_part && is_silent_about_part {
             scope.insert(0, grounds.about_part(self.language));
         }
+
         let text = letter.write_with(&self.heading, &grounds, self.language);
         let (mut body, ending) = split_after_body(&text);
+
         // The last paragraph of a refusal says that nothing was disclosed on the whole order.
         if self.has_unchecked_places && matches!(letter, Letter::Refusal(_)) {
             body = without_last_paragraph(body);
         }
+
         let text = if scope.is_empty() {
             format!("{body}{ending}")
         } else {
             format!("{body}\n\n{}{ending}", scope.join(" "))
         };
+
         LetterText {
             subject: letter.subject(self.language).to_owned(),
             text,
@@ -225,14 +238,17 @@ impl Writer<'_> {
             Preserved::No if is_refused && !self.is_part => Some(false),
             _ => None,
         };
+
         if !self.cleared.gaps.is_empty() {
             self.reply.code = RefusalCode::InsufficientInformation;
             explanation.push(unsearched::paragraphs(self.cleared.gaps, language).join("\n"));
         }
+
         let grounds = self.grounds();
         explanation.extend(self.is_part.then(|| grounds.about_part(language)));
         explanation.extend(self.scope_sentences());
         explanation.extend_from_slice(&self.cleared.reservations);
+
         let form = Impossibility {
             certificate: form.certificate,
             issued_at: self.order.issued_locally(),
@@ -246,6 +262,7 @@ impl Writer<'_> {
             is_preserved: is_preserved.or(self.is_preserved()),
             questions: self.reply.questions,
         };
+
         let text = form.write(&self.heading, language);
         let subject = text.lines().next().unwrap_or_default().to_owned();
         LetterText { subject, text }

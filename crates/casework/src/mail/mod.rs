@@ -257,6 +257,7 @@ pub fn with_attachments(received: Vec<Vec<u8>>) -> Vec<Vec<u8>> {
         .iter()
         .filter_map(|file| Mail::parse(file))
         .flat_map(|mail| mail.attachments);
+
     for Attachment { contents, .. } in attachments {
         let is_new =
             !contents.is_empty() && !received.contains(&contents) && !files.contains(&contents);
@@ -265,6 +266,7 @@ pub fn with_attachments(received: Vec<Vec<u8>>) -> Vec<Vec<u8>> {
             files.push(contents);
         }
     }
+
     files.extend(received);
     files
 }

@@ -52,6 +52,7 @@ impl MailNote {
         let number = self
             .case_number
             .map(|number| (CASE_NUMBER_PART, number.to_vec()));
+
         let shard = ShardId::home(jurisdiction);
         for (place, bytes) in number.into_iter().chain([(NOTE_PART, json)]) {
             let file = SealedFile {
@@ -60,11 +61,13 @@ impl MailNote {
             };
             let mut part = FilePart::of(&file).next().expect("neither part is empty");
             part.part = place;
+
             let message = SubmitFilePart::new(shard, request, part);
             cluster
                 .ask_shard(shard, calls::SUBMIT_FILE_PART, &message)
                 .await?;
         }
+
         Ok(())
     }
 

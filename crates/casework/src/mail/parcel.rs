@@ -66,6 +66,7 @@ impl Parcel {
             .chain([("receipt.txt", request.as_bytes())])
             .map(|(name, bytes)| Entry { name, bytes })
             .collect();
+
         let receipt = sha256(code.as_bytes());
         if let Some(certificate) = certificate {
             return Ok(Self {
@@ -75,6 +76,7 @@ impl Parcel {
                 passphrase: None,
             });
         }
+
         let passphrase = passphrase();
         let encrypted: Vec<Vec<u8>> = entries
             .iter()
@@ -85,6 +87,7 @@ impl Parcel {
             .zip(&encrypted)
             .map(|(entry, bytes)| Entry { bytes, ..*entry })
             .collect();
+
         Ok(Self {
             kind: MailKind::AnswerWithPassphrase,
             file: archive_of_encrypted(&entries).ok_or(Unspecified)?,
@@ -172,6 +175,7 @@ mod tests {
         assert!(!text.contains("4915112345671") && receipts_in(&text).is_empty());
         assert!(parcel.kind.fits(&parcel.file));
         assert_ne!(parcel.passphrase, answer().1.passphrase);
+
         let entry = Entry {
             name: "answer.pdf",
             bytes: &records,
@@ -191,6 +195,7 @@ mod tests {
         let (records, parcel) = answer();
         let file = tempfile::NamedTempFile::new()?;
         std::fs::write(&file, &parcel.file)?;
+
         let open = |passphrase: &str, name: &str| {
             std::process::Command::new("bsdtar")
                 .args(["-xO", "--passphrase", passphrase, "-f"])
@@ -198,9 +203,11 @@ mod tests {
                 .arg(name)
                 .output()
         };
+
         let passphrase = parcel.passphrase.expect("a passphrase");
         let opened = open(&passphrase, "answer.pdf")?;
         assert!(opened.status.success() && opened.stdout == records);
+
         let request = String::from_utf8(open(&passphrase, "receipt.txt")?.stdout)?;
         assert_eq!(receipts_in(&request.to_lowercase()), [parcel.receipt]);
         assert!(!open("00000", "answer.pdf")?.status.success());

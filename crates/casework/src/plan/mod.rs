@@ -241,10 +241,12 @@ impl Planner<'_> {
             identifiers,
             ..
         } = self.demand;
+
         let mut places = Vec::from_iter(self.chosen());
         if places.is_empty() {
             places = self.likely_places();
         }
+
         places.sort_by_key(|place| !self.has_people(*place));
         let mut plan = Plan::default();
         for jurisdiction in places {
@@ -255,12 +257,14 @@ impl Planner<'_> {
                 let decided = identifiers.iter().filter(|name| !undecided.contains(name));
                 subjects.extend(decided.cloned());
             }
+
             if !undecided.is_empty() {
                 plan.warnings
                     .push(Warning::Undecided(jurisdiction, undecided));
             } else if subjects.is_empty() {
                 plan.warnings.push(Warning::Nobody(jurisdiction));
             }
+
             if !subjects.is_empty() {
                 plan.steps.push(Step {
                     jurisdiction,
@@ -270,6 +274,7 @@ impl Planner<'_> {
                 });
             }
         }
+
         let gaps = self.gaps(&plan.places(Action::Request));
         plan.warnings.extend(gaps);
         plan
@@ -314,13 +319,16 @@ impl Planner<'_> {
                     warnings.push(Warning::NoRecords(account.clone()));
                 }
             }
+
             whereabouts.note_holdings(holdings, &self.demand.accounts);
         }
+
         for place in self.places_with_people() {
             for subject in self.listed(place, |finding| &finding.matched) {
                 whereabouts.note(place, &subject, Finding::Records);
             }
         }
+
         let standing = standing(&whereabouts, &[], false);
         for part in standing.missing() {
             match &part.cause {
@@ -331,6 +339,7 @@ impl Planner<'_> {
                 _ => warnings.push(Warning::LeftOut(part.jurisdiction)),
             }
         }
+
         let lead = self.lead().filter(|lead| !places.contains(lead));
         warnings.extend(lead.map(Warning::NoLead));
         warnings
@@ -343,11 +352,14 @@ impl Planner<'_> {
             searches,
             ..
         } = self.lookups;
+
         let mut subjects = &self.demand.accounts;
+
         // With nothing else to preserve, the desk checks whether the numbers are account ids.
         if subjects.is_empty() && searches.is_empty() {
             subjects = &self.demand.identifiers;
         }
+
         let mut plan = Plan::default();
         for jurisdiction in self.chosen() {
             let matched = self.listed(jurisdiction, |finding| &finding.matched);
@@ -366,6 +378,7 @@ impl Planner<'_> {
                 }),
             }
         }
+
         if !self.demand.identifiers.is_empty() {
             let mut pending = searchable.clone();
             pending.retain(|place| !searches.contains_key(place));
@@ -375,6 +388,7 @@ impl Planner<'_> {
             let steps = pending.into_iter().map(|place| self.search(place));
             plan.steps.extend(steps);
         }
+
         plan
     }
 

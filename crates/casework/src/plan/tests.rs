@@ -149,6 +149,7 @@ fn a_number_that_singles_nobody_out_opens_nothing() {
     let mut lookups = Lookups::default();
     add_search(&mut lookups, "DE", &[NUMBER], &[NUMBER]);
     add_search(&mut lookups, "FR", &[NUMBER, ADDRESS], &[NUMBER]);
+
     let undecided = ["FR", "DE"].map(|place| Warning::Undecided(code(place), names(&[NUMBER])));
 
     let plan = planned(&disclosure("DE", &[NUMBER, ADDRESS]), &lookups, "DE FR");
@@ -203,6 +204,7 @@ fn a_preservation_names_every_subject_that_stays_unprotected() {
     let mut lookups = lookups("DE", "");
     lookups.searchable = codes("DE FR");
     add_search(&mut lookups, "FR", &[NUMBER], &[]);
+
     let plan = planned(&mixed, &lookups, "DE FR");
     let search = step("DE", Action::Search, &[SPACED], false);
     assert_eq!(plan.steps, [step("DE", hold, &["ada"], false), search]);

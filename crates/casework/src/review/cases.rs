@@ -50,6 +50,7 @@ impl Search {
             let reason = "more than 32 words or 1,024 bytes";
             return Err(Problem::input("q", "length", reason));
         }
+
         let states = asked
             .states
             .iter()
@@ -57,6 +58,7 @@ impl Search {
             .map(RequestState::from_word)
             .collect::<Option<Vec<_>>>()
             .ok_or_else(|| Problem::input("states", "unknown", "not the name of a state"))?;
+
         let from = match (&asked.after, &asked.before) {
             (None, None) => None,
             (Some(after), None) => Some(parse_place("after", after)?),
@@ -66,10 +68,12 @@ impl Search {
                 return Err(Problem::input("after, before", "malformed", reason));
             }
         };
+
         let limit = asked.limit.unwrap_or(PAGE);
         if !(1..=CASES_PAGE).contains(&limit) {
             return Err(Problem::input("limit", "range", "outside 1 to 200"));
         }
+
         Ok(Self {
             words,
             states: RequestState::ALL
@@ -119,6 +123,7 @@ impl Search {
                 }
             })
             .collect();
+
         let mut pages = join_all(pages).await;
         pages.extend(silent.into_iter().map(|place| (place, None)));
         self.merge(pages)
@@ -155,6 +160,7 @@ impl Search {
             totals.extend(page.totals);
             passed = passed.saturating_add(page.passed);
         }
+
         for state in RequestState::ALL {
             let count = totals
                 .iter()
@@ -175,6 +181,7 @@ impl Search {
         } else {
             &requests[..requests.len() - surplus]
         };
+
         let beyond = list
             .total
             .saturating_sub(passed)
@@ -188,6 +195,7 @@ impl Search {
         list.previous = page.first().filter(|_| earlier > 0).map(place_text);
         list.next = page.last().filter(|_| later > 0).map(place_text);
         list.requests = page.iter().map(views::unsignable).collect();
+
         list
     }
 }
@@ -228,14 +236,17 @@ mod tests {
         if !search.newer {
             ahead.reverse();
         }
+
         let mut found = FoundCases::default();
         found.totals = vec![(RequestState::InReview, times.len() as u32)];
         found.passed = passed.len() as u32;
+
         for time in ahead.into_iter().take(search.limit as usize) {
             let mut view = in_review(request(code), Awaited::Recipient);
             view.logged_at = Timestamp(time);
             found.requests.push(view);
         }
+
         (code.parse().expect("a state"), Some(found))
     }
 

@@ -34,6 +34,7 @@ impl Doubts {
         if !view.state.is_open() || view.request.purpose == Purpose::Search {
             return Self::default();
         }
+
         let reading = try_join(
             doubtful_endings(cluster, view.request.jurisdiction, view.id),
             read_extensions(cluster, &view.request),
@@ -89,6 +90,7 @@ impl Described for Doubts {
             )
             .field::<String>(schemas, "ended_by", "A later end that is certain.", true)
             .finish(false);
+
         let mut schema = Object::new("The doubtful ends of the accounts' phone numbers.")
             .field::<bool>(
                 schemas,
@@ -104,6 +106,7 @@ impl Described for Doubts {
             )
             .finish(false);
         schema["properties"]["ends"] = json!({ "type": "array", "items": end });
+
         schema
     }
 }

@@ -22,6 +22,7 @@ pub async fn has_findings(cluster: &Cluster, view: &RequestView) -> Result<bool,
     if RequestProperties::verify(request, shown.as_ref()).is_ok_and(|stated| stated.has_findings) {
         return Ok(true);
     }
+
     let Some(case) = view
         .case
         .as_ref()
@@ -29,6 +30,7 @@ pub async fn has_findings(cluster: &Cluster, view: &RequestView) -> Result<bool,
     else {
         return Ok(false);
     };
+
     let place = request.jurisdiction;
     let thefts = match ask_partition(cluster, ShardId::home(place)).await {
         // Earlier releases do not tell reviewers about thefts.
@@ -38,6 +40,7 @@ pub async fn has_findings(cluster: &Cluster, view: &RequestView) -> Result<bool,
     if !may_have_hidden(&thefts, view.logged_at) {
         return Ok(false);
     }
+
     let of_order = find_requests(cluster, place, Vec::new(), Some(case.ticket.order)).await?;
     for other in of_order.requests {
         let other = find_request(cluster, place, other.id).await?;
@@ -45,5 +48,6 @@ pub async fn has_findings(cluster: &Cluster, view: &RequestView) -> Result<bool,
             return Ok(true);
         }
     }
+
     Ok(false)
 }

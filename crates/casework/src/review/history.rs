@@ -83,10 +83,12 @@ fn event(view: &RequestView, leaf: &OpenedLeaf, signers: &Signers) -> Option<Cas
         event.slot = Some(slot);
         event
     };
+
     let with_outcome = |mut event: CaseEvent, outcome: &str| {
         event.outcome = Some(outcome.to_owned());
         event
     };
+
     Some(match &leaf.content {
         LeafContent::Assessment(said) => {
             let mut event = of_seat("assessed", None, said.role, said.slot);
@@ -189,6 +191,7 @@ mod tests {
             reason: said.what.as_str().to_owned(),
             by,
         };
+
         let stated = LeafContent::Statement(Box::new(said));
         for (recalled_at, last) in [(9, "stated"), (10, "stopped")] {
             let leaves = [(9, stated.clone()), (recalled_at, recall.clone())]
@@ -207,6 +210,7 @@ mod tests {
             reason: reason.to_owned(),
             by: "intake-1".parse().expect("a name"),
         };
+
         let code = RefusalCode::Overbroad;
         for (state, content, what, by) in [
             (

@@ -52,6 +52,7 @@ pub async fn categorise_last_addresses(
         .iter_mut()
         .filter(|entry| entry.ip_minutes == 1 && is_traffic(entry))
         .collect();
+
     let deadline = Instant::now() + READ_TIMEOUT;
     for chunk in candidates.chunks_mut(PARALLEL_READS) {
         let reads: Vec<_> = chunk
@@ -64,6 +65,7 @@ pub async fn categorise_last_addresses(
             })
             .collect();
         let views = join_all(reads).await;
+
         for (entry, view) in chunk.iter_mut().zip(views) {
             if !matches!(view, Ok(Ok(view)) if !view.request.asks_for_last_address()) {
                 entry.category = LegalCategory::Traffic;
@@ -90,6 +92,7 @@ pub async fn queue_page(
                 "expected the value of `next` from an earlier page",
             )
         })?;
+
     let seat = match (part.role, part.slot) {
         (Some(role), Some(slot)) => Some(Seat { role, slot }),
         (None, None) => None,
@@ -98,6 +101,7 @@ pub async fn queue_page(
             return Err(Problem::input("role, slot", "incomplete", reason));
         }
     };
+
     let ask = QueueAsk {
         jurisdictions: part
             .jurisdiction
@@ -107,12 +111,14 @@ pub async fn queue_page(
         seat,
     };
     let mut queue = review_queue(cluster, &ask).await?;
+
     // If the caller asked for a single jurisdiction and it failed, return that failure.
     if part.jurisdiction.is_some()
         && let Some((_, failure)) = queue.missing.pop()
     {
         return Err(failure.into());
     }
+
     Ok(QueueReply {
         open: queue.open,
         overdue: queue.overdue,

@@ -52,6 +52,7 @@ impl Matches {
                 matched.insert(at);
             }
         }
+
         self.together.insert(matched);
     }
 }
@@ -104,6 +105,7 @@ async fn list_matches(
         limit: PAGE,
         open_only: false,
     };
+
     let mut matches = Matches::default();
     for _ in 0..PAGES {
         let page = cluster
@@ -113,11 +115,14 @@ async fn list_matches(
         for summary in &page.requests {
             matches.add(words, summary);
         }
+
         if !page.more {
             return Some(matches);
         }
+
         list.after = Some(page.requests.last()?.id);
     }
+
     None
 }
 
@@ -134,6 +139,7 @@ fn choose_among(
     for list in lists.iter().flatten() {
         required.extend(&list.in_references);
     }
+
     let mut chosen = Vec::new();
     let mut silent = Vec::new();
     for (place, list) in places.iter().zip(lists) {
@@ -145,6 +151,7 @@ fn choose_among(
             None => silent.push(*place),
         }
     }
+
     (chosen, silent)
 }
 
@@ -163,6 +170,7 @@ mod tests {
             .map(|word| (word.to_owned(), Vec::new()))
             .collect();
         let words = number_words(&typed);
+
         let list = |id: u8, jurisdiction: Jurisdiction, reference: &str| {
             let summary = RequestSummary {
                 id: RequestId([id; 32]),
@@ -176,10 +184,12 @@ mod tests {
                 workflow_approvals: Vec::new(),
                 legal_approvals: Vec::new(),
             };
+
             let mut matches = Matches::default();
             matches.add(&words, &summary);
             Some(matches)
         };
+
         let lists = [
             list(0x11, places[0], "1 Js 4711/26"),
             list(0x22, places[1], "PV-2026-88"),
@@ -187,6 +197,7 @@ mod tests {
         ];
         let (chosen, silent) = choose_among(&places, &lists, &words);
         assert_eq!(silent, [places[2]]);
+
         let codes: Vec<String> = chosen.iter().map(ToString::to_string).collect();
         codes.join(" ")
     }

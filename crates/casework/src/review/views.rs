@@ -113,6 +113,7 @@ pub fn detail(view: &RequestView) -> RequestDetail {
     let request = &view.request;
     let mut steps = next_step::progress(view).steps;
     steps.extend(awaits_comparison(view, &[]).then_some(PendingStep::Comparison));
+
     let mut detail = RequestDetail {
         id: view.id,
         jurisdiction: request.jurisdiction,
@@ -170,6 +171,7 @@ pub fn detail(view: &RequestView) -> RequestDetail {
     if next_step::missing_finding(view).is_some() {
         detail.ask_for_findings();
     }
+
     detail
 }
 

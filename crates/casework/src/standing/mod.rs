@@ -99,6 +99,7 @@ pub fn standing(
     let (left_out, needed): (Vec<MissingPart>, Vec<MissingPart>) = whereabouts
         .needs(&entered)
         .partition(|need| whereabouts.left_out.contains(&need.jurisdiction));
+
     let announced = announced.iter().map(|part| MissingPart {
         jurisdiction: part.jurisdiction,
         is_search: part.is_search,
@@ -107,6 +108,7 @@ pub fn standing(
     let mut missing: Vec<MissingPart> = announced.chain(needed).collect();
     missing.sort_by_key(|part| (part.jurisdiction, part.is_search));
     missing.dedup_by_key(|part| (part.jurisdiction, part.is_search));
+
     Standing {
         parts: entered,
         missing,
@@ -215,11 +217,13 @@ impl Standing {
             Stage::Released => true,
             Stage::Denial => false,
         };
+
         // A letter about a request whose records were opened always says that it concerns only a part.
         let is_about_part = is_released && !own.is_search;
         if let Some(part) = self.missing.first().filter(|_| !is_about_part) {
             return Err(Obstacle::Missing(part.jurisdiction));
         }
+
         // A part that lacks only its comparison has no records either.
         let may_have_records = |part: &&PartStanding| {
             part.jurisdiction != own.jurisdiction

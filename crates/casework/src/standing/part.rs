@@ -220,6 +220,7 @@ impl PartStanding {
             _ if is_partial && !part.is_compared => Stage::Uncompared,
             _ => Stage::Denial,
         };
+
         let describe = |part: &Part| Self {
             jurisdiction: part.jurisdiction,
             is_search: part.is_search,

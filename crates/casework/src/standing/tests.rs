@@ -69,6 +69,7 @@ pub(crate) fn request(place: Jurisdiction, target: &str, state: RequestState) ->
         certificate: CertificateId([1; 32]),
         roster: 0,
     }];
+
     let call = Stated::CalledBack {
         contact: Digest([1; 32]),
         confirmed: true,
@@ -94,6 +95,7 @@ pub(crate) fn request(place: Jurisdiction, target: &str, state: RequestState) ->
         panel: Vec::new(),
         decide_by: None,
     });
+
     view
 }
 
@@ -149,6 +151,7 @@ fn answer(order: &OrderSaid, views: &[RequestView], known: &Whereabouts) -> (Sta
             is_unread: false,
         })
         .collect();
+
     let whole = WholeOrder {
         heading: heading(),
         language: Language::English,
@@ -157,6 +160,7 @@ fn answer(order: &OrderSaid, views: &[RequestView], known: &Whereabouts) -> (Sta
         searches: &[],
         policies: &[],
     };
+
     let parts = PartStanding::of_others(views, &order.targets, NOW);
     let standing = standing(known, &parts, false);
     let mut outline = whole.outline();
@@ -187,13 +191,16 @@ fn a_failed_lookup_leaves_a_missing_part_until_it_is_settled() {
     let mut failed = Whereabouts::default();
     failed.expect(fr, &accounts);
     assert_eq!(causes(&failed), [Cause::FailedLookup(String::new())]);
+
     let after = |change: fn(&mut Whereabouts, Jurisdiction)| {
         let mut known = failed.clone();
         change(&mut known, fr);
+
         // A further entry asks for the same look-up.
         known.expect(fr, &accounts);
         (causes(&known), known.unresolved().len())
     };
+
     let settled = (Vec::new(), 0);
     assert_eq!(
         after(|it, fr| it.resolve(fr, "ada", Finding::Empty)),
@@ -218,11 +225,13 @@ fn a_search_is_needed_wherever_it_is_allowed_and_accepted() {
     let mut known = Whereabouts::default();
     known.searchable = [de, fr, us].into();
     known.refusing = [us].into();
+
     let search = PartStanding {
         is_search: true,
         ..part(de, Stage::Released)
     };
     let standing = standing(&known, &[search, part(fr, Stage::Denial)], false);
+
     let needed = MissingPart {
         jurisdiction: fr,
         is_search: true,
@@ -301,12 +310,14 @@ fn a_request_that_ended_at_its_entry_is_entered_again_if_it_met_an_obstacle() {
     ] {
         let mut view = request(places()[0], "ada", RequestState::NoData);
         assess(&mut view, disposition);
+
         // The vaults have applied the other obstacles before they ended a request with a roster.
         let with_roster = match disposition {
             Escalate { .. } => Stage::Unchecked,
             _ => Stage::Denial,
         };
         assert_eq!(Stage::of(&view, &[], false, NOW), Some(with_roster));
+
         view.rosters.clear();
         assert_eq!(Stage::of(&view, &[], false, NOW), Some(expected));
     }
@@ -321,6 +332,7 @@ fn a_call_for_the_panel_stops_a_denial_until_the_panel_has_passed_it_on() {
     });
     assess(&mut view, AssessedDisposition::Review);
     assert_eq!(Stage::of(&view, &[], false, NOW), Some(Stage::Denial));
+
     assess(&mut view, AssessedDisposition::Escalate { rule: 25 });
     for (seat, expected) in [(1, Stage::Unchecked), (2, Stage::Denial)] {
         assert_eq!(Stage::of(&view, &[], false, NOW), Some(Stage::Unchecked));
@@ -377,6 +389,7 @@ fn a_withdrawn_request_with_records_is_missing_beside_a_result() {
         let expected = Vec::from_iter(is_missing.then(|| PartStanding::missing(fr, false)));
         assert_eq!(PartStanding::taken_back(&views, NOW), expected, "{state}");
     }
+
     for (targets, purpose, is_missing) in [
         (["ada", "bob"], Purpose::History, false),
         (["ada", "eve"], Purpose::History, true),
@@ -388,11 +401,13 @@ fn a_withdrawn_request_with_records_is_missing_beside_a_result() {
             .request
             .scope
             .extend(request(fr, "bob", Withdrawn).request.scope);
+
         for target in targets {
             let mut later = request(fr, target, InReview);
             (later.request.purpose, later.request.generation) = (purpose, 2);
             views.push(later);
         }
+
         let missing = PartStanding::taken_back(&views, NOW);
         assert_eq!(missing.len(), usize::from(is_missing), "{targets:?}");
     }
@@ -422,11 +437,13 @@ fn no_letter_is_final_or_denies_while_a_jurisdiction_may_have_more() {
         let mut is_over = true;
         let mut has_refusal = false;
         let mut has_release = false;
+
         let mut has_records_elsewhere = false;
         for (index, place) in places().into_iter().enumerate() {
             let has_records = dice.toss();
             let accepts = dice.toss();
             known.refusing.extend((!accepts).then_some(place));
+
             if index == 0 || dice.toss() {
                 let result = if has_records { Delivered } else { NoData };
                 let state = dice.pick(&[result, result, result, InReview, Incomplete, Refused]);
@@ -439,6 +456,7 @@ fn no_letter_is_final_or_denies_while_a_jurisdiction_may_have_more() {
                 has_release |= state == Delivered;
                 continue;
             }
+
             let is_silent = dice.toss();
             let is_left_out = dice.pick(&[false, false, true]);
             if is_silent {
@@ -448,14 +466,17 @@ fn no_letter_is_final_or_denies_while_a_jurisdiction_may_have_more() {
                     .looked
                     .insert(place, has_records.then_some(0).into_iter().collect());
             }
+
             known.left_out.extend(is_left_out.then_some(place));
             is_over &= is_left_out || !(is_silent && accepts);
             has_records_elsewhere |= has_records && !is_silent && !is_left_out;
         }
+
         // A letter that only refuses must not show that there are records elsewhere.
         let says_open = !is_over || (has_records_elsewhere && (has_release || !has_refusal));
         is_over &= !has_records_elsewhere;
         known.note_holdings(&holdings, &accounts);
+
         let (standing, outline) = answer(&order, &views, &known);
         let said = outcomes(&outline, &[]).remove(0);
         assert_eq!(standing.is_final(), is_over, "seed {seed}");
@@ -465,19 +486,23 @@ fn no_letter_is_final_or_denies_while_a_jurisdiction_may_have_more() {
             "seed {seed}"
         );
         assert_eq!(said.contains(&Outcome::Open), says_open, "seed {seed}");
+
         let may_deny = views[0].state == NoData && is_over && !has_refusal;
         assert_eq!(
             said.contains(&Outcome::NotHeld { part: 0 }),
             may_deny,
             "seed {seed}"
         );
+
         if views[0].state != Delivered {
             let own = PartStanding::of(&views[0], &[], false, NOW);
             assert_eq!(standing.check_denial(own).is_ok(), may_deny, "seed {seed}");
         }
+
         finals += u32::from(is_over);
         denials += u32::from(may_deny);
     }
+
     assert!(finals > 300 && denials > 100, "{finals} {denials}");
 }
 
@@ -502,11 +527,13 @@ fn uncleared(dice: &mut Dice, place: Jurisdiction, target: &str) -> RequestView 
     if target != "ada" {
         view.request.purpose = Purpose::Search;
     }
+
     let code = dice.pick(&[
         RefusalCode::InsufficientInformation,
         RefusalCode::PressOrExpression,
         RefusalCode::DataNotHeld,
     ]);
+
     let rule = dice.pick(&[2, 9, 12, 28]);
     match view.state {
         Refused if dice.toss() => assess(&mut view, AssessedDisposition::Refuse { rule, code }),
@@ -526,6 +553,7 @@ fn uncleared(dice: &mut Dice, place: Jurisdiction, target: &str) -> RequestView 
         Incomplete | Lapsed => assess(&mut view, AssessedDisposition::Incomplete { rule }),
         _ => assess(&mut view, AssessedDisposition::Escalate { rule }),
     }
+
     view.refusal = (view.state == Refused).then_some(code);
     view
 }
@@ -546,6 +574,7 @@ fn obtainable(
         let Some(reply) = Reply::about(view, Language::English) else {
             continue;
         };
+
         let coverage = Coverage::within_order(view, order, Some(&key()));
         let draft = || Draft {
             heading: heading(),
@@ -557,9 +586,11 @@ fn obtainable(
             gaps: &[],
             policies: &[],
         };
+
         texts.push(draft().letter().text);
         texts.push(draft().form(Certificate::Production, None, false).text);
     }
+
     (outline, texts)
 }
 
@@ -574,9 +605,11 @@ fn an_uncleared_order_gets_the_same_letters_with_and_without_records() {
             .map(|place| uncleared(&mut dice, place, target))
             .collect();
         let mut full = empty.clone();
+
         for (index, view) in full.iter_mut().enumerate() {
             view.selection.count = u32::from(index == 0 || dice.toss());
         }
+
         // A jurisdiction without a request is silent in both worlds, or has records in one.
         let mut nowhere = Whereabouts::default();
         let mut elsewhere = Whereabouts::default();
@@ -589,17 +622,20 @@ fn an_uncleared_order_gets_the_same_letters_with_and_without_records() {
                 elsewhere.note(place, target, Finding::Records);
             }
         }
+
         let order = order(target);
         let (without, letters) = obtainable(&order, &empty, &nowhere);
         let (with, same_letters) = obtainable(&order, &full, &elsewhere);
         assert_eq!(letters, same_letters, "seed {seed}");
         assert_eq!(outcomes(&without, &[]), outcomes(&with, &[]), "seed {seed}");
+
         if seed < PRINTED_SEEDS {
             assert!(
                 print(&without, &[]).bytes == print(&with, &[]).bytes,
                 "seed {seed}"
             );
         }
+
         // The clerks still learn of every missing part.
         assert_eq!(with.missing().count(), 3 - count, "seed {seed}");
         assert_eq!(without, with.mentioned(), "seed {seed}");

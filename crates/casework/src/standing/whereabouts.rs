@@ -150,18 +150,21 @@ impl Whereabouts {
                 .iter()
                 .any(|part| part.is_search && part.jurisdiction == **place)
         });
+
         let requests = self.accounts.iter().filter_map(|(place, findings)| {
             let open = findings.values().filter(|it| **it != Finding::Requested);
             let failure = open.clone().find_map(|finding| match finding {
                 Finding::Failed(why) if !self.refusing.contains(place) => Some(why.clone()),
                 _ => None,
             });
+
             // A failure comes first, because it does not depend on the records.
             let has_records = open.max() == Some(&Finding::Records);
             let cause = failure.map(Cause::FailedLookup);
             Some((place, cause.or(has_records.then_some(Cause::Records))?))
         });
         let needs = searches.map(|place| (place, Cause::Search)).chain(requests);
+
         needs.map(|(place, cause)| MissingPart {
             jurisdiction: *place,
             is_search: cause == Cause::Search,

@@ -87,10 +87,12 @@ pub(super) fn missing_files_warning(
     if kept >= counts.total {
         return None;
     }
+
     let (refusals, failures): (Vec<&CallFailure>, Vec<&CallFailure>) = uploads
         .iter()
         .filter_map(|upload| upload.as_ref().err())
         .partition(|failure| matches!(failure, CallFailure::Refused(_)));
+
     // A failure comes first, because it is the only cause that a retry can remove.
     let cause = if let Some(&failure) = failures.first() {
         MissingFilesCause::UploadFailed(failure.clone())
@@ -103,6 +105,7 @@ pub(super) fn missing_files_warning(
     } else {
         MissingFilesCause::NoRoom
     };
+
     Some(Warning::MissingFiles {
         kept,
         total: counts.total,

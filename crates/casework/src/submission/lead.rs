@@ -42,6 +42,7 @@ pub fn adapt_lead<'a>(
                 entered.request.documents = entered.document.digest();
             }
         }
+
         Ok(entered)
     })
 }

@@ -132,6 +132,7 @@ pub fn submit<'a>(
         if entered.request.scope.len() > SCOPE_LINES {
             return Err(SubmissionError::TooManySpellings);
         }
+
         let jurisdiction = entered.request.jurisdiction;
         entered.limits.read_gaps(cluster, jurisdiction).await;
         let files = options.files;
@@ -148,6 +149,7 @@ pub fn submit<'a>(
                 FitError::TooOld => SubmissionError::LastAddressTooOld,
                 FitError::SecondMinute => SubmissionError::SecondMinute,
             })?;
+
         // Without its key, a jurisdiction counts as unanswered at once.
         let answering = |keys: &BTreeMap<Jurisdiction, &'a PseudonymKey>| {
             let mut keys = keys.clone();
@@ -156,6 +158,7 @@ pub fn submit<'a>(
         };
         let keys = &answering(options.all_pseudonyms);
         let lookup = ConfirmationLookup { keys, ..lookup };
+
         let unasked = entered.limits.unasked.clone();
         let confirmations = lookup.for_request(&entered).await;
         let mut thefts = Vec::new();
@@ -170,9 +173,11 @@ pub fn submit<'a>(
             {
                 return Err(SubmissionError::RetractedLink);
             }
+
             let declared = ask_partition(cluster, ShardId::home(jurisdiction)).await;
             thefts = declared.map_err(SubmissionError::Lookup)?;
         }
+
         let note = CoverNote::attach(
             &mut entered,
             options.pseudonyms,
@@ -181,10 +186,12 @@ pub fn submit<'a>(
             confirmations,
             &thefts,
         );
+
         let extensions = match &note {
             Some(note) => note.extend(cluster, &mut entered.request).await,
             None => Ok(None),
         };
+
         let extensions = extensions.map_err(SubmissionError::Lookup)?;
         let before = if options.duplicates == Duplicates::Ignore {
             EnteredBefore::default()
@@ -193,6 +200,7 @@ pub fn submit<'a>(
                 .await
                 .map_err(SubmissionError::Lookup)?
         };
+
         let mut warnings = Vec::new();
         if fit.has_earlier_cutoff {
             if options.duplicates == Duplicates::EnterAgain
@@ -202,6 +210,7 @@ pub fn submit<'a>(
             }
             warnings.push(Warning::NeedsTimeOfIssue);
         }
+
         let plan = choose_plan(&mut entered, before.same, options.duplicates);
         let was_entered_before = match plan {
             Plan::Reuse(view) => {
@@ -224,16 +233,19 @@ pub fn submit<'a>(
                 .map_err(SubmissionError::Lookup)?
                 .is_some(),
         };
+
         if let Some(check) = &options.namesake_check {
             check_marks(cluster, &answering(&check.keys), &entered, check.case)
                 .await
                 .map_err(SubmissionError::Namesake)?;
         }
+
         warnings.extend(recipient_warning(options.trust, &entered.request));
         warnings.extend(doubtful_accounts_warning(&entered));
         if extensions.is_none() && note.as_ref().is_some_and(BoundNote::is_narrowed) {
             warnings.push(Warning::NeedsCurrentRecipient);
         }
+
         let attachments = SealedAttachments::seal(&entered, files, options.forum_policy)?;
 
         let intake = Intake::new(cluster.clone());
@@ -242,6 +254,7 @@ pub fn submit<'a>(
             .seal(options.trust, jurisdiction, &entered.document)
             .await
             .map_err(SubmissionError::Seal)?;
+
         let proofs = usize::from(entered.found.is_some());
         let small_count = attachments.small.len() - proofs;
         let is_for_last_address = entered.request.asks_for_last_address();
@@ -263,6 +276,7 @@ pub fn submit<'a>(
         if let Some(note) = note {
             warnings.extend(note.submit(cluster, &view).await.map(Warning::CoverNote));
         }
+
         Box::pin(last_address::note::send(cluster, &view, &unasked)).await;
         let mut uploads = Vec::new();
         if view.state.is_open() {
@@ -270,6 +284,7 @@ pub fn submit<'a>(
                 uploads.push(submit_large_file(cluster, jurisdiction, view.id, file).await);
             }
         }
+
         let counts = attachments::FileCounts {
             total: files.len(),
             small: small_count,
@@ -295,6 +310,7 @@ pub fn submit<'a>(
                 .map_err(|failure| (ClosingStep::WithdrawUnsigned, failure)),
             Err(failure) => Err((ClosingStep::RecallEarlier, failure)),
         };
+
         match closed {
             Ok(()) => Ok(Submission {
                 view,

@@ -39,6 +39,7 @@ fn an_open_request_is_reused_unless_the_call_is_repeated_or_asks_for_another() {
     let own = in_review(signed_order().request, Awaited::Recipient);
     let mut request = own.request.clone();
     request.salt = [8; 32];
+
     let colleagues = in_review(request, Awaited::Recipient);
     let plan = |same: Option<&RequestView>, again| {
         let duplicates = Duplicates::from_again(again);
@@ -59,6 +60,7 @@ fn an_unsigned_order_needs_a_small_file_or_a_call_back() {
     let seals_only = Policy::parse(POLICY).expect("a policy");
     let call_backs = POLICY.replace("# accepts_call_backs", "accepts_call_backs");
     let call_backs = Policy::parse(&call_backs).expect("a policy");
+
     let is_accepted =
         |entered: &Entered, bytes: usize, policy: &Policy| match SealedAttachments::seal(
             entered,
@@ -69,12 +71,14 @@ fn an_unsigned_order_needs_a_small_file_or_a_call_back() {
             Err(SubmissionError::Unverifiable) => false,
             Err(other) => panic!("{other:?}"),
         };
+
     let mut entered = signed_order();
     assert!(is_accepted(&entered, FILES_BYTES, &seals_only));
     entered.ticket.as_mut().expect("a ticket").signature = None;
     assert!(is_accepted(&entered, 100, &seals_only));
     assert!(!is_accepted(&entered, FILES_BYTES, &seals_only));
     assert!(is_accepted(&entered, FILES_BYTES, &call_backs));
+
     entered.ticket = None;
     assert!(is_accepted(&entered, FILES_BYTES, &seals_only));
 }
@@ -90,6 +94,7 @@ fn missing_files_are_explained_by_their_real_cause() {
         };
         missing_files_warning(&counts, uploads).map(|warning| warning.to_string())
     };
+
     let refused = || Err(CallFailure::Refused(Refusal::NotFound("it".to_owned())));
     assert_eq!(message(3, 1, &[Ok(()), Ok(())]), None);
     for (message, kept, cause) in [

@@ -110,18 +110,21 @@ pub fn case_tasks(case: &CaseStanding, now: Timestamp) -> Vec<CaseTask> {
             ..CaseTask::new(Duty::ReadMessage, urgency.min(message.urgency), Some(due))
         }
     });
+
     let check = case
         .is_unchecked
         .then(|| CaseTask::new(Duty::CheckRestored, urgency, due));
     let failure = case
         .mail_failed_at
         .map(|at| CaseTask::new(Duty::MailFailed, urgency, due.or(Some(at.plus(MAIL_TIME)))));
+
     let entry = case
         .unentered
         .map(|order| CaseTask::new(order.duty, order.urgency, Some(order.due)));
     let confirmation = case
         .confirm_holds_by
         .map(|by| CaseTask::new(Duty::ConfirmHolds, urgency, Some(by)));
+
     let of_requests = case
         .requests
         .iter()
@@ -138,6 +141,7 @@ pub fn case_tasks(case: &CaseStanding, now: Timestamp) -> Vec<CaseTask> {
         .chain(notice)
         .collect();
     tasks.sort_by_key(|task| (task.duty.precedence(), task.rank()));
+
     tasks
 }
 

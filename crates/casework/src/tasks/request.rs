@@ -153,6 +153,7 @@ impl RequestStanding {
                     Role::Workflow => Duty::ApproveWorkflow,
                     Role::LegalReview => Duty::ApproveLegal,
                 };
+
                 CaseTask {
                     approvals: Some(*more),
                     ..self.task(duty, None)
@@ -162,6 +163,7 @@ impl RequestStanding {
             (_, PendingStep::Action(Awaited::Notice)) => self.task(Duty::Notice, None),
             _ => return None,
         };
+
         task.step = Some(step.clone());
         Some(task)
     }

@@ -63,11 +63,13 @@ fn a_request_has_one_task_after_its_review_until_its_reply_is_sent() {
             }
             _ => [None; 2],
         };
+
         let mut request = request(state, &[]);
         for (now, duty) in [(NOW, in_time), (request.lapses, late)] {
             let tasks = request_tasks(&request, now);
             assert_eq!(duties(&tasks), Vec::from_iter(duty), "{state}");
         }
+
         request.unsent = Some(false);
         assert_eq!(request_tasks(&request, request.lapses), [], "{state}");
     }
@@ -115,6 +117,7 @@ fn an_unread_message_comes_before_every_other_task() {
         is_unchecked: true,
         ..CaseStanding::default()
     };
+
     let tasks = case_tasks(&case, NOW);
     let expected = [
         Duty::ReadMessage,
@@ -143,6 +146,7 @@ fn no_strangers_mail_gets_ahead_of_an_emergency() {
         }),
         ..CaseStanding::default()
     };
+
     let with_message = |urgency| CaseStanding {
         unread: vec![message(urgency)],
         ..CaseStanding::default()
@@ -161,8 +165,10 @@ fn no_strangers_mail_gets_ahead_of_an_emergency() {
         case.set_tasks(&standing, NOW);
         case
     });
+
     let list = TodoList::new(cases.into());
     let titles: Vec<&str> = list.cases.iter().map(|case| &case.title[..]).collect();
+
     // The verified reply is due in four hours, and the emergency in eight.
     let expected = "urgent reply, emergency, forged, forged reply, stranger, routine";
     assert_eq!(titles.join(", "), expected);

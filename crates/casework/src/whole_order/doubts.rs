@@ -33,6 +33,7 @@ impl DoubtfulEvents {
         if view.state != RequestState::NoData && !view.state.is_disclosed() {
             return Ok(events);
         }
+
         let request = &view.request;
         if request.purpose == Purpose::Search {
             events.thefts = ask_partitions(cluster, view).await?;
@@ -48,6 +49,7 @@ impl DoubtfulEvents {
                 events.ended = earlier.map(|ending| ending.subject).collect();
             }
         }
+
         Ok(events)
     }
 }
@@ -63,6 +65,7 @@ impl WholeOrder<'_> {
         let Some((people, matches)) = summary.people.get(&target.name) else {
             return LinkDoubts::default();
         };
+
         let origins = || summary.origins.get(&target.name).into_iter().flatten();
         let mut pseudonyms = people
             .iter()
@@ -72,6 +75,7 @@ impl WholeOrder<'_> {
                 .iter()
                 .any(|request| request.events.ended.contains(&subject))
         };
+
         LinkDoubts {
             late_links: origins()
                 .filter(|origin| self.order.issued_at.is_some_and(|at| origin.is_after(at)))

@@ -83,6 +83,7 @@ impl<'a> OrderLetter<'a> {
         let mut manifest: Manifest = serde_json::from_slice(manifest).for_file(source)?;
         let is_its = |part: &&Part| part.request.to_string() == manifest.request;
         let part = self.outline.opened().find(is_its);
+
         let is_same_case = is_same_reference(&manifest.reference, &self.outline.heading.reference);
         let Some(request) = part.filter(|_| is_same_case).map(|part| part.request) else {
             return refuse(
@@ -90,6 +91,7 @@ impl<'a> OrderLetter<'a> {
                 "have the outline written again after the records have been opened",
             );
         };
+
         let digest = sha256(records).to_string();
         if !manifest.files.iter().any(|file| file.sha256 == digest) {
             return refuse(
@@ -97,6 +99,7 @@ impl<'a> OrderLetter<'a> {
                 "tell the recipient's operator that the package was changed",
             );
         }
+
         // Otherwise a clerk could add a certificate of their own to one part, and read the others.
         if let Some(certificate) = findings.certificate
             && *self.certificate.get_or_insert_with(|| certificate.clone()) != certificate
@@ -106,9 +109,11 @@ impl<'a> OrderLetter<'a> {
                 "send each request's own package",
             );
         }
+
         manifest
             .files
             .retain(|file| file.name.starts_with("records."));
+
         let enclosure = Enclosure {
             request,
             cover: findings.cover,
@@ -121,6 +126,7 @@ impl<'a> OrderLetter<'a> {
                 "recall its request, which was entered for another text of the order, and write the letter again",
             );
         }
+
         self.enclosures.push(enclosure);
         Ok(())
     }

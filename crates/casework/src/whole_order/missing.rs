@@ -79,6 +79,7 @@ pub async fn find_whereabouts(
     let Some(latest) = requests.last() else {
         return Ok(whereabouts);
     };
+
     let request = &latest.request;
     let origin = Origin::new(request, latest.case.as_ref().map(|case| &case.ticket));
     let description = cluster.describe().await.or_fail(NOT_CHECKED)?;
@@ -93,6 +94,7 @@ pub async fn find_whereabouts(
         let Some(entered) = PartStanding::of(view, &order.targets, false, now()) else {
             continue;
         };
+
         if entered.is_search {
             let admitting = remaining(&policies, request.forum, &[]);
             whereabouts
@@ -102,10 +104,12 @@ pub async fn find_whereabouts(
             parts.push((place, part));
         }
     }
+
     // Without its numbers and addresses, nobody can tell where the search is allowed.
     if order.targets.is_empty() {
         whereabouts.searchable.clear();
     }
+
     let distinct: BTreeSet<&OrderPart> = parts.iter().map(|(_, part)| part).collect();
     for part in distinct {
         let entered: Vec<Jurisdiction> = parts
@@ -116,6 +120,7 @@ pub async fn find_whereabouts(
         let places: Vec<Jurisdiction> = remaining(&policies, request.forum, &entered)
             .map(Policy::jurisdiction)
             .collect();
+
         let asked = AskedAccounts {
             accounts: &part.accounts,
             line: &part.line,
@@ -127,8 +132,10 @@ pub async fn find_whereabouts(
             add_last_addresses_for(profile, cluster, Some(origin), (asked, end), &mut holdings)
                 .await?;
         }
+
         whereabouts.note_holdings(&holdings, &part.accounts);
     }
+
     Ok(whereabouts)
 }
 
@@ -150,6 +157,7 @@ pub async fn look_up_order(
     if accounts.is_empty() {
         return Ok(whereabouts);
     }
+
     let mut line = any_time(Category::ALL.to_vec());
     if let Some(own) = own {
         let origin = Origin {
@@ -158,6 +166,7 @@ pub async fn look_up_order(
             instrument: Some(&own.instrument),
         };
         whereabouts.refusing = origin.refusing(&policies(profile), false);
+
         let kinds = Vec::from_iter(own.scope.kinds.iter().copied());
         let (from, to) = own.scope.window_at(now());
         line = match own.scope.last_address {
@@ -165,11 +174,13 @@ pub async fn look_up_order(
             None => scope_line(line.subject, kinds, from, to),
         };
     }
+
     let asked = AskedAccounts {
         accounts: &accounts,
         line: &line,
         case: order.reference.as_deref().unwrap_or_default(),
     };
+
     let places: Vec<Jurisdiction> = profile.keyed_jurisdictions().collect();
     let holdings = look_up(profile, cluster, asked, &places).await?;
     whereabouts.note_holdings(&holdings, &accounts);
@@ -212,6 +223,7 @@ impl OrderPart {
                     .all(|kind| scope.kinds.contains(kind))
             })
         };
+
         let (accounts, lines): (Vec<String>, Vec<&ScopeLine>) = accounts_of(order)
             .into_iter()
             .filter_map(|account| {
@@ -224,15 +236,18 @@ impl OrderPart {
                     .map(|line| (account, line))
             })
             .unzip();
+
         let mut line = ScopeLine {
             subject: SubjectPseudonym([0; 16]),
             ..lines.first().copied()?.clone()
         };
         let last_address_end = view.request.last_address_lines().next().map(|last| last.to);
+
         // Other jurisdictions must not learn the minute of the last address.
         if let Some(end) = last_address_end.filter(|_| line.categories == [Category::Ip]) {
             line = whole_window(line.subject, end);
         }
+
         Some(Self {
             accounts,
             line,
@@ -286,6 +301,7 @@ pub async fn look_up(
     if places.is_empty() {
         return Ok(Holdings::default());
     }
+
     let own_keys = own_keys(profile);
     let keys = own_keys
         .iter()
@@ -296,6 +312,7 @@ pub async fn look_up(
         .await
         .or_fail(NOT_CHECKED)?;
     holdings.unknown.retain(|place, _| places.contains(place));
+
     if !holdings.found().is_empty() {
         // A number may have been replaced in any jurisdiction, and `remove_replaced` asks only those that are listed.
         for place in own_keys.keys() {
@@ -305,6 +322,7 @@ pub async fn look_up(
         }
         remove_replaced(profile, cluster, asked, &mut holdings).await?;
     }
+
     Ok(holdings)
 }
 

@@ -68,6 +68,7 @@ impl SearchSummary {
     /// Returns [`FoundError::OtherOrder`] if the search covered none of the order's targets.
     pub fn new(file: &FoundFile, order: &Order, key: &PseudonymKey) -> Result<Self, FoundError> {
         let results = file.people_of(order, key)?;
+
         // A damaged proof is reported when the order is entered.
         let origins = results
             .iter()
@@ -79,6 +80,7 @@ impl SearchSummary {
                 (target.clone(), links.map(|link| link.origin()).collect())
             })
             .collect();
+
         let people = results.into_iter().map(|(target, searched)| {
             let people = searched.people.iter().map(|person| person.subject);
             let users = searched.accounts_found();
@@ -87,12 +89,14 @@ impl SearchSummary {
                 1 => searched.needs_choice(),
                 _ => false,
             };
+
             // A rival here can be the very account that another jurisdiction has found.
             let rivals = if searched.comparison.people.is_empty() {
                 searched.rivals.len()
             } else {
                 0
             };
+
             let matches = Matches {
                 accounts: searched.people.len(),
                 other_ports: searched.other_ports(),
@@ -116,6 +120,7 @@ impl SearchSummary {
             };
             (target, (people.collect(), matches))
         });
+
         Ok(Self {
             request: file.request,
             is_whole: file.is_whole(),
@@ -221,10 +226,12 @@ impl WholeOrder<'_> {
                 targets.push(target);
             }
         }
+
         let mut heading = self.heading.clone();
         if let Some(address) = &self.order.address {
             heading.authority = format!("{}\n{address}", heading.authority);
         }
+
         let scope = self.order.scope.as_ref().filter(|scope| !scope.is_current);
         let heard = || self.requests.iter().filter(|it| is_heard(&it.view));
         let latest = heard().next_back().map(|it| &it.view.request);
@@ -232,6 +239,7 @@ impl WholeOrder<'_> {
         for part in &mut parts {
             part.is_unmentioned = heard().all(|it| it.view.id != part.request);
         }
+
         // A request that another has replaced says nothing in the letter. A reservation about a refused
         // one would show that it had found no records.
         let has_result = |request: &&OrderRequest<'_>| {
@@ -242,6 +250,7 @@ impl WholeOrder<'_> {
         };
         let results = || heard().filter(has_result);
         let may_lack_records = results().any(|request| request.may_lack_records);
+
         let losses = results().flat_map(|it| it.losses.clone()).collect();
         Outline {
             heading,
@@ -276,6 +285,7 @@ impl WholeOrder<'_> {
                 parts.push((part, &request.view));
             }
         }
+
         // A clerk can enter an order's kinds of record or its period in several requests.
         let completed = |(position, (part, view)): (usize, &(Part, &RequestView))| {
             let is_whole = |skips_repeated: bool| {
@@ -293,12 +303,14 @@ impl WholeOrder<'_> {
                 let scope = self.order.scope.as_ref();
                 scope.is_some_and(|scope| is_covered_by(view, &lines, scope))
             };
+
             Part {
                 is_narrowed: part.is_narrowed && !is_whole(false),
                 is_narrower_repeat: part.is_narrowed && is_whole(false) && !is_whole(true),
                 ..part.clone()
             }
         };
+
         parts.iter().enumerate().map(completed).collect()
     }
 
@@ -336,6 +348,7 @@ impl WholeOrder<'_> {
     fn part(&self, request: &OrderRequest<'_>, targets: &[Target]) -> Option<Part> {
         let view = &request.view;
         let scope = subjects(view);
+
         // A request that follows a search names the people found, and not what was searched for.
         let is_covered = |subject: &String| {
             let found = self
@@ -343,11 +356,13 @@ impl WholeOrder<'_> {
                 .iter()
                 .filter_map(|search| search.people.get(&number_or_address(subject)?.1))
                 .flat_map(|(people, _)| people.iter().copied());
+
             pseudonyms(request.key, subject)
                 .into_iter()
                 .chain(found)
                 .any(|pseudonym| scope.contains(&pseudonym))
         };
+
         let covered = self.positions(targets, is_covered);
         let status = self.status(request, targets)?;
         let ordered = self.order.scope.as_ref();
@@ -355,6 +370,7 @@ impl WholeOrder<'_> {
             Status::Open | Status::Refused(_) => Vec::new(),
             _ => retention_of(self.policies, &view.request, ordered, view.logged_at),
         };
+
         // The cover of opened records has their time.
         let may_deny = match &status {
             Status::NoData { .. } => true,
@@ -363,11 +379,13 @@ impl WholeOrder<'_> {
             Status::Searched(report) => report.matches.values().any(|found| found.accounts == 0),
             _ => false,
         };
+
         let last_address = view
             .request
             .last_address_lines()
             .next()
             .filter(|_| matches!(status, Status::NoData { .. }));
+
         // Opened records stay in the letter even if the search that led to them is not at hand. If the
         // order needs no search, they are those of a mistyped account.
         let may_be_found = targets.iter().any(|target| target.kind.is_some());
@@ -394,6 +412,7 @@ impl WholeOrder<'_> {
         let now = self.heading.written_at;
         let summary = self.searches.iter().find(|it| it.request == view.id);
         let stage = Stage::of(view, &self.order.targets, request.is_unread, now)?;
+
         Some(match stage {
             _ if view.state.is_disclosed() && summary.is_some() => {
                 self.report(request, summary, targets)
@@ -410,6 +429,7 @@ impl WholeOrder<'_> {
                 let lines = &view.request.scope;
                 let is_for_numbers = |line: &&ScopeLine| line.categories.contains(&Category::Phone);
                 let line = lines.iter().find(is_for_numbers).or(lines.first())?;
+
                 Status::NoData {
                     kinds: line.categories.clone(),
                     period: Period {
@@ -447,6 +467,7 @@ impl WholeOrder<'_> {
                 ))
             })
             .collect();
+
         Status::Searched(SearchReport {
             scopes: search_scope::of_targets(request, self.order, targets, &matches),
             matches,
@@ -477,6 +498,7 @@ impl WholeOrder<'_> {
                     .flat_map(|target| pseudonyms(search.key, target)),
             )
             .collect();
+
         let mut answered = Vec::new();
         for request in self.requests {
             let view = &request.view;
@@ -485,6 +507,7 @@ impl WholeOrder<'_> {
             {
                 continue;
             }
+
             let mut requested = subjects(view);
             requested.retain(|person| people.contains(person));
             match self.status(request, &[]) {
@@ -495,8 +518,10 @@ impl WholeOrder<'_> {
                 Some(Status::NoData { .. }) => {}
                 _ => continue,
             }
+
             answered.push((view, requested));
         }
+
         let mut in_full: BTreeSet<SubjectPseudonym> = BTreeSet::new();
         let mut most_at_once = 0;
         for (view, requested) in &answered {
@@ -510,6 +535,7 @@ impl WholeOrder<'_> {
                 most_at_once = most_at_once.max(requested.len());
             }
         }
+
         most_at_once.max(in_full.len())
     }
 
@@ -537,12 +563,14 @@ fn target(subject: &str, order: &OrderSaid) -> Target {
         Some((kind, name)) => (Some(kind), name),
         None => (None, one_spelling(subject)),
     };
+
     let ports: BTreeSet<u16> = order
         .connections
         .iter()
         .filter(|connection| kind.is_some() && connection.address.to_string() == name)
         .filter_map(|connection| connection.port)
         .collect();
+
     Target {
         name,
         kind,

@@ -35,6 +35,7 @@ pub(super) fn of_targets(
             .iter()
             .find(|line| subjects.contains(&line.subject))?;
         let scope = of_target(line, order.scope.as_ref()?, target);
+
         // The package about an account that the search has singled out has the order's times.
         let has_package = matches
             .get(&position)
@@ -42,6 +43,7 @@ pub(super) fn of_targets(
         let lacks_times = !has_package && !scope.uses.is_empty();
         (is_narrowed || lacks_times).then_some((position, scope))
     };
+
     targets.iter().enumerate().filter_map(describe).collect()
 }
 
@@ -54,12 +56,14 @@ fn of_target(line: &ScopeLine, order: &OrderScope, target: &Target) -> SearchSco
             ..SearchScope::default()
         };
     };
+
     let (from, to) = order.address_minutes(address).unwrap_or((from, to));
     let has_period = line.from <= from && line.to >= to;
     let is_searched = |used: &Connection| {
         let Some(at) = used.at else {
             return false;
         };
+
         let last = at.seconds() + if used.is_whole_minute { 59 } else { 0 };
         let minute = |seconds| Timestamp::from_seconds(seconds).minute();
         let earliest = minute(at.seconds().saturating_sub(CLOCK_MARGIN_SECONDS));
@@ -68,6 +72,7 @@ fn of_target(line: &ScopeLine, order: &OrderScope, target: &Target) -> SearchSco
             && line.from <= earliest.max(from)
             && (line.to > latest || line.to >= to)
     };
+
     let uses = order.uses(address);
     let with_time = uses.iter().filter(|used| used.at.is_some());
     SearchScope {

@@ -77,8 +77,10 @@ fn void_and_replaced_requests_are_no_parts_of_the_answer() {
         view.request.jurisdiction = place.parse().unwrap();
         view.state = state;
         view.refusal = (state == Refused).then_some(RefusalCode::DataNotHeld);
+
         request(view, &key)
     });
+
     let order = OrderSaid {
         targets: vec!["ada".to_owned(), "bob".to_owned()],
         ..OrderSaid::default()
@@ -89,6 +91,7 @@ fn void_and_replaced_requests_are_no_parts_of_the_answer() {
     };
     assert_eq!((&opened.status, opened.targets.len()), (&Status::Opened, 2));
     assert_eq!((&open.status, &open.targets), (&Status::Open, &[1].into()));
+
     let Status::Refused(reasons) = &refused.status else {
         panic!("{refused:?}");
     };
@@ -101,12 +104,14 @@ fn a_number_is_matched_with_its_search_however_the_order_writes_it() {
     let holder = pseudonyms(&key, "holder");
     let mut view = view_about(&holder);
     view.state = RequestState::Delivered;
+
     let search = SearchSummary {
         origins: BTreeMap::new(),
         request: RequestId([1; 32]),
         is_whole: true,
         people: [("+491713920077".to_owned(), (holder, Matches::default()))].into(),
     };
+
     let order = OrderSaid {
         targets: vec!["+49 171 3920077".to_owned()],
         ..OrderSaid::default()
@@ -125,6 +130,7 @@ fn requests_are_narrowed_only_if_together_they_leave_something_out() {
     let mut order = OrderSaid::of_kept(ORDER, []);
     let scope = order.scope.as_mut().unwrap();
     scope.kinds = [Phone].into();
+
     let (Minute(start), _) = scope.minutes();
     for (requests, is_narrowed) in [
         // The second line opens a login that a search has matched.
@@ -157,6 +163,7 @@ fn a_rule_refuses_an_order_in_the_same_words_with_and_without_records() {
         targets: vec!["ada".to_owned()],
         ..OrderSaid::default()
     };
+
     let code = RefusalCode::OffenceNotCovered;
     let refuses = (
         Role::Workflow,
@@ -207,6 +214,7 @@ fn assessed(
         panel: Vec::new(),
         decide_by: None,
     });
+
     view
 }
 
@@ -220,6 +228,7 @@ fn a_request_without_records_is_open_until_both_committees_have_read_the_order()
         targets: vec!["ada".to_owned()],
         ..OrderSaid::default()
     };
+
     let code = RefusalCode::Authenticity;
     let unreadable = (LegalReview, Refuse { rule: 0, code });
     for (said, is_open, stays_open) in [
@@ -236,6 +245,7 @@ fn a_request_without_records_is_open_until_both_committees_have_read_the_order()
             stays_open
         );
         assert!(!awaits_reading(&view, view.request.not_after));
+
         let parts = outline(&order, &[request(view, &key)], &[]).parts;
         assert_eq!(parts[0].status == Status::Open, is_open, "{said:?}");
     }
@@ -258,10 +268,12 @@ fn approvers_without_the_policy_refuse_an_order_that_has_no_records() {
         let mut parts = outline(&order, &[request(view, &key)], &[]).parts;
         parts.remove(0).status
     };
+
     let four = [Workflow, Workflow, LegalReview, LegalReview];
     let no_policy = RefusalCode::NotReachableUseMla;
     assert!(matches!(status(no_policy, &four), Status::Refused(_)));
     assert_eq!(status(no_policy, &four[..3]), Status::Open);
+
     let unreadable = status(RefusalCode::InsufficientInformation, &four);
     assert!(matches!(unreadable, Status::NoData { .. }));
 }
@@ -272,6 +284,7 @@ fn a_request_for_part_of_an_earlier_one_is_a_narrower_repeat() {
     let mut order = OrderSaid::of_kept(ORDER, []);
     let scope = order.scope.as_mut().unwrap();
     scope.kinds = [Category::Ip].into();
+
     let (Minute(start), _) = scope.minutes();
     for (first_end, is_repeat) in [(60, true), (30, false)] {
         let requests = [
@@ -310,23 +323,27 @@ fn a_match_counts_as_requested_only_if_it_was_looked_up_for_its_target() {
         let mut search = view_about(&pseudonyms(&key, number));
         search.request.purpose = Purpose::Search;
         search.state = Delivered;
+
         let summary = SearchSummary {
             origins: BTreeMap::new(),
             request: search.id,
             is_whole: true,
             people: [(number.to_owned(), (people.clone(), Matches::default()))].into(),
         };
+
         let mut view = view_about(scope);
         view.state = state;
         let order = OrderSaid {
             targets: targets.iter().map(|it| (*it).to_owned()).collect(),
             ..OrderSaid::default()
         };
+
         let requests = [request(search, &key), request(view, &key)];
         let parts = outline(&order, &requests, &[summary]).parts;
         let Status::Searched(report) = &parts[0].status else {
             panic!("{parts:?}");
         };
+
         assert_eq!(
             report.matches[&0].requested, expected,
             "{targets:?} {state:?}"
@@ -342,6 +359,7 @@ fn a_narrowed_request_does_not_count_if_another_asks_for_more_about_some_matches
     let people = [pseudonyms(&key, "ada"), pseudonyms(&key, "bob")].concat();
     let mut order = OrderSaid::of_kept(ORDER, []);
     order.targets = vec![number.to_owned()];
+
     let scope = order.scope.as_mut().unwrap();
     scope.kinds = [Category::Ip].into();
     let (Minute(start), _) = scope.minutes();
@@ -353,6 +371,7 @@ fn a_narrowed_request_does_not_count_if_another_asks_for_more_about_some_matches
         }
         request(view, &key)
     };
+
     for (opened, minutes, requested, keeps_first) in [
         (1, 60, 1, true),
         (1, 45, 1, true),
@@ -368,6 +387,7 @@ fn a_narrowed_request_does_not_count_if_another_asks_for_more_about_some_matches
             is_whole: true,
             people: [(number.to_owned(), (people.clone(), Matches::default()))].into(),
         };
+
         let requests = [
             search,
             about(&people, 30, RequestState::NoData),
@@ -377,6 +397,7 @@ fn a_narrowed_request_does_not_count_if_another_asks_for_more_about_some_matches
         let Status::Searched(report) = &parts[0].status else {
             panic!("{parts:?}");
         };
+
         let has_first = matches!(parts[1].status, Status::NoData { .. });
         assert_eq!(
             (report.matches[&0].requested, has_first),
@@ -397,10 +418,12 @@ fn the_outline_has_the_doubts_about_a_found_account_without_records() {
         issued_at: Some(at(600)),
         ..OrderSaid::default()
     };
+
     for (stored_at, ended, is_doubtful) in [(400, "stranger", false), (601, "holder", true)] {
         let mut search = request(view_about(&pseudonyms(&key, number)), &key);
         (search.view.request.purpose, search.view.state) =
             (Purpose::Search, RequestState::Delivered);
+
         let theft = Theft::new(Sender::Backend, name("backend-1"), at(590));
         search.events.thefts = vec![DeclaredTheft::new(theft, at(700))];
         let origin = RecordOrigin::new(name("edge-1"), at(stored_at), at(stored_at));
@@ -410,12 +433,14 @@ fn the_outline_has_the_doubts_about_a_found_account_without_records() {
             people: [(number.to_owned(), (holder.clone(), Matches::default()))].into(),
             origins: [(number.to_owned(), vec![origin])].into(),
         };
+
         let mut empty = request(view_about(&holder), &key);
         empty.events.ended = pseudonyms(&key, ended).into_iter().collect();
         let parts = outline(&order, &[search, empty], &[summary]).parts;
         let Status::Searched(report) = &parts[0].status else {
             panic!("{parts:?}");
         };
+
         let doubts = report.matches[&0].doubts;
         let found = [
             doubts.late_links,
@@ -449,12 +474,14 @@ fn a_search_around_the_ordered_times_is_complete() {
                 ..Connection::any(address.parse().unwrap())
             });
         }
+
         let line = |target, kind, from, to| ScopeLine {
             subject: pseudonyms(&key, target)[0],
             categories: vec![kind],
             from,
             to,
         };
+
         let from = Minute(start + 20);
         let to = Minute(start + 40);
         let mut view = view_about(&[]);
@@ -463,11 +490,13 @@ fn a_search_around_the_ordered_times_is_complete() {
             line(number, Category::Phone, Minute(0), end),
             line(address, Category::Ip, from, to),
         ];
+
         let parts = outline(&order, &[request(view, &key)], &[]).parts;
         let Status::Searched(report) = &parts[0].status else {
             panic!("{parts:?}");
         };
         assert!(report.scopes[&0].is_complete);
+
         let scope = &report.scopes[&1];
         assert_eq!(scope.is_complete, is_complete, "{times:?}");
         assert_eq!(scope.uses.len(), times.iter().flatten().count());
@@ -493,11 +522,13 @@ fn a_search_denies_records_only_if_the_vaults_had_none_of_that_time() {
         view.selection.count = u32::from(state == InReview);
         request(view, &key)
     };
+
     let gap = SearchGap::new(Category::Ip, GapCause::NoTokens, Minute(0), Minute(60));
     let with_gap = OrderRequest {
         gaps: vec![gap],
         ..search("DE", NoData)
     };
+
     let incomplete = Outcome::SearchIncomplete { part: 0 };
     for (requests, expected) in [
         (vec![search("DE", NoData)], Outcome::NotHeld { part: 0 }),

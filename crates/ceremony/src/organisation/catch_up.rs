@@ -32,18 +32,21 @@ impl Organisation {
         if check_lists(lists, &self.roster().authority).is_err() {
             return false;
         }
+
         let issuer = self.authority_name();
         let mut was_behind = false;
         for list in ListContent::parse_all(Some(lists)) {
             if issuer.as_ref() != Some(&list.issuer) {
                 continue;
             }
+
             was_behind |= list.number > self.state.list_number;
             self.state.list_number = self.state.list_number.max(list.number);
             for (serial, revoked_at) in list.revoked {
                 was_behind |= self.revoke_serial(serial, revoked_at);
             }
         }
+
         was_behind
     }
 
@@ -91,12 +94,14 @@ impl Organisation {
         self.check_in_office()?;
         self.check_nothing_is_undone(&bundle.own, now)?;
         self.follow_changeover(bundle);
+
         let keys = self.open_shared_keys()?;
         self.state.roster = Roster {
             version: self.roster().version.max(bundle.version()),
             authority: self.roster().authority.clone(),
             ..bundle.own.clone()
         };
+
         let has_newer_peer = self
             .peer()
             .is_some_and(|peer| peer.is_newer_than(&bundle.peer));
@@ -105,10 +110,12 @@ impl Organisation {
             self.state.peer = Some(bundle.peer.clone());
             self.state.peer_file.clone_from(&bundle.peer_file);
         }
+
         self.state.last_node = self.state.last_node.max(bundle.own.last_node());
         for (name, certificate) in &bundle.certificates {
             self.make_current(name, certificate)?;
         }
+
         self.continue_lists(bundle.own.revocations.as_deref().unwrap_or_default());
         if self.state.is_offline {
             // That bundle's courier has lists with the following numbers.
@@ -117,10 +124,12 @@ impl Organisation {
         if !bundle.own.is_provider() {
             return Ok(());
         }
+
         let mut keys = keys.unwrap_or_default();
         for key in pseudonym_keys {
             keys.insert(key);
         }
+
         for (jurisdiction, digest) in &bundle.own.pseudonym_keys {
             require!(
                 keys.key(digest).is_ok()
@@ -132,6 +141,7 @@ impl Organisation {
                  keys/pseudonym-{jurisdiction}.key with --pseudonym-key"
             );
         }
+
         self.keep_shared_keys(&keys, rng)
     }
 
@@ -140,12 +150,14 @@ impl Organisation {
             new.key == self.roster().key,
             "the bundle is not signed with this folder's key"
         );
+
         if let Some(gone) = new.first_forgotten_departure(self.roster()) {
             return Err(invalid_input_error(format!(
                 "the bundle lacks the removal of {}: {REMEDY}",
                 gone.name
             )));
         }
+
         let lists = new.lists();
         let is_listed = |serial| lists.iter().any(|list| list.revoked.contains_key(serial));
         require!(
@@ -156,6 +168,7 @@ impl Organisation {
                 .all(|issued| is_listed(&issued.serial)),
             "the bundle lacks a revocation that this folder or the vaults have: {REMEDY}"
         );
+
         Ok(())
     }
 

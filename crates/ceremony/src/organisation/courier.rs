@@ -141,14 +141,17 @@ impl Organisation {
         else {
             return Ok(None);
         };
+
         let identity = Identity {
             trust_domain: self.roster().trust_domain.clone(),
             role: PeerRole::Reviewer,
             region: None,
             id: courier_name()?,
         };
+
         let key = new_tls_key()?;
         let request = signing_request(&key, Identity::COURIER)?;
+
         // TOML has only signed integers.
         let serial = (rng.next_u64() >> 1) | 1;
         let validity = validity_for_days(now, COURIER_DAYS + 1);
@@ -168,10 +171,12 @@ impl Organisation {
         for date in std::iter::once(now).chain(dates) {
             lists.extend(self.sign_list(now, date)?.map(|list| (date, list)));
         }
+
         let sealed = Bundle::verify(bundle, Some(self.roster().key))?
             .has_published()
             .then(|| SealedBundle::seal(bundle, &self.keys.signing, rng))
             .transpose()?;
+
         Ok(Some(Courier {
             bundle: bundle.to_owned(),
             sealed,

@@ -29,6 +29,7 @@ impl Organisation {
         let terms = request.terms;
         let keys = self.open_shared_keys()?.unwrap_or_default();
         let mut digests = keys.digests();
+
         let mut consent = terms.sign(key);
         let (replaced, endorsement) = match self.peer() {
             _ if terms.from == own.key => (own, None),
@@ -42,6 +43,7 @@ impl Organisation {
                 return Err(invalid_input_error(reason));
             }
         };
+
         let file = ConsentFile {
             sealed_keys: keys.seal(&digests, &replaced.organisation, &request.encryption, rng)?,
             terms,

@@ -66,10 +66,12 @@ impl Organisation {
             Some(text) => Roster::verify(text)?,
             None => bundle.own.clone(),
         };
+
         require!(
             old.key == bundle.own.key && !bundle.own.is_newer_than(&old),
             "the roster is older than the bundle, or has another key"
         );
+
         let issuer = Some(old.authority.clone());
         let name = old.organisation.clone();
         let domain = old.trust_domain.clone();
@@ -84,6 +86,7 @@ impl Organisation {
             encryption: incoming.roster().encryption.clone(),
             terms,
         };
+
         let state = &mut incoming.state;
         state.sealed_keys = None;
         state.last_node = old.last_node();
@@ -94,15 +97,18 @@ impl Organisation {
             encryption: request.encryption.clone(),
             ..old
         };
+
         state.roster.successions.push(Succession {
             terms,
             consents: Vec::new(),
             endorsement: None,
         });
+
         // An organisation with an issuer of its own has no certificates in its bundle, and keeps that issuer.
         if !bundle.certificates.is_empty() {
             incoming.create_next_authority(bundle, now, rng)?;
         }
+
         incoming.roster().check()?;
         let text = Document::Succession.sign(&request, &incoming.keys.signing)?;
         Ok((incoming, text))
@@ -115,6 +121,7 @@ impl Organisation {
         rng: &mut impl CryptoRng,
     ) -> Result<(), CeremonyError> {
         let roster = &mut self.state.roster;
+
         // TLS finds an authority's revocation list by its name, so each authority needs its own.
         let title = format!("Bailiwick {} authority {}", roster.committee, roster.code());
         let authority = Authority::create(&title, validity_for_days(now, AUTHORITY_DAYS))?;
@@ -126,12 +133,15 @@ impl Organisation {
         changeover
             .certificates
             .retain(|name, _| roster.member(name) == bundle.own.member(name));
+
         roster.authority.insert_str(0, &changeover.authority);
         self.keys.authority = Some(authority);
         self.state.has_own_issuer = false;
+
         for member in self.roster().members.clone() {
             self.issue_certificate(&member.card, now, rng)?;
         }
+
         self.state.changeover = Some(changeover);
         Ok(())
     }
@@ -150,6 +160,7 @@ impl Organisation {
         let (Some(terms), Some(rosters)) = (self.awaited_terms(), self.rosters()) else {
             return Err(invalid_input_error("this folder waits for no consents"));
         };
+
         let own = self.roster();
         let mut keys = SharedKeys::default();
         let mut consents = Vec::new();
@@ -165,11 +176,13 @@ impl Organisation {
             consents.push(file.consent);
             endorsement = file.endorsement.or(endorsement);
         }
+
         let succession = self.check_succession(Succession {
             terms,
             consents,
             endorsement,
         })?;
+
         let provider = rosters.provider;
         for served in &provider.jurisdictions {
             let digest = provider.pseudonym_keys.get(&served.code);
@@ -182,19 +195,24 @@ impl Organisation {
                 served.code
             );
         }
+
         let roster = &mut self.state.roster;
+
         // The key of a removed jurisdiction is gone if the other organisation never received it.
         roster
             .pseudonym_keys
             .retain(|_, digest| keys.key(digest).is_ok());
+
         for key in &roster.pseudonym_successors {
             if keys.key(&key.digest).is_err() {
                 roster.pseudonym_keys.remove(&key.jurisdiction);
             }
         }
+
         roster
             .pseudonym_successors
             .retain(|key| roster.pseudonym_keys.contains_key(&key.jurisdiction));
+
         if roster
             .record_key
             .is_some_and(|digest| keys.key(&digest).is_err())
@@ -206,6 +224,7 @@ impl Organisation {
             );
             roster.record_key = Some(keys.generate(rng));
         }
+
         roster.successions.pop();
         roster.successions.push(succession);
         let name = &roster.organisation;
@@ -223,14 +242,17 @@ impl Organisation {
         if succession.is_planned() && !has_quorum {
             succession.endorsement = None;
         }
+
         let peer = self
             .peer()
             .ok_or_else(|| invalid_input_error("this folder waits for no consents"))?;
         let mut old = self.roster().clone();
         old.successions.pop();
+
         let mut new = old.clone();
         new.successions.push(succession.clone());
         old.key = succession.terms.from;
+
         // This comes first, because only the other organisation can say which approvers count.
         succession.check_agreed(&old.organisation, &[peer.key])?;
         SuccessionRule::for_own(&old, peer, self.state.peer_file.as_deref())

@@ -33,6 +33,7 @@ impl SealedBundle {
             .to_montgomery()
             .mul_clamped(identity.to_scalar_bytes());
         let shared = Zeroizing::new(shared.to_bytes());
+
         let derive = |purpose: &str| {
             let digest = hash(HashTag::Setup, |e| {
                 e.text(purpose)
@@ -42,6 +43,7 @@ impl SealedBundle {
             });
             Zeroizing::new(digest.0)
         };
+
         let own_locator = derive("bundle locator");
         let mask = derive("bundle mask");
         let (pairs, _) = entries.as_chunks::<32>().0.as_chunks::<2>();

@@ -24,14 +24,17 @@ fn a_courier_has_a_fresh_and_complete_list_until_its_end() {
     let (_, mut counsel) = set_up_both_organisations();
     let (before, none) = next_courier(&mut counsel);
     assert!(none.is_none());
+
     counsel.admit(vec![reviewer_card("gus", "legal-1")]);
     counsel.remove("legal-1-person", Departure::Retired);
     let removed = serial(&before.certificates[&name("legal-1-person")]);
     counsel.own_files.settings += "[publishing]\nconfirm_within = \"3d\"\n";
     counsel.organisation.set_offline(true).unwrap();
+
     let (bundle, courier) = next_courier(&mut counsel);
     let courier = Courier::from_bytes(&courier.unwrap().to_bytes().unwrap()).unwrap();
     assert_eq!(courier.bundle().unwrap().version(), bundle.version());
+
     let sealed = courier.sealed_bundle().unwrap();
     assert!(sealed.decrypt(Some(&encryption_key("gus"))).is_ok());
 
@@ -42,10 +45,12 @@ fn a_courier_has_a_fresh_and_complete_list_until_its_end() {
         assert!(list.made <= at && at.since(list.made) < days(1), "{day}");
         assert_eq!(list.ends, Some(list.made.plus(days(LIST_DAYS))));
         assert!(list.revoked.contains_key(&removed) && list.number > last_number);
+
         last_number = list.number;
         let text = courier.list(at).unwrap().to_owned();
         assert_eq!(bundle.confirmed_at(&[text]), Some(list.made));
     }
+
     let refused = courier.list(now().plus(days(COURIER_DAYS))).unwrap_err();
     assert!(refused.to_string().contains("ran out"), "{refused}");
 }

@@ -100,6 +100,7 @@ fn every_change_of_a_countrys_custody_is_found() {
     let once = "[[earlier_custody]]\nkept_in = 'FR'";
     let puerto_rico = format!("{KEEPS}edge.territories.PR = 'US'");
     let reunion = "edge.territories.RE = 'FR'";
+
     let moved = format!("{KEEPS}edge.unknown = 'BE'");
     for (before, after, expected) in [
         (("FR", KEEPS), ("FR BE", KEEPS), "BE:FR"),

@@ -11,18 +11,21 @@ fn a_trust_file_lists_an_accepted_states_policy_only_on_request() {
     let mut german = served_jurisdiction("DE");
     german.policy = german.policy.replace("forums = [", "forums = [\"FR\", ");
     provider.serve(german, None, rng).unwrap();
+
     let with = |value: &str| OwnFiles {
         settings: format!("foreign_policies = {value}\n{DEFAULT_SETTINGS}"),
         ..OwnFiles::default()
     };
     let roster = counsel.publish(&with("true"), now(), rng).unwrap().roster;
     provider.accept(provider.examine(&roster).unwrap());
+
     let bundle = provider
         .publish(&with("true"), now(), rng)
         .unwrap()
         .bundle
         .unwrap();
     let trust = |files: OwnFiles| trust_file(bundle.rosters(), &files);
+
     let listed = |text: &str| {
         ["policies/DE.toml", "policies/FR.toml"].map(|path| text.matches(path).count())
     };

@@ -75,11 +75,13 @@ fn admission_needs_the_choice_a_passkey_and_a_free_name() {
         .organisation
         .admit_passkey(passkey("emil", "token"))
         .unwrap();
+
     let refused = counsel.publish().unwrap_err().to_string();
     assert!(
         refused.contains("emil has a passkey, but is not"),
         "{refused}"
     );
+
     for (person, approver, reason) in [
         ("fay", "legal-2", "fay has no passkey"),
         ("emil", "workflow-1", "no such approver"),
@@ -102,6 +104,7 @@ fn a_card_without_a_request_must_stand_for_its_owners_passkey() {
     check("neither a key file nor", |roster| {
         roster.passkeys[0].person = name("legal-2-person");
     });
+
     check("neither a key file nor", |roster| {
         roster.members.last_mut().unwrap().card.identity = identity("placeholder");
     });
@@ -111,10 +114,12 @@ fn a_card_without_a_request_must_stand_for_its_owners_passkey() {
     check("listed twice", |roster| {
         roster.passkeys.push(passkey("legal-2-person", "phone"));
     });
+
     // A signing request cannot hide the choice from the other organisation.
     check("listed twice", |roster| {
         roster.members.last_mut().unwrap().card.request = reviewer_card("dora", "legal-1").request;
     });
+
     let mut own_card = reviewer_card("emil", "legal-2");
     own_card.request.clear();
     assert!(own_card.check().is_err());
@@ -128,9 +133,11 @@ fn a_replaced_passkey_stops_deciding_and_cannot_come_back() {
         .organisation
         .admit_passkey(passkey("dora", "token"))
         .unwrap();
+
     let after = counsel.publish_bundle();
     provider.accept(&counsel.publish_roster());
     assert_eq!(deciding_keys(&after), [(identity("token"), true)]);
+
     after.own.check_continues(&before.own).unwrap();
     assert!(before.own.check_continues(&after.own).is_err());
     assert!(

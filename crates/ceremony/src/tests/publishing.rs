@@ -29,15 +29,18 @@ fn only_present_members_can_read_a_sealed_bundle() {
     let (mut provider, mut counsel) = set_up_both_organisations();
     provider.remove("answers", Departure::Retired);
     provider.own_files.register = Some("# an authority\n".repeat(200_000));
+
     let bundle = provider.publish_bundle();
     let (text, sealed) = seal(&mut provider, &bundle);
     assert!(sealed.is_whole() && sealed.parts.len() >= 3);
+
     for id in ["olga", "workflow-2-person", "edge-1"] {
         assert!(
             sealed.decrypt(Some(&encryption_key(id))).unwrap() == text,
             "{id}"
         );
     }
+
     for id in ["answers", "legal-1"] {
         assert!(sealed.decrypt(Some(&encryption_key(id))).is_err(), "{id}");
     }
@@ -49,6 +52,7 @@ fn only_present_members_can_read_a_sealed_bundle() {
         text
     );
     assert!(sealed.decrypt(Some(&encryption_key("vault-1"))).is_err());
+
     let mut windows = sealed.parts[0].windows(6);
     assert!(!windows.any(|window| window == b"budget") && text.contains("budget"));
 }
@@ -68,6 +72,7 @@ fn only_a_vault_without_a_bundle_key_keeps_a_bundle_from_being_encrypted() {
     let (mut provider, _) = set_up_both_organisations();
     let digest = provider.publish_bundle().rosters().digest();
     drop_bundle_key(&mut provider, "olga");
+
     let bundle = provider.publish_bundle();
     let (_, sealed) = seal(&mut provider, &bundle);
     assert!(
@@ -87,6 +92,7 @@ fn only_a_vault_without_a_bundle_key_keeps_a_bundle_from_being_encrypted() {
     assert!(!sealed.has_first_format());
     assert_eq!(sealed.decrypt(None).unwrap(), text);
     assert!(sealed.is_offered_to(PeerRole::Vault) && sealed.is_offered_to(PeerRole::Operator));
+
     for kind in [Kind::Approver, Kind::Reviewer, Kind::Panel] {
         assert!(!sealed.is_offered_to(kind.peer_role(Role::LegalReview)));
     }
@@ -104,6 +110,7 @@ fn a_bundle_of_the_first_format_still_opens() {
         .verifying_key()
         .to_montgomery()
         .mul_clamped(sender.to_scalar_bytes());
+
     let [sender_key, member_key] = [&sender, &member].map(|key| IdentityKey::of(key).0);
     let derive = |purpose: &str| {
         let digest = hash(HashTag::Setup, |e| {
@@ -114,12 +121,14 @@ fn a_bundle_of_the_first_format_still_opens() {
         });
         digest.0
     };
+
     // With the mask as the seed, the masked seed is zero.
     let key = DecapsulationKey::from_bytes(&derive("bundle mask")).encapsulation_key();
     let info = HpkeTag::Setup.info(|e| {
         e.text("sealed bundle");
     });
     let body = hpke::seal(&mut counsel.rng, &key, &info, text.as_bytes()).unwrap();
+
     let head = [
         &sender_key[..],
         &[0, 0, 0, 1],
@@ -140,6 +149,7 @@ fn a_changed_part_or_manifest_is_noticed() {
     let (text, sealed) = seal(&mut counsel, &bundle);
     assert!(sealed.manifest.is_signed_by(&bundle.own));
     assert!(!sealed.manifest.is_signed_by(provider.organisation.roster()));
+
     let changes: [fn(&mut BundleManifest); 5] = [
         |manifest| manifest.version.version += 1,
         |manifest| manifest.version.generation += 1,
@@ -147,16 +157,19 @@ fn a_changed_part_or_manifest_is_noticed() {
         |manifest| manifest.digest.0[0] ^= 1,
         |manifest| manifest.parts[0].0[0] ^= 1,
     ];
+
     for change in changes {
         let mut manifest = sealed.manifest.clone();
         change(&mut manifest);
         assert!(!manifest.is_signed_by(&bundle.own));
     }
+
     let key = encryption_key("legal-1");
     for place in (0..11_000).step_by(499) {
         let mut changed = sealed.clone();
         changed.parts[0][place] ^= 1;
         assert!(!changed.is_whole());
+
         // A change in another member's entry does not concern this member.
         assert!(
             changed
@@ -164,6 +177,7 @@ fn a_changed_part_or_manifest_is_noticed() {
                 .ok()
                 .is_none_or(|opened| opened == text)
         );
+
         changed.parts[0].truncate(place);
         assert!(changed.decrypt(Some(&key)).is_err());
     }
@@ -175,11 +189,13 @@ fn a_list_confirms_only_the_bundle_that_was_the_newest_at_its_date() {
     let (mut provider, mut counsel) = set_up_both_organisations();
     turn_on(&mut provider, "3d");
     turn_on(&mut counsel, "3d");
+
     let mut rng = StdRng::seed_from_u64(7);
     let mut model = vec![(counsel.publish_bundle(), now())];
     let mut lists = Vec::new();
     for day in 1..=24 {
         let today = now().plus(days(day));
+
         // The other organisation passes through the same version numbers.
         lists.extend(bundle_at(&mut provider, today).own.revocations);
         let choice = rng.next_u32() % 4;
@@ -187,6 +203,7 @@ fn a_list_confirms_only_the_bundle_that_was_the_newest_at_its_date() {
             // Turning publishing off must not confirm the last published bundle forever.
             counsel.own_files.settings = DEFAULT_SETTINGS.to_owned();
         }
+
         if choice <= 1 {
             model.push((bundle_at(&mut counsel, today), today));
         } else {
@@ -194,12 +211,14 @@ fn a_list_confirms_only_the_bundle_that_was_the_newest_at_its_date() {
             model.last_mut().unwrap().1 = today;
         }
     }
+
     assert!(
         model.len() > 4
             && model
                 .iter()
                 .any(|(it, _)| it.confirmation_limit().is_none())
     );
+
     lists.push(daily_list(&mut counsel, now().plus(days(25))));
     model.last_mut().unwrap().1 = now().plus(days(25));
     for (index, (bundle, expected)) in model.iter().enumerate() {
@@ -229,15 +248,18 @@ fn publishing_is_off_until_the_settings_give_a_valid_limit() {
     let bundle = counsel.publish_bundle();
     assert!(!bundle.has_published() && bundle.confirmation_limit().is_none());
     assert!(!seal(&mut counsel, &bundle).0.contains("confirm_within"));
+
     for limit in ["", "3", "0d", "31d", "1.5d", "é", "999999999999999999d"] {
         turn_on(&mut counsel, limit);
         let why = counsel.publish().unwrap_err().to_string();
         assert!(why.contains("confirm_within"), "{limit}: {why}");
     }
+
     turn_on(&mut counsel, "36h");
     let bundle = counsel.publish_bundle();
     let limit = Duration::from_secs(36 * 3600);
     assert_eq!(bundle.confirmation_limit(), Some(limit));
+
     // A new administrator rebuilds the settings from the bundle.
     let rebuilt = bundle.own_files().unwrap();
     assert!(rebuilt.settings.contains("confirm_within = \"36h\""));

@@ -90,6 +90,7 @@ impl Machine {
                 .is_provider()
                 .then(|| "edge-1".to_owned()),
         );
+
         let members: Vec<&str> = members.iter().map(String::as_str).collect();
         owner.take_over(&members, &[&*other]).unwrap();
         other.accept(&owner.side.publish_roster());
@@ -112,6 +113,7 @@ impl Machine {
         let mut machine = Self::default();
         machine.send_roster(&mut other, &mut owner);
         machine.add("the first bundle", &owner.publish_bundle(), &owner, true);
+
         let mut outdated = copy(&owner);
         machine.send_roster(&mut other, &mut owner);
         let last = owner.publish_bundle();
@@ -121,6 +123,7 @@ impl Machine {
             &owner,
             true,
         );
+
         outdated.organisation.state.roster.version += 2000;
         machine.add("an older roster", &outdated.publish_bundle(), &owner, true);
 
@@ -128,6 +131,7 @@ impl Machine {
         thief.organisation.state.roster.version += 1000;
         machine.add_forgeries_of_the_other(&mut thief, &other);
         thief.replace_approvers("accomplice");
+
         let packed = thief.publish_bundle();
         machine.add("the thief's own approvers", &packed, &thief, true);
         let stranger = Candidate::new(packed, None, 5);
@@ -142,6 +146,7 @@ impl Machine {
             .map(|id| identity_key(id))
             .collect();
         keys.push(signing_key(&other));
+
         for endorsement in [None, stranger.endorsement(&other)] {
             let (_, taken) = stranger.forge_endorsed(terms, &keys, endorsement);
             machine.add(
@@ -151,6 +156,7 @@ impl Machine {
                 false,
             );
         }
+
         if is_deceived {
             let mut incoming = hand_over(&mut copy(&owner), &other, 7);
             other.accept(&incoming.publish_roster());
@@ -161,6 +167,7 @@ impl Machine {
                 &incoming,
                 true,
             );
+
             incoming.replace_approvers("accomplice");
             machine.add(
                 "that new key's own approvers",
@@ -169,6 +176,7 @@ impl Machine {
                 true,
             );
         }
+
         machine.add_recovery(last, &mut other);
         machine
     }
@@ -186,12 +194,14 @@ impl Machine {
             .trust
             .replace(&approver.identity.to_string(), &eve().to_string());
         assert_ne!(forged.trust, genuine.trust);
+
         self.add("an approver only in the trust file", &forged, thief, true);
         for member in &mut forged.peer.members {
             if member.card.name == approver.name {
                 member.card.identity = eve();
             }
         }
+
         self.add("an approver in the roster too", &forged, thief, true);
         forged.peer_file = None;
         self.add(
@@ -200,6 +210,7 @@ impl Machine {
             thief,
             true,
         );
+
         let invented_key = identity_key("invented");
         forged.peer.key = IdentityKey::of(&invented_key);
         forged.peer_file = Some(forged.peer.sign(None, &invented_key).unwrap());
@@ -226,6 +237,7 @@ impl Machine {
         owner.replace_approvers("present");
         other.accept(&owner.publish_roster());
         machine.send_roster(&mut other, &mut owner);
+
         let first = owner.publish_bundle();
         machine.add("the first bundle", &first, &owner, true);
 
@@ -233,6 +245,7 @@ impl Machine {
         let terms = stranger.request.terms;
         let mut keys: Vec<SigningKey> = former.iter().map(|id| identity_key(id)).collect();
         keys.push(signing_key(&thief));
+
         let (_, taken) = stranger.forge_endorsed(terms, &keys, stranger.endorsement(&thief));
         machine.add(
             "a recovery by former approvers",
@@ -240,6 +253,7 @@ impl Machine {
             &stranger.side,
             false,
         );
+
         for signer in [None, Some(identity_key("invented"))] {
             let (_, taken) = forge_recovery(&stranger, &thief, &["eve", "eve-2", "eve-3"], signer);
             machine.add(
@@ -249,6 +263,7 @@ impl Machine {
                 false,
             );
         }
+
         let (_, taken) = stranger.forge(terms, &[signing_key(&thief)]);
         machine.add("the thief's consent alone", &taken, &stranger.side, false);
         machine.add_recovery(first, &mut other);
@@ -276,6 +291,7 @@ fn forge_recovery(
         approvers: keys.iter().map(IdentityKey::of).collect(),
     };
     quorum.approvers.sort();
+
     let endorsement = Endorsement {
         owner: signer.map(|key| quorum.sign(&key)),
         endorser: quorum.endorse(&terms, &signing_key(endorser)),
@@ -315,6 +331,7 @@ impl Model for Machine {
             .bundle
             .as_ref()
             .filter(|bundle| bundle.check_replaces(before, now()).is_ok());
+
         let Some(after) = passed else {
             return if is_recovery {
                 Err("the owner is locked out")
@@ -322,15 +339,18 @@ impl Model for Machine {
                 Ok(*accepted)
             };
         };
+
         if !self.genuine_rosters.contains(&after.peer)
             || after.peer.version < before.peer.version
             || after.trust.contains(&eve().to_string())
         {
             return Err("the thief has changed the other organisation");
         }
+
         if !offer.is_rightful {
             return Err("the machine follows the thief's new key");
         }
+
         if is_recovery && position != accepted {
             let mut waits = Vec::new();
             let end = now().plus(days(RECOVERY_DAYS));
@@ -341,6 +361,7 @@ impl Model for Machine {
                 return Err("the machine does not wait for exactly seven days");
             }
         }
+
         Ok(*position)
     }
 }
@@ -371,6 +392,7 @@ fn bundles_of_the_old_form_count_until_one_encloses_the_roster() {
     let (mut provider, mut counsel) = set_up_both_organisations();
     let key = signing_key(&provider);
     provider.organisation.state.peer_file = None;
+
     let first = provider.publish_bundle();
     let old_form = provider.publish_bundle();
     accept(&old_form.sign(&key).unwrap(), &first).unwrap();
@@ -378,6 +400,7 @@ fn bundles_of_the_old_form_count_until_one_encloses_the_roster() {
     // Even the old form pins the other organisation's key.
     let mut invented = old_form.clone();
     invented.peer.key = IdentityKey::of(&identity_key("invented"));
+
     let refusal = accept(&invented.sign(&key).unwrap(), &first).unwrap_err();
     assert!(refusal.to_string().contains("replaces counsel"));
 
@@ -387,6 +410,7 @@ fn bundles_of_the_old_form_count_until_one_encloses_the_roster() {
     let mut inflated = old_form.clone();
     inflated.peer.version = 1 << 60;
     accept(&text, &inflated).unwrap();
+
     let mut stripped = provider.publish_bundle();
     stripped.peer_file = None;
     let refusal = accept(&stripped.sign(&key).unwrap(), &new_form).unwrap_err();

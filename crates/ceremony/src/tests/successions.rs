@@ -93,6 +93,7 @@ impl Candidate {
             }];
         });
         let own = Roster::verify(&text).unwrap();
+
         (
             text,
             Bundle {
@@ -159,6 +160,7 @@ fn the_old_key_names_a_new_key_and_then_counts_no_more() {
         (&taken_over.trust, &taken_over.certificates),
         (&first.trust, &first.certificates)
     );
+
     let pseudonym_key = |bundle| unpacked_file(bundle, "legal-1", "keys/pseudonym-FR.key").unwrap();
     assert_eq!(pseudonym_key(&taken_over), pseudonym_key(&first));
 
@@ -166,6 +168,7 @@ fn the_old_key_names_a_new_key_and_then_counts_no_more() {
         incoming.organisation.finish_succession(),
         "--switch comes first",
     );
+
     incoming.organisation.switch_certificates().unwrap();
     let switched = incoming.publish_bundle();
     assert!(
@@ -174,6 +177,7 @@ fn the_old_key_names_a_new_key_and_then_counts_no_more() {
             .iter()
             .all(|(id, new)| *new != first.certificates[id])
     );
+
     incoming.organisation.finish_succession().unwrap();
     let finished = incoming.publish_bundle();
     assert_eq!(
@@ -186,6 +190,7 @@ fn the_old_key_names_a_new_key_and_then_counts_no_more() {
     // A thief of the old key gets ahead neither with a high version nor with another new key.
     let late = counsel.forge_roster(|roster| roster.version = 1 << 60);
     assert_refused(provider.organisation.examine(&late), "has been replaced");
+
     let mut late = counsel.publish_bundle();
     late.own.version = 1 << 60;
     assert_refused(late.check_follows(&finished), "has been replaced");
@@ -214,6 +219,7 @@ fn a_new_key_keeps_the_settings_the_shared_keys_and_the_vault_numbers() {
     provider.own_files.register = Some("# A register.".to_owned());
     provider.own_files.settings += "[FR]\norigin = 'example.org/FR-2'\nsecond_look = { minutes = 3 }\n\
                                     [backup.eu]\nkey = 'backup.writer'\n";
+
     let old = provider.publish_bundle();
     let mut incoming = hand_over(&mut provider, &counsel, 3);
     let new = incoming.publish_bundle();
@@ -221,10 +227,12 @@ fn a_new_key_keeps_the_settings_the_shared_keys_and_the_vault_numbers() {
         (&new.trust, &new.register, &new.backups),
         (&old.trust, &old.register, &old.backups)
     );
+
     for path in ["keys/record.key", "keys/pseudonym-BE.key"] {
         let key = |bundle| unpacked_file(bundle, "edge-1", path).unwrap();
         assert_eq!(key(&new), key(&old));
     }
+
     incoming.admit(vec![card(Kind::Vault, "vault-5")]);
     incoming.serve("NL");
     let newest = incoming.publish_bundle();
@@ -238,6 +246,7 @@ fn a_quorum_and_the_other_organisation_replace_a_lost_key() {
     let old = counsel.publish_bundle();
     let mut candidate = Candidate::new(old.clone(), None, 3);
     assert_refused(candidate.side.publish(), "has not taken over");
+
     let almost = days(RECOVERY_DAYS) - Duration::from_secs(1);
     assert_refused(
         candidate.ask_member("legal-1", almost),
@@ -256,12 +265,15 @@ fn a_quorum_and_the_other_organisation_replace_a_lost_key() {
     // The other organisation has meanwhile changed its own key, which counsel's machines do not know.
     let mut provider = hand_over(&mut provider, &counsel, 4);
     candidate.take_over(&LEGAL, &[&provider]).unwrap();
+
     let proposal = provider.accept(&candidate.side.publish_roster());
     assert!(proposal.details[0].contains("legal-1, legal-2, legal-3, without its old key"));
     candidate.side.accept(&provider.publish_roster());
+
     let new = candidate.side.publish_bundle();
     new.check_succeeds(&old).unwrap();
     assert_eq!(new.trust, old.trust);
+
     let shared = candidate
         .side
         .organisation
@@ -292,9 +304,11 @@ fn the_providers_new_key_gets_the_record_key_from_an_edge() {
         candidate.take_over(&members[..3], &[&counsel]),
         "no consent has the record key",
     );
+
     candidate.take_over(&members, &[&counsel]).unwrap();
     counsel.accept(&candidate.side.publish_roster());
     counsel.publish_bundle();
+
     let record_key = |bundle: &Bundle| unpacked_file(bundle, "edge-1", "keys/record.key").unwrap();
     assert_eq!(
         record_key(&candidate.side.publish_bundle()),
@@ -313,6 +327,7 @@ fn neither_organisation_can_take_over_the_others_committee() {
             .chain([signing_key(&provider)])
             .collect()
     };
+
     let check = |(roster, bundle): (String, Bundle), reason: &str| {
         assert_refused(provider.organisation.examine(&roster), reason);
         assert_refused(bundle.check_follows(&candidate.base), reason);
@@ -325,6 +340,7 @@ fn neither_organisation_can_take_over_the_others_committee() {
     ] {
         check(candidate.forge(terms, &with_provider(ids)), reason);
     }
+
     let own_approvers = LEGAL.map(identity_key);
     for keys in [own_approvers.to_vec(), vec![signing_key(&counsel)]] {
         check(candidate.forge(terms, &keys), "the other organisation");
@@ -370,6 +386,7 @@ fn neither_organisation_can_take_over_the_others_committee() {
         bundle.check_succeeds(&candidate.base),
         "must keep its name, committee",
     );
+
     bundle.own.key = to;
     let text = bundle.sign(&identity_key("another successor")).unwrap();
     assert_refused(Bundle::verify(&text, None), "not one chain");
@@ -386,6 +403,7 @@ fn the_old_keys_objection_alerts_everybody_and_blocks_nothing() {
     let objection = counsel.publish().unwrap();
     candidate.base = objection.bundle.unwrap();
     provider.accept(&objection.roster);
+
     let providers_bundle = provider.publish_bundle();
     for accepted in [&candidate.base, &providers_bundle] {
         assert!(wait.alert(accepted).unwrap().contains("objects"));
@@ -398,6 +416,7 @@ fn the_old_keys_objection_alerts_everybody_and_blocks_nothing() {
         "{:?}",
         proposal.details
     );
+
     let recovered = candidate.side.publish_bundle();
     recovered.check_replaces(&candidate.base, now()).unwrap();
     assert_eq!(wait.alert(&recovered), None);
@@ -408,6 +427,7 @@ fn the_old_keys_objection_alerts_everybody_and_blocks_nothing() {
         candidate.ask_member("legal-4", days(8)),
         "give it the bundle",
     );
+
     candidate.request.last_roster = Some(provider.forge_roster(|roster| roster.version = 1 << 60));
     assert_refused(
         candidate.ask_member("legal-4", days(8)),
@@ -421,12 +441,14 @@ fn the_other_organisation_and_its_machines_leave_a_thiefs_new_key_for_the_quorum
     let last = counsel.publish_bundle();
     let mut thief = hand_over(&mut counsel, &provider, 3);
     provider.accept(&thief.publish_roster());
+
     let deceived = provider.publish_bundle();
 
     // The approvers have followed the thief too.
     let mut owner = Candidate::new(last, None, 4);
     owner.base = thief.publish_bundle();
     owner.take_over(&LEGAL, &[&provider]).unwrap();
+
     let proposal = provider.accept(&owner.side.publish_roster());
     assert!(proposal.details[1].contains("has named another new key"));
     assert_refused(
@@ -441,6 +463,7 @@ fn the_other_organisation_and_its_machines_leave_a_thiefs_new_key_for_the_quorum
         recovered.check_waits(&deceived, &mut waits, now()),
         "waits for the recovery",
     );
+
     recovered
         .check_waits(&deceived, &mut waits, now().plus(days(RECOVERY_DAYS)))
         .unwrap();
@@ -467,6 +490,7 @@ fn successions_of_release_1_1_stay_valid() {
         peer_file: None,
         ..candidate.base.clone()
     };
+
     let mut recoverers = LEGAL.map(identity_key).to_vec();
     recoverers.push(signing_key(&provider));
     for keys in [recoverers, vec![signing_key(&counsel)]] {
@@ -475,6 +499,7 @@ fn successions_of_release_1_1_stay_valid() {
             completed.check_succeeds(&candidate.base),
             "the other organisation",
         );
+
         completed.check_succeeds(&old_form).unwrap();
         let mut next = completed.clone();
         next.own.version += 1;
@@ -554,6 +579,7 @@ fn a_restored_new_key_catches_up_with_each_step() {
     let taken_over = incoming.publish_bundle();
     let copy = incoming.organisation.state().clone();
     incoming.organisation.switch_certificates().unwrap();
+
     let switched = incoming.publish_bundle();
     incoming.organisation.finish_succession().unwrap();
     let finished = incoming.publish_bundle();
@@ -563,12 +589,14 @@ fn a_restored_new_key_catches_up_with_each_step() {
             .organisation
             .catch_up(bundle, [], now(), &mut incoming.rng)
             .unwrap();
+
         let next = incoming.publish_bundle();
         assert_eq!(
             (&next.certificates, &next.own.authority),
             (&bundle.certificates, &bundle.own.authority)
         );
     }
+
     incoming.organisation.switch_certificates().unwrap();
     assert_eq!(
         incoming.publish_bundle().certificates,
@@ -588,11 +616,13 @@ fn a_provider_without_any_edge_can_make_a_new_record_key() {
             .consent(&candidate.request, &mut counsel.rng)])
         .map(|text| ConsentFile::verify(&text.unwrap()).unwrap())
         .collect();
+
     let side = &mut candidate.side;
     side.organisation
         .take_over(files, true, &mut side.rng)
         .unwrap();
     counsel.accept(&side.publish_roster());
+
     let new = side.publish_bundle();
     assert_ne!(new.own.record_key, candidate.base.own.record_key);
     assert_eq!(new.own.pseudonym_keys, candidate.base.own.pseudonym_keys);
@@ -609,6 +639,7 @@ fn a_new_key_keeps_its_organisations_own_issuer() {
         .iter()
         .map(|member| member.card.clone())
         .collect();
+
     let validity = now()..now().plus(days(30));
     let issuer = Authority::create("Own issuer", validity.clone()).unwrap();
     let list = issuer.revocation_list(1, [], validity).unwrap();
@@ -624,6 +655,7 @@ fn a_new_key_keeps_its_organisations_own_issuer() {
         &mut counsel.rng,
     )
     .unwrap();
+
     counsel.own_files.revocations = Some(list.clone());
     counsel.admit(cards);
     let mut provider = TestOrganisation::provider();

@@ -65,6 +65,7 @@ pub(super) fn run(options: &ConsoleOptions, global: &GlobalOptions) -> Result<()
             "give --config FILE; config/console.toml is a commented sample",
         ));
     };
+
     let service = ServiceOptions {
         config: file.clone(),
         exit_with_parent: options.exit_with_parent,
@@ -99,6 +100,7 @@ fn invite(
     } else {
         bailiwick_console::remove(&config.data, person).or_refused(&what, AS_CONSOLE)?
     };
+
     let code =
         bailiwick_console::invite(&config.data, person, signs).or_refused(what, AS_CONSOLE)?;
     output.fields(&[
@@ -110,6 +112,7 @@ fn invite(
         "the invitation's code was lost",
         "run the command again for a new code",
     )?;
+
     output.say(
         "The code works once, within 24 hours. Give it to this person yourself: whoever has it can enrol passkeys in their name.",
     );
@@ -118,6 +121,7 @@ fn invite(
             "The earlier passkeys of {person} no longer work at this console. If one was lost or stolen, also remove it from every trust file."
         ));
     }
+
     Ok(())
 }
 
@@ -131,6 +135,7 @@ fn remove(config: &ConsoleConfig, person: &Name, output: Output) -> Result<(), F
         let remedy = format!("look the id up in {}", people.display());
         return Err(Failure::refused(what, why, remedy));
     }
+
     output.fields(&[
         ("person", person.to_string()),
         ("passkeys", passkeys.to_string()),
@@ -139,6 +144,7 @@ fn remove(config: &ConsoleConfig, person: &Name, output: Output) -> Result<(), F
     output.say(&format!(
         "{person} is signed out and cannot sign in again. Signatures of {person} count until you remove the person from every trust file."
     ));
+
     Ok(())
 }
 
@@ -169,11 +175,14 @@ mod tests {
             "name = \"console\"\nserves = \"approver\"\nsocket = \"a.sock\"\ndata = \"people\"\n\
              origin = \"http://localhost:8443\"\nlisten = \"127.0.0.1:8443\"\n",
         )?;
+
         let config = ConsoleConfig::load(&path)?;
         let person: Name = "ada".parse()?;
+
         // The file is read again, so the key must be valid. This is the base point of Ed25519.
         let mut point = [0x66; 32];
         point[0] = 0x58;
+
         let key = PasskeyKey::EdDsa(point);
         let ada = EnrolledPerson {
             person: person.clone(),
@@ -184,17 +193,20 @@ mod tests {
             decide: Vec::new(),
         };
         write_people(&config.data, &[ada])?;
+
         for keep in [true, false] {
             assert!(invite(&config, &person, false, keep, Output::default()).is_ok());
             let people = std::fs::read_to_string(config.data.join("people.toml"))?;
             assert_eq!(people.contains("stolen"), keep);
         }
+
         for is_known in [true, false] {
             assert_eq!(
                 remove(&config, &person, Output::default()).is_ok(),
                 is_known
             );
         }
+
         Ok(())
     }
 
@@ -208,11 +220,13 @@ mod tests {
             assert_eq!(options.config, Some("console.toml".into()), "{line}");
             assert!(options.verb.is_some(), "{line}");
         }
+
         assert!(
             parsed("bailiwick console --config console.toml")
                 .verb
                 .is_none()
         );
+
         let options = parsed("bailiwick console");
         let global = GlobalOptions {
             profile: None,

@@ -69,6 +69,7 @@ fn guides_mention_only_existing_options() {
             .map(str::to_owned)
             .collect();
         assert!(!named.is_empty(), "{page} names none");
+
         let unknown: Vec<&String> = named.difference(&known).collect();
         assert!(unknown.is_empty(), "{page} names {unknown:?}");
     }

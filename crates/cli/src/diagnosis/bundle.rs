@@ -65,12 +65,14 @@ impl Bundle {
             .mode(0o700)
             .create(root)
             .for_file(root)?;
+
         let mut own: Vec<String> = Vec::new();
         for service in services {
             own.extend(service.listen().map(str::to_owned));
             own.push(service.health().to_owned());
             own.extend(service.peers().into_iter().map(|peer| peer.address));
         }
+
         let mut bundle = Self {
             root: root.to_owned(),
             scrubber: Scrubber::sparing(own.iter().map(String::as_str)),
@@ -101,11 +103,13 @@ impl Bundle {
                 .mode(0o700)
                 .create(&folder)
                 .for_file(&folder)?;
+
             let configuration = service.to_toml();
             self.write(&format!("{name}/configuration.toml"), &configuration)?;
             let findings = of_service(service).await;
             self.write_json(&format!("{name}/diagnosis.json"), &findings)?;
             self.write(&format!("{name}/files.txt"), &listing(service.data()))?;
+
             for (page, file) in PAGES {
                 let text = match get(service.health(), page).await {
                     Ok((_, body)) => body,
@@ -113,6 +117,7 @@ impl Bundle {
                 };
                 self.write(&format!("{name}/{file}"), &text)?;
             }
+
             Ok(findings)
         })
     }
@@ -147,6 +152,7 @@ impl Bundle {
                 Ok(description) => self.write_json("cluster.json", &description)?,
                 Err(error) => self.write("cluster.txt", &format!("not answered: {error}\n"))?,
             }
+
             match Operator::new(cluster.clone()).status().await {
                 Ok(nodes) => {
                     let nodes: Vec<_> = nodes
@@ -204,6 +210,7 @@ fn listing(data: &Path) -> String {
                 folders.push(path);
                 continue;
             }
+
             let bytes = entry.metadata().map_or(0, |metadata| metadata.len());
             let shown = path.strip_prefix(data).unwrap_or(&path).display();
             lines.push(format!("{bytes:>14}  {shown}"));
@@ -213,6 +220,7 @@ fn listing(data: &Path) -> String {
             }
         }
     }
+
     lines.sort_by(|left, right| left[16..].cmp(&right[16..]));
     lines.join("\n") + "\n"
 }

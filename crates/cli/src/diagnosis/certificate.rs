@@ -43,10 +43,12 @@ pub(super) fn check_life(service: &ServiceFile) -> Vec<Finding> {
     let Ok(tls) = load(service) else {
         return Vec::new();
     };
+
     let now = bailiwick_client::now();
     let end = tls.not_after();
     let days = end.since(now).as_secs() / 86_400;
     let found = format!("it expires at {end}, in {days} days");
+
     let remedy = "replace the files; the service reloads them automatically";
     let own = if end <= now {
         Finding::fail("certificate", format!("it expired at {end}"), remedy)
@@ -55,6 +57,7 @@ pub(super) fn check_life(service: &ServiceFile) -> Vec<Finding> {
     } else {
         Finding::ok("certificate", found)
     };
+
     let lists = tls
         .revocation_lists()
         .into_iter()

@@ -35,6 +35,7 @@ pub(super) async fn check(service: &ServiceFile) -> Vec<Finding> {
     let Some((cluster, described)) = connect(service, seeds.collect()).await else {
         return Vec::new();
     };
+
     let is_vault = matches!(service, ServiceFile::Vault(_));
     let asked = described
         .nodes
@@ -46,6 +47,7 @@ pub(super) async fn check(service: &ServiceFile) -> Vec<Finding> {
                 // The first call also sets up the connection, so only the second is fast enough for
                 // an accurate reading.
                 read(cluster, &node.address).await?;
+
                 let ahead = read(cluster, &node.address).await?;
                 Some(Reading {
                     name: node.name,
@@ -53,6 +55,7 @@ pub(super) async fn check(service: &ServiceFile) -> Vec<Finding> {
                 })
             }
         });
+
     let readings: Vec<Reading> = futures::future::join_all(asked)
         .await
         .into_iter()
@@ -102,10 +105,12 @@ fn check_offsets(readings: &[Reading]) -> Vec<Finding> {
     if readings.is_empty() {
         return Vec::new();
     }
+
     // The local clock, with offset 0, also counts towards the majority.
     let mut all: Vec<i64> = readings.iter().map(|reading| reading.ahead).collect();
     all.push(0);
     all.sort_unstable();
+
     let middle = all[all.len() / 2];
     let agree = all
         .iter()
@@ -119,6 +124,7 @@ fn check_offsets(readings: &[Reading]) -> Vec<Finding> {
             agree,
             readings.len()
         );
+
         let remedy = format!("{REMEDY}, on this machine");
         let is_far = u128::from(middle.unsigned_abs()) > STAMP_LEAD.as_micros();
         return vec![if is_far {
@@ -127,6 +133,7 @@ fn check_offsets(readings: &[Reading]) -> Vec<Finding> {
             Finding::warn(CHECK, found, remedy)
         }];
     }
+
     let wrong: Vec<Finding> = readings
         .iter()
         .filter(|reading| differs(reading.ahead, 0))
@@ -151,6 +158,7 @@ fn check_offsets(readings: &[Reading]) -> Vec<Finding> {
             }
         })
         .collect();
+
     if wrong.is_empty() {
         let found = format!(
             "it agrees with the clocks of {} vault nodes",
@@ -158,6 +166,7 @@ fn check_offsets(readings: &[Reading]) -> Vec<Finding> {
         );
         return vec![Finding::ok(CHECK, found)];
     }
+
     wrong
 }
 

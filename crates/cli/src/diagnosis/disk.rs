@@ -41,11 +41,13 @@ fn space(folder: &Path) -> Finding {
             return Finding::fail("disk", found, "check the mount");
         }
     };
+
     let share = disk.free as f64 / disk.size.max(1) as f64;
     let gib = |bytes: u64| bytes as f64 / f64::from(1 << 30);
     let free = gib(disk.free);
     let size = gib(disk.size);
     let found = format!("{free:.1} of {size:.1} GiB free ({:.0} %)", share * 100.0);
+
     let remedy = "enlarge the disk; never delete files from the data folder";
     match share {
         share if share < FAIL_SHARE => Finding::fail("disk", found, remedy),
@@ -57,6 +59,7 @@ fn space(folder: &Path) -> Finding {
 fn sync_time(folder: &Path) -> Finding {
     let probe = folder.join(format!(".diagnose-{}", std::process::id()));
     let timed = time_syncs(&probe);
+
     // Remove the probe file whether or not the measurement succeeded.
     let _ = std::fs::remove_file(&probe);
     match timed {

@@ -41,6 +41,7 @@ fn secret(key: &str, path: &Path) -> Finding {
         Ok(metadata) => metadata,
         Err(error) => return unreadable_finding(&what, &error),
     };
+
     let mode = metadata.permissions().mode() & 0o777;
     if mode & TOO_OPEN != 0 {
         let found = format!("{what} has mode {mode:03o}");
@@ -48,15 +49,18 @@ fn secret(key: &str, path: &Path) -> Finding {
                       anyone who could read it until now may have the key";
         return Finding::fail("permissions", found, remedy);
     }
+
     let is_read = if key.starts_with("pseudonym_keys") {
         bailiwick_daemon::files::read_pseudonym_key(path).is_ok()
     } else {
         key == "tls.key" || read_secret(path).is_ok()
     };
+
     if !is_read {
         let found = format!("{what} does not hold 64 hexadecimal digits");
         return Finding::fail("files", found, "write it with `bailiwick key generate`");
     }
+
     Finding::ok("permissions", format!("{what} has mode {mode:03o}"))
 }
 
@@ -75,12 +79,14 @@ fn trust(service: &ServiceFile, path: &Path) -> Finding {
     if let Err(error) = readable_metadata(path) {
         return unreadable_finding(&what, &error);
     }
+
     let signer = match service {
         ServiceFile::Approver(config) => config.trust_signer,
         ServiceFile::Edge(config) => config.trust_signer,
         ServiceFile::Desk(config) => config.trust_signer,
         ServiceFile::Vault(_) => None,
     };
+
     let text = TrustSource::open(path, service.data(), signer).read();
     if let Err(error) = &text
         && signer.is_some()
@@ -92,6 +98,7 @@ fn trust(service: &ServiceFile, path: &Path) -> Finding {
             "run `bailiwick node join` with the newest bundle",
         );
     }
+
     let parsed = text
         .map_err(|error| format!("{error:#}"))
         .and_then(|text| TrustFile::parse(&text).map_err(|error| chain(&error)));
@@ -102,6 +109,7 @@ fn trust(service: &ServiceFile, path: &Path) -> Finding {
             return Finding::fail("files", found, "compare it with config/trust.toml");
         }
     };
+
     let obstacles = match service {
         ServiceFile::Approver(config) => {
             let obstacles = trust_obstacles(config, &trust);
@@ -116,6 +124,7 @@ fn trust(service: &ServiceFile, path: &Path) -> Finding {
             .collect(),
         ServiceFile::Vault(_) | ServiceFile::Desk(_) => sealing_obstacles(&trust),
     };
+
     if obstacles.is_empty() {
         Finding::ok("files", what)
     } else {

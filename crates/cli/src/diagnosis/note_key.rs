@@ -16,12 +16,15 @@ pub(super) async fn check(service: &ServiceFile) -> Vec<Finding> {
     let ServiceFile::Vault(config) = service else {
         return Vec::new();
     };
+
     let seeds = config.seeds.iter().map(|seed| seed.address.clone());
+
     // Get the current list of nodes, because the cluster may have changed since the configuration
     // was written.
     let Some((cluster, described)) = connect(service, seeds.collect()).await else {
         return Vec::new();
     };
+
     let asked = described
         .nodes
         .iter()

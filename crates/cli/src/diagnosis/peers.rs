@@ -23,6 +23,7 @@ pub(super) async fn check(service: &ServiceFile) -> Vec<Finding> {
     let Ok(tls) = certificate::load(service) else {
         return Vec::new();
     };
+
     let status = matches!(service, ServiceFile::Vault(_));
     let mut asked = JoinSet::new();
     for (place, peer) in service.peers().into_iter().enumerate() {
@@ -33,20 +34,24 @@ pub(super) async fn check(service: &ServiceFile) -> Vec<Finding> {
         });
         asked.spawn(async move { (place, ask(cluster, peer, status).await) });
     }
+
     // If a peer's task panics, that peer is left out of the findings.
     let mut answers: BTreeMap<usize, _> = BTreeMap::new();
     while let Some(answer) = asked.join_next().await {
         answers.extend(answer.ok());
     }
+
     let mut findings = Vec::new();
     let mut versions = BTreeSet::new();
     for (finding, version) in answers.into_values() {
         findings.push(finding);
         versions.extend(version);
     }
+
     if let Some(finding) = compare(&versions) {
         findings.push(finding);
     }
+
     findings
 }
 
@@ -88,6 +93,7 @@ async fn ask(cluster: Cluster, peer: Peer, status: bool) -> (Finding, Option<Str
     let begun = Instant::now();
     let described = cluster.send_to_node(address, calls::DIRECTORY, &()).await;
     let took = begun.elapsed();
+
     let described = match described {
         Ok(described) => described,
         Err(error) => {
@@ -97,11 +103,13 @@ async fn ask(cluster: Cluster, peer: Peer, status: bool) -> (Finding, Option<Str
             return (Finding::fail("peers", found, remedy), None);
         }
     };
+
     let answered = described.answered_by;
     if let Some(expected) = peer.node.filter(|expected| *expected != answered) {
         let found = format!("{address} is node {answered}, but the seeds say {expected}");
         return (Finding::fail("peers", found, "correct the seeds"), None);
     }
+
     // Approvers and edges may not read a node's status, so they cannot check its version.
     let version = match status {
         false => None,
@@ -111,6 +119,7 @@ async fn ask(cluster: Cluster, peer: Peer, status: bool) -> (Finding, Option<Str
             .ok()
             .map(|status| status.version),
     };
+
     let found = format!("{address} is node {answered}, answered in {took:.0?}");
     let finding = if described.cluster.is_none() {
         let remedy = "initialise the cluster: `bailiwick operator init`";
@@ -122,5 +131,6 @@ async fn ask(cluster: Cluster, peer: Peer, status: bool) -> (Finding, Option<Str
     } else {
         Finding::ok("peers", found)
     };
+
     (finding, version)
 }

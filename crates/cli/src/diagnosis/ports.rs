@@ -25,6 +25,7 @@ pub(super) async fn check(service: &ServiceFile) -> Vec<Finding> {
         let own = running.as_ref().and_then(|report| report.listen.as_deref());
         findings.push(port("listen", address, own == Some(address)));
     }
+
     findings.push(port("health", service.health(), running.is_some()));
     match running {
         Some(report) if !report.missing.is_empty() => {
@@ -45,6 +46,7 @@ pub(super) async fn check(service: &ServiceFile) -> Vec<Finding> {
         }
         None => {}
     }
+
     findings
 }
 

@@ -65,6 +65,7 @@ impl ServiceFile {
             .map_err(|error| format!("bundle: {error:#}"))?
             .parse()
             .map_err(|error: toml::de::Error| chain(&error))?;
+
         let loaded = if table.contains_key("node") {
             VaultConfig::load(path).map(Self::Vault)
         } else if table.contains_key("identity_key") {
@@ -150,6 +151,7 @@ impl ServiceFile {
                 })
                 .collect()
         };
+
         match self {
             Self::Vault(config) => config
                 .seeds
@@ -195,6 +197,7 @@ impl ServiceFile {
                 );
             }
         }
+
         files
     }
 
@@ -209,9 +212,11 @@ impl ServiceFile {
             let key = format!("tls.families[{number}].authorities");
             files.push((key, family.authorities.clone()));
         }
+
         if let Some(revocations) = &tls.revocations {
             files.push(("tls.revocations".to_owned(), revocations.clone()));
         }
+
         let trust = match self {
             Self::Vault(_) => None,
             Self::Approver(config) => Some(&config.trust),
@@ -219,6 +224,7 @@ impl ServiceFile {
             Self::Desk(config) => Some(&config.trust),
         };
         files.extend(trust.map(|trust| ("trust".to_owned(), trust.clone())));
+
         files
     }
 

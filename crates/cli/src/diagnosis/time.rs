@@ -49,6 +49,7 @@ fn newest(data: &Path) -> Option<SystemTime> {
             let Ok(metadata) = entry.metadata() else {
                 continue;
             };
+
             if metadata.is_dir() {
                 folders.push(entry.path());
             } else {
@@ -56,6 +57,7 @@ fn newest(data: &Path) -> Option<SystemTime> {
             }
         }
     }
+
     newest
 }
 
@@ -74,6 +76,7 @@ fn synchronised() -> Finding {
         Some(_) => {
             let remedy = "start chrony or systemd-timesyncd; nodes refuse timestamps that are 10 \
                           s ahead of their own clocks";
+
             // This is only a warning, because a virtual machine may get its time from the host
             // without reporting it.
             Finding::warn(

@@ -35,6 +35,7 @@ fn segments(folder: &Path) -> Finding {
             return Finding::fail("write-ahead log", found, remedy);
         }
     };
+
     let mut numbers = Vec::new();
     let mut bytes = 0;
     for entry in listed.flatten() {
@@ -48,10 +49,12 @@ fn segments(folder: &Path) -> Finding {
             bytes += entry.metadata().map_or(0, |metadata| metadata.len());
         }
     }
+
     if numbers.is_empty() {
         let remedy = "files were deleted; replace the node with one that has a new id";
         return Finding::fail("write-ahead log", "it has no segment", remedy);
     }
+
     numbers.sort_unstable();
     let mebibytes = bytes >> 20;
     let found = format!("{} segments, {mebibytes} MiB", numbers.len());
@@ -61,10 +64,12 @@ fn segments(folder: &Path) -> Finding {
                       has lost, if the cluster has at least three vaults";
         return Finding::fail("write-ahead log", found, remedy);
     }
+
     if bytes > LARGE_WAL_BYTES {
         let remedy = "a follower lags or is down: `bailiwick status`";
         return Finding::warn("write-ahead log", found, remedy);
     }
+
     Finding::ok("write-ahead log", found)
 }
 

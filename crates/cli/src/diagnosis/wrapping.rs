@@ -26,6 +26,7 @@ pub(super) fn check(data: &Path, source: Option<&MasterSource>) -> Vec<Finding> 
             Ok(file) => file,
             Err(error) => return vec![Finding::fail(CHECK, format!("{what}: {error}"), LOST)],
         };
+
         // Reading a pipe would take the secret away from the approver.
         if !file.is_file() {
             return vec![Finding::warn(
@@ -34,6 +35,7 @@ pub(super) fn check(data: &Path, source: Option<&MasterSource>) -> Vec<Finding> 
                 "check the path",
             )];
         }
+
         let mode = file.permissions().mode() & 0o777;
         if mode & TOO_OPEN != 0 {
             let remedy = "run `chmod 0600` on it, and change the key if others may have read it";
@@ -44,11 +46,13 @@ pub(super) fn check(data: &Path, source: Option<&MasterSource>) -> Vec<Finding> 
             ));
         }
     }
+
     findings.extend(check_opens(data, source));
     if change::is_unfinished(data).is_ok_and(|is_unfinished| is_unfinished) {
         let found = "some keys may still be under an earlier wrapping key";
         findings.push(Finding::warn(CHECK, found, FINISH_CHANGE));
     }
+
     findings
 }
 
@@ -57,23 +61,28 @@ fn check_opens(data: &Path, source: Option<&MasterSource>) -> Option<Finding> {
     if source.is_none() && !header.exists() {
         return None;
     }
+
     let Some(source) = source.filter(|_| header.exists()) else {
         let periods = keys_at_rest::audit(data, bailiwick_daemon::clock::now())
             .ok()?
             .periods;
+
         let missing = match source {
             Some(_) => format!("{} is missing", header.display()),
             None => "the configuration has no `wrapping`".to_owned(),
         };
+
         return periods
             .iter()
             .any(|period| period.state == KeyState::Wrapped)
             .then(|| Finding::fail(CHECK, format!("the keys are wrapped, but {missing}"), LOST));
     };
+
     if matches!(source, MasterSource::Token(_) | MasterSource::Credential(_)) {
         let found = "only the approver tries a token or a credential; its /readyz has the result";
         return Some(Finding::ok(CHECK, found));
     }
+
     Some(match Wrapping::reopen(data, source) {
         Ok(_) => Finding::ok(CHECK, "the wrapping key opens the data folder"),
         Err(error) => Finding::fail(CHECK, chain(&error), LOST),
@@ -97,10 +106,12 @@ mod tests {
         write_secret(&key, &[1; 32])?;
         assert_eq!(level(), Level::Ok, "before the first start");
         assert!(!data.join(HEADER_FILE).exists());
+
         Wrapping::open(data, &source, &mut bailiwick_random::rng())?;
         assert_eq!(level(), Level::Ok);
         std::fs::set_permissions(&key, PermissionsExt::from_mode(0o644))?;
         assert_eq!(level(), Level::Warn);
+
         std::fs::remove_file(&key)?;
         assert_eq!(level(), Level::Fail);
         write_secret(&key, &[2; 32])?;

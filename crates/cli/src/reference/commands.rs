@@ -127,11 +127,13 @@ fn section(command: &Command, parent: &str, level: &str, shared: &[String]) -> S
     if !own.is_empty() {
         text += &format!("\n{}", table(own.into_iter().map(row)));
     }
+
     if !named.is_empty() {
         let names: Vec<String> = named.iter().map(|name| format!("`{name}`")).collect();
         let names = names.join(", ");
         text += &format!("\n[Shared arguments](#shared-arguments): {names}.\n");
     }
+
     text += &closing_text(command);
     text.extend(subcommands(command).map(|verb| section(verb, &path, "###", shared)));
     text
@@ -183,9 +185,11 @@ fn row(argument: &Arg) -> String {
             text += &format!(" Default: `{}`.", default.display());
         }
     }
+
     if let Some(variable) = argument.get_env() {
         text += &format!(" Environment variable: `{}`.", variable.display());
     }
+
     format!("| `{}` | {} |\n", cell(&argument.to_string()), cell(&text))
 }
 

@@ -138,6 +138,7 @@ fn rows(keys: &[Key], prefix: &str, defaults: Option<&Value>) -> String {
             Some(value) if key.keys.is_empty() => format!("`{value}`"),
             _ => "optional".to_owned(),
         };
+
         let label = if key.keys.is_empty() {
             path.clone()
         } else if key.is_list {
@@ -146,9 +147,11 @@ fn rows(keys: &[Key], prefix: &str, defaults: Option<&Value>) -> String {
             format!("[{path}]")
         };
         text += &format!("| `{label}` | {default} | {} |\n", cell(&key.description));
+
         let section = value.map(|value| value.get(0).unwrap_or(value));
         text += &rows(&key.keys, &format!("{path}."), section);
     }
+
     text
 }
 
@@ -166,6 +169,7 @@ fn keys_of(name: &str, sources: &str) -> Vec<Key> {
     let Some((struct_attributes, body)) = declaration else {
         return Vec::new();
     };
+
     let all_have_defaults = struct_attributes.contains("deny_unknown_fields, default");
     let mut keys = Vec::new();
     let mut description = String::new();
@@ -179,11 +183,13 @@ fn keys_of(name: &str, sources: &str) -> Vec<Key> {
             attributes += line;
             continue;
         };
+
         let description = std::mem::take(&mut description);
         let attributes = std::mem::take(&mut attributes);
         if attributes.contains("serde(skip)") {
             continue;
         }
+
         let innermost = kind.trim_end_matches([',', '>']).rsplit('<').next();
         keys.push(Key {
             name: field.to_owned(),
@@ -195,6 +201,7 @@ fn keys_of(name: &str, sources: &str) -> Vec<Key> {
             keys: keys_of(innermost.unwrap_or_default(), sources),
         });
     }
+
     keys
 }
 

@@ -33,6 +33,7 @@ pub fn erase_subject(
                 calls::ERASE_SUBJECT
             }
         };
+
         let mut receipts = Vec::new();
         for partition in layout.of_subject(&subject) {
             let shard = ShardId {
@@ -50,11 +51,13 @@ pub fn erase_subject(
                     .ask_signed(shard, call(), message, Action::Erase(subject))
                     .await?;
                 receipts.push(erased.receipt);
+
                 if !erased.more {
                     break;
                 }
             }
         }
+
         Ok(receipts)
     })
 }
@@ -77,6 +80,7 @@ pub fn read_erasures(
                 .ask_shard(shard, calls::READ_ERASURES, &read)
                 .await?;
             all.append(&mut page.periods);
+
             match page.next.filter(|next| *next > after) {
                 Some(next) => after = next,
                 None => return Ok(all),

@@ -255,6 +255,7 @@ impl Operator {
                     .await?;
                 all.extend(counts);
             }
+
             Ok(all)
         })
     }
@@ -273,6 +274,7 @@ impl Operator {
             // instead of being missed.
             let mut all = self.certificates(jurisdiction).await?;
             all.valid.clear();
+
             let shard = ShardId::home(jurisdiction);
             let mut after = 0;
             loop {
@@ -335,10 +337,12 @@ impl Operator {
         };
         let send =
             || cluster.ask_with_name(shard, calls::FREEZE.unsigned(), &message, Duration::ZERO);
+
         let first = match send().await {
             Ok((leader, _)) if voters.contains(&leader) => return Ok(true),
             first => first,
         };
+
         cluster.set_voters(jurisdiction, voters.clone());
         match (first, send().await) {
             (_, Ok((leader, _))) if voters.contains(&leader) => return Ok(true),
@@ -354,6 +358,7 @@ impl Operator {
             | (Err(failure), Err(_)) => return Err(failure),
             _ => {}
         }
+
         // The leader may be a replacement that the trust file does not list yet.
         let is_frozen = |status: NodeStatus| {
             status
@@ -361,6 +366,7 @@ impl Operator {
                 .iter()
                 .any(|group| group.shard == Some(shard) && group.frozen)
         };
+
         let (checks, pause) = FREEZE_CHECKS;
         for _ in 0..checks {
             tokio::time::sleep(pause).await;
@@ -371,6 +377,7 @@ impl Operator {
                 return Ok(true);
             }
         }
+
         Ok(false)
     }
 
@@ -417,6 +424,7 @@ impl Operator {
                 .dedup_by_key(|entry| (entry.role, entry.name.clone()));
             all.jurisdictions.sort_by_key(|entry| entry.jurisdiction);
             all.jurisdictions.dedup_by_key(|entry| entry.jurisdiction);
+
             Some(all)
         })
     }

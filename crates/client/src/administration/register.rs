@@ -142,6 +142,7 @@ mod tests {
         names.sort();
         names.dedup();
         assert_eq!(predecessor(&names[0]), None);
+
         for pair in names.windows(2) {
             let before = predecessor(&pair[1]).expect("an earlier name");
             assert!(pair[0] <= before && before < pair[1], "{pair:?}");

@@ -95,6 +95,7 @@ pub async fn receive(
             .map_err(|_| interrupted("silence".to_owned()))?
             .map_err(|error| interrupted(error.to_string()))?;
     }
+
     Ok(bytes)
 }
 
@@ -114,11 +115,13 @@ fn open_stream<'a>(
         let addresses = candidates(&description, asked.shard, node)?;
         let until = Instant::now() + START_TIMEOUT;
         let mut attempt = 0;
+
         let mut named = None;
         loop {
             let next = addresses[attempt % addresses.len()].clone();
             let address: String = named.take().unwrap_or(next);
             attempt += 1;
+
             let last = match open(cluster, &address, header.clone()).await {
                 Ok((sender, receiver, first)) => return Ok((address, sender, receiver, first)),
                 Err(AttemptFailure::Refused(Refusal::NotLeader { leader })) => {
@@ -137,6 +140,7 @@ fn open_stream<'a>(
                 }
                 Err(AttemptFailure::Unreachable(reason)) => format!("{address}: {reason}"),
             };
+
             if Instant::now() + PAUSE >= until {
                 let outcome_unknown = false;
                 return Err(CallFailure::Deadline {
@@ -145,6 +149,7 @@ fn open_stream<'a>(
                 }
                 .into());
             }
+
             tokio::time::sleep(PAUSE).await;
         }
     })
@@ -163,11 +168,13 @@ fn candidates(
         let address = address(id).ok_or_else(|| missing(format!("node {id}")))?;
         return Ok(vec![address]);
     }
+
     let group = description.group(shard).ok_or_else(|| match shard {
         Some(shard) => CallFailure::Refused(Refusal::NoSuchShard(shard)),
         None => missing("the directory".to_owned()),
     })?;
     let leader = group.leader.and_then(address);
+
     let others = group
         .voters
         .iter()
@@ -177,6 +184,7 @@ fn candidates(
     if all.is_empty() {
         return Err(missing("a voter with an address".to_owned()));
     }
+
     Ok(all)
 }
 
@@ -205,6 +213,7 @@ async fn open(
     let first = tokio::time::timeout(FIRST_BYTE_TIMEOUT, receiver.recv())
         .await
         .map_err(|_| unreachable(&"timed out waiting for the first byte"))?;
+
     match first {
         Ok(Some(first)) => Ok((sender, receiver, first)),
         Ok(None) => Err(unreachable(&"the answer was empty")),

@@ -220,6 +220,7 @@ async fn leader_address(
     let (leader, _) = cluster
         .ask_with_name(shard, calls::READ_REQUEST, &read, Duration::ZERO)
         .await?;
+
     let nodes = cluster.describe().await?.nodes;
     match nodes.into_iter().find(|node| node.name == leader) {
         Some(node) => Ok(node.address),

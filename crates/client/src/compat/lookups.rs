@@ -20,6 +20,7 @@ pub(crate) async fn read_office_queue(
         Err(SendError::TooOld(_)) => {}
         page => return Ok(page?),
     }
+
     let message = ReviewQueue {
         shard,
         after: None,
@@ -29,6 +30,7 @@ pub(crate) async fn read_office_queue(
     let page = cluster
         .ask_shard(shard, calls::REVIEW_QUEUE, &message)
         .await?;
+
     Ok(OfficePage {
         waiting: page.entries.iter().map(|entry| entry.id).collect(),
         entries: page.entries,

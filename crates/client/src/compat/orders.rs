@@ -29,6 +29,7 @@ pub(crate) async fn submit_with_files(
             view => return Ok((view?, files.len())),
         }
     }
+
     let view = cluster
         .ask_shard(submit.shard, calls::SUBMIT_REQUEST, submit)
         .await?;

@@ -113,6 +113,7 @@ impl Sealing {
                 "expected one tag and one identifier for each record".to_owned(),
             ));
         }
+
         let tags = contents.into_iter().zip(numbers);
         let search = identifiers.into_iter().zip(accounts);
         let prepared = records.into_iter().zip(tags.zip(search)).map(
@@ -125,10 +126,12 @@ impl Sealing {
                 ..PreparedRecord::new(self.shard(), record, pseudonym_version)
             },
         );
+
         let results = store(vec![self], prepared.collect()).await;
         if results.iter().all(Result::is_err) {
             return results.into_iter().collect();
         }
+
         // Only the numbers or only the addresses have failed, and the caller must send those again.
         let unknown = Appended::from(Sealed::Unknown);
         let or_unknown = |result: Result<Appended, SealingError>| result.unwrap_or(unknown);

@@ -123,12 +123,14 @@ async fn append_alone(cluster: &Cluster, shard: ShardId, block: &BlockBytes) -> 
             result => return result,
         }
     }
+
     if !block.numbers.is_empty() {
         match send(cluster, shard, calls::APPEND_NUMBERS, &tagged()).await {
             Err(SendError::TooOld(_)) => {}
             result => return result,
         }
     }
+
     let message = AppendRecords {
         shard,
         block: block.wire.clone(),
@@ -137,10 +139,12 @@ async fn append_alone(cluster: &Cluster, shard: ShardId, block: &BlockBytes) -> 
     if block.has_tokens {
         return send(cluster, shard, calls::APPEND_SEARCHABLE, &message).await;
     }
+
     match send(cluster, shard, calls::APPEND_RECORDS, &message).await {
         Err(SendError::TooOld(_)) => {}
         result => return result,
     }
+
     let message = AppendBlock {
         shard,
         block: message.block,

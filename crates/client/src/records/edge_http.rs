@@ -329,11 +329,13 @@ impl EdgeClient {
         // reads a stale answer.
         let mut place = self.kept.lock().await;
         let mut kept = self.ready(place.take()).await?;
+
         let request = Request::post(path)
             .header(HOST, &self.address)
             .header(CONTENT_TYPE, "application/json")
             .body(body)
             .map_err(|error| self.unreachable(&error))?;
+
         let unknown = |error: &dyn std::fmt::Display| EdgeFailure::Unknown(error.to_string());
         let response = kept
             .connection
@@ -345,6 +347,7 @@ impl EdgeClient {
             })?;
         let answer = read(response).await?;
         *place = Some(kept);
+
         Ok(answer)
     }
 
@@ -366,9 +369,11 @@ impl EdgeClient {
         let failed = |error: std::io::Error| self.unreachable(&error);
         let pending = PendingHandshake::new(&self.tls);
         let mut config = (*self.tls.client_config_http_for(&ExpectedPeer::edge())).clone();
+
         // The client makes one call at a time, so HTTP/2 would only add the cost of its flow
         // control.
         config.alpn_protocols = vec![b"http/1.1".to_vec()];
+
         let connector = TlsConnector::from(Arc::new(config));
         let stream = connect_tls(&self.address, &connector)
             .await
@@ -381,6 +386,7 @@ impl EdgeClient {
             let error = &invalidated as &dyn std::error::Error;
             tracing::warn!(error, "connection to the edge closed");
         };
+
         let connection = HttpConnection::until(stream, invalidated)
             .await
             .map_err(failed)?;
@@ -457,6 +463,7 @@ mod tests {
                 let Ok(mut stream) = acceptor.accept(stream).await else {
                     continue;
                 };
+
                 counted.fetch_add(1, Ordering::SeqCst);
                 let mut request = Vec::new();
                 let mut chunk = [0; 4096];
@@ -465,6 +472,7 @@ mod tests {
                     if !is_whole(&request) {
                         continue;
                     }
+
                     request.clear();
                     if let Some(Some(answer)) = answers.next() {
                         stream.write_all(answer.as_bytes()).await.expect("answers");
@@ -472,6 +480,7 @@ mod tests {
                 }
             }
         });
+
         (address, connections)
     }
 
@@ -586,6 +595,7 @@ mod tests {
         let own = tempfile::tempdir().expect("a folder");
         let authorities = own.path().join("authorities.pem");
         std::fs::copy(folder.join("authorities.pem"), &authorities).expect("copied");
+
         let files = TlsFiles {
             authorities: authorities.clone(),
             ..files("recipient")
@@ -606,6 +616,7 @@ mod tests {
             }
             tokio::time::sleep(Duration::from_millis(10)).await;
         }
+
         panic!("it is handed records all the same");
     }
 

@@ -42,12 +42,14 @@ impl LeaderWatch {
                 let Some(without) = watched.upgrade() else {
                     return;
                 };
+
                 // Report a jurisdiction only after two failed checks in a row. A normal election is
                 // over by the second check.
                 *lock(&without) = found.intersection(&before).copied().collect();
                 before = found;
             }
         });
+
         Self { without }
     }
 
@@ -87,10 +89,12 @@ impl Leaders {
                 .ok()
                 .and_then(Result::ok),
         };
+
         let Some(mut description) = described else {
             // No vault is reachable, so no jurisdiction can store records.
             return jurisdictions.clone();
         };
+
         let mut look = ProbeRound::default();
         loop {
             let open = look.open(&description, jurisdictions);
@@ -102,6 +106,7 @@ impl Leaders {
                     .map(|shard| shard.jurisdiction)
                     .collect();
             }
+
             let asked = next
                 .iter()
                 .filter_map(|node| description.node(*node))
@@ -110,6 +115,7 @@ impl Leaders {
                     cluster.send_to_node_within(address, calls::DIRECTORY, &(), ANSWER_TIMEOUT)
                 });
             let answers = join_all(asked).await;
+
             look.asked.extend(next);
             for answer in answers.into_iter().flatten() {
                 self.record_description(&mut look, &answer);
@@ -196,12 +202,15 @@ mod tests {
             let open = look.open(answer, &jurisdictions);
             (open.len(), leaders.next(&look, &open))
         };
+
         let others = [NodeId(2), NodeId(3)].into();
         assert_eq!(tell(&described(1, None)), (1, others));
+
         // Node 2 names node 3 as the leader. Node 3 is asked next, but has lost its majority.
         assert_eq!(tell(&described(2, Some(3))), (1, [NodeId(3)].into()));
         assert_eq!(tell(&described(3, None)), (1, [].into()), "nobody is left");
         assert_eq!(tell(&described(3, Some(3))), (0, [].into()));
+
         // The next check starts with the last known leader.
         let look = ProbeRound::default();
         let answer = described(1, None);

@@ -114,6 +114,7 @@ impl NormalisedRecord {
                 }),
             ),
         };
+
         RecordInput {
             id: Some(format_record_id(&self.id)),
             account: self.account.to_string(),
@@ -192,11 +193,13 @@ fn validate(
         former_custody: _,
     } = input;
     let account = account::parse_account(account);
+
     let id = id
         .as_deref()
         .filter(|id| is_given(id, false))
         .map(given_id)
         .transpose();
+
     let content = match (phone, ip) {
         (Some(phone), None) => {
             phone_plaintext(phone, now).map(|(plaintext, number)| (plaintext, Some(number)))
@@ -213,6 +216,7 @@ fn validate(
             "give a phone number or an IP address: the record has neither",
         )),
     };
+
     let residence = residence
         .as_deref()
         .filter(|residence| is_given(residence, true));
@@ -224,6 +228,7 @@ fn validate(
             both(content, rules.custody(residence, number))
         }
     };
+
     let ((account, id), ((plaintext, number), custody)) =
         both(both(account, id), content_and_custody)?;
     let Custody {
@@ -332,10 +337,12 @@ pub fn parse_record_id(text: &str) -> Result<RecordId, FieldError> {
             "expected a UUID such as 0e3f5a1c-9d2b-4c6e-8f70-123456789abc",
         )
     };
+
     let bytes = text.as_bytes();
     if bytes.len() != 36 {
         return Err(form());
     }
+
     let mut id = [0; 16];
     let mut digits = 0;
     for (at, byte) in bytes.iter().enumerate() {
@@ -351,9 +358,11 @@ pub fn parse_record_id(text: &str) -> Result<RecordId, FieldError> {
         id[digits / 2] = id[digits / 2] << 4 | value;
         digits += 1;
     }
+
     if id == [0; 16] {
         return Err(fault("id", Code::Nil, "the nil UUID is not a record's id"));
     }
+
     Ok(RecordId(id))
 }
 

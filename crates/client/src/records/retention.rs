@@ -132,9 +132,11 @@ pub fn replaced_numbers_if<'a>(
                 .push((phone.confirmed_at.minute(), phone.digits.as_str(), index));
         }
     }
+
     let mut refused = Vec::new();
     for ((custody, _), mut numbers) in accounts {
         numbers.sort_unstable();
+
         // Going backwards in time, track the phone numbers that the account confirmed in every
         // later minute that has records. Any other number has been replaced.
         let mut unbroken: Option<BTreeSet<&str>> = None;
@@ -154,9 +156,11 @@ pub fn replaced_numbers_if<'a>(
                     ));
                 }
             }
+
             unbroken = Some(kept);
         }
     }
+
     refused
 }
 
@@ -194,6 +198,7 @@ mod tests {
             digits: "4915112345611".to_owned(),
             confirmed_at: at,
         });
+
         let address = Plaintext::Ip(IpRecord {
             address: "192.0.2.1".parse().expect("an address"),
             port: None,
@@ -202,11 +207,13 @@ mod tests {
             seen_at: at,
             accuracy_ms: 0,
         });
+
         let terms = RetentionTerms {
             ip: KeptDays { min: 0, max: 1 },
             phone: KeptDays { min: 0, max: 180 },
             keeps_numbers_in_use: false,
         };
+
         let germany = "DE".parse().expect("a jurisdiction");
         for (record, days, reason) in [
             (
@@ -239,6 +246,7 @@ mod tests {
             phone: kept,
             keeps_numbers_in_use: true,
         };
+
         let records = [
             ("one", "1", 1826),
             ("two", "3", 1000),
@@ -262,11 +270,13 @@ mod tests {
             check_retention(&records[0].plaintext, (germany, &terms), now),
             Ok(())
         );
+
         let refused: Vec<_> =
             replaced_numbers(records.iter().enumerate(), &[(germany, terms)].into(), now)
                 .into_iter()
                 .map(|(index, error)| (index, error.to_string()))
                 .collect();
+
         let reason = "phone.confirmed_at: past its retention: DE keeps a phone number for 180 days after it was replaced";
         assert_eq!(refused, [(2, reason.to_owned())]);
 

@@ -69,10 +69,12 @@ impl TokenSupport {
             Some((false, at)) if at.elapsed() < RECHECK_AFTER => return false,
             _ => {}
         }
+
         let shard = self.shard;
 
         let message = ReadSearchSupport { shard };
         let asked = self.cluster.send(shard, call, &message);
+
         // Any failure counts as a no.
         let are_taken = match timeout(ANSWER_TIMEOUT, asked).await {
             Ok(Ok(support)) => support.is_supported,

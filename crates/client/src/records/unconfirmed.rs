@@ -150,6 +150,7 @@ impl UnconfirmedBlocks {
         let trusted = trust.jurisdiction(shard.jurisdiction);
         let voters = trusted.map_or_else(Vec::new, |trusted| trusted.voters.clone());
         crate::lock(&findings.voters).clone_from(&voters);
+
         let unconfirmed = Arc::new(Self {
             cluster,
             shard,
@@ -168,6 +169,7 @@ impl UnconfirmedBlocks {
                 unconfirmed.check_sessions().await;
             }
         });
+
         unconfirmed
     }
 
@@ -318,6 +320,7 @@ impl UnconfirmedBlocks {
                          are upgraded, an acknowledgement comes from one vault only"
                     );
                 }
+
                 self.lock_pending().drop_confirmed(sid, number);
             }
             VoterAnswer::Lacks => {
@@ -328,6 +331,7 @@ impl UnconfirmedBlocks {
             }
             VoterAnswer::Nothing => self.lock_pending().clear_missing(sid),
         }
+
         answer
     }
 
@@ -355,15 +359,18 @@ impl UnconfirmedBlocks {
         let Ok(payload) = call.encode_request(&question.message) else {
             return VoterAnswer::Nothing;
         };
+
         let connecting = bailiwick_calls::connect(&self.cluster, &address, VOTER_TIMEOUT);
         let Some(connection) = connecting.await else {
             return VoterAnswer::Nothing;
         };
+
         let vault = &connection.peer().id;
         let counts = self.voters.is_empty() || self.voters.iter().any(|voter| voter.name == *vault);
         if !counts || *vault == question.besides {
             return VoterAnswer::Nothing;
         }
+
         match connection
             .call(call.procedure(), payload, VOTER_TIMEOUT)
             .await
@@ -417,6 +424,7 @@ impl UnconfirmedBlocks {
                         | AppendFailure::Frozen
                         | AppendFailure::Passing(_) => {}
                     }
+
                     return;
                 }
             }
@@ -443,6 +451,7 @@ impl UnconfirmedBlocks {
         let Some(session) = self.lock_pending().remove(sid) else {
             return;
         };
+
         let records = session.records();
         let waited = session
             .blocks
@@ -450,6 +459,7 @@ impl UnconfirmedBlocks {
             .map(|block| block.at.elapsed())
             .unwrap_or_default();
         let since = crate::now().minus(waited);
+
         if session.is_contradicted || session.lacking.is_some() {
             self.findings.contradictions.fetch_add(1, Ordering::Relaxed);
             tracing::error!(
@@ -481,6 +491,7 @@ impl PendingBlocks {
         if self.is_contradicted() {
             return;
         }
+
         while self.bytes > KEPT_BYTES {
             let Some(oldest) = self
                 .sessions

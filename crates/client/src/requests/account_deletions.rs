@@ -40,6 +40,7 @@ impl Recipient {
                     by_partition.entry(partition).or_default().push(record);
                 }
             }
+
             let mut found = BTreeMap::new();
             for (partition, records) in by_partition {
                 let shard = ShardId {
@@ -55,6 +56,7 @@ impl Recipient {
                         Err(SendError::TooOld(_)) => Vec::new(),
                         replies => replies?,
                     };
+
                     let indices = page.iter().map(|record| record.index);
                     let is_known = |(_, deletions): &(u32, AccountDeletions)| {
                         *deletions != AccountDeletions::default()
@@ -62,6 +64,7 @@ impl Recipient {
                     found.extend(indices.zip(replies).filter(is_known));
                 }
             }
+
             Ok(found)
         })
     }

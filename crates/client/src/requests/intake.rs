@@ -99,6 +99,7 @@ pub fn seal_to_members(
             &plaintext,
         )
         .map_err(|_| SealOrderError::Key { role, slot })?;
+
         Ok(SealedDocument {
             certificate: id,
             digest,
@@ -107,10 +108,12 @@ pub fn seal_to_members(
             sealed,
         })
     };
+
     // Encrypting the order (with X-Wing) takes about 0.1 ms for each approver, so do half of the
     // approvers on another thread.
     let (first, second) = members.split_at(members.len() / 2);
     let seal_all = |members: &[_]| members.iter().map(seal).collect::<Result<Vec<_>, _>>();
+
     std::thread::scope(|scope| {
         let first = scope.spawn(|| seal_all(first));
         let second = seal_all(second);
@@ -269,6 +272,7 @@ impl Intake {
         let Some(extensions) = extensions else {
             return self.submit_with_files(request, ticket, documents, files);
         };
+
         let shard = ShardId::home(request.jurisdiction);
         let count = files.len();
         let submit = SubmitRequest {
@@ -323,6 +327,7 @@ impl Intake {
             if later.generation < 2 {
                 return Ok(());
             }
+
             let jurisdiction = later.jurisdiction;
             let subjects = later.scope.iter().map(|line| line.subject).collect();
             let found = find_requests(&self.cluster, jurisdiction, subjects, None).await?;
@@ -334,6 +339,7 @@ impl Intake {
                     self.recall(jurisdiction, summary.id, &reason).await?;
                 }
             }
+
             Ok(())
         })
     }

@@ -128,6 +128,7 @@ fn describe_requests(requests: &[RequestSummary], name: &str) -> String {
             let reference = &summary.reference;
             let jurisdiction = summary.jurisdiction;
             let state = summary.state;
+
             format!(
                 "{} in {jurisdiction} ({authority}, {reference}, {state})",
                 &id[..digits]
@@ -171,6 +172,7 @@ async fn find_id(
             Err(_) => silent.push(jurisdiction),
         }
     }
+
     let looked = cluster.describe().await?.jurisdictions();
     let looks = looked
         .iter()
@@ -183,6 +185,7 @@ async fn find_id(
                 tokio::time::timeout(LOOKUP_TIMEOUT, read).await,
             )
         });
+
     for (jurisdiction, read) in join_all(looks).await {
         match read {
             Ok(Ok(_)) => return Ok((jurisdiction, id)),
@@ -191,6 +194,7 @@ async fn find_id(
             _ => silent.push(jurisdiction),
         }
     }
+
     let name = id.to_string();
     if silent.is_empty() {
         Err(FindError::Unknown { name, looked })
@@ -208,6 +212,7 @@ async fn find_named(
         Some(jurisdiction) => vec![jurisdiction],
         None => cluster.describe().await?.jurisdictions(),
     };
+
     let looks = looked.iter().copied().map(|jurisdiction| async move {
         // Every jurisdiction must answer, so each gets the caller's whole deadline.
         let found = match list_named(cluster, jurisdiction, name).await {
@@ -221,8 +226,10 @@ async fn find_named(
             }
             found => found,
         };
+
         (jurisdiction, found)
     });
+
     let mut requests = Vec::new();
     let mut silent = Vec::new();
     for (jurisdiction, found) in join_all(looks).await {
@@ -234,6 +241,7 @@ async fn find_named(
             Err(_) => silent.push(jurisdiction),
         }
     }
+
     let name = name.to_owned();
     if !silent.is_empty() {
         return Err(FindError::Silent { name, silent });
@@ -241,6 +249,7 @@ async fn find_named(
     if requests.len() > 1 && !begins_an_id(&name, &requests) {
         requests = without_searches(cluster, requests).await;
     }
+
     match pick_unique(&name, requests) {
         Ok(summary) => Ok((summary.jurisdiction, summary.id)),
         Err(requests) if requests.is_empty() => Err(FindError::Unknown { name, looked }),
@@ -267,14 +276,17 @@ async fn list_named(
                 named.remove(0);
             }
         }
+
         if !page.more {
             return Ok(Some(named));
         }
+
         // A vault of an earlier release gives a recipient an empty page if only others' requests are on it.
         if after.is_none() {
             break;
         }
     }
+
     Ok(None)
 }
 
@@ -396,6 +408,7 @@ mod tests {
         let found = vec![request(1, ended), request(2, open)];
         let summary = pick_unique("2026/4711", found.clone()).expect("the open one");
         assert_eq!(summary.id, RequestId([2; 32]));
+
         let both = vec![request(1, open), request(2, open)];
         assert_eq!(pick_unique("2026/4711", both.clone()), Err(both.clone()));
         let ended = vec![request(1, ended)];
@@ -403,6 +416,7 @@ mod tests {
             pick_unique("2026/4711", ended).is_ok(),
             "people read those, too"
         );
+
         // A reviewer who means the recalled request must not approve the other one by mistake.
         assert_eq!(pick_unique("01010101", found.clone()), Err(found));
         let error = FindError::Ambiguous {

@@ -93,18 +93,21 @@ impl Recipient {
             if labels.is_empty() {
                 return Ok(spans);
             }
+
             let layout = layout(&self.cluster, request.jurisdiction).await?;
             let mut by_partition = BTreeMap::<u16, Vec<&Label>>::new();
             for label in labels {
                 let partition = layout.of_numbers(&label.subject);
                 by_partition.entry(partition).or_default().push(label);
             }
+
             for (partition, labels) in by_partition {
                 for page in labels.chunks(PAGE) {
                     self.read_spans(request, partition, page, &mut spans)
                         .await?;
                 }
             }
+
             if request.purpose != Purpose::Search && request.pseudonym_keys() > 1 {
                 let partitions = request
                     .scope
@@ -114,6 +117,7 @@ impl Recipient {
                 self.find_earlier_starts(request, &partitions, &mut spans)
                     .await?;
             }
+
             Ok(spans)
         })
     }
@@ -140,17 +144,20 @@ impl Recipient {
                     links.extend(read_number_links(&self.cluster, &message).await?);
                 }
             }
+
             asked = links[known..]
                 .iter()
                 .filter_map(|link| link.earlier)
                 .collect();
         }
+
         for ((_, _, id), (span, _)) in &mut spans.0 {
             let is_own = |link: &&NumberLink| link.record == *id && link.span.from == span.from;
             if let Some(link) = links.iter().find(is_own) {
                 span.from = link.start(&links);
             }
         }
+
         Ok(())
     }
 
@@ -173,6 +180,7 @@ impl Recipient {
                 .map(|label| (label.position(partition), label.record))
                 .collect(),
         };
+
         for (label, span) in labels
             .iter()
             .zip(read_number_spans(&self.cluster, &message).await?)
@@ -181,6 +189,7 @@ impl Recipient {
                 spans.insert(label, span);
             }
         }
+
         if request.purpose == Purpose::Search {
             let ends = read_number_ends(&self.cluster, &message).await?;
             for (label, ends) in labels.iter().zip(ends) {
@@ -190,6 +199,7 @@ impl Recipient {
                     .and_modify(|known| known.1 = ends);
             }
         }
+
         Ok(())
     }
 }

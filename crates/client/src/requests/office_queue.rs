@@ -70,6 +70,7 @@ fn merge(pages: Vec<(Jurisdiction, Result<OfficePage, CallFailure>)>) -> Office 
                 .map(|request| (jurisdiction, request)),
         );
     }
+
     office
 }
 

@@ -46,6 +46,7 @@ impl Recipient {
                     by_partition.entry(partition).or_default().push(record);
                 }
             }
+
             let mut kept = BTreeSet::new();
             for (partition, records) in by_partition {
                 let shard = ShardId {
@@ -65,6 +66,7 @@ impl Recipient {
                     if answers.len() != page.len() {
                         return Err(CallFailure::Malformed(Operation::ReadKeptByPolicy));
                     }
+
                     kept.extend(
                         page.iter()
                             .zip(answers)
@@ -73,6 +75,7 @@ impl Recipient {
                     );
                 }
             }
+
             Ok(kept)
         })
     }

@@ -122,6 +122,7 @@ pub fn review_queue<'a>(
         } else {
             ask.jurisdictions.clone()
         };
+
         let pages = jurisdictions.into_iter().map(|jurisdiction| async move {
             let shard = ShardId::home(jurisdiction);
             let message = ReviewQueue {
@@ -155,12 +156,14 @@ fn merge(pages: Vec<(Jurisdiction, Result<QueuePage, CallFailure>)>, limit: u32)
             Err(failure) => queue.missing.push((jurisdiction, failure)),
         }
     }
+
     queue.entries.sort_by_key(Bookmark::of);
     more |= queue.entries.len() > limit as usize;
     queue.entries.truncate(limit as usize);
     if more {
         queue.next = queue.entries.last().map(Bookmark::of);
     }
+
     queue
 }
 

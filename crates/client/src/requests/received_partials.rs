@@ -59,12 +59,14 @@ pub(crate) async fn open_all(
                 .collect::<Vec<_>>()
         }
     };
+
     let first = (!arrived.is_empty()).then(|| tokio::task::spawn_blocking(opener(arrived)));
     let rest = if is_few {
         opener(rest)()
     } else {
         join_partials(tokio::task::spawn_blocking(opener(rest))).await
     };
+
     let mut all = match first {
         Some(first) => join_partials(first).await,
         None => Vec::new(),
@@ -111,6 +113,7 @@ mod tests {
             seal_partial(&mut bailiwick_random::rng(), &public, &body, &member)
                 .expect("an X-Wing key")
         };
+
         let mut arrived: Vec<ReceivedPartial> = (0..9)
             .map(|chunk| ReceivedPartial {
                 sealed: sealed(chunk),
@@ -119,6 +122,7 @@ mod tests {
             .collect();
         arrived[2].sealed.sealed[0] ^= 1;
         arrived[5].speakers = vec![IdentityKey::of(&SigningKey::from_bytes(&[2; 32]))];
+
         let key = Arc::new(key);
         let chunks: Vec<u32> = open_all(&key, arrived)
             .await

@@ -226,6 +226,7 @@ impl Recipient {
             {
                 return Err(DiscloseError::OtherRequest(request));
             }
+
             read_extensions(&self.cluster, &view.request).await?;
             let certificates = self.certificates(jurisdiction, &view).await?;
             let by_period = by_period(&certificates);
@@ -241,6 +242,7 @@ impl Recipient {
                 if !collected.arrived.is_empty() {
                     continue;
                 }
+
                 // Vaults delete the partials when the recipient acknowledges the records, and
                 // approvers do not send them again.
                 if is_received(view.state) && collected.partials.is_empty() {
@@ -249,7 +251,9 @@ impl Recipient {
                 if everybody {
                     view = read_request(&self.cluster, jurisdiction, request).await?;
                 }
+
                 let is_late = Instant::now() >= until;
+
                 // Each attempt opens all records again, so none is made while it cannot succeed.
                 let is_worth_trying =
                     is_late || may_cover(&collected.partials, &view, &certificates);
@@ -259,6 +263,7 @@ impl Recipient {
                     if collected.records.is_none() {
                         collected.records = Some(self.ciphertexts(jurisdiction, &view).await?);
                     }
+
                     match maker(request, &by_period, &view, &collected) {
                         // Keep waiting for more approvers while the result is incomplete. After the
                         // timeout, return it as it is.
@@ -269,6 +274,7 @@ impl Recipient {
                         Ok(_) | Err(_) => {}
                     }
                 }
+
                 if is_late {
                     let view = read_request(&self.cluster, jurisdiction, request).await?;
                     return Err(collected.not_released(&view));
@@ -295,6 +301,7 @@ impl Recipient {
         if let Some((_, certificates)) = known {
             return Ok(certificates.clone());
         }
+
         let certificates =
             read_certificates(&self.cluster, &self.trust, jurisdiction, crate::now()).await?;
         let certificates = Arc::new(certificates);
@@ -340,6 +347,7 @@ impl Recipient {
             true => calls::READ_EXTENDED_PARTIALS,
             false => calls::READ_PARTIALS,
         };
+
         let wait_ms = WAIT.as_millis() as u32;
         let message = ReadPartials {
             shard,
@@ -351,17 +359,20 @@ impl Recipient {
             .cluster
             .ask_with_name(shard, call, &message, WAIT)
             .await?;
+
         if read.held < collected.known {
             // The leader has changed, and the new leader's list of partials starts from the
             // beginning.
             collected.begin_again();
             return Ok(());
         }
+
         for sealed in read.partials {
             let place = sealed.place;
             if !collected.count_if_new(place) {
                 return Ok(());
             }
+
             let is_known = collected
                 .partials
                 .iter()
@@ -371,6 +382,7 @@ impl Recipient {
                 collected.arrived.push(ReceivedPartial { sealed, speakers });
             }
         }
+
         Ok(())
     }
 
@@ -391,6 +403,7 @@ impl Recipient {
             self.fetch_partition(shard, view, &mut records).await?;
             parts.push((shard, first..records.len() as u32));
         }
+
         // Only the count is checked here. The selection's root later proves that these are the
         // right records, in order.
         if records.len() == view.selection.count as usize {
@@ -421,6 +434,7 @@ impl Recipient {
             if page.records.is_empty() {
                 return Ok(());
             }
+
             let periods: BTreeMap<_, _> = page.periods.into_iter().collect();
             for record in page.records {
                 let missing = DiscloseError::UnknownPeriod(record.index);
@@ -434,6 +448,7 @@ impl Recipient {
                 });
             }
         }
+
         Ok(())
     }
 
@@ -464,6 +479,7 @@ impl Recipient {
                     }
                     _ => false,
                 });
+
                 if !logged {
                     return Err(ReleaseError::OtherLeaf {
                         role,
@@ -471,6 +487,7 @@ impl Recipient {
                         leaf_index,
                     });
                 }
+
                 releases.push(Step {
                     role,
                     slot,
@@ -478,6 +495,7 @@ impl Recipient {
                     logged_at: leaf.logged_at,
                 });
             }
+
             Ok(releases)
         })
     }
@@ -636,6 +654,7 @@ fn has_quorum(
             .iter()
             .any(|roster| roster.certificate == certificate.id())
     });
+
     let mut any = false;
     for certificate in involved {
         any = true;
@@ -646,6 +665,7 @@ fn has_quorum(
             }
         }
     }
+
     let all = view
         .releases
         .iter()
@@ -799,12 +819,14 @@ mod tests {
             slot: Slot::new(slot).expect("a slot"),
             chunk: 0,
         };
+
         let mut collected = ReleaseMaterial::default();
         assert!(
             [1, 2]
                 .into_iter()
                 .all(|slot| collected.count_if_new(place(slot)))
         );
+
         // The new leader received the partials in the order 3, 1, 2. After skipping the two known
         // ones, the recipient reads 2 again.
         assert!(!collected.count_if_new(place(2)));

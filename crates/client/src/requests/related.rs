@@ -73,11 +73,13 @@ fn find_related<'a>(
                     .map(|line| line.subject)
                     .collect();
                 let found = find_requests(cluster, jurisdiction, subjects, order);
+
                 (
                     jurisdiction,
                     tokio::time::timeout(LOOKUP_TIMEOUT, found).await,
                 )
             });
+
         let mut related = RelatedRequests::default();
         for (jurisdiction, found) in join_all(looks).await {
             match found {
@@ -91,6 +93,7 @@ fn find_related<'a>(
                 _ => related.missing.push(jurisdiction),
             }
         }
+
         Ok(related)
     })
 }
@@ -124,21 +127,25 @@ pub fn is_for_part<'a>(
         let Some(case) = &view.case else {
             return Ok(false);
         };
+
         let order = Some(case.ticket.order);
         let jurisdictions = cluster.describe().await?.jurisdictions();
         for jurisdiction in jurisdictions {
             if !places.contains(&jurisdiction) {
                 continue;
             }
+
             let found = match find_requests(cluster, jurisdiction, Vec::new(), order).await {
                 Ok(found) => found,
                 Err(failure) if is_stranger(&failure) => continue,
                 Err(failure) => return Err(failure),
             };
+
             for other in &found.requests {
                 if other.id == view.id {
                     continue;
                 }
+
                 // Read the full request, because its summary does not show whether it is a search
                 // or whether anything was released.
                 let is_answered = match other.state {
@@ -152,6 +159,7 @@ pub fn is_for_part<'a>(
                 }
             }
         }
+
         Ok(false)
     })
 }

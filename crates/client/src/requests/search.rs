@@ -70,6 +70,7 @@ impl Recipient {
                 .collect_and_combine(make_tokens, jurisdiction, request, patience, false)
                 .await?;
             let mut records = Vec::new();
+
             let mut has_more = false;
             for (shard, indices) in collected.parts() {
                 let (matches, is_cut_short) = self
@@ -78,6 +79,7 @@ impl Recipient {
                 records.extend(matches);
                 has_more |= is_cut_short;
             }
+
             let selected = collected.selected();
             let found = |record| finding(&view, selected, &tokens, record);
             let looked: BTreeSet<u32> = tokens.iter().map(|token| token.index).collect();
@@ -119,6 +121,7 @@ impl Recipient {
             .filter(|found| indices.contains(&found.index))
             .map(|found| (found.index - indices.start, found.token.0))
             .collect();
+
         let mut records = Vec::new();
         let mut has_more = false;
         let mut places = BTreeSet::new();
@@ -136,6 +139,7 @@ impl Recipient {
                 waiting.extend([(second, 0), (first, 0)]);
                 continue;
             }
+
             // A message has room for only a few thousand records.
             let read = skip + found.records.len() as u32;
             if found.more && skip < read && read < RECORDS_PER_TOKEN {
@@ -143,15 +147,18 @@ impl Recipient {
             } else {
                 has_more |= found.more;
             }
+
             // A record that is stored between two pages makes the second repeat part of the first.
             records.extend(found.records.into_iter().filter(|record| {
                 let label = &record.label;
                 places.insert((record.index, label.sid, label.block, label.index))
             }));
         }
+
         for record in &mut records {
             record.index = record.index.saturating_add(indices.start);
         }
+
         Ok((records, has_more))
     }
 }
@@ -220,11 +227,13 @@ fn finding(
         );
         return None;
     };
+
     let label = &record.label;
     let is_same = (label.sid, label.category) == (entry.sid, entry.category);
     let line = SearchEntry::line(&view.request.scope, entry.index)?;
     let is_meant = label.category == Category::Phone
         || line.covers(&line.subject, label.category, label.minute);
+
     (is_same && is_meant).then(|| Finding {
         identifier: line.subject,
         record: FoundRecord {

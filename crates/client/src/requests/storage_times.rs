@@ -62,6 +62,7 @@ impl StorageTimes {
             .plus(SESSION_GRACE)
             .min(now.max(session.opened_at).plus(HEADER_CLOCK_SKEW));
         let (from, until) = Minute::around(earliest, latest);
+
         let is_suspect = thefts
             .iter()
             .any(|theft| theft.may_have_stored(&session.edge, earliest, latest));
@@ -92,6 +93,7 @@ impl Recipient {
             let layout = history(&self.cluster, jurisdiction)
                 .await?
                 .at_time(view.logged_at);
+
             let mut times = StorageTimes::default();
             for partition in layout.of_request(&view.request) {
                 // The selection is ordered by partition, so this partition's records come first among those
@@ -107,6 +109,7 @@ impl Recipient {
                 if labels.is_empty() {
                     continue;
                 }
+
                 let shard = ShardId {
                     jurisdiction,
                     partition,
@@ -116,6 +119,7 @@ impl Recipient {
                     if times.period(label).is_some() {
                         continue;
                     }
+
                     let message = ReadEvidence {
                         shard,
                         request: view.id,
@@ -125,12 +129,14 @@ impl Recipient {
                     for header in read_session_headers(&self.cluster, &message).await? {
                         times.insert_with_thefts(&header, crate::now(), &thefts);
                     }
+
                     // The partition's records end here, or its vault gives no headers.
                     if times.period(label).is_none() {
                         break;
                     }
                 }
             }
+
             Ok(times)
         })
     }

@@ -94,6 +94,7 @@ impl VerifiedLog {
                 _ => Ok(None),
             };
         };
+
         // A quorum of the present members has cosigned `self.checkpoint`, which covers this leaf.
         signed.verify_past(&trust.roster, &trust.former)?;
         let continuation = &signed.continuation;
@@ -102,6 +103,7 @@ impl VerifiedLog {
             let said = continuation.to_string();
             return Err(AuditError::OtherContinuation { said });
         }
+
         Ok(Some(continuation))
     }
 }
@@ -131,6 +133,7 @@ pub fn read_log<'a>(
                 return Ok(log);
             }
         }
+
         Err(AuditError::Moving)
     })
 }
@@ -181,11 +184,13 @@ impl Source<'_> {
             let next = leaves.last().map_or(from, |(index, _)| index + 1);
             let (checkpoint, page) = self.page(next, PAGE).await?;
             history.see(&checkpoint)?;
+
             let progress = !page.is_empty();
             for (index, leaf) in page {
                 history.push(&leaf);
                 leaves.push((index, leaf));
             }
+
             let end = leaves.last().map_or(from, |(index, _)| index + 1);
             let checkpoint = newest
                 .take()
@@ -194,6 +199,7 @@ impl Source<'_> {
             if end >= checkpoint.size() {
                 return Ok((VerifiedLog { checkpoint, leaves }, history));
             }
+
             // This node may be behind the one that answered before, so give it time to catch up.
             if !progress && Instant::now() >= until {
                 let expected = next;
@@ -203,6 +209,7 @@ impl Source<'_> {
             if !progress {
                 tokio::time::sleep(LOOK).await;
             }
+
             newest = Some(checkpoint);
         }
     }
@@ -230,6 +237,7 @@ impl Source<'_> {
                 verified => break (verified?, page),
             }
         };
+
         let mut leaves = Vec::with_capacity(page.leaves.len());
         for (expected, proven) in (from..).zip(page.leaves) {
             let got = proven.index;
@@ -239,6 +247,7 @@ impl Source<'_> {
             checkpoint.includes(&proven.leaf, got, &proven.proof)?;
             leaves.push((got, proven.leaf));
         }
+
         Ok((checkpoint, leaves))
     }
 }

@@ -87,9 +87,11 @@ pub fn read_certificates<'a>(
             if let Some(error) = page.strange {
                 return Err(error);
             }
+
             let page = page.believed;
             let known = all.len();
             all.extend(page);
+
             match next {
                 // Continue only if the page added a certificate, so that a vault cannot make the
                 // client page forever.
@@ -137,6 +139,7 @@ async fn read_page(
         if read.valid.is_empty() {
             return Ok((Page::default(), None));
         }
+
         let note = read.checkpoint.as_deref();
         match VerifiedCheckpoint::verify(note, trusted, now, CERTIFICATE_CHECKPOINT_AGE) {
             Ok(checkpoint) => {
@@ -151,6 +154,7 @@ async fn read_page(
                         Err(error) => return Err(error),
                     }
                 }
+
                 return Ok((page, read.more.then_some(read.last)));
             }
             Err(error) if error.may_pass_later() && Instant::now() < until => {
@@ -177,10 +181,12 @@ fn verify(
     if certificate.body().jurisdiction != jurisdiction {
         return Err(CertificatesError::OtherLeaf);
     }
+
     match found.leaf.content {
         LeafContent::Certificate { certificate: id } if id == certificate.id() => {}
         _ => return Err(CertificatesError::OtherLeaf),
     }
+
     checkpoint.includes(&found.leaf, found.leaf_index, &found.proof)?;
     Ok(certificate)
 }
@@ -220,6 +226,7 @@ pub(crate) fn current_certificate<'a>(
         } else {
             CertificateQuery::Newest
         };
+
         let (newest, _) = read_page(cluster, trusted, wanted, now).await?;
         let live = newest
             .believed
@@ -235,6 +242,7 @@ pub(crate) fn current_certificate<'a>(
                     period,
                 })
             });
+
         match (live, newest.strange) {
             (Some(live), strange) => {
                 if let Some(error) = strange {

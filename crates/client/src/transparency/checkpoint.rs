@@ -85,6 +85,7 @@ impl VerifiedCheckpoint {
         if signed.checkpoint().origin != trust.origin {
             return Err(CheckpointError::OtherOrigin);
         }
+
         let mut cosigned_at = now;
         for role in Role::ALL {
             let committee = trust.roster.committee(role);
@@ -98,6 +99,7 @@ impl VerifiedCheckpoint {
                 })
                 .filter(|time| now.since(*time) <= age && *time <= now.plus(STAMP_LEAD))
                 .collect();
+
             let majority = committee.members.len() / 2 + 1;
             let need = majority.max(usize::from(committee.needed)).max(2);
             if times.len() < need {
@@ -107,8 +109,10 @@ impl VerifiedCheckpoint {
                     need,
                 });
             }
+
             cosigned_at = times.into_iter().fold(cosigned_at, Timestamp::min);
         }
+
         let checkpoint = signed.checkpoint();
         Ok(Self {
             size: checkpoint.size,

@@ -103,10 +103,12 @@ async fn read(
     };
     let is_about =
         |_, leaf: &OpenedLeaf| leaf.content.request() == Some(request) && is_public(&leaf.content);
+
     let checkpoint = log
         .checkpoint
         .bare_note(known)
         .map_err(WrongReceipt::from)?;
+
     Ok(OpenedRequest {
         format: FORMAT.to_owned(),
         jurisdiction,
@@ -143,11 +145,13 @@ pub(crate) async fn was_answered(
     {
         return Ok(true);
     }
+
     let released = releasing_approvers(&about);
     let of_role = |role: Role| released.iter().filter(|(by, _)| *by == role).count();
     if Role::ALL.into_iter().any(|role| of_role(role) == 0) {
         return Ok(false);
     }
+
     let certificates = read_certificates(cluster, trust, jurisdiction, crate::now()).await?;
     let involved = referenced_certificates(&about);
     for role in Role::ALL {
@@ -159,6 +163,7 @@ pub(crate) async fn was_answered(
             return Ok(false);
         }
     }
+
     Ok(true)
 }
 
@@ -279,6 +284,7 @@ impl OpenedRequest {
             }
             opened.push((index, leaf));
         }
+
         let settles = |(_, leaf): &(u64, OpenedLeaf)| settles_notice(self.request, leaf, known);
         let settled = opened.iter().any(settles);
         if settled {

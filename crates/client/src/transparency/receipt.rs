@@ -241,8 +241,10 @@ pub fn make_receipt<'a>(
         if !disclosed {
             return Err(ReceiptError::NotDisclosed(state));
         }
+
         let mut log = read_log(cluster, trust, jurisdiction, 0).await?;
         let known = trust.trusted(jurisdiction, WrongReceipt::NotTrusted)?;
+
         // The vaults accept a statement a moment before the approvers have cosigned it.
         let until = Instant::now() + PATIENCE;
         while form == ReceiptForm::Subject
@@ -256,7 +258,9 @@ pub fn make_receipt<'a>(
             sleep(LOOK).await;
             log = read_log(cluster, trust, jurisdiction, 0).await?;
         }
+
         let leaves: Vec<&OpenedLeaf> = log.leaves.iter().map(|(_, leaf)| leaf).collect();
+
         // Check here that a recalled request was really answered, because a subject's receipt
         // contains no releases that would prove it.
         if view.state == RequestState::Recalled
@@ -269,10 +273,12 @@ pub fn make_receipt<'a>(
         {
             return Err(ReceiptError::NoNotice(state));
         }
+
         let request = match form {
             ReceiptForm::Subject => ReceiptRequest::Id(id),
             _ => ReceiptRequest::Excerpt(RequestExcerpt::of(&view.request)),
         };
+
         let receipt = Receipt {
             format: request.format().to_owned(),
             jurisdiction,
@@ -285,6 +291,7 @@ pub fn make_receipt<'a>(
                 .map_err(WrongReceipt::from)?,
         };
         receipt.verify(trust)?;
+
         Ok(receipt)
     })
 }
@@ -327,6 +334,7 @@ fn select_leaves(id: RequestId, form: ReceiptForm, log: &[&OpenedLeaf]) -> Vec<R
         .flatten()
         .map(|roster| roster.certificate)
         .collect();
+
     // A decision that was taken back does not count. Neither does any release before that point, so
     // members log their releases again.
     let taken_back: Vec<(u64, &SecondLook)> = (0..)
@@ -338,6 +346,7 @@ fn select_leaves(id: RequestId, form: ReceiptForm, log: &[&OpenedLeaf]) -> Vec<R
         .filter(|(_, look)| look.statement.request == id)
         .collect();
     let released_from = taken_back.last().map_or(0, |(index, _)| *index);
+
     let stands = |index: u64, approval: &Approval| {
         !taken_back
             .iter()
@@ -362,6 +371,7 @@ fn select_leaves(id: RequestId, form: ReceiptForm, log: &[&OpenedLeaf]) -> Vec<R
         LeafContent::Delivery { request, .. } => form == ReceiptForm::Subject && *request == id,
         _ => false,
     };
+
     proven_leaves(log, has)
 }
 
@@ -382,6 +392,7 @@ pub(crate) fn proven_leaves(
             .map(Digest)
             .collect(),
     };
+
     (0..)
         .zip(log)
         .filter(|(index, leaf)| has(*index, leaf))
@@ -458,10 +469,12 @@ impl Receipt {
             ReceiptRequest::Id(id) if self.form == ReceiptForm::Subject => (*id, None),
             ReceiptRequest::Id(_) => return Err(missing),
         };
+
         let mut found = ReceiptFacts::new(self.form, id, shown.is_some());
         for proven in &self.leaves {
             found.take(proven.index, proven.open(&checkpoint)?, known)?;
         }
+
         found.proven(shown, checkpoint, known)
     }
 }
@@ -518,6 +531,7 @@ impl ReceiptFacts {
         if self.last.is_some_and(|last| last >= index) {
             return wrong;
         }
+
         self.last = Some(index);
         let at = leaf.logged_at;
         let is_whole = self.form == ReceiptForm::Whole;
@@ -563,6 +577,7 @@ impl ReceiptFacts {
             }
             _ => return wrong,
         }
+
         Ok(())
     }
 
@@ -579,6 +594,7 @@ impl ReceiptFacts {
         if !same || statement.decision != Decision::Approve {
             return Err(WrongReceipt::Leaf(leaf_index));
         }
+
         let role = statement.role;
         let slot = statement.slot;
         let person = trust.reviewer_at(role, slot, &approval.reviewer);
@@ -588,8 +604,10 @@ impl ReceiptFacts {
         if !self.persons.insert(person.clone()) {
             return Err(WrongReceipt::Leaf(leaf_index));
         }
+
         self.rosters
             .extend(statement.rosters.iter().map(|roster| roster.certificate));
+
         // Reviewers may approve later too, but only approvals logged before the first release
         // authorised the disclosure.
         if self.releases.is_empty() && counts {
@@ -600,6 +618,7 @@ impl ReceiptFacts {
                 logged_at,
             });
         }
+
         Ok(())
     }
 
@@ -618,15 +637,18 @@ impl ReceiptFacts {
         if intent.request != self.id || !selected {
             return Err(WrongReceipt::Leaf(leaf_index));
         }
+
         let (signer, counts) = trust
             .identities(role, slot)
             .find(|(identity, _)| intent.verify(identity).is_ok())
             .ok_or(WrongReceipt::Signature(leaf_index))?;
+
         // A slot's successor may have released too, so check for repeats by key rather than by
         // slot.
         if !self.members.insert(*signer) {
             return Err(WrongReceipt::Leaf(leaf_index));
         }
+
         if counts {
             self.releases.push(Step {
                 role,
@@ -635,6 +657,7 @@ impl ReceiptFacts {
                 logged_at,
             });
         }
+
         Ok(())
     }
 
@@ -653,6 +676,7 @@ impl ReceiptFacts {
                     .map(|step| step.slot)
                     .collect::<BTreeSet<_>>()
                     .len();
+
                 let need = usize::from(trust.roster.committee(role).needed);
                 if have < need {
                     return Err(WrongReceipt::TooFew {
@@ -663,11 +687,14 @@ impl ReceiptFacts {
                     });
                 }
             }
+
             Ok(())
         };
+
         if self.has_releases {
             quorum("members have released", &self.releases)?;
         }
+
         if self.form == ReceiptForm::Whole {
             quorum(
                 "slots had approved before the first release",
@@ -677,6 +704,7 @@ impl ReceiptFacts {
                 return Err(WrongReceipt::Missing("certificate of the keys"));
             }
         }
+
         Ok(Proven {
             id: self.id,
             request: shown.map(|(request, _)| request),

@@ -71,14 +71,17 @@ impl Web {
         let wrong = || WebError::Url(url.to_owned());
         let (scheme, rest) = url.split_once("://").ok_or_else(wrong)?;
         let (place, path) = rest.split_once('/').unwrap_or((rest, ""));
+
         let port = match scheme {
             "http" => 80,
             "https" => 443,
             _ => return Err(wrong()),
         };
+
         if place.is_empty() || place.contains(['@', ' ', '?']) || path.contains([' ', '?', '#']) {
             return Err(wrong());
         }
+
         let bare = place
             .rsplit_once(':')
             .is_none_or(|(_, port)| port.ends_with(']'));
@@ -87,6 +90,7 @@ impl Web {
         } else {
             place.to_owned()
         };
+
         let path = path.trim_end_matches('/');
         Ok(Self {
             address,
@@ -169,6 +173,7 @@ impl Web {
                 .lock()
                 .unwrap_or_else(PoisonError::into_inner)
                 .pop();
+
             // An idle connection may have been closed, which shows only when it is used. If it
             // fails, open a new one.
             if let Some(sender) = kept
@@ -178,6 +183,7 @@ impl Web {
             {
                 return Ok(answer);
             }
+
             let sender = timeout(
                 CONNECT_TIMEOUT,
                 HttpConnection::open(&self.address, self.tls.as_ref()),
@@ -199,10 +205,12 @@ impl Web {
         most: usize,
     ) -> Result<(u16, Bytes), WebError> {
         let mut builder = Request::builder();
+
         // hyper states no length for an empty body, but Amazon S3 and others demand one.
         if body.is_empty() && *method != Method::GET {
             builder = builder.header(CONTENT_LENGTH, "0");
         }
+
         let request = headers
             .iter()
             .fold(builder, |request, (name, value)| {
@@ -219,12 +227,14 @@ impl Web {
                 .ready()
                 .await
                 .map_err(|error| self.request_error(&error))?;
+
             let answer = sender
                 .send(request)
                 .await
                 .map_err(|error| self.request_error(&error))?;
             let status = answer.status().as_u16();
             let encoding = answer.headers().get(CONTENT_ENCODING).cloned();
+
             let body =
                 read_body(answer.into_body(), most)
                     .await
@@ -232,6 +242,7 @@ impl Web {
                         std::io::ErrorKind::FileTooLarge => WebError::too_large(&self.address),
                         _ => self.request_error(&error),
                     })?;
+
             let body = match encoding.as_ref().map(HeaderValue::as_bytes) {
                 None | Some(b"identity") => body,
                 Some(b"gzip") => expand(&body, most).map_err(|error| self.request_error(&error))?,
@@ -239,6 +250,7 @@ impl Web {
             };
             Ok((status, body))
         };
+
         let answer = timeout(ANSWER_TIMEOUT, answered)
             .await
             .unwrap_or_else(|_| Err(self.request_error(&"timed out waiting for the answer")))?;
@@ -246,6 +258,7 @@ impl Web {
             .lock()
             .unwrap_or_else(PoisonError::into_inner)
             .push(sender);
+
         Ok(answer)
     }
 
@@ -280,6 +293,7 @@ fn connector() -> Result<TlsConnector, WebError> {
         .find(|path| Path::new(path).exists())
         .ok_or(WebError::Authorities)?;
     let certificates = CertificateDer::pem_file_iter(path).map_err(|_| WebError::Authorities)?;
+
     let mut roots = rustls::RootCertStore::empty();
     roots.add_parsable_certificates(certificates.flatten());
     let provider = Arc::new(rustls::crypto::aws_lc_rs::default_provider());
@@ -319,6 +333,7 @@ mod tests {
             owned("log.example:81", "/log/FR")
         );
         assert_eq!(parts("http://[::1]/a"), owned("[::1]:80", "/a"));
+
         for wrong in [
             "log.example",
             "ftp://a",

@@ -71,6 +71,7 @@ async fn a_leader_that_only_a_follower_can_reach_is_called_through_that_follower
             leader: Some((NodeId(2), cut.clone())),
         }),
     });
+
     let leader = Vault::start(|_, _| answer(&stored())).await;
     follower.relay_to(&leader);
     let cluster = cluster(&[&follower], "edge", 3 * SOON);
@@ -102,6 +103,7 @@ async fn a_follower_is_left_for_its_leader_and_not_asked_again() {
     let listener = TcpListener::bind("127.0.0.1:0").await.expect("binds");
     let own = listener.local_addr().expect("bound").to_string();
     let named = leader.clone();
+
     // The directory names the follower as the only voter, so that it is always asked first.
     let follower = Vault::on(listener, move |operation, _| match operation {
         Operation::Directory => answer(&directory(std::slice::from_ref(&own))),
@@ -109,12 +111,14 @@ async fn a_follower_is_left_for_its_leader_and_not_asked_again() {
             leader: named.get().map(|address| (NodeId(2), address.clone())),
         }),
     });
+
     let other = Vault::start(|_, _| answer(&stored())).await;
     leader.set(other.address()).expect("set once");
     let cluster = cluster(&[&follower], "edge", SOON);
     for _ in 0..3 {
         assert_eq!(append(&cluster).await.expect("answered"), stored());
     }
+
     assert_eq!(follower.asked(Operation::AppendBlock).len(), 1);
     assert_eq!(other.asked(Operation::AppendBlock).len(), 3);
 }
@@ -150,6 +154,7 @@ async fn client_leaves_a_stopped_leader_for_the_new_one() {
             }
             answer(&described)
         };
+
         let elected = led_by.clone();
         let has_stopped = AtomicBool::new(false);
         let former = Vault::on(first, move |operation, _| match operation {
@@ -159,6 +164,7 @@ async fn client_leaves_a_stopped_leader_for_the_new_one() {
                 Err(refusal.clone())
             }
         });
+
         let leader = Vault::on(second, move |operation, _| match operation {
             Operation::Directory => elected(2),
             _ => answer(&stored()),
@@ -204,8 +210,10 @@ async fn a_deadline_says_whether_anything_may_have_been_done() {
                 other => panic!("{refusal:?}: {other:?}"),
             }
         };
+
         assert_eq!(outcome_unknown, expected, "{refusal:?}");
     }
+
     // Once an attempt's outcome is unknown, the call's outcome stays unknown whatever the later
     // answers are. The deadline leaves time to connect, so that there is a first attempt.
     let vault = alone(vec![Err(Refusal::Unknown), Err(Refusal::Unavailable)]).await;
@@ -230,6 +238,7 @@ async fn a_cluster_outlives_its_leader_its_seed_and_its_old_directory() {
         _ => Err(Refusal::NoSuchShard(home())),
     })
     .await;
+
     let listener = TcpListener::bind("127.0.0.1:0").await.expect("binds");
     let own = listener.local_addr().expect("bound").to_string();
     let both = directory(&[own, second.address()]);
@@ -266,6 +275,7 @@ async fn a_silent_node_uses_up_no_more_than_the_deadline() {
         tls: crate::support::tls("edge"),
         deadline: Duration::from_millis(300),
     };
+
     // The client must give up before its two seconds for connecting are over. The test counts
     // ticks on the client's own thread, so that a stall of the machine counts only once.
     let ticks = async {
@@ -273,12 +283,14 @@ async fn a_silent_node_uses_up_no_more_than_the_deadline() {
             tokio::time::sleep(Duration::from_millis(100)).await;
         }
     };
+
     let cluster = Cluster::new(options.clone());
     tokio::select! {
         biased;
         failed = cluster.describe() => assert!(matches!(failed, Err(CallFailure::Deadline { .. }))),
         () = ticks => panic!("the call outlasts its deadline"),
     }
+
     // With no seeds, the call fails at its deadline and does not hang.
     options.seeds.clear();
     assert!(Cluster::new(options).describe().await.is_err());
@@ -355,6 +367,7 @@ async fn a_request_is_found_on_any_page_without_sending_its_reference() {
         }];
         answer(&RequestList { requests, more })
     };
+
     let reference = "2026/4711".parse().expect("a reference");
     let vault = alone(vec![page(1, "2026/1", true), page(2, "2026-4711", false)]).await;
     let auditor = cluster(&[&vault], "auditor", SOON);
@@ -384,6 +397,7 @@ async fn an_unlisted_leader_is_called_only_in_the_region_of_a_listed_voter() {
     let listed = Vault::of("vault-2", listener, move |_, _| {
         answer(&directory(&addresses))
     });
+
     let limited = |seeds: &[&Vault], deadline| {
         let edge = cluster(seeds, "edge", deadline);
         edge.set_voters(
@@ -396,6 +410,7 @@ async fn an_unlisted_leader_is_called_only_in_the_region_of_a_listed_voter() {
         .await
         .expect_err("no listed voter is known");
     assert!(leader.asked(Operation::AppendBlock).is_empty());
+
     append(&limited(&[&leader, &listed], SOON))
         .await
         .expect("stored");

@@ -37,12 +37,14 @@ async fn all_certificates_are_read_page_by_page() {
             Operation::ReadCertificate => answer(&shown),
             other => panic!("{other} shows no certificates"),
         });
+
         let cluster = cluster(&[&vault], "recipient", Duration::from_secs(10));
         let now = bailiwick_client::now();
         let read = read_certificates(&cluster, &world.trust(), france(), now)
             .await
             .expect("verified");
         assert_eq!(read.len(), 1);
+
         let asked = [Operation::ListCertificates, Operation::ReadCertificate];
         assert_eq!(
             asked.map(|operation| vault.asked(operation).len()),
@@ -64,6 +66,7 @@ async fn a_certificate_of_unknown_people_stops_no_sealing() {
     let mut strange = world.certificates_with_leaf(leaf as usize).valid.remove(0);
     strange.certificate = strangers.certificate;
     shown.valid.push(strange);
+
     let listener = TcpListener::bind("127.0.0.1:0").await.expect("binds");
     let own = listener.local_addr().expect("bound").to_string();
     let vault = Vault::on(listener, move |operation, _| match operation {
@@ -72,6 +75,7 @@ async fn a_certificate_of_unknown_people_stops_no_sealing() {
         Operation::ReadCertificate => answer(&shown),
         other => panic!("{other} shows no certificates"),
     });
+
     let now = bailiwick_client::now();
     let trust = world.trust();
     let reach = |role| cluster(&[&vault], role, Duration::from_secs(10));
@@ -79,6 +83,7 @@ async fn a_certificate_of_unknown_people_stops_no_sealing() {
         .await
         .expect("the present members' certificate");
     assert_eq!(live.certificate.id(), world.certificate.body.id());
+
     let all = read_certificates(&reach("recipient"), &trust, france(), now).await;
     assert!(matches!(all, Err(CertificatesError::Certificate { .. })));
 }

@@ -46,11 +46,13 @@ async fn a_typed_call_tells_an_old_vault_from_a_missing_item() {
     };
     let too_old = send(unknown_operation(Procedure::ReadFreeze)).await;
     assert!(matches!(too_old, Err(SendError::TooOld(_))), "{too_old:?}");
+
     let missing = send(missing_request()).await;
     assert!(
         matches!(missing, Err(SendError::NotFound(_))),
         "{missing:?}"
     );
+
     let no_group = send(missing_group(GroupId(1))).await;
     assert!(
         matches!(no_group, Err(SendError::Failed(_))),
@@ -92,6 +94,7 @@ async fn freeze_behind_old_follower(leaders_answer: Answer) -> Result<FreezeStat
     description.groups[1].leader = Some(NodeId(1));
     description.nodes[0].name = tls("vault-2").identity().id.clone();
     description.nodes[1].name = tls("vault").identity().id.clone();
+
     let described = answer(&description);
     let described_by_leader = described.clone();
     let follower = Vault::of(
@@ -105,11 +108,13 @@ async fn freeze_behind_old_follower(leaders_answer: Answer) -> Result<FreezeStat
             _ => Err(unknown_operation(operation.into())),
         },
     );
+
     let _leader = Vault::on(leader_listener, move |operation, _| match operation {
         Operation::Directory => described_by_leader.clone(),
         Operation::ReadRequest => answer(&view()),
         _ => leaders_answer.clone(),
     });
+
     let cluster = cluster(&[&follower], "recipient", DEADLINE);
     let state = read_freeze(&cluster, france(), REQUEST).await;
     assert_eq!(follower.asked(Operation::ReadFreeze).len(), 1);

@@ -41,6 +41,7 @@ async fn an_orders_accounts_are_looked_up_at_once() {
                 })
             }
         });
+
         let cluster = cluster(&[&vault], "auditor", Duration::from_secs(15));
         let intake = Intake::new(cluster);
         let found = intake

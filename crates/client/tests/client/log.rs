@@ -82,6 +82,7 @@ async fn from_a_later_leaf_all_pages_come_under_one_checkpoint() {
         .await
         .expect("believed");
     assert_eq!((read.leaves.len(), read.checkpoint.size()), (1092, 1102));
+
     let reads = vault.asked(Operation::ReadLog);
     let from = |payload| codec::decode::<ReadLog>(payload).expect("a read").from;
     assert_eq!(
@@ -106,9 +107,11 @@ async fn a_changed_or_misplaced_leaf_is_refused() {
         let cluster = cluster(&[&vault], "auditor", SOON);
         read_log(&cluster, &trust, france(), 0).await
     };
+
     let other = changed(|page| page.leaves[7].leaf.logged_at.0 += 1).await;
     let expected = CheckpointError::Inclusion(7);
     assert!(matches!(other, Err(AuditError::Checkpoint(error)) if error == expected));
+
     let left_out = changed(|page| drop(page.leaves.remove(7))).await;
     let gap = matches!(
         left_out,
@@ -148,6 +151,7 @@ async fn a_checkpoint_counts_only_with_both_roles_quorums() {
     let too_few = Err(CheckpointError::TooFew { role, have, need });
     let old = now.minus(AGE + Duration::from_secs(2));
     assert_eq!(verify(&world.checkpoint_by(2, old, both.clone())), too_few);
+
     let future = now.plus(Duration::from_secs(60));
     assert_eq!(verify(&world.checkpoint_by(2, future, both)), too_few);
 
@@ -155,9 +159,11 @@ async fn a_checkpoint_counts_only_with_both_roles_quorums() {
     let resized = good.replacen("\n2\n", "\n3\n", 1);
     assert_ne!(resized, good);
     assert_eq!(verify(&resized), too_few);
+
     let renamed = good.replacen("bailiwick.example/fr", "bailiwick.example/de", 1);
     assert_eq!(verify(&renamed), Err(CheckpointError::OtherOrigin));
     assert_eq!(verify("no note"), Err(CheckpointError::Note));
+
     let none = VerifiedCheckpoint::verify(None, trust, now, AGE);
     assert_eq!(none, Err(CheckpointError::Missing));
 }

@@ -52,9 +52,11 @@ async fn a_request_is_opened_once_notice_is_settled() {
         matches!(early, Err(ReceiptError::Wrong(WrongReceipt::Missing(_)))),
         "{early:?}"
     );
+
     settle(&mut world);
     let opened = opened(world, &trust).await.expect("opened");
     let read = OpenedRequest::parse(&opened.to_text()).expect("as it was written");
+
     // The leaves are the request, its selection, four approvals, four releases, and the statement.
     assert_eq!(read.verify(&trust).expect("proven").len(), 11);
     let refused = |change: fn(&mut OpenedRequest)| {
@@ -89,6 +91,7 @@ async fn an_opened_request_reveals_no_other_request() {
         at: Timestamp(45),
         signature: Signature([0; 64]),
     };
+
     let refusal = SignedRefusal {
         request: id,
         role: seat.0,
@@ -98,10 +101,12 @@ async fn an_opened_request_reveals_no_other_request() {
         refused_at: Timestamp(55),
         signature: Signature([0; 64]),
     };
+
     let assessment = Assessment::sign(assessment, &world.members[&seat]);
     let refusal = refusal.sign(&world.members[&seat]);
     world.log(LeafContent::Assessment(assessment));
     world.log(LeafContent::MemberRefusal(Box::new(refusal)));
+
     // One reviewer objected because of another request, and one for a different reason. Both took
     // their objection back.
     for (role, code) in [
@@ -116,6 +121,7 @@ async fn an_opened_request_reveals_no_other_request() {
         world.log(LeafContent::Decision(Box::new(objection.clone())));
         look_again(&mut world, &objection, LookAction::TakeBack);
     }
+
     // The rights panel allowed the request to continue.
     let decided = statement(&world, (Role::Workflow, 1));
     let key = reviewer(Role::Workflow, 1);
@@ -132,6 +138,7 @@ async fn an_opened_request_reveals_no_other_request() {
     world.log(LeafContent::Panel(Box::new(PanelDecision::sign(
         cleared, &key,
     ))));
+
     // A second look at an approval reveals no objection, so it is published.
     look_again(
         &mut world,
@@ -142,8 +149,10 @@ async fn an_opened_request_reveals_no_other_request() {
         request: id,
         count: 1,
     });
+
     settle(&mut world);
     let kinds = opened_kinds(world, &trust).await;
+
     // The file has as many leaves as it would for a request without objections.
     assert_eq!(kinds.len(), 13);
     let expected = [
@@ -195,6 +204,7 @@ async fn an_opened_refusal_tells_nothing_of_its_subject() {
         (Role::Workflow, 1),
         &reviewer(Role::Workflow, 1),
     );
+
     let code = RefusalCode::Overbroad;
     world.log(LeafContent::Refusal { request: id, code });
     let reason = "it was about Anna".to_owned();
@@ -204,6 +214,7 @@ async fn an_opened_refusal_tells_nothing_of_its_subject() {
         reason,
         by,
     });
+
     settle(&mut world);
     let kinds = opened_kinds(world, &trust).await;
     let expected = [LeafKind::Request, LeafKind::Refusal, LeafKind::Statement];

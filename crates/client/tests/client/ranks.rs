@@ -18,6 +18,7 @@ fn a_rank_is_derived_as_with_the_reference_hmac() {
             input.0[31] = index;
             mac(&key, MacTag::Record, &input.0)
         };
+
         let secret: Vec<u8> = (60..=70).flat_map(draw).collect();
         let secret = secret.try_into().expect("11 times 32 bytes");
         let [a, b, c, d, ..] = draw(second);

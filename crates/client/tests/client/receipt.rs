@@ -167,9 +167,11 @@ fn receipt(world: &World, form: ReceiptForm, has: impl Fn(&LeafContent) -> bool)
         .iter()
         .map(|leaf| leaf_hash(&leaf.data()))
         .collect();
+
     let leaves = (0..)
         .zip(&world.leaves)
         .filter(|(_, leaf)| has(&leaf.content));
+
     let proven = |(index, leaf): (u64, &bailiwick_envelope::leaf::OpenedLeaf)| ReceiptLeaf {
         index,
         leaf: hex::encode(leaf.to_bytes()),
@@ -180,13 +182,16 @@ fn receipt(world: &World, form: ReceiptForm, has: impl Fn(&LeafContent) -> bool)
             .map(Digest)
             .collect(),
     };
+
     let leaves = leaves.map(proven).collect();
+
     // Keep all approvers' cosignatures, but remove the vault's own signature.
     let note = world.checkpoint(world.leaves.len());
     let own = note
         .lines()
         .find(|line| line.starts_with("\u{2014} vault-1"))
         .expect("one");
+
     Receipt {
         format: FORMAT.to_owned(),
         jurisdiction: france(),
@@ -213,14 +218,17 @@ fn a_receipt_proves_a_disclosure_and_names_nobody() {
         .and_then(|receipt| receipt.verify(&trust(&world)))
         .expect("a receipt");
     assert_eq!(proven.id, request().id());
+
     let policy = proven.request.map(|shown| shown.custody_policy);
     assert_eq!(policy, Some(Digest([6; 32])));
     assert_eq!((proven.approvals.len(), proven.releases.len()), (6, 4));
     assert_eq!((proven.selection.count, proven.certificates.len()), (1, 1));
+
     for personal in [&SUBJECT[..], b"4711", b"parquet", b"intake"] {
         let personal = hex::encode(personal);
         assert!(!text.contains(&personal), "{personal}");
     }
+
     // Earlier releases also used this format for subjects' receipts.
     for form in [ReceiptForm::Authority, ReceiptForm::Subject] {
         let brief = receipt(&world, form, short);
@@ -233,6 +241,7 @@ fn a_receipt_proves_a_disclosure_and_names_nobody() {
                 .len(),
             4
         );
+
         let curious = receipt(&world, form, of_request).verify(&trust(&world));
         assert_eq!(
             curious,
@@ -250,6 +259,7 @@ fn signatures_of_former_members_still_count() {
     let mut trust = trust(&world);
     let trusted = &mut trust.jurisdictions[0];
     let member = &mut trusted.roster.workflow.members[0];
+
     // The checkpoint is a current one, so the approver that left has not cosigned it.
     let own = format!("\u{2014} {} ", member.name);
     receipt.checkpoint = receipt
@@ -258,6 +268,7 @@ fn signatures_of_former_members_still_count() {
         .filter(|line| !line.starts_with(&own))
         .map(|line| format!("{line}\n"))
         .collect();
+
     let left = FormerMember {
         role: Role::Workflow,
         slot: member.slot,
@@ -267,17 +278,21 @@ fn signatures_of_former_members_still_count() {
         reviewers: member.reviewers.clone(),
         departure: Departure::Lost,
     };
+
     member.identity = IdentityKey::of(&SigningKey::from_bytes(&[9; 32]));
     member.reviewers[0].key = IdentityKey::of(&SigningKey::from_bytes(&[10; 32]));
     assert!(receipt.verify(&trust).is_err(), "nobody remembers them");
+
     trust.jurisdictions[0].former.push(left);
     let proven = receipt.verify(&trust).expect("a receipt");
     assert_eq!((proven.approvals.len(), proven.releases.len()), (4, 4));
+
     // Their signatures no longer count if their keys were stolen.
     trust.jurisdictions[0].former[0].departure = Departure::Stolen;
     let refused = receipt.verify(&trust);
     let few = matches!(refused, Err(WrongReceipt::TooFew { have: 1, .. }));
     assert!(few, "{refused:?}");
+
     // An entry for a reviewer who retired before the theft does not vouch for the approver's key.
     let trusted = &mut trust.jurisdictions[0];
     let earlier = FormerMember {
@@ -285,6 +300,7 @@ fn signatures_of_former_members_still_count() {
         ..trusted.former[0].clone()
     };
     trusted.former.insert(0, earlier);
+
     let refused = receipt.verify(&trust);
     let few = matches!(refused, Err(WrongReceipt::TooFew { have: 1, .. }));
     assert!(few, "{refused:?}");
@@ -298,11 +314,13 @@ fn a_changed_byte_anywhere_is_refused() {
     let text = receipt(&world, ReceiptForm::Whole, of_request).to_text();
     let believed = |text: &str| Receipt::parse(text).and_then(|receipt| receipt.verify(&trust));
     assert!(believed(&text).is_ok());
+
     // Change every ASCII punctuation byte, and every eleventh letter or digit.
     for (at, byte) in text.bytes().enumerate() {
         if !byte.is_ascii() || (byte.is_ascii_alphanumeric() && at % 11 != 0) {
             continue;
         }
+
         let other = if byte == b'1' { "2" } else { "1" };
         let mut changed = text.clone();
         changed.replace_range(at..=at, other);
@@ -312,6 +330,7 @@ fn a_changed_byte_anywhere_is_refused() {
             char::from(byte)
         );
     }
+
     let upper = text.replacen("\"leaf\":\"00", "\"leaf\": \"00", 1);
     assert_eq!(believed(&upper), Err(WrongReceipt::Form(FORMAT)));
     assert_eq!(
@@ -338,10 +357,12 @@ fn a_passkeys_decision_stands_in_a_receipt() {
         let mut trust = trust(&world);
         let member = &mut trust.jurisdictions[0].roster.workflow.members[0];
         member.reviewers[0].key = signer::passkey().identity();
+
         receipt(&world, ReceiptForm::Whole, of_request)
             .verify(&trust)
             .map(|proven| proven.approvals.len())
     };
+
     assert_eq!(verified(signer::decide), Ok(4));
     let wrong = |statement: &ApprovalStatement| signer::wrong_decisions(statement).remove(0).1;
     assert!(matches!(verified(wrong), Err(WrongReceipt::Signature(_))));
@@ -385,6 +406,7 @@ fn two_reviewers_of_one_slot_count_once() {
         person: name("w-other"),
         key: IdentityKey::of(&second),
     });
+
     let refused = receipt(&world, ReceiptForm::Whole, of_request).verify(&trust);
     assert!(
         matches!(
@@ -431,6 +453,7 @@ async fn lagging_vault(
         case: None,
         awaited: Vec::new(),
     };
+
     Vault::on(listener, move |operation, payload| match operation {
         Operation::Directory => answer(&directory(std::slice::from_ref(&own))),
         Operation::ReadRequest => answer(&view),
@@ -502,9 +525,11 @@ async fn releases_around_a_take_back_are_no_disclosure() {
         let mut world = World::new();
         world.log(LeafContent::Request { request: id });
         world.log(LeafContent::Selection(selection()));
+
         for number in 1..=2 {
             release(&mut world, (Role::Workflow, number));
         }
+
         release(&mut world, (Role::LegalReview, 1));
         let approval = signer::decide(&statement(&world, (Role::Workflow, 1)));
         let look = signer::look_again(&approval, LookAction::TakeBack);
@@ -513,6 +538,7 @@ async fn releases_around_a_take_back_are_no_disclosure() {
         settle(&mut world);
         world
     };
+
     let world = recalled();
     let trust = trust(&recalled());
     let releases = vec![(Role::LegalReview, slot(2), 6)];
@@ -523,6 +549,7 @@ async fn releases_around_a_take_back_are_no_disclosure() {
         matches!(made, Err(ReceiptError::NotDisclosed(_))),
         "{made:?}"
     );
+
     let kinds = opened_kinds(recalled(), &trust).await;
     assert_eq!(kinds, [LeafKind::Request, LeafKind::Statement]);
 }
@@ -541,8 +568,10 @@ async fn too_few_releases_for_the_certificate_are_no_disclosure() {
             }
         });
         settle(&mut world);
+
         world
     };
+
     let trust = trust(&half());
     let kinds = opened_kinds(half(), &trust).await;
     assert_eq!(kinds, [LeafKind::Request, LeafKind::Statement]);
@@ -574,17 +603,20 @@ async fn receipts_omit_decisions_that_were_taken_back() {
         ] {
             approve(world, at, &reviewer(at.0, at.1));
         }
+
         release(world, (Role::Workflow, 2));
         let look = SecondLookStatement::about(&approval, LookAction::TakeBack, Timestamp(51));
         let look = SecondLook::sign(look, &own);
         world.log(LeafContent::SecondLook(Box::new(look)));
         approve(world, seat, &own);
     });
+
     let mut trust = trust(&world);
     let reviewers = &mut trust.jurisdictions[0].roster.workflow.members[0].reviewers;
     let person = reviewers[0].person.clone();
     let key = signer::passkey().identity();
     reviewers.push(TrustedReviewer { person, key });
+
     let vault = vault(world, RequestState::Disclosed, Vec::new()).await;
     let cluster = cluster(&[&vault], "auditor", Duration::from_secs(15));
     let whose = (france(), request().id());
@@ -606,14 +638,17 @@ async fn a_subjects_receipt_leads_to_no_recipient() {
     let trust = trust(&world);
     world.log(LeafContent::Delivery { request: id, count });
     settle(&mut world);
+
     let vault = vault(world, RequestState::Closed, Vec::new()).await;
     let cluster = cluster(&[&vault], "auditor", Duration::from_secs(15));
     let receipt = make_receipt(&cluster, &trust, (france(), id), ReceiptForm::Subject)
         .await
         .expect("a receipt");
+
     let recipient = request().recipient;
     let text = receipt.to_text();
     assert_eq!(Receipt::parse(&text), Ok(receipt.clone()));
+
     let proven = receipt.verify(&trust).expect("it holds");
     assert_eq!((proven.id, proven.selection.count), (id, 1));
     let delivered = proven.delivered.map(|(_, records)| records);
@@ -628,6 +663,7 @@ async fn a_subjects_receipt_leads_to_no_recipient() {
     ] {
         assert!(!text.contains(&hex::encode(trace)));
     }
+
     let leaf = |proven: &ReceiptLeaf| {
         let bytes = hex::decode(&proven.leaf).expect("digits");
         OpenedLeaf::from_bytes(&bytes).expect("a leaf")
@@ -636,6 +672,7 @@ async fn a_subjects_receipt_leads_to_no_recipient() {
         .leaves
         .iter()
         .map(|proven| leaf(proven).content.kind());
+
     let expected = [LeafKind::Request, LeafKind::Selection, LeafKind::Delivery];
     assert!(kinds.eq(expected));
 
@@ -643,6 +680,7 @@ async fn a_subjects_receipt_leads_to_no_recipient() {
     let mut other = receipt.clone();
     other.form = ReceiptForm::Authority;
     assert_eq!(other.verify(&trust), Err(WrongReceipt::Missing("request")));
+
     let earlier = text.replacen(SUBJECT_FORMAT, FORMAT, 1);
     assert_eq!(Receipt::parse(&earlier), Err(WrongReceipt::Form(FORMAT)));
 }

@@ -67,6 +67,7 @@ pub(crate) fn view() -> RequestView {
         generation: 1,
         salt: [3; 32],
     };
+
     let id = request.id();
     RequestView {
         id,
@@ -134,6 +135,7 @@ async fn a_reviewer_signs_only_a_consistent_view() {
     let approval = sign(view.id, &view).expect("signed");
     approval.verify().expect("by this reviewer");
     assert_eq!(approval.reviewer, IdentityKey::of(&key));
+
     let statement = &approval.statement;
     assert_eq!(
         (statement.request, statement.selection),
@@ -144,6 +146,7 @@ async fn a_reviewer_signs_only_a_consistent_view() {
 
     let other = sign(RequestId([9; 32]), &view);
     assert!(matches!(other, Err(ReviewError::OtherRequest(_))));
+
     // The vault returns a wider scope under the id that the reviewer asked for.
     let mut widened = view.clone();
     widened.request.scope[0].to = Minute(99);
@@ -151,6 +154,7 @@ async fn a_reviewer_signs_only_a_consistent_view() {
         sign(view.id, &widened),
         Err(ReviewError::OtherRequest(_))
     ));
+
     let mut swapped = view.clone();
     swapped.selection.request = RequestId([9; 32]);
     assert!(matches!(
@@ -182,6 +186,7 @@ async fn look(
     let mut world = World::new();
     let view = view();
     log(&mut world, &view);
+
     let world = Arc::new(world);
     let trust = World::new().trust();
     let listener = TcpListener::bind("127.0.0.1:0").await.expect("binds");
@@ -198,6 +203,7 @@ async fn look(
         trust,
         recipient_key(5),
     );
+
     let opening = Opening {
         records: Vec::new(),
         unopened: Vec::new(),
@@ -205,6 +211,7 @@ async fn look(
         unfit: Vec::new(),
         tried: 0,
     };
+
     let members = Vec::new();
     let disclosure = Disclosure {
         view,
@@ -212,6 +219,7 @@ async fn look(
         members,
         leaves,
     };
+
     recipient
         .logged_releases(&disclosure)
         .await
@@ -249,10 +257,12 @@ async fn a_leaf_of_another_release_is_refused() {
         .await;
         matches!(found, Err(ReleaseError::OtherLeaf { leaf_index: 2, .. }))
     };
+
     fn signed(world: &World, release: &mut ReleaseIntent) {
         let key = &world.members[&(Role::Workflow, slot(1))];
         *release = ReleaseIntent::sign(*release, key);
     }
+
     assert!(!refused(signed).await, "the unchanged one is found");
     assert!(
         refused(|world, release| {
@@ -294,6 +304,7 @@ async fn a_leaf_of_another_release_is_refused() {
         .await,
         "signed by somebody else"
     );
+
     let genesis = look(vec![(role, member, 0)], |_, _| {}).await;
     assert!(matches!(genesis, Err(ReleaseError::OtherLeaf { .. })));
 }
@@ -309,6 +320,7 @@ async fn opening_a_delivered_request_fails_at_once() {
     let certificates = world.certificates();
     let shown = RequestView { state, ..view() };
     let id = shown.id;
+
     let vault = Vault::on(listener, move |operation, _| match operation {
         Operation::Directory => answer(&directory(std::slice::from_ref(&own))),
         Operation::ReadRequest => answer(&shown),
@@ -357,6 +369,7 @@ async fn a_delivery_is_acknowledged_later() {
         acknowledge_later(&cluster, france(), id)
             .await
             .expect("it is heard");
+
         let acknowledged = vault.asked(Operation::AcknowledgeDelivery);
         assert_eq!(acknowledged.len(), times, "{state}");
     }
@@ -372,6 +385,7 @@ async fn a_vault_cannot_show_another_request_under_an_id() {
         if is_changed {
             shown.request.reference = "another case".to_owned();
         }
+
         let vault = Vault::on(listener, move |operation, _| match operation {
             Operation::Directory => answer(&directory(std::slice::from_ref(&own))),
             _ => answer(&shown),

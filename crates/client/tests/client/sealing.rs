@@ -154,13 +154,16 @@ async fn a_retry_sends_identical_bytes_and_duplicates_are_per_record() {
         },
     )
     .await;
+
     let sealing = seal(&world, &leader, SOON);
     let results = sealing.put(vec![record(1), record(2), record(3)], 1).await;
     let expected = [Sealed::Stored, Sealed::Duplicate, Sealed::Conflict];
     assert_eq!(results.expect("sealed"), expected);
+
     let blocks = leader.blocks();
     assert_eq!(blocks.len(), 3);
     assert!(blocks.iter().all(|block| *block == blocks[0]));
+
     // The block got a definite answer in the end, so its session stays in use.
     sealing.put(vec![record(4)], 1).await.expect("sealed");
     let first = place(&blocks[0]);
@@ -184,6 +187,7 @@ async fn a_session_of_unknown_state_is_never_used_again() {
         },
     )
     .await;
+
     // The first block uses up this deadline, and every other call must meet it.
     let sealing = seal(&world, &leader, Duration::from_secs(3));
     let results = sealing
@@ -191,12 +195,14 @@ async fn a_session_of_unknown_state_is_never_used_again() {
         .await
         .expect("reported");
     assert_eq!(results, [Sealed::Unknown; 2]);
+
     lost.store(1, Ordering::SeqCst);
     let results = sealing
         .put(vec![record(1), record(2)], 1)
         .await
         .expect("sealed");
     assert_eq!(results, [Sealed::Stored; 2]);
+
     let blocks = leader.blocks();
     let before = &blocks[0];
     let after = &blocks[blocks.len() - 1];
@@ -245,11 +251,13 @@ async fn a_refused_session_seals_the_same_ids_anew() {
         .await
         .expect("sealed");
     assert_eq!(results, [Sealed::Stored; 2]);
+
     let blocks = leader.blocks();
     let read = |block: &Bytes| SealedBlock::from_wire(block).expect("a block");
     let first = read(&blocks[0]);
     let second = read(&blocks[1]);
     assert_ne!(first.manifest.sid, second.manifest.sid);
+
     for (record, other) in first.records.iter().zip(&second.records) {
         assert_eq!(
             record.record, other.record,
@@ -296,6 +304,7 @@ async fn a_frozen_shard_is_waited_for_under_one_session() {
         .await
         .expect("sealed");
     assert_eq!(results, [Sealed::Stored]);
+
     let blocks = leader.blocks();
     assert_eq!(blocks.len(), 3);
     assert!(blocks.iter().all(|block| *block == blocks[0]));
@@ -320,6 +329,7 @@ async fn a_session_is_renewed_once_when_its_time_has_passed() {
             tokio::time::sleep(Duration::from_millis(2)).await;
         }
     }
+
     let places: Vec<_> = leader.blocks().iter().map(place).collect();
     let opened = leader.opened();
     let [first, second] = opened[..] else {
@@ -338,10 +348,12 @@ async fn nothing_is_sealed_under_a_session_that_is_not_confirmed() {
     ];
     let leader = Leader::start(world.certificates(), states, |_| stored()).await;
     let sealing = seal(&world, &leader, SOON);
+
     while !sealing.is_ready() {
         assert!(leader.blocks().is_empty());
         tokio::time::sleep(Duration::from_millis(5)).await;
     }
+
     sealing.put(vec![record(1)], 1).await.expect("sealed");
     let opened = leader.opened();
     assert_eq!(opened.len(), 2);
@@ -350,6 +362,7 @@ async fn nothing_is_sealed_under_a_session_that_is_not_confirmed() {
         opened[1],
         "the first one failed"
     );
+
     // The edge polled the second session until it was confirmed.
     let looks = leader.vault.asked(Operation::SessionStatus);
     let looked = |payload: &Bytes| codec::decode::<ReadSession>(payload).expect("a look").sid;
@@ -369,9 +382,11 @@ async fn sessions_that_ended_unused_cost_no_record() {
     let identity = identity(&world, Arc::new(MemoryHighWater::default()));
     let mut identity = Arc::into_inner(identity).expect("nobody else has it");
     identity.session_lifetime = Duration::from_secs(1);
+
     let quiet = identity.session_lifetime * 2;
     let sealing = Sealing::start(cluster, home(), Arc::new(identity), 1);
     let mut number = 0;
+
     // Keep sending records until the second session is open.
     while leader.vault.asked(Operation::SessionStatus).len() < 2 {
         let results = sealing.put(vec![record(number)], 1).await.expect("sealed");
@@ -379,9 +394,11 @@ async fn sessions_that_ended_unused_cost_no_record() {
         number += 1;
         tokio::time::sleep(Duration::from_millis(20)).await;
     }
+
     tokio::time::sleep(quiet).await;
     let results = sealing.put(vec![record(number)], 1).await.expect("sealed");
     assert_eq!(results, [Sealed::Stored]);
+
     let last = place(leader.blocks().last().expect("a block")).0;
     assert!(!leader.opened()[..2].contains(&last), "a session of before");
 }
@@ -396,6 +413,7 @@ async fn an_idle_edge_knows_that_it_can_seal_no_more() {
     let cluster = cluster(&[&leader.vault], "edge", SOON);
     let identity = identity(&world, Arc::new(MemoryHighWater::default()));
     let mut identity = Arc::into_inner(identity).expect("nobody else has it");
+
     // The edge is ready only for this long, and the test must see it.
     identity.session_lifetime = Duration::from_secs(3);
     let sealing = Sealing::start(cluster, home(), Arc::new(identity), 1);
@@ -428,6 +446,7 @@ async fn a_vault_of_an_earlier_build_takes_the_same_block() {
         }),
         other => panic!("{other} is nothing that an edge asks"),
     });
+
     let cluster = cluster(&[&vault], "edge", SOON);
     let identity = identity(&world, Arc::new(MemoryHighWater::default()));
     let sealing = Sealing::start(cluster, home(), identity, 1);
@@ -457,6 +476,7 @@ async fn a_period_that_has_not_begun_for_the_shard_is_waited_for() {
         Operation::AppendRecords => stored(),
         other => panic!("{other} is nothing that an edge asks"),
     });
+
     let cluster = cluster(&[&vault], "edge", SOON);
     let identity = identity(&world, Arc::new(MemoryHighWater::default()));
     let results = Sealing::start(cluster, home(), identity, 1)
@@ -478,6 +498,7 @@ async fn edge_rejects_older_period() {
     high_water
         .raise(france(), begin.plus(Duration::from_secs(1)))
         .expect("in memory");
+
     let cluster = cluster(&[&leader.vault], "edge", SOON);
     let refused = Sealing::start(cluster, home(), identity(&world, high_water), 1)
         .put(vec![record(1)], 1)
@@ -496,6 +517,7 @@ async fn the_high_water_mark_is_raised_before_anything_is_sealed() {
     let world = World::new();
     let leader = Leader::start(world.certificates(), CONFIRMED.into(), |_| stored()).await;
     struct Full;
+
     impl HighWater for Full {
         fn mark(&self, _: bailiwick_types::Jurisdiction) -> Option<bailiwick_types::Timestamp> {
             None
@@ -508,11 +530,13 @@ async fn the_high_water_mark_is_raised_before_anything_is_sealed() {
             Err(std::io::Error::other("the disk is full"))
         }
     }
+
     let cluster = cluster(&[&leader.vault], "edge", SOON);
     let sealing = Sealing::start(cluster, home(), identity(&world, Arc::new(Full)), 1);
     for _ in 0..3 {
         assert!(sealing.put(vec![record(1)], 1).await.is_err());
     }
+
     assert_eq!(leader.opened().len(), 1);
     assert!(leader.blocks().is_empty());
 }
@@ -545,6 +569,7 @@ async fn a_refused_period_does_not_raise_the_high_water_mark() {
         Operation::AppendRecords => stored(),
         other => panic!("{other} is nothing that an edge asks"),
     });
+
     let cluster = cluster(&[&vault], "edge", SOON);
     let results = Sealing::start(cluster, home(), identity(&world, high_water.clone()), 1)
         .put(vec![record(1)], 1)
@@ -552,6 +577,7 @@ async fn a_refused_period_does_not_raise_the_high_water_mark() {
         .expect("sealed");
     assert_eq!(results, [Sealed::Stored]);
     assert_eq!(marks.lock().expect("not poisoned")[..2], [None, None]);
+
     let begin = world.certificate.body.periods[0].not_before;
     assert_eq!(high_water.mark(france()), Some(begin));
 }
@@ -568,15 +594,18 @@ async fn an_edge_rejects_unverified_key_certificates() {
     let everybody: Vec<_> = world.members.keys().copied().collect();
     let one_role: Vec<_> = everybody[..3].to_vec();
     let size = world.leaves.len();
+
     let day = Duration::from_secs(24 * 60 * 60);
 
     let mut swapped = World::new();
     let stranger = DecapsulationKey::from_bytes(&[251; 32]).encapsulation_key();
     swapped.certificate.body.workflow.members[0].periods = vec![stranger];
+
     let mut not_logged = world.certificates();
     not_logged.valid[0].proof[0].0[0] ^= 1;
     let mut unsigned = world.certificates();
     unsigned.checkpoint = None;
+
     for (what, certificates) in [
         ("a member's key swapped", swapped.certificates()),
         (
@@ -604,6 +633,7 @@ async fn an_edge_rejects_unverified_key_certificates() {
     ] {
         let leader = Leader::start(certificates, CONFIRMED.into(), |_| stored()).await;
         let cluster = cluster(&[&leader.vault], "edge", SOON);
+
         // The client either fails, or asks again in the hope of a better checkpoint.
         tokio::select! {
             live = live_certificate(&cluster, &trust, france(), now) => assert!(live.is_err(), "{what}"),
@@ -611,6 +641,7 @@ async fn an_edge_rejects_unverified_key_certificates() {
         }
         assert!(leader.opened().is_empty(), "{what}");
     }
+
     // As a control, the unmodified certificate is accepted.
     let leader = Leader::start(world.certificates(), CONFIRMED.into(), |_| stored()).await;
     let cluster = cluster(&[&leader.vault], "edge", SOON);
@@ -624,31 +655,38 @@ async fn an_edge_rejects_unverified_key_certificates() {
 #[tokio::test]
 async fn a_full_queue_refuses_at_once_and_counts_records() {
     let world = World::new();
+
     // No session is ever confirmed, so all records stay in the queue.
     let leader = Leader::start(world.certificates(), vec![SessionState::Pending], |_| {
         stored()
     })
     .await;
     let sealing = Arc::new(seal(&world, &leader, SOON));
+
     let mut waiting = tokio::task::JoinSet::new();
+
     // Many callers with one record each can wait at the same time.
     for number in 0..1000 {
         let sealing = sealing.clone();
         waiting.spawn(async move { sealing.put(vec![record(number)], 1).await });
     }
+
     for _ in 0..(QUEUED_RECORDS - 1000) / 4096 {
         let sealing = sealing.clone();
         let block = (0..4096).map(record).collect();
         waiting.spawn(async move { sealing.put(block, 1).await });
     }
+
     while sealing.queued() < 1000 + (QUEUED_RECORDS - 1000) / 4096 {
         tokio::time::sleep(Duration::from_millis(5)).await;
     }
+
     let refused = sealing.put((0..4096).map(record).collect(), 1).await;
     assert!(
         matches!(refused, Err(SealingError::Overloaded)),
         "{refused:?}"
     );
+
     let over = sealing.put((0..4097).map(record).collect(), 1).await;
     assert!(matches!(over, Err(SealingError::Record(_))), "{over:?}");
     assert!(
@@ -669,14 +707,17 @@ async fn waiting_records_share_a_block() {
     })
     .await;
     let sealing = Arc::new(seal(&world, &leader, SOON));
+
     let mut puts = tokio::task::JoinSet::new();
     for number in 0..400 {
         let sealing = sealing.clone();
         puts.spawn(async move { sealing.put(vec![record(number)], 1).await });
     }
+
     while let Some(done) = puts.join_next().await {
         assert_eq!(done.expect("joined").expect("sealed"), [Sealed::Stored]);
     }
+
     let blocks = leader.blocks();
     let read = |block: &Bytes| SealedBlock::from_wire(block).expect("a block");
     let ids: BTreeSet<_> = blocks
@@ -690,6 +731,7 @@ async fn waiting_records_share_a_block() {
         "{} blocks: what waits is joined",
         blocks.len()
     );
+
     // Each session's blocks are numbered without a gap.
     for session in leader.opened() {
         let numbers: Vec<u16> = blocks
@@ -745,6 +787,7 @@ async fn keeping_numbers(lasting: Answer) -> (Vault, Sealing) {
         Operation::AppendRecords => stored(),
         other => panic!("{other} is nothing that an edge asks"),
     });
+
     let identity = identity(&world, Arc::new(MemoryHighWater::default()));
     let sealing = Sealing::start(cluster(&[&vault], "edge", SOON), home(), identity, 1);
     (vault, sealing)
@@ -807,11 +850,13 @@ async fn a_number_that_must_stay_is_not_sealed_under_ordinary_keys() {
             .contains("FR has no keys for phone numbers"),
         "{refused}"
     );
+
     let results = sealing.put(vec![record(1), address(2), record(3)], 1).await;
     assert_eq!(
         results.expect("one is stored"),
         [Sealed::Unknown, Sealed::Stored, Sealed::Unknown]
     );
+
     let fault = sealing.number_fault().expect("the edge reports it");
     assert!(fault.contains("no keys for phone numbers"), "{fault}");
     assert_eq!(sealing.fault(), None);

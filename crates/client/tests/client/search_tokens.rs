@@ -57,9 +57,11 @@ async fn records_have_tokens_as_long_as_the_leader_takes_them() {
         Operation::AppendSearchable => answer(&RecordsStored::default()),
         other => panic!("{other} is nothing that an edge asks"),
     });
+
     let identity = identity(&world, Arc::new(MemoryHighWater::default()));
     let mut identity = Arc::into_inner(identity).expect("nobody else has it");
     identity.trust.jurisdictions[0].search = BTreeSet::from([Category::Phone]);
+
     let cluster = cluster(&[&vault], "edge", SOON);
     let sealing = Sealing::start(cluster, home(), Arc::new(identity), 1);
     let put = async |number: u16| {
@@ -87,6 +89,7 @@ async fn records_have_tokens_as_long_as_the_leader_takes_them() {
     tokio::time::timeout(SOON, upgraded)
         .await
         .expect("an edge asks again whether tokens are taken");
+
     let blocks = vault.asked(Operation::AppendSearchable);
     let message: AppendSearchable = codec::decode(&blocks[0]).expect("a block");
     assert!(last_of(&message.block).search_token().is_some());

@@ -114,11 +114,13 @@ impl Handler for MockVault {
             if matches!(self.fault, Fault::NoStreams | Fault::TooOld) {
                 return refuse(&unknown_operation(operation.into()));
             }
+
             let payloads: Vec<&[u8]> = codec::decode_borrowed(&header).expect("calls");
             let partitions: Vec<u16> = payloads.into_iter().map(partition_of).collect();
             let mut calls: Vec<(u16, u16)> = (0..).zip(partitions.iter().copied()).collect();
             self.messages.lock().expect("not poisoned").push(partitions);
             calls.sort_by_key(|(_, partition)| std::cmp::Reverse(*partition));
+
             for (index, partition) in calls {
                 let mut reply: SharedReply = (index, Ok(encode(&results_of(partition))));
                 match (partition, self.fault) {
@@ -127,8 +129,10 @@ impl Handler for MockVault {
                     (0, Fault::Unanswered) => continue,
                     _ => {}
                 }
+
                 sender.send(encode(&reply)).await.expect("the edge waits");
             }
+
             Ok(())
         })
     }
@@ -146,6 +150,7 @@ impl Setting {
         let listener = TcpListener::bind("127.0.0.1:0").await.expect("binds");
         let seeds = vec![listener.local_addr().expect("bound").to_string()];
         let mut description = directory(&seeds);
+
         let group = |partition: u16| GroupDescription {
             id: GroupId(u32::from(partition) + 1),
             shard: Some(ShardId {
@@ -156,6 +161,7 @@ impl Setting {
             leader: Some(NodeId(1)),
         };
         description.groups = (0..3).map(group).collect();
+
         let vault = Arc::new(MockVault {
             description,
             fault,
@@ -168,12 +174,14 @@ impl Setting {
             vault.clone(),
             ServerOptions::default(),
         );
+
         let cluster = Cluster::new(ClusterOptions {
             seeds,
             tls: tls("edge"),
             deadline: Duration::from_secs(if fault == Fault::Unanswered { 3 } else { 20 }),
         });
         cluster.describe().await.expect("described");
+
         Self {
             vault,
             cluster,

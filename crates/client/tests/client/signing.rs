@@ -44,6 +44,7 @@ async fn start(log: Arc<Mutex<Log>>) -> (Vault, Cluster) {
                 else {
                     return rejected("signature-needed");
                 };
+
                 let action = Action::EndNumbers(message.endings);
                 if signed.verify((log.origin, home()), &action).is_err() {
                     rejected("signature-invalid")
@@ -55,6 +56,7 @@ async fn start(log: Arc<Mutex<Log>>) -> (Vault, Cluster) {
             }
         }
     });
+
     let edge = cluster(&[&vault], "edge", Duration::from_secs(20));
     (
         vault,

@@ -278,12 +278,14 @@ pub(crate) fn directory(addresses: &[String]) -> ClusterDescription {
         region: name("eu-west"),
         address: address.clone(),
     };
+
     let group = |id: u32, shard| GroupDescription {
         id: GroupId(id),
         shard,
         voters: ids.clone(),
         leader: None,
     };
+
     ClusterDescription {
         cluster: None,
         version: 1,
@@ -365,6 +367,7 @@ impl World {
                     let seed = [which * 64 + role.code() * 16 + slot.number(); 32];
                     DecapsulationKey::from_bytes(&seed).encapsulation_key()
                 };
+
                 let reviewer = [128 + role.code() * 16 + slot.number(); 32];
                 members.insert((role, slot), identity.clone());
                 Member {
@@ -377,11 +380,13 @@ impl World {
                     periods: vec![encapsulation(2)],
                 }
             };
+
             Committee {
                 threshold,
                 members: threshold.slots().map(member).collect(),
             }
         };
+
         let workflow = committee(Role::Workflow);
         let legal_review = committee(Role::LegalReview);
         let not_before = now.minus(HOUR);
@@ -399,6 +404,7 @@ impl World {
             workflow,
             legal_review,
         };
+
         let signature = |(role, member): (Role, &Member)| MemberSignature {
             role,
             slot: member.slot,
@@ -406,12 +412,14 @@ impl World {
         };
         let signatures = body.members().map(signature).collect();
         let certificate = KeyCertificate { body, signatures };
+
         let genesis = LeafContent::Genesis {
             origin: ORIGIN.to_owned(),
         };
         let logged = LeafContent::Certificate {
             certificate: certificate.body.id(),
         };
+
         let mut world = Self {
             certificate,
             leaves: Vec::new(),
@@ -419,6 +427,7 @@ impl World {
         };
         world.log(genesis);
         world.log(logged);
+
         world
     }
 
@@ -536,6 +545,7 @@ impl World {
                 });
             serde_json::json!({ "needed": 2, "members": members.collect::<Vec<_>>() })
         };
+
         let file = serde_json::json!({ "jurisdictions": [{
             "jurisdiction": "FR",
             "origin": ORIGIN,

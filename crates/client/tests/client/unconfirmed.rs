@@ -56,6 +56,7 @@ impl Group {
                 if place.1 > 0 && !self.blocks.contains_key(&(place.0, place.1 - 1)) {
                     return rejected(RejectionCode::BlockOutOfOrder.as_str());
                 }
+
                 self.blocks.insert(place, block.manifest.hash());
                 answer(&RecordsStored::default())
             }
@@ -114,6 +115,7 @@ impl Voters {
             addresses.push(listener.local_addr().expect("bound").to_string());
             listeners.push(listener);
         }
+
         let led_by = |leader: u64| {
             let mut description = directory(&addresses);
             description
@@ -122,6 +124,7 @@ impl Voters {
                 .for_each(|group| group.leader = Some(NodeId(leader)));
             (description, world.certificates())
         };
+
         let group = Arc::new(Mutex::new(Group::default()));
         let second = listeners.pop().expect("two");
         let first = listeners.pop().expect("two");
@@ -138,12 +141,14 @@ impl Voters {
                 } else {
                     &*stored
                 };
+
                 reached
                     .lock()
                     .expect("not poisoned")
                     .answer(operation, payload)
             }
         });
+
         let (described, certificates) = led_by(2);
         let questions = AtomicUsize::new(0);
         let stored = group.clone();
@@ -197,6 +202,7 @@ async fn blocks_that_a_vault_swallows_are_sent_again_through_another() {
         let voters = Voters::start(&[Operation::AppendRecords], 0, DEADLINE).await;
         voters.put(1).await;
         voters.put(2).await;
+
         let swallowed = voters.first.asked(Operation::AppendRecords);
         assert_eq!(swallowed.len(), 2, "the liar was believed");
         let sent_again = |voters: &Voters| voters.second.asked(Operation::AppendRecords);
@@ -236,11 +242,13 @@ async fn a_voter_that_is_behind_is_asked_again_and_raises_no_alarm() {
         let begun = Instant::now();
         voters.put(1).await;
         assert!(voters.sealing.unconfirmed() > Duration::ZERO);
+
         voters
             .until("the second voter has it", |voters| {
                 voters.sealing.unconfirmed().is_zero()
             })
             .await;
+
         // The second voter was asked once about the session, and twice about its block. Each timeout
         // for which there was time can have lost or repeated one question.
         let spare = begun.elapsed().saturating_sub(CHECK_INTERVAL);
@@ -248,6 +256,7 @@ async fn a_voter_that_is_behind_is_asked_again_and_raises_no_alarm() {
         let questions = voters.second.asked(Operation::ConfirmSession);
         let count = questions.len() as u64;
         assert!(count.abs_diff(3) <= timeouts, "{count} questions");
+
         let about_block = questions.iter().filter(|question| names_block(question));
         assert!(about_block.count() >= 2, "it was asked again");
         assert_eq!(voters.sealing.contradictions(), 0);
@@ -261,6 +270,7 @@ async fn a_new_vault_is_not_avoided_for_the_blocks_of_an_old_one_of_its_name() {
     undisturbed(async || {
         let voters = Voters::start(&[], 1, DEADLINE).await;
         voters.put(1).await;
+
         // The group is restored without the block, and the edge gets a new trust file.
         voters.group.lock().expect("not poisoned").blocks.clear();
         let reloaded = seal_with(&voters.cluster, "successor");

@@ -27,6 +27,7 @@ pub(super) async fn check_not_stopped(
         let remedy = "do not send this answer, and delete any copy of it";
         return Err(Failure::refused(what, why, remedy));
     }
+
     let jurisdiction = view.request.jurisdiction;
     let freeze = read_freeze(cluster, jurisdiction, view.id)
         .await

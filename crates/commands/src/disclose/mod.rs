@@ -148,6 +148,7 @@ pub fn run(verb: &DiscloseVerb, global: &GlobalOptions) -> Result<(), Failure> {
             if let Some(outline) = &options.outline {
                 return Box::pin(whole_order::run(caller, options, outline)).await;
             }
+
             let jurisdiction = options.jurisdiction;
             let file = &options.records;
             let text = std::fs::read_to_string(file).for_file(file)?;
@@ -155,6 +156,7 @@ pub fn run(verb: &DiscloseVerb, global: &GlobalOptions) -> Result<(), Failure> {
             access::check_not_stopped(&caller.cluster, &view).await?;
             unread_mail::check(&caller.profile, &view).await?;
             access::record(&caller.profile, "write-answer", &view)?;
+
             let mut answer =
                 Answer::load(&caller.profile, &caller.cluster, &view, &options.answer).await?;
             let kept = Kept { file, text: &text };
@@ -191,6 +193,7 @@ async fn open(
             ),
         ));
     }
+
     unread_mail::check(&caller.profile, &view).await?;
     let wanted = AnswerOptions {
         // Only a package needs to be encrypted to the authority, because no other output of this
@@ -202,15 +205,18 @@ async fn open(
     if let Some(arrival) = arrival {
         answer.set_case(arrival);
     }
+
     // With a package, the warning comes when that is written.
     if options.package.is_none() {
         answer.warnings().for_each(output::note);
     }
+
     answer.expect_fresh_records();
     check_encryption(options, answer.only_for().is_some())?;
     if is_only_printed(options, caller.output) {
         warn_of_printing().await;
     }
+
     let (disclosure, inputs) = recipient
         .open_with_inputs(
             view.request.jurisdiction,
@@ -224,6 +230,7 @@ async fn open(
             too_late(&view, &error, ["nothing was opened", remedy])
                 .unwrap_or_else(|| disclosure_failure(&error))
         })?;
+
     record(&view)?;
     let opened = &disclosure.opening.records;
     let storage_times = recipient
@@ -231,6 +238,7 @@ async fn open(
         .await
         .or_fail("could not read when the records were stored")?;
     let mut records = disclosed_with_storage(&disclosure.opening, &storage_times);
+
     if is_subject_access(&view) {
         // The times at which a phone number began and ceased to be in use are left out of the
         // answer too, because they could come from a record that is under a hold.
@@ -249,6 +257,7 @@ async fn open(
             .add_earlier_owners(&caller.cluster, &view, &mut records)
             .await
             .or_fail("could not read whether the account ids had earlier owners")?;
+
         let doubts = doubtful_endings(&caller.cluster, view.request.jurisdiction, view.id)
             .await
             .or_fail("could not read the doubtful endings of phone numbers")?;
@@ -265,10 +274,12 @@ async fn open(
             &spans,
             |subject, digits| answer.has_late_end(subject, digits),
         );
+
         add_doubts(&mut records, &view.request.scope, &doubts, |subject| {
             answer.is_found_by_number(subject)
         });
     }
+
     let key = pseudonym_key(&caller.profile, view.request.jurisdiction).ok();
     let sealed = answer.add_opened_accounts(&inputs.accounts, key.as_ref());
     if options.answer.needs_accounts && answer.needs_list() {
@@ -279,6 +290,7 @@ async fn open(
             "open the request's page, and name the accounts from a list",
         ));
     }
+
     join_periods(&mut records, |pseudonym| answer.account(pseudonym));
     for record in &mut records {
         record.subject = sealed
@@ -286,12 +298,15 @@ async fn open(
             .then(|| record.account.clone());
         record.account = answer.account(&record.account);
     }
+
     if !is_subject_access(&view) {
         answer
             .add_later_confirmations(&caller.profile, &caller.cluster, &view, &mut records)
             .await;
     }
+
     let unopened = disclosure.opening.unopened.len();
+
     // The count is saved with the records, so it needs at least one of them. A user must not learn it,
     // because it could include a record that only a hold keeps.
     let are_unreadable = unopened > 0 && !records.is_empty() && !is_subject_access(&view) && {
@@ -300,6 +315,7 @@ async fn open(
             .or_fail("could not read which approvers have released")?;
         unreadable::are_unreadable(&disclosure, &latest, options.wait_seconds)
     };
+
     // A service acknowledges later, but would then count every selected record as opened.
     let acknowledges = !options.no_acknowledgement || (options.answer.is_served && are_unreadable);
     let file = options.out.as_deref();
@@ -309,9 +325,11 @@ async fn open(
     } else if unopened > 0 {
         text = Kept::mark_incomplete(&text);
     }
+
     if let Some(file) = file {
         write_new(file, text.as_bytes())?;
     }
+
     let is_kept = file.is_some() || options.package.is_some();
     if !is_kept {
         print_records(&records, &text, caller.output);
@@ -320,6 +338,7 @@ async fn open(
             "run it again before the request lapses, with --out FILE on a disk that has room",
         )?;
     }
+
     report(&disclosure.opening);
     let disputes = Dispute::find(
         &disclosure.view.selection,
@@ -327,6 +346,7 @@ async fn open(
         &inputs.partials,
         &disclosure.opening.contradicted,
     );
+
     let beside = file.or(options.package.as_deref()).and_then(Path::parent);
     dispute::save(&disputes, beside.unwrap_or(Path::new("")));
     if let Some(unnamed) = answer.lacking_accounts(options.package.is_some()) {
@@ -340,16 +360,19 @@ async fn open(
         let kept = Kept { file, text: &text };
         write_package(caller, &view, &answer, folder, &kept).await?;
     }
+
     if acknowledges {
         // Acknowledging the delivery makes the vaults delete the approvers' shares.
         if is_only_printed(options, caller.output) {
             output::note("keep what was printed: these records cannot be opened again");
         }
+
         recipient
             .acknowledge(&disclosure)
             .await
             .or_fail("could not acknowledge the delivery")?;
     }
+
     Ok(())
 }
 
@@ -421,6 +444,7 @@ async fn write_package(
     if let Some(warning) = &written.warning {
         output::note(warning);
     }
+
     answer.warnings().for_each(output::note);
     let mut fields = vec![
         ("package", folder.display().to_string()),
@@ -430,10 +454,12 @@ async fn write_package(
         fields.push(("encrypted to", certificate.subject.clone()));
         fields.push(("fingerprint", certificate.fingerprint.to_string()));
     }
+
     match answer.handout().fingerprint() {
         Some(fingerprint) => fields.push(("signed with", fingerprint.to_string())),
         None => output::note("the list of files is not signed: the profile has no `recipient_key`"),
     }
+
     caller.output.fields(&fields);
     Ok(())
 }
@@ -444,6 +470,7 @@ fn print_records(records: &[DisclosedRecord], lines: &str, output: Output) {
         lines.lines().for_each(output::print);
         return;
     }
+
     output.list(
         records,
         &[
@@ -481,15 +508,18 @@ fn report(opening: &Opening) {
              address at the same time"
         ));
     }
+
     for unopened in &opening.unopened {
         output::note(&format!("not opened: {}", unopened.error));
     }
+
     for (role, slot, count) in contradicted(opening) {
         output::note(&format!(
             "contradicted: {role} {slot} gave different values for {count} records. Its signed \
              answers are evidence: an auditor can tell whether the member or the edge lied"
         ));
     }
+
     for unfit in &opening.unfit {
         let place = &unfit.signed.body.place;
         output::note(&format!(

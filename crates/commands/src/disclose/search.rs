@@ -80,11 +80,13 @@ pub(super) async fn search(
         .iter()
         .map(|finding| &finding.record.label)
         .collect();
+
     let spans = recipient
         .number_spans(&result.view.request, labels)
         .await
         .or_fail("could not read when the accounts had the number")?;
     Retractions::for_answer(cluster, view, false).await?;
+
     let thefts = read_declared(cluster, view).await?;
     let found = FoundFile::new(&result)
         .with_spans(&result, &spans)
@@ -98,12 +100,14 @@ pub(super) async fn run(caller: &Caller, options: &SearchOptions) -> Result<(), 
     let view = read_named(caller, &options.request, options.jurisdiction).await?;
     check_is_search(&view)?;
     super::unread_mail::check(&caller.profile, &view).await?;
+
     let wait = options.wait_seconds;
     let gaps = search_gaps(&caller.cluster, &view)
         .await
         .or_fail("could not find out which records the search covers")?;
     let (result, found) = search(&caller.cluster, &recipient, &view, wait).await?;
     super::access::record(&caller.profile, "open-search", &view)?;
+
     let text = serde_json::to_string_pretty(&found).for_file(&options.out)?;
     write_new(&options.out, (text + "\n").as_bytes())?;
 
@@ -111,6 +115,7 @@ pub(super) async fn run(caller: &Caller, options: &SearchOptions) -> Result<(), 
     let has_forms = found.searched.iter().filter(is_number).count() > 1;
     let words = found.searched.iter().map(|searched| {
         let digits = &searched.identifier.to_string()[..8];
+
         // A phone number can be written in two forms. Its other form may have a match, which is
         // printed on a separate line.
         let said = if has_forms && is_number(&searched) && searched.people.is_empty() {
@@ -120,18 +125,22 @@ pub(super) async fn run(caller: &Caller, options: &SearchOptions) -> Result<(), 
         };
         (searched.kind.as_str(), format!("{digits}: {said}"))
     });
+
     let mut fields: Vec<(&str, String)> = words.collect();
     let describe = |gap| unsearched::describe(gap, Language::English);
     fields.extend(gaps.iter().map(|gap| ("not searched", describe(gap))));
+
     let inquiry = Inquiry::of_request(&view.request, bailiwick_client::now());
     fields.extend(loss_field(&caller.cluster, &inquiry, vec![view.request.jurisdiction]).await);
     fields.push(("found", options.out.display().to_string()));
+
     let next = next_step(found.has_people(), &view.id.to_string()[..8], &options.out);
     fields.push(("next", next));
     caller.output.fields(&fields);
     if has_forms {
         output::note("a number that its country has written in two forms has a line for each form");
     }
+
     let is_shared =
         |searched: &Searched| searched.kind == Category::Ip && searched.people.len() > 1;
     if found.searched.iter().any(is_shared) {
@@ -140,11 +149,13 @@ pub(super) async fn run(caller: &Caller, options: &SearchOptions) -> Result<(), 
              port and time",
         );
     }
+
     if result.has_more {
         output::note(
             "more people may have used it: there are more records than the vaults show of one address at one time",
         );
     }
+
     if !result.is_whole {
         output::note(
             "more people may have used it: some sessions could not be searched. Run it again when more members have \
@@ -152,6 +163,7 @@ pub(super) async fn run(caller: &Caller, options: &SearchOptions) -> Result<(), 
         );
         return Ok(());
     }
+
     recipient
         .acknowledge_search(&result)
         .await

@@ -168,12 +168,14 @@ pub(super) async fn run_with_profile_file(
         .trust
         .clone()
         .ok_or_else(|| missing("trust", "a trust file"))?;
+
     let tls = identity(&profile)?;
     if let Some(path) = profile_file
         && let Some(member) = bailiwick_daemon::joined::MemberFolder::from_config(path)?
     {
         bailiwick_daemon::watcher::set_member(member);
     }
+
     bailiwick_daemon::service::keep_current(&tls);
     let caller = Caller {
         cluster: Cluster::new(ClusterOptions {
@@ -187,11 +189,13 @@ pub(super) async fn run_with_profile_file(
     bailiwick_daemon::revocations::follow_cluster(&caller.cluster, stop.clone());
     trust_voters(&caller.cluster, &caller.profile);
     create_private_folder(&options.folder).for_file(&options.folder)?;
+
     let (asked, mut waiting) = mpsc::channel(OPEN_QUEUE_CAPACITY);
     let (searches, mut waiting_searches) = mpsc::channel(OPEN_QUEUE_CAPACITY);
     if let Some(fingerprint) = Handout::new(&caller.profile, None)?.fingerprint() {
         tracing::info!(%fingerprint, "the lists of answers' files are signed with this certificate");
     }
+
     let state = ServerState {
         profile: caller.profile.clone(),
         folder: options.folder.clone(),
@@ -204,22 +208,26 @@ pub(super) async fn run_with_profile_file(
         searches,
         revising: Mutex::new(()),
     };
+
     let kept = state.kept;
     let section = ConsoleSection {
         socket: options.socket.clone(),
         user: options.user,
     };
+
     let person = LocalCaller {
         role: PeerRole::Recipient,
         trust_domain: caller.profile.trust_domain.clone(),
     };
     serve_local(&section, person, router(Arc::new(state)), stop.clone())
         .for_file(&options.socket)?;
+
     let acknowledge = async |jurisdiction: Jurisdiction, request: RequestId| {
         acknowledge_later(&caller.cluster, jurisdiction, request).await
     };
     let mut look = tokio::time::interval(MAINTENANCE_INTERVAL);
     look.set_missed_tick_behavior(MissedTickBehavior::Delay);
+
     // The requests of which a clerk has been told that they have unreadable records.
     let mut warned = BTreeSet::new();
     loop {
@@ -293,6 +301,7 @@ async fn open(
             )),
         };
     }
+
     deliveries::note(folder, asked.request, asked.jurisdiction)?;
     let keep = |ending: &str, bytes: Option<&[u8]>| -> Result<Option<PathBuf>, Failure> {
         let Some(bytes) = bytes else {
@@ -302,6 +311,7 @@ async fn open(
         replace(&beside, bytes).for_file(&beside)?;
         Ok(Some(beside))
     };
+
     let certificate = asked.certificate.as_ref().map(hex::decode).transpose();
     let certificate = certificate.for_file(Path::new("certificate"))?;
     let answer = AnswerOptions {
@@ -319,11 +329,13 @@ async fn open(
         )?,
         ..AnswerOptions::default()
     };
+
     let kept = [
         answer.order.clone(),
         answer.accounts.clone(),
         answer.encrypt_to.clone(),
     ];
+
     let options = OpenOptions {
         request: asked.request.into(),
         jurisdiction: Some(asked.jurisdiction),
@@ -334,11 +346,13 @@ async fn open(
         no_acknowledgement: true,
         without_unreadable,
     };
+
     // The HTTP handler has already written to the access log which person asked for the records.
     let opened = super::open(caller, &options, case.arrival, |_| Ok(())).await;
     for beside in kept.into_iter().flatten() {
         std::fs::remove_file(&beside).for_file(&beside)?;
     }
+
     opened
 }
 
@@ -471,6 +485,7 @@ async fn list(
         .into_iter()
         .map(|(_, line)| line)
         .collect();
+
     let until = tokio::time::Instant::now() + LIST_TIMEOUT;
     let mut packages = Vec::new();
     for lines in kept.chunks(LIST_BATCH) {
@@ -479,6 +494,7 @@ async fn list(
             let read = state.find(&places, line.request);
             reads.push(tokio::time::timeout_at(until, read));
         }
+
         for (line, found) in lines.iter().zip(join_all(reads).await) {
             let is_listed = match found {
                 Ok(Ok(view)) => view.is_some_and(|view| !view.state.is_end()),
@@ -489,6 +505,7 @@ async fn list(
             }
         }
     }
+
     Ok(Json(PackageList { packages }))
 }
 
@@ -506,15 +523,18 @@ async fn ask(
         );
         return Err(forbidden(&reason));
     }
+
     state
         .check(&BTreeSet::from([jurisdiction]), asked.request)
         .await?;
+
     // Record the access here. The layer that checks every HTTP call cannot log which disclosure
     // request is meant, because its id is in the call's body.
     let object = format!("{jurisdiction}/{}", asked.request);
     let role = AccessRole::AnswerClerk.as_str();
     let access = Access::new(caller.id.as_str(), role, "open-answer", &object);
     state.access_log.record_call(access).await?;
+
     let (done, opened) = oneshot::channel();
     state
         .asked
@@ -525,6 +545,7 @@ async fn ask(
         .await
         .map_err(|_| stopping())?
         .map_err(|failure| problem(&failure, "not_opened"))?;
+
     list(State(state), Extension(caller)).await
 }
 
@@ -623,6 +644,7 @@ async fn answer_order(
         .flatten()
         .map(form)
         .collect::<Result<_, _>>()?;
+
     // The letter and the forms are signed on the console's word, so the log names the clerk.
     if asked.forms.is_some() {
         let role = AccessRole::AnswerClerk.as_str();
@@ -630,6 +652,7 @@ async fn answer_order(
         let access = Access::new(caller.id.as_str(), role, "sign-answer", &case);
         state.access_log.record_call(access).await?;
     }
+
     let mut packages = Vec::new();
     let mut beside = Vec::new();
     let mut authority = None;
@@ -637,6 +660,7 @@ async fn answer_order(
         .opened()
         .map(|part| (part.jurisdiction, part.request))
         .collect();
+
     for (jurisdiction, request) in opened {
         let place = places
             .iter()
@@ -648,6 +672,7 @@ async fn answer_order(
         let role = AccessRole::AnswerClerk.as_str();
         let access = Access::new(caller.id.as_str(), role, "download-answer", &object);
         state.access_log.record_call(access).await?;
+
         let package = state.package(&view).await?;
         if asked.forms.is_some()
             && let Some(records) = archive(&state, &view, package.clone(), false).await?
@@ -657,19 +682,23 @@ async fn answer_order(
                 records,
             ));
         }
+
         packages.push(package);
         authority = Some(view.request.authority);
     }
+
     beside.extend(forms);
     if beside.iter().map(|(_, file)| file.len()).sum::<usize>() > MAILED_FILE_BYTES {
         let reason = "the answer has more than 16 MiB: download each package instead";
         return Err(Problem::input("forms", "too_large", reason));
     }
+
     let mut files: Vec<AnswerFile> = blocking(move || {
         let mut letter = OrderLetter::new(&outline);
         for package in &packages {
             letter.enclose_kept(package)?;
         }
+
         let mut files =
             letter.files(&Handout::new(&state.profile, authority.as_ref())?, &beside)?;
         files.extend(beside);
@@ -679,12 +708,14 @@ async fn answer_order(
     .into_iter()
     .map(|(name, bytes)| AnswerFile::new(name, BASE64_STANDARD.encode(bytes)))
     .collect();
+
     let mut answer = OrderAnswer::default();
     answer.is_encrypted = files[0].name != LETTER;
     match asked.forms {
         Some(_) => answer.files = files,
         None => answer.file = files.swap_remove(0).contents,
     }
+
     Ok(Json(answer))
 }
 

@@ -25,15 +25,18 @@ pub(super) async fn run(
     if let Some(kept) = optional(std::fs::read(&path)).for_file(&path)? {
         return serde_json::from_slice(&kept).for_file(&path);
     }
+
     let view = read_request(&caller.cluster, of.jurisdiction, of.request)
         .await
         .or_fail("could not read the search")?;
     check_is_search(&view)?;
+
     let recipient = caller.recipient()?;
     let (result, found) = search(&caller.cluster, &recipient, &view, wait).await?;
     let mut outcome = SearchOutcome::default();
     outcome.found = serde_json::to_string(&found).for_file(&path)?;
     outcome.has_more = result.has_more || !result.is_whole;
+
     // An incomplete search is neither kept nor acknowledged, so that it can be run again once more
     // approvers have released their shares.
     if result.is_whole {
@@ -42,5 +45,6 @@ pub(super) async fn run(
             tracing::warn!(%error, "a search was run, but could not be acknowledged");
         }
     }
+
     Ok(outcome)
 }

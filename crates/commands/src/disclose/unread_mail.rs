@@ -52,6 +52,7 @@ pub(crate) async fn has_unread_mail(
     let Some(url) = &profile.desk else {
         return Ok(false);
     };
+
     let address = connect::https_address(url).ok_or_else(|| {
         Failure::usage(
             format!("invalid desk address: {url}"),
@@ -59,6 +60,7 @@ pub(crate) async fn has_unread_mail(
             "correct `desk` in the profile",
         )
     })?;
+
     let tls = connect::identity(profile)?;
     let reply = tokio::time::timeout(TIMEOUT, Box::pin(ask(address, &tls, view))).await;
     match reply.context("it does not answer").and_then(|reply| reply) {
@@ -85,10 +87,12 @@ async fn ask(address: &str, tls: &TlsIdentity, view: &RequestView) -> anyhow::Re
         .body(Bytes::new())?;
     let response = connection.send(call).await?;
     let status = response.status();
+
     let body = read_body(response.into_body(), REPLY_BYTES).await?;
     if status.is_success() {
         return Ok(serde_json::from_slice(&body)?);
     }
+
     match serde_json::from_slice(&body) {
         Ok(ApiErrorBody { error }) => bail!("{}", error.basic.message),
         Err(_) => bail!("it answers {status}"),

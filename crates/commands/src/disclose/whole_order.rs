@@ -34,6 +34,7 @@ pub(super) async fn run(
     let mut beside = Vec::new();
     let mut authority = None;
     let further = options.parts.iter().map(|(name, file)| (name, None, file));
+
     let first = (&options.request, options.jurisdiction, &options.records);
     for (name, jurisdiction, file) in [first].into_iter().chain(further) {
         let text = std::fs::read_to_string(file).for_file(file)?;
@@ -41,10 +42,12 @@ pub(super) async fn run(
         access::check_not_stopped(&caller.cluster, &view).await?;
         unread_mail::check(&caller.profile, &view).await?;
         access::record(&caller.profile, "write-answer", &view)?;
+
         let mut answer =
             Answer::load(&caller.profile, &caller.cluster, &view, &options.answer).await?;
         let kept = Kept { file, text: &text };
         answer.add_kept_accounts(&kept)?;
+
         let package = answer.make(&kept)?;
         letter.enclose(&package, file)?;
         let number = &view.id.to_string()[..8];
@@ -52,11 +55,13 @@ pub(super) async fn run(
         write_package(caller, &view, &answer, &options.out.join(number), &kept).await?;
         authority = Some(view.request.authority);
     }
+
     let handout = Handout::new(&caller.profile, authority.as_ref())?;
     let files = letter.files(&handout, &beside)?;
     for (name, bytes) in &files {
         write_new(&options.out.join(name), bytes)?;
     }
+
     let path = options.out.join(&files[0].0);
     caller
         .output

@@ -21,6 +21,7 @@ pub(super) fn fields(case: &CaseView) -> Vec<(&'static str, String)> {
         Err(TicketError::Unsigned) => "not signed by the officer",
         Err(TicketError::Signature(_)) => "unverified",
     };
+
     let order = format!(
         "{}, {} by {}, {}, {signed}",
         ticket.instrument,
@@ -34,6 +35,7 @@ pub(super) fn fields(case: &CaseView) -> Vec<(&'static str, String)> {
             .iter()
             .map(|said| ("assessed by", assessment(said))),
     );
+
     let rules: BTreeSet<RuleId> = case
         .assessments
         .iter()
@@ -42,10 +44,12 @@ pub(super) fn fields(case: &CaseView) -> Vec<(&'static str, String)> {
     for rule in rules {
         fields.push(("demanded", format!("{rule}: {}", rule.demand())));
     }
+
     for statement in &case.statements {
         let words = format!("{} by {}", statement.what.as_str(), statement.by);
         fields.push(("stated", words));
     }
+
     for decision in &case.panel {
         let words = match decision.decision {
             Decision::Approve => "lets it continue".to_owned(),
@@ -53,6 +57,7 @@ pub(super) fn fields(case: &CaseView) -> Vec<(&'static str, String)> {
         };
         fields.push(("rights panel", format!("seat {} {words}", decision.seat)));
     }
+
     if let Some(due) = case.decide_by {
         fields.push(("decision due", due.to_string()));
     }
@@ -60,6 +65,7 @@ pub(super) fn fields(case: &CaseView) -> Vec<(&'static str, String)> {
         let words = format!("{until}: nobody may tell the subject before then");
         fields.push(("secret until", words));
     }
+
     fields
 }
 
@@ -90,6 +96,7 @@ pub(crate) async fn related_requests(
             "unknown: the cluster does not answer at the moment".to_owned(),
         )];
     };
+
     let silent =
         |jurisdiction: &Jurisdiction| format!("{jurisdiction} does not answer at the moment");
     let mut fields: Vec<_> = related
@@ -102,6 +109,7 @@ pub(crate) async fn related_requests(
     if fields.is_empty() {
         fields.push((name, "nobody".to_owned()));
     }
+
     fields
 }
 
@@ -169,6 +177,7 @@ mod tests {
             legal_approvals: Vec::new(),
         };
         assert!(is_of_case(&other, &view));
+
         other.authority = "polizei-berlin".parse().expect("a name");
         assert!(!is_of_case(&other, &view));
         other.authority = request.authority.clone();

@@ -38,6 +38,7 @@ pub fn summary(view: &RequestView) -> Vec<(&'static str, String)> {
         ("legal basis", request.legal_basis.clone()),
         ("purpose", purpose_word(request.purpose).to_owned()),
     ];
+
     let is_search = request.purpose == Purpose::Search;
     for line in &request.scope {
         let kinds: Vec<_> = line.categories.iter().map(|kind| kind.as_str()).collect();
@@ -48,6 +49,7 @@ pub fn summary(view: &RequestView) -> Vec<(&'static str, String)> {
         } else {
             format!("{kinds} of subject {subject},")
         };
+
         let from = line.from;
         let to = line.to;
         let scope = if is_search && from.0 == 0 {
@@ -57,10 +59,12 @@ pub fn summary(view: &RequestView) -> Vec<(&'static str, String)> {
         };
         fields.push(("scope", scope));
     }
+
     if let keys @ 2.. = request.pseudonym_keys() {
         let note = format!("{keys}, so each account has {keys} subjects above");
         fields.push(("pseudonym keys", note));
     }
+
     let count = view.selection.count;
     let phones = view.selection.phones;
     let ips = count.saturating_sub(phones);
@@ -72,10 +76,12 @@ pub fn summary(view: &RequestView) -> Vec<(&'static str, String)> {
         format!("{} (limit {cap})", found_records(phones, ips))
     };
     fields.push(("found", found));
+
     if count == 0 && view.state.is_open() {
         let effect = "nothing will be released; once the request has passed, the authority is told that nothing was found";
         fields.push(("no data", effect.to_owned()));
     }
+
     if ips > 0 && !is_search {
         // Whether an IP address was stored with its source port shows only after the records are
         // opened, so this is a neutral remark and not a warning.
@@ -83,6 +89,7 @@ pub fn summary(view: &RequestView) -> Vec<(&'static str, String)> {
             "encrypted, like the addresses; the answer marks each address whose port is unknown";
         fields.push(("ports", ports.to_owned()));
     }
+
     fields.extend([
         (
             "recipient",
@@ -95,6 +102,7 @@ pub fn summary(view: &RequestView) -> Vec<(&'static str, String)> {
         ("entered by", request.entered_by.to_string()),
         ("lapses", request.not_after.to_string()),
     ]);
+
     fields.extend(deadline(view).map(|words| ("deadline", words)));
     let terms = view.case.as_ref().and_then(|case| case.terms);
     fields.extend(
@@ -102,6 +110,7 @@ pub fn summary(view: &RequestView) -> Vec<(&'static str, String)> {
             .and_then(shortened_wait)
             .map(|words| ("arrival", words)),
     );
+
     fields
 }
 
@@ -181,12 +190,14 @@ fn after_the_end(view: &RequestView) -> String {
         return "the clerk must enter the order again: members refused the way it was entered"
             .to_owned();
     }
+
     // No letter is suggested for a search, which may still find a subject in another jurisdiction.
     if has(Duty::Letter) && view.request.purpose != Purpose::Search {
         return format!(
             "write to the authority, unless that was done: bailiwick request letter {request}"
         );
     }
+
     format!("nothing: the request is {state}")
 }
 
@@ -199,6 +210,7 @@ pub(crate) fn details(
     let mut fields = summary(view);
     fields.push(("approved by", approvals(view)));
     fields.extend(objections(view, trust));
+
     let released: Vec<String> = view
         .releases
         .iter()
@@ -207,9 +219,11 @@ pub(crate) fn details(
     if !released.is_empty() {
         fields.push(("released by", released.join(", ")));
     }
+
     for (role, slot, reason) in &view.member_refusals {
         fields.push(("not released by", format!("{role} {slot}: {reason}")));
     }
+
     if let Some(code) = view.refusal {
         fields.push(("refused", code.as_str().to_owned()));
     }
@@ -219,6 +233,7 @@ pub(crate) fn details(
     if !view.awaited.is_empty() {
         fields.push(("waits for", describe_awaited(view)));
     }
+
     fields.push(("logged at", view.logged_at.to_string()));
     fields
 }
@@ -274,6 +289,7 @@ pub(crate) fn objections(
         let Decision::Refuse(code) = statement.decision else {
             return None;
         };
+
         let role = statement.role;
         let slot = statement.slot;
         let person = trust.and_then(|trust| trust.reviewer_at(role, slot, &approval.reviewer));
@@ -281,10 +297,12 @@ pub(crate) fn objections(
             Some((person, _)) => format!("{person} ({role} {slot})"),
             None => format!("{role} {slot}"),
         };
+
         let code = code.as_str();
         let at = statement.decided_at;
         Some(("objection", format!("{code} by {who}, {at}")))
     };
+
     view.decisions.iter().filter_map(objection).collect()
 }
 
@@ -320,10 +338,12 @@ pub(crate) async fn show_entered(
         }
         None => None,
     };
+
     let places = match &looked {
         Some(Ok(holdings)) => holdings.looked.keys().copied().collect(),
         _ => vec![view.request.jurisdiction],
     };
+
     match looked {
         Some(Ok(holdings)) if view.selection.count == 0 => {
             shown.extend(custody::fields(
@@ -334,6 +354,7 @@ pub(crate) async fn show_entered(
         Some(Err(failure)) => shown.push(("not looked in", format!("others: {}", failure.why))),
         None => {}
     }
+
     let inquiry = Inquiry::of_lookup(&view.request.scope);
     shown.extend(custody::loss_field(&caller.cluster, &inquiry, places).await);
     caller.output.fields(&shown);

@@ -96,15 +96,18 @@ async fn request(caller: &Caller, options: &RequestOptions) -> Result<(), Failur
         line: &scope_line(any, Category::ALL.to_vec(), always.0, always.1),
         case: CASE,
     };
+
     let named = &options.jurisdictions;
     if !options.accounts_as_written {
         custody::check_is_account(&caller.profile, &caller.cluster, &options.subject, asked)
             .await?;
     }
+
     let custodies = custodies(&caller.profile, &caller.cluster, named, asked, true).await?;
     for (name, value) in custodies.holdings.iter().flat_map(custody::fields) {
         note(&format!("{name} {value}"));
     }
+
     // Include the jurisdictions that could not be checked, if the profile has their pseudonym key.
     // If erasing fails there too, the user is not told that everything is done.
     let mut codes =
@@ -116,6 +119,7 @@ async fn request(caller: &Caller, options: &RequestOptions) -> Result<(), Failur
         }
         codes = vec![home];
     }
+
     let consequences = format!(
         "every record of the subject in {} is deleted for good, except those that a hold, an open \
          request or the law preserves",
@@ -124,6 +128,7 @@ async fn request(caller: &Caller, options: &RequestOptions) -> Result<(), Failur
     if !confirm_or_fail(options.confirm, &consequences, caller.output)? {
         return Ok(());
     }
+
     let mut receipts = Vec::new();
     let mut outcomes = Vec::new();
     for jurisdiction in codes {
@@ -133,13 +138,16 @@ async fn request(caller: &Caller, options: &RequestOptions) -> Result<(), Failur
             erase(caller, jurisdiction, &options.subject, &mut receipts).await,
         ));
     }
+
     let erased = summarise(outcomes);
+
     // Print the receipts even after a failure, because they cannot be obtained anywhere else.
     if erased.is_ok() || !receipts.is_empty() {
         let receipts: Vec<Receipt> = receipts.iter().map(receipt).collect();
         let shown = show(&receipts, caller.output);
         return erased.and(shown);
     }
+
     erased
 }
 
@@ -151,6 +159,7 @@ fn summarise(outcomes: Vec<(Jurisdiction, Result<(), Failure>)>) -> Result<(), F
         .filter(|(_, outcome)| outcome.is_err())
         .map(|(jurisdiction, _)| *jurisdiction)
         .collect();
+
     let each: Vec<String> = outcomes
         .iter()
         .map(|(jurisdiction, outcome)| match outcome {
@@ -158,6 +167,7 @@ fn summarise(outcomes: Vec<(Jurisdiction, Result<(), Failure>)>) -> Result<(), F
             Err(failure) => format!("{jurisdiction}: not reached: {}", failure.why),
         })
         .collect();
+
     outcomes
         .into_iter()
         .try_for_each(|(_, outcome)| outcome)
@@ -226,6 +236,7 @@ fn show(receipts: &[Receipt], output: Output) -> Result<(), Failure> {
             ("salt", |receipt| receipt.salt.clone()),
         ],
     );
+
     let secured = secure_printed(
         "the records were erased, but their receipts were not saved",
         "keep the receipts that are shown above, because they cannot be obtained again",
@@ -233,6 +244,7 @@ fn show(receipts: &[Receipt], output: Output) -> Result<(), Failure> {
     if secured.is_err() {
         note(&serde_json::json!(receipts).to_string());
     }
+
     output.say("Ask the desk before you tell the subject about a hold: a gag order may forbid it.");
     secured
 }
@@ -246,6 +258,7 @@ fn receipt(receipt: &ErasureReceipt) -> Receipt {
     .filter(|(count, _)| *count > 0)
     .map(|(count, reason)| format!("{count}: {reason}"))
     .collect();
+
     Receipt {
         receipt: receipt.digest().to_string(),
         at: receipt.at.to_string(),

@@ -46,6 +46,7 @@ pub(super) async fn show(
     let certificates = read_certificates(&caller.cluster, &trust, jurisdiction, now)
         .await
         .or_fail(&what)?;
+
     let periods = erasure::read_erasures(&caller.cluster, jurisdiction)
         .await
         .or_fail(&what)?;
@@ -68,11 +69,13 @@ pub(super) async fn show(
             ("holds", |row| row.holds.to_string()),
         ],
     );
+
     if rows.is_empty() {
         caller
             .output
             .say("No keys are due for destruction. Use --all to list later periods as well.");
     }
+
     Ok(())
 }
 
@@ -96,17 +99,20 @@ fn row(
     let status = roster
         .as_ref()
         .and_then(|roster| shred_status(roster, end.kid, &end.attested));
+
     let state = match &status {
         _ if !is_due(end, now) => "not due".to_owned(),
         Some(status) => describe_state(status, end),
         None => "no trusted certificate covers it".to_owned(),
     };
+
     let missing = match (&roster, &status) {
         (Some(roster), Some(status)) if is_due(end, now) => {
             possible_key_holders(roster, status, end)
         }
         _ => Vec::new(),
     };
+
     let holds = end.closed.as_ref();
     Row {
         period: Digest(end.kid.0).short(),
@@ -147,6 +153,7 @@ fn possible_key_holders(roster: &Roster, status: &ShredStatus, end: &PeriodEnd) 
             .map(|member| (&member.name, has_attested(member)));
         without_attestation(occupants)
     };
+
     status
         .roles
         .iter()

@@ -102,6 +102,7 @@ pub(super) fn audit(data: &Path, output: Output) -> Result<(), Failure> {
     ensure_data_folder(data)?;
     let audit = keys_at_rest::audit(data, now()).map_err(|error| key_failure(data, &error))?;
     show(&audit, output);
+
     let count =
         |of: fn(&PeriodKeyStatus) -> bool| audit.periods.iter().filter(|rest| of(rest)).count();
     let plain = count(|rest| rest.state == KeyState::Plain);
@@ -111,15 +112,18 @@ pub(super) fn audit(data: &Path, output: Output) -> Result<(), Failure> {
              them. Encrypt them with `key wrap`"
         ));
     }
+
     if change::is_unfinished(data).is_ok_and(|is_unfinished| is_unfinished) {
         output::note(&format!(
             "Some keys may still be under an earlier master key: {FINISH_CHANGE}"
         ));
     }
+
     let overdue = count(|rest| rest.overdue);
     if overdue == 0 {
         return Ok(());
     }
+
     Err(Failure::refused(
         format!("{overdue} private keys should have been destroyed by now"),
         "the approver is stopped, is waiting for a hold's capsules, or cannot write here",
@@ -148,6 +152,7 @@ fn show(audit: &KeyAudit, output: Output) {
         output.document(audit, String::new);
         return;
     }
+
     output.list(
         &audit.periods,
         &[
@@ -163,6 +168,7 @@ fn show(audit: &KeyAudit, output: Output) {
             }),
         ],
     );
+
     for draft in &audit.drafts {
         let path = draft.display();
         output::note(&format!(
@@ -187,20 +193,24 @@ pub(super) fn wrap(options: &WrapOptions, output: Output) -> Result<(), Failure>
 fn wrap_keys(options: &WrapOptions, output: Output) -> Result<(), Failure> {
     let data = options.data.as_path();
     let source = source(&options.master, &options.token)?;
+
     // An approver that has not run yet has an empty folder.
     if files::entries(data).is_ok_and(|paths| paths.iter().any(|path| !path.ends_with("lock"))) {
         ensure_data_folder(data)?;
     }
+
     let old = match &options.from_config {
         Some(config) => configured_source(config, data)?,
         None => None,
     };
+
     // A dry run only reads, so it takes no lock and the approver may keep running.
     let _lock = if options.dry_run {
         None
     } else {
         Some(lock(data, "nothing was wrapped")?)
     };
+
     let of = |error: KeystoreError| key_failure(data, &error);
     let plain = keys_at_rest::plain_files(data).map_err(of)?;
     let has_master = data.join(HEADER_FILE).exists();
@@ -213,23 +223,28 @@ fn wrap_keys(options: &WrapOptions, output: Output) -> Result<(), Failure> {
         output.document(&json!({ "wrapped": "0" }), || nothing.to_owned());
         return Ok(());
     }
+
     for file in &plain {
         output::note(&format!("{}: not encrypted", file.path.display()));
     }
+
     let consequences = if is_change {
         change_consequences(&source)
     } else {
         consequences(plain.len(), &source)
     };
+
     if options.dry_run {
         output.dry_run(&consequences);
         return Ok(());
     }
+
     output::note(&consequences);
     if !options.yes && !output::confirm("Wrap these keys?")? {
         output.say("Nothing was wrapped.");
         return Ok(());
     }
+
     let mut rng = bailiwick_random::rng();
     sync_secret_file(&source)?;
     let wrapping = match (Wrapping::open(data, &source, &mut rng), &old) {
@@ -239,6 +254,7 @@ fn wrap_keys(options: &WrapOptions, output: Output) -> Result<(), Failure> {
         (opened, _) => opened,
     }
     .map_err(of)?;
+
     let mut fields = Vec::new();
     if is_change {
         let count = change::finish(data, &wrapping, &mut rng).or_refused(
@@ -247,10 +263,12 @@ fn wrap_keys(options: &WrapOptions, output: Output) -> Result<(), Failure> {
         )?;
         fields.push(("files encrypted again", count.to_string()));
     }
+
     let mut keys = 0;
     for file in &plain {
         keys += keys_at_rest::wrap(data, file, &wrapping, &mut rng).map_err(of)?;
     }
+
     fields.extend([
         ("wrapped", keys.to_string()),
         ("files removed", plain.len().to_string()),
@@ -318,6 +336,7 @@ pub(super) fn destroy(options: &DestroyKey, output: Output) -> Result<(), Failur
     let of = |error: KeystoreError| key_failure(data, &error);
     let audit = keys_at_rest::audit(data, now()).map_err(of)?;
     let held = |rest: &&PeriodKeyStatus| matches!(rest.state, KeyState::Plain | KeyState::Wrapped);
+
     let named =
         |rest: &&PeriodKeyStatus| period.len() >= 16 && rest.kid.to_string().starts_with(period);
     let Some(rest) = audit.periods.iter().filter(held).find(named) else {
@@ -327,6 +346,7 @@ pub(super) fn destroy(options: &DestroyKey, output: Output) -> Result<(), Failur
             "give at least 16 digits of a period that `key audit` lists as plain or wrapped",
         ));
     };
+
     let consequences = format!(
         "this member's private key of {}'s period from {} is destroyed for good, before {}. Once \
          too few members of a committee still have theirs, nobody can open what was sealed in \
@@ -340,6 +360,7 @@ pub(super) fn destroy(options: &DestroyKey, output: Output) -> Result<(), Failur
     if !confirm_or_fail(options.confirm, &consequences, output)? {
         return Ok(());
     }
+
     keeping_owner(data, || {
         let _lock = lock(data, "nothing was destroyed")?;
         keys_at_rest::destroy(data, rest).map_err(of)
@@ -353,6 +374,7 @@ pub(super) fn destroy(options: &DestroyKey, output: Output) -> Result<(), Failur
             "by the approver, in the log, when the period's keys are due".to_owned(),
         ),
     ]);
+
     Ok(())
 }
 
@@ -490,6 +512,7 @@ mod tests {
         std::fs::create_dir(&data).expect("made");
         files::write_secret(&old, &[1; 32]).expect("written");
         files::write_secret(&new, &[2; 32]).expect("written");
+
         let source = |key: &Path| MasterSource::KeyFile(key.to_owned());
         Wrapping::open(&data, &source(&old), &mut bailiwick_random::rng()).expect("opens");
         let opening = || [&old, &new].map(|key| Wrapping::reopen(&data, &source(key)).is_ok());
@@ -502,10 +525,12 @@ mod tests {
         let sample = format!("wrapping = {{ key-file = \"old.key\" }}\n{sample}");
         std::fs::write(&config, &sample).expect("written");
         options.from_config = Some(config.clone());
+
         let text = wrap(&options, output)
             .expect_err("another folder")
             .to_string();
         assert!(text.contains("belongs to the data folder"), "{text}");
+
         let own = sample.replace("\"/var/lib/bailiwick\"", "\"data\"");
         std::fs::write(&config, own).expect("written");
         options.dry_run = true;

@@ -83,6 +83,7 @@ pub(super) async fn run(caller: &Caller, options: &CertifyOptions) -> Result<(),
         (from, options.days),
         options.keep_days,
     )?;
+
     let keeps_numbers = lasting::are_needed(&caller.profile, jurisdiction);
     if options.dry_run {
         let mut fields = consequences(&plan);
@@ -93,6 +94,7 @@ pub(super) async fn run(caller: &Caller, options: &CertifyOptions) -> Result<(),
         caller.output.fields(&fields);
         return Ok(());
     }
+
     ensure_terms_stated(caller, jurisdiction).await?;
     let wait = Duration::from_secs(options.wait_seconds);
     let operator = caller.operator();
@@ -102,6 +104,7 @@ pub(super) async fn run(caller: &Caller, options: &CertifyOptions) -> Result<(),
         let trust = caller.profile.trust_of(jurisdiction)?;
         lasting::cover(&operator, &trust, time, wait, |line| output::note(&line)).await?;
     }
+
     caller.output.fields(&[
         ("jurisdiction", jurisdiction.to_string()),
         ("certificate", id.to_string()),
@@ -110,6 +113,7 @@ pub(super) async fn run(caller: &Caller, options: &CertifyOptions) -> Result<(),
         ("valid until", plan.not_after.to_string()),
     ]);
     note_lost_keys(caller, jurisdiction).await;
+
     Ok(())
 }
 
@@ -137,16 +141,19 @@ fn consequences(plan: &CallForKeys) -> Vec<(&'static str, String)> {
             .iter()
             .map(|member| member.name.as_str())
             .collect();
+
         let needed = plan.threshold.needed();
         let all = plan.threshold.members();
         let members = members.join(", ");
         format!("{members}: all {all} must sign; {needed} of them can open a record")
     };
+
     let ends = |end: Option<&(Timestamp, Timestamp, Timestamp)>| {
         end.map_or_else(String::new, |(_, _, erase_by)| erase_by.to_string())
     };
     let first = ends(plan.periods.first());
     let last = ends(plan.periods.last());
+
     vec![
         ("jurisdiction", plan.shard.jurisdiction.to_string()),
         ("workflow", committee(&plan.workflow)),
@@ -218,9 +225,11 @@ pub(crate) fn plan_by(
         Some(_) => None,
         None => retention(profile, jurisdiction)?,
     };
+
     let Some(retention) = retention else {
         return plan(trust, from, days, keep_days.unwrap_or(KEEP_DAYS), key);
     };
+
     let length = (retention.period().as_secs() / DAY) as usize;
     let count = usize::from(days).div_ceil(length);
     let count = if length > 1 {
@@ -228,6 +237,7 @@ pub(crate) fn plan_by(
     } else {
         count
     };
+
     let periods = schedule::periods(&retention, from, count).or_usage(
         format!("cannot certify {days} days"),
         "give --days within that, and certify again later",
@@ -238,6 +248,7 @@ pub(crate) fn plan_by(
         .iter()
         .map(|period| (period.not_before, period.not_after, period.erase_by))
         .collect();
+
     Ok(call)
 }
 
@@ -255,11 +266,13 @@ pub(crate) fn retention(
             "add `policies` to the profile, or give --keep-days if the policy has no retention",
         ));
     }
+
     let terms = profile
         .policy(jurisdiction, None)?
         .statement()
         .terms
         .retention;
+
     terms
         .map(|terms| Retention::of_terms(&terms))
         .transpose()
@@ -288,6 +301,7 @@ pub fn plan(
             "give --days within that, and certify again later",
         ));
     }
+
     let day = |number: u64| Timestamp::from_seconds(from.seconds() + number * DAY);
     let periods = (0..u64::from(days)).map(|number| {
         (
@@ -296,6 +310,7 @@ pub fn plan(
             day(number + 1 + u64::from(keep_days)),
         )
     });
+
     Ok(CallForKeys {
         key,
         shard: ShardId::home(trust.jurisdiction),
@@ -367,8 +382,10 @@ pub(crate) fn watch<'a>(
             } else {
                 operator.certificates(jurisdiction)
             };
+
             let certificates = read.await.or_fail(&what)?;
             let draft = certificates.drafts.iter().find(|draft| draft.draft == name);
+
             // Look for the finished key certificate only once the vaults no longer list it as an
             // unsigned draft. Before that, a match would be an earlier certificate with the same
             // periods.
@@ -377,11 +394,13 @@ pub(crate) fn watch<'a>(
             {
                 return Ok(id);
             }
+
             let line = draft.map_or_else(|| "waiting for the draft".to_owned(), progress);
             if line != told {
                 tell(format!("{jurisdiction}: {line}"));
                 told = line;
             }
+
             if begun.elapsed() >= wait {
                 let refusals = refusals(operator, jurisdiction).await;
                 if !refusals.is_empty() {
@@ -392,6 +411,7 @@ pub(crate) fn watch<'a>(
                         "make the members' trust files and policies agree; `bailiwick status` shows which differ",
                     ));
                 }
+
                 return Err(Failure::new(
                     FailureKind::Unknown,
                     format!("the certificate of {jurisdiction} is not valid yet"),
@@ -400,6 +420,7 @@ pub(crate) fn watch<'a>(
                      `bailiwick key show` shows when all have signed",
                 ));
             }
+
             tokio::time::sleep((begun.elapsed() / 8).clamp(MIN_POLL_INTERVAL, MAX_POLL_INTERVAL))
                 .await;
         }
@@ -421,6 +442,7 @@ async fn refusals(operator: &Operator, jurisdiction: Jurisdiction) -> Vec<String
                 .push(member.name.as_str());
         }
     }
+
     by_reason
         .iter()
         .map(|(reason, names)| {
@@ -471,6 +493,7 @@ pub(crate) fn progress(draft: &CertificateDraft) -> String {
     } else {
         "offered"
     };
+
     let all = draft.call.workflow.members.len() + draft.call.legal_review.members.len();
     let missing: Vec<&str> = missing_members(draft)
         .into_iter()

@@ -64,12 +64,14 @@ pub(super) fn run(options: &GenerateOptions, output: Output) -> Result<(), Failu
             (Some(region), None) => backup_key::generate_for_region(out, region)?,
             (None, _) => backup_key::generate(out)?,
         };
+
         output.fields(&[
             ("private", out.display().to_string()),
             ("writer", writer.display().to_string()),
         ]);
         return Ok(());
     }
+
     if options.region.is_some() {
         return Err(Failure::usage(
             "no key was generated",
@@ -77,6 +79,7 @@ pub(super) fn run(options: &GenerateOptions, output: Output) -> Result<(), Failu
             "leave out --region and --from",
         ));
     }
+
     if options.kind != KeyKind::Recipient {
         let key = if options.kind == KeyKind::Panel {
             generate_panel_key(out)?
@@ -86,6 +89,7 @@ pub(super) fn run(options: &GenerateOptions, output: Output) -> Result<(), Failu
         output.fields(&[("private", out.display().to_string()), ("public", key)]);
         return Ok(());
     }
+
     let (Some(name), Some(certificate)) = (&options.name, &options.certificate) else {
         return Err(Failure::usage(
             "no recipient key was generated",
@@ -93,6 +97,7 @@ pub(super) fn run(options: &GenerateOptions, output: Output) -> Result<(), Failu
             "give --name and --certificate",
         ));
     };
+
     let digest = certificate_digest(certificate)?;
     let key = generate_recipient_key(out)?;
     let card = RecipientCard::new(name.clone(), digest, &key);
@@ -104,6 +109,7 @@ pub(super) fn run(options: &GenerateOptions, output: Output) -> Result<(), Failu
         ("card", path.display().to_string()),
         ("public", key.recipient_hash().to_string()),
     ]);
+
     Ok(())
 }
 
@@ -118,6 +124,7 @@ fn certificate_digest(path: &Path) -> Result<Digest, Failure> {
             "give the recipient's certificate",
         )
     };
+
     let begin = "-----BEGIN CERTIFICATE-----";
     let body: String = text
         .split_once(begin)
@@ -128,6 +135,7 @@ fn certificate_digest(path: &Path) -> Result<Digest, Failure> {
         .0
         .split_whitespace()
         .collect();
+
     BASE64_STANDARD
         .decode(&body)
         .map(|der| sha256(&der))
@@ -146,10 +154,12 @@ mod tests {
             std::fs::write(&path, text).expect("written");
             certificate_digest(&path)
         };
+
         let pem = |body: &str| {
             format!("-----BEGIN CERTIFICATE-----\n{body}\n-----END CERTIFICATE-----\n")
         };
         let own = pem("b3du");
+
         let issuer = pem("aXNzdWVy");
         for text in [
             format!("{own}{issuer}"),
@@ -159,6 +169,7 @@ mod tests {
         ] {
             assert_eq!(digest(&text), Ok(sha256(b"own")), "{text:?}");
         }
+
         let damaged = pem("b3d");
         assert!(digest(&format!("{damaged}{issuer}")).is_err());
     }

@@ -70,6 +70,7 @@ pub(super) async fn next_call(
     if from >= time.end {
         return Ok(None);
     }
+
     let period = Period::lasting(Timestamp::from_seconds(
         from.seconds() - from.seconds() % DAY,
     ));

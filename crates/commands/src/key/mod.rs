@@ -134,6 +134,7 @@ fn show(certificates: &Certificates, output: Output) {
                 now if now < period.erase_by => "readable",
                 _ => "to be erased",
             };
+
             rows.push(PeriodRow {
                 certificate: Digest(body.id().0).short(),
                 state: state.to_owned(),
@@ -144,6 +145,7 @@ fn show(certificates: &Certificates, output: Output) {
             });
         }
     }
+
     output.list(
         &rows,
         &[
@@ -155,6 +157,7 @@ fn show(certificates: &Certificates, output: Output) {
             ("erase by", |row| row.erase_by.clone()),
         ],
     );
+
     for draft in &certificates.drafts {
         output.say(&format!(
             "draft {}: {}",
@@ -171,6 +174,7 @@ async fn verify(caller: &Caller, jurisdiction: Jurisdiction) -> Result<(), Failu
     let held = read_certificates(&caller.cluster, &trust, jurisdiction, now)
         .await
         .or_fail(&what)?;
+
     let live = live_certificate(&caller.cluster, &trust, jurisdiction, now)
         .await
         .or_fail(&what)?;
@@ -183,5 +187,6 @@ async fn verify(caller: &Caller, jurisdiction: Jurisdiction) -> Result<(), Failu
         ("seals until", period.not_after.to_string()),
         ("keys destroyed by", period.erase_by.to_string()),
     ]);
+
     Ok(())
 }

@@ -30,6 +30,7 @@ pub(super) async fn ensure_terms_stated(
     let Ok(policy) = caller.profile.policy(jurisdiction, None) else {
         return Ok(());
     };
+
     let what = format!("no keys were requested for {jurisdiction}");
     let page = register::read_register_page(&caller.cluster, jurisdiction, None)
         .await
@@ -37,6 +38,7 @@ pub(super) async fn ensure_terms_stated(
     if has_terms(&page, &policy.statement()) {
         return Ok(());
     }
+
     let why =
         "the cluster does not have the policy's terms for retention, preservation and orders yet";
     let certificates = caller
@@ -49,6 +51,7 @@ pub(super) async fn ensure_terms_stated(
             format!("run `bailiwick operator policy set {jurisdiction} FILE`, then run this again");
         return Err(Failure::refused(what, why, remedy));
     }
+
     output::note(&format!(
         "{jurisdiction}: {why}. They take effect with the policy's next version, which two people must \
          agree to: `bailiwick policy propose`"
@@ -79,6 +82,7 @@ mod tests {
         let statement = |text: &str| Policy::parse(text).expect("a shipped policy").statement();
         let european = statement(include_str!("../../../../config/policies/EU.toml"));
         let minimal = statement(include_str!("../../../../config/policies/minimal.toml"));
+
         let page = |digest: Digest, terms: PolicyTerms| RegisterPage {
             policy: Some((digest, 1)),
             terms,
@@ -86,9 +90,11 @@ mod tests {
             authorities: Vec::new(),
             more: false,
         };
+
         let created = |policy: &PolicyStatement| page(policy.digest, PolicyTerms::default());
         assert!(!has_terms(&created(&european), &european));
         assert!(has_terms(&created(&minimal), &minimal), "it has none");
+
         let stated = page(european.digest, european.terms);
         assert!(has_terms(&stated, &european));
         assert!(has_terms(&created(&minimal), &european), "another one's");

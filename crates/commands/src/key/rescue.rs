@@ -42,6 +42,7 @@ pub(super) fn run(options: &RescueOptions, output: Output) -> Result<(), Failure
         let why = "an approver takes this request only from root";
         return Err(Failure::refused(WHAT, why, "run the command as root"));
     }
+
     let path = std::path::absolute(&options.config)
         .map_err(|error| Failure::file(&options.config, &error))?;
     let config = load_approver(&path)?;
@@ -49,6 +50,7 @@ pub(super) fn run(options: &RescueOptions, output: Output) -> Result<(), Failure
         let why = format!("{} has no `wrapping`", path.display());
         Failure::usage(WHAT, why, "name the new key there")
     })?;
+
     if !config.data.join("lock").exists() || DataLock::take(&config.data).is_ok() {
         return Err(Failure::refused(
             WHAT,
@@ -56,6 +58,7 @@ pub(super) fn run(options: &RescueOptions, output: Output) -> Result<(), Failure
             "put the lost key back, or see docs/operators/replace-an-approver.md",
         ));
     }
+
     check_secret_file(&wrapping)?;
     let key =
         toml::Value::try_from(&wrapping).map_or_else(|_| String::new(), |key| key.to_string());
@@ -67,6 +70,7 @@ pub(super) fn run(options: &RescueOptions, output: Output) -> Result<(), Failure
     if !confirm_or_fail(options.confirm, &consequences, output)? {
         return Ok(());
     }
+
     sync_secret_file(&wrapping)?;
     let id = bailiwick_random::number();
     ask(&RescueRequest { id, wrapping }, &path, &config.data)?;
@@ -75,9 +79,11 @@ pub(super) fn run(options: &RescueOptions, output: Output) -> Result<(), Failure
         "Restart the approver only once `bailiwick status` no longer names it. If its disk lacks \
          keys, keep it running and replace it.",
     );
+
     if change::is_unfinished(&config.data).is_ok_and(|is_unfinished| is_unfinished) {
         output::note(&format!("When convenient, {FINISH_CHANGE}."));
     }
+
     Ok(())
 }
 
@@ -152,6 +158,7 @@ mod tests {
             id: 7,
             wrapping: MasterSource::Credential("key".to_owned()),
         };
+
         let reply = folder.path().join(REPLY_FILE);
         fs::write(&reply, "71 ").expect("an earlier success");
         let path = RescueRequest::path(&config);
@@ -161,6 +168,7 @@ mod tests {
             while !command.is_finished() && !fs::metadata(&path).is_ok_and(is_readable) {
                 std::thread::sleep(Duration::from_millis(5));
             }
+
             let written = serde_json::from_slice(&fs::read(&path).expect("a request"));
             assert_eq!(written.ok().as_ref(), Some(&request));
             files::replace(&reply, b"7 no token").expect("replied");

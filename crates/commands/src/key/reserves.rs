@@ -83,6 +83,7 @@ impl<'a> Renewal<'a> {
         if let Some(absence) = self.lasting_absence(call, &needed).await {
             return self.use_reserves(call, absence).await;
         }
+
         // Reserves can become usable during the wait, for example once a successor has started.
         let becomes_usable = async {
             loop {
@@ -99,6 +100,7 @@ impl<'a> Renewal<'a> {
                 Err(failure) => Err(failure),
             },
         };
+
         let absence = match absence {
             Ok(absence) => absence,
             Err(mut failure) => {
@@ -106,6 +108,7 @@ impl<'a> Renewal<'a> {
                 if silent.is_empty() {
                     return Err(failure);
                 }
+
                 self.check_reserves(call, &silent, &needed)
                     .await
                     .map_err(|obstacle| {
@@ -114,6 +117,7 @@ impl<'a> Renewal<'a> {
                     })?
             }
         };
+
         self.use_reserves(call, absence).await
     }
 
@@ -181,11 +185,13 @@ impl<'a> Renewal<'a> {
         let Ok(certificates) = self.read_certificates().await else {
             return Vec::new();
         };
+
         let missing: Vec<(Role, Slot)> = find_draft(&certificates, call)
             .into_iter()
             .flat_map(missing_members)
             .map(|(role, member)| (role, member.slot))
             .collect();
+
         let services = self.operator.services().await.unwrap_or_default();
         let is_refused = self
             .members()
@@ -196,6 +202,7 @@ impl<'a> Renewal<'a> {
         if is_refused && bailiwick_client::now().plus(URGENT) < end {
             return Vec::new();
         }
+
         missing
     }
 
@@ -216,11 +223,13 @@ impl<'a> Renewal<'a> {
                 "start the absent approvers",
             )
         };
+
         let kind = call
             .certificate_periods()
             .first()
             .map(PeriodKind::of)
             .ok_or_else(|| refused("the request has no periods".to_owned()))?;
+
         for (role, plan) in [
             (Role::Workflow, &call.workflow),
             (Role::LegalReview, &call.legal_review),
@@ -233,10 +242,12 @@ impl<'a> Renewal<'a> {
                 )));
             }
         }
+
         let reserves = self.operator.reserves(jurisdiction).await.or_fail(&what)?;
         let certificates = self.read_certificates().await?;
         let mut end = needed.end;
         let mut members = Vec::new();
+
         let mut names = Vec::new();
         for (role, member) in self.members() {
             let name = &member.name;
@@ -250,6 +261,7 @@ impl<'a> Renewal<'a> {
                 }
                 continue;
             }
+
             let until = reserve.map_or(needed.start, |reserve| {
                 reserve.covers_until(kind, needed.start)
             });
@@ -258,6 +270,7 @@ impl<'a> Renewal<'a> {
                     "{name} has no keys in reserve from {until} on that fit the policy"
                 )));
             }
+
             end = end.min(until);
             let reviewers = member
                 .reviewers
@@ -267,6 +280,7 @@ impl<'a> Renewal<'a> {
             members.push(AbsentMember::new(role, member.slot, reviewers));
             names.push(name.clone());
         }
+
         Ok(Absence {
             members,
             names,
@@ -287,12 +301,14 @@ impl<'a> Renewal<'a> {
             kind,
             time,
         } = absence;
+
         let jurisdiction = self.trust.jurisdiction;
         let what = format!("no keys were requested for {jurisdiction}");
         note(&format!(
             "{jurisdiction}: using the reserve of {}",
             listed(&names, "")
         ));
+
         let certificates = self.read_certificates().await?;
         let mut from = time.start;
         while from < time.end {
@@ -308,6 +324,7 @@ impl<'a> Renewal<'a> {
                     .collect(),
                 ..call.clone()
             };
+
             let is_same = |draft: &&CertificateDraft| {
                 is_for(draft, &run)
                     && members
@@ -322,6 +339,7 @@ impl<'a> Renewal<'a> {
                     .await
                     .or_fail(&what)?,
             };
+
             watch(
                 self.operator,
                 &run,
@@ -332,6 +350,7 @@ impl<'a> Renewal<'a> {
             .await?;
             from = not_after;
         }
+
         self.without.extend(names);
         Ok(from)
     }

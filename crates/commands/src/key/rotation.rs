@@ -103,6 +103,7 @@ pub async fn list(caller: &Caller) -> Result<(), Failure> {
         let jurisdiction = trust.jurisdiction;
         let certificates = read(&operator, jurisdiction).await?;
         let keys = SealingKeys::new(&certificates, Some(&trust.roster));
+
         // If the profile has no policies, the comparison with the retention is skipped.
         let coverage = Coverage::compute(
             &keys,
@@ -113,6 +114,7 @@ pub async fn list(caller: &Caller) -> Result<(), Failure> {
             now,
         );
         let mut until = coverage.keys_until;
+
         let mut mismatch = coverage.mismatch.map(|mismatch| mismatch.to_string());
         if lasting::are_needed(&caller.profile, jurisdiction) {
             let numbers =
@@ -123,6 +125,7 @@ pub async fn list(caller: &Caller) -> Result<(), Failure> {
                 until = until.min(numbers);
             }
         }
+
         rows.push(Row {
             jurisdiction: jurisdiction.to_string(),
             keys_until: if until > now {
@@ -135,6 +138,7 @@ pub async fn list(caller: &Caller) -> Result<(), Failure> {
             unsigned: certificates.drafts.iter().map(progress).collect(),
         });
     }
+
     caller.output.list(
         &rows,
         &[
@@ -145,6 +149,7 @@ pub async fn list(caller: &Caller) -> Result<(), Failure> {
             ("unsigned", |row| row.unsigned.join("; ")),
         ],
     );
+
     Ok(())
 }
 
@@ -193,6 +198,7 @@ pub async fn rotate(caller: &Caller, options: &RotateOptions) -> Result<(), Fail
             .collect()
             .await;
     rows.sort_by(|a, b| a.jurisdiction.cmp(&b.jurisdiction));
+
     caller.output.list(
         &rows,
         &[
@@ -201,6 +207,7 @@ pub async fn rotate(caller: &Caller, options: &RotateOptions) -> Result<(), Fail
             ("", |row| row.outcome.clone()),
         ],
     );
+
     let failed: Vec<&str> = rows
         .iter()
         .filter(|row| row.failed)
@@ -209,6 +216,7 @@ pub async fn rotate(caller: &Caller, options: &RotateOptions) -> Result<(), Fail
     if failed.is_empty() {
         return Ok(());
     }
+
     Err(Failure::new(
         FailureKind::Unknown,
         format!("{} jurisdictions have no new keys yet", failed.len()),
@@ -256,6 +264,7 @@ async fn rotate_lasting(
         let keys = SealingKeys::lasting(&certificates, Some(&trust.roster));
         return Ok((keys.until(now, |_| true) < enough).then(String::new));
     }
+
     let wait = Duration::from_secs(options.wait_seconds);
     let mut renewal = Renewal::new(&operator, trust, wait);
     let mut from = now;
@@ -263,6 +272,7 @@ async fn rotate_lasting(
         output::note(&lasting::announcement(&call));
         from = Box::pin(renewal.obtain(&call, call.not_before..enough)).await?;
     }
+
     Ok((from > now).then(|| renewal.outcome()))
 }
 
@@ -278,17 +288,21 @@ async fn rotate_ordinary(
         outcome,
         failed,
     };
+
     let operator = &caller.operator();
     let now = bailiwick_client::now();
     let trust = match trusted(trust, jurisdiction) {
         Ok(trust) => trust,
         Err(failure) => return row(None, failure.what, true),
     };
+
     let certificates = match read(operator, jurisdiction).await {
         Ok(certificates) => certificates,
         Err(failure) => return row(None, failure.what, true),
     };
+
     let keys = SealingKeys::new(&certificates, Some(&trust.roster));
+
     // An unreadable policy is reported later, and only if new keys are needed.
     let retention = retention(&caller.profile, jurisdiction);
     let stated = retention.as_ref().ok().and_then(Option::as_ref);
@@ -301,13 +315,16 @@ async fn rotate_ordinary(
         .lacks_reviewer_from(now, &trust.roster)
         .filter(|from| *from < fitting_until);
     let until = lacks_reviewer.unwrap_or(fitting_until);
+
     let wait = Duration::from_secs(options.wait_seconds);
     let enough = now.plus(Duration::from_secs(DAY) * u32::from(options.ahead_days));
     if until >= enough {
         return row(Some(until), "enough".to_owned(), false);
     }
+
     // The new keys start at the beginning of the first day that is not fully covered.
     let from = Timestamp::from_seconds(until.seconds() - until.seconds() % DAY);
+
     // If the policy sets no retention, new keys get the lifetime of the previous ones, regardless
     // of which approvers signed those.
     let keep_days = SealingKeys::new(&certificates, None)
@@ -318,10 +335,12 @@ async fn rotate_ordinary(
         Ok(call) => call,
         Err(failure) => return row(Some(keys_until), failure.why, true),
     };
+
     if let Err(failure) = ensure_terms_stated(caller, jurisdiction).await {
         let said = format!("{}: {}", failure.why, failure.remedy);
         return row(Some(keys_until), said, true);
     }
+
     let tell = |line: String| output::note(&line);
     if lacks_reviewer.is_some() {
         tell(format!(
@@ -332,6 +351,7 @@ async fn rotate_ordinary(
             "{jurisdiction}: from {until} on {mismatch}; they are being replaced"
         ));
     }
+
     if options.dry_run {
         let said = find_draft(&certificates, &call).map_or_else(
             || format!("would get keys until {}", call.not_after),
@@ -339,6 +359,7 @@ async fn rotate_ordinary(
         );
         return row(Some(keys_until), said, false);
     }
+
     let mut renewal = Renewal::new(operator, trust, wait);
     let certified = Box::pin(renewal.obtain(&call, until..enough)).await;
     if certified.is_ok() && lacks_reviewer == Some(now) {
@@ -347,6 +368,7 @@ async fn rotate_ordinary(
         // report.
         tokio::time::sleep(3 * REPORT_PERIOD).await;
     }
+
     match certified {
         Ok(until) => row(Some(until), renewal.outcome(), false),
         Err(failure) => row(Some(keys_until), failure.why, true),

@@ -97,6 +97,7 @@ impl<'a> SealingKeys<'a> {
                 })
             })
         };
+
         let mut instant = now;
         loop {
             let (_, next) = self.at(instant)?;
@@ -109,6 +110,7 @@ impl<'a> SealingKeys<'a> {
             ) {
                 return Some(instant);
             }
+
             instant = next;
         }
     }
@@ -190,6 +192,7 @@ pub(crate) fn fate_of_new_records(
     let Some((period, _)) = keys.at(now) else {
         return "nothing can be stored: there are no current keys".to_owned();
     };
+
     let end = period.erase_by;
     match terms.map(Retention::of_terms) {
         None => {
@@ -230,6 +233,7 @@ pub(crate) fn policy_effects(
             })
         })
         .collect();
+
     match (before.keeps_numbers_in_use(), after.keeps_numbers_in_use()) {
         (true, false) => effects.extend(most(after, Category::Phone).map(|days| {
             format!("EVERY PHONE NUMBER that was confirmed more than {days} days ago is deleted then, even if it is in use")
@@ -239,9 +243,11 @@ pub(crate) fn policy_effects(
         ),
         _ => {}
     }
+
     let Some((period, _)) = keys.at(now) else {
         return effects;
     };
+
     match after.retention.as_ref().map(Retention::of_terms) {
         None => effects.push("records can be opened until their keys are destroyed".to_owned()),
         Some(Ok(retention)) => {
@@ -255,6 +261,7 @@ pub(crate) fn policy_effects(
         }
         Some(Err(_)) => {}
     }
+
     effects
 }
 
@@ -282,6 +289,7 @@ mod tests {
             threshold,
             members: Vec::new(),
         };
+
         let period = |number| Period {
             not_before: day(number),
             not_after: day(number + 1),
@@ -296,6 +304,7 @@ mod tests {
             workflow: nobody.clone(),
             legal_review: nobody,
         };
+
         let content = LeafContent::Certificate {
             certificate: body.id(),
         };
@@ -366,11 +375,13 @@ mod tests {
             "{early}"
         );
         assert!(told(&terms(1, 5)).starts_with("is kept as the policy says"));
+
         let long = told(&terms(1, 2));
         assert!(
             long.contains(&end) && long.contains("longer than"),
             "{long}"
         );
+
         let without = told(&PolicyTerms::default());
         assert!(
             without.contains(&end) && without.contains("destroyed"),
@@ -388,6 +399,7 @@ mod tests {
             raised.contains("lost early") && !raised.contains("deleted"),
             "{raised}"
         );
+
         let lowered = said(terms(5, 30), terms(1, 7));
         assert!(
             lowered.contains("ip records older than 7 days are deleted"),
@@ -398,6 +410,7 @@ mod tests {
             "{lowered}"
         );
         assert_eq!(said(terms(5, 30), terms(6, 30)), "");
+
         let none = said(terms(5, 30), PolicyTerms::default());
         assert!(none.contains("until their keys are destroyed"), "{none}");
     }

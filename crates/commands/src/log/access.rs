@@ -63,6 +63,7 @@ pub(super) fn run(options: &AccessOptions, output: Output) -> Result<(), Failure
             }
         })
         .for_file(&options.folder)?;
+
     let Some(last) = report.last else {
         return Err(Failure::usage(
             format!("{} has no access log", options.folder.display()),
@@ -70,6 +71,7 @@ pub(super) fn run(options: &AccessOptions, output: Output) -> Result<(), Failure
             "give the folder access-log from the service's data folder",
         ));
     };
+
     let missing = (!is_contained).then(|| "no entry has the digest of --contains".to_owned());
     if let Some(fault) = report.fault.or(missing) {
         return Err(Failure::refused(
@@ -78,9 +80,11 @@ pub(super) fn run(options: &AccessOptions, output: Output) -> Result<(), Failure
             "ask for a complete copy, and compare it with the `access` lines of the service's own log",
         ));
     }
+
     if report.lacks_start {
         output::note("the log continues from earlier files that are not in this folder");
     }
+
     let entries = counted(report.entries, "entry", "entries");
     output::note(&format!(
         "the chain of {entries} is unbroken, and ends with {last}"
@@ -117,10 +121,12 @@ mod tests {
             contains: None,
         };
         assert!(run(&options, Output::default()).is_err(), "it is empty");
+
         let log = AccessLog::new(options.folder.clone());
         for (person, object) in [("ada", "FR/de0123"), ("ben", "FR/de0123"), ("ada", "DE/ab")] {
             log.record(Access::new(person, "clerk", "read-order", object))?;
         }
+
         let mut selected = Vec::new();
         options.contains = log
             .read(|entry, _| selected.push(options.selects(&entry)))?
@@ -135,6 +141,7 @@ mod tests {
                 text.split_inclusive('\n').take(2).collect::<String>(),
             )?;
         }
+
         assert!(run(&options, Output::default()).is_err());
         Ok(())
     }

@@ -25,6 +25,7 @@ pub(super) async fn run(
         LeafContent::Panel(decision) => digests.contains(&decision.checklist),
         _ => false,
     });
+
     if leaves.is_empty() {
         return Err(Failure::refused(
             "the answers do not match the log",
@@ -35,6 +36,7 @@ pub(super) async fn run(
             "check the jurisdiction, and that the file is unchanged and ends with its salt",
         ));
     }
+
     print(&leaf_lines(&leaves), caller.output);
     Ok(())
 }

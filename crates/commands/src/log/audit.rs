@@ -61,6 +61,7 @@ pub(super) async fn run(caller: &Caller, options: &AuditOptions) -> Result<(), F
     let certificates = read_certificates(&caller.cluster, &own, jurisdiction, now())
         .await
         .or_fail(super::verification_failed_text(jurisdiction))?;
+
     let path = caller
         .profile
         .trust
@@ -74,14 +75,17 @@ pub(super) async fn run(caller: &Caller, options: &AuditOptions) -> Result<(), F
             "use a profile whose trust file lists it",
         )
     })?;
+
     let ledgers: Vec<HandedLedger> = options
         .issued
         .iter()
         .map(|file| read(file, trust))
         .collect::<Result<_, _>>()?;
+
     let needed = |id: CertificateId, role: Role| needed(&certificates, id, role);
     let accounts = reconcile(&log.leaves, trust, &ledgers, &needed);
     print(&accounts, caller.output);
+
     let alarms: Vec<String> = accounts
         .imbalances
         .iter()
@@ -96,10 +100,12 @@ pub(super) async fn run(caller: &Caller, options: &AuditOptions) -> Result<(), F
             "freeze the jurisdiction, and ask the named members",
         ));
     }
+
     let missing = members_without_ledger(&accounts);
     if missing.is_empty() || options.partial {
         return Ok(());
     }
+
     Err(Failure::refused(
         format!("{jurisdiction}: the ledgers of some members are missing"),
         format!("no ledger was given for {}", missing.join(", ")),
@@ -131,6 +137,7 @@ fn read(file: &Path, trust: &JurisdictionTrust) -> Result<HandedLedger, Failure>
             "ask the member for its ledger again, and find out what happened to this one",
         )
     };
+
     let entries = parse_ledger(&text).map_err(|error| tampered(chain(&*error)))?;
     Ledger::verify_handed_over(&entries, trust)
         .map_err(|error| tampered(chain(&error)))?
@@ -163,6 +170,7 @@ fn print(accounts: &Accounts, output: Output) {
         output.document(&document, String::new);
         return;
     }
+
     output.list(
         &document.members,
         &[
@@ -171,6 +179,7 @@ fn print(accounts: &Accounts, output: Output) {
             ("issued", |line| listed(line.issued, "no ledger")),
         ],
     );
+
     output.say(&format!("{} records delivered", document.delivered));
     for difference in &document.differences {
         output.say(difference);

@@ -210,12 +210,14 @@ fn report_check(
     } else {
         findings.join("; ")
     };
+
     let (aliases, strangers): (Vec<&NoteSignature>, Vec<&NoteSignature>) = checked
         .checkpoint
         .signatures()
         .iter()
         .filter(|line| !policy.keys().any(|key| line.claims(key)))
         .partition(|line| is_by_log_key(line, &checked.checkpoint, policy));
+
     let names = |lines: &[&NoteSignature]| listed(lines.iter().map(|line| line.name()), "none");
     let mut fields = vec![
         ("log", checkpoint.origin.clone()),
@@ -234,12 +236,14 @@ fn report_check(
         let sizes: Vec<String> = checked.unseen.iter().map(u64::to_string).collect();
         fields.push(("signed sizes without their leaves", sizes.join(", ")));
     }
+
     if !policy.unsupported().is_empty() {
         fields.push((
             "keys that cannot be verified",
             listed(policy.unsupported(), "none"),
         ));
     }
+
     fields.push(("state", state.clone()));
     output.fields(&fields);
     let folder = folder.display();
@@ -266,6 +270,7 @@ fn report_check(
             "mirror the log again",
         ),
     };
+
     Err(Failure::new(kind, what, state, remedy))
 }
 
@@ -342,6 +347,7 @@ fn mirror_failure(error: &MirrorError) -> Failure {
             "run `bailiwick log check` on the copy, or start a new one",
         ),
     };
+
     Failure::new(kind, what, chain(error), remedy)
 }
 
@@ -360,10 +366,12 @@ pub fn policy_of(trust: &JurisdictionTrust) -> Result<String, Failure> {
         })?;
         text += &format!("log {key}\n");
     }
+
     for cosigner in trust.cosigners() {
         let key = &cosigner.verifier;
         text += &format!("witness {} {key}\n", key.name());
     }
+
     for role in Role::ALL {
         let committee = trust.roster().committee(role);
         let names: Vec<&str> = committee
@@ -371,10 +379,12 @@ pub fn policy_of(trust: &JurisdictionTrust) -> Result<String, Failure> {
             .iter()
             .map(|member| member.name.as_str())
             .collect();
+
         let majority = committee.members.len() / 2 + 1;
         let needed = majority.max(usize::from(committee.needed));
         text += &format!("group {role}-committee {needed} {}\n", names.join(" "));
     }
+
     let groups: Vec<String> = Role::ALL
         .iter()
         .map(|role| format!("{role}-committee"))
@@ -383,6 +393,7 @@ pub fn policy_of(trust: &JurisdictionTrust) -> Result<String, Failure> {
         "group committees all {}\nquorum committees\n",
         groups.join(" ")
     );
+
     match LogPolicy::parse(&text) {
         Ok(_) => Ok(text),
         Err(error) => Err(Failure::refused(

@@ -253,6 +253,7 @@ fn verify(
             gap.map_or("none".to_owned(), Continuation::to_string),
         ),
     ]);
+
     Ok(())
 }
 
@@ -307,12 +308,14 @@ impl HashedEvents {
         let thefts = cluster
             .send(home, calls::READ_THEFT_DECLARATIONS, &home)
             .await;
+
         let acceptances = cluster
             .send(home, calls::READ_ENDING_ACCEPTANCES, &home)
             .await;
         let residency = cluster
             .send(home, calls::READ_RESIDENCY_EVENTS, &home)
             .await;
+
         Ok(Self {
             residency: none_if_too_old(residency)
                 .or_fail(format!("could not read the regions of {jurisdiction}"))?,
@@ -364,6 +367,7 @@ fn event_lines(leaves: &[(u64, OpenedLeaf)], events: &HashedEvents) -> Vec<LeafL
             },
         }
     };
+
     leaves.iter().map(line).collect()
 }
 

@@ -57,6 +57,7 @@ const STATES: [(Option<FailureKind>, &str); 7] = [
 /// printed.
 pub async fn run(options: &MonitorOptions, output: Output) -> Result<(), Failure> {
     let copy = LogCopy::open(&options.copy)?;
+
     // One listener serves all pauses, so that a signal during a check is not lost.
     let mut stop = std::pin::pin!(shutdown_signal(false));
     loop {
@@ -65,17 +66,20 @@ pub async fn run(options: &MonitorOptions, output: Output) -> Result<(), Failure
         if let Some(path) = &options.metrics {
             write(path, &metrics(&origin, &looked))?;
         }
+
         print_outcome(&origin, &looked, output);
         let seen = match looked {
             Outcome::Good(_) => Ok(()),
             Outcome::Bad(failure, _) => Err(failure),
         };
+
         let Some(every) = options.every else {
             return seen;
         };
         if let Err(failure) = &seen {
             note(&failure.to_string());
         }
+
         tokio::select! {
             () = tokio::time::sleep(Duration::from_secs(every)) => {}
             () = &mut stop => return seen,
@@ -119,6 +123,7 @@ fn print_outcome(origin: &str, seen: &Outcome, output: Output) {
     if output.is_json() {
         return output.fields(&document);
     }
+
     let what = match seen {
         Outcome::Good(mirrored) => {
             let leaves = mirrored.checkpoint.checkpoint().size;
@@ -134,6 +139,7 @@ fn print_outcome(origin: &str, seen: &Outcome, output: Output) {
         }
         Outcome::Bad(failure, _) => format!("PROBLEM ({state}): {}", failure.why),
     };
+
     output.say(&format!("{time}  {origin}  {what}"));
 }
 
@@ -151,6 +157,7 @@ async fn check_log(copy: &LogCopy, stale_after: u64) -> Outcome {
     if now().seconds().saturating_sub(time) <= stale_after {
         return Outcome::Good(mirrored);
     }
+
     let cosigned = Timestamp::from_seconds(time);
     let failure = Failure::new(
         FailureKind::Stale,
@@ -168,6 +175,7 @@ fn metrics(origin: &str, seen: &Outcome) -> String {
         Outcome::Good(mirrored) => Some(mirrored),
         Outcome::Bad(_, mirrored) => mirrored.as_ref(),
     };
+
     let log = origin.replace('\\', "\\\\").replace('"', "\\\"");
     let mut text = String::new();
     let mut family = |name: &str, help: &str, samples: Vec<(String, u64)>| {
@@ -176,6 +184,7 @@ fn metrics(origin: &str, seen: &Outcome) -> String {
             text += &format!("{name}{{log=\"{log}\"{labels}}} {value}\n");
         }
     };
+
     let states = STATES
         .iter()
         .map(|(state, word)| {
@@ -183,6 +192,7 @@ fn metrics(origin: &str, seen: &Outcome) -> String {
             (format!(",state=\"{word}\""), present)
         })
         .collect();
+
     let help = "1 for the state of the log at the last check";
     family("bailiwick_monitor_state", help, states);
     let single_sample = |value| vec![(String::new(), value)];
@@ -192,6 +202,7 @@ fn metrics(origin: &str, seen: &Outcome) -> String {
         help,
         single_sample(now().seconds()),
     );
+
     let of = |read: fn(&Mirrored) -> u64| mirrored.map(|found| (String::new(), read(found)));
     let leaves = of(|found| found.checkpoint.checkpoint().size);
     let help = "Leaves of the published log";
@@ -200,10 +211,12 @@ fn metrics(origin: &str, seen: &Outcome) -> String {
         help,
         leaves.into_iter().collect(),
     );
+
     let cosigned = of(|found| found.cosigned_at.unwrap_or_default());
     let help = "Unix time since which a whole quorum has cosigned the published checkpoint";
     let name = "bailiwick_monitor_cosigned_timestamp_seconds";
     family(name, help, cosigned.into_iter().collect());
+
     let missing = of(|found| found.missing.len() as u64);
     let help = "Witnesses of the policy that have not cosigned the published checkpoint";
     family(
@@ -211,6 +224,7 @@ fn metrics(origin: &str, seen: &Outcome) -> String {
         help,
         missing.into_iter().collect(),
     );
+
     text
 }
 

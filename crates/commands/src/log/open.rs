@@ -47,6 +47,7 @@ pub async fn open(
                 ),
                 _ => receipt_failure(&error),
             })?;
+
     let mut file = std::fs::File::create_new(out).for_file(out)?;
     file.write_all(opened.to_text().as_bytes()).for_file(out)?;
     show(out, &trust, caller.output)

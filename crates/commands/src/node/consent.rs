@@ -35,10 +35,12 @@ pub struct ConsentOptions {
 
 pub(super) fn run(options: &ConsentOptions, output: Output) -> Result<(), Failure> {
     let joined = super::join::open(options.dir.as_deref())?;
+
     // A bundle that has arrived may be the old key's objection. A refused one must not block a consent.
     if let Err(error) = joined.refresh() {
         note(&format!("warning: {error:#}"));
     }
+
     let bundle = joined.accepted()?;
     let name = &joined.node.name;
     let request = options.request.read()?;
@@ -47,6 +49,7 @@ pub(super) fn run(options: &ConsentOptions, output: Output) -> Result<(), Failur
             .check_request(&request, name, joined.node.identity)
             .map_err(refusal(NO_CONSENT))?;
     }
+
     let rosters = bundle.rosters().both();
     let Some(replaced) = rosters.into_iter().find(|roster| request.replaces(roster)) else {
         return Err(Failure::refused(
@@ -56,6 +59,7 @@ pub(super) fn run(options: &ConsentOptions, output: Output) -> Result<(), Failur
         ));
     };
     options.request.compare(&request, replaced)?;
+
     let now = bailiwick_client::now();
     let earlier = joined
         .waits()
@@ -67,6 +71,7 @@ pub(super) fn run(options: &ConsentOptions, output: Output) -> Result<(), Failur
         let path = joined.folder.join(REQUEST_WAIT_FILE);
         write_public(&path, &toml::to_string(&wait).for_file(&path)?)?;
     }
+
     if earlier.is_none() || options.wait_only {
         output.fields(&[("waiting", format!("until {}", wait.ends()))]);
         if !options.wait_only {
@@ -75,8 +80,10 @@ pub(super) fn run(options: &ConsentOptions, output: Output) -> Result<(), Failur
                  command again when the time has passed.",
             );
         }
+
         return Ok(());
     }
+
     let paths = joined.paths();
     let signing = read_signing_key(&paths.identity_key).for_file(&paths.identity_key)?;
     let seed = read_secret(&paths.encryption_key).for_file(&paths.encryption_key)?;
@@ -91,6 +98,7 @@ pub(super) fn run(options: &ConsentOptions, output: Output) -> Result<(), Failur
             &mut bailiwick_random::rng(),
         )
         .map_err(refusal(NO_CONSENT))?;
+
     let out = options
         .out
         .clone()

@@ -46,10 +46,12 @@ pub(super) fn add_before_bundle(
         }
         None => None,
     };
+
     let path = write_config(&MemberFolder::open(folder)?, origin)?.config;
     if let Some(settings) = &settings {
         apply_console_settings(&path, settings)?;
     }
+
     let what = "the console cannot start";
     let config = ConsoleConfig::load(&path).or_usage(what, "correct [console] in the settings")?;
     if config.origin != origin.trim_end_matches('/') {
@@ -62,6 +64,7 @@ pub(super) fn add_before_bundle(
             ),
         ));
     }
+
     Ok(path)
 }
 
@@ -115,6 +118,7 @@ fn write_config(joined: &MemberFolder, origin: &str) -> Result<system::Console, 
             user: None,
         }
     };
+
     if !place.config.exists() {
         let name = format!("console-{}", joined.node.name);
         let settings: toml::Table = [
@@ -129,10 +133,12 @@ fn write_config(joined: &MemberFolder, origin: &str) -> Result<system::Console, 
         .map(|(key, value)| (key.to_owned(), value.into()))
         .collect();
         write_public(&place.config, &settings.to_string())?;
+
         if let Err(error) = ConsoleConfig::load(&place.config) {
             std::fs::remove_file(&place.config).for_file(&place.config)?;
             return Err(error).or_usage("no console was set up", "correct --console");
         }
     }
+
     Ok(place)
 }

@@ -88,6 +88,7 @@ pub(super) fn run(options: &InitOptions, output: Output) -> Result<(), Failure> 
         None if kind.is_service() => PathBuf::from(CONFIGURATION),
         None => personal_folder()?,
     };
+
     let organisation = joined_organisation_key(&folder, options)?;
     let is_system = folder == Path::new(CONFIGURATION);
     let state = is_system.then(|| PathBuf::from(STATE));
@@ -95,6 +96,7 @@ pub(super) fn run(options: &InitOptions, output: Output) -> Result<(), Failure> 
     if is_system {
         system::create_folders()?;
     }
+
     let mut private = vec![paths.tls_key.clone(), paths.identity_key.clone()];
     private.extend(kind.fetches_bundles().then(|| paths.encryption_key.clone()));
     private.extend((*kind == Kind::Approver).then(|| paths.wrapping_key.clone()));
@@ -102,6 +104,7 @@ pub(super) fn run(options: &InitOptions, output: Output) -> Result<(), Failure> 
     if kind.is_service() {
         create_private_folder(&paths.data).for_file(&paths.data)?;
     }
+
     for path in private.iter().filter(|path| !path.exists()) {
         if *path == paths.tls_key {
             write_new(path, new_tls_key().map_err(refusal(WHAT))?.as_bytes())?;
@@ -109,10 +112,12 @@ pub(super) fn run(options: &InitOptions, output: Output) -> Result<(), Failure> 
             write_secret(path, &draw()?).for_file(path)?;
         }
     }
+
     if is_system {
         private.extend(kind.is_service().then(|| paths.data.clone()));
         system::give_to_service(&private)?;
     }
+
     let key = read_signing_key(&paths.identity_key).for_file(&paths.identity_key)?;
     let encryption = kind
         .has_encryption_key()
@@ -133,6 +138,7 @@ pub(super) fn run(options: &InitOptions, output: Output) -> Result<(), Failure> 
         encryption,
         request: with_bundle_key(request(&paths.tls_key, name)?, *kind, &paths.encryption_key)?,
     };
+
     let text = card
         .sign(&key)
         .map_err(|error| Failure::usage(WHAT, error.to_string(), "correct the options"))?;
@@ -145,11 +151,13 @@ pub(super) fn run(options: &InitOptions, output: Output) -> Result<(), Failure> 
     };
     let node = toml::to_string(&node).for_file(&folder)?;
     write_public(&folder.join(NODE_FILE), &node)?;
+
     let console = options
         .console
         .as_deref()
         .map(|origin| console::add_before_bundle(&folder, origin, options.settings.as_deref()))
         .transpose()?;
+
     let out = options
         .out
         .clone()
@@ -158,6 +166,7 @@ pub(super) fn run(options: &InitOptions, output: Output) -> Result<(), Failure> 
         print(text.trim_end());
         return Ok(());
     }
+
     write_public(&out, &text)?;
     let mut fields = vec![
         ("keys", folder.display().to_string()),
@@ -166,6 +175,7 @@ pub(super) fn run(options: &InitOptions, output: Output) -> Result<(), Failure> 
     ];
     fields.extend(console.map(|path| ("console", path.display().to_string())));
     output.fields(&fields);
+
     Ok(())
 }
 
@@ -180,10 +190,12 @@ fn joined_organisation_key(
     if !folder.join(NODE_FILE).exists() {
         return Ok(None);
     }
+
     let node = MemberFolder::open(folder)?.node;
     if node.kind == options.kind && node.name == options.name {
         return Ok(node.organisation);
     }
+
     Err(Failure::usage(
         WHAT,
         format!(

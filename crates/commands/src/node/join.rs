@@ -59,15 +59,18 @@ pub(super) fn run(options: &JoinOptions, output: Output) -> Result<(), Failure> 
         let why = format!("only a service or an operator in {CONFIGURATION} has systemd units");
         return Err(Failure::usage(what, why, "leave --start out"));
     }
+
     let text = match joined.newest_text() {
         Ok(text) if options.bundle.is_none() => text,
         _ => read(&source)?,
     };
+
     let has_lost_bundle = joined.has_lost_bundle();
     if has_lost_bundle && options.code.is_some() {
         // The code replaces the pin, which cannot lead to a new key without the earlier bundles.
         joined.node.organisation = None;
     }
+
     let bundle = match joined.node.organisation {
         Some(pinned) => accepted_bundle::verify(&joined.paths().unpacked, pinned, &text),
         None => Bundle::verify(&text, None),
@@ -77,9 +80,11 @@ pub(super) fn run(options: &JoinOptions, output: Output) -> Result<(), Failure> 
         &what,
         "use your own organisation's bundle; if it is, have your card admitted and ask for the new bundle",
     )?;
+
     if joined.node.organisation.is_none() || options.code.is_some() {
         compare(&bundle, options, &what)?;
     }
+
     // With --code, this is a first join again.
     if (has_lost_bundle && options.code.is_none()) || options.digest.is_some() {
         compare_digest(&bundle, options, &what)?;
@@ -87,9 +92,11 @@ pub(super) fn run(options: &JoinOptions, output: Output) -> Result<(), Failure> 
     if has_lost_bundle || joined.node.organisation.is_none() {
         check_encloses_roster(&bundle, options, &what)?;
     }
+
     bundle
         .check_dates(None, bailiwick_client::now())
         .map_err(refusal(&what))?;
+
     // The bundle must follow the accepted one, which may be signed by the former key.
     joined.node.organisation.get_or_insert(bundle.own.key);
     joined
@@ -98,7 +105,9 @@ pub(super) fn run(options: &JoinOptions, output: Output) -> Result<(), Failure> 
             Ok(error) => refusal(&what)(error),
             Err(error) => error.into(),
         })?;
+
     joined.node.organisation = Some(bundle.own.key);
+
     // The bundle in the folder may be mounted read-only.
     if options.bundle.is_some() {
         write_public(&joined.offered, &text)?;
@@ -106,6 +115,7 @@ pub(super) fn run(options: &JoinOptions, output: Output) -> Result<(), Failure> 
     if bundle.certificates.contains_key(&member.card.name) {
         super::renew::delete_replaced_keys(&joined, &member.card)?;
     }
+
     let node = toml::to_string(&joined.node).for_file(&joined.folder)?;
     write_public(&joined.folder.join(NODE_FILE), &node)?;
 
@@ -125,13 +135,16 @@ pub(super) fn run(options: &JoinOptions, output: Output) -> Result<(), Failure> 
                 "desk = true    # `disclose` asks the bundle's first desk about unread mail\n",
             );
         }
+
         write_public(&config, &text)?;
     }
+
     let label = if kind.is_service() {
         "config"
     } else {
         "profile"
     };
+
     let mut fields = vec![
         (
             "joined",
@@ -140,6 +153,7 @@ pub(super) fn run(options: &JoinOptions, output: Output) -> Result<(), Failure> 
         ("digest", bundle.rosters().digest().to_string()),
         (label, config.display().to_string()),
     ];
+
     let certificate = joined.paths().own_certificate;
     if !bundle.certificates.contains_key(&member.card.name) && !certificate.exists() {
         let identity = bundle.own.identity_of(&member.card);
@@ -149,6 +163,7 @@ pub(super) fn run(options: &JoinOptions, output: Output) -> Result<(), Failure> 
             format!("{path}, for {identity}, from your issuer"),
         ));
     }
+
     let mut units = system::units(kind, committee);
     if let Some(origin) = &options.console {
         let path = add_console(&joined, &config, origin)?;
@@ -158,10 +173,12 @@ pub(super) fn run(options: &JoinOptions, output: Output) -> Result<(), Failure> 
         fields.push(("console", path.display().to_string()));
         units.push("bailiwick-console.service".to_owned());
     }
+
     if options.start {
         system::start(&units)?;
         fields.push(("started", units.join(", ")));
     }
+
     output.fields(&fields);
     Ok(())
 }
@@ -175,10 +192,12 @@ pub(super) fn open(named: Option<&Path>) -> Result<MemberFolder, Failure> {
             .chain([PathBuf::from(CONFIGURATION)])
             .collect(),
     };
+
     let found: Vec<&PathBuf> = candidates
         .iter()
         .filter(|folder| folder.join(NODE_FILE).exists())
         .collect();
+
     let what = "no bundle was accepted";
     match found[..] {
         [folder] => Ok(MemberFolder::open(folder)?),
@@ -245,6 +264,7 @@ fn check_encloses_roster(
     if bundle.peer_file.is_some() {
         return Ok(());
     }
+
     let own = &bundle.own.organisation;
     let peer = &bundle.peer.organisation;
     let why = format!(
@@ -258,6 +278,7 @@ fn check_encloses_roster(
         );
         return Err(Failure::refused(what, why, remedy));
     }
+
     note(&format!("warning: {why}"));
     Ok(())
 }

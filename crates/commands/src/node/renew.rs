@@ -44,17 +44,20 @@ pub(super) fn run(options: &RenewOptions, output: Output) -> Result<(), Failure>
         }
         refreshed => refreshed.and_then(|_| joined.accepted())?,
     };
+
     let name = &joined.node.name;
     if !bundle.certificates.contains_key(name) {
         let why = "your organisation has an issuer of its own";
         return Err(Failure::usage(WHAT, why, "renew the certificate there"));
     }
+
     let card = &bundle
         .member(name, joined.node.identity)
         .map_err(refusal(WHAT))?
         .card;
     let paths = joined.paths();
     let mut keys = needed_keys(&paths.tls_key, card)?;
+
     // A key that already waits for its certificate is kept, because its request may be under way.
     let accepted = joined.accepted()?;
     let certified = [Some(card), accepted.own.member(name).map(|it| &it.card)];
@@ -67,15 +70,18 @@ pub(super) fn run(options: &RenewOptions, output: Output) -> Result<(), Failure>
     if keys.iter().all(|key| is_certified(key)) {
         keys.push(new_tls_key().map_err(refusal(WHAT))?);
     }
+
     write_keys(&paths.tls_key, &keys)?;
     let newest = &keys[keys.len() - 1];
     let request = signing_request(newest, name.as_str()).map_err(refusal(WHAT))?;
+
     // `node init` puts this request on any later card.
     write_public(&paths.tls_key.with_file_name("request.pem"), &request)?;
     if card.kind.fetches_bundles() && card.encryption.is_none() && !paths.encryption_key.exists() {
         let text = Zeroizing::new(hex::encode(draw()?) + "\n");
         place_like(&paths.encryption_key, &text, &paths.tls_key).for_file(&paths.encryption_key)?;
     }
+
     let request = with_bundle_key(request, card.kind, &paths.encryption_key)?;
     let identity = read_signing_key(&paths.identity_key).for_file(&paths.identity_key)?;
     let text = Renewal::sign(card, request, &identity).map_err(refusal(WHAT))?;
@@ -84,6 +90,7 @@ pub(super) fn run(options: &RenewOptions, output: Output) -> Result<(), Failure>
         .clone()
         .unwrap_or_else(|| format!("{name}.renewal").into());
     write_public(&out, &text)?;
+
     output.fields(&[
         ("key", paths.tls_key.display().to_string()),
         ("request", out.display().to_string()),

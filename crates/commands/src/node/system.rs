@@ -92,6 +92,7 @@ pub(super) fn prepare_console(kind: Kind) -> Result<Console, Failure> {
     } else {
         ("bailiwick-desk", DESK_CONSOLE)
     };
+
     let (user, _) = user("bailiwick-console").ok_or_else(|| {
         Failure::usage(
             "no console was set up",
@@ -99,9 +100,11 @@ pub(super) fn prepare_console(kind: Kind) -> Result<Console, Failure> {
             "install the package, or deploy/systemd/bailiwick.sysusers",
         )
     })?;
+
     let drop_ins = PathBuf::from(format!("/etc/systemd/system/{unit}.service.d"));
     create_open_folder(&drop_ins)?;
     write_public(&drop_ins.join("console.conf"), settings)?;
+
     let folder = Path::new("/etc/bailiwick-console");
     create_open_folder(folder)?;
     Ok(Console {

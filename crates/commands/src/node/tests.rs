@@ -53,12 +53,14 @@ fn set_up_with_vaults_at(root: &Path, address: &str) {
         ));
         format!(" @{name}.card")
     };
+
     let policy = include_str!("../../../../config/policies/minimal.toml");
     std::fs::write(root.join("FR.toml"), policy).unwrap();
     for (side, committee) in [("p", "workflow"), ("c", "legal-review")] {
         run(format!(
             "org init {side} --committee {committee} --domain example.org --dir @{side}"
         ));
+
         let mut rest = String::new();
         for number in 1..=3 {
             let approver = format!("{side}{number}");
@@ -68,6 +70,7 @@ fn set_up_with_vaults_at(root: &Path, address: &str) {
                 &format!("{approver}r"),
                 &format!(" --for {approver}"),
             );
+
             if side == "p" {
                 rest += &init(
                     "vault",
@@ -76,12 +79,15 @@ fn set_up_with_vaults_at(root: &Path, address: &str) {
                 );
             }
         }
+
         if side == "p" {
             rest += &init("operator", "olga", "");
             rest += " --policy @FR.toml";
         }
+
         run(format!("org admit --yes --dir @{side}{rest}"));
     }
+
     run("org trust @c/c.roster --yes --dir @p".to_owned());
     run("org trust @p/p.roster --yes --dir @c".to_owned());
 }
@@ -91,6 +97,7 @@ fn a_first_join_by_digest_needs_the_other_organisations_signed_roster() {
     let folder = tempfile::tempdir().unwrap();
     let root = folder.path();
     set_up(root);
+
     let read = |file: &str| std::fs::read_to_string(root.join(file)).unwrap();
     let bundle = Bundle::verify(&read("p/p.bundle"), None).unwrap();
     let digest = bundle.rosters().digest();
@@ -102,11 +109,14 @@ fn a_first_join_by_digest_needs_the_other_organisations_signed_roster() {
     state.remove("peer_file").unwrap();
     std::fs::write(root.join("p/state.toml"), state.to_string()).unwrap();
     command(root, "org renew --dir @p").unwrap();
+
     let refused = join(&format!("--digest {digest} --dir @v2")).unwrap_err();
     assert!(refused.why.contains("lacks the signed roster of c"));
     assert!(!root.join("v2/vault.toml").exists());
+
     join(&format!("--digest {digest} --accept --dir @v2")).unwrap();
     join("--dir @v3").unwrap();
+
     // The option does not help on a machine that has seen the signed roster.
     assert!(join(&format!("--digest {digest} --accept --dir @v1")).is_err());
 }
@@ -116,10 +126,12 @@ fn a_joined_machine_accepts_only_newer_bundles_of_its_organisation() {
     let folder = tempfile::tempdir().unwrap();
     let root = folder.path();
     set_up(root);
+
     let run = |line: &str| command(root, line).unwrap();
     let why = |line: &str| command(root, line).unwrap_err().why;
     assert!(why("node join @c/c.bundle --code AAAAA --dir @c1").contains("has the code"));
     assert!(why("node join @p/p.bundle --yes --dir @c1").contains("not in the roster"));
+
     run("node join @c/c.bundle --yes --dir @c1 --console https://decide.example.org");
     run("node join @c/c.bundle --yes --dir @c1r");
     run("node join @p/p.bundle --yes --dir @v2");
@@ -130,11 +142,13 @@ fn a_joined_machine_accepts_only_newer_bundles_of_its_organisation() {
             .0,
         2
     );
+
     let profile = Profile::load(&root.join("c1r/profile.toml")).unwrap();
     assert_eq!(profile.reviewer().unwrap().0.slot.number(), 1);
     let path = root.join("c1/approver-legal-review.toml");
     let config = ApproverConfig::load(&path).unwrap();
     assert!(config.wrapping.is_some() && config.console.is_some());
+
     let tls = TlsIdentity::load(config.tls, config.trust_domain).unwrap();
     assert_eq!(
         tls.identity().to_string(),
@@ -145,9 +159,11 @@ fn a_joined_machine_accepts_only_newer_bundles_of_its_organisation() {
     let old = std::fs::read_to_string(root.join("c/c.bundle")).unwrap();
     run("node init reviewer gus --for c1 --dir @gus --out @gus.card");
     run("node init reviewer gus --for c1 --dir @thief --out @forged.card");
+
     let card = Card::verify(&std::fs::read_to_string(root.join("gus.card")).unwrap()).unwrap();
     let admit = |file: &str| format!("org admit @{file} --code {} --dir @c", card.code());
     assert!(why(&admit("forged.card")).contains("no --code matches"));
+
     run(&admit("gus.card"));
     assert!(why("org trust @c/c.roster --digest AAAAA --dir @p").contains("your digest is"));
 
@@ -157,6 +173,7 @@ fn a_joined_machine_accepts_only_newer_bundles_of_its_organisation() {
         std::fs::write(&joined.offered, text).unwrap();
         joined.refresh().map_err(|error| format!("{error:#}"))
     };
+
     let new = std::fs::read_to_string(root.join("c/c.bundle")).unwrap();
     assert!(offer(&new).unwrap().is_some());
     let foreign = std::fs::read_to_string(root.join("p/p.bundle")).unwrap();
@@ -176,10 +193,12 @@ fn a_host_changes_its_tls_key_without_a_restart() {
     let folder = tempfile::tempdir().unwrap();
     let root = folder.path();
     set_up(root);
+
     let run = |line: &str| command(root, line).unwrap();
     let why = |line: &str| command(root, line).unwrap_err().why;
     let read = |file: &str| std::fs::read_to_string(root.join(file)).unwrap();
     run("node join @p/p.bundle --yes --dir @v1");
+
     let config = VaultConfig::load(&root.join("v1/vault.toml")).unwrap();
     let tls = TlsIdentity::load(config.tls.clone(), config.trust_domain).unwrap();
     let old_key = read("v1/tls/key.pem");
@@ -190,6 +209,7 @@ fn a_host_changes_its_tls_key_without_a_restart() {
     let both_keys = read("v1/tls/key.pem");
     run("node renew --dir @v1 --out @second.renewal");
     assert_eq!(read("v1/tls/key.pem"), both_keys);
+
     tls.reload().unwrap();
     assert!(!read("first.renewal").contains("PRIVATE KEY"));
 
@@ -203,6 +223,7 @@ fn a_host_changes_its_tls_key_without_a_restart() {
         .unwrap()
         .card
         .clone();
+
     let thief = SigningKey::from_bytes(&[7; 32]);
     for (text, reason) in [
         (
@@ -226,6 +247,7 @@ fn a_host_changes_its_tls_key_without_a_restart() {
     std::fs::write(&joined.offered, read("p/p.bundle")).unwrap();
     joined.refresh().unwrap();
     tls.reload().unwrap();
+
     let new_certificate = CertificateDer::from_pem_file(&config.tls.certificate).unwrap();
     assert!(tls.verify_client(&[new_certificate]).is_ok());
     assert!(
@@ -243,6 +265,7 @@ fn a_list_that_services_cannot_load_reaches_no_bundle() {
     let folder = tempfile::tempdir().unwrap();
     let root = folder.path();
     set_up(root);
+
     let read = |file: &str| std::fs::read_to_string(root.join(file)).unwrap();
     let write = |file: &str, text: &str| std::fs::write(root.join(file), text).unwrap();
 
@@ -259,6 +282,7 @@ fn a_list_that_services_cannot_load_reaches_no_bundle() {
     };
     let list = list.signed_by(&issuer).unwrap().pem().unwrap();
     write("c/revocations.pem", &list);
+
     let state = read("c/state.toml").replace("has_own_issuer = false", "has_own_issuer = true");
     write("c/state.toml", &state);
     std::fs::remove_file(root.join("c/private/authority.key")).unwrap();
@@ -277,6 +301,7 @@ fn a_list_that_services_cannot_load_reaches_no_bundle() {
         let why = command(root, line).unwrap_err().why;
         assert!(why.contains("services cannot load"), "{why}");
     }
+
     assert_eq!(read("p/p.bundle"), bundle);
 }
 
@@ -296,17 +321,20 @@ fn closing_the_records_of_an_edge_needs_its_name_and_can_be_taken_back() {
     let folder = tempfile::tempdir().unwrap();
     let root = folder.path();
     set_up(root);
+
     let run = |line: &str| command(root, line).unwrap();
     let stops = |line: &str| {
         let why = command(root, line).unwrap_err().why;
         assert_eq!(why, "the records of e1 would no longer open");
     };
+
     let trusts_edge = |side: &str| signed_bundle(root, side).trust.contains("\"e1\"");
     for edge in ["e1", "e2"] {
         run(&format!(
             "node init edge {edge} --address localhost --dir @{edge} --out @{edge}.card"
         ));
     }
+
     let accept = "org trust @p/p.roster --yes --dir @c";
     run("org admit @e1.card --yes --dir @p");
     run(accept);
@@ -323,9 +351,11 @@ fn closing_the_records_of_an_edge_needs_its_name_and_can_be_taken_back() {
     run("node init edge e3 --address localhost --dir @e3 --out @e3.card");
     assert!(command(root, "org admit @e3.card --replaces e1 --yes --dir @p").is_err());
     assert!(!trusts_edge("p"));
+
     run("org remove e1 --departure retired --yes --dir @p");
     let why = command(root, accept).unwrap_err().why;
     assert_eq!(why, "the records of e1 would open again");
+
     run(&format!("{accept} --open-records e1"));
     assert!(trusts_edge("p") && trusts_edge("c"));
     assert!(command(root, "org admit @e1.card --yes --dir @p").is_err());
@@ -359,6 +389,7 @@ fn a_stolen_edge_with_a_time_keeps_its_records() {
     let folder = tempfile::tempdir().unwrap();
     let root = folder.path();
     set_up(root);
+
     let run = |line: &str| command(root, line).unwrap();
     let why = |line: &str| command(root, line).unwrap_err().why;
     let [first, second] = ["e1", "e2"].map(|name| card(root, "edge", name, " --address localhost"));
@@ -374,6 +405,7 @@ fn a_stolen_edge_with_a_time_keeps_its_records() {
     };
     assert!(why(&replace("lost", 2020)).contains("only an edge with the departure `stolen`"));
     assert!(why(&replace("stolen", 2999)).contains("in the future"));
+
     for (side, line) in [("p", replace("stolen", 2020).as_str()), ("c", accept)] {
         needs_acceptance(root, line, "orders-wait");
         let file =
@@ -393,10 +425,12 @@ fn a_stolen_edge_with_a_time_keeps_its_records() {
 fn both_administrators_must_accept_an_outage_by_its_name() {
     let folder = tempfile::tempdir().unwrap();
     let root = folder.path();
+
     // The commands ask the vaults before an approver leaves, and must go on without an answer.
     let listener = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
     set_up_with_vaults_at(root, &listener.local_addr().unwrap().to_string());
     std::thread::spawn(move || listener.incoming().for_each(drop));
+
     let run = |line: &str| command(root, line).unwrap();
     let accept = "org trust @p/p.roster --yes --dir @c";
     for (kind, more, consequence) in [
@@ -434,6 +468,7 @@ fn both_administrators_must_accept_an_outage_by_its_name() {
         let card = card(root, "vault", name, " --region eu --address localhost");
         run(&format!("org admit {card} --yes --dir @p"));
     }
+
     run("org remove v1 --yes --dir @p");
     needs_acceptance(root, "org remove v2 v3 --yes --dir @p", "lost-vaults");
 }
@@ -466,10 +501,12 @@ fn an_older_copy_of_the_folder_undoes_nothing_and_can_catch_up() {
         ),
         ("org trust @c/c.roster --yes --dir @p", "older roster of c"),
     ];
+
     for (change, reason) in changes {
         let folder = tempfile::tempdir().unwrap();
         let root = folder.path();
         set_up(root);
+
         let run = |line: &str| command(root, line).unwrap();
         let why = |line: &str| command(root, line).unwrap_err().why;
         card(root, "vault", "v4", " --region eu --address localhost");
@@ -484,16 +521,19 @@ fn an_older_copy_of_the_folder_undoes_nothing_and_can_catch_up() {
         run(change);
         run("node join @p/p.bundle --yes --dir @v1");
         run("org trust @p/p.roster --yes --dir @c");
+
         let newest = signed_bundle(root, "p");
 
         // Signing twice gives the copy a higher version than the machines have.
         run("org renew --dir @old");
         run("org renew --dir @old");
+
         let refusal = why("node join @old/p.bundle --dir @v1");
         assert!(
             refusal.contains(reason) && refusal.contains("--catch-up"),
             "{refusal}"
         );
+
         if reason.contains(" was ") {
             assert!(why("org trust @old/p.roster --yes --dir @c").contains(reason));
         }
@@ -501,6 +541,7 @@ fn an_older_copy_of_the_folder_undoes_nothing_and_can_catch_up() {
         run("org renew --catch-up @v1/bundle/accepted.bundle --dir @old");
         run("node join @old/p.bundle --dir @v1");
         run("org trust @old/p.roster --yes --dir @c");
+
         let repaired = MemberFolder::open(&root.join("v1"))
             .unwrap()
             .accepted()
@@ -519,13 +560,16 @@ fn an_older_copy_of_the_folder_continues_the_list_in_force() {
     let folder = tempfile::tempdir().unwrap();
     let root = folder.path();
     set_up(root);
+
     let run = |line: &str| command(root, line).unwrap();
     let why = |line: &str| command(root, line).unwrap_err().why;
     back_up_provider(root);
     std::fs::copy(root.join("p/p.bundle"), root.join("stale.bundle")).unwrap();
+
     // The copy has never heard of this certificate, or of the pseudonym key of DE.
     let policy = std::fs::read_to_string(root.join("FR.toml")).unwrap();
     std::fs::write(root.join("DE.toml"), policy.replace("\"FR\"", "\"DE\"")).unwrap();
+
     let cards = ["gus", "ida"]
         .map(|name| card(root, "auditor", name, ""))
         .join(" ");
@@ -535,6 +579,7 @@ fn an_older_copy_of_the_folder_continues_the_list_in_force() {
     run("node join @p/p.bundle --yes --dir @gus");
     run("node join @p/p.bundle --yes --dir @ida");
     run("org remove gus --yes --dir @p");
+
     let newest = signed_bundle(root, "p");
 
     let mut old = OrgFolder::open(&root.join("old")).unwrap();
@@ -542,18 +587,21 @@ fn an_older_copy_of_the_folder_continues_the_list_in_force() {
     assert!(!old.organisation.continue_lists(&other_list));
     assert!(old.organisation.continue_lists(&own_list));
     assert!(!old.organisation.continue_lists(&own_list));
+
     old.save().unwrap();
     drop(old);
 
     assert!(why("org renew --catch-up @stale.bundle --dir @old").contains("lacks a revocation"));
     assert!(why("org renew --catch-up @stale.bundle --dir @p").contains("the removal of gus"));
     assert!(why("org renew --catch-up @c/c.bundle --dir @old").contains("another organisation"));
+
     let catch_up = "org renew --catch-up @p/p.bundle --dir @old";
     assert!(why(catch_up).contains("pseudonym key of DE"));
     run(&format!(
         "{catch_up} --pseudonym-key @ida/bundle/keys/pseudonym-DE.key"
     ));
     run("node join @old/p.bundle --yes --dir @v1");
+
     let config = VaultConfig::load(&root.join("v1/vault.toml")).unwrap();
     let tls = TlsIdentity::load(config.tls, config.trust_domain).unwrap();
     let is_admitted = |name: &str| {
@@ -569,12 +617,14 @@ fn a_machine_keeps_its_bundle_if_it_lacks_the_key_of_the_new_certificate() {
     let folder = tempfile::tempdir().unwrap();
     let root = folder.path();
     set_up(root);
+
     let run = |line: &str| command(root, line).unwrap();
     let start = || {
         let config = VaultConfig::load(&root.join("v1/vault.toml")).unwrap();
         TlsIdentity::load(config.tls, config.trust_domain).unwrap();
     };
     run("node join @p/p.bundle --yes --dir @v1");
+
     let joined = MemberFolder::open(&root.join("v1")).unwrap();
     let offer = || {
         std::fs::copy(root.join("p/p.bundle"), &joined.offered).unwrap();
@@ -588,6 +638,7 @@ fn a_machine_keeps_its_bundle_if_it_lacks_the_key_of_the_new_certificate() {
     std::fs::write(&key_file, &old_key).unwrap();
     run("org renew @first.renewal --dir @p");
     assert!(offer().unwrap_err().is::<MissingTlsKey>());
+
     start();
 
     run("node renew --dir @v1 --out @second.renewal");
@@ -603,6 +654,7 @@ fn the_signer_notices_a_jump_of_its_clock_and_machines_refuse_an_expired_list() 
     let root = folder.path();
     set_up(root);
     command(root, "node join @p/p.bundle --yes --dir @v1").unwrap();
+
     let mut provider = OrgFolder::open(&root.join("p")).unwrap();
     let now = bailiwick_client::now();
     let days = |count: u64| std::time::Duration::from_secs(count * 86_400);
@@ -623,6 +675,7 @@ fn the_signer_notices_a_jump_of_its_clock_and_machines_refuse_an_expired_list() 
             &mut bailiwick_random::rng(),
         )
         .unwrap();
+
     let key = &provider.organisation.keys().signing;
     let joined = MemberFolder::open(&root.join("v1")).unwrap();
     let refusal = joined.install(&published.bundle.unwrap().sign(key).unwrap());
@@ -636,6 +689,7 @@ fn what_a_fast_clock_has_signed_is_refused_and_the_machine_keeps_its_bundle() {
     let root = folder.path();
     set_up(root);
     command(root, "node join @p/p.bundle --yes --dir @v1").unwrap();
+
     let joined = MemberFolder::open(&root.join("v1")).unwrap();
     let before = joined.accepted().unwrap();
 
@@ -645,6 +699,7 @@ fn what_a_fast_clock_has_signed_is_refused_and_the_machine_keeps_its_bundle() {
         .organisation
         .publish(&provider.own, next_year, &mut bailiwick_random::rng())
         .unwrap();
+
     let key = &provider.organisation.keys().signing;
     std::fs::write(
         &joined.offered,
@@ -658,6 +713,7 @@ fn what_a_fast_clock_has_signed_is_refused_and_the_machine_keeps_its_bundle() {
     let why = format!("{:#}", joined.refresh().unwrap_err());
     assert!(why.contains("is not valid before"), "{why}");
     assert_eq!(joined.accepted().unwrap(), before);
+
     for (line, reason) in [
         (
             "node join @v1/organisation.bundle --yes --dir @v2",
@@ -680,6 +736,7 @@ fn a_joined_desk_encrypts_its_inbox_under_its_own_key() {
     let folder = tempfile::tempdir().unwrap();
     let root = folder.path();
     set_up(root);
+
     for line in [
         "node init desk d1 --address localhost --dir @d1 --out @d1.card",
         "org admit --yes --dir @p @d1.card",
@@ -689,6 +746,7 @@ fn a_joined_desk_encrypts_its_inbox_under_its_own_key() {
     ] {
         command(root, line).unwrap();
     }
+
     let desk = root.join("d1");
     let text = std::fs::read_to_string(desk.join("desk.toml")).unwrap();
     let config = bailiwick_daemon::joined::complete(&text, &desk).unwrap();

@@ -32,9 +32,11 @@ pub(super) async fn stop_earlier(
     for path in &options.found {
         skipped.push(load(path)?.request);
     }
+
     let mut named = Vec::new();
     for name in replaced {
         let view = read_named(caller, name, None).await?;
+
         // A file number also names the corrected request, which a repeated call must not stop.
         let digits = name.to_string().to_lowercase();
         if digits.len() < 8 || !view.id.to_string().starts_with(&digits) {
@@ -44,8 +46,10 @@ pub(super) async fn stop_earlier(
                 "give the id of the earlier request",
             ));
         }
+
         named.push(view);
     }
+
     // These must end even if another jurisdiction does not answer.
     for view in &named {
         if !skipped.contains(&view.id) {
@@ -53,6 +57,7 @@ pub(super) async fn stop_earlier(
             skipped.push(view.id);
         }
     }
+
     for view in &named {
         let is_signed = view
             .case
@@ -65,10 +70,12 @@ pub(super) async fn stop_earlier(
                 "{place} does not answer, and does not accept this order. If it has an open request for it, recall that later"
             ));
         }
+
         for other in requests_of(caller, view, &silent).await? {
             if skipped.contains(&other.id) || other.state.is_end() {
                 continue;
             }
+
             skipped.push(other.id);
             if is_signed {
                 stop(caller, &other).await?;
@@ -80,6 +87,7 @@ pub(super) async fn stop_earlier(
             }
         }
     }
+
     Ok(())
 }
 

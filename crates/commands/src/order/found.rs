@@ -92,6 +92,7 @@ pub(super) fn check_named(profile: &Profile, options: &EnterOptions) -> Result<(
     let order = read_order(file)?;
     let needs_search = needs_search(&order.scope.subjects, &policies(profile))
         .map_err(|refusal| order_failure(file, &refusal))?;
+
     // With `--subject`, the clerk may enter only the order's accounts and leave out its numbers.
     // That needs no search.
     let is_account = |subject: &String| Identifier::parse(subject).is_none();
@@ -99,6 +100,7 @@ pub(super) fn check_named(profile: &Profile, options: &EnterOptions) -> Result<(
     if !needs_search || (!asked.is_empty() && asked.iter().all(is_account)) {
         return Ok(());
     }
+
     let order = file.display();
     let given = repeat_options(options);
     Err(Failure::refused(
@@ -115,6 +117,7 @@ pub(crate) fn repeat_options(options: &EnterOptions) -> String {
         Some(file) => file.to_string_lossy(),
         None => Cow::Borrowed("FINDINGS"),
     };
+
     let attachments = options
         .attachments
         .iter()
@@ -123,6 +126,7 @@ pub(crate) fn repeat_options(options: &EnterOptions) -> String {
         .subjects
         .iter()
         .map(|subject| ("subject", Cow::from(subject)));
+
     [("recipient", options.recipient.to_string_lossy())]
         .into_iter()
         .chain(attachments)
@@ -187,6 +191,7 @@ pub(crate) async fn missing_searches(
     if options.found.is_empty() {
         return Ok(MissingSearches::default());
     }
+
     let profile = &caller.profile;
     let cluster = &caller.cluster;
     let order = read_order(&options.file)?;
@@ -194,6 +199,7 @@ pub(crate) async fn missing_searches(
     let served = served(caller).await?;
     let mut searchable = search_places(&order, &policies(profile));
     searchable.retain(|place| served.contains(place));
+
     let own_keys = custody::own_keys(profile);
     let keys = own_keys.iter().map(|(place, key)| (*place, key)).collect();
     let missing = MissingSearches::find(cluster, &order, &files, &searchable, &keys).await;
@@ -207,12 +213,14 @@ pub(crate) async fn missing_searches(
             "add its result with --found once it has been run; or withdraw it, or give --jurisdiction",
         ));
     }
+
     for place in missing.pending.iter().chain(&missing.failed) {
         note(&format!(
             "there is no complete result of a search in {place}, where an account may fit better. \
              The reviewers and the letter are told"
         ));
     }
+
     Ok(missing)
 }
 
@@ -229,16 +237,19 @@ pub(super) fn found_accounts(
         .as_deref()
         .map(|file| files::parse(file, IntakeFindings::parse))
         .transpose()?;
+
     let attachments = options
         .attachments
         .iter()
         .map(|file| std::fs::read(file).for_file(file))
         .collect::<Result<Vec<_>, _>>()?;
     connections::complete(&mut order.scope, findings.as_ref(), &attachments);
+
     let key = pseudonym_key(profile, jurisdiction)?;
     let asked = (!options.subjects.is_empty()).then_some(options.subjects.as_slice());
     let mut records = Vec::new();
     let mut searches = Vec::new();
+
     let results = load_compared(profile, &options.found, &order)?;
     for (file, found) in options.found.iter().zip(results) {
         if found.jurisdiction == jurisdiction {
@@ -247,6 +258,7 @@ pub(super) fn found_accounts(
             searches.push(found);
         }
     }
+
     let accounts = accounts_of(records).map_err(|error| not_entered(&options.file, error))?;
     Ok((
         accounts,
@@ -267,6 +279,7 @@ fn nobody_found(lookups: &Lookups, named: &[Jurisdiction], order: &Path) -> Fail
         );
         return Failure::refused(what, "the search found nobody", remedy);
     }
+
     Failure::refused(
         what,
         format!(
@@ -300,6 +313,7 @@ async fn look_up(
             .expect("an order without accounts is refused"),
         case: &request.reference,
     };
+
     let mut holdings = custody::look(&caller.profile, &caller.cluster, asked).await?;
     custody::remove_replaced(&caller.profile, &caller.cluster, asked, &mut holdings).await?;
     if let Some(end) = entered.last_address_end() {
@@ -314,6 +328,7 @@ async fn look_up(
         )
         .await?;
     }
+
     Ok(holdings)
 }
 
@@ -327,12 +342,14 @@ pub(super) async fn enter(caller: &Caller, options: &EnterOptions) -> Result<(),
     let demand = demand(&ask).map_err(|error| order_failure(&options.file, &error))?;
     let missing = missing_searches(caller, options).await?;
     let mut lookups = Lookups::default();
+
     let mut with_users = BTreeSet::new();
     for file in &options.found {
         let found = load_found(file)?;
         lookups.searches.entry(found.jurisdiction).or_default();
         with_users.extend(found.has_people().then_some(found.jurisdiction));
     }
+
     for place in &with_users {
         // The clerk need not choose among the people in a jurisdiction that is left out.
         lookups.searches.entry(*place).or_default().matched = if is_allowed(place) {
@@ -347,14 +364,17 @@ pub(super) async fn enter(caller: &Caller, options: &EnterOptions) -> Result<(),
             demand.identifiers.clone()
         };
     }
+
     if !demand.accounts.is_empty()
         && let Some(any) = named.first().or(lookups.searches.keys().next()).copied()
     {
         lookups.holdings = Some(look_up(caller, options, &demand.accounts, any).await?);
     }
+
     let order = read_order(&options.file)?;
     let plan = plan_with(caller, &order, named, &demand, &lookups).await?;
     print_warnings(&plan);
+
     if plan.steps.is_empty() {
         // If the order's port or period rules out the users, preparing its request says so.
         if let Some(place) = with_users.into_iter().find(is_allowed) {
@@ -362,6 +382,7 @@ pub(super) async fn enter(caller: &Caller, options: &EnterOptions) -> Result<(),
         }
         return Err(nobody_found(&lookups, named, &options.file));
     }
+
     // Prepare all requests first, so that an invalid one is refused before any is entered.
     let prepared: Vec<_> = plan
         .steps
@@ -374,6 +395,7 @@ pub(super) async fn enter(caller: &Caller, options: &EnterOptions) -> Result<(),
         let view = enter_once(caller, entered.with_missing(&missing), files, again).await?;
         show(&view, caller.output);
     }
+
     Ok(())
 }
 
@@ -450,16 +472,19 @@ mod tests {
             let file: TrustFile = toml::from_str(text).expect("the sample");
             file.jurisdictions[0].clone()
         });
+
         let [desk, stranger] =
             ["desk-1", "desk-9"].map(|name| name.parse::<Name>().expect("a name"));
         let refused = check_recipient(&silent, &desk).expect_err("not marked");
         assert!(refused.why.contains("does not allow desk-1"));
         assert_eq!(check_recipient(&marked, &desk), Ok(()));
         assert_eq!(check_recipient(&silent, &stranger), Ok(()));
+
         let [court, police] =
             ["tribunal-paris", "polizei-berlin"].map(|name| name.parse::<Name>().expect("a name"));
         assert!(silent.may_receive_for(&desk, &court) && !silent.may_receive_for(&desk, &police));
         assert!(silent.may_receive_for(&stranger, &police));
+
         let open = TRUST.replace("# any_authority", "any_authority");
         let open: TrustFile = toml::from_str(&open).expect("the sample");
         assert!(open.jurisdictions[0].may_receive_for(&desk, &police));

@@ -266,6 +266,7 @@ fn import(
             refused
         }
     })?;
+
     let summary = order_summary(&order, signed);
     output.document(&summary, || describe(&summary));
     if let Some(until) = order.gag_until {
@@ -276,6 +277,7 @@ fn import(
     if needs_search {
         found::note_search(&file.to_string_lossy());
     }
+
     Ok(())
 }
 
@@ -304,6 +306,7 @@ pub fn enter<'a>(
         if !options.found.is_empty() {
             return found::enter(caller, options).await;
         }
+
         found::check_named(&caller.profile, options)?;
         let named = &options.jurisdictions;
         let home = caller.profile.jurisdiction_or(named.first().copied())?;
@@ -314,6 +317,7 @@ pub fn enter<'a>(
             line: line.expect("an order without accounts is refused"),
             case: &first.request.reference,
         };
+
         let as_written = options.accounts_as_written;
         let profile = &caller.profile;
         let cluster = &caller.cluster;
@@ -329,17 +333,21 @@ pub fn enter<'a>(
             )
             .await?;
         }
+
         let demand = Demand::disclosure(first.request.forum, asked.accounts);
         let lookups = Lookups {
             holdings: custodies.holdings.clone(),
             ..Lookups::default()
         };
+
         let order = read_order(&options.file)?;
         let mut plan = plan_with(caller, &order, named, &demand, &lookups).await?;
+
         // The output has a field for each failed lookup.
         plan.warnings
             .retain(|warning| !matches!(warning, Warning::Unchecked(..)));
         print_warnings(&plan);
+
         for step in &plan.steps {
             let entered = prepare(&caller.profile, step.jurisdiction, options)?;
             let files = &options.attachments;
@@ -347,6 +355,7 @@ pub fn enter<'a>(
             show_entered(caller, &custodies, asked, &view).await;
             warn_of_others(caller, &view).await;
         }
+
         Ok(())
     })
 }
@@ -376,14 +385,17 @@ pub(super) async fn plan_with(
     lookups: &Lookups,
 ) -> Result<Plan, Failure> {
     let keyed: Vec<_> = own_keys(&caller.profile).into_keys().collect();
+
     // With a choice, the lead only causes a warning, which is not worth a call.
     let served = match chosen {
         [] => served(caller).await?,
         _ => keyed.clone(),
     };
+
     let policies = policies_for(&caller.profile, order.forum);
     let home = Leads::new(&policies, served).of_order(order);
     let mut plan = plan(demand, &policies, lookups, Options { chosen, home });
+
     // A clerk who cannot act in the lead can still answer with the records that she can reach.
     if let Some(lead) = home.filter(|lead| chosen.is_empty() && !keyed.contains(lead))
         && plan.steps.len() > 1
@@ -391,6 +403,7 @@ pub(super) async fn plan_with(
         plan.steps.retain(|step| step.jurisdiction != lead);
         plan.warnings.push(Warning::NoLead(lead));
     }
+
     Ok(plan)
 }
 
@@ -444,6 +457,7 @@ pub(super) fn prepare(
             totals
                 .check(&people)
                 .map_err(|error| not_entered(file, error))?;
+
             for fit in totals.fits.iter().filter(|fit| fit.rivals > 0) {
                 let finding = bailiwick_daemon::review::links::LinkFinding::Rivals(fit.rivals);
                 bailiwick_daemon::terminal::note(&format!(
@@ -451,10 +465,12 @@ pub(super) fn prepare(
                     fit.target
                 ));
             }
+
             found = Some((people, totals));
             searches = files;
         }
     }
+
     let mut entered = build_request(
         profile,
         jurisdiction,
@@ -468,9 +484,11 @@ pub(super) fn prepare(
                 .map(|entered| entered.with_totals(totals)),
         },
     )?;
+
     for search in &searches {
         entered.limits.add_search(search);
     }
+
     Ok(entered)
 }
 
@@ -500,6 +518,7 @@ fn request_from_options(options: &EnterOptions) -> Result<(EnterRequest, Recipie
         let text = text.as_deref();
         text.map(|text| instant(name, text).map(Moment)).transpose()
     };
+
     let attachments = options.attachments.iter().map(|path| attachment(path));
     let ask = EnterRequest {
         package: load(&options.file)?,
@@ -602,6 +621,7 @@ pub async fn submit_transcribed(
     let attachments = vec![sha256(&std::fs::read(original).for_file(original)?)];
     let mut order = order.clone();
     order["documents"] = attachments_digest(&attachments).to_string().into();
+
     let package = OrderPackage {
         order: order.to_string(),
         ..OrderPackage::default()
@@ -633,11 +653,13 @@ fn describe(order: &OrderSummary) -> String {
         bailiwick_envelope::request::Purpose::History => "as a history",
         bailiwick_envelope::request::Purpose::Search => "to find who used them",
     };
+
     let signed = if order.signed {
         "who signed the order; the members check the key"
     } else {
         "who has not signed the order: the policy must accept the authority's seal instead"
     };
+
     let people = counted(order.subjects, "account", "accounts");
     [
         (
@@ -690,19 +712,23 @@ mod tests {
         };
         let order = keep("order.json", &ORDER.replace("account-4711", "+33612345678"));
         let policy = include_str!("../../../../config/policies/EU.toml");
+
         let search = "\n[search]\nkinds = [\"phone\"]\nmax_minutes = 10\n";
         let [silent, searching] = [("silent", ""), ("searching", search)].map(|(name, section)| {
             let text = format!("{policy}{section}");
             keep(name, &text)
         });
+
         let output = Output::new(OutputForm::Json);
         let read = |policy: Option<&Path>| import(&order, policy, None, output);
         assert_eq!(read(Some(searching.as_path())), Ok(()));
+
         let refused = read(Some(silent.as_path())).unwrap_err();
         assert!(
             refused.remedy.starts_with("refuse it with the code"),
             "{refused}"
         );
+
         let unsure = read(None).unwrap_err();
         assert!(unsure.remedy.contains("request search"), "{unsure}");
     }
@@ -721,6 +747,7 @@ mod tests {
         assert!(ticket().is_err(), "nobody signed it");
         let signed = sign_order(ORDER, [3; 32], &officer, now).unwrap();
         keep(&serde_json::to_string(&signed).unwrap());
+
         let found = ticket().unwrap();
         keep(&format!("{}\n", signed.ticket.clone().unwrap()));
         assert_eq!(ticket().unwrap(), found);
@@ -732,6 +759,7 @@ mod tests {
             validate("amtsgericht-berlin").is_err(),
             "nobody validates their own order"
         );
+
         keep(&serde_json::to_string(&validate("landgericht-berlin").unwrap()).unwrap());
         let validation: OrderValidation =
             signed_part(&file, "validation", |package| package.validation.as_ref()).unwrap();

@@ -57,6 +57,7 @@ pub async fn run(name: RequestName, options: &ReadOptions, output: Output) -> Re
         format!("cannot read orders with {}", file.display()),
         "give the configuration of your member's approver",
     )?;
+
     let request = match name {
         RequestName::Id(request) => request,
         name => find_order(&config, &name, options.jurisdiction)
@@ -66,6 +67,7 @@ pub async fn run(name: RequestName, options: &ReadOptions, output: Output) -> Re
                 "give more digits of its id, or --jurisdiction",
             )?,
     };
+
     let (read, request) = read_order_with_request(&config, request, options.jurisdiction)
         .await
         .or_refused(
@@ -75,6 +77,7 @@ pub async fn run(name: RequestName, options: &ReadOptions, output: Output) -> Re
     if let Some(folder) = &options.file.documents {
         write_files(&read, folder)?;
     }
+
     output.document(&read, || describe(&read, &request));
     Ok(())
 }
@@ -92,11 +95,13 @@ fn write_files(read: &CheckedOrder, folder: &Path) -> Result<(), Failure> {
             [0x30, 0x80 | 0x82 | 0x83, ..] => "p7s",
             _ => "bin",
         };
+
         write_new(
             &folder.join(format!("file-{}.{ending}", place + 1)),
             contents,
         )?;
     }
+
     Ok(())
 }
 
@@ -108,6 +113,7 @@ fn describe(read: &CheckedOrder, request: &DisclosureRequest) -> String {
         line("read by", &format!("{seat} in {}", read.jurisdiction)),
         line("reference", &read.reference),
     ];
+
     let mut offsets = WrittenOffsets::default();
     match &read.order {
         None => lines.push(line("order", "none came with this request")),
@@ -121,6 +127,7 @@ fn describe(read: &CheckedOrder, request: &DisclosureRequest) -> String {
             Err(refusal) => lines.push(line("order", &refusal.to_string())),
         },
     }
+
     lines.extend(request_lines(&request.scope, offsets));
     lines.extend(read.accounts.iter().map(|account| line("account", account)));
     lines.extend(read.records.iter().map(records_line));
@@ -128,6 +135,7 @@ fn describe(read: &CheckedOrder, request: &DisclosureRequest) -> String {
         let warning = "a system failure may have lost records that concern this request";
         lines.push(line("records", warning));
     }
+
     lines.extend(read.searches.iter().map(|search| {
         let address = search.address;
         let accounts = search.accounts;
@@ -137,6 +145,7 @@ fn describe(read: &CheckedOrder, request: &DisclosureRequest) -> String {
             &format!("{address}: accounts found: {accounts}; of these, with other ports: {others}"),
         )
     }));
+
     for link in &read.links {
         let findings = link.findings();
         let target = &link.target;
@@ -150,6 +159,7 @@ fn describe(read: &CheckedOrder, request: &DisclosureRequest) -> String {
             lines.push(line("linked", &format!("{target}: {text}")));
         }
     }
+
     lines.extend(read.files.iter().enumerate().map(|(place, digest)| {
         let kept = read.contents.iter().any(|(kept, _)| *kept == place);
         let outside = if kept {
@@ -159,9 +169,11 @@ fn describe(read: &CheckedOrder, request: &DisclosureRequest) -> String {
         };
         line("file", &format!("SHA-256 {digest}{outside}"))
     }));
+
     if let Some(refusal) = &read.refusal {
         lines.push(line("refused", refusal));
     }
+
     lines.extend(read.policies.iter().flat_map(rule_lines));
     lines.join("\n")
 }
@@ -252,6 +264,7 @@ fn order_lines(order: &Order) -> Vec<String> {
         ),
     ];
     lines.extend(order.law.as_deref().map(|law| line("law", law)));
+
     if scope.extent != Extent::Stated {
         lines.push(line("extent", scope.extent.as_str()));
     }
@@ -259,6 +272,7 @@ fn order_lines(order: &Order) -> Vec<String> {
         let by = format!("{} ({})", validator.authority, validator.kind);
         lines.push(line("validated by", &by));
     }
+
     if let Some(offence) = &order.offence {
         let sentence = match offence.stated_years() {
             Some(years) => format!("at most {years} years"),
@@ -267,15 +281,18 @@ fn order_lines(order: &Order) -> Vec<String> {
         lines.push(line("offence", &format!("{}, {sentence}", offence.code)));
         lines.push(line("conduct", &offence.label));
     }
+
     if let Some(threat) = &order.threat {
         lines.push(line(
             "threat",
             &format!("to a {}: {}", threat.victim, threat.statement),
         ));
     }
+
     if let Some(until) = order.gag_until {
         lines.push(line("secret until", &order.offsets.gag_until.format(until)));
     }
+
     lines
 }
 
@@ -312,6 +329,7 @@ mod tests {
             describe_window(&order),
             "from 2026-11-20T23:30:00+05:30 until before 2026-11-21T00:30:00+05:30"
         );
+
         let (_, to) = order.scope.minutes();
         let scope = [1, 2].map(|subject| ScopeLine {
             subject: SubjectPseudonym([subject; 16]),

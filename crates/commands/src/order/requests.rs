@@ -24,6 +24,7 @@ pub(crate) async fn requests_of(
         if skipped.contains(&jurisdiction) {
             continue;
         }
+
         let list = others_of_case(&caller.cluster, jurisdiction, view)
             .await
             .map_err(CallFailure::from)
@@ -37,11 +38,13 @@ pub(crate) async fn requests_of(
                 "answer each request by itself",
             ));
         }
+
         for summary in list.requests {
             let other = read_request(&caller.cluster, jurisdiction, summary.id).await;
             views.push(other.or_fail(NOT_FOUND)?);
         }
     }
+
     views.retain(|other| may_share_order(view, other));
     views.sort_by_key(|view| view.logged_at);
     Ok(views)

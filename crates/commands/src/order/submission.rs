@@ -48,11 +48,13 @@ pub(crate) async fn submit_request(
         .iter()
         .map(|path| std::fs::read(path).for_file(path))
         .collect::<Result<Vec<_>, _>>()?;
+
     let forum_policy = entered
         .ticket
         .as_ref()
         .map(|ticket| profile.policy(ticket.forum, None))
         .transpose()?;
+
     let own_keys = own_keys(profile);
     let options = Options {
         trust: &profile.trust_file()?,
@@ -64,6 +66,7 @@ pub(crate) async fn submit_request(
         duplicates,
         namesake_check,
     };
+
     let purpose = entered.request.purpose;
     let known = policies_for(profile, entered.request.forum);
     let entered = adapt_lead(&caller.cluster, entered, known.iter().collect())
@@ -82,6 +85,7 @@ pub(crate) async fn submit_request(
     })
     .map_err(|error| failure_of(error, purpose))?;
     print_warnings(&submission.warnings);
+
     if submission.view.selection.count == 0 {
         for place in &submission.unasked.named {
             note(&format!(
@@ -89,9 +93,11 @@ pub(crate) async fn submit_request(
             ));
         }
     }
+
     if submission.was_entered_before {
         print_entered_before(&submission.view);
     }
+
     Ok(wait_for_checks(&caller.cluster, submission.view).await)
 }
 

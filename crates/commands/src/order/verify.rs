@@ -58,6 +58,7 @@ pub fn run(options: &VerifyOptions, output: Output) -> Result<(), Failure> {
         .parent()
         .filter(|folder| !folder.as_os_str().is_empty())
         .unwrap_or(Path::new("."));
+
     let detached = match &options.signature {
         Some(file) => Some(std::fs::read(file).for_file(file)?),
         None if list.is_some() => {
@@ -65,20 +66,24 @@ pub fn run(options: &VerifyOptions, output: Output) -> Result<(), Failure> {
         }
         None => None,
     };
+
     let mut trusted = read_trusted(&options.trusted)?;
     for file in &options.revoked {
         let list = std::fs::read(file).for_file(file)?;
         trusted.add_revocation_list(&list).for_file(file)?;
     }
+
     let received = match &options.received {
         Some(text) => instant("received", text)?,
         None => bailiwick_client::now(),
     };
+
     let unpacked = detached.is_none().then(|| unpack(&document)).flatten();
     let earlier = match detached {
         Some(_) => Vec::new(),
         None => earlier_revisions(unpacked.as_ref().unwrap_or(&document), &trusted, received),
     };
+
     let verified =
         verify(&document, detached.as_deref(), &trusted, received).map_err(|refusal| {
             let mut why = refusal.to_string();
@@ -87,6 +92,7 @@ pub fn run(options: &VerifyOptions, output: Output) -> Result<(), Failure> {
                 let bytes = revision.bytes;
                 why += &format!("; {signer} signed an earlier revision, the first {bytes} bytes");
             }
+
             let what = format!("{} does not count as signed", file.display());
             let remedy = match list {
                 Some(_) => "compare --trusted with the fingerprint that the provider has given you, and if it is right, ask for the answer again",
@@ -94,12 +100,14 @@ pub fn run(options: &VerifyOptions, output: Output) -> Result<(), Failure> {
             };
             Failure::refused(what, why, remedy)
         })?;
+
     let mut shown: Vec<_> = verified.iter().flat_map(fields).collect();
     shown.extend(
         earlier
             .iter()
             .map(|revision| ("earlier", describe_revision(revision))),
     );
+
     if let Some(list) = list {
         let others = list.check(folder)?;
         // A recipient's certificate has no issuer that could revoke it.
@@ -109,6 +117,7 @@ pub fn run(options: &VerifyOptions, output: Output) -> Result<(), Failure> {
         shown.push(("not listed", listed(others, "none")));
         shown.push(("reference", list.reference));
     }
+
     if let Some(out) = &options.out {
         let mut written = File::create_new(out).for_file(out)?;
         written
@@ -119,6 +128,7 @@ pub fn run(options: &VerifyOptions, output: Output) -> Result<(), Failure> {
         let how = "inside this file: write it out with --out";
         shown.push(("document", how.to_owned()));
     }
+
     output.fields(&shown);
     Ok(())
 }
@@ -209,6 +219,7 @@ mod tests {
             std::fs::write(&file, text).unwrap();
             file
         };
+
         let key = rcgen::KeyPair::generate().unwrap();
         let issuer = rcgen::CertificateParams::default().self_signed(&key);
         let mut options = VerifyOptions {
@@ -219,22 +230,28 @@ mod tests {
             received: None,
             out: None,
         };
+
         let output = Output::new(OutputForm::Json);
         let unsigned = run(&options, output).unwrap_err();
         assert!(unsigned.remedy.contains("--signature"), "{unsigned}");
+
         options.file = keep(
             "signed.xml",
             "<order><Signature xmlns='http://www.w3.org/2000/09/xmldsig#'/></order>",
         );
+
         let signed_inside = run(&options, output).unwrap_err();
         assert!(signed_inside.remedy.contains(".p7s"), "{signed_inside}");
         options.signature = Some(keep("order.xml.p7s", "no signature"));
+
         let damaged = run(&options, output).unwrap_err();
         assert!(damaged.why.contains("CMS message"), "{damaged}");
         options.revoked = vec![options.file.clone()];
+
         let no_list = run(&options, output).unwrap_err();
         assert!(no_list.why.contains("CRL"), "{no_list}");
         options.trusted = options.file.clone();
+
         let nobody = run(&options, output).unwrap_err();
         assert!(nobody.why.contains("X.509"), "{nobody}");
     }

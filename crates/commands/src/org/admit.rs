@@ -105,6 +105,7 @@ pub(super) fn run(
     if let Some(path) = &options.register {
         folder.own.register = Some(read(path)?);
     }
+
     let signed = folder.sign()?;
     let roster = folder.organisation.roster();
     let is_newcomer = |line: &String| {
@@ -112,6 +113,7 @@ pub(super) fn run(
             .iter()
             .any(|newcomer| line[2..] == newcomer.description)
     };
+
     if before.version > 0 {
         for line in roster.changes_since(Some(&before)) {
             if !is_newcomer(&line) {
@@ -119,18 +121,22 @@ pub(super) fn run(
             }
         }
     }
+
     for newcomer in &newcomers {
         note(&format!("{}  {}", newcomer.code, newcomer.description));
     }
+
     if let Some(warning) = roster.passkey_only_warning(Some(&before)) {
         note(&format!("warning: {warning}"));
     }
+
     let consequences = Consequences::between(&folder, &before, roster)?;
     consequences.show();
     if options.confirm.dry_run {
         output.dry_run("the roster would change as shown");
         return Ok(());
     }
+
     consequences.ensure_confirmed(&options.close_records, WHAT)?;
     consequences.ensure_opening_confirmed(&[], WHAT, |name| {
         format!("{name} has already left, so leave out --replaces")
@@ -139,9 +145,11 @@ pub(super) fn run(
     compare(&newcomers, options)?;
     consequences.save()?;
     folder.write(&signed, output)?;
+
     if roster.quorum() == (2, 3) && before.quorum() != (2, 3) {
         note("warning: with 2 of 3 approvers, a few liars can hide a recall; 3 of 4 is safer");
     }
+
     Ok(())
 }
 
@@ -172,9 +180,11 @@ fn change(
             .map_err(refusal(WHAT))?;
         options.theft.apply(organisation, name, WHAT)?;
     }
+
     for clerk in &options.clerks {
         organisation.admit_clerk(clerk.clone());
     }
+
     let mut newcomers = Vec::new();
     let mut cards = Vec::new();
     for path in &options.files {
@@ -191,6 +201,7 @@ fn change(
                 .map_err(refusal(&what))?;
             continue;
         }
+
         let card = Card::verify(&text).map_err(refusal(&what))?;
         if !organisation.roster().has(&card) {
             let code = card.code();
@@ -202,17 +213,21 @@ fn change(
             cards.push(card);
         }
     }
+
     organisation
         .admit(cards, now, &mut bailiwick_random::rng())
         .map_err(refusal(WHAT))?;
+
     for (person, approver) in &options.passkey_only {
         organisation
             .admit_passkey_reviewer(person, approver, now, &mut bailiwick_random::rng())
             .map_err(refusal(WHAT))?;
     }
+
     if let Some(needed) = options.needed {
         organisation.set_quorum(needed);
     }
+
     change_jurisdictions(organisation, options)?;
     Ok(newcomers)
 }
@@ -243,9 +258,11 @@ fn change_jurisdictions(
         WHAT,
         "give each region with its jurisdiction, as in --region DE=eu --region US=us",
     )?;
+
     for (code, text) in policies {
         serve(organisation, code, text, assigned.remove(&code), options)?;
     }
+
     for entry in served {
         if let Some(regions) = assigned.remove(&entry.code) {
             let entry = ServedJurisdiction { regions, ..entry };
@@ -254,6 +271,7 @@ fn change_jurisdictions(
                 .map_err(refusal(WHAT))?;
         }
     }
+
     Ok(())
 }
 
@@ -278,6 +296,7 @@ fn serve(
         .jurisdictions
         .iter()
         .find(|entry| entry.code == jurisdiction);
+
     let present: BTreeSet<Region> = roster
         .vaults()
         .into_iter()
@@ -294,6 +313,7 @@ fn serve(
             return Err(Failure::usage(WHAT, why, remedy));
         }
     };
+
     let served = ServedJurisdiction {
         code: jurisdiction,
         regions,
@@ -307,6 +327,7 @@ fn serve(
             .unwrap_or(1),
         policy: text,
     };
+
     let key = options
         .pseudonym_key
         .as_deref()

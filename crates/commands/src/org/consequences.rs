@@ -74,14 +74,18 @@ impl Consequences {
         after
             .check_continues(before)
             .map_err(refusal("nothing was changed"))?;
+
         let mut found = Self::of_edges_and_jurisdictions(before, after);
+
         // There is no cluster before the organisations have accepted each other.
         if folder.organisation.peer().is_none() {
             return Ok(found);
         }
+
         let path = folder.private().join(DEPARTURES);
         let now = bailiwick_client::now();
         found.departures = RecentDepartures::with_change(&path, before, after, now)?;
+
         let lost_keys = found
             .departures
             .as_ref()
@@ -93,11 +97,13 @@ impl Consequences {
                 None => found.warnings.push(remaining.warning()),
             }
         }
+
         found.outages.extend(lost_keys);
         found.outages.extend(outages::missing_roles(before, after));
         found
             .outages
             .extend(outages::undeclared_thefts(before, after));
+
         let lost_vaults = outages::lost_vaults(before, after);
         if after.key == folder.organisation.roster().key {
             found.outages.extend(lost_vaults);
@@ -107,6 +113,7 @@ impl Consequences {
                 .warnings
                 .extend(lost_vaults.into_iter().map(|(_, sentence)| sentence));
         }
+
         Ok(found)
     }
 
@@ -116,6 +123,7 @@ impl Consequences {
             if trusts(after, name, key) {
                 continue;
             }
+
             let way_back = if after.member(name).is_some() {
                 "This cannot be taken back, because a new member takes its name".to_owned()
             } else {
@@ -124,12 +132,14 @@ impl Consequences {
                      retired`, as long as no other member has that name"
                 )
             };
+
             found.warnings.push(format!(
                 "every record that {name} has stored will no longer open, even if it is held, and \
                  approvers will refuse every request that selects one. {way_back}"
             ));
             found.closed.push(name.clone());
         }
+
         for edge in &before.departed {
             let name = &edge.name;
             if !trusts(before, name, edge.identity) && trusts(after, name, edge.identity) {
@@ -140,6 +150,7 @@ impl Consequences {
                 found.opened.push(name.clone());
             }
         }
+
         for theft in before.edge_thefts() {
             let name = &theft.name;
             let is_covered = after
@@ -154,6 +165,7 @@ impl Consequences {
                 found.opened.push(name.clone());
             }
         }
+
         for code in before.jurisdictions.iter().map(|served| served.code) {
             if after.jurisdictions.iter().all(|served| served.code != code) {
                 found.warnings.push(format!(
@@ -162,6 +174,7 @@ impl Consequences {
                 ));
             }
         }
+
         found
     }
 

@@ -22,6 +22,7 @@ pub(super) fn find(folder: &Path) -> Result<Option<Courier>, Failure> {
     if OrgFolder::exists(folder) || !folder.is_dir() {
         return Ok(None);
     }
+
     let mut paths = files::entries(folder).for_file(folder)?;
     paths.retain(|path| path.extension().is_some_and(|ending| ending == EXTENSION));
     let path = match paths.as_slice() {
@@ -35,6 +36,7 @@ pub(super) fn find(folder: &Path) -> Result<Option<Courier>, Failure> {
             ));
         }
     };
+
     // The timer runs as the folder's owner, and root may have copied the file.
     files::give_to_folder_owner(path).for_file(path)?;
     let bytes = Zeroizing::new(std::fs::read(path).for_file(path)?);

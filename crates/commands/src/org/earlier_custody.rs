@@ -20,6 +20,7 @@ pub(super) fn record(
     let Some(text) = read_optional(last)?.filter(|_| bundle.own.is_provider()) else {
         return Ok(false);
     };
+
     let Ok(before) = Bundle::verify(&text, None) else {
         note(&format!(
             "warning: {} is damaged; if a country's jurisdiction changes now, add its \
@@ -28,6 +29,7 @@ pub(super) fn record(
         ));
         return Ok(false);
     };
+
     let left = bundle.custodies_left_since(&before);
     for mut earlier in left.iter().copied() {
         earlier.until = Some(clock::now().seconds());
@@ -37,6 +39,7 @@ pub(super) fn record(
         settings.push_str(&earlier.to_settings());
         bundle.services.earlier_custody.push(earlier);
     }
+
     settings.parse::<toml::Table>().or_usage(
         "nothing was changed",
         "write each entry of `earlier_custody` in settings.toml as a table [[earlier_custody]]",

@@ -108,6 +108,7 @@ impl OrgFolder {
                 "keep it, because all its machines depend on its keys; choose another --dir",
             ));
         }
+
         files::create_private_folder(&path.join("private")).for_file(path)?;
         let keys = organisation.keys();
         write_secret(&path.join(SIGNING_KEY), keys.signing.as_bytes()).for_file(path)?;
@@ -116,9 +117,11 @@ impl OrgFolder {
             let key = authority.private_key();
             write_new(&path.join(AUTHORITY_KEY), key.as_bytes())?;
         }
+
         for private in ["private", SIGNING_KEY, ENCRYPTION_KEY, AUTHORITY_KEY] {
             files::optional(files::give_to_folder_owner(&path.join(private))).for_file(path)?;
         }
+
         for (name, text) in [
             (SETTINGS, Some(own.settings)),
             (REGISTER, own.register),
@@ -128,6 +131,7 @@ impl OrgFolder {
                 write_public(&path.join(name), &text)?;
             }
         }
+
         write_public(&path.join(AUTHORITY), &organisation.roster().authority)?;
         let folder = Self {
             path: path.to_owned(),
@@ -137,6 +141,7 @@ impl OrgFolder {
             _lock: lock(path)?,
         };
         folder.save()?;
+
         Ok(folder)
     }
 
@@ -157,18 +162,21 @@ impl OrgFolder {
                 "give the folder with --dir, or create one with `bailiwick org init`",
             ));
         }
+
         let lock = lock(path)?;
         let state: State = parse(&path.join(STATE), |text| toml::from_str(text))?;
         let authority = read_optional(&path.join(AUTHORITY_KEY))?
             .map(|key| Authority::load(state.authority(), &key))
             .transpose()
             .for_file(path.join(AUTHORITY_KEY))?;
+
         let seed = read_secret(&path.join(ENCRYPTION_KEY)).for_file(path)?;
         let keys = OrganisationKeys {
             signing: read_signing_key(&path.join(SIGNING_KEY)).for_file(path)?,
             encryption: DecapsulationKey::from_bytes(&seed),
             authority,
         };
+
         Ok(Self {
             path: path.to_owned(),
             organisation: Organisation::restore(keys, state).for_file(path)?,
@@ -235,10 +243,12 @@ impl OrgFolder {
                 ),
             ));
         }
+
         self.ensure_ready_to_sign(what)?;
         if let Some(register) = &self.own.register {
             Register::parse(register).or_usage(what, "correct the register of authorities")?;
         }
+
         let published = self
             .organisation
             .publish(
@@ -247,6 +257,7 @@ impl OrgFolder {
                 &mut bailiwick_random::rng(),
             )
             .map_err(refusal(what))?;
+
         for roster in std::iter::once(self.organisation.roster()).chain(self.organisation.peer()) {
             check_loadable(&roster.authority, roster.revocations.as_deref()).map_err(|reason| {
                 let name = &roster.organisation;
@@ -257,6 +268,7 @@ impl OrgFolder {
                 )
             })?;
         }
+
         let key = &self.organisation.keys().signing;
         let mut signed = Signed {
             roster: published.roster,
@@ -264,10 +276,12 @@ impl OrgFolder {
             courier: None,
             backups: Vec::new(),
         };
+
         if let Some(mut bundle) = published.bundle {
             let last = self.document_path("bundle");
             self.has_added_settings |=
                 earlier_custody::record(&last, &mut bundle, &mut self.own.settings)?;
+
             let remedy = format!("correct the change, or {SETTINGS}");
             TrustFile::parse(&bundle.trust).or_usage(what, remedy)?;
             for (region, text) in &bundle.backups {
@@ -276,6 +290,7 @@ impl OrgFolder {
                 let name = format!("backup-{region}.toml");
                 signed.backups.push((name.into(), text.clone()));
             }
+
             check_public_log(&bundle).or_usage(what, format!("correct [public] in {SETTINGS}"))?;
             bundle.trust = signed_trust::sign(&bundle.trust, bundle.version(), key);
             if bundle.peer_file.is_none() {
@@ -285,6 +300,7 @@ impl OrgFolder {
                      `bailiwick org trust {name}.roster` once more"
                 ));
             }
+
             let text = bundle.sign(key).map_err(refusal(what))?;
             let now = bailiwick_client::now();
             let rng = &mut bailiwick_random::rng();
@@ -294,6 +310,7 @@ impl OrgFolder {
                 .map_err(refusal(what))?;
             signed.bundle = Some(text);
         }
+
         Ok(signed)
     }
 
@@ -308,13 +325,16 @@ impl OrgFolder {
         if self.has_added_settings {
             write_public(&self.path.join(SETTINGS), &self.own.settings)?;
         }
+
         for (name, text) in &signed.backups {
             write_public(&self.path.join(name), text)?;
         }
+
         // The state comes before the signed files, so that no version is ever signed twice.
         self.save()?;
         let roster = self.organisation.roster();
         write_public(&self.path.join(AUTHORITY), &roster.authority)?;
+
         let mut fields = vec![("version", roster.version.to_string())];
         for (kind, text) in [
             ("roster", Some(&signed.roster)),
@@ -324,6 +344,7 @@ impl OrgFolder {
                 fields.push((kind, self.write_document(kind, text)?));
             }
         }
+
         let path = self.document_path(courier::EXTENSION);
         if let Some(courier) = &signed.courier {
             let bytes = courier.to_bytes().for_file(&path)?;
@@ -334,15 +355,18 @@ impl OrgFolder {
         } else {
             files::optional(std::fs::remove_file(&path)).for_file(&path)?;
         }
+
         if let Some(rosters) = self.organisation.rosters() {
             fields.push(("digest", rosters.digest().to_string()));
         }
+
         fields.extend(roster.missing().into_iter().map(|line| ("missing", line)));
         if let Some(peer) = self.organisation.peer().filter(|_| signed.bundle.is_none()) {
             let name = &peer.organisation;
             let line = format!("the pseudonym keys, which come with the next roster of {name}");
             fields.push(("missing", line));
         }
+
         let step = self.organisation.next_succession_step();
         fields.extend(step.map(|step| ("next", step.to_owned())));
         output.fields(&fields);
@@ -382,11 +406,13 @@ fn check_public_log(bundle: &Bundle) -> anyhow::Result<()> {
     let Some(table) = bundle.services.public.clone() else {
         return Ok(());
     };
+
     let public: PublicSection = toml::Table::try_from(table)?.try_into()?;
     public.check(Path::new(SETTINGS))?;
     let Ok(listen) = public.listen.parse::<SocketAddr>() else {
         anyhow::bail!("public.listen: expected an IP address with a port, such as 0.0.0.0:7431");
     };
+
     let port = listen.port();
     let suffix = format!(":{port}");
     anyhow::ensure!(

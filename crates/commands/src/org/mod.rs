@@ -171,6 +171,7 @@ fn init(dir: &Path, options: &InitOptions, output: Output) -> Result<(), Failure
         ("organisation", roster.organisation.to_string()),
         ("code", roster.code().to_string()),
     ]);
+
     Ok(())
 }
 
@@ -178,30 +179,36 @@ fn remove(mut folder: OrgFolder, options: &RemoveOptions, output: Output) -> Res
     let what = "nothing was removed";
     let organisation = &mut folder.organisation;
     let before = organisation.roster().clone();
+
     for name in &options.names {
         organisation
             .remove(name, options.departure.into(), bailiwick_client::now())
             .map_err(refusal(what))?;
         options.theft.apply(organisation, name, what)?;
     }
+
     if let Some(jurisdiction) = options.jurisdiction {
         organisation
             .stop_serving(jurisdiction)
             .map_err(refusal(what))?;
     }
+
     let signed = folder.sign()?;
     for line in folder.organisation.roster().changes_since(Some(&before)) {
         note(&line);
     }
+
     let consequences = Consequences::between(&folder, &before, folder.organisation.roster())?;
     consequences.show();
     if options.confirm.dry_run {
         output.dry_run("the roster would change as shown");
         return Ok(());
     }
+
     consequences.ensure_accepted(&options.outages, what)?;
     let question = consequences.closing_sentences() + "A removed card cannot be admitted again.";
     ensure_yes(options.confirm.yes, &question, what, "check the names")?;
+
     consequences.save()?;
     folder.write(&signed, output)
 }
@@ -215,35 +222,42 @@ fn trust(mut folder: OrgFolder, options: &TrustOptions, output: Output) -> Resul
         .examine(&read(&options.roster)?)
         .map_err(refusal(&what))?;
     let digest = proposal.digest.clone();
+
     let changes = [&proposal.changes[..], &proposal.details].concat();
     let before = folder.organisation.peer().cloned();
     folder.organisation.accept(proposal);
+
     let after = folder.organisation.peer();
     if let Some(after) = after {
         after
             .check_dates(bailiwick_client::now())
             .map_err(refusal(&what))?;
     }
+
     let consequences = before
         .as_ref()
         .zip(after)
         .map(|(before, after)| Consequences::between(&folder, before, after))
         .transpose()?
         .unwrap_or_default();
+
     let signed = folder.sign()?;
     for line in &changes {
         note(line);
     }
+
     consequences.show();
     if options.confirm.dry_run {
         output.fields(&[("digest", digest.to_string())]);
         return Ok(());
     }
+
     consequences.ensure_confirmed(&options.close_records, &what)?;
     consequences.ensure_opening_confirmed(&options.open_records, &what, |name| {
         format!("if its key was not stolen after all, add --open-records {name}")
     })?;
     consequences.ensure_accepted(&options.outages, &what)?;
+
     match &options.digest {
         Some(typed) if !digest.matches(typed) => {
             let why = format!("your digest is {digest}, not {typed}");
@@ -255,6 +269,7 @@ fn trust(mut folder: OrgFolder, options: &TrustOptions, output: Output) -> Resul
         }
         _ => {}
     }
+
     consequences.save()?;
     folder.write(&signed, output)?;
     if folder.organisation.awaits_endorsement() {
@@ -264,6 +279,7 @@ fn trust(mut folder: OrgFolder, options: &TrustOptions, output: Output) -> Resul
              accepted yours",
         );
     }
+
     let rosters = folder.organisation.rosters().into_iter();
     for roster in rosters.flat_map(|rosters| rosters.both()) {
         if roster.revocations.is_none() {
@@ -273,6 +289,7 @@ fn trust(mut folder: OrgFolder, options: &TrustOptions, output: Output) -> Resul
             ));
         }
     }
+
     Ok(())
 }
 
@@ -286,6 +303,7 @@ fn show(organisation: &Organisation, output: Output) {
         fields.push(("accepted", title(peer)));
         fields.extend(peer.lines().into_iter().map(|line| ("other", line)));
     }
+
     fields.extend(
         organisation
             .rosters()

@@ -82,6 +82,7 @@ pub(super) fn missing_roles(before: &Roster, after: &Roster) -> Vec<Finding> {
              theft, cannot be given until another is admitted",
         ),
     ];
+
     let count =
         |roster: &Roster, kinds: &[Kind]| kinds.iter().flat_map(|kind| roster.all(*kind)).count();
     rules
@@ -108,6 +109,7 @@ pub(super) fn lost_vaults(before: &Roster, after: &Roster) -> Vec<Finding> {
                 .map(|vault| &vault.name)
                 .collect();
             let is_majority = 2 * names.len() >= usize::from(served.replicas);
+
             let sentence = format!(
                 "this change removes {}. Unless their replicas have already moved to other vaults, \
                  {} stops until it is restored from a backup",
@@ -181,11 +183,13 @@ impl RecentDepartures {
         if leaving.is_empty() {
             return Ok(None);
         }
+
         let mut recent = if path.try_exists().for_file(path)? {
             parse(path, |text| toml::from_str(text))?
         } else {
             Self::default()
         };
+
         // A slot counts once, however often its approver is replaced.
         recent.approvers.retain(|old| {
             now < old.at.plus(RESUPPLY)
@@ -195,6 +199,7 @@ impl RecentDepartures {
         });
         recent.approvers.extend(leaving);
         path.clone_into(&mut recent.path);
+
         Ok(Some(recent))
     }
 

@@ -34,6 +34,7 @@ pub(super) fn run(path: &Path, output: Output) -> Result<(), Failure> {
         let publisher = Publisher::from_courier(&courier, path, WHAT)?;
         return publish(&publisher, list, &bundle, sealed, output);
     }
+
     let folder = OrgFolder::open(path)?;
     let (text, bundle) = newest_bundle(&folder)?;
     let key = &folder.organisation.keys().signing;
@@ -68,18 +69,22 @@ fn publish(
                  machines has accepted",
             ));
         }
+
         // This spreads the bundle's revocations, and replaces a list of the other organisation that
         // has ended. A vault that cannot be reached is reported below.
         revocations::publish(&tls, &vaults).await;
+
         let cluster = publishing::client(tls.clone());
         if sealed.is_plain() {
             ensure_upgraded(&cluster, &vaults).await?;
         }
+
         let uploads = vaults
             .iter()
             .map(|address| upload(&cluster, address, sealed));
         Ok(join_all(uploads).await)
     })?;
+
     publisher.give_kept_lists_to_owner()?;
     let mut stored = 0;
     for (address, outcome) in vaults.iter().zip(outcomes) {
@@ -88,6 +93,7 @@ fn publish(
             Err(reason) => note(&format!("warning: the vault at {address}: {reason}")),
         }
     }
+
     // A person's command waits only for a majority of the vaults.
     if 2 * stored <= vaults.len() {
         return Err(Failure::new(
@@ -97,6 +103,7 @@ fn publish(
             "fix the causes that are listed and run the command again, or copy the bundle by hand",
         ));
     }
+
     if bundle
         .confirmation_limit()
         .is_some_and(|limit| limit < DAILY_LIMIT)
@@ -106,6 +113,7 @@ fn publish(
              revocations` more often, or your services will accept no decisions",
         );
     }
+
     let mut fields = vec![
         ("version", bundle.version().to_string()),
         (
@@ -113,6 +121,7 @@ fn publish(
             format!("to {stored} of {} vaults", vaults.len()),
         ),
     ];
+
     let is_fetched_by = |card: &Card| {
         let role = card.kind.peer_role(bundle.own.committee);
         let can_read = sealed.is_plain() || card.bundle_key().is_some();
@@ -125,6 +134,7 @@ fn publish(
         .filter(|member| !is_fetched_by(&member.card) && !member.card.has_only_passkeys())
         .map(|member| &member.card.name)
         .collect();
+
     let keyless: Vec<_> = bundle
         .own
         .members_without_bundle_key()
@@ -136,15 +146,18 @@ fn publish(
         } else {
             "they cannot fetch it"
         };
+
         note(&format!(
             "warning: {} have no key to which bundles can be encrypted, so {consequence}. Have each \
              run `bailiwick node renew`, and answer with `bailiwick org renew`",
             listed(keyless, "")
         ));
     }
+
     if !by_hand.is_empty() {
         fields.push(("by hand", listed(by_hand, "")));
     }
+
     output.fields(&fields);
     Ok(())
 }

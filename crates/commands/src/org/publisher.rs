@@ -65,6 +65,7 @@ impl Publisher {
         let (certificate, key) = &self.credentials;
         let temporary = self.private.join("publisher");
         files::create_private_folder(&temporary).for_file(&temporary)?;
+
         let write = |name: &str, text: &str| {
             let path = temporary.join(name);
             files::place(&path, text.as_bytes())
@@ -81,6 +82,7 @@ impl Publisher {
             }],
             revocations: Some(write("lists.pem", &format!("{list}\n{other_list}"))?),
         };
+
         let domain = self.own.trust_domain.clone();
         let loaded = TlsIdentity::load_with_kept_lists(tls_files, domain, self.kept_lists());
         std::fs::remove_dir_all(&temporary).for_file(&temporary)?;

@@ -41,6 +41,7 @@ pub(super) fn assign(
     let has_codes = options.iter().any(|option| option.jurisdiction.is_some());
     let distinct: BTreeSet<&Region> = options.iter().map(|option| &option.region).collect();
     let is_ambiguous = admitted.len() > 1 && distinct.len() > 1;
+
     let mut assigned: BTreeMap<Jurisdiction, Vec<Region>> = BTreeMap::new();
     for option in options {
         let region = &option.region;
@@ -58,6 +59,7 @@ pub(super) fn assign(
             }
             None => admitted.to_vec(),
         };
+
         for &code in &codes {
             let is_changed = entry_of(code)
                 .is_some_and(|entry| entry.regions.iter().collect::<BTreeSet<_>>() != distinct);
@@ -66,12 +68,14 @@ pub(super) fn assign(
                     "--region {region} applies to every policy, and would change the regions of {code}"
                 ));
             }
+
             let regions = assigned.entry(code).or_default();
             if !regions.contains(region) {
                 regions.push(region.clone());
             }
         }
     }
+
     Ok(assigned)
 }
 

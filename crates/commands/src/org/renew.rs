@@ -50,6 +50,7 @@ pub(super) fn run(
     if let Some(path) = &options.catch_up {
         catch_up(&mut folder, path, &options.pseudonym_keys)?;
     }
+
     let now = bailiwick_client::now();
     let organisation = &mut folder.organisation;
     if options.offline || options.online {
@@ -57,6 +58,7 @@ pub(super) fn run(
             .set_offline(options.offline)
             .map_err(refusal("nothing was changed"))?;
     }
+
     let mut names = Vec::new();
     for path in &options.requests {
         let what = format!(
@@ -68,11 +70,13 @@ pub(super) fn run(
         if options.revoke {
             organisation.revoke(&renewal.name, now);
         }
+
         names.push(renewal.name.clone());
         organisation
             .renew(renewal, now, &mut bailiwick_random::rng())
             .map_err(refusal(&what))?;
     }
+
     let mut new_keys = None;
     if options.new_pseudonym_key {
         let delay = Duration::from_secs(3600 * options.after_hours.unwrap_or(24));
@@ -80,6 +84,7 @@ pub(super) fn run(
             organisation.replace_pseudonym_keys(now, delay, &mut bailiwick_random::rng());
         new_keys = Some(replaced.map_err(refusal("no pseudonym key was replaced"))?);
     }
+
     folder.publish(output)?;
     if let Some(not_before) = new_keys {
         note(&format!(
@@ -88,11 +93,13 @@ pub(super) fn run(
              then refused. `bailiwick status` shows the start"
         ));
     }
+
     for name in names {
         note(&format!(
             "{name} has a certificate for its new key in this bundle"
         ));
     }
+
     Ok(())
 }
 
@@ -102,24 +109,29 @@ fn catch_up(folder: &mut OrgFolder, path: &Path, key_files: &[PathBuf]) -> Resul
     let organisation = &mut folder.organisation;
     let before = organisation.roster().clone();
     let bundle = Bundle::verify(&read(path)?, Some(before.key)).map_err(refusal(&what))?;
+
     let mut keys = Vec::new();
     for path in key_files {
         let secrets = read_pseudonym_secrets(path).for_file(path)?;
         keys.push(secrets.first);
         keys.extend(secrets.successors.into_iter().map(|(key, _)| key));
     }
+
     let now = bailiwick_client::now();
     let rng = &mut bailiwick_random::rng();
     organisation
         .catch_up(&bundle, keys.iter().map(|key| &**key), now, rng)
         .map_err(refusal(&what))?;
+
     for line in bundle.own.changes_since(Some(&before)) {
         note(&line);
     }
+
     if bundle.register.is_some() && bundle.register != folder.own.register {
         note("the register of authorities is now the one in that bundle");
         folder.own.register.clone_from(&bundle.register);
     }
+
     if !bundle.has_settings_of(&folder.own) {
         note(
             "warning: that bundle was made from other settings. Compare settings.toml with a \
@@ -127,6 +139,7 @@ fn catch_up(folder: &mut OrgFolder, path: &Path, key_files: &[PathBuf]) -> Resul
              the new bundle",
         );
     }
+
     folder.save()?;
     folder.mark_current()
 }

@@ -43,6 +43,7 @@ fn give_due_list(courier: &Courier, folder: &Path, output: Output) -> Result<(),
         .map_err(|error| Failure::refused(WHAT, error.to_string(), courier::REMEDY))?;
     let publisher = Publisher::from_courier(courier, folder, WHAT)?;
     let outcomes = give_list(&publisher, list, &publisher.vaults())?;
+
     if courier.ends() < now.plus(DAY * WARNING_DAYS) {
         let ends = courier.ends();
         let remedy = courier::REMEDY;
@@ -50,6 +51,7 @@ fn give_due_list(courier: &Courier, folder: &Path, output: Output) -> Result<(),
             "warning: the courier's lists run out at {ends}: {remedy}"
         ));
     }
+
     let remedy = format!(
         "check that this machine can reach the vaults. Each new bundle revokes the courier, so {}",
         courier::REMEDY
@@ -68,14 +70,17 @@ fn sign_next_list(mut folder: OrgFolder, output: Output) -> Result<(), Failure> 
              bundle to any one service",
         ));
     }
+
     let roster_list = folder.organisation.roster().revocations.clone();
     let publisher = Publisher::from_folder(&folder, WHAT)?;
     let tls = publisher.identity(&roster_list.unwrap_or_default())?;
     let vaults = publisher.vaults();
+
     // A folder that was restored from an older copy lacks the later revocations. A vault therefore gets
     // the new list only after it has shown the one in force.
     let mut answered = Vec::new();
     let mut outcomes = Vec::new();
+
     let mut was_behind = false;
     for (address, reply) in block_on(async { Ok(read_from_all(&tls, &vaults).await) })? {
         match reply {
@@ -88,17 +93,21 @@ fn sign_next_list(mut folder: OrgFolder, output: Output) -> Result<(), Failure> 
             Err(error) => outcomes.push((address, Err(error))),
         }
     }
+
     if was_behind {
         folder.mark_outdated()?;
     }
+
     folder.warn_if_outdated();
     let list = folder
         .organisation
         .revocation_list(now)
         .map_err(refusal(WHAT))?;
+
     // The list's number is saved first, so that it is never used twice.
     folder.save()?;
     outcomes.extend(give_list(&publisher, &list.unwrap_or_default(), &answered)?);
+
     let expiring = folder
         .organisation
         .expiring_before(now.plus(DAY * WARNING_DAYS));
@@ -109,6 +118,7 @@ fn sign_next_list(mut folder: OrgFolder, output: Output) -> Result<(), Failure> 
             listed(expiring, "")
         ));
     }
+
     let remedy = "check that this machine can reach the vaults, and run the command again";
     report(outcomes, remedy, output)
 }
@@ -139,6 +149,7 @@ fn report(outcomes: Vec<Outcome>, remedy: &str, output: Output) -> Result<(), Fa
             Err(error) => note(&format!("warning: the vault at {address}: {error}")),
         }
     }
+
     // One vault would pass the list on, but a faulty one might only say that it has it.
     if 2 * accepted <= vaults {
         return Err(Failure::new(
@@ -148,6 +159,7 @@ fn report(outcomes: Vec<Outcome>, remedy: &str, output: Output) -> Result<(), Fa
             remedy,
         ));
     }
+
     output.fields(&[
         ("published", format!("to {accepted} of {vaults} vaults")),
         ("valid", format!("{LIST_DAYS} days")),

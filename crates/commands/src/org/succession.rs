@@ -70,6 +70,7 @@ impl RequestOptions {
                 "warning: {objection}. Go on only if that key is stolen, or its holder agrees"
             ));
         }
+
         let organisation = &replaced.organisation;
         let code = request.code();
         let remedy = "call the new administrator; a request with another code is not theirs";
@@ -105,6 +106,7 @@ pub(super) fn succeed(dir: &Path, options: &SucceedOptions, output: Output) -> R
             _ => consents.push(ConsentFile::verify(&text).map_err(refusal(&what))?),
         }
     }
+
     match (&bundles[..], rosters.len(), consents.len()) {
         ([bundle], 0 | 1, 0) => start(dir, bundle, rosters.pop(), output),
         ([], 0, _) => advance(OrgFolder::open(dir)?, consents, options, output),
@@ -140,6 +142,7 @@ fn start(
         ("code", roster.code().to_string()),
         ("request", folder.write_document("succession", &request)?),
     ]);
+
     Ok(())
 }
 
@@ -166,6 +169,7 @@ fn advance(
             None,
         )
     };
+
     outcome.map_err(refusal(UNCHANGED))?;
     if let Some(consequence) = consequence
         && !options.outages.accept.contains(&Outage::CutOff)
@@ -177,6 +181,7 @@ fn advance(
         );
         return Err(Failure::refused(UNCHANGED, consequence, remedy));
     }
+
     folder.publish(output)
 }
 
@@ -190,12 +195,14 @@ pub(super) fn consent(
     let text = organisation
         .consent(&request, &mut bailiwick_random::rng())
         .map_err(refusal(NO_CONSENT))?;
+
     let other = organisation.peer().filter(|peer| request.replaces(peer));
     let replaced = other.unwrap_or(organisation.roster());
     options.compare(&request, replaced)?;
     if other.is_none() {
         folder.hand_over(&request.code())?;
     }
+
     output.fields(&[
         (
             "successor",
@@ -203,5 +210,6 @@ pub(super) fn consent(
         ),
         ("consent", folder.write_document("consent", &text)?),
     ]);
+
     Ok(())
 }

@@ -68,6 +68,7 @@ pub(super) fn run(verb: &PolicyChangeVerb, global: &GlobalOptions) -> Result<(),
                 if confirm_or_fail(options.confirm, &consequences, caller.output)? {
                     propose(caller, options.code, change).await?;
                 }
+
                 Ok(())
             }
             PolicyChangeVerb::Confirm(options) => {
@@ -79,6 +80,7 @@ pub(super) fn run(verb: &PolicyChangeVerb, global: &GlobalOptions) -> Result<(),
                 if confirm_or_fail(options.confirm, &consequences, caller.output)? {
                     confirm_change(caller, options.code, change.id()).await?;
                 }
+
                 Ok(())
             }
             PolicyChangeVerb::Status { code: jurisdiction } => {
@@ -90,6 +92,7 @@ pub(super) fn run(verb: &PolicyChangeVerb, global: &GlobalOptions) -> Result<(),
                     fields.push(("version", version.to_string()));
                     fields.push(("digest", digest.to_string()));
                 }
+
                 fields.push(("applied by itself", describe_terms(&page.terms)));
                 let stored = CurrentState::read(caller, *jurisdiction).await.map_or_else(
                     |failure| format!("unknown: {}", failure.why),
@@ -100,6 +103,7 @@ pub(super) fn run(verb: &PolicyChangeVerb, global: &GlobalOptions) -> Result<(),
                     },
                 );
                 fields.push(("what is stored now", stored));
+
                 if page.terms.keeps_numbers_in_use() {
                     let numbers = super::numbers::status(caller, *jurisdiction).await;
                     fields.push((
@@ -107,6 +111,7 @@ pub(super) fn run(verb: &PolicyChangeVerb, global: &GlobalOptions) -> Result<(),
                         numbers.unwrap_or_else(|failure| format!("unknown: {}", failure.why)),
                     ));
                 }
+
                 let waiting: Vec<String> = page
                     .changes
                     .iter()
@@ -128,6 +133,7 @@ pub(super) fn run(verb: &PolicyChangeVerb, global: &GlobalOptions) -> Result<(),
                     .collect();
                 fields.push(("on its way", waiting.join("; ")));
                 caller.output.fields(&fields);
+
                 Ok(())
             }
         }
@@ -150,6 +156,7 @@ impl CurrentState {
         let page = register::read_register_page(&caller.cluster, jurisdiction, None)
             .await
             .or_fail(&what)?;
+
         Ok(Self {
             terms: page.terms,
             certificates: caller
@@ -180,6 +187,7 @@ fn consequences(change: &Change, when: &str, current: Result<&CurrentState, &Fai
     let Change::Policy(policy) = change else {
         return String::new();
     };
+
     let mut effects = match current {
         Err(failure) => vec![format!(
             "its effect on stored records is unknown ({})",
@@ -187,6 +195,7 @@ fn consequences(change: &Change, when: &str, current: Result<&CurrentState, &Fai
         )],
         Ok(current) => effects_on_records(current, &policy.terms, bailiwick_client::now()),
     };
+
     effects.extend([
         "new requests must use the new version".to_owned(),
         "open requests keep their version, but approvers refuse them once they use the new one: \
@@ -195,6 +204,7 @@ fn consequences(change: &Change, when: &str, current: Result<&CurrentState, &Fai
         format!("retention: {}", describe_retention(&policy.terms)),
         format!("holds: {}", describe_holds(&policy.terms)),
     ]);
+
     format!(
         "version {} takes effect {when}\n  - {}",
         policy.version,
@@ -237,6 +247,7 @@ fn describe_retention(terms: &PolicyTerms) -> String {
                     kept.min, kept.max
                 )
             };
+
             let from = if retention.keeps_numbers_in_use {
                 " after the number ends"
             } else {

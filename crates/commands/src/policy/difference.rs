@@ -35,6 +35,7 @@ pub(super) fn run(earlier: &Path, later: &Path, output: Output) -> Result<(), Fa
             "give two versions of one jurisdiction's policy",
         ));
     }
+
     let absent = || "-".to_owned();
     let differences: Vec<Difference> = differences(&before, &after)
         .into_iter()
@@ -52,10 +53,12 @@ pub(super) fn run(earlier: &Path, later: &Path, output: Output) -> Result<(), Fa
             ("later", |row| row.later.clone()),
         ],
     );
+
     if differences.is_empty() {
         output.say("Both versions mean the same.");
     } else if new.version() <= old.version() {
         output.say("The later file does not have a higher version: no cluster would accept it.");
     }
+
     Ok(())
 }

@@ -18,6 +18,7 @@ pub(super) fn run(path: &Path, write: bool, check: bool, output: Output) -> Resu
     let (text, policy) = load(path)?;
     let formatted = format(&text);
     let after = Policy::parse(&formatted).for_file(path)?;
+
     if parse_toml(&text) != parse_toml(&formatted) {
         return Err(Failure::refused(
             format!("could not format {}", path.display()),
@@ -25,6 +26,7 @@ pub(super) fn run(path: &Path, write: bool, check: bool, output: Output) -> Resu
             "report it with the file",
         ));
     }
+
     if check {
         return if formatted == text {
             output.fields(&[("layout", "kept".to_owned())]);
@@ -37,6 +39,7 @@ pub(super) fn run(path: &Path, write: bool, check: bool, output: Output) -> Resu
             ))
         };
     }
+
     if !write {
         output::print(formatted.trim_end());
         return Ok(());
@@ -44,6 +47,7 @@ pub(super) fn run(path: &Path, write: bool, check: bool, output: Output) -> Resu
     if formatted != text {
         std::fs::write(path, &formatted).for_file(path)?;
     }
+
     output.fields(&[
         ("file", path.display().to_string()),
         ("digest before", policy.digest().to_string()),
@@ -52,6 +56,7 @@ pub(super) fn run(path: &Path, write: bool, check: bool, output: Output) -> Resu
     if after.digest() != policy.digest() {
         output.say("The digest has changed: if the policy is in force, set it again.");
     }
+
     Ok(())
 }
 
@@ -73,18 +78,22 @@ fn format(text: &str) -> String {
             quoted ^= toggles % 2 == 1;
             continue;
         }
+
         let line = space_assignment(line.trim_end());
         if line.starts_with('[') && !line.starts_with("[\"") {
             separate_table(&mut lines);
         }
+
         let empty_before = lines.last().is_none_or(String::is_empty);
         if !(line.is_empty() && empty_before) {
             lines.push(line);
         }
     }
+
     while lines.last().is_some_and(String::is_empty) {
         lines.pop();
     }
+
     lines.join("\n") + "\n"
 }
 

@@ -156,6 +156,7 @@ mod tests {
             });
             ask(&PolicyFileVerb::Check { file: file.clone() }).unwrap();
             ask(&PolicyFileVerb::Show { file: file.clone() }).unwrap();
+
             let current = file.clone();
             let draft = file.clone();
             ask(&PolicyFileVerb::Simulate {
@@ -164,6 +165,7 @@ mod tests {
                 requests: requests.clone(),
             })
             .unwrap();
+
             let earlier = file.clone();
             let later = file.clone();
             ask(&PolicyFileVerb::Diff { earlier, later }).unwrap();
@@ -183,9 +185,11 @@ mod tests {
         let file = folder_of_drafts.path().join("draft.toml");
         let text = std::fs::read_to_string(shipped("EU")).unwrap();
         std::fs::write(&file, text.replace("\"R12\", ", "")).unwrap();
+
         let refused = ask(&PolicyFileVerb::Check { file: file.clone() }).unwrap_err();
         assert_eq!(refused.kind, FailureKind::Refused);
         assert!(refused.why.contains("R12"), "{}", refused.why);
+
         let requests = folder().join("past-requests.json");
         let refused = ask(&PolicyFileVerb::Test {
             file: file.clone(),
@@ -193,9 +197,11 @@ mod tests {
         })
         .unwrap_err();
         assert_eq!(refused.kind, FailureKind::Refused);
+
         std::fs::write(&file, "version = 1").unwrap();
         let usage = ask(&PolicyFileVerb::Check { file }).unwrap_err();
         assert_eq!(usage.kind, FailureKind::Usage);
+
         let earlier = shipped("EU");
         let later = shipped("FR");
         let usage = ask(&PolicyFileVerb::Diff { earlier, later }).unwrap_err();
@@ -217,6 +223,7 @@ mod tests {
         let file = drafts.path().join("draft.toml");
         let text = std::fs::read_to_string(shipped("FR")).unwrap();
         std::fs::write(&file, text.replace("version = 1", "version=1  ")).unwrap();
+
         let verb = |write, check| PolicyFileVerb::Fmt {
             file: file.clone(),
             write,
@@ -226,6 +233,7 @@ mod tests {
             ask(&verb(false, true)).unwrap_err().kind,
             FailureKind::Refused
         );
+
         ask(&verb(true, false)).unwrap();
         ask(&verb(false, true)).unwrap();
         assert_eq!(std::fs::read_to_string(&file).unwrap(), text);

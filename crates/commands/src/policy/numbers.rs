@@ -18,6 +18,7 @@ pub(super) async fn status(caller: &Caller, jurisdiction: Jurisdiction) -> Resul
         .lasting_certificates(jurisdiction)
         .await
         .or_fail(&what)?;
+
     let expiring = operator
         .expiring_numbers(jurisdiction)
         .await
@@ -39,21 +40,25 @@ fn describe(has_keys: bool, expiring: &[ExpiringNumbers]) -> String {
     } else {
         "NONE CAN BE STORED until `bailiwick key rotate` has made keys for them"
     };
+
     let times = || expiring.iter().map(|batch| batch.lost_at);
     let Some((first, last)) = times().min().zip(times().max()) else {
         return format!("{new}; no stored number will be lost with its keys");
     };
+
     let count: u64 = expiring.iter().map(|batch| batch.count).sum();
     let about = if expiring.iter().any(|batch| batch.is_estimate) {
         "about "
     } else {
         ""
     };
+
     let when = if first == last {
         format!("on {first}")
     } else {
         format!("between {first} and {last}")
     };
+
     format!(
         "{new}; numbers in use that were stored earlier and WILL BE LOST with their keys {when}: {about}{count}. \
          Importing them again, each with its latest confirmation, saves them"

@@ -38,6 +38,7 @@ fn read(path: &Path, policy: &Policy) -> Result<(Vec<PastRequest>, usize), Failu
             "give a file with requests of the policy's forum",
         ));
     }
+
     let others = count - kept.len();
     Ok((kept, others))
 }
@@ -81,6 +82,7 @@ pub(super) fn simulate(
             "give two versions of one jurisdiction's policy",
         ));
     }
+
     let (past, others) = read(requests, &current)?;
     let changed: Vec<ChangedDecision> = past
         .iter()
@@ -96,6 +98,7 @@ pub(super) fn simulate(
         })
         .collect();
     show(&changed, ["current", "draft"], output);
+
     output.say(&format!(
         "{} of {} requests would be decided differently; {others} belong to other forums.",
         changed.len(),
@@ -125,6 +128,7 @@ pub(super) fn test(policy: &Path, requests: &Path, output: Output) -> Result<(),
             })
         })
         .collect();
+
     if count == 0 {
         return Err(Failure::usage(
             "nothing was tested",
@@ -132,6 +136,7 @@ pub(super) fn test(policy: &Path, requests: &Path, output: Output) -> Result<(),
             "add `expected` to its requests",
         ));
     }
+
     if wrong.is_empty() {
         output.fields(&[
             ("requests", count.to_string()),
@@ -139,6 +144,7 @@ pub(super) fn test(policy: &Path, requests: &Path, output: Output) -> Result<(),
         ]);
         return Ok(());
     }
+
     show(&wrong, ["expected", "is"], output);
     Err(Failure::refused(
         format!(

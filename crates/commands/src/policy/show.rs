@@ -40,6 +40,7 @@ pub(super) fn run(path: &Path, output: Output) -> Result<(), Failure> {
         value: policy.digest().to_string(),
         unverified: false,
     });
+
     output.list(
         &shown,
         &[
@@ -50,9 +51,11 @@ pub(super) fn run(path: &Path, output: Output) -> Result<(), Failure> {
             }),
         ],
     );
+
     if let Some(notice) = policy.illustrative() {
         output.say(&format!("\nILLUSTRATIVE: {notice}"));
     }
+
     Ok(())
 }
 
@@ -64,6 +67,7 @@ fn fields(policy: &Policy, mut table: toml::Table) -> Vec<PolicyField> {
     {
         section.insert("max_people".to_owned(), search.max_people.into());
     }
+
     table.remove("unverified");
     let is_unverified = |field: &str| {
         policy.unverified().iter().any(|mark| {
@@ -84,6 +88,7 @@ fn fields(policy: &Policy, mut table: toml::Table) -> Vec<PolicyField> {
         value: search_in_words(search),
         unverified: false,
     }));
+
     shown
 }
 
@@ -120,6 +125,7 @@ pub(super) fn check(path: &Path, output: Output) -> Result<(), Failure> {
             "add what is missing, or leave it as it is to refuse everything",
         ));
     }
+
     output.fields(&[
         ("file", path.display().to_string()),
         ("jurisdiction", policy.jurisdiction().to_string()),
@@ -147,6 +153,7 @@ pub(super) fn check(path: &Path, output: Output) -> Result<(), Failure> {
             policy.illustrative().unwrap_or("no").to_owned(),
         ),
     ]);
+
     Ok(())
 }
 
@@ -175,6 +182,7 @@ fn missing_elements(policy: &Policy) -> Vec<String> {
         Some(_) => &RuleId::ALL,
         None => &RuleId::MANDATORY,
     };
+
     let missing = |rule: &&RuleId| !policy.rules().contains(rule) && !RuleId::ALWAYS.contains(rule);
     let mut blocks: Vec<String> = demanded
         .iter()
@@ -196,6 +204,7 @@ fn missing_elements(policy: &Policy) -> Vec<String> {
             blocks.push(list.to_owned());
         }
     }
+
     if let Some(law) = policy.law() {
         let dead = |terms: &CategoryTerms| {
             terms.kinds.is_empty() || terms.purposes.is_empty() || terms.issuers.is_empty()
@@ -214,6 +223,7 @@ fn missing_elements(policy: &Policy) -> Vec<String> {
             );
         }
     }
+
     blocks
 }
 
@@ -248,12 +258,14 @@ mod tests {
                 max_people,
             })
         };
+
         let address = "an IP address and a time window of at most 10 minutes";
         let expected = format!(
             "an order can identify somebody by a phone number, or by {address}, which must match \
              exactly one person"
         );
         assert_eq!(said(&Category::ALL, 1), expected);
+
         let expected =
             format!("an order can identify somebody by {address}, which may match up to 4 people");
         assert_eq!(said(&[Category::Ip], 4), expected);

@@ -164,11 +164,13 @@ pub(super) async fn run(
         ..Reading::default()
     };
     let survey = survey(file, &reading, &options.times)?;
+
     for said in reading.mapping.without_effect() {
         output::note(&format!(
             "--map {said} has no effect: no column of the file has this heading"
         ));
     }
+
     reading.rounding = survey.rounding;
     reading.times = Some(survey.times);
     let edge = edge(profile)?;
@@ -179,12 +181,15 @@ pub(super) async fn run(
         .map_err(disk)?
         .with_options(options.reading())
         .with_line_ids(options.line_ids);
+
     for warning in warnings(options, &survey, &reading, &journal) {
         output::note(&warning);
     }
+
     if !options.endings {
         note_unsearchable(&survey, &described);
     }
+
     let concealed = concealed_kinds(&survey, &described);
     let needs_salt =
         !options.endings && !options.numbers && !concealed.is_empty() && survey.without_id > 0;
@@ -200,6 +205,7 @@ pub(super) async fn run(
             ),
         ));
     }
+
     if needs_salt {
         let checked = salt::check(file, survey.digest, &options.reading());
         match checked.and_then(|()| salt::check_numbers(file, survey.digest, &concealed)) {
@@ -211,6 +217,7 @@ pub(super) async fn run(
             }
             checked => checked?,
         }
+
         if concealed == [Category::Ip] && salt::has_changed(file, survey.digest) {
             output::note(&format!(
                 "{} has changed since an earlier import. Concealed addresses that both versions have are stored \
@@ -218,17 +225,20 @@ pub(super) async fn run(
                 file.display()
             ));
         }
+
         let values = match concealed[..] {
             [Category::Ip] => "IP addresses",
             [Category::Phone] => "phone numbers",
             _ => "phone numbers and IP addresses",
         };
+
         output::note(&format!(
             "the edge conceals {values}, so it recognises them only by their places in this file. If you \
              rename the file or delete {}.salt, the next import stores them again",
             file.display()
         ));
     }
+
     if options.dry_run {
         let mut checked = if options.endings {
             output::note(
@@ -241,12 +251,14 @@ pub(super) async fn run(
         checked.dates.extend(survey.times.shown());
         output.document(&checked, || check_text(&checked));
         note_fallback(checked.refused.fallback, "would go");
+
         return refused_rows(
             &checked.refused,
             survey.rows,
             "correct these rows in the file",
         );
     }
+
     check_folder(file)?;
     let mut has_new_salt = false;
     if needs_salt {
@@ -256,11 +268,13 @@ pub(super) async fn run(
         has_new_salt = salt == fresh;
         source = source.with_salt_for(salt, concealed);
     }
+
     let mut refused = RefusedRows::begin(file, source.table(), &reading.mapping).map_err(disk)?;
     note_changed(&refused);
     for shown in survey.times.shown() {
         output::note(&format!("{shown}; --dates can say otherwise"));
     }
+
     let begun = Instant::now();
     let stored_from = bailiwick_client::now();
     let mut progress = Progress::new(survey.rows);
@@ -269,15 +283,18 @@ pub(super) async fn run(
         first_patience: FIRST_PATIENCE,
         patience: Duration::from_secs(options.patience),
     };
+
     let watch = |summary: &Summary| progress.update(summary);
     let sink = Arc::new(
         EdgeSink::new(edge)
             .with_endings(options.endings)
             .with_numbers(options.numbers),
     );
+
     let kept = (&mut journal, &mut refused);
     let moved = transfer(sink, source, survey.digest, kept, pace, watch).await;
     progress.end();
+
     let summary = moved?;
     let mut document = ImportSummary::new(&summary, begun.elapsed());
     document.selection = selection(&summary, &survey, stored_from);
@@ -287,6 +304,7 @@ pub(super) async fn run(
             "if these records turn out to be wrong, `bailiwick retraction enter` selects them with: {selection}"
         ));
     }
+
     note_fallback(summary.fallback, "went");
     if summary.unknown > 0 {
         return Err(Failure::new(
@@ -300,10 +318,12 @@ pub(super) async fn run(
             "run the same import again: it continues, and nothing is stored twice",
         ));
     }
+
     journal.end().map_err(|error| journal_failed(&error))?;
     if has_new_salt && summary.stored + summary.duplicate == 0 {
         salt::discard(file).map_err(disk)?;
     }
+
     let remedy = format!(
         "correct the refused rows in {} and import that file",
         refused.path().display()
@@ -333,6 +353,7 @@ fn warnings(
             ignored.join(", ")
         ));
     }
+
     if survey.guessable_accounts > 0 {
         warnings.push(format!(
             "account ids that are phone numbers or IP addresses: {}. Anyone with the pseudonym key can guess \
@@ -340,6 +361,7 @@ fn warnings(
             survey.guessable_accounts
         ));
     }
+
     // The first release chose an imported file's format by its name, and had no options for reading it.
     let ending = options.file.extension().and_then(|ending| ending.to_str());
     let was_readable = matches!(ending, Some("csv" | "ndjson" | "jsonl"))
@@ -352,6 +374,7 @@ fn warnings(
                 .to_owned(),
         );
     }
+
     warnings
 }
 
@@ -442,6 +465,7 @@ fn refused_rows(summary: &Summary, rows: u64, remedy: &str) -> Result<(), Failur
     if summary.refused == 0 {
         return Ok(());
     }
+
     let reasons: Vec<String> = summary
         .reasons
         .iter()
@@ -454,12 +478,14 @@ fn refused_rows(summary: &Summary, rows: u64, remedy: &str) -> Result<(), Failur
         })
         .take(SHOWN_REASONS)
         .collect();
+
     let more = summary.reasons.len().saturating_sub(SHOWN_REASONS);
     let more = if more > 0 {
         format!("; and {more} other reasons")
     } else {
         String::new()
     };
+
     let what = format!("{} of {rows} rows refused", summary.refused);
     Err(Failure::refused(what, reasons.join("; ") + &more, remedy))
 }
@@ -522,6 +548,7 @@ fn summary_text(summary: &Summary, has_numbers: bool) -> String {
     };
     words += &format!(", refused {}", summary.refused);
     words += &past_retention(summary);
+
     for (count, word) in [
         (summary.unknown, "unknown"),
         (summary.skipped, "done by the interrupted import"),
@@ -530,6 +557,7 @@ fn summary_text(summary: &Summary, has_numbers: bool) -> String {
             words += &format!(", {word} {count}");
         }
     }
+
     match summary.stored + summary.duplicate {
         0 => words,
         _ => format!("{words}; in {}", summary.places),
@@ -549,6 +577,7 @@ fn check_text(checked: &Checked) -> String {
                     shown.line, ending.account, ending.ended_at
                 );
             }
+
             let Some(record) = &shown.checked.record else {
                 let error = shown.checked.error.as_ref();
                 return format!(
@@ -557,6 +586,7 @@ fn check_text(checked: &Checked) -> String {
                     error.map_or_else(String::new, ToString::to_string)
                 );
             };
+
             let what = match (&record.phone, &record.ip) {
                 (Some(phone), _) => format!("{} confirmed at {}", phone.number, phone.confirmed_at),
                 (_, Some(ip)) => {
@@ -567,6 +597,7 @@ fn check_text(checked: &Checked) -> String {
                 }
                 _ => String::new(),
             };
+
             let custody = shown
                 .checked
                 .custody
@@ -576,6 +607,7 @@ fn check_text(checked: &Checked) -> String {
                 .basis
                 .map(|basis| format!(" ({basis})"))
                 .unwrap_or_default();
+
             format!(
                 "line {}: {}: {what}; in {custody}{basis}",
                 shown.line, record.account
@@ -583,10 +615,12 @@ fn check_text(checked: &Checked) -> String {
         })
         .collect();
     lines.extend(checked.dates.iter().map(ToString::to_string));
+
     let places = match checked.records {
         0 => String::new(),
         _ => format!(" ({})", checked.places),
     };
+
     let records = checked.records;
     let refused = checked.refused.refused;
     lines.push(format!(

@@ -126,6 +126,7 @@ async fn put(profile: &Profile, options: &PutOptions, output: Output) -> Result<
             "run it again with --id",
         ));
     };
+
     match result.status {
         RecordStatus::Stored | RecordStatus::Duplicate => {
             output.document(&result, || {
@@ -133,6 +134,7 @@ async fn put(profile: &Profile, options: &PutOptions, output: Output) -> Result<
                     RecordStatus::Duplicate => "stored before",
                     _ => "stored",
                 };
+
                 let custody = result
                     .custody
                     .map(|jurisdiction| format!(" in {jurisdiction}"));
@@ -143,10 +145,12 @@ async fn put(profile: &Profile, options: &PutOptions, output: Output) -> Result<
                 let why = result
                     .basis
                     .map(|basis| format!(" (custody: {basis}{})", territory.unwrap_or_default()));
+
                 let custody = custody.unwrap_or_default();
                 let why = why.unwrap_or_default();
                 format!("{word}{custody}: {id}{why}")
             });
+
             Ok(())
         }
         RecordStatus::Refused => {
@@ -161,6 +165,7 @@ async fn put(profile: &Profile, options: &PutOptions, output: Output) -> Result<
                 .id
                 .map_or_else(String::new, |id| format!(" with --id {id}"));
             let lost = || "its jurisdiction's group lost its leader in the meantime".to_owned();
+
             Err(Failure::new(
                 FailureKind::Unknown,
                 "the record may be stored",
@@ -183,12 +188,14 @@ fn record_of(options: &PutOptions) -> Result<RecordInput, Failure> {
             accuracy_ms: 0,
         }),
     };
+
     let phone = options.phone.as_ref().map(|number| PhoneInput {
         number: number.clone(),
         confirmed_at: options.at.clone(),
     });
     let id = options.id.clone();
     let account = options.account.clone();
+
     Ok(RecordInput {
         id,
         account,
@@ -242,14 +249,17 @@ async fn list(profile: &Profile, options: &ListOptions, output: Output) -> Resul
         Some(text) => instant("from", text)?.minute(),
         None => Minute(0),
     };
+
     let to = match &options.to {
         Some(text) => Timestamp(instant("to", text)?.0.saturating_sub(1)).minute(),
         None => Minute(u32::MAX - 1),
     };
+
     let cluster = cluster(profile)?;
     bailiwick_client::pseudonym_keys::check_current(&cluster, jurisdiction, &key)
         .await
         .or_fail("could not list the records")?;
+
     let intake = Intake::new(cluster.clone());
     let case = options.case.as_deref().map(|case| logged_case(&key, case));
     let mut labels = Vec::new();
@@ -258,6 +268,7 @@ async fn list(profile: &Profile, options: &ListOptions, output: Output) -> Resul
         .iter()
         .flat_map(|account| key.all_pseudonyms(pseudonym(&key, account)))
         .collect();
+
     for subject in subjects {
         let window = (from, Minute(to.0 + 1));
         let page = intake
@@ -273,10 +284,12 @@ async fn list(profile: &Profile, options: &ListOptions, output: Output) -> Resul
         labels.extend(page.labels);
         more |= page.more;
     }
+
     // Vaults return whole days, which can exceed the requested limit.
     let limit = options.limit.max(1) as usize;
     more |= labels.len() > limit;
     labels.truncate(limit);
+
     let rows: Vec<_> = labels.iter().map(LabelRow::new).collect();
     output.list(
         &rows,
@@ -286,6 +299,7 @@ async fn list(profile: &Profile, options: &ListOptions, output: Output) -> Resul
             ("record", |row| row.record.clone()),
         ],
     );
+
     if rows.is_empty() {
         let mut note = format!(
             "no records were found in {jurisdiction}, and no other jurisdiction was checked"
@@ -294,14 +308,17 @@ async fn list(profile: &Profile, options: &ListOptions, output: Output) -> Resul
             .keyed_jurisdictions()
             .filter(|other| *other != jurisdiction)
             .collect();
+
         if !others.is_empty() {
             note.push_str(&format!(
                 ": add --jurisdiction to look in {}",
                 custody::list(&others)
             ));
         }
+
         output::note(&note);
     }
+
     // The list includes phone numbers, which a loss at any time can affect.
     let inquiry = Inquiry::of_lookup(&[]);
     if inquiry.is_doubtful(&cluster, jurisdiction).await {
@@ -309,6 +326,7 @@ async fn list(profile: &Profile, options: &ListOptions, output: Output) -> Resul
             "the list may be incomplete: {jurisdiction} may have lost records; see `bailiwick status`"
         ));
     }
+
     let cuts_start = !from.0.is_multiple_of(DAY_MINUTES);
     let cuts_end = options.to.is_some() && !(to.0 + 1).is_multiple_of(DAY_MINUTES);
     if cuts_start || cuts_end {
@@ -321,6 +339,7 @@ async fn list(profile: &Profile, options: &ListOptions, output: Output) -> Resul
             "there are more records: raise --limit, or narrow the time window with --from and --to",
         );
     }
+
     Ok(())
 }
 

@@ -53,10 +53,12 @@ pub(super) async fn run(caller: &Caller, options: &AccountsOptions) -> Result<()
     let view = read_named(caller, &options.request, options.jurisdiction).await?;
     let key = pseudonym_key(&caller.profile, view.request.jurisdiction)?;
     let aliases = key.aliases_in(&view.request.scope);
+
     let mut found = match &options.found {
         Some(file) => found::load(file)?.found_by(&order.identifiers, &key),
         None => Accounts::new(),
     };
+
     let mut accounts: Accounts = order
         .accounts
         .iter()
@@ -73,6 +75,7 @@ pub(super) async fn run(caller: &Caller, options: &AccountsOptions) -> Result<()
             )
         })
         .collect();
+
     let looked = match &options.among {
         Some(list) => {
             let mut asked = subjects(&view);
@@ -86,9 +89,11 @@ pub(super) async fn run(caller: &Caller, options: &AccountsOptions) -> Result<()
     accounts.extend(looked.accounts);
     copy_to_aliases(&mut accounts, &aliases);
     copy_to_aliases(&mut found, &aliases);
+
     let mut people = match_people(&view, &accounts, &found)?;
     write_new(&options.out, seal(&view, &people)?.as_bytes())?;
     people.retain(|subject, _| !aliases.contains_key(subject));
+
     let mut fields = found_people(&people);
     fields.extend([
         ("accounts", options.out.display().to_string()),
@@ -98,6 +103,7 @@ pub(super) async fn run(caller: &Caller, options: &AccountsOptions) -> Result<()
             "`disclose open --accounts` shows each account beside its records".to_owned(),
         ),
     ]);
+
     caller.output.fields(&fields);
     if people.values().any(|person| person.account.is_none()) {
         note(&explain_unknown_accounts(
@@ -105,6 +111,7 @@ pub(super) async fn run(caller: &Caller, options: &AccountsOptions) -> Result<()
             looked.lines,
         ));
     }
+
     Ok(())
 }
 

@@ -37,6 +37,7 @@ pub(super) async fn request_of(
             .collect(),
         found => vec![found.or_fail("could not find out whether the order has been entered")?],
     };
+
     let mut views = Vec::new();
     for (place, id) in ids {
         let view = read(&caller.cluster, place, id).await?;
@@ -46,6 +47,7 @@ pub(super) async fn request_of(
             views.push(view);
         }
     }
+
     if views.len() > 1 {
         let ids: Vec<String> = views
             .iter()
@@ -57,6 +59,7 @@ pub(super) async fn request_of(
             "name one of them, and add --whole-order to answer them all in one letter",
         ));
     }
+
     views.pop().ok_or_else(not_entered)
 }
 
@@ -119,6 +122,7 @@ pub(super) async fn notes(
         searches = options.searches(profile, file)?;
         check_addressee(caller, sources.order, view)?;
     }
+
     let mut notes = if was_answered(view) {
         sources.look_up_answered(profile, view).await?
     } else {
@@ -129,14 +133,17 @@ pub(super) async fn notes(
         if view.request.asks_for_last_address() {
             omissions.unasked = &options.unasked;
         }
+
         sources
             .look_up(profile, &letter.facts, view, omissions)
             .await?
             .0
     };
+
     if searches.iter().any(SearchSummary::fits_somebody) {
         notes.contradiction = Some(Obstacle::FoundSomebody);
     }
+
     notes.has_unread_mail = has_unread_mail(profile, view).await?;
     Ok(notes)
 }
@@ -146,6 +153,7 @@ pub(super) fn explain(obstacle: Obstacle, view: Option<&RequestView>) -> Failure
     let Some(view) = view else {
         return not_entered();
     };
+
     let id = &view.id.to_string()[..8];
     let (what, remedy) = match obstacle {
         Obstacle::UnreadMail => return held_back(NOT_YET),
@@ -182,6 +190,7 @@ pub(super) fn explain(obstacle: Obstacle, view: Option<&RequestView>) -> Failure
             "answer all parts in one letter with --whole-order".to_owned(),
         ),
     };
+
     Failure::refused(what, obstacle.to_string(), remedy)
 }
 
@@ -197,6 +206,7 @@ mod tests {
         let mut view = view_about(&[SubjectPseudonym([1; 16])]);
         view.request.authority = "berlin".parse().expect("a name");
         view.request.reference = "2026/7".to_owned();
+
         for (authority, reference, expected) in [
             (Some("berlin"), Some("2026/7"), true),
             (Some("Amtsgericht Berlin"), Some("2026/7"), true),

@@ -157,15 +157,18 @@ async fn write(
         facts.notes = Some(denial::notes(caller, options, sources, known).await?);
         said = say(&facts, Ask::Letter(ask()?.0));
     }
+
     let statement = said.map_err(|obstacle| denial::explain(obstacle, view))?;
     if let Some(place) = facts.unanswered_place() {
         output::note(&format!(
             "{place} may have records too, so the letter speaks only of a part of the order. To have that checked, give --order without --jurisdiction"
         ));
     }
+
     for warning in warnings {
         output::note(warning);
     }
+
     Ok(statement.into_letter().text)
 }
 
@@ -177,6 +180,7 @@ pub(super) async fn run(caller: &Caller, options: &LetterOptions) -> Result<(), 
         .map(OrderSaid::read)
         .transpose()?
         .unwrap_or_default();
+
     let is_stated_denial = options.code.as_deref() == Some(RefusalCode::DataNotHeld.as_str());
     let view = match &options.request {
         Some(name) => Some(read_named(caller, name, options.jurisdiction).await?),
@@ -185,6 +189,7 @@ pub(super) async fn run(caller: &Caller, options: &LetterOptions) -> Result<(), 
         }
         None => None,
     };
+
     if options.whole_order
         && let (Some(view), Some(file), Some(out)) = (&view, &options.order, &options.out)
     {
@@ -196,6 +201,7 @@ pub(super) async fn run(caller: &Caller, options: &LetterOptions) -> Result<(), 
         ))
         .await;
     }
+
     let forum = view.as_ref().map(|view| view.request.forum);
     let policies = forum.map_or_else(Vec::new, |forum| policies_for(&caller.profile, forum));
     let keys = own_keys(&caller.profile);
@@ -206,6 +212,7 @@ pub(super) async fn run(caller: &Caller, options: &LetterOptions) -> Result<(), 
         keys: keys.iter().map(|(place, key)| (*place, key)).collect(),
         order: &order,
     };
+
     let mut request = options.request()?;
     let mut known = None;
     if let Some(view) = view {
@@ -217,6 +224,7 @@ pub(super) async fn run(caller: &Caller, options: &LetterOptions) -> Result<(), 
         request.gaps.clone_from(&letter.gaps);
         known = Some(letter);
     }
+
     for (found, order) in options.found.iter().zip(options.order.iter().cycle()) {
         let found = bailiwick_casework::correspondence::found::load(found)?;
         let key = pseudonym_key(&caller.profile, found.jurisdiction)?;
@@ -228,6 +236,7 @@ pub(super) async fn run(caller: &Caller, options: &LetterOptions) -> Result<(), 
                 .filter(|(_, count)| count.is_only_other_times)
                 .map(|(address, count)| (*address, count.found)),
         );
+
         request.other_users.extend(
             counts
                 .into_iter()
@@ -235,12 +244,14 @@ pub(super) async fn run(caller: &Caller, options: &LetterOptions) -> Result<(), 
                 .map(|(address, count)| (address, count.other_ports)),
         );
     }
+
     let text = Box::pin(write(caller, options, &sources, &request, known.as_ref())).await?;
     let output = caller.output;
     let Some(path) = &options.out else {
         output.document(&json!({ "letter": text }), || text.trim_end().to_owned());
         return Ok(());
     };
+
     let is_pdf = path
         .extension()
         .is_some_and(|extension| extension.eq_ignore_ascii_case("pdf"));
@@ -253,6 +264,7 @@ pub(super) async fn run(caller: &Caller, options: &LetterOptions) -> Result<(), 
     } else {
         text.into_bytes()
     };
+
     write_new(path, &bytes)?;
     output.fields(&[("letter", path.display().to_string())]);
     Ok(())

@@ -128,6 +128,7 @@ async fn obstacles(caller: &Caller, view: &RequestView) -> Vec<(&'static str, St
         .cluster
         .send(message.shard, calls::READ_OBSTACLES, &message);
     let obstacles: Obstacles = asked.await.unwrap_or_default();
+
     obstacles
         .into_iter()
         .map(|(member, reason)| {
@@ -155,11 +156,13 @@ pub fn run(verb: &RequestVerb, global: &GlobalOptions) -> Result<(), Failure> {
             let trust = caller.profile.trust_of(view.request.jurisdiction).ok();
             let mut fields = details(&view, trust.as_ref());
             fields.extend(obstacles(caller, &view).await);
+
             // A clerk may have entered the same case in several jurisdictions, so show those
             // requests too.
             if !caller.profile.pseudonym_keys.is_empty() {
                 fields.extend(other_requests(&caller.cluster, &view).await);
             }
+
             caller.output.fields(&fields);
             Ok(())
         }
@@ -232,6 +235,7 @@ async fn watch(
                 .await
                 .or_fail("could not read the request")?,
         };
+
         if known != Some(view.state) {
             let line = State {
                 request,
@@ -250,13 +254,16 @@ async fn watch(
                     words.push_str("  waits for ");
                     words.push_str(&describe_awaited(&view));
                 }
+
                 words
             });
         }
+
         known = Some(view.state);
         if until == known {
             return Ok(());
         }
+
         // A request without an order's ticket is finished once delivered, because no notice to the
         // user follows.
         let delivered = view.state == RequestState::Delivered && view.case.is_none();

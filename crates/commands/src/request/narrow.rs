@@ -32,6 +32,7 @@ pub(super) async fn run(
         let remedy = "give --jurisdiction once, and run it again for the others";
         return Err(Failure::usage("nothing was entered", why, remedy));
     }
+
     let jurisdiction = options.jurisdictions.first().copied();
     let (jurisdiction, request) = locate(caller, request, jurisdiction).await?;
     let known = read(&caller.cluster, jurisdiction, request).await?;
@@ -42,6 +43,7 @@ pub(super) async fn run(
             "enter the order again with `bailiwick order enter`",
         ));
     }
+
     let next = known.request.generation.saturating_add(1);
     let mut options = EnterOptions {
         cap: options.cap.or(Some(known.request.cap)),
@@ -57,6 +59,7 @@ pub(super) async fn run(
             prepare(&caller.profile, jurisdiction, &options)?.with_missing(&missing)
         }
     };
+
     if let Err(error) = revise(known.state, &known.request, &mut entered.request) {
         return Err(Failure::refused(
             "nothing was entered",
@@ -64,6 +67,7 @@ pub(super) async fn run(
             "ask for less of the same order; to ask for anything else, use `bailiwick order enter`",
         ));
     }
+
     let files = &options.attachments;
     let later = submit_request(caller, entered, files, Duplicates::Ignore, None).await?;
     let mut earlier = read(&caller.cluster, jurisdiction, request).await?;
@@ -74,6 +78,7 @@ pub(super) async fn run(
         let what = format!("{} was entered, but {request} is still open", later.id);
         earlier = recalled.or_fail(what)?;
     }
+
     show(&later, caller.output);
     if earlier.state.is_end() {
         Ok(())
@@ -125,12 +130,15 @@ mod tests {
         let mut narrower = request(2, 30);
         assert_eq!(replaces(reviewed, &mut narrower), Ok(()));
         assert_eq!(narrower.not_after, earlier.not_after);
+
         let mut other = request(2, 30);
         other.reference = "case 2".to_owned();
         let differs = Err(RevisionError::Differs("reference"));
         assert_eq!(replaces(reviewed, &mut other), differs);
+
         let wider = Err(RevisionError::Wider("scope"));
         assert_eq!(replaces(reviewed, &mut request(2, 90)), wider);
+
         // A correction of an incomplete order may change anything except the fields that identify
         // the order.
         let incomplete = RequestState::Incomplete;

@@ -134,12 +134,14 @@ pub fn make(
         Some(forum) => forum,
         None => profile.jurisdiction_or(options.jurisdiction)?,
     };
+
     let custody_policy = profile.policy(jurisdiction, options.custody_policy.as_deref())?;
     let forum_policy = profile.policy(forum, options.forum_policy.as_deref())?;
     let key = pseudonym_key(profile, jurisdiction)?;
     let (from, to) = window(options)?;
     let mut accounts = accounts(&options.subject)?;
     accounts.sort();
+
     let mut scope: Vec<_> = accounts
         .iter()
         .map(|account| {
@@ -151,6 +153,7 @@ pub fn make(
             )
         })
         .collect();
+
     let mut salt = draw()?;
     key.cover(&mut scope, &mut salt);
     let document = OrderDocument {
@@ -165,6 +168,7 @@ pub fn make(
         salt: draw()?,
         case: None,
     };
+
     let valid = Duration::from_secs(u64::from(options.valid_hours) * 3600);
     let request = DisclosureRequest {
         jurisdiction,
@@ -235,13 +239,16 @@ async fn make_and_submit(
 pub(super) async fn run(caller: &Caller, options: &NewRequestOptions) -> Result<(), Failure> {
     let home = caller.profile.jurisdiction_or(options.jurisdiction)?;
     let (from, to) = window(options)?;
+
     // `--custody-policy` is the policy of a single jurisdiction, so it restricts the request to
     // that one.
     let named: Vec<Jurisdiction> = match (options.jurisdiction, &options.custody_policy) {
         (None, None) => Vec::new(),
         _ => vec![home],
     };
+
     let accounts = accounts(&options.subject)?;
+
     // A subject that is explicitly marked as an account id no longer looks like a phone number. The
     // check for a phone number that was entered by mistake therefore needs the id without that
     // mark.
@@ -254,6 +261,7 @@ pub(super) async fn run(caller: &Caller, options: &NewRequestOptions) -> Result<
     } else {
         accounts
     };
+
     let any = SubjectPseudonym([0; 16]);
     let asked = AskedAccounts {
         accounts: &accounts,
@@ -263,6 +271,7 @@ pub(super) async fn run(caller: &Caller, options: &NewRequestOptions) -> Result<
     if has_mark(&options.subject) && !options.accounts_as_written {
         check_is_account(&caller.profile, &caller.cluster, &options.subject, asked).await?;
     }
+
     // A caller that names the jurisdiction gets exactly one request there, without a lookup.
     let as_written = options.accounts_as_written || options.jurisdiction.is_some();
     let custodies =
@@ -271,6 +280,7 @@ pub(super) async fn run(caller: &Caller, options: &NewRequestOptions) -> Result<
         let duplicates = Duplicates::from_again(options.again);
         let view = make_and_submit(caller, options, *jurisdiction, duplicates).await?;
         show_entered(caller, &custodies, asked, &view).await;
+
         if is_doubtful && as_written && view.selection.count == 0 {
             bailiwick_daemon::terminal::note(
                 "the subject looks like a phone number, but was entered as an account id. Before you \
@@ -278,6 +288,7 @@ pub(super) async fn run(caller: &Caller, options: &NewRequestOptions) -> Result<
             );
         }
     }
+
     Ok(())
 }
 
@@ -294,9 +305,11 @@ fn window(options: &NewRequestOptions) -> Result<(Timestamp, Timestamp), Failure
                 "give both --from and --to, as the order states them",
             ));
         }
+
         let now = bailiwick_client::now();
         return Ok((now, now.plus(Duration::from_micros(1))));
     }
+
     let from = instant("from", &options.from)?;
     let to = instant("to", &options.to)?;
     if from < to {

@@ -60,15 +60,18 @@ pub(super) async fn run(
     let profile = &caller.profile;
     let said = OrderSaid::read(file)?;
     super::denial::check_addressee(caller, &said, view)?;
+
     let policies = policies_for(profile, view.request.forum);
     let refusing = refusing_places(&policies, view);
     let places = profile.keyed_jurisdictions().collect();
     let silent = silent_places(&caller.cluster, view, places).await;
     let views = requests_of(caller, view, &silent).await?;
+
     let mut keys = BTreeMap::new();
     for jurisdiction in views.iter().map(|it| it.request.jurisdiction) {
         keys.insert(jurisdiction, pseudonym_key(profile, jurisdiction)?);
     }
+
     let searches = options.searches(profile, file)?;
     let policies: Vec<&Policy> = policies.iter().collect();
     let sources = Sources {
@@ -77,6 +80,7 @@ pub(super) async fn run(
         keys: keys.iter().map(|(place, key)| (*place, key)).collect(),
         order: &said,
     };
+
     let mut requests = Vec::new();
     for view in &views {
         let jurisdiction = view.request.jurisdiction;
@@ -88,11 +92,13 @@ pub(super) async fn run(
         let request = sources.request(view.clone(), &keys[&jurisdiction], is_closed);
         requests.push(request.await.or_fail(NOT_FOUND)?);
     }
+
     let mut facts = sources
         .for_answer(&requests, None)
         .await
         .or_fail(NOT_FOUND)?;
     facts.silent.clone_from(&silent);
+
     let (dispensable, silent): (Vec<_>, Vec<_>) = silent
         .into_iter()
         .partition(|place| refusing.contains(place));
@@ -101,6 +107,7 @@ pub(super) async fn run(
             "{place} does not answer, and does not accept this order. If it was entered there, the letter lacks that refusal"
         ));
     }
+
     let omissions = Omissions {
         only: options.jurisdiction,
         silent: &silent,
@@ -108,11 +115,13 @@ pub(super) async fn run(
     };
     let (mut notes, standing) = sources.look_up(profile, &facts, view, omissions).await?;
     facts.notes = Some(notes.clone());
+
     let first = views.iter().find(|view| facts.check_heard(view).is_ok());
     let mut heading = said.heading(profile, first)?;
     if let Some(received) = &options.received {
         heading.received_at = instant("received", received)?;
     }
+
     let whole = WholeOrder {
         heading,
         language: said.letter_language(profile, options.language, Some(view))?,
@@ -123,19 +132,23 @@ pub(super) async fn run(
     };
     let mut outline = whole.outline_for(&facts);
     outline.add_unasked(|_| options.unasked());
+
     let is_pdf = out
         .extension()
         .is_some_and(|ending| ending.eq_ignore_ascii_case("pdf"));
+
     // The recipient asks the desk itself before it adds records to an outline.
     if waits_for_mail(&outline) && (is_pdf || outline.opened().next().is_none()) {
         notes.has_unread_mail = has_unread_mail(profile, view).await?;
         facts.notes = Some(notes);
     }
+
     let (name, ask) = if is_pdf {
         ("letter", Ask::Answer(&outline))
     } else {
         ("outline", Ask::Outline(&outline))
     };
+
     let statement = say(&facts, ask).map_err(|_| held_back("the answer is held back"))?;
     report_missing(&standing);
     write_new(out, &statement.into_bytes())?;

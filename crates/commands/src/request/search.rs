@@ -97,15 +97,18 @@ pub(super) async fn run(caller: &Caller, options: &SearchOptions) -> Result<(), 
             "enter it with `bailiwick order enter`",
         ));
     }
+
     let mut lookups = Lookups::default();
     if options.jurisdictions.is_empty() {
         let served = served(caller).await?;
         lookups.searchable = search_places(&order, &policies(&caller.profile));
         lookups.searchable.retain(|place| served.contains(place));
     }
+
     let codes = plan_with(caller, &order, &options.jurisdictions, &demand, &lookups)
         .await?
         .places(Action::Search);
+
     // Prepare all requests first, so that an invalid one is refused before any is entered.
     let prepared: Vec<_> = codes
         .iter()
@@ -116,11 +119,13 @@ pub(super) async fn run(caller: &Caller, options: &SearchOptions) -> Result<(), 
         let again = options.again;
         let view = enter_once(caller, entered, files, again).await?;
         let mut shown = details(&view, None);
+
         // If there are several jurisdictions, suggest a separate result file for each.
         let found = match codes.len() {
             1 => "found.json".to_owned(),
             _ => format!("found-{}.json", view.request.jurisdiction),
         };
+
         shown.insert(
             1,
             (
@@ -130,12 +135,14 @@ pub(super) async fn run(caller: &Caller, options: &SearchOptions) -> Result<(), 
         );
         caller.output.fields(&shown);
     }
+
     if options.jurisdictions.is_empty() {
         output::note(&format!(
             "the search was entered in every jurisdiction that allows it for the order's state: {}",
             list(&codes)
         ));
     }
+
     Ok(())
 }
 

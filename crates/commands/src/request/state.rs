@@ -88,6 +88,7 @@ pub async fn run(caller: &Caller, options: &StateOptions) -> Result<(), Failure>
     {
         validation.order = case.ticket.order;
     }
+
     check_notice(&view, &what, bailiwick_client::now())?;
     output::note_fields(&summary(&view));
     if what == Stated::NoticeSettled && is_unread(&view) {
@@ -96,11 +97,13 @@ pub async fn run(caller: &Caller, options: &StateOptions) -> Result<(), Failure>
              check the order before you sign",
         );
     }
+
     let question = format!(
         "{} signs this statement, which is logged: {}.",
         caller.profile.name,
         describe_statement(&what, view.state.is_end() && view.releases.is_empty())
     );
+
     let remedy = "run it again once this has happened";
     ensure_yes(options.yes, &question, "nothing was signed", remedy)?;
     let speaker = Speaker::new(caller.cluster.clone(), caller.profile.name.clone(), key);
@@ -109,6 +112,7 @@ pub async fn run(caller: &Caller, options: &StateOptions) -> Result<(), Failure>
         .await
         .or_fail("could not submit the statement")?;
     show(&after, caller.output);
+
     Ok(())
 }
 
@@ -144,6 +148,7 @@ fn statement_from_options(options: &StateOptions) -> Result<Stated, Failure> {
                 .contact
                 .as_deref()
                 .ok_or_else(|| missing_option("--contact"))?;
+
             Stated::CalledBack {
                 contact: typed_contact_digest(contact),
                 confirmed: !options.denied,
@@ -160,6 +165,7 @@ fn statement_from_options(options: &StateOptions) -> Result<Stated, Failure> {
                 let validation = paper_validation(validator, Digest([0; 32]), contact);
                 return Ok(Stated::Validated(Box::new(validation)));
             }
+
             let file = options
                 .validation
                 .as_deref()
@@ -217,6 +223,7 @@ fn describe_statement(what: &Stated, has_ended: bool) -> String {
         Stated::Withdrawn => "the authority withdrew the order; the request ends",
         Stated::Transcribed => "the order that was entered says what its original says",
     };
+
     words.to_owned()
 }
 

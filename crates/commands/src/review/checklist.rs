@@ -102,12 +102,14 @@ impl KeptAnswers {
         if given == 0 {
             return text;
         }
+
         note(text.trim_end());
         note(&format!(
             "You have answered {given} of {} questions. Press Enter to continue with these answers, or type no to \
              start again.",
             all_questions().count()
         ));
+
         let mut word = String::new();
         match input.read_line(&mut word) {
             Ok(_) if word.trim() == "no" => {
@@ -137,6 +139,7 @@ pub fn answers(
         None if approves && can_ask(yes) => ask(&mut std::io::stdin().lock(), kept)?,
         None => String::new(),
     };
+
     if approves {
         check_approval(&text)?;
         if let Some(question) = unanswered_about_links(&text) {
@@ -146,6 +149,7 @@ pub fn answers(
             ));
         }
     }
+
     Ok(text)
 }
 
@@ -173,6 +177,7 @@ fn check_approval(text: &str) -> Result<(), Failure> {
             "refuse the request, or correct the answer",
         ));
     }
+
     match unanswered(text) {
         Some(question) => Err(Failure::refused(
             "nothing was signed",
@@ -202,6 +207,7 @@ pub(super) fn with_reason(text: &str, reason: Option<&str>, yes: bool) -> Result
         })?;
         text = with_objection(&text, &typed);
     }
+
     match objection(&text).chars().count() {
         0 => note(
             "The rights panel will see only the code of your objection, because --reason is missing.",
@@ -212,6 +218,7 @@ pub(super) fn with_reason(text: &str, reason: Option<&str>, yes: bool) -> Result
             return Err(Failure::usage("nothing was signed", why, "shorten it"));
         }
     }
+
     Ok(text)
 }
 
@@ -221,6 +228,7 @@ fn ask(input: &mut dyn BufRead, kept: &KeptAnswers) -> Result<String, Failure> {
         "Answer y or n, and add a note if you wish. Answer y if a question does not apply. Press Ctrl-D to leave: \
          your answers are kept, and you can continue later.",
     );
+
     let mut answers = kept.offer(input);
     while let Some(question) = unanswered(&answers).or_else(|| unanswered_about_links(&answers))
         && contradicted(&answers).is_none()
@@ -232,10 +240,12 @@ fn ask(input: &mut dyn BufRead, kept: &KeptAnswers) -> Result<String, Failure> {
                 "run it again to continue with your answers, or give a file of answers with --checklist",
             ));
         };
+
         let line = format!("{question} {answer}\n");
         kept.add(&line);
         answers.push_str(&line);
     }
+
     Ok(answers)
 }
 
@@ -322,6 +332,7 @@ mod tests {
                 .why
                 .contains(QUESTIONS[2])
         );
+
         let path = folder.path().join("anna.0101010101010101.answers");
         let mode = std::fs::metadata(&path)
             .expect("a file")
@@ -333,10 +344,12 @@ mod tests {
         let answers = ask(&mut format!("\n{rest}").as_bytes(), &kept(1)).expect("all");
         assert_eq!(answer(&answers, QUESTIONS[1]), Some("yes, called them"));
         assert_eq!(answer(&answers, QUESTIONS[2]), Some("yes"));
+
         let other = ask(&mut rest.as_bytes(), &kept(2));
         assert!(other.is_err(), "they are of one request");
         let anew = ask(&mut format!("no\n{rest}").as_bytes(), &kept(1));
         assert!(anew.is_err(), "two are missing");
+
         kept(1).delete();
         assert!(!path.exists());
     }
@@ -367,6 +380,7 @@ mod tests {
             "{signed}"
         );
         assert_ne!(signed, kept.salt(&text));
+
         let name = format!(
             "anna.0101010101010101.{}.signed",
             checklist_digest(&signed).short()
@@ -386,6 +400,7 @@ mod tests {
             "the sample has the questions"
         );
         assert_eq!(unanswered(sample), Some(QUESTIONS[0]));
+
         let answered = sample.replace('\n', " yes\n");
         assert_eq!(unanswered(&answered), None);
         let open = answered.replacen("as it stands? yes", "", 1);

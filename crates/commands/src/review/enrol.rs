@@ -52,6 +52,7 @@ pub(super) fn run(options: &EnrolOptions, output: Output) -> Result<(), Failure>
         output.fields(&[("compare", compare), ("file", path.display().to_string())]);
         return Ok(());
     }
+
     output.fields(&[
         ("compare", passkey.digits_to_compare()),
         ("identity", passkey.identity().to_string()),
@@ -63,6 +64,7 @@ pub(super) fn run(options: &EnrolOptions, output: Output) -> Result<(), Failure>
          the last line to this member's `reviewers` in every trust file. For the rights panel and caseworkers, add an entry \
          like the one with their key file, but with `passkey = ` and the value above in the place of `key`.",
     );
+
     Ok(())
 }
 
@@ -78,6 +80,7 @@ fn passkey(options: &EnrolOptions) -> Result<Credential, CredentialError> {
         .decode(base64)
         .map_err(|_| CredentialError::Key)?;
     let key = PasskeyKey::from_spki(&spki)?;
+
     let origin = options.origin.as_str();
     let host = origin
         .split_once("://")

@@ -64,6 +64,7 @@ pub(super) async fn run(caller: &Caller, options: &PageOptions) -> Result<(), Fa
     let (address, router) = pages(&format!("http://{host}"), calls);
     serve_own_user(listener, router);
     caller.output.fields(&[("page", address.clone())]);
+
     caller.output.say(
         "Only you can open it, on this computer. It expires when you have not used it for half an hour. Close its tab before you press Ctrl-C.",
     );
@@ -81,6 +82,7 @@ pub(super) async fn run(caller: &Caller, options: &PageOptions) -> Result<(), Fa
         });
         read_logs(logs, LOG_DEADLINE).await
     };
+
     let sign_with_key = async move |seen: Option<LoggedDecision>, action: LookAction| {
         sign(&reviewer, seen, action).await
     };
@@ -116,6 +118,7 @@ async fn answer_calls(
         let call = timeout(idle, called.recv()).await.ok().flatten()?;
         Some((call, called))
     });
+
     let respond = move |call: Call| async move {
         match call {
             Call::Show(answer) => page.show(answer, read()).await,
@@ -127,6 +130,7 @@ async fn answer_calls(
             }
         }
     };
+
     calls
         .for_each_concurrent(MAX_CONCURRENT_CALLS, respond)
         .await;
@@ -157,12 +161,14 @@ impl PageState {
             () = answer.closed() => return,
         };
         self.decisions.borrow_mut().clone_from(&decisions);
+
         let failures = outcomes.iter().filter_map(|outcome| outcome.as_ref().err());
         let list = DecisionList {
             decisions,
             is_sent: outcomes.iter().any(Result::is_ok),
             problems: failures.map(problem).chain(warnings).collect(),
         };
+
         // Forget the results of signing attempts only if they reached the page. Otherwise the next
         // page load shows them.
         if answer.send(list).is_ok() {
@@ -209,6 +215,7 @@ async fn read_logs(
             )),
         }
     }
+
     decisions.sort_by_key(|line| Reverse(line.logged_at));
     (decisions, warnings)
 }
@@ -322,6 +329,7 @@ mod tests {
         };
         let mut serving = Box::pin(serve(called, SOON, read, sign));
         assert_eq!(held.strong_count(), 1);
+
         tokio::select! {
             biased;
             () = &mut serving => panic!("the address is free for others"),

@@ -127,6 +127,7 @@ pub fn run(verb: &ReviewVerb, global: &GlobalOptions) -> Result<(), Failure> {
     if let ReviewVerb::Enrol(options) = verb {
         return enrol::run(options, output);
     }
+
     global.with_caller(async |caller| {
         let (options, decision, reason) = match verb {
             // `review enrol` was handled before connecting, because it needs no cluster.
@@ -174,6 +175,7 @@ pub fn run(verb: &ReviewVerb, global: &GlobalOptions) -> Result<(), Failure> {
                 reason.as_deref(),
             ),
         };
+
         let (section, reviewer) = caller.reviewer()?;
         let view = read_named(caller, &options.request, options.jurisdiction).await?;
         check_state(&view, decision)?;
@@ -181,12 +183,14 @@ pub fn run(verb: &ReviewVerb, global: &GlobalOptions) -> Result<(), Failure> {
         if matches!(verb, ReviewVerb::Escalate { .. }) {
             check_panel(&view)?;
         }
+
         let trust = caller.profile.trust_of(view.request.jurisdiction).ok();
         note_fields(&Doubts::read(&caller.cluster, &view).await.fields());
         let earlier_owner = EarlierOwner::read(&caller.cluster, &view).await;
         if let Some(answer) = earlier_owner.filter(|answer| *answer != EarlierOwner::No) {
             note_fields(&[answer.field()]);
         }
+
         let must_explain = decision == Decision::Approve
             && Box::pin(has_findings(&caller.cluster, &view))
                 .await
@@ -194,6 +198,7 @@ pub fn run(verb: &ReviewVerb, global: &GlobalOptions) -> Result<(), Failure> {
         if must_explain {
             note("There are findings about how the person was found. Read them with `bailiwick order read`.");
         }
+
         confirm_decision(&view, trust.as_ref(), section, decision, options.yes)?;
         let kept = KeptAnswers::of(global.profile.as_deref(), view.id);
         let file = options.checklist.as_deref();
@@ -201,16 +206,19 @@ pub fn run(verb: &ReviewVerb, global: &GlobalOptions) -> Result<(), Failure> {
         if must_explain {
             check_findings_answered(&checklist)?;
         }
+
         let objects = decision != Decision::Approve && has_panel(view.case.as_ref());
         if objects || reason.is_some() {
             checklist = with_reason(&checklist, reason, options.yes)?;
         }
+
         let checklist = kept.salt(&checklist);
         let after = reviewer
             .decide(&view, decision, &checklist)
             .await
             .map_err(|error| review_failure(&error))?;
         kept.delete();
+
         if objects {
             Box::pin(send_reason(
                 &caller.cluster,
@@ -220,6 +228,7 @@ pub fn run(verb: &ReviewVerb, global: &GlobalOptions) -> Result<(), Failure> {
             ))
             .await;
         }
+
         caller.output.fields(&[
             ("request", after.id.to_string()),
             ("state", after.state.as_str().to_owned()),
@@ -260,6 +269,7 @@ fn check_state(view: &RequestView, decision: Decision) -> Result<(), Failure> {
         RequestState::Disclosed,
     ];
     let may_approve = decision == Decision::Approve && approved.contains(&view.state);
+
     if view.state != RequestState::InReview && !may_approve {
         return Err(Failure::refused(
             "nothing was signed",
@@ -267,6 +277,7 @@ fn check_state(view: &RequestView, decision: Decision) -> Result<(), Failure> {
             "only a request in review can be decided; an approved one takes more approvals",
         ));
     }
+
     Ok(())
 }
 
@@ -298,6 +309,7 @@ fn confirm_decision(
     if matches!(decision, Decision::Refuse(_)) && has_panel(view.case.as_ref()) {
         note(&consequences(view, section.role, trust));
     }
+
     let deed = match decision {
         Decision::Approve if view.request.purpose == Purpose::Search => {
             "approve the search, which discloses nothing".to_owned()
@@ -313,6 +325,7 @@ fn confirm_decision(
             format!("refuse the request as {}, which is final", code.as_str())
         }
     };
+
     let question = format!(
         "{} signs for {} slot {}: {deed}.",
         section.person, section.role, section.slot
@@ -375,6 +388,7 @@ mod tests {
             decide_by: None,
         };
         assert!(has_panel(Some(&case)));
+
         case.panel.push(clears(2));
         assert!(!has_panel(Some(&case)));
         case.panel.clear();

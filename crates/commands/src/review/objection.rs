@@ -40,10 +40,12 @@ pub(super) fn check_undecided(view: &RequestView, role: Role, slot: Slot) -> Res
     let Some(decided) = view.decisions.iter().find(is_own) else {
         return Ok(());
     };
+
     let how = match decided.statement.decision {
         Decision::Approve => "approved the request".to_owned(),
         Decision::Refuse(code) => format!("objected to the request as {}", code.as_str()),
     };
+
     Err(Failure::refused(
         "nothing was signed",
         format!("{role} slot {slot} has already {how}"),
@@ -68,6 +70,7 @@ pub(super) fn consequences(
     let Some(trust) = trust else {
         return words;
     };
+
     let missing = view.awaited.iter().find_map(|awaited| match awaited {
         Awaited::Approvals(of, more) if *of == role => Some(usize::from(*more)),
         _ => None,
@@ -77,6 +80,7 @@ pub(super) fn consequences(
         .iter()
         .filter(|approval| approval.statement.role == role)
         .count();
+
     let members = trust.roster.committee(role).members.len();
     let missing = missing.unwrap_or(0);
     let left = members.saturating_sub(decided + 1);
@@ -105,11 +109,13 @@ pub(super) mod tests {
                 (Role::Workflow, 1) => IdentityKey::of(key),
                 _ => IdentityKey([role.code() * 32 + slot; 32]),
             };
+
             format!(
                 "[[roster.{role}.members]]\nslot = {slot}\nname = \"m{slot}\"\norganisation = \"o\"\n\
                  identity = \"{identity}\"\nreviewers = [{{ person = \"ada\", key = \"{reviewer}\" }}]\n"
             )
         };
+
         let committee = |role: Role| {
             let members: String = (1..=3).map(|slot| member(role, slot)).collect();
             format!("[roster.{role}]\nneeded = 2\n{members}")

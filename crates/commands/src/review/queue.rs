@@ -55,12 +55,14 @@ pub async fn run(caller: &Caller, options: &QueueOptions) -> Result<(), Failure>
     } else {
         None
     };
+
     if options.mine && seat.is_none() {
         return Err(bailiwick_casework::profile::missing(
             "reviewer",
             "a reviewer",
         ));
     }
+
     let ask = QueueAsk {
         jurisdictions: options.jurisdictions.clone(),
         after: options.after,
@@ -92,18 +94,22 @@ async fn show(caller: &Caller, ask: &QueueAsk) -> Result<(), Failure> {
     {
         return Err(error.to_failure(what));
     }
+
     for (jurisdiction, error) in &queue.missing {
         output::note(&format!("{jurisdiction} is missing: {error}"));
     }
+
     let mut policies = BTreeMap::new();
     for entry in &mut queue.entries {
         let forum = entry.forum;
         let policy = policies
             .entry(forum)
             .or_insert_with(|| forum_policy(&caller.profile, forum));
+
         // Without the forum's policy, the legal category is derived from the stated purpose alone.
         categorise(entry, policy.as_ref());
     }
+
     categorise_last_addresses(&caller.cluster, &mut queue.entries, |entry| {
         policies[&entry.forum]
             .as_ref()
@@ -111,6 +117,7 @@ async fn show(caller: &Caller, ask: &QueueAsk) -> Result<(), Failure> {
     })
     .await;
     print(queue, caller.output);
+
     Ok(())
 }
 
@@ -145,10 +152,12 @@ fn print(queue: Queue, output: Output) {
         output.document(&shown, String::new);
         return;
     }
+
     let now = bailiwick_client::now();
     if let Some(first) = shown.requests.first() {
         output::note(&describe_next_step(first, now));
     }
+
     output.list(
         &shown.requests,
         &[
@@ -173,6 +182,7 @@ fn print(queue: Queue, output: Output) {
             ("request", |entry| entry.id.to_string()),
         ],
     );
+
     let open = shown.open;
     let overdue = shown.overdue;
     output.say(&format!("{open} open, {overdue} overdue"));
@@ -213,6 +223,7 @@ fn still_to_decide(entry: &QueueEntry) -> String {
     if entry.needed.is_empty() {
         return entry.waits_for.join(", ");
     }
+
     let slots = |role: Role| {
         let slots: Vec<_> = entry
             .undecided
@@ -222,6 +233,7 @@ fn still_to_decide(entry: &QueueEntry) -> String {
             .collect();
         slots.join(", ")
     };
+
     let committees: Vec<_> = entry
         .needed
         .iter()

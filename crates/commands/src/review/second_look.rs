@@ -95,6 +95,7 @@ pub(super) async fn list(caller: &Caller, options: &DecisionsOptions) -> Result<
         .reviewer
         .as_ref()
         .ok_or_else(|| missing("reviewer", "a reviewer"))?;
+
     let trust = caller.profile.trust_file()?;
     let mut found: Vec<LoggedDecision> = Vec::new();
     for known in &trust.jurisdictions {
@@ -109,6 +110,7 @@ pub(super) async fn list(caller: &Caller, options: &DecisionsOptions) -> Result<
             }
         }
     }
+
     found.sort_by_key(|decision| Reverse(decision.logged_at));
     let lines: Vec<DecisionLine> = found.iter().map(line).collect();
     caller.output.list(
@@ -122,6 +124,7 @@ pub(super) async fn list(caller: &Caller, options: &DecisionsOptions) -> Result<
             ("request", |line| line.request.clone()),
         ],
     );
+
     let next = if lines.is_empty() {
         "No decisions were made in your name in that time. Use --days to look further back."
     } else {
@@ -150,6 +153,7 @@ pub(super) async fn read_own_decisions(
     let mut recent: Vec<(&OpenedLeaf, &Approval)> = decisions(&leaves, known, section)
         .filter(|(leaf, _)| leaf.logged_at >= since)
         .collect();
+
     // Read the newest requests first, because they matter most if the timeout is reached.
     recent.reverse();
     let reads = recent
@@ -167,6 +171,7 @@ pub(super) async fn read_own_decisions(
             standing: decision_status(leaf, approval, &leaves, known, now),
         })
         .collect();
+
     Ok((
         found,
         stale_log_warning(jurisdiction, checkpoint.cosigned_at(), now),
@@ -185,6 +190,7 @@ async fn read_views(
             let _turn = turns.acquire().await;
             reading.await
         };
+
         timeout_at(deadline, in_turn).await.unwrap_or_else(|_| {
             Err(Failure::new(
                 FailureKind::Unreachable,
@@ -309,9 +315,11 @@ fn decision_status(
     if !decision.is_by_passkey() {
         return DecisionStatus::Final;
     }
+
     let role = decision.statement.role;
     let slot = decision.statement.slot;
     let person = |key: &IdentityKey| Some(trust.reviewer_at(role, slot, key)?.0);
+
     // Approvers accept only a second look that the same person signed. A dishonest leader could log
     // others, so ignore them here too.
     let is_own = |look: &SecondLook| {
@@ -327,6 +335,7 @@ fn decision_status(
             _ => None,
         })
         .collect();
+
     let until = leaf.logged_at.plus(trust.second_look.duration());
     let waits = decision.statement.decision == Decision::Approve && now < until;
     match (looks.iter().any(|look| look.takes_back()), looks.len()) {
@@ -365,9 +374,11 @@ pub(super) async fn look_again(
         section,
         action,
     )?;
+
     note_fields(&summary(&view));
     let question = question(&section.person, decision.statement.decision, action);
     ensure_signed(options.yes, &question)?;
+
     let after = reviewer
         .look_again(jurisdiction, decision, action)
         .await
@@ -377,6 +388,7 @@ pub(super) async fn look_again(
         ("state", after.state.as_str().to_owned()),
         ("approved by", approvals(&after)),
     ]);
+
     Ok(())
 }
 
@@ -425,12 +437,14 @@ fn own_decision<'a>(
             "`bailiwick review decisions` lists what was decided in your name",
         ));
     };
+
     if !decision.is_by_passkey() {
         return Err(nothing_signed(
             "a key file signed this decision".to_owned(),
             "it is final; if that was not you, have intake recall the request, and get a new key file",
         ));
     }
+
     if !is_signed_by_reviewer(decision, trust, section) {
         let why = format!(
             "according to your trust file, {} did not make this decision",
@@ -441,18 +455,21 @@ fn own_decision<'a>(
             "let the person who decided look at it again",
         ));
     }
+
     if action == LookAction::Confirm && !is_shown(view, &decision.statement) {
         return Err(nothing_signed(
             "the vault does not show what was approved".to_owned(),
             "do not confirm it, and tell the operators of the vaults",
         ));
     }
+
     if action == LookAction::Confirm && decision.statement.decision != Decision::Approve {
         return Err(nothing_signed(
             "it is a refusal, which needs no confirmation".to_owned(),
             "if you did not refuse the request, run `bailiwick review take-back`",
         ));
     }
+
     Ok(decision)
 }
 
@@ -483,6 +500,7 @@ mod tests {
                 person: "ada".parse().expect("a name"),
                 key: passkey::passkey().identity(),
             });
+
         let mut decided = objection(&key).statement;
         decided.decision = Decision::Approve;
         let approval = passkey::decide(&decided);
@@ -496,6 +514,7 @@ mod tests {
             signature: stranger.signature.clone(),
             ..own.clone()
         };
+
         let shown = |look| {
             let log = [(0, leaf(LeafContent::SecondLook(Box::new(look))))];
             status(decision_status(
@@ -506,10 +525,12 @@ mod tests {
                 Timestamp(0),
             ))
         };
+
         for other in [stranger, forged] {
             let status = shown(other);
             assert!(status.contains("counts from"), "{status}");
         }
+
         assert_eq!(shown(own), "taken back");
     }
 

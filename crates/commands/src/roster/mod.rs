@@ -141,6 +141,7 @@ async fn status(caller: &Caller, jurisdiction: Jurisdiction) -> Result<(), Failu
     let certificates = read_certificates(&caller.cluster, &trust_file, jurisdiction, now)
         .await
         .or_fail(&what)?;
+
     let updates = rosters::read_updates(&caller.cluster, jurisdiction)
         .await
         .or_fail(&what)?;
@@ -152,6 +153,7 @@ async fn status(caller: &Caller, jurisdiction: Jurisdiction) -> Result<(), Failu
     let exposed = shown
         .iter()
         .any(|(_, standing)| standing.early_destruction_is_proposed());
+
     let rows: Vec<Row> = shown.into_iter().map(|(row, _)| row).collect();
     caller.output.list(
         &rows,
@@ -165,12 +167,14 @@ async fn status(caller: &Caller, jurisdiction: Jurisdiction) -> Result<(), Failu
             ("changes", |row| row.changes.join("; ")),
         ],
     );
+
     if let Some(others) = departures_elsewhere(&trust_file, jurisdiction) {
         output::note(&others);
     }
     if exposed {
         output::note(EXPOSED_KEYS);
     }
+
     Ok(())
 }
 
@@ -193,6 +197,7 @@ fn row(
             Some(format!("{} ({})", gone.name, gone.departure.as_str()))
         })
     });
+
     let row = Row {
         certificate: Digest(certificate.id().0).short(),
         keys_until: body.not_after.to_string(),
@@ -224,6 +229,7 @@ fn changes(
                 .successor
                 .as_ref()
                 .map_or("nobody".to_owned(), |member| member.name.to_string());
+
             let role = update.role;
             let slot = update.slot;
             let why = update.departure.as_str();

@@ -161,11 +161,13 @@ pub async fn offer(
         tls,
         deadline: DEADLINE,
     });
+
     let trust = read_trust(&config.trust)?;
     let mut certificates = Vec::new();
     for jurisdiction in &config.jurisdictions {
         certificates.extend(live_certificates(&cluster, &trust, *jurisdiction).await?);
     }
+
     if dry_run {
         let count = certificates.len();
         output.dry_run(&format!(
@@ -175,11 +177,13 @@ pub async fn offer(
         ));
         return Ok(());
     }
+
     let offers = keeping_owner(&config.data, || Ok(offer_keys(&config, &certificates)?))?;
     if offers.is_empty() {
         output.say("This member already has keys for every certificate. Nothing was written.");
         return Ok(());
     }
+
     write(out, &offers)?;
     output.fields(&[
         ("certificates", offers.len().to_string()),
@@ -190,6 +194,7 @@ pub async fn offer(
                 .to_owned(),
         ),
     ]);
+
     Ok(())
 }
 
@@ -217,17 +222,20 @@ pub async fn propose(caller: &Caller, options: &ProposeRoster) -> Result<(), Fai
     let updates = rosters::read_updates(&caller.cluster, jurisdiction)
         .await
         .or_fail("could not read the rosters")?;
+
     let of_code = caller.profile.trust_of(jurisdiction)?;
     let present = of_code.roster.committee(options.role).member(options.slot);
     let departure = Departure::from(options.departure);
     let mut changes = Vec::new();
     let mut shown = Vec::new();
+
     let mut exposed = false;
     for certificate in &certificates {
         let id = certificate.id();
         let Some(offer) = offers.iter().find(|offer| offer.draft.0 == id.0) else {
             continue;
         };
+
         let is_trusted = present.is_some_and(|present| {
             offer.role == options.role
                 && present.is(&offer.member)
@@ -236,6 +244,7 @@ pub async fn propose(caller: &Caller, options: &ProposeRoster) -> Result<(), Fai
         if !is_trusted {
             return Err(not_the_successor(options));
         }
+
         let roster = rosters::roster(certificate, &updates);
         let place = (options.role, options.slot);
         let update = roster
@@ -249,6 +258,7 @@ pub async fn propose(caller: &Caller, options: &ProposeRoster) -> Result<(), Fai
             )?;
         let (standing, periods) = roster.foresee(&update, now());
         exposed |= standing.early_destruction_is_proposed();
+
         shown.push(proposal_row(
             certificate,
             update.number,
@@ -257,6 +267,7 @@ pub async fn propose(caller: &Caller, options: &ProposeRoster) -> Result<(), Fai
         ));
         changes.push(ProposedUpdate::new(update, offer));
     }
+
     if changes.is_empty() {
         return Err(Failure::refused(
             "nothing was proposed",
@@ -266,13 +277,16 @@ pub async fn propose(caller: &Caller, options: &ProposeRoster) -> Result<(), Fai
             "run `roster offer` again on the successor's machine",
         ));
     }
+
     if !options.dry_run {
         write(&options.out, &changes)?;
     }
+
     show(&shown, caller.output);
     if let Some(others) = departures_elsewhere(&trust, jurisdiction) {
         output::note(&others);
     }
+
     say_consequences(departure, exposed, options.dry_run);
     Ok(())
 }
@@ -309,6 +323,7 @@ fn proposal_row(
         })
         .map(|(_, period)| period.erase_by)
         .max();
+
     ProposalRow {
         certificate: Digest(certificate.id().0).short(),
         update,
@@ -340,6 +355,7 @@ fn say_consequences(departure: Departure, exposed: bool, dry_run: bool) {
          without this slot, and takes effect {hours} hours after `roster apply`. Requests that \
          are logged before then follow the old roster."
     ));
+
     if departure.lowers_the_threshold() {
         output::note(
             "Anyone who has the departed member's keys can still use them. They count towards the \
@@ -347,6 +363,7 @@ fn say_consequences(departure: Departure, exposed: bool, dry_run: bool) {
              periods are destroyed.",
         );
     }
+
     if exposed {
         output::note(EXPOSED_KEYS);
     }
@@ -369,9 +386,11 @@ pub fn sign(change: &Path, config: &Path, dry_run: bool, output: Output) -> Resu
              over",
         )?;
     }
+
     if !dry_run {
         write(change, &updates)?;
     }
+
     let signatures = updates
         .first()
         .map_or(0, |first| first.signed.signatures.len());
@@ -384,6 +403,7 @@ pub fn sign(change: &Path, config: &Path, dry_run: bool, output: Output) -> Resu
             if dry_run { "would be signed" } else { "signed" }.to_owned(),
         ),
     ]);
+
     Ok(())
 }
 
@@ -403,6 +423,7 @@ pub async fn apply(
     let logged = rosters::read_updates(&caller.cluster, jurisdiction)
         .await
         .or_fail("could not read the rosters")?;
+
     let mut fresh = Vec::new();
     for update in proposed.into_iter().map(|proposed| proposed.signed) {
         // An earlier, interrupted run may have submitted this roster update already.
@@ -412,6 +433,7 @@ pub async fn apply(
         {
             continue;
         }
+
         let id = update.update.certificate;
         let roster = certificates
             .iter()
@@ -420,6 +442,7 @@ pub async fn apply(
         check(roster, &update, now())?;
         fresh.push(update);
     }
+
     let consequences = format!(
         "in {} certificates of {jurisdiction} the successor takes over the slot in {} hours",
         fresh.len(),
@@ -431,6 +454,7 @@ pub async fn apply(
     if !confirm_or_fail(confirm, &consequences, caller.output)? {
         return Ok(());
     }
+
     let mut in_force = None;
     for update in fresh {
         let at = rosters::change_roster(&caller.cluster, jurisdiction, update)
@@ -438,6 +462,7 @@ pub async fn apply(
             .or_fail("not every certificate was changed")?;
         in_force = in_force.max(Some(at));
     }
+
     let in_force = in_force.map_or("already submitted".to_owned(), |at| at.to_string());
     caller.output.fields(&[
         ("jurisdiction", jurisdiction.to_string()),
@@ -447,6 +472,7 @@ pub async fn apply(
             "`roster status` shows it; keep the successor's approver running".to_owned(),
         ),
     ]);
+
     Ok(())
 }
 
@@ -463,6 +489,7 @@ fn check(
             "propose the change again",
         ));
     };
+
     roster
         .admit(signed.clone(), now)
         .map(drop)

@@ -17,6 +17,7 @@ pub(super) async fn judge(document: &mut Document, cluster: &Cluster, bundle: &B
     let Some(system) = &mut document.system else {
         return;
     };
+
     let rosters = bundle.rosters();
     for row in &mut system.jurisdictions {
         let policy = rosters
@@ -28,6 +29,7 @@ pub(super) async fn judge(document: &mut Document, cluster: &Cluster, bundle: &B
         let Some(policy) = policy.filter(|policy| policy.law().is_some()) else {
             continue;
         };
+
         if !row.has_quorums_with_register {
             row.health.answers_orders = false;
         } else if has_authority(cluster, bundle, &policy).await == Some(false) {
@@ -85,6 +87,7 @@ mod tests {
             .authority(&"tribunal-paris".parse()?)
             .expect("an entry");
         let mut suspended = listed.clone();
+
         let mut other = listed.clone();
         suspended.status = AuthorityStatus::Suspended;
         other.name = "cour-lyon".parse()?;
@@ -94,6 +97,7 @@ mod tests {
         assert!(!may_ask(&other, Some(&other), &closed));
         assert!(!may_ask(&other, None, &open));
         assert!(may_ask(&other, Some(&other), &open));
+
         other.name = DRILL.parse()?;
         assert!(!may_ask(&other, Some(&other), &open));
         Ok(())

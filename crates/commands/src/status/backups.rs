@@ -38,10 +38,12 @@ impl BackupRow {
         let is_shown = |shard: Option<ShardId>| {
             only.is_none_or(|code| shard.is_some_and(|shard| shard.jurisdiction == code))
         };
+
         let statuses = asked.await.unwrap_or_default();
         let asked = cluster.send_to_node(address, calls::READ_BACKUP_CHECKS, &());
         let all_checks = asked.await.unwrap_or_default();
         let text = |time: Option<Timestamp>| time.map(|time| time.to_string());
+
         statuses
             .into_iter()
             .filter(|status| is_shown(status.shard))
@@ -51,6 +53,7 @@ impl BackupRow {
                     .find(|checks| checks.shard == status.shard)
                     .cloned()
                     .unwrap_or_default();
+
                 Self {
                     group: group_name(status.shard),
                     region: node.region.to_string(),
@@ -88,10 +91,12 @@ fn describe_rehearsals(rows: &[BackupRow]) -> Option<String> {
     if let Some(time) = configured.clone().map(|row| &row.rehearsed_at).min()? {
         return Some(format!("backups: the last rehearsal passed at {time}"));
     }
+
     let (groups, regions): (BTreeSet<_>, BTreeSet<_>) = configured
         .filter(|row| row.rehearsed_at.is_none())
         .map(|row| (row.group.as_str(), row.region.as_str()))
         .unzip();
+
     Some(format!(
         "backups: no rehearsal is recorded for {}; docs/backup.md explains how to put it on a timer in {}",
         listed(groups, ""),
@@ -108,6 +113,7 @@ pub(super) fn describe_backups(rows: &[BackupRow]) -> Vec<String> {
         let line = "backups: none; docs/backup.md explains how to turn them on";
         return vec![line.to_owned()];
     }
+
     let mut lines: Vec<_> = rows.iter().map(BackupRow::describe).collect();
     lines.sort();
     lines.extend(describe_rehearsals(rows));
@@ -119,6 +125,7 @@ pub(super) fn describe_backups(rows: &[BackupRow]) -> Vec<String> {
         let line = "backups: a key is not tied to one region; docs/backup.md explains how to give each region its own";
         lines.push(line.to_owned());
     }
+
     lines
 }
 

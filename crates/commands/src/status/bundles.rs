@@ -34,6 +34,7 @@ impl BundleRow {
         if !is_in_use(cluster.tls()) {
             return Vec::new();
         }
+
         let vaults = vault_addresses(own);
         let calls = vaults.iter().map(|address| {
             cluster.send_to_node_within(address, READ_BUNDLE_HOLDERS, &(), ASK_TIMEOUT)
@@ -43,6 +44,7 @@ impl BundleRow {
             join_all(calls)
         );
         let holders: Vec<BundleHolder> = replies.into_iter().flatten().flatten().collect();
+
         let row = |roster: &Roster| {
             let newest = manifests
                 .iter()
@@ -67,12 +69,14 @@ impl BundleRow {
                     .filter(|holder| holder.role == role && holder.name == card.name)
                     .map(|holder| holder.version)
                     .max();
+
                 (reported < Some(published)).then(|| MemberBehind {
                     name: card.name.clone(),
                     is_service: card.kind.is_service(),
                     version: reported.map(|reported| reported.version),
                 })
             });
+
         Self {
             organisation: roster.organisation.clone(),
             version: published.version,

@@ -102,6 +102,7 @@ fn explain(
             None => format!("node {voter}"),
         })
         .collect();
+
     let all = voters.len();
     let down = silent.len();
     let (found, remedy) = match down {
@@ -119,6 +120,7 @@ fn explain(
              neither write nor read",
         ),
     };
+
     GroupFault {
         group: group_name(group.shard),
         found,
@@ -181,12 +183,14 @@ mod tests {
             region: "eu".parse().expect("a region"),
             address: String::new(),
         };
+
         let group = |(id, code)| GroupDescription {
             id: GroupId(id),
             shard: shard(code),
             voters: voters(),
             leader: None,
         };
+
         ClusterDescription {
             cluster: None,
             version: 1,
@@ -210,6 +214,7 @@ mod tests {
             leaves: 0,
             frozen: false,
         };
+
         NodeStatus {
             node: NodeId(id),
             name: name(id),
@@ -253,6 +258,7 @@ mod tests {
         assert_eq!(leaderless_groups(&cluster(), &both, None), []);
         assert_eq!(at_risk(&cluster(), &both, None), ["FR", "directory"]);
         assert_eq!(at_risk(&cluster(), &both, "FR".parse().ok()), ["FR"]);
+
         let all = [
             both[0].clone(),
             both[1].clone(),
@@ -260,8 +266,10 @@ mod tests {
         ];
         assert!(at_risk(&cluster(), &all, None).is_empty());
         assert!(ensure_no_faults(&[]).is_ok());
+
         let found = leaderless_groups(&cluster(), &both[..1], None);
         assert_eq!(found.len(), 1, "the leader of France is gone: {found:?}");
+
         // A group that has already stopped is not listed as at risk.
         assert!(at_risk(&cluster(), &both[..1], "FR".parse().ok()).is_empty());
     }

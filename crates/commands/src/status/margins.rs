@@ -53,6 +53,7 @@ pub(super) fn spare_vaults(
             .iter()
             .filter(move |group| group.leader == Some(node.node))
     });
+
     led_groups
         .map(|group| {
             let is_sound = |voter: &&NodeId| {
@@ -99,6 +100,7 @@ mod tests {
             lines(&nodes[..], &[][..]),
             ["can lose 2 more vaults: directory"]
         );
+
         let faults = [(1, "stuck"), (9, "not shown")].map(|(id, text)| (GroupId(id), text.into()));
         let faulty = FaultyReplica::list(&nodes[1], faults.into());
         let described: Vec<String> = faulty.iter().map(FaultyReplica::describe).collect();

@@ -130,6 +130,7 @@ impl From<VersionsInForce> for Commands {
             .nodes
             .iter()
             .filter(|(_, said)| said.is_none_or(|said| said < newest));
+
         Self {
             in_force: versions.commands,
             newest,
@@ -263,12 +264,14 @@ impl Document {
                 .filter(|row| !can(row))
                 .map(|row| row.health.jurisdiction),
         );
+
         unable.extend(
             self.unreported
                 .iter()
                 .filter(|unreported| refuses(unreported))
                 .map(|unreported| unreported.jurisdiction),
         );
+
         if !unable.is_empty() {
             Ability::No(unable)
         } else if self.system.is_none() || !self.unreported.is_empty() {
@@ -299,6 +302,7 @@ impl Document {
             .iter()
             .flat_map(|system| system.older_records.unknown.iter().copied())
             .collect();
+
         let mut waiting: BTreeSet<Jurisdiction> = self.thefts.waiting().collect();
         match self.ability(
             |row| row.health.answers_orders,
@@ -339,12 +343,14 @@ impl Document {
                 voter.unknown_to.join(", ")
             )
         });
+
         let at_risk = (!self.at_risk.is_empty()).then(|| {
             format!(
                 "one more vault failure would stop {}",
                 self.at_risk.join(", ")
             )
         });
+
         let faults = self
             .faults
             .iter()
@@ -357,6 +363,7 @@ impl Document {
             };
             format!("the leader of {} refuses new {work}", group.shard)
         });
+
         ineligible
             .chain(self.down.iter().map(UnreachableNode::describe))
             .chain(self.faulty_replicas.iter().map(FaultyReplica::describe))
@@ -375,6 +382,7 @@ impl Document {
             let lines = system.problems.iter().chain(&system.older_records.problems);
             self.problems.extend(lines.cloned());
         }
+
         self.problems.extend(
             self.unreported
                 .iter()
@@ -403,6 +411,7 @@ pub fn run(only: Option<Jurisdiction>, check: bool, global: &GlobalOptions) -> R
             .iter()
             .flat_map(|bundle| bundle.rosters().provider.edge_thefts())
             .collect();
+
         let until = Instant::now() + MAX_ELECTION_TIME;
         let (mut document, up) = loop {
             let (document, up) =
@@ -415,8 +424,10 @@ pub fn run(only: Option<Jurisdiction>, check: bool, global: &GlobalOptions) -> R
             if is_settled || Instant::now() >= until {
                 break (document, up);
             }
+
             tokio::time::sleep(POLL_INTERVAL).await;
         };
+
         if let Some(bundle) = &bundle {
             document.bundles = BundleRow::read_all(&caller.cluster, bundle).await;
             authorities::judge(&mut document, &caller.cluster, bundle).await;
@@ -426,17 +437,20 @@ pub fn run(only: Option<Jurisdiction>, check: bool, global: &GlobalOptions) -> R
             document.missing_for_production = Some(missing);
             document.custody = CustodyRules::of(bundle);
         }
+
         document
             .problems
             .extend(document.bundles.iter().flat_map(BundleRow::problems));
         document
             .problems
             .extend(refused_bundle.map(|error| format!("this profile: {error:#}")));
+
         if caller.output.is_json() {
             caller.output.document(&document, String::new);
         } else {
             print(&document, up, caller.output);
         }
+
         ensure_no_faults(&document.faults)?;
         match document.problems.first() {
             Some(first) if check => Err(Failure::refused(
@@ -464,6 +478,7 @@ async fn read_status(
     let mut nodes = Vec::new();
     let mut down = Vec::new();
     let mut commands = None;
+
     let mut faulty_replicas = Vec::new();
     let mut backups = Vec::new();
     let mut may_not_lead = Vec::new();
@@ -476,6 +491,7 @@ async fn read_status(
                     let asked = cluster.send_to_node(&node.address, calls::READ_VERSIONS, &());
                     commands = asked.await.ok().map(Commands::from);
                 }
+
                 let asked = cluster.send_to_node(&node.address, calls::READ_FOLLOWERS, &());
                 may_not_lead.extend(asked.await.unwrap_or_default());
                 let is_shown = |group: &GroupStatus| {
@@ -484,10 +500,12 @@ async fn read_status(
                     })
                 };
                 status.groups.retain(is_shown);
+
                 // Nodes of earlier releases do not support this call.
                 let asked = cluster.send_to_node(&node.address, calls::READ_REPLICA_FAULTS, &());
                 let faults = asked.await.unwrap_or_default();
                 faulty_replicas.extend(FaultyReplica::list(&status, faults));
+
                 let asked = cluster.send_to_node(&node.address, calls::READ_REFUSING_GROUPS, &());
                 refusing.extend(asked.await.unwrap_or_default());
                 backups.extend(BackupRow::read(cluster, &node, only).await);
@@ -500,12 +518,15 @@ async fn read_status(
             Err(error) => down.push(UnreachableNode::new(node, &error)),
         }
     }
+
     may_not_lead
         .retain(|found| only.is_none_or(|jurisdiction| found.shard.jurisdiction == jurisdiction));
     refusing.retain(|group| only.is_none_or(|only| group.shard.jurisdiction == only));
+
     for needs in services.iter_mut().flat_map(|all| &mut all.jurisdictions) {
         needs.frozen |= has_frozen_partition(&nodes, needs.jurisdiction);
     }
+
     let faults = leaderless_groups(&description, &nodes, only);
     let unreported =
         UncheckedJurisdiction::read_all(cluster, &description, &nodes, services.as_ref()).await;
@@ -551,6 +572,7 @@ async fn read_status(
             .collect(),
         down,
     };
+
     if let Some(system) = &mut document.system {
         let working = system
             .jurisdictions
@@ -558,6 +580,7 @@ async fn read_status(
             .filter(|row| !document.stopped.contains(&row.health.jurisdiction));
         system.older_records = OlderRecords::read(cluster, trust, &nodes, working).await;
     }
+
     let working = document
         .system
         .iter()
@@ -565,6 +588,7 @@ async fn read_status(
         .map(|row| row.health.jurisdiction)
         .filter(|jurisdiction| !document.stopped.contains(jurisdiction))
         .collect();
+
     let shards: Vec<ShardId> = description
         .groups
         .iter()
@@ -576,6 +600,7 @@ async fn read_status(
         .filter(|shard| shard.partition == 0 && !document.stopped.contains(&shard.jurisdiction))
         .map(|shard| shard.jurisdiction)
         .collect();
+
     let reported = document
         .system
         .iter()
@@ -595,6 +620,7 @@ async fn read_status(
     document.losses = losses;
     document.pseudonym_keys = pseudonym_keys;
     document.conclude();
+
     Ok((document, nodes.len()))
 }
 
@@ -639,6 +665,7 @@ fn print(document: &Document, up: usize, output: Output) {
     if let Some(commands) = &document.commands {
         output.say(&describe_versions(commands));
     }
+
     output.list(
         &document.groups,
         &[
@@ -656,24 +683,31 @@ fn print(document: &Document, up: usize, output: Output) {
             }),
         ],
     );
+
     for line in describe_spares(&document.can_lose) {
         say_wrapped(output, &line);
     }
+
     for line in describe_backups(&document.backups) {
         say_wrapped(output, &line);
     }
+
     for row in &document.bundles {
         say_wrapped(output, &row.describe());
     }
+
     for line in document.custody.iter().flat_map(CustodyRules::lines) {
         say_wrapped(output, &line);
     }
+
     for part in document.missing_for_production.iter().flatten() {
         output.say(&part.describe());
     }
+
     if let Some(system) = &document.system {
         system.print(output);
     }
+
     for note in document
         .unreported
         .iter()
@@ -681,15 +715,18 @@ fn print(document: &Document, up: usize, output: Output) {
     {
         say_wrapped(output, &note);
     }
+
     for line in document.key_reserves.iter().filter_map(ReserveRow::line) {
         say_wrapped(output, &line);
     }
+
     for jurisdiction in &document.without_root {
         output.say(&format!(
             "{jurisdiction} has no root of signing keys, so its leading vault can unfreeze, recall and\n  \
              erase on its own word. To fix this, run `bailiwick operator signers {jurisdiction}`."
         ));
     }
+
     let keys = document
         .pseudonym_keys
         .iter()
@@ -698,11 +735,13 @@ fn print(document: &Document, up: usize, output: Output) {
     for line in [document.thefts.lines(), document.losses.lines(), keys].concat() {
         output.say(&line);
     }
+
     // Lines about vaults are never wrapped, because scripts search them.
     let of_vaults = document.vault_problems();
     for line in &of_vaults {
         output.say(line);
     }
+
     for line in &document.problems[of_vaults.len()..] {
         say_wrapped(output, line);
     }
@@ -743,6 +782,7 @@ fn rows(nodes: &[NodeStatus]) -> Vec<Row> {
         let seen = furthest.entry(group.id).or_default();
         *seen = (*seen).max(group.last_log);
     }
+
     let row = |node: &NodeStatus, group: &GroupStatus| Row {
         node: node.name.to_string(),
         region: node.region.to_string(),
@@ -762,6 +802,7 @@ fn rows(nodes: &[NodeStatus]) -> Vec<Row> {
         leaves: group.leaves,
         frozen: group.frozen,
     };
+
     nodes
         .iter()
         .flat_map(|node| node.groups.iter().map(move |group| row(node, group)))
@@ -787,6 +828,7 @@ mod tests {
             leaves: 0,
             frozen: false,
         };
+
         NodeStatus {
             node: NodeId(id),
             name: format!("vault-{id}").parse().expect("a name"),
@@ -824,6 +866,7 @@ mod tests {
                 region: "eu".parse().expect("a region"),
                 address: address.to_owned(),
             };
+
             let last = last.to_owned();
             let failure = CallFailure::Deadline {
                 outcome_unknown,
@@ -831,6 +874,7 @@ mod tests {
             };
             UnreachableNode::new(node, &failure).describe()
         };
+
         let refused = stopped(false, &format!("cannot reach {address}"));
         assert_eq!(refused, "down: vault-3: cannot reach 127.0.0.1:7413");
         let silent = stopped(true, "no answer in time; the outcome is unknown");

@@ -81,6 +81,7 @@ impl OlderRecords {
             .filter(|group| group.records > 0)
             .filter_map(|group| Some(group.shard?.jurisdiction))
             .collect();
+
         let mut found = Self::default();
         let mut reads = Vec::new();
         for row in rows.filter(|row| {
@@ -95,12 +96,14 @@ impl OlderRecords {
                 ));
                 continue;
             };
+
             reads.push(async move {
                 let reading = read_margins(cluster, trusted);
                 let margins = tokio::time::timeout(READ_TIMEOUT, reading).await;
                 (row, margins.unwrap_or_else(|elapsed| Err(elapsed.into())))
             });
         }
+
         let mut results = futures::stream::iter(reads).buffered(CONCURRENT_READS);
         while let Some((row, margins)) = results.next().await {
             let jurisdiction = row.health.jurisdiction;
@@ -113,6 +116,7 @@ impl OlderRecords {
                     found.note_new_reviewers(jurisdiction, &margins, &uncertified);
                     row.health.answers_orders =
                         found.evaluate(jurisdiction, &margins, &row.ready_approvers);
+
                     if let Some(due) = unclosed_since {
                         row.health.answers_orders = false;
                         found.problems.push(format!(
@@ -130,6 +134,7 @@ impl OlderRecords {
                 }
             }
         }
+
         found
     }
 
@@ -145,6 +150,7 @@ impl OlderRecords {
             let start = starts.entry(person).or_insert(from);
             *start = from.max(*start);
         }
+
         self.warnings.extend(starts.iter().map(|(person, from)| {
             format!(
                 "{jurisdiction}: {person} can decide on older records in requests that are entered \
@@ -178,6 +184,7 @@ impl OlderRecords {
                     .count()
                     < margin.needed
             };
+
             // The worst margin is the one whose quorum returns last, or never.
             let worst = margins()
                 .filter(|margin| margin.approvers.len() < margin.needed)
@@ -199,6 +206,7 @@ impl OlderRecords {
                     .push(format!("warning: {jurisdiction}: {line}"));
             }
         }
+
         self.problems.len() == known_problems
     }
 }
@@ -237,11 +245,13 @@ impl<'a> Margin<'a> {
                 format!("{approver} ({})", people.join(" or "))
             })
             .collect();
+
         let left = if approvers.is_empty() {
             "none".to_owned()
         } else {
             approvers.join(", ")
         };
+
         format!(
             "records under the keys that begin at {from} {finding}. They need {needed} {role} \
              approvers with those keys and a reviewer for them. In office: {left}"
@@ -262,17 +272,20 @@ async fn read_margins<'a>(
     let periods = read_erasures(cluster, jurisdiction).await?;
     let updates = read_updates(cluster, jurisdiction).await?;
     let versions = cluster.send(None, calls::READ_VERSIONS, &()).await?;
+
     let kept: BTreeSet<_> = periods
         .iter()
         .filter(|period| keeps_records(period, now))
         .map(|period| period.certificate)
         .collect();
+
     // Each certificate, with the time at which it is a day old.
     let mut certificates = Vec::new();
     for entry in logged {
         let certificate = entry.certificate.verify_past(in_office, &trust.former)?;
         certificates.push((entry.leaf.logged_at.plus(ROSTER_DELAY), certificate));
     }
+
     let seated_now = |certificate| roster(certificate, &updates).seated_at(now);
     let newest = certificates.last().map(|(_, newest)| seated_now(newest));
     let admitting = certificates
@@ -282,6 +295,7 @@ async fn read_margins<'a>(
         .clone()
         .rfind(|(from, _)| *from <= now)
         .map(|(_, certificate)| seated_now(certificate));
+
     let younger: Vec<_> = admitting
         .filter(|(from, _)| *from > now)
         .map(|(from, certificate)| (*from, seated_now(certificate)))
@@ -299,6 +313,7 @@ async fn read_margins<'a>(
                 let later = LaterReviewers::new(newest.as_ref(), day_old, in_office);
                 approvers_in_office(&seated, later, in_office, role)
             };
+
             Role::ALL.map(|role| Margin {
                 role,
                 from: seated.body().not_before,
@@ -311,6 +326,7 @@ async fn read_margins<'a>(
             })
         })
         .collect();
+
     Ok(Margins {
         margins,
         uncertified: newest
@@ -385,6 +401,7 @@ mod tests {
                 .collect(),
             coming: Vec::new(),
         };
+
         let margins = [margin(0, staffed), margin(86_400, 4)];
         let ready = names[..ready].iter().cloned().collect();
         let mut found = OlderRecords::default();
@@ -419,6 +436,7 @@ mod tests {
                 .map(|slot| (&names[slot], BTreeSet::from([&names[3 + slot]])))
                 .collect()
         };
+
         let [noon, night] = [43_200, 80_000].map(Timestamp::from_seconds);
         let margin = |coming| Margin {
             role: Role::LegalReview,
@@ -427,6 +445,7 @@ mod tests {
             approvers: first(1),
             coming,
         };
+
         let france = "FR".parse().unwrap();
         let ready = names.iter().cloned().collect();
         let mut margins = vec![margin(vec![(noon, first(2)), (night, first(3))])];
@@ -434,6 +453,7 @@ mod tests {
         found.note_new_reviewers(france, &margins, &BTreeSet::from([&names[6]]));
         assert!(!found.evaluate(france, &margins, &ready));
         assert!(found.problems[0].contains(&format!("only by requests entered from {night}")));
+
         let line = "can decide on older records in requests that are entered from";
         assert_eq!(found.warnings.len(), 3);
         assert_eq!(found.warnings[0], format!("FR: gus {line} {noon}"));

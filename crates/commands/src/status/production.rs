@@ -69,10 +69,12 @@ mod tests {
             });
             MissingPart::list(&toml::from_str(settings).expect("settings"), &rows)
         };
+
         assert_eq!(
             list("", [true, false]),
             [Backups, Metrics, ConsoleTls, PublicLog]
         );
+
         for (settings, rest) in [
             ("metrics.listen = '::'", [ConsoleTls, PublicLog]),
             ("console.listen = '127.0.0.1:7443'", [Metrics, PublicLog]),

@@ -60,6 +60,7 @@ impl ReserveRow {
             .flat_map(|reserve| &reserve.runs)
             .filter_map(|run| run.first().map(PeriodKind::of))
             .collect();
+
         Role::ALL
             .iter()
             .flat_map(|role| &roster.committee(*role).members)
@@ -72,6 +73,7 @@ impl ReserveRow {
                             .min()
                     })
                     .filter(|until| *until > now);
+
                 Self {
                     jurisdiction: row.health.jurisdiction,
                     approver: member.name.clone(),

@@ -89,6 +89,7 @@ impl Overview {
             same_policy: true,
             ..Self::default()
         };
+
         let is_shown = |jurisdiction| only.is_none_or(|only| only == jurisdiction);
         for needs in services
             .jurisdictions
@@ -102,6 +103,7 @@ impl Overview {
             overview.add_jurisdiction(assess(&observation, now), &services.connected);
             overview.compare_configurations(needs, &services.connected);
         }
+
         let shown: Vec<&ConnectedService> = services
             .connected
             .iter()
@@ -112,9 +114,11 @@ impl Overview {
                 })
             })
             .collect();
+
         for service in &shown {
             overview.add_service(service, only);
         }
+
         overview.add_expiries(&shown, now);
         let mut seen = BTreeSet::new();
         overview.problems.retain(|line| seen.insert(line.clone()));
@@ -132,6 +136,7 @@ impl Overview {
             .splice(place..place, health.problems.iter().cloned());
         self.warnings.extend(health.warnings.iter().cloned());
         self.same_policy &= !health.members.iter().any(|member| member.lacks_policy);
+
         let unregistered = self.find_empty_registers(health.jurisdiction, connected);
         let has_register = |role, count: &Headcount| {
             let without = unregistered
@@ -139,6 +144,7 @@ impl Overview {
                 .filter(|member| member.role == PeerRole::approver(role));
             count.ready >= count.needed + without.count()
         };
+
         let is_ready_approver = |member: &&Member| {
             member.is_ready && matches!(member.role, MemberKind::Workflow | MemberKind::LegalReview)
         };
@@ -168,6 +174,7 @@ impl Overview {
                     .any(|report| report.degraded.contains(&line))
             })
             .collect();
+
         if !found.is_empty() {
             let names: Vec<&str> = found.iter().map(|member| member.name.as_str()).collect();
             self.lacks_register = true;
@@ -176,6 +183,7 @@ impl Overview {
                 names.join(", ")
             ));
         }
+
         found
     }
 
@@ -193,6 +201,7 @@ impl Overview {
             let name = service.name.as_str();
             by_trust.entry(report.trust).or_default().push(name);
         }
+
         if by_trust.len() > 1 {
             self.same_trust = false;
             let sides: Vec<String> = by_trust
@@ -221,6 +230,7 @@ impl Overview {
                 None => self.problems.push(format!("{name}: {line}")),
             }
         }
+
         self.services.push(ServiceRow {
             name: name.clone(),
             role: service.role,
@@ -239,6 +249,7 @@ impl Overview {
             let Some(report) = &service.report else {
                 continue;
             };
+
             let name = &service.name;
             ends.push((
                 report.certificate_expires,
@@ -250,6 +261,7 @@ impl Overview {
                     .map(|end| (end, format!("a revocation list at {name}"))),
             );
         }
+
         ends.sort();
         let soon = ends
             .iter()
@@ -279,17 +291,20 @@ impl Overview {
                 ],
             );
         }
+
         for health in self.jurisdictions.iter().map(|row| &row.health) {
             for margin in &health.key_margins {
                 super::say_wrapped(output, &margin.describe(health.jurisdiction));
             }
         }
+
         if let Some(Expiry {
             what, days_left, ..
         }) = &self.next_expiry
         {
             output.say(&format!("next to expire: {what} (days left: {days_left})"));
         }
+
         let word = |same| {
             if same {
                 "the same everywhere"
@@ -297,6 +312,7 @@ impl Overview {
                 "DIFFERENT"
             }
         };
+
         // Trust files and policies are compared for each jurisdiction.
         if !self.jurisdictions.is_empty() {
             output.say(&format!(
@@ -305,9 +321,11 @@ impl Overview {
                 word(self.same_policy)
             ));
         }
+
         for line in self.older_records.warnings.iter().chain(&self.warnings) {
             super::say_wrapped(output, line);
         }
+
         let silent: Vec<&str> = self
             .services
             .iter()
@@ -352,10 +370,12 @@ mod tests {
             france.jurisdiction,
             Digest([1; 32]),
         )];
+
         report.jurisdictions[0].policies = vec![POLICY];
         let mut needs = JurisdictionNeeds::new(france.jurisdiction, day(20));
         needs.edges = vec!["edge-1".parse().unwrap()];
         needs.policy = Some(POLICY);
+
         let mut services = Services::default();
         for role in [Role::Workflow, Role::LegalReview] {
             for member in &france.roster.committee(role).members {
@@ -366,6 +386,7 @@ mod tests {
                 ));
             }
         }
+
         services.connected.push(ConnectedService::new(
             PeerRole::Edge,
             needs.edges[0].clone(),
@@ -373,6 +394,7 @@ mod tests {
         ));
         services.jurisdictions.push(needs);
         change(&mut services);
+
         Overview::evaluate(&services, &[], Some(&trust), None, day(0))
     }
 
@@ -413,6 +435,7 @@ mod tests {
                         vec![format!("{WARNING}FR: {EMPTY_REGISTER}")];
                 }
             });
+
             let line = format!("FR: no active authority is in the register of {names}");
             assert_eq!(overview.warnings, [line]);
             assert!(overview.lacks_register && overview.problems.is_empty());
@@ -476,6 +499,7 @@ mod tests {
         });
         assert_eq!(verdict(&overview), (true, false));
         assert!(!overview.same_trust && !overview.same_policy);
+
         let problems = overview.problems.join("\n");
         for line in [
             "FR: the trust files differ",

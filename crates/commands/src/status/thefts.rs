@@ -70,6 +70,7 @@ impl TheftReport {
             if reply.is_none() {
                 report.thefts_unknown.insert(jurisdiction);
             }
+
             for theft in expected {
                 let covers =
                     |known: &DeclaredTheft| known.theft.covers(&theft.name, None, theft.since);
@@ -82,11 +83,13 @@ impl TheftReport {
                     report.undeclared.push(entry);
                 }
             }
+
             for declared in reply.iter().flatten() {
                 let theft = &declared.theft;
                 if seen.contains(&(jurisdiction, theft)) {
                     continue;
                 }
+
                 seen.push((jurisdiction, theft));
                 let missing_in = replies
                     .iter()
@@ -105,6 +108,7 @@ impl TheftReport {
                 });
             }
         }
+
         report
     }
 
@@ -135,6 +139,7 @@ impl TheftReport {
                 "declared stolen in {}: {} {} since {}",
                 row.jurisdiction, row.service, row.name, row.since
             ));
+
             if !row.missing_in.is_empty() {
                 lines.push(format!(
                     "  both operators must repeat it, because these partitions lack it: {}",
@@ -142,10 +147,12 @@ impl TheftReport {
                 ));
             }
         }
+
         if !self.thefts_unknown.is_empty() {
             let codes = listed(&self.thefts_unknown, "");
             lines.push(format!("declared thefts could not be read in {codes}"));
         }
+
         lines
     }
 }
@@ -187,6 +194,7 @@ mod tests {
                 "declared thefts could not be read in FR"
             ]
         );
+
         let document = serde_json::to_value(&report).expect("JSON");
         assert_eq!(document["thefts"][0]["declared_at"], "1970-01-01T00:02:00Z");
         assert_eq!(document["thefts_unknown"][0], "FR");
@@ -201,6 +209,7 @@ mod tests {
                 Timestamp::from_seconds(second),
             )
         };
+
         let problems = |seconds: [u64; 2]| -> Vec<String> {
             let replies: Vec<_> = (0..)
                 .zip(seconds)
@@ -217,6 +226,7 @@ mod tests {
                 .problems()
                 .collect()
         };
+
         assert!(problems([60, 30]).is_empty());
         assert_eq!(
             problems([60, 61]),

@@ -58,9 +58,11 @@ impl UncheckedJurisdiction {
                 }
             }
         }
+
         for needs in services.iter().flat_map(|all| &all.jurisdictions) {
             found.remove(&needs.jurisdiction);
         }
+
         found.into_values().collect()
     }
 
@@ -87,6 +89,7 @@ impl UncheckedJurisdiction {
         else {
             return self;
         };
+
         let answer = cluster
             .send_to_node(&leader.address, calls::READ_SERVICES, &())
             .await;
@@ -94,6 +97,7 @@ impl UncheckedJurisdiction {
         if !self.leader_is_older {
             return self;
         }
+
         let operator = Operator::new(cluster.clone());
         let directory = cluster.send(None, READ_DIRECTORY, &());
         let (certificates, directory) = tokio::join!(
@@ -110,6 +114,7 @@ impl UncheckedJurisdiction {
                 entry.jurisdiction == jurisdiction && entry.state == JurisdictionState::Retired
             });
         }
+
         self
     }
 
@@ -193,6 +198,7 @@ mod tests {
             leaves: 0,
             frozen: false,
         };
+
         NodeStatus {
             node,
             name: format!("vault-{id}").parse().expect("a name"),
@@ -235,6 +241,7 @@ mod tests {
             entry.set_keys(day(20), day(0));
             change(entry);
         }
+
         let mut document = Document {
             can_lose: Default::default(),
             faulty_replicas: Vec::new(),
@@ -263,6 +270,7 @@ mod tests {
             stopped: BTreeSet::new(),
         };
         document.conclude();
+
         document
     }
 
@@ -289,6 +297,7 @@ mod tests {
                 )
             );
         }
+
         let upgraded = status(&nodes[..1], Some(&healthy("FR")), |_| {});
         assert_eq!(verdict(&upgraded), (Some(true), Some(true)));
     }

@@ -70,10 +70,12 @@ impl Host {
         if let Some(time) = clock.read(self.now(), Instant::now()) {
             return time;
         }
+
         let _one = clock.asking.lock().await;
         if let Some(time) = clock.read(self.now(), Instant::now()) {
             return time;
         }
+
         let asked = group
             .voters()
             .into_iter()
@@ -85,11 +87,13 @@ impl Host {
             .flatten()
             .map(|presence| presence.clock)
             .collect();
+
         let own = self.now();
         let time = majority_time(own, others);
         if time < own {
             tracing::error!(clock = %own, others = %time, "this node's clock is ahead of most others; using their time instead");
         }
+
         clock.confirm(time, Instant::now(), time == own);
         time
     }

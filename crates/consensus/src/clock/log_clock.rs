@@ -93,6 +93,7 @@ impl LogClock {
             let EntryPayload::Normal(proposal) = &entry.payload else {
                 continue;
             };
+
             let id = entry.log_id;
             let stamp = proposal.stamp;
             let known = distrusted.filter(|known| (known.term, known.index) == (term, id.index));
@@ -115,9 +116,11 @@ impl LogClock {
                         since: at,
                     });
                 }
+
                 break;
             }
         }
+
         // Advance log time now, because the next append may arrive before this one is written.
         self.reached.fetch_max(reached.micros(), Ordering::Relaxed);
         let refused = distrusted.filter(|refused| {

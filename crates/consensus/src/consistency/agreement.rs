@@ -70,6 +70,7 @@ pub(crate) fn judge_at(
     if digests.values().all(|sums| sums.entries == mine.entries) {
         return None;
     }
+
     let is_majority = |sums: &Sums| {
         let has = |voter: &&NodeId| {
             let theirs = digests.get(voter);
@@ -77,6 +78,7 @@ pub(crate) fn judge_at(
         };
         2 * voters.iter().filter(has).count() > voters.len()
     };
+
     Some(if is_majority(mine) {
         Agreement::Agrees
     } else if digests.values().any(is_majority) {

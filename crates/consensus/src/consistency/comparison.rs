@@ -215,11 +215,13 @@ impl State {
         let Some(begun) = self.begun.as_ref().filter(|begun| begun.index >= since) else {
             return Confirmation::Due;
         };
+
         let index = begun.index;
         let is_done = |content: Content| content.index == index && content.digest.is_some();
         if self.content.is_some_and(is_done) && contents.contains(&self.content) {
             return Confirmation::Confirmed;
         }
+
         let unfinished = Some(Content {
             index,
             digest: None,
@@ -238,6 +240,7 @@ impl State {
             entries: digest,
             effects: 0,
         };
+
         let Some(Content {
             index,
             digest: Some(mine),
@@ -245,6 +248,7 @@ impl State {
         else {
             return ContentVerdict::Undecided;
         };
+
         let digests: Digests = self
             .others
             .iter()
@@ -259,6 +263,7 @@ impl State {
         if 2 * voters.iter().filter(same).count() > voters.len() {
             return ContentVerdict::Same { upto: index };
         }
+
         judge_at(own, voters, index, &digests)
             .map_or(ContentVerdict::Undecided, ContentVerdict::Different)
     }
@@ -276,6 +281,7 @@ impl State {
         for point in mine {
             self.evidence.record_digests(own, point.index, point.sums);
         }
+
         for (node, report) in said {
             let did_serve = self
                 .others
@@ -289,12 +295,15 @@ impl State {
                     self.evidence.record_digests(node, point.index, point.sums);
                 }
             }
+
             let heard = Instant::now();
             self.others.insert(node, LastReport { heard, report });
         }
+
         if let Some(decided) = self.after_choice(own, voters, before) {
             return (decided, false);
         }
+
         let (before, found, is_whole) = match self.content_verdict(own, voters) {
             ContentVerdict::Same { upto } => {
                 self.evidence.settle(upto);
@@ -309,6 +318,7 @@ impl State {
             ContentVerdict::Different(found) => (before, Some(found), false),
             ContentVerdict::Undecided => (before, self.evidence.judge(own, voters), false),
         };
+
         let after = next_agreement(before, found);
         let is_open = match after {
             Agreement::Disputed { index } => before.serves() && self.is_awaited(own, voters, index),
@@ -328,6 +338,7 @@ impl State {
                 .all(|voter| says(voter) == Some(Agreement::Agrees));
             return Some(if is_over { Agreement::Agrees } else { before });
         }
+
         let chosen = self
             .others
             .keys()
@@ -344,6 +355,7 @@ impl State {
                 is_done && mine.index == theirs.index && mine.digest != theirs.digest
             })
             .map(|(mine, _)| mine.index);
+
         let index = self.evidence.first_difference(own, *chosen).or(by_content);
         Some(match (index, before.differs_at()) {
             (Some(index), None) => Agreement::Differs { index },
@@ -377,6 +389,7 @@ impl State {
         if !is_awaited {
             self.open_since = None;
         }
+
         is_awaited
     }
 }
@@ -430,18 +443,21 @@ impl HostedGroup {
         let generation = checks.generation();
         let before = checks.agreement();
         let after = self.comparison.lock_digests(generation).evidence.last(own);
+
         let machine = self.machine.clone();
         let mine = match machine.applied_index() > after {
             true => run_blocking(move || machine.points_after(after)).await?,
             // Nothing new was applied, so an idle group does not need a blocking thread.
             false => Vec::new(),
         };
+
         let (agreement, is_whole) = {
             let mut state = self.comparison.state();
             let taken = state.record_digests(own, &voters, mine, said, before);
             state.evidence.discard_old_digests(own, &members);
             taken
         };
+
         if checks.generation() != generation || self.machine.is_damaged() {
             // A snapshot has replaced the content meanwhile, or is going to.
             return Ok(checks.agreement());
@@ -449,6 +465,7 @@ impl HostedGroup {
         if is_whole && !checks.covers_all_data() {
             self.mark_compared().await?;
         }
+
         Ok(agreement)
     }
 
@@ -470,6 +487,7 @@ impl HostedGroup {
         if self.machine.is_damaged() {
             return Ok(());
         }
+
         let view = self.machine.view_at(index)?;
         let store = self.machine.store().clone();
         let group = Arc::downgrade(self);
@@ -485,6 +503,7 @@ impl HostedGroup {
                 // entry was applied in one transaction with later ones.
                 Err(_) => Ok(None),
             };
+
             let Some(group) = group.upgrade() else { return };
             let digest = digest
                 .unwrap_or_else(|error| {
@@ -494,6 +513,7 @@ impl HostedGroup {
                 .map(Some);
             group.comparison.state().content = digest.map(|digest| Content { index, digest });
         };
+
         // Record now how often a snapshot has replaced the replica's data. Otherwise the first
         // comparison after a snapshot would reset the state and lose this digest.
         let generation = self.machine.checks().generation();
@@ -501,6 +521,7 @@ impl HostedGroup {
         if let Some(digesting) = state.digesting.take() {
             digesting.abort();
         }
+
         state.content = Some(Content {
             index,
             digest: None,
@@ -524,6 +545,7 @@ impl HostedGroup {
                 compared: state.evidence.last(*node).min(state.evidence.last(own)),
                 content: known.report.content,
             });
+
         ReplicaComparison {
             group: self.id,
             agreement: self.machine.standing(),
@@ -548,6 +570,7 @@ impl HostedGroup {
                 .filter(|known| known.is_present())
                 .map(|known| &known.report)
         };
+
         let is_open = |agreement, is_whole: bool| match agreement {
             Agreement::Agrees => !is_whole,
             Agreement::Differs { .. } | Agreement::Chosen => false,
@@ -556,6 +579,7 @@ impl HostedGroup {
         let is_unsure = is_open(checks.agreement(), checks.covers_all_data())
             || reports().any(|report| is_open(report.agreement, report.is_whole))
             || state.evidence.has_other_effects();
+
         let answering = state.count_answering_voters(own, &voters);
         if !is_unsure || 2 * answering <= voters.len() || answering < 2 {
             return false;
@@ -563,6 +587,7 @@ impl HostedGroup {
         let Some(begun) = &state.begun else {
             return true;
         };
+
         let missed =
             |content: Option<Content>| content.is_none_or(|content| content.index != begun.index);
         let has_failed = missed(state.content) || reports().any(|report| missed(report.content));
@@ -653,10 +678,12 @@ mod tests {
         let said = [(2, lags), (3, other)];
         let (agreement, _) = record_digests(&mut state, &mine, said.clone(), Agreement::Agrees);
         assert_eq!(agreement, Agreement::Agrees);
+
         // The lagging voter does not catch up in time, so the two that differ stop serving.
         state.open_since = Instant::now().checked_sub(LAGGING_VOTER_TIMEOUT);
         let (agreement, _) = record_digests(&mut state, &[], said.clone(), Agreement::Agrees);
         assert_eq!(agreement, Agreement::Disputed { index: 127 });
+
         // The lagging voter catches up and resolves the dispute.
         let [(_, _), other] = said;
         let said = [(2, report(&[point(127, 1)], None)), other];
@@ -667,6 +694,7 @@ mod tests {
     #[test]
     fn only_a_recent_equal_digest_of_a_serving_voter_confirms_a_copy() {
         use Confirmation::{Confirmed, Due, Pending};
+
         let mut state = State::default();
         state.content = content(70, Some(1));
         state.begun = Some(ContentComparison {
@@ -674,17 +702,20 @@ mod tests {
             answering: 3,
             index: 70,
         });
+
         let mut judge = |report: ReplicaReport, since| {
             let heard = Instant::now();
             state.others.insert(NodeId(2), LastReport { heard, report });
             state.confirmation(&[NodeId(1), NodeId(2)], since, 80)
         };
+
         let same = report(&[], content(70, Some(1)));
         assert_eq!(judge(same.clone(), 70), Confirmed);
         assert_eq!(judge(same.clone(), 71), Due, "from before the damage");
         assert_eq!(judge(report(&[], content(70, None)), 70), Pending);
         assert_eq!(judge(report(&[], content(70, Some(2))), 70), Pending);
         assert_eq!(judge(report(&[], content(60, Some(1))), 60), Pending);
+
         let agreement = Agreement::Differs { index: 75 };
         assert_eq!(judge(ReplicaReport { agreement, ..same }, 70), Pending);
     }
@@ -694,6 +725,7 @@ mod tests {
         let differs = Agreement::Differs { index: 63 };
         let mut state = State::default();
         state.content = content(70, Some(1));
+
         let said = |second, third| {
             let other = point(63, 2);
             [
@@ -701,11 +733,14 @@ mod tests {
                 (3, report(&[other], content(70, third))),
             ]
         };
+
         let mine = [point(63, 1)];
+
         // The other replicas are still computing their content digests.
         let (agreement, is_whole) =
             record_digests(&mut state, &mine, said(None, None), Agreement::Agrees);
         assert_eq!((agreement, is_whole), (differs, false), "other entries");
+
         let settled = record_digests(&mut state, &[], said(Some(1), Some(2)), differs);
         assert_eq!(settled, (Agreement::Agrees, true), "and yet the same rows");
         let against = record_digests(&mut state, &[], said(Some(2), Some(2)), Agreement::Agrees);

@@ -58,6 +58,7 @@ impl ContentReader {
         let Some(table) = self.tables.last().copied() else {
             return Ok(false);
         };
+
         let after = self.after.take();
         let from = after.as_deref().map_or(Bound::Unbounded, Bound::Excluded);
         self.page.clear();
@@ -70,10 +71,12 @@ impl ContentReader {
                 }
                 has_room
             })?;
+
         self.context.update(&self.page);
         if self.after.is_none() {
             self.tables.pop();
         }
+
         Ok(true)
     }
 }
@@ -104,15 +107,18 @@ pub(crate) async fn digest_contents(
         })
         .await?;
         reading = returned;
+
         match is_more {
             Ok(true) => {}
             Ok(false) => break,
             Err(error) => return Err(io::Error::other(error)),
         }
+
         if writes() != writes_before {
             tokio::time::sleep(begun.elapsed() * PAUSE).await;
         }
     }
+
     let mut digest = Digest::default();
     digest.0.copy_from_slice(reading.context.finish().as_ref());
     Ok(digest)
@@ -161,9 +167,11 @@ mod tests {
                         expected.update(&value);
                     }
                 }
+
                 rows.put(APPLIED_TABLE, b"own", b"not hashed")
             })
             .expect("written");
+
         let digest = digest_contents(store.read(), || 0).await.expect("read");
         assert_eq!(digest.0, expected.finish().as_ref());
     }

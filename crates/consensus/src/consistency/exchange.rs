@@ -109,6 +109,7 @@ impl Host {
                     .push(ReportQuery { target, after });
             }
         }
+
         let calls = calls.iter().flat_map(|(node, asked)| {
             asked
                 .chunks(GROUPS)
@@ -118,10 +119,12 @@ impl Host {
             .buffer_unordered(CALLS)
             .collect()
             .await;
+
         let mut said: BTreeMap<GroupId, BTreeMap<NodeId, ReplicaReport>> = BTreeMap::new();
         for (group, node, report) in answers.into_iter().flatten() {
             said.entry(group).or_default().insert(node, report);
         }
+
         for group in groups {
             let said = said.remove(&group.id).unwrap_or_default();
             let answered: Vec<NodeId> = said.keys().copied().collect();
@@ -130,6 +133,7 @@ impl Host {
                 group.note_laggards(&answered);
                 continue;
             }
+
             let concluded = async {
                 let agreement = group.compare(self.node(), said).await?;
                 self.apply_agreement(&group, agreement).await
@@ -137,6 +141,7 @@ impl Host {
             if let Err(error) = concluded.await {
                 tracing::error!(group = %group.kind, %error, "comparing the replicas failed");
             }
+
             group.note_laggards(&answered);
             self.compare_contents_if_due(&group).await;
         }
@@ -267,12 +272,14 @@ impl Host {
                 }
             }
         }
+
         // Update whether the replica may stand for election even if its `Agreement` is unchanged
         // here, because a snapshot may have reset that value.
         group.update_candidacy();
         if !agreement.serves() {
             self.hand_over_leadership(group).await;
         }
+
         Ok(())
     }
 
@@ -282,6 +289,7 @@ impl Host {
         if group.leader() != Some(self.node()) {
             return;
         }
+
         let (voters, _) = group.voters_and_members();
         let report = self.group_report(group.id);
         let distance = |node: &NodeId| {
@@ -292,6 +300,7 @@ impl Host {
             let trailing = member.and_then(|member| member.trailing);
             (is_silent, trailing.unwrap_or(u64::MAX), silent)
         };
+
         let next_leader = group
             .replica_comparison(self.node())
             .others
@@ -336,7 +345,9 @@ impl Host {
                 .iter()
                 .filter(|member| **member != self.node())
                 .map(|member| self.ask_digests(*member, call));
+
             let mine = group.digest_contents_at(index, self.wal());
+
             // Members that do not answer are ignored. If any member is already past the index, try
             // again with a later one.
             let mut answers = join_all(asked)
@@ -347,6 +358,7 @@ impl Host {
             if mine.is_err() || answers.any(|is_to_come| !is_to_come) {
                 continue;
             }
+
             group.begin_contents(self.node(), index);
             let reach = async {
                 while group.machine.applied_index() < index {
@@ -356,12 +368,14 @@ impl Host {
                         .await
                         .map_err(|_| AdministerError::Unknown)?;
                 }
+
                 Ok(index)
             };
             return timeout(REACH_DEADLINE, reach)
                 .await
                 .map_err(|_| AdministerError::Unknown)?;
         }
+
         Err(AdministerError::Unknown)
     }
 

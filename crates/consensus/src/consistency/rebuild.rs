@@ -145,10 +145,12 @@ impl Host {
         if group.machine.serves() {
             return Ok(());
         }
+
         let room = self.check_room_for_copy(group).await;
         room.map_err(|error| AdministerError::Refused(error.to_string()))?;
         let rebuilding = RebuildGuard::begin(group);
         let deadline = Instant::now() + snapshot_patience(group.machine.store_bytes());
+
         // Tolerate a short time without a leader: a replica that was just chosen has yet to be
         // elected, and a busy leader may briefly lose its leadership.
         let patience = 4 * self.timings().election_max;
@@ -163,11 +165,14 @@ impl Host {
                     Err(_) => {}
                 }
             }
+
             if Instant::now() >= deadline || self.is_closed() {
                 return Err(AdministerError::Unknown);
             }
+
             sleep(SNAPSHOT_POLL_INTERVAL).await;
         }
+
         group.update_candidacy();
         tracing::info!(group = %group.kind, "this replica now has the leader's content");
         Ok(())
@@ -191,6 +196,7 @@ impl Host {
         if self.has_room_for(needed) {
             return Ok(());
         }
+
         let mib = needed.div_ceil(1 << 20);
         Err(MendError::NoRoom { mib })
     }
@@ -231,9 +237,11 @@ impl Host {
                 "this replica is not the leader, or differs from others",
             ));
         }
+
         let Some(sending) = SendGuard::begin(group, to) else {
             return Ok(());
         };
+
         let network = group.network.clone();
         let (group, to) = (group.clone(), member(&seats(group), to));
         tokio::spawn(async move {
@@ -245,6 +253,7 @@ impl Host {
                 group.end_earlier_backups().await;
             }
         });
+
         Ok(())
     }
 }
@@ -269,6 +278,7 @@ async fn send(
             .await
             .map_err(|error| error.to_string())?;
     }
+
     // Once any snapshot has been built, openraft returns the store's current state as the snapshot.
     group
         .raft
@@ -276,6 +286,7 @@ async fn send(
         .snapshot()
         .await
         .map_err(|error| error.to_string())?;
+
     let snapshot = loop {
         let snapshot = group.raft.get_snapshot().await;
         match snapshot.map_err(|error| error.to_string())? {
@@ -283,6 +294,7 @@ async fn send(
             None => sleep(SNAPSHOT_POLL_INTERVAL).await,
         }
     };
+
     let vote = group.raft.metrics().borrow_watched().vote;
     send_snapshot(network, to, vote, snapshot)
         .await

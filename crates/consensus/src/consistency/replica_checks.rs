@@ -207,6 +207,7 @@ impl GroupMachine {
         {
             return;
         }
+
         checks.stop.store(NO_STOP_INDEX, Ordering::Release);
         let view = self.view();
         let is_there = |wanted: &ViewRequest| {

@@ -188,22 +188,27 @@ impl RunningDigest {
         if index.is_multiple_of(STRETCH) {
             self.sums = Some(Sums::default());
         }
+
         self.next = index + 1;
         let Some(sums) = &mut self.sums else {
             return apply(store);
         };
+
         let mut checksummed = ChecksummedStore::new(store, sums.effects);
         let outcome = apply(&mut checksummed)?;
         checksummed.add(&[outcome.as_ref()]);
         sums.effects = checksummed.sum();
+
         let mut context = Context::new(&SHA256);
         context.update(&sums.entries.0);
         if hashing == Hashing::InPieces {
             context.update(&[PIECES_MARKER]);
         }
+
         record_pieces(entry, |part| hashing.add(&mut context, part))
             .map_err(|error| StoreError(error.to_string()))?;
         sums.entries.0.copy_from_slice(context.finish().as_ref());
+
         if self.next.is_multiple_of(STRETCH) {
             let row = encode(sums).map_err(|error| StoreError(error.to_string()))?;
             store.put(APPLIED_TABLE, &ended_key(index), &row)?;
@@ -211,6 +216,7 @@ impl RunningDigest {
                 store.delete(APPLIED_TABLE, &ended_key(old))?;
             }
         }
+
         Ok(outcome)
     }
 
@@ -461,6 +467,7 @@ mod tests {
             let rows: [(Table, &[u8], &[u8]); 2] =
                 [(ROWS, b"key", value), (Table::of_period(2, 3), b"k", b"")];
             checksummed.put_many(&rows).expect("memory");
+
             let stored = checksummed.get(ROWS, b"key").expect("memory");
             assert_eq!(stored.as_deref(), Some(value));
             checksummed.put(ROWS, b"a", b"b").expect("memory");
@@ -475,13 +482,16 @@ mod tests {
     fn replicas_that_begin_at_different_times_soon_have_the_same() {
         let [mut first, mut second] = [(); 2].map(|()| MemoryStore::default());
         apply(&mut first, 0..300, b"command");
+
         // Simulate an older release that applied the first entries, and a few in between, without
         // updating the digest.
         apply(&mut second, 70..140, b"command");
         apply(&mut second, 150..300, b"command");
+
         let common = points(&first).split_off(3);
         assert_eq!(common.len(), 1, "{common:?}");
         assert_eq!(points(&second), common);
+
         let running = |store: &MemoryStore| {
             RunningDigest::load(store, 300)
                 .expect("memory")

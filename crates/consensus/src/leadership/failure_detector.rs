@@ -111,6 +111,7 @@ async fn watch(host: Weak<Host>, node: NodeId) {
             sleep(until_tick(RECHECK_IDLE)).await;
             continue;
         }
+
         let timings = host.timings().clone();
         let dialled = Instant::now();
         let pause = match timeout(timings.election_min, host.links().reach(node)).await {
@@ -129,11 +130,13 @@ async fn watch(host: Weak<Host>, node: NodeId) {
                         tokio::spawn(stand_for_election(host, group, node, stagger));
                     }
                 }
+
                 timings.heartbeat
             }
             // The node is slow or cut off, which is no evidence that its process has ended.
             Ok(Err(_)) | Err(_) => timings.heartbeat / 4,
         };
+
         drop(host);
         sleep(pause).await;
     }
@@ -153,6 +156,7 @@ async fn stand_for_election(
     if group.end_lease(failed).await.is_err() {
         return;
     }
+
     sleep(FIRST_CANDIDATE_DELAY + stagger * rank).await;
     for _ in 0..ATTEMPTS {
         let Some(host) = host.upgrade() else { return };
@@ -162,11 +166,14 @@ async fn stand_for_election(
         if !group.machine.serves() {
             return;
         }
+
         drop(host);
+
         // This fails only if the group has stopped, and then there is no election to hold.
         if group.raft.trigger().elect(true).await.is_err() {
             return;
         }
+
         sleep(RETRY_PAUSE).await;
     }
 }

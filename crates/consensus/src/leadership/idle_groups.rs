@@ -130,9 +130,11 @@ impl HostedGroup {
                     self.resume_ticks();
                     host.timings().heartbeat
                 };
+
                 if activity.elapsed_since(&activity.heartbeat) >= interval && !self.is_silent() {
                     activity.mark_now(&activity.heartbeat);
                     activity.distant.store(false, Ordering::Relaxed);
+
                     // This fails only if the group has stopped, and then no heartbeat is needed.
                     let _ = self.raft.trigger().heartbeat().await;
                 }

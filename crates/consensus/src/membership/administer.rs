@@ -155,11 +155,13 @@ impl Host {
             if to == self.node() {
                 return Ok(());
             }
+
             let member = seats(&group)
                 .remove(&to)
                 .filter(|seat| seat.is_voter)
                 .ok_or(AdministerError::UnknownNode(to))?
                 .member;
+
             let mut leadership = group.watch_leadership();
             let stopped = |_| AdministerError::ShuttingDown;
             let vote = current_vote(&group.raft).await.map_err(stopped)?;
@@ -169,7 +171,9 @@ impl Host {
                 .transfer_leader(member.0)
                 .await
                 .map_err(stopped)?;
+
             let own = self.node();
+
             // Use a separate task, because the group needs a leader even if the caller stops
             // waiting.
             tokio::spawn(async move {
@@ -209,6 +213,7 @@ impl Host {
     ) -> BoxFuture<'_, Result<(), AdministerError>> {
         Box::pin(async move {
             let group = self.led_group(id)?;
+
             // A new member would copy this replica's data, so the replica must not have diverged.
             check_serves(&group)?;
             check_is_member(&group)?;
@@ -217,6 +222,7 @@ impl Host {
                     "the group would have no voters left".to_owned(),
                 ));
             }
+
             let voters: BTreeSet<NodeId> = voters.into_iter().collect();
             let learners: BTreeSet<NodeId> = learners.into_iter().collect();
             timeout(MEMBERSHIP_DEADLINE, self.change(&group, voters, learners))
@@ -241,6 +247,7 @@ impl Host {
             if let Step::Transfer(to) = step {
                 return self.transfer_leader(id, to).await;
             }
+
             let group = self.led_group(id)?;
             check_serves(&group)?;
             check_is_member(&group)?;
@@ -250,6 +257,7 @@ impl Host {
             if let Step::SetVoters(voters) = &step {
                 check_have_copied(&group, voters)?;
             }
+
             let seats = seats(&group);
             let change = match step {
                 Step::Transfer(to) => return self.transfer_leader(id, to).await,
@@ -261,10 +269,12 @@ impl Host {
                     ChangeMembers::RemoveNodes(BTreeSet::from([member(&seats, node).0]))
                 }
             };
+
             let last_membership_log_id = from.map(|(term, index)| log_id(term, index));
             let expected = Precondition::LastMembershipLogId {
                 last_membership_log_id,
             };
+
             // A former voter stays a learner until a separate step removes it.
             let changed = self.change_members(&group, change, true, Some(expected));
             timeout(STEP_DEADLINE, changed)
@@ -287,15 +297,19 @@ impl Host {
                     None => tokio::time::sleep(RETRY_PAUSE).await,
                 }
             };
+
             wait_for_own_commit(group).await?;
+
             // Waits until the new learner has caught up.
             let added = group.raft.add_learner(newcomer.0, EmptyNode {}, true);
             self.administer_result(added.await.map(drop))?;
         }
+
         for node in learners.iter().filter(|node| !known.contains_key(node)) {
             let newcomer = add(self.learner_id(group, *node).await);
             self.change_members(group, newcomer, true, None).await?;
         }
+
         let known = seats(group);
         let voting: BTreeSet<u64> = voters.iter().map(|node| member(&known, *node).0).collect();
         let current: BTreeSet<u64> = group.raft.voter_ids().collect();
@@ -303,6 +317,7 @@ impl Host {
             let change = ChangeMembers::ReplaceAllVoters(voting);
             self.change_members(group, change, true, None).await?;
         }
+
         let gone: BTreeSet<u64> = seats(group)
             .into_iter()
             .filter(|(node, _)| !voters.contains(node) && !learners.contains(node))
@@ -311,6 +326,7 @@ impl Host {
         if gone.is_empty() {
             return Ok(());
         }
+
         let change = ChangeMembers::RemoveNodes(gone);
         self.change_members(group, change, false, None).await
     }
@@ -353,6 +369,7 @@ impl Host {
         if group.leader() != Some(self.node()) || check_is_member(group).is_err() {
             return;
         }
+
         let metrics = group.raft.metrics().borrow_watched().clone();
         let membership = metrics.membership_config;
         let former = group.known_members.replaced(membership.membership());
@@ -360,6 +377,7 @@ impl Host {
         if former.is_empty() || !settled {
             return;
         }
+
         let ids: BTreeSet<u64> = former.iter().map(|seat| seat.member.0).collect();
         let voters: BTreeSet<u64> = membership
             .membership()
@@ -371,6 +389,7 @@ impl Host {
         } else {
             ChangeMembers::RemoveNodes(ids)
         };
+
         let expected = Precondition::LastMembershipLogId {
             last_membership_log_id: *membership.log_id(),
         };

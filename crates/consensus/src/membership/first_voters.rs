@@ -32,14 +32,17 @@ impl Host {
         if !self.has_lost_creation(spec).map_err(HostError::storage)? {
             return Ok(());
         }
+
         let target = Target {
             group: spec.id,
             kind: spec.kind,
         };
+
         let mut calls = Vec::new();
         for voter in spec.voters.iter().filter(|voter| **voter != self.node()) {
             calls.push(self.ask_entry(*voter, target, 0));
         }
+
         let answers = join_all(calls).await;
         if answers.iter().flatten().any(|copy| !copy.is_absent()) {
             return Ok(());
@@ -47,6 +50,7 @@ impl Host {
         if answers.iter().any(Option::is_none) {
             return Err(HostError::LacksEntries(spec.id));
         }
+
         tracing::warn!(group = %spec.kind, "the log has lost the group's creation, and no other voter has it; creating the group again");
         let log = self.wal().group(spec.id);
         let ends = run_blocking(move || LogEnds::read(&log)).await;
@@ -81,6 +85,7 @@ impl Host {
         {
             return Ok(());
         }
+
         // The id comes first, because a doubt is only kept while the log has a group that has not resolved it.
         self.save_original_id(id, 0).await?;
         let wal = self.wal().clone();

@@ -174,12 +174,14 @@ pub(crate) async fn assign(
         (true, false) => drawn().unwrap_or(first),
         (false, _) => drawn().ok_or(HostError::CannotRejoin(spec.id))?,
     };
+
     let drawn = Some(member).filter(|id| *id != first);
     let record = vote_record(&Vote::new(0, member.0), drawn).map_err(HostError::storage)?;
     write_durably(|done| log.save_vote(record, done)).await?;
     if member != first {
         tracing::info!(group = %spec.kind, "this node joins the group as a new member");
     }
+
     Ok(member)
 }
 
@@ -212,6 +214,7 @@ impl KnownMembers {
             if known.get(&node).is_some_and(|said| *said != seat.member) {
                 continue;
             }
+
             // If a node with several ids has not reported one, prefer a voter, and then the higher
             // id.
             let better =
@@ -220,6 +223,7 @@ impl KnownMembers {
                 seats.insert(node, seat);
             }
         }
+
         seats
     }
 
@@ -273,6 +277,7 @@ mod tests {
         let plain = encode(&vote).expect("encodes");
         assert_eq!(vote_record(&vote, None).expect("encodes"), plain);
         assert_eq!(read_vote(&plain).expect("decodes"), (vote, None));
+
         let again = MemberId::rejoined(NodeId(1), 9);
         let record = vote_record(&Vote::new(0, 1), again).expect("encodes");
         let mut state = GroupState {
@@ -280,6 +285,7 @@ mod tests {
             ..GroupState::default()
         };
         assert!(is_blank(&state));
+
         let next = next_vote_record(&state, &vote).expect("encodes");
         assert_eq!(read_vote(&next).expect("decodes"), (vote, again));
         state.vote = Some(next);
@@ -300,19 +306,23 @@ mod tests {
         let seat = |known_members: &KnownMembers| {
             known_members.seats(&membership).get(&NodeId(3)).copied()
         };
+
         let old = Seat {
             member: MemberId(3),
             is_voter: true,
         };
         assert_eq!(seat(&known_members), Some(old), "it has said nothing");
+
         known_members.note(NodeId(2), again(5));
         assert!(
             known_members.replaced(&membership).is_empty(),
             "another speaks for it"
         );
+
         known_members.note(NodeId(3), again(5));
         assert_eq!(seat(&known_members).map(|seat| seat.member), Some(again(5)));
         assert_eq!(known_members.replaced(&membership), [old]);
+
         known_members.note(NodeId(3), again(6));
         assert_eq!(seat(&known_members), None);
         assert_eq!(known_members.replaced(&membership).len(), 2);

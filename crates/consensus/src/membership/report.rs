@@ -83,11 +83,13 @@ impl Host {
         if self.acting_leader(group) != Some(self.node()) {
             return None;
         }
+
         let metrics = group.raft.metrics().borrow_watched().clone();
         let matched = metrics.replication?;
         let heard = metrics.heartbeat?;
         let last = metrics.last_log_index.unwrap_or(0);
         let stored = &metrics.membership_config;
+
         // A node whose member id has changed is left out, so that it gets added again.
         let members = group
             .known_members
@@ -101,6 +103,7 @@ impl Host {
                 let millis = |silent: std::time::Duration| {
                     u64::try_from(silent.as_millis()).unwrap_or(u64::MAX)
                 };
+
                 MemberReport {
                     node,
                     voter: seat.is_voter,
@@ -112,6 +115,7 @@ impl Host {
                     silent_ms: if itself { Some(0) } else { silent.map(millis) },
                 }
             });
+
         let joint = stored.membership().get_joint_config();
         let changing_to = match joint.as_slice() {
             [_, .., last] => last
@@ -122,6 +126,7 @@ impl Host {
                 .collect(),
             _ => Vec::new(),
         };
+
         Some(GroupReport {
             group: group.id,
             leader: self.node(),

@@ -52,15 +52,18 @@ pub fn next_step(report: &GroupReport, wanted: Wanted<'_>, judge: &impl Judge) -
         // may be impossible.
         return Some(Step::SetVoters(report.changing_to.clone()));
     }
+
     let wants = |node: &NodeId| wanted.voters.contains(node) || wanted.learners.contains(node);
     let mut expected = wanted.voters.iter().chain(wanted.learners);
     if let Some(new) = expected.find(|node| report.member(**node).is_none()) {
         return Some(Step::AddLearner(*new));
     }
+
     let voters = report.voters();
     if let Some(step) = next_vote(report, wanted.voters, &voters, judge) {
         return Some(step);
     }
+
     let gone = report
         .members
         .iter()
@@ -80,9 +83,11 @@ fn next_vote(
     let ready = |node: &&NodeId| member(node).is_some_and(|member| judge.keeps_up(member));
     let missing: Vec<NodeId> = without(wanted, voters);
     let coming: Vec<NodeId> = missing.iter().filter(ready).copied().collect();
+
     // Remove unreachable voters first, and the leader last.
     let mut leaving = without(voters, wanted);
     leaving.sort_by_key(|node| (answers(node), *node == report.leader));
+
     let safe = |new: &[NodeId]| new.iter().filter(|node| answers(node)).count() * 2 > new.len();
     let set = |mut new: Vec<NodeId>| {
         new.sort();
@@ -113,6 +118,7 @@ fn next_vote(
                     .find(|node| answers(node) && ready(node))?;
                 return Some(Step::Transfer(*next_leader));
             }
+
             let surplus = voters.len().saturating_sub(wanted.len()).max(1);
             let gone: Vec<NodeId> = leaving
                 .iter()
@@ -132,6 +138,7 @@ fn next_vote(
             if count == 0 {
                 return None;
             }
+
             set([voters, &coming[..count]].concat())
         }
         _ => None,
@@ -288,13 +295,16 @@ mod tests {
             learners: &[],
         };
         assert_eq!(group.settle(wanted), [Step::AddLearner(NodeId(4))]);
+
         // A change is under way.
         let mut report = group.report();
         report.settled = false;
         assert_eq!(next_step(&report, wanted, &group), None);
+
         // An interrupted change is completed, not reverted.
         report.settled = true;
         report.changing_to = voters.clone();
+
         let on = Some(Step::SetVoters(voters.clone()));
         assert_eq!(next_step(&report, wanted, &group), on);
     }
@@ -319,6 +329,7 @@ mod tests {
                         if !dead.is_empty() && (fewest < 3 || to.contains(&silent)) {
                             continue;
                         }
+
                         let mut group = Model::new(&from, leader, &dead);
                         let voters = nodes(&to);
                         group.settle(Wanted {
@@ -336,6 +347,7 @@ mod tests {
                 }
             }
         }
+
         assert!(ways > 500, "{ways}");
     }
 }

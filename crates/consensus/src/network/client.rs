@@ -211,6 +211,7 @@ impl Peer {
     ) -> Result<AppendAnswer, LinkError> {
         self.network.check_leading()?;
         let append = encode_append(request).map_err(LinkError::Malformed)?;
+
         // Prefix the addressee to the encoded append, so that bincode does not copy the commands
         // again.
         let addressee = encode(&self.addressee()).map_err(LinkError::Malformed)?;
@@ -230,6 +231,7 @@ impl Peer {
         {
             self.note_next_leader(message);
         }
+
         let answer = decode(&reply?).map_err(LinkError::Malformed)?;
         let network = &self.network;
         network.check_answer(self.to, request.vote, answer).await
@@ -393,6 +395,7 @@ impl Peer {
                 Err(LinkError::Call(CallError::Busy)) => self.append_singly(&first, &answers).await,
                 Err(error) => Err(error),
             };
+
             match end {
                 Ok(StreamEnd::Idle) => {}
                 Ok(StreamEnd::Closed | StreamEnd::SessionOver) => return,
@@ -450,6 +453,7 @@ impl Peer {
         let (under_way, mut outstanding) = mpsc::channel::<()>(APPENDS_UNDER_WAY);
         let machine = &self.network.machine;
         let vote = first.vote;
+
         let send = async move {
             let mut empty_appends = EmptyAppends::new();
             let mut follows_block = false;
@@ -460,10 +464,12 @@ impl Peer {
                 if under_way.send(()).await.is_err() {
                     return Ok(StreamEnd::Closed);
                 }
+
                 sender.send_pieces(message).await?;
                 if let Some(last) = request.entries.last() {
                     follows_block = machine.is_small_block(last);
                 }
+
                 next = match tokio::time::timeout(STREAM_IDLE, input.next()).await {
                     Ok(Some(request)) if follows_block => {
                         Some(empty_appends.merge(request, input).await)
@@ -479,8 +485,10 @@ impl Peer {
                     }
                 };
             }
+
             Ok::<_, LinkError>(StreamEnd::Closed)
         };
+
         let receive = async move {
             while outstanding.recv().await.is_some() {
                 let message = tokio::time::timeout(APPEND_STALL, receiver.recv())
@@ -493,6 +501,7 @@ impl Peer {
                     return Ok::<_, LinkError>(Some(end));
                 }
             }
+
             Ok(None)
         };
         join_halves(send, receive).await
@@ -515,6 +524,7 @@ async fn join_halves(
         }
         sent = &mut send => sent,
     };
+
     match sent {
         // Prefer the error from receiving the follower's answers. It has the real cause, such as a
         // refusal.

@@ -33,6 +33,7 @@ pub(super) async fn send_files(
     for chunk in list.chunks(SNAPSHOT_CHUNK) {
         send_chunk(sender, list.slice_ref(chunk)).await?;
     }
+
     let answer = timeout(SNAPSHOT_STALL, receiver.recv())
         .await
         .map_err(|_| LinkError::Timeout)??
@@ -47,8 +48,10 @@ pub(super) async fn send_files(
             }
             return Err(LinkError::Unfinished);
         }
+
         send_file(pinned, entry, sender).await?;
     }
+
     Ok(())
 }
 

@@ -125,6 +125,7 @@ impl Host {
         let GroupKind::Shard(shard) = spec.kind else {
             return Ok(());
         };
+
         let disk = self.options().disk.clone();
         let id = spec.id;
         let code = shard.jurisdiction;
@@ -136,6 +137,7 @@ impl Host {
             tracing::error!(group = %id, %saved, named = %code, "the directory has changed a group's jurisdiction");
             return Err(HostError::Placement(id));
         }
+
         self.links()
             .regions()
             .update(id, |known| known.jurisdiction = Some(code));
@@ -186,9 +188,11 @@ impl Host {
                     || (regions.list(id).is_none() && read(&regions.ceiling).is_none())
             }
         };
+
         if is_admitted {
             return Ok(());
         }
+
         let reason = format!("node {from} is outside the group's regions");
         Err(refuse(refusal::MEMBER, reason))
     }
@@ -209,10 +213,12 @@ impl Host {
             let reason = format!("the roster does not allow {shard} in the region {region}");
             return Err(AdministerError::Refused(reason));
         }
+
         self.refresh_regions(group).await;
         let Some(list) = self.links().regions().list(group.id) else {
             return Ok(());
         };
+
         let patience = self.timings().election_max;
         let asked = MemberCall::Regions(list).send(self.links(), node, group.target(), patience);
         let reason = match asked.await {
@@ -247,6 +253,7 @@ impl Host {
         let regions = self.links().regions();
         let machine = &group.machine;
         let applied = Some(machine.applied_index());
+
         // A replica that replays an old membership of its own may not admit the present leader yet.
         let leaders_region = group
             .leader()
@@ -258,6 +265,7 @@ impl Host {
                     self.links().region_of(leader)
                 }
             });
+
         let is_read = read(&regions.groups)
             .get(&group.id)
             .is_some_and(|it| it.read_at == applied);
@@ -270,6 +278,7 @@ impl Host {
                     known.read_at = applied;
                     return;
                 };
+
                 let has_caught_up = leaders_region.is_some_and(|region| named.contains(&region));
                 let is_newer = |own: &RegionList| own.revision > revision;
                 if has_caught_up || !known.list.as_ref().is_some_and(is_newer) {
@@ -284,6 +293,7 @@ impl Host {
                 }
             });
         }
+
         self.save_regions(group.id).await;
     }
 

@@ -91,12 +91,14 @@ impl Host {
                     if !group.inquiry.admits_candidate(&message) {
                         return Err(inquiring());
                     }
+
                     if group
                         .clock
                         .distrusts_candidate(from, self.latest_stamp(), Instant::now())
                     {
                         return Err(refuse(refusal::STAMP, "the candidate's clock is wrong"));
                     }
+
                     let voted = if operation == Operation::RaftVote {
                         group.raft.vote(message).await
                     } else {
@@ -111,6 +113,7 @@ impl Host {
                     if message.to == group.member && !group.machine.serves() {
                         return Err(refuse(refusal::DIFFERS, "this replica differs from others"));
                     }
+
                     let request = TransferLeaderRequest::new(
                         message.from_leader,
                         message.to.0,
@@ -244,6 +247,7 @@ impl Host {
         if !group.inquiry.admits_leaders() {
             return Err(inquiring());
         }
+
         let ids = request
             .entries
             .iter()
@@ -254,6 +258,7 @@ impl Host {
         if !self.has_space_for_entries(group, request) {
             return Err(refuse(refusal::SPACE, "the disk is nearly full"));
         }
+
         group
             .clock
             .check(from, request, self.latest_stamp(), Instant::now())
@@ -261,6 +266,7 @@ impl Host {
                 let reason = format!("{stamp} is too far ahead of this node's clock");
                 refuse(refusal::STAMP, reason)
             })?;
+
         match group.machine.checks().entries() {
             EntryHandling::Applied => {}
             EntryHandling::Kept => request.leader_commit = None,
@@ -269,11 +275,13 @@ impl Host {
                 return Err(refuse(refusal::DIFFERS, text));
             }
         }
+
         group.machine.recorders().note_leader_contact();
         group.note_leader_contact();
         if !request.entries.is_empty() {
             group.note_activity();
         }
+
         Ok(())
     }
 
@@ -319,6 +327,7 @@ impl Host {
             let request = requests.next().await?;
             Some((request, requests))
         });
+
         let mut answers = pin!(group.raft.stream_append(requests));
         while let Some(answer) = answers.next().await {
             let answer = AppendAnswer::from(answer.map_err(|error| stopped(&error))?);
@@ -327,6 +336,7 @@ impl Host {
                 return Ok(());
             }
         }
+
         let refusal = lock(&refused).take();
         match refusal {
             Some(refusal) => Err(refusal),
@@ -352,6 +362,7 @@ struct Requests {
 impl Requests {
     async fn next(&mut self) -> Option<AppendEntriesRequest<Types>> {
         self.group.wait_for_room().await;
+
         // Treat a broken connection like the end of the stream. The leader opens a new one.
         let message = self.receiver.recv().await.ok()??;
         let host = &self.host;
@@ -362,6 +373,7 @@ impl Requests {
             host.check_append(from, group, &mut request).await?;
             Ok::<_, Refusal>(request)
         };
+
         match checked.await {
             Ok(request) => Some(request),
             Err(refusal) => {

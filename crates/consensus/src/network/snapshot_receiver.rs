@@ -39,12 +39,14 @@ impl Host {
         let group = self.addressed_to(from, to)?;
         check_sender(from, &head.vote)?;
         check_snapshot_length(head.length)?;
+
         let last = head.meta.last_log_id.into_iter().collect();
         self.check_leader_log(&group, head.vote, last).await?;
         let machine = &group.machine;
         if group.keeps_lost_entries() && machine.checks().entries() == EntryHandling::Applied {
             return Err(contradicted());
         }
+
         // A second snapshot from this sender would replace the file being loaded, and be deleted when that load ends.
         if machine.is_loading() {
             return Err(refuse(
@@ -52,7 +54,9 @@ impl Host {
                 "another snapshot is still being loaded",
             ));
         }
+
         let mut turn = machine.incoming().begin().await;
+
         // The group may have been removed during the wait.
         self.addressed_to(from, to)?;
         let number = turn.number;
@@ -71,21 +75,25 @@ impl Host {
             if length > SNAPSHOT_BYTES {
                 return Err(io::Error::other("the snapshot is too long"));
             }
+
             // The rows take their space twice while they are loaded.
             self.check_room(2 * length)?;
             receive_rows(machine, &rows, length, &mut receiver).await?;
             Ok(files)
         };
+
         let received = tokio::select! {
             biased;
             () = turn.until_superseded() => Err(io::Error::other("another snapshot is arriving")),
             received = Box::pin(receive) => received,
         };
         let files = received.map_err(|error| refuse(refusal::SNAPSHOT, error.to_string()))?;
+
         // Check again that the group is allowed on this node, because that may have changed while
         // the snapshot was arriving.
         let group = self.addressed_to(from, to)?;
         check_rebuilt(&group, &head).await?;
+
         let prepared = self.prepare_installation(from, &group, &head.meta, &rows, &files);
         let former = Box::pin(prepared).await?;
         let snapshot = Snapshot {
@@ -94,10 +102,12 @@ impl Host {
         };
         let installed = group.raft.install_full_snapshot(head.vote, snapshot).await;
         drop(former);
+
         let answer = reply(&installed.map_err(|error| stopped(&error))?)?;
         if sender.send(answer).await.is_ok() {
             let _ = sender.finish().await;
         }
+
         Ok(())
     }
 
@@ -146,10 +156,12 @@ async fn receive_list(length: u64, receiver: &mut StreamReceiver) -> io::Result<
     if length > LIST_BYTES {
         return Err(io::Error::other("the list of files is too long"));
     }
+
     let mut bytes = Vec::new();
     while (bytes.len() as u64) < length {
         bytes.extend_from_slice(&next_message(receiver).await?);
     }
+
     let list: FileList = codec::decode_file(&bytes).map_err(io::Error::other)?;
     let total = list
         .files
@@ -159,6 +171,7 @@ async fn receive_list(length: u64, receiver: &mut StreamReceiver) -> io::Result<
     if total > SNAPSHOT_BYTES {
         return Err(io::Error::other("the snapshot is too long"));
     }
+
     Ok(list)
 }
 
@@ -180,6 +193,7 @@ async fn receive_files(
         .send(encode(&missing)?)
         .await
         .map_err(io::Error::other)?;
+
     let mut complete = None;
     for (entry, is_missing) in list.files.iter().zip(missing) {
         if is_missing {
@@ -190,6 +204,7 @@ async fn receive_files(
             complete = Some(next?);
         }
     }
+
     keep(complete).await?;
     Ok(list)
 }
@@ -227,21 +242,25 @@ async fn receive_rows(
     let mut file =
         run_blocking(move || SnapshotReceiver::create(disk, &path).map_err(io::Error::other))
             .await?;
+
     let mut received = 0;
     while let Some(chunk) = receiver.recv().await.map_err(io::Error::other)? {
         received += chunk.len() as u64;
         if received > length {
             return Err(io::Error::other("the snapshot is longer than announced"));
         }
+
         file = run_blocking(move || {
             file.write(&chunk).map_err(io::Error::other)?;
             Ok(file)
         })
         .await?;
     }
+
     if received != length {
         return Err(io::Error::other("the snapshot ended early"));
     }
+
     run_blocking(move || file.finish().map_err(io::Error::other)).await?;
     Ok(())
 }

@@ -57,15 +57,18 @@ pub(crate) async fn send_snapshot(
     if !network.machine.serves() {
         return Err(LinkError::Differs);
     }
+
     // Check first that the member is reachable. openraft retries constantly, and writing a large
     // group's snapshot takes minutes.
     let reached = timeout(4 * network.patience, network.links.reach(to.node()));
     drop(reached.await.map_err(|_| LinkError::Timeout)??);
+
     let group = network.target.kind;
     let node = to.node();
     let last = index_or_zero(snapshot.meta.last_log_id);
     let transfer = SnapshotTransfer::begin(&network.machine, to, last).ok_or(LinkError::Sending)?;
     tracing::info!(%group, %node, last, "sending a snapshot to a member");
+
     let sent = if network.machine.store().uses_files() {
         // The view would keep erased records on the disk.
         drop(snapshot);
@@ -73,6 +76,7 @@ pub(crate) async fn send_snapshot(
     } else {
         Box::pin(send_as_rows(network, to, vote, snapshot)).await
     };
+
     let response = sent.inspect_err(
         |error| tracing::info!(%group, %node, %error, "the snapshot is not complete yet"),
     )?;
@@ -125,6 +129,7 @@ async fn send_with_files(
     if last.is_some_and(|last| last.leader_id.term > vote.leader_id.term) {
         return Err(LinkError::Deposed);
     }
+
     let head = SnapshotHead {
         vote,
         meta: meta.clone(),
@@ -137,6 +142,7 @@ async fn send_with_files(
     .map_err(LinkError::Malformed)?;
     let (mut sender, mut receiver) = open_transfer(network, to, header).await?;
     send_files(&pinned, list, transfer, &mut sender, &mut receiver).await?;
+
     let file = TemporaryFile::new(network, to);
     let reader = file.write(&meta, pinned, |pinned| pinned.rows()).await?;
     let length = reader.length();
@@ -189,6 +195,7 @@ async fn poll_until_loaded(
         entries: Vec::new(),
         leader_commit: None,
     };
+
     let mut reached = Instant::now();
     loop {
         match peer.append_once(&question, APPEND_STALL).await {
@@ -205,6 +212,7 @@ async fn poll_until_loaded(
             }
             Err(_) => reached = Instant::now(),
         }
+
         sleep(network.patience).await;
     }
 }
@@ -225,6 +233,7 @@ async fn open_transfer(
             Purpose::Bulk,
             4 * network.patience,
         );
+
         match opened.await {
             Err(error @ (LinkError::Connect(_) | LinkError::Timeout))
                 if !error.is_refused() && Instant::now() < until =>
@@ -258,10 +267,12 @@ async fn send_file(mut reader: SnapshotReader, mut sender: StreamSender) -> Resu
         .await
         .map_err(LinkError::Malformed)?;
         reader = returned;
+
         if chunk.is_empty() {
             finish(sender).await;
             return Ok(());
         }
+
         offset += chunk.len() as u64;
         send_chunk(&mut sender, Bytes::from(chunk)).await?;
     }

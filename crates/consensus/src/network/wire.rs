@@ -209,6 +209,7 @@ pub(crate) fn decode_append(mut payload: Bytes) -> io::Result<AppendEntriesReque
     if u64::from(head.entries) > APPEND_ENTRIES {
         return Err(malformed("too many entries in one append"));
     }
+
     let mut entries: Vec<Entry> = Vec::with_capacity(head.entries as usize);
     let mut next = head.prev_log_id.map_or(0, |id| id.index.saturating_add(1));
     for _ in 0..head.entries {
@@ -219,9 +220,11 @@ pub(crate) fn decode_append(mut payload: Bytes) -> io::Result<AppendEntriesReque
         next = next.saturating_add(1);
         entries.push(decoded);
     }
+
     if !payload.is_empty() {
         return Err(malformed("append with trailing bytes"));
     }
+
     Ok(AppendEntriesRequest {
         vote: head.vote,
         prev_log_id: head.prev_log_id,
@@ -477,9 +480,11 @@ mod tests {
             let first = Addressee::new(target, MemberId::original(node));
             assert_eq!(bytes(&first), encode(&target).expect("encodes"));
             assert_eq!(first.member_on(node), MemberId::original(node));
+
             let second = Addressee::new(target, again);
             assert_eq!(second.member_on(node), again);
             assert!(decode::<Target>(&bytes(&second)).is_err());
+
             for to in [first, second] {
                 assert_eq!(to.target(), target);
                 assert_eq!(decode::<Addressee>(&bytes(&to)).expect("decodes"), to);

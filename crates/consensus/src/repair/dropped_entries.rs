@@ -55,10 +55,12 @@ impl Host {
         if is_settled.load(Ordering::Relaxed) || group.inquiry.has_loss() {
             return Ok(());
         }
+
         // The leader takes only a voter's word.
         if !group.voters().contains(&self.node()) {
             return Ok(());
         }
+
         let disk = self.options().disk.clone();
         let id = group.id;
         let Some(last) = run_blocking(move || read_note(&*disk, id)).await? else {
@@ -71,6 +73,7 @@ impl Host {
         let Some(copy) = self.ask_entry(leader, group.target(), last.index).await else {
             return Ok(());
         };
+
         let claim = LossClaim {
             term: last.leader_id.term,
             time: self.now().max(group.machine.log_time()),
@@ -79,6 +82,7 @@ impl Host {
             let disk = self.options().disk.clone();
             run_blocking(move || disk.remove(&note_path(id))).await?;
         }
+
         Ok(())
     }
 }

@@ -142,6 +142,7 @@ impl Host {
         if !self.has_damaged_log() || log.state() == GroupState::default() {
             return Ok(());
         }
+
         let options = self.options().clone();
         let own_spec = spec.clone();
         let stored = run_blocking(move || Ok(stored_position(&options, &own_spec)))
@@ -151,11 +152,13 @@ impl Host {
         if log.state().vote.is_none() {
             self.restore_member_id(spec, &log, &stored).await?;
         }
+
         let members = stored.membership.membership().voter_ids();
         let mut voters: BTreeSet<NodeId> = members.map(|id| MemberId(id).node()).collect();
         if voters.is_empty() {
             voters = self.links().nodes();
         }
+
         voters.remove(&self.node());
         let repair = LogRepair {
             host: self,
@@ -168,6 +171,7 @@ impl Host {
             applied: stored.last,
             may_be_outdated: self.wal().log_end() == LogEnd::Lost,
         };
+
         repair.run().await.map_err(|error| match error.kind() {
             io::ErrorKind::WouldBlock => HostError::LacksEntries(spec.id),
             _ => HostError::storage(error),
@@ -191,6 +195,7 @@ impl Host {
             let assigned = member_id::assign(self.options(), log, spec, false).await;
             return assigned.map(drop);
         };
+
         let own_log = log.clone();
         let ends = run_blocking(move || LogEnds::read(&own_log)).await;
         let last = ends.map_err(HostError::storage)?.end().max(stored.last);
@@ -238,6 +243,7 @@ impl LogRepair<'_> {
     async fn run(&self) -> io::Result<()> {
         let later = self.restore_unapplied().await?;
         self.check_applied(later).await?;
+
         // openraft applies entries up to the hint at once, so it must name an entry of this log.
         let hint = self.log.state().committed;
         let committed = hint
@@ -251,6 +257,7 @@ impl LogRepair<'_> {
         {
             self.log.save_committed(encode(&self.applied)?);
         }
+
         let flushed = write_durably(|done| self.log.flush(done)).await;
         flushed.map_err(io::Error::other)
     }
@@ -276,6 +283,7 @@ impl LogRepair<'_> {
                 later = own_id;
                 continue;
             }
+
             let own_record = own.as_ref().map(|(_, record)| &record[..]);
             if let Some(next) = later
                 && let Some(payload) = self.fetch(index, own_record, next).await?
@@ -287,6 +295,7 @@ impl LogRepair<'_> {
                 tracing::info!(group = %self.target.kind, index, "restored an entry of the damaged log");
                 continue;
             }
+
             self.note_dropped_entries().await?;
             self.cut_off_after(own_id.map(|_| index).or(index.checked_sub(1)))
                 .await?;
@@ -295,6 +304,7 @@ impl LogRepair<'_> {
                 break;
             }
         }
+
         Ok(later)
     }
 
@@ -304,6 +314,7 @@ impl LogRepair<'_> {
         let Some(applied) = self.applied.filter(|id| id.index >= self.start()) else {
             return Ok(());
         };
+
         let own = read_entry(&self.log, applied.index)
             .await?
             .map(|(id, _)| id);
@@ -316,6 +327,7 @@ impl LogRepair<'_> {
             }
             return self.purge(applied).await;
         }
+
         later = own;
         for index in (self.start()..applied.index).rev() {
             let own = read_entry(&self.log, index).await?.map(|(id, _)| id);
@@ -324,6 +336,7 @@ impl LogRepair<'_> {
             }
             later = own;
         }
+
         Ok(())
     }
 
@@ -394,6 +407,7 @@ impl LogRepair<'_> {
             for voter in &self.voters {
                 calls.push(host.ask_for_repair(self.target.group, *voter, call.clone()));
             }
+
             let mut copies: Vec<EntryCopy> = Vec::new();
             let mut holders = BTreeSet::new();
             let replies = join_all(calls).await;
@@ -405,15 +419,19 @@ impl LogRepair<'_> {
                 if copy.purged.is_some_and(|purged| purged.index >= index) {
                     holders.insert(*voter);
                 }
+
                 copies.push(copy);
             }
+
             if let Some(record) = agreed_record(own, &copies, self.voters.len(), later) {
                 return Ok(Some(record));
             }
+
             let health = host.disk_health();
             let patience = host.timings().inquiry_patience;
             let is_late = |factor: u32| health.opened_at.elapsed() >= patience * factor;
             let is_waiting = self.awaits_a_voter(&copies);
+
             // The handover begins before the deadline, because it may need several attempts.
             if !is_waiting || is_late(SILENCE_FACTOR - 1) {
                 let is_final = self.hand_over(later, &holders).await? && !is_waiting;
@@ -421,9 +439,11 @@ impl LogRepair<'_> {
                     return Ok(None);
                 }
             }
+
             if host.is_closed() || self.target.group != GroupId::DIRECTORY {
                 return Err(io::ErrorKind::WouldBlock.into());
             }
+
             sleep(host.timings().heartbeat).await;
         }
     }
@@ -443,6 +463,7 @@ mod tests {
                 log_id: log_id(term, 7),
                 payload: EntryPayload::Blank,
             };
+
             EntryCopy {
                 entry: Some((entry.log_id, record(&entry).expect("encodes").to_vec())),
                 next: Some(log_id(next_term, 8)),
@@ -451,6 +472,7 @@ mod tests {
                 purged: None,
             }
         };
+
         let term_of = |own: Option<EntryCopy>, copies: &[EntryCopy]| {
             let own = own.and_then(|own| own.entry).map(|(_, record)| record);
             let record = agreed_record(own.as_deref(), copies, 2, log_id(3, 8))?;
@@ -461,6 +483,7 @@ mod tests {
         assert_eq!(term_of(Some(copy(2, 3)), &[copy(2, 3)]), Some(2));
         assert_eq!(term_of(None, &[copy(3, 3)]), None, "one voter's word");
         assert_eq!(term_of(Some(copy(1, 3)), &[copy(2, 3)]), None);
+
         let has_purged = EntryCopy::default();
         assert_eq!(term_of(None, &[copy(3, 3), has_purged]), Some(3));
         assert_eq!(
@@ -468,6 +491,7 @@ mod tests {
             Some(3),
             "the only copy"
         );
+
         let rival = [copy(3, 3), copy(2, 3)];
         assert_eq!(term_of(None, &rival), None, "the voters disagree");
         assert_eq!(term_of(None, &[copy(2, 2), copy(2, 2)]), None, "outdated");

@@ -26,9 +26,11 @@ impl Host {
                 "this replica does not serve, and {repair}: {damage}"
             ));
         }
+
         if let Err(error) = &group.raft.metrics().borrow_watched().running_state {
             return Some(format!("this replica has stopped: {error}"));
         }
+
         let seconds = STALL.as_secs();
         if self.wal().waiting_time().is_some_and(|time| time >= STALL) {
             return Some(format!(
@@ -44,6 +46,7 @@ impl Host {
                 "this replica has committed entries that its group has lost, and does not serve";
             return Some(text.to_owned());
         }
+
         if let Some(fault) = group.inquiry.fault() {
             return Some(fault);
         }
@@ -52,6 +55,7 @@ impl Host {
                 "this replica is behind, and has applied nothing for {seconds} s"
             ));
         }
+
         let failure = group.machine.background_failure()?;
         Some(format!("this replica cannot merge its files: {failure}"))
     }

@@ -116,6 +116,7 @@ fn build_store(
         let source = path_of(file).ok_or(io::ErrorKind::NotFound)?;
         machine.disk().link(&source, &link_of(file))?;
     }
+
     let options = RecordStoreOptions {
         cache_bytes: CACHE_BYTES,
         ..RecordStoreOptions::default()
@@ -125,6 +126,7 @@ fn build_store(
         rows(put).map_err(|error| StoreError(error.to_string()))
     });
     filled.map_err(io::Error::other)?;
+
     Ok(store)
 }
 
@@ -156,6 +158,7 @@ fn examine_snapshot(
             });
         read.map(drop).map_err(io::Error::other)
     })?;
+
     let new = store.read();
     let own = history.head(&machine.view()).map_err(io::Error::other)?;
     let fit = history.compare(&new, &own).map_err(io::Error::other)?;
@@ -186,8 +189,10 @@ fn keep_store(machine: &GroupMachine) -> io::Result<PinnedStore> {
         path_of,
         |put| copy_rows(pinned.rows(), put).map_err(io::Error::other),
     )?);
+
     let disk = machine.disk();
     let names = machine.remove_files(|name| name.starts_with(FORMER_STORE))?;
+
     // The redb file comes last, because its name says that the store is complete.
     for name in names.iter().rev() {
         if let Some(suffix) = name.strip_prefix(TEMPORARY_STORE) {
@@ -198,6 +203,7 @@ fn keep_store(machine: &GroupMachine) -> io::Result<PinnedStore> {
             disk.rename(&machine.path(name), &kept)?;
         }
     }
+
     disk.sync_directory(machine.directory())?;
     Ok(pinned)
 }
@@ -235,14 +241,17 @@ impl Host {
         let Some(applied) = machine.position().0.filter(is_replaced) else {
             return Ok(None);
         };
+
         // The replica itself, or an operator, has asked for this snapshot.
         if machine.is_damaged() || machine.checks().entries() != EntryHandling::Applied {
             return Ok(None);
         }
+
         let mut witnesses = group.voters();
         let members = meta.last_membership.membership().voter_ids();
         witnesses.extend(members.map(|id| MemberId(id).node()));
         witnesses.retain(|node| ![from, self.node()].contains(node));
+
         let rows = rows.to_owned();
         let files = files.clone();
         let examined = with_temporary_store(group, move |machine| {
@@ -250,6 +259,7 @@ impl Host {
             let examined = history.map(|history| examine_snapshot(machine, history, &rows, files));
             examined.transpose()
         });
+
         if let Some((head, fit)) = examined.await? {
             let ask = |node: &NodeId| {
                 let call = MemberCall::CompareHistory(head.clone());
@@ -258,6 +268,7 @@ impl Host {
             let answers = join_all(witnesses.iter().map(ask)).await;
             let said = |wanted: Fit| answers.iter().flatten().any(|fit| *fit == wanted);
             let is_confirmed = said(Fit::Continues);
+
             // The replica may have applied entries beyond the snapshot in the meantime.
             if machine.position().0.filter(is_replaced).is_none() {
                 return Ok(None);
@@ -272,6 +283,7 @@ impl Host {
                 return Err(refuse(refusal::SNAPSHOT, text));
             }
         }
+
         // An earlier former store is the last one that did not come from an unconfirmed snapshot.
         let pinned = if witnesses.is_empty() || group.former_store.exists() {
             None
@@ -281,6 +293,7 @@ impl Host {
         } else {
             Some(with_temporary_store(group, keep_store).await?)
         };
+
         let mut doubt = lock(&group.former_store.doubt);
         if pinned.is_some() || doubt.is_some() {
             let is_only_sender = doubt.is_none_or(|earlier| earlier.sender == Some(from));
@@ -289,6 +302,7 @@ impl Host {
                 sender: is_only_sender.then_some(from),
             });
         }
+
         Ok(pinned)
     }
 
@@ -327,14 +341,17 @@ impl HostedGroup {
         let Some(_paused) = self.machine.incoming().try_pause() else {
             return Ok(());
         };
+
         let mut others = self.voters();
         others.remove(&self.member.node());
         let mut witnesses = self.replicas_with_same_content();
         witnesses.retain(|(node, _)| others.contains(node));
+
         let doubt = *lock(&self.former_store.doubt);
         if !doubt.is_some_and(|doubt| doubt.is_resolved(&witnesses, others.len(), Instant::now())) {
             return Ok(());
         }
+
         let machine = self.machine.clone();
         run_blocking(move || {
             machine.remove_files(|name| name == FORMER_STORE)?;
@@ -343,6 +360,7 @@ impl HostedGroup {
         .await?;
         *lock(&self.former_store.doubt) = None;
         tracing::info!(group = %self.kind, "a second voter has confirmed the snapshot; the former store is removed");
+
         Ok(())
     }
 }

@@ -61,12 +61,14 @@ impl Handover<'_> {
                 APPEND_STALL,
             )
         };
+
         let questions: Vec<_> = voters.iter().map(ask).collect();
         let answers = join_all(questions).await;
         let mut reaches = answers.iter().flatten().flatten();
         if reaches.any(|reach| reach.last >= self.last) {
             return Ok(true);
         }
+
         let mut is_final = true;
         for (voter, answer) in voters.iter().zip(answers) {
             match answer {
@@ -85,6 +87,7 @@ impl Handover<'_> {
                 Err(_) => is_final = false,
             }
         }
+
         Ok(is_final)
     }
 
@@ -117,6 +120,7 @@ impl Handover<'_> {
             let Some(end) = entries.last().map(|entry| entry.log_id) else {
                 return Ok(previous == self.last);
             };
+
             let append = encode_append(&AppendEntriesRequest {
                 vote: Vote::new(0, NO_MEMBER),
                 prev_log_id: Some(previous),
@@ -128,6 +132,7 @@ impl Handover<'_> {
             if !is_stored.await.unwrap_or(false) {
                 return Ok(false);
             }
+
             previous = end;
         }
     }
@@ -161,6 +166,7 @@ impl HostedGroup {
         let _one = self.repair.answering.lock().await;
         let ids = request.entries.iter().map(|entry| entry.log_id);
         let ids: Vec<LogId> = request.prev_log_id.into_iter().chain(ids).collect();
+
         // openraft does not compare the entries that it knows to be committed.
         let keeps_committed = |LogReach { committed, .. }| {
             ids.contains(&committed) || ids.first().is_some_and(|id| id.index > committed.index)
@@ -171,7 +177,9 @@ impl HostedGroup {
         if !is_valid || !self.log_reach(from).await?.is_some_and(keeps_committed) {
             return Ok(false);
         }
+
         let vote = Vote::new_committed(term + 1, NO_MEMBER);
+
         // The vote is granted only if `last` is at least as far as this log. Until then, a leader can commit more.
         let voted = self.raft.vote(VoteRequest {
             leadership_transfer_from: Some(own),
@@ -182,8 +190,10 @@ impl HostedGroup {
         {
             return Ok(false);
         }
+
         (request.vote, request.leader_commit) = (vote, None);
         let appended = self.raft.append_entries(request).await;
+
         // A real leader of the same term would be refused for ever.
         self.resign(vote, MemberId(NO_MEMBER)).await;
         Ok(appended.map_err(io::Error::other)?.is_ok())

@@ -152,6 +152,7 @@ impl LossReports {
             let end = wal.log_end().max(LogEnd::Reported);
             wal.set_log_end(end).map_err(io::Error::other)
         });
+
         // Running groups must not wait for the disk, and a group that is starting must not miss both.
         let announce = || {
             self.reporters.send_modify(|reporters| {
@@ -159,6 +160,7 @@ impl LossReports {
             });
         };
         announce();
+
         let saved = saved.await;
         announce();
         saved
@@ -213,10 +215,12 @@ impl Inquiry {
             unrecorded_loss: None,
         };
         planted!(ForgetfulVoter => return Self(Mutex::new(state)));
+
         let is_needless = is_blank && end == LogEnd::Intact;
         if end >= LogEnd::Reported || !(is_needless || patience.is_zero()) {
             (state.stage, state.end) = (Stage::Asking(Vec::new()), end);
         }
+
         // A replica is blank, too, if the disk went back to a time before its group was created.
         state.open_until = Some(Instant::now() + patience);
         Self(Mutex::new(state))
@@ -302,6 +306,7 @@ impl Inquiry {
             LogEnd::Uncertain => "may have lost",
             LogEnd::Reported | LogEnd::Lost => "has lost",
         };
+
         let condition = match &state.stage {
             Stage::Asking(silent) if !silent.is_empty() => {
                 let nodes: Vec<String> = silent.iter().map(|node| format!("node {node}")).collect();
@@ -313,6 +318,7 @@ impl Inquiry {
             }
             _ => "it has caught up".to_owned(),
         };
+
         Some(format!(
             "this replica {cause} the end of its log, and does not vote until {condition}"
         ))
@@ -397,11 +403,13 @@ impl Inquirer {
                 ..VoteRequest::new(Vote::new(term, NO_MEMBER), own.last)
             };
             let voted = self.raft.vote(request).await.map_err(io::Error::other)?;
+
             // A handover may have extended the log meanwhile, and the inquiry then begins anew.
             if voted.vote.leader_id.term < term {
                 return Ok(());
             }
         }
+
         // The entries of a replica that cannot lead are given up once a loss is noted.
         let is_loss_noted = self.inquiry.unrecorded_loss().is_some();
         let furthest = answers
@@ -409,6 +417,7 @@ impl Inquirer {
             .filter(|answer| !(is_loss_noted && answer.cannot_lead))
             .filter_map(|answer| answer.last)
             .max();
+
         let note_loss = |last: Option<LogId>| {
             let term = last.map_or(0, |last| last.leader_id.term);
             self.inquiry.state().unrecorded_loss.get_or_insert(term);
@@ -419,6 +428,7 @@ impl Inquirer {
         if !self.inquiry.advance(end, Stage::CatchingUp(furthest)) {
             return Ok(());
         }
+
         let has_caught_up = self.catch_up(&findings, furthest).await?;
         let is_abandoned = findings.may_have_lost_all && !self.hears_leader();
         if !has_caught_up && (end >= LogEnd::Reported || is_abandoned) {
@@ -432,6 +442,7 @@ impl Inquirer {
             let flushed = write_durably(|done| self.log.flush(done)).await;
             flushed.map_err(io::Error::other)?;
         }
+
         let mut state = self.inquiry.state();
         if state.end == end {
             (state.stage, state.end) = (Stage::Over, LogEnd::Intact);
@@ -439,6 +450,7 @@ impl Inquirer {
                 state.open_until = None;
             }
         }
+
         Ok(())
     }
 
@@ -464,12 +476,14 @@ impl Inquirer {
             if stored >= furthest {
                 return Ok(true);
             }
+
             let ahead: Vec<NodeId> = findings
                 .answers
                 .iter()
                 .filter(|(_, answer)| answer.last > stored)
                 .map(|(node, _)| *node)
                 .collect();
+
             let is_late = |patience: Duration| begun.elapsed() >= patience;
             let committed = self.leader_commit();
             if committed.is_some() && findings.end >= LogEnd::Reported {
@@ -487,8 +501,10 @@ impl Inquirer {
                 }
                 sleep(self.timings.election_min).await;
             }
+
             sleep(self.timings.heartbeat / 5).await;
         }
+
         Ok(false)
     }
 
@@ -540,6 +556,7 @@ impl Inquirer {
             for reply in join_all(replies).await {
                 answers.extend(reply?);
             }
+
             let mut silent = self.nodes_to_ask(&own, &answers);
             silent.retain(|node| !answers.contains_key(node));
             let is_complete = silent.is_empty() && !(answers.is_empty() && own.voters.is_empty());
@@ -553,6 +570,7 @@ impl Inquirer {
                 // It does not know yet whom it is waiting for.
                 begun = Instant::now();
             }
+
             let findings = Findings {
                 node,
                 own,
@@ -561,6 +579,7 @@ impl Inquirer {
                 end,
                 may_have_lost_all,
             };
+
             // Otherwise every majority has a voter that has answered.
             let is_needed = findings.is_majority_with(findings.silent.len());
             let awaited = if is_needed { &findings.silent[..] } else { &[] };
@@ -571,6 +590,7 @@ impl Inquirer {
             } else {
                 Stage::Asking(findings.silent)
             };
+
             answers = findings.answers;
             self.inquiry.advance(end, stage);
             sleep(self.timings.heartbeat / 2).await;
@@ -604,6 +624,7 @@ impl Inquirer {
             payload,
             patience,
         );
+
         let answer: Option<Position> = match asked.await {
             Ok(answer) => decode(&answer).ok(),
             // An earlier release can never answer, and waiting for it would stop an upgrade.
@@ -612,12 +633,14 @@ impl Inquirer {
             }
             Err(_) => None,
         };
+
         let Some(mut answer) = answer else {
             return Ok(None);
         };
         if !self.inquiry.has_loss() && answer.reports_loss(own) {
             self.reports.add(voter, target.kind, &self.inquiry).await?;
         }
+
         if self.inquiry.has_loss() {
             let asked = MemberCall::HasLoss.send::<bool>(&self.links, voter, target, patience);
             answer.has_loss = asked.await.unwrap_or(false);
@@ -629,6 +652,7 @@ impl Inquirer {
             };
             answer.has_loss = has_new_id;
         }
+
         Ok(Some((voter, answer)))
     }
 
@@ -645,6 +669,7 @@ impl Inquirer {
             question,
             patience,
         );
+
         let presence = match asked.await {
             Ok(reply) => decode(&reply).ok(),
             // The node does not count this one as a member, or runs an earlier release.
@@ -713,6 +738,7 @@ mod tests {
             };
             answer.reports_loss(&own)
         };
+
         assert!(reports(4, Some(log_id(4, 8))));
         assert!(!reports(4, Some(log_id(3, 7))), "nothing is missing");
         assert!(!reports(3, Some(log_id(3, 9))), "term 4 has truncated it");

@@ -80,6 +80,7 @@ fn contradiction(own: Vote, committed: LogId, leader: Vote, entries: &[LogId]) -
     let own = own.leader_id;
     let leader = leader.leader_id;
     let term = committed.leader_id.term;
+
     // A deposed leader need not have the entry.
     if leader.term < own.term.max(term) {
         return None;
@@ -88,6 +89,7 @@ fn contradiction(own: Vote, committed: LogId, leader: Vote, entries: &[LogId]) -
         let has_two_leaders = ![leader.voted_for, NO_MEMBER].contains(&own.voted_for);
         return has_two_leaders.then_some(term.saturating_sub(1));
     }
+
     // Terms never fall within one log.
     let excludes = |entry: &LogId| {
         (entry.index <= committed.index && entry.leader_id.term > term)
@@ -173,22 +175,28 @@ impl Host {
         let Some(term) = contradiction(own, committed, leader, &entries) else {
             return Ok(());
         };
+
         let has_two_leaders = term < committed.leader_id.term;
+
         // The store can be ahead of a vote that the log has lost.
         if has_two_leaders && group.inquiry.has_loss() {
             return Ok(());
         }
+
         group.claim_loss(term);
         group.refusals.note_refused(leader);
+
         // A leader that lies must not be able to stop all sound replicas.
         if group.machine.checks().agreement().serves() && !self.is_followed(group, leader).await {
             return Err(contradicted());
         }
+
         let refusal = self.keep_lost_entries(group).await;
         if has_two_leaders {
             // The entries of the two leaders look alike, so the term has to end.
             group.resign(own, MemberId(NO_MEMBER)).await;
         }
+
         Err(refusal)
     }
 
@@ -228,13 +236,16 @@ impl Host {
                     state.claim = None;
                 }
             }
+
             state.claim.filter(|_| !state.is_recorded)
         };
+
         if let Some(claim) = unrecorded
             && self.send_claim(group, claim).await
         {
             lock(&group.lost_entries.0).is_recorded = true;
         }
+
         if let Some(term) = group.inquiry.unrecorded_loss()
             && self.acting_leader(group).is_some()
             && !group.voters().is_empty()
@@ -273,6 +284,7 @@ impl Host {
         if !group.voters().contains(&from) {
             return Err(io::Error::other("only a voter can report a loss"));
         }
+
         let view = self.read(group.id).await.map_err(io::Error::other)?;
         let start = lock(&group.lost_entries.0).start_of(claim);
         let machine = group.machine.state_machine().clone();
@@ -288,6 +300,7 @@ impl Host {
             proposed.map_err(io::Error::other)?;
             tracing::error!(group = %group.kind, node = %from, since = %start, "alarm: committed entries may be lost; answers now say that records may be missing");
         }
+
         Ok(())
     }
 }
@@ -307,9 +320,11 @@ mod tests {
         assert_eq!(check((5, 2), (5, 10)), Some(3), "another entry 10");
         assert_eq!(check((5, 2), (5, 7)), Some(3), "a later term before it");
         assert_eq!(check((5, 2), (2, 12)), Some(3), "an earlier term after it");
+
         for entry in [(2, 7), (3, 7), (3, 10), (3, 12), (5, 11)] {
             assert_eq!(check((5, 2), entry), None, "{entry:?}");
         }
+
         assert_eq!(check((3, 2), (2, 12)), None, "a deposed leader");
 
         let rival = |own| contradiction(own, log_id(4, 10), Vote::new_committed(4, 2), &[]);

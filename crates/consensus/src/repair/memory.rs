@@ -64,11 +64,13 @@ impl Host {
             if is_damaged == group.has_damage_note() {
                 continue;
             }
+
             // A group that is being removed must get no new file.
             let _one = self.lock_files().await;
             if self.find_group(group.id).is_none() {
                 continue;
             }
+
             let machine = group.machine.clone();
             match run_blocking(move || save_note(&machine, damage)).await {
                 Ok(()) => group.set_damage_note(is_damaged),

@@ -92,10 +92,12 @@ impl GroupMachine {
     pub(crate) fn keep_past_state(&self) {
         let mut kept = lock(&self.past_states().0);
         let state = Arc::new(self.store().durable_state());
+
         // A store that cannot read this row is of no use to another replica.
         let (false, Ok(applied)) = (kept.is_paused, AppliedState::load(state.view())) else {
             return;
         };
+
         let next = applied.next_index();
         kept.states.retain(|past| past.next < next);
         kept.states.push_back(PastState {
@@ -105,6 +107,7 @@ impl GroupMachine {
             applied_bytes: self.applied_bytes(),
             kept_at: Instant::now(),
         });
+
         let is_recent =
             |past: &PastState| self.applied_bytes() - past.applied_bytes <= MOST_LATER_BYTES;
         kept.states.retain(is_recent);
@@ -127,6 +130,7 @@ impl GroupMachine {
             }
             states.extend(kept.states.iter().rev().map(|past| past.state.clone()));
         }
+
         let with_position = |state: Arc<DurableState>| {
             let applied = AppliedState::load(state.view()).ok()?;
             applied
@@ -134,11 +138,13 @@ impl GroupMachine {
                 .is_none_or(|last| last.index <= at.index)
                 .then_some((state, applied))
         };
+
         let earlier = states.into_iter().find_map(with_position);
         let (state, mut applied) = earlier.ok_or(MissingState::Forgotten)?;
         if applied.last != Some(at) && log.state().last < Some(at.index) {
             return Err(MissingState::NotReached);
         }
+
         let mut missing = MissingState::NotReached;
         let replay = |rows: &mut dyn WriteStore| {
             while applied.next_index() <= at.index {
@@ -148,20 +154,25 @@ impl GroupMachine {
                     missing = MissingState::Forgotten;
                     break;
                 }
+
                 for entry in &entries {
                     applied.last = Some(entry.log_id);
                     apply_entry(&mut applied, self.state_machine().as_ref(), rows, entry)?;
                 }
             }
+
             Ok(())
         };
+
         let view = state.with_writes(replay).ok();
+
         // Logs that have the same entry also have the same ones before it.
         let view = Arc::new(view.filter(|_| applied.last == Some(at)).ok_or(missing)?);
         let mut kept = lock(&self.past_states().0);
         if !kept.is_paused {
             kept.computed = Some((at, view.clone(), Instant::now()));
         }
+
         Ok(view)
     }
 }
@@ -177,6 +188,7 @@ impl HostedGroup {
             true => self.comparison.last(node),
             false => 0,
         };
+
         let others = members
             .into_iter()
             .filter(|node| *node != self.member.node());

@@ -106,6 +106,7 @@ impl RangeQuestion {
             keys,
             sums: Vec::new(),
         };
+
         let mut rows = 0_usize;
         let mut bytes = 0_usize;
         let mut end = None;
@@ -117,9 +118,11 @@ impl RangeQuestion {
             bytes += key.len() + value.len() + ROW_OVERHEAD_BYTES;
             end.is_none()
         })?;
+
         if let Some(end) = end {
             question.keys.end = end;
         }
+
         question.sums = question.sum_up(view, rows / BUCKET_ROWS + 1, |_, _| {})?;
         Ok(question)
     }
@@ -165,6 +168,7 @@ impl RangeQuestion {
         if count == 0 {
             return Ok(RangeAnswer::Never);
         }
+
         let mut context = Context::new(&SHA256);
         let sums = self.sum_up(&own.view, count, |key, value| {
             hash_row(&mut context, key, value)
@@ -184,8 +188,10 @@ impl RangeQuestion {
                     rows.push((key.to_vec(), value.to_vec()));
                 }
             }
+
             refusal.is_none()
         })?;
+
         let overlaps =
             |gap: &Range<Vec<u8>>| gap.start < self.keys.end && self.keys.start < gap.end;
         Ok(refusal.unwrap_or_else(|| {
@@ -210,6 +216,7 @@ impl RangeQuestion {
         if !answer.rows.iter().all(|(key, _)| self.keys.contains(key)) {
             return Ok(None);
         }
+
         let theirs = answer.rows.into_iter();
         let mut corrections: Corrections = theirs.map(|(key, value)| (key, Some(value))).collect();
         self.visit(view, |key, value| {
@@ -223,8 +230,10 @@ impl RangeQuestion {
                 }
                 _ => {}
             }
+
             true
         })?;
+
         let is_proven = self.digest_with(view, &corrections)? == answer.digest;
         Ok(is_proven.then_some(Version {
             corrections,
@@ -253,6 +262,7 @@ impl RangeQuestion {
             true
         })?;
         added.for_each(|(key, value)| hash_row(&mut context, key, value));
+
         Ok(finish(context))
     }
 }
@@ -289,6 +299,7 @@ pub(super) fn agreed_version(mut versions: Vec<Version>, copies: Copies) -> Opti
             return Some(Version::clone(version));
         }
     }
+
     let added = |version: &Version| version.corrections.values().flatten().count();
     versions.sort_by_key(|version| Reverse((version.is_complete, added(version))));
     let (best, others) = versions.split_first()?;
@@ -296,12 +307,14 @@ pub(super) fn agreed_version(mut versions: Vec<Version>, copies: Copies) -> Opti
     if needs_witness && others.is_empty() {
         return None;
     }
+
     let mut corrections = best.corrections.clone();
     corrections.retain(|key, value| {
         let has_it = |other: &Version| other.corrections.get(key) == Some(&*value);
         // An incomplete version also lacks rows that were never deleted.
         (value.is_some() || best.is_complete) && (!needs_witness || others.iter().any(has_it))
     });
+
     Some(Version {
         corrections,
         is_complete: false,
@@ -342,6 +355,7 @@ mod tests {
             agreed(&[&honest, &honest], Copies::Two).as_ref(),
             Some(&honest)
         );
+
         let lies: [&[_]; 5] = [
             &[truth[0], truth[1], (9, Some(9))],
             &[truth[0], truth[1], (3, None)],
@@ -349,10 +363,12 @@ mod tests {
             &[truth[1]],
             &[truth[0]],
         ];
+
         for lie in lies {
             let liar = version(true, lie);
             let outvoted = agreed(&[&liar, &honest, &honest], Copies::Two);
             assert_eq!(outvoted.as_ref(), Some(&honest), "{lie:?}");
+
             for copies in [Copies::Two, Copies::One] {
                 let common = agreed(&[&liar, &honest], copies).expect("two voters");
                 let is_true = |(key, value): (&Vec<u8>, &Option<Vec<u8>>)| {
@@ -368,10 +384,12 @@ mod tests {
         // These voters lack row 3, because they are behind or have lost it.
         let partial = version(false, &[truth[0], truth[1], (3, None)]);
         assert_eq!(agreed(&[&partial], Copies::Two), None);
+
         let alone = agreed(&[&version(false, &[]), &partial], Copies::One);
         assert_eq!(alone, Some(version(false, &truth[..1])));
         let common = agreed(&[&partial, &honest], Copies::Two);
         assert_eq!(common, Some(version(false, &truth)));
+
         let common = agreed(&[&partial, &partial], Copies::Two);
         assert_eq!(common, Some(version(false, &truth[..1])));
     }
@@ -383,6 +401,7 @@ mod tests {
         let store = RecordStore::open(&disk.shared(), "store", &options).expect("a store");
         let layout = Layout::new(1, &[(TABLE.kind, Access::Ranges)]);
         store.use_files(&layout).expect("committed");
+
         for keys in [[1, 3, 5], [2, 4, 6]] {
             let written = store.write_durably(|rows| {
                 keys.into_iter()
@@ -390,9 +409,11 @@ mod tests {
             });
             written.expect("written");
         }
+
         for path in disk.paths().iter().filter(|path| path.ends_with(".rows")) {
             assert!(disk.flip_bit(path, 20, 0));
         }
+
         let mut scrub = Scrub::new(&store);
         while !matches!(scrub.step(&store), Ok(None)) {}
         let salvage = store.read().salvage(TABLE).expect("salvaged");
@@ -401,6 +422,7 @@ mod tests {
             version(is_complete, &rows)
         };
         let fits = |keys: &[u8]| salvage.fits_lost_pages(&offer(true, keys).corrections);
+
         let all = [1, 2, 3, 4, 5, 6];
         assert!(!salvage.matches_lost_pages(&offer(true, &all).corrections));
         assert_eq!(fits(&all), Ok(true));
@@ -424,6 +446,7 @@ mod tests {
             let store = RecordStore::open(&disk.shared(), "store", &options).expect("a store");
             let layout = Layout::new(1, &[(TABLE.kind, Access::Ranges)]);
             store.use_files(&layout).expect("committed");
+
             for numbers in [0..40_000_u32, 40_000..40_010] {
                 let written = store.write_durably(|rows| {
                     numbers
@@ -432,13 +455,16 @@ mod tests {
                 });
                 written.expect("written");
             }
+
             store
         };
+
         let disk = SimulatedDisk::new(1);
         let damaged = store_on(&disk);
         let sound = store_on(&SimulatedDisk::new(2));
         let newest = disk.paths().into_iter().max().expect("a file");
         assert!(disk.flip_bit(&newest, 20, 0));
+
         let rows = |store: &RecordStore| store.read().scan(TABLE, ALL_KEYS, usize::MAX);
         assert!(rows(&damaged).is_err());
 
@@ -446,10 +472,12 @@ mod tests {
         let question =
             RangeQuestion::new(&salvage.view, TABLE, salvage.gaps[0].clone()).expect("summarised");
         assert!(question.sums.len() * BUCKET_ROWS > 30_000);
+
         let answer = question.answer(&sound.read().salvage(TABLE).expect("sound"), None);
         let Ok(RangeAnswer::Rows(answer)) = answer else {
             panic!("{answer:?}");
         };
+
         let traffic = encode(&(&question, &answer)).expect("encodes").len() as u64;
         assert!(
             traffic * 50 < sound.file_bytes().expect("known"),
@@ -459,9 +487,11 @@ mod tests {
         let mut forged = answer.clone();
         forged.rows[0].1[0] ^= 1;
         assert!(matches!(question.compare(&salvage.view, forged), Ok(None)));
+
         let version = question.compare(&salvage.view, answer).expect("readable");
         let corrections = version.expect("proven").corrections;
         assert!(corrections.len() == 10 && salvage.matches_lost_pages(&corrections));
+
         damaged.mend(&salvage, &corrections).expect("mended");
         assert!(rows(&damaged).expect("sound") == rows(&sound).expect("sound"));
     }

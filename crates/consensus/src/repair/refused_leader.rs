@@ -62,10 +62,12 @@ impl Host {
         if group.leader() != Some(self.node()) {
             return;
         }
+
         let vote = group.raft.metrics().borrow_watched().vote;
         if group.has_committed_under(vote) {
             return;
         }
+
         let voters = group.voters();
         let target = group.target();
         let patience = self.timings().election_min;
@@ -74,6 +76,7 @@ impl Host {
             let call = MemberCall::Refuses(vote);
             calls.push(call.send::<bool>(self.links(), *voter, target, patience));
         }
+
         let answers = join_all(calls).await;
         let refusals = answers.iter().flatten().filter(|refuses| **refuses).count();
         if 2 * refusals > voters.len() {

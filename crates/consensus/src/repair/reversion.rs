@@ -81,12 +81,15 @@ impl Network {
         if let AppendAnswer::HigherVote(higher) = answer {
             return Ok(AppendAnswer::HigherVote(adoptable_vote(vote, higher)));
         }
+
         planted!(LostLogEnd => return Ok(answer));
+
         // On simulated disks that keep all synced writes, a log that goes back shows a bug.
         #[cfg(test)]
         if !crate::simulation::damage::is_on() {
             return Ok(answer);
         }
+
         let term = vote.leader_id.term;
         match answer {
             AppendAnswer::Matched(entry) => self.acknowledgements.note(member, vote, entry),
@@ -95,6 +98,7 @@ impl Network {
             }
             AppendAnswer::Conflict(_) | AppendAnswer::HigherVote(_) => {}
         }
+
         Ok(answer)
     }
 
@@ -116,15 +120,18 @@ impl Network {
             }
             answer => answer?,
         };
+
         if !is_declared {
             return Err(LinkError::UndeclaredLoss);
         }
+
         let raft = lock(&self.acknowledgements.raft).clone();
         let raft = raft.ok_or(LinkError::Deposed)?;
         let allowed = raft.trigger().allow_next_revert(&member.0, true).await;
         if !matches!(allowed, Ok(Ok(()))) {
             return Err(LinkError::Deposed);
         }
+
         lock(&self.acknowledgements.last).remove(&member);
         tracing::warn!(group = %self.target.kind, %node, "a member has lost entries that it had acknowledged; sending them again");
         Ok(())
@@ -156,6 +163,7 @@ impl Host {
             let reports = self.loss_reports();
             reports.add(from, group.kind, &group.inquiry).await?;
         }
+
         Ok(is_lost)
     }
 }

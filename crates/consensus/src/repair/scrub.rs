@@ -54,6 +54,7 @@ async fn scrub_all(host: &Weak<Host>) {
     let weak_groups: Vec<Weak<HostedGroup>> = groups.iter().map(Arc::downgrade).collect();
     let segments = strong.wal().segments();
     drop((strong, groups));
+
     for segment in segments {
         let begun = Instant::now();
         let Some(strong) = host.upgrade() else { return };
@@ -61,6 +62,7 @@ async fn scrub_all(host: &Weak<Host>) {
         drop(strong);
         sleep_until(begun + reading_time(bytes, total)).await;
     }
+
     for group in weak_groups {
         if let Err(error) = scrub_group(&group, total).await {
             tracing::warn!(%error, "checking a record store failed");

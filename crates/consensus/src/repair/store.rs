@@ -69,6 +69,7 @@ pub(crate) fn open_store(options: &MachineOptions) -> io::Result<(RecordStore, A
             {
                 return Err(io::Error::other(error));
             }
+
             match AppliedState::load(&store.read()) {
                 Ok(applied) => match options.log.mismatch(applied.last) {
                     None => {
@@ -85,6 +86,7 @@ pub(crate) fn open_store(options: &MachineOptions) -> io::Result<(RecordStore, A
         Err(StoreFault::Damaged(damage)) => damage,
         Err(error) => return Err(io::Error::other(error)),
     };
+
     let store = RecordStore::open_damaged(&options.disk, &path, &options.store, &damage);
     let mut applied = AppliedState::default();
     applied.last = options.log.purged;

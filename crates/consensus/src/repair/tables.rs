@@ -92,12 +92,14 @@ impl Host {
         if group.machine.store().needs_replacement() {
             return Err(MendError::NeedsCopy);
         }
+
         // On a disk that is still full, the next start would fail in the same way.
         if group.machine.store().has_failed_commit() && self.has_room_for(COMMIT_BYTES) {
             let text = "a commit to a damaged record store has failed, and only a restart lets its repair go on";
             (self.options().fatal)(text);
             return Err(MendError::Failed(text.to_owned()));
         }
+
         let machine = group.machine.clone();
         let (at, salvages) = run_blocking(move || salvage_tables(&machine)).await?;
         let mut result = Ok(());
@@ -114,6 +116,7 @@ impl Host {
             };
             result = result.and(repair.run().await);
         }
+
         let machine = group.machine.clone();
         let log = self.wal().group(group.id);
         match run_blocking(move || machine.apply_skipped(&log, may_resume)).await? {
@@ -193,23 +196,28 @@ impl TableRepair<'_> {
                     bytes += key.len() + value.as_ref().map_or(0, Vec::len);
                     corrections.insert(key, value);
                 }
+
                 if bytes > MOST_FETCHED_BYTES {
                     return Err(MendError::NeedsCopy);
                 }
+
                 is_complete &= version.is_complete;
                 gap.start = end;
             }
         }
+
         if !is_complete && !self.salvage.matches_lost_pages(&corrections) {
             if !self.is_unanimous {
                 return Err(self.lack_of_agreement());
             }
+
             let offered = corrections.clone();
             let fits = self.read(move |own| Ok(own.fits_lost_pages(&offered)?));
             if !fits.await? {
                 return Err(self.lack_of_agreement());
             }
         }
+
         let rows = corrections.len();
         let machine = self.group.machine.clone();
         let salvage = self.salvage.clone();
@@ -220,6 +228,7 @@ impl TableRepair<'_> {
         })
         .await?;
         tracing::info!(group = %self.group.kind, table = %self.salvage.table, rows, transferred_bytes = self.traffic, "mended a damaged table");
+
         Ok(())
     }
 
@@ -234,17 +243,20 @@ impl TableRepair<'_> {
                 RangeAnswer::EndBefore(end) => Some(end),
                 _ => None,
             });
+
             let is_inside =
                 |end: &&Vec<u8>| question.keys.start < **end && **end < question.keys.end;
             if let Some(end) = shorter.filter(is_inside).min() {
                 keys = question.keys.start.clone()..end.clone();
                 continue;
             }
+
             self.is_refused |= answers.iter().any(|answer| match answer {
                 RangeAnswer::Rows(rows) => rows.is_later,
                 RangeAnswer::Never => true,
                 RangeAnswer::EndBefore(_) | RangeAnswer::NotYet => false,
             });
+
             let end = question.keys.end.clone();
             let compare = move |own: &Salvage| {
                 let mut versions = Vec::new();
@@ -255,6 +267,7 @@ impl TableRepair<'_> {
                 }
                 Ok(versions)
             };
+
             let versions: Vec<Version> = self.read(compare).await?;
             self.is_unanimous &= is_unanimous(&versions);
             let version = agreed_version(versions, self.copies);
@@ -285,12 +298,14 @@ impl TableRepair<'_> {
             self.at,
             question.clone(),
         ))?;
+
         let mut voters = self.group.voters();
         voters.remove(&host.node());
         let mut calls = Vec::new();
         for voter in voters {
             calls.push(host.ask_for_repair(self.group.id, voter, call.clone()));
         }
+
         let mut answers = Vec::new();
         for reply in join_all(calls).await.into_iter().flatten() {
             self.traffic += call.len() + reply.as_ref().map_or(0, Bytes::len);
@@ -299,6 +314,7 @@ impl TableRepair<'_> {
                 None => Some(RangeAnswer::Never),
             });
         }
+
         Ok(answers)
     }
 }

@@ -49,11 +49,13 @@ fn fill(store: &RecordStore, count: u64) {
         Outcome::from_bytes(&outcome.unwrap()).unwrap()
     };
     store.use_files(&shard_layout(GROUP)).unwrap();
+
     let (commands, kid) = setup_commands(shard());
     let mut edge = Edge::new(shard(), EDGES[0], kid);
     for command in commands.into_iter().chain([edge.open(BEGINNING).0]) {
         apply(command);
     }
+
     let mut append = |records| {
         let block = edge.block_with(records, |id| {
             SubjectPseudonym(std::array::from_fn(|byte| id.0[30 + byte % 2]))
@@ -64,6 +66,7 @@ fn fill(store: &RecordStore, count: u64) {
             Outcome::BlocksStored(vec![Ok(BlockStored::default())])
         );
     };
+
     let mut left = count - LAST_RECORDS;
     while left > 0 {
         append(left.min(BLOCK_RECORDS));
@@ -73,6 +76,7 @@ fn fill(store: &RecordStore, count: u64) {
             while store.maintain().unwrap() {}
         }
     }
+
     append(LAST_RECORDS);
     store.checkpoint().unwrap();
 }
@@ -85,19 +89,23 @@ fn mend(damaged: &RecordStore, sound: &RecordStore) -> usize {
     let salvage = damaged.read().salvage(table).unwrap();
     let question = RangeQuestion::new(&salvage.view, table, salvage.gaps[0].clone()).unwrap();
     assert_eq!(salvage.gaps, std::slice::from_ref(&question.keys));
+
     let answer_of = |store: &RecordStore| {
         let own = store.read().salvage(table).unwrap();
         question.answer(&own, None).unwrap()
     };
     let answer = answer_of(sound);
     let reply = encode(&answer).unwrap();
+
     let RangeAnswer::Rows(rows) = answer else {
         panic!("{answer:?}");
     };
+
     let version = question.compare(&salvage.view, rows).unwrap().unwrap();
     damaged.mend(&salvage, &version.corrections).unwrap();
     assert!(damaged.clear_damage());
     assert!(encode(&answer_of(damaged)).unwrap() == reply);
+
     let target = Target {
         group: GROUP,
         kind: GroupKind::Shard(shard()),
@@ -113,27 +121,34 @@ fn one_page_costs_under_a_hundredth_of_a_million_records() {
     let folders = [(); 2].map(|()| tempfile::tempdir().unwrap());
     let [first, second] = folders.each_ref().map(|folder| folder.path());
     fill(&open(first).1, count);
+
     let (disk, damaged) = open(first);
     let mut names = disk.list("store").unwrap();
     std::fs::create_dir(second.join("store")).unwrap();
+
     for name in &names {
         let [from, to] = [first, second].map(|folder| folder.join("store").join(name));
         std::fs::copy(from, to).unwrap();
     }
+
     let (_, sound) = open(second);
     let store_bytes = sound.file_bytes().unwrap();
     names.retain(|name| name.ends_with(".rows"));
+
     let mut costs = Vec::new();
     for name in &names {
         let file = disk.open(&format!("store/{name}")).unwrap();
+
         // The pages come before the filter and the index.
         let offset = file.length().unwrap() / 3;
         let mut byte = [0];
         file.read_at(offset, &mut byte).unwrap();
         file.write_at(offset, &[byte[0] ^ 1]).unwrap();
+
         // A repair asks both other voters.
         costs.push(2 * mend(&damaged, &sound) as u64);
     }
+
     costs.sort_unstable();
     let median = costs[costs.len() / 2];
     let most = costs[costs.len() - 1];

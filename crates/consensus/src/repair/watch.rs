@@ -108,11 +108,14 @@ pub(crate) async fn watch(host: Weak<Host>) {
                 host.note_damage();
                 tokio::spawn(repair(Arc::downgrade(&host), Arc::downgrade(&group)));
             }
+
             group.update_candidacy();
         }
+
         if let Err(error) = host.save_log_end().await {
             tracing::debug!(%error, "cannot save the state of the log's end");
         }
+
         if host.has_damaged_log() {
             match host.remove_damaged_log().await {
                 Ok(is_gone) => {
@@ -130,6 +133,7 @@ async fn repair(host: Weak<Host>, group: Weak<HostedGroup>) {
     if let Err(error) = find_damaged_files(&group).await {
         tracing::warn!(%error, "checking a record store failed");
     }
+
     let mut noticed_at = None;
     let mut refusals = 0;
     let begun = Instant::now();
@@ -140,11 +144,14 @@ async fn repair(host: Weak<Host>, group: Weak<HostedGroup>) {
         if host.is_closed() {
             return;
         }
+
         let (_, last) = group.log_ends().await;
         let since = *noticed_at.get_or_insert(last);
+
         // A replica that also differs from the others may have records that they lack. An operator
         // decides about those.
         let may_repair = group.machine.is_damaged() && group.machine.checks().agreement().serves();
+
         // A repair can take milliseconds. Unless the replica is needed, it stays out of service until the
         // others and a running check have heard of its damage, and so does not come and go with each file.
         let others = group.replica_comparison(host.node()).others;
@@ -156,6 +163,7 @@ async fn repair(host: Weak<Host>, group: Weak<HostedGroup>) {
                 false => None,
             }
         };
+
         let hand_over = async {
             if group.machine.is_damaged() {
                 host.hand_over_leadership(&group).await;
@@ -166,12 +174,14 @@ async fn repair(host: Weak<Host>, group: Weak<HostedGroup>) {
             Some(MendError::NeedsCopy) => refusals + 1,
             _ => 0,
         };
+
         let needs_copy = refusals >= ATTEMPTS_BEFORE_COPY
             || (may_repair && group.machine.store().needs_replacement());
         let shortage = match needs_copy {
             true => host.check_room_for_copy(&group).await.err(),
             false => None,
         };
+
         let may_copy = needs_copy && shortage.is_none();
         *lock(&group.repair.obstacle) = shortage.or(obstacle);
         if may_copy
@@ -180,6 +190,7 @@ async fn repair(host: Weak<Host>, group: Weak<HostedGroup>) {
         {
             tracing::warn!(group = %group.kind, %error, "a damaged replica is not rebuilt yet");
         }
+
         if !group.machine.is_damaged() {
             tracing::info!(group = %group.kind, "this replica is repaired and serves again");
             group.update_candidacy();
@@ -188,6 +199,7 @@ async fn repair(host: Weak<Host>, group: Weak<HostedGroup>) {
             host.disk_health().repairs.notify_one();
             return;
         }
+
         let pause = host.timings().compare_period / 5;
         drop((host, group));
         sleep(pause).await;
@@ -228,6 +240,7 @@ impl Host {
         let call = DigestCall::Confirm(group.target(), since);
         let answer = self.ask_digests(leader, &call).await?;
         decode::<bool>(&answer).ok().filter(|is_done| *is_done)?;
+
         // The leader starts the comparison, but only the second voter's own report counts.
         let content = self.ask_content(leader, group.target()).await?;
         let mut witnesses = group.voters();
@@ -236,15 +249,18 @@ impl Host {
             witnesses = self.links().nodes();
             witnesses.retain(|node| self.is_listed(*node, group.id));
         }
+
         witnesses.retain(|node| ![leader, self.node()].contains(node));
         if content.index < since || content.digest.is_none() {
             return None;
         }
+
         for witness in witnesses {
             if self.ask_content(witness, group.target()).await == Some(content) {
                 return Some(leader);
             }
         }
+
         None
     }
 
@@ -259,6 +275,7 @@ impl Host {
             let text = "this replica is not the leader, or does not serve";
             return Err(refuse(refusal::DIFFERS, text));
         }
+
         let confirmation = group.confirmation(asker, since);
         if confirmation == Confirmation::Due {
             // The comparison counts as begun from now on, although its index is not chosen yet.
@@ -271,6 +288,7 @@ impl Host {
                 }
             });
         }
+
         Ok(confirmation == Confirmation::Confirmed)
     }
 }

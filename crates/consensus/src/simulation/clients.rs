@@ -45,6 +45,7 @@ pub(super) async fn carry_out(
             sleep(PAUSE).await;
             continue;
         };
+
         let _waits = cluster.waiting.clone();
         let propose = process.host.propose(group.id, command.clone());
         let answer = tokio::select! {
@@ -52,6 +53,7 @@ pub(super) async fn carry_out(
             () = ended(process.alive.subscribe()) => continue,
             answer = timeout(PATIENCE, propose) => answer,
         };
+
         match answer {
             Ok(Ok(_)) if cluster.chance.permille(LOST_ANSWERS) => {}
             Ok(Ok(outcome)) => {
@@ -71,8 +73,10 @@ pub(super) async fn carry_out(
                 return None;
             }
         }
+
         sleep(PAUSE).await;
     }
+
     None
 }
 
@@ -105,6 +109,7 @@ pub(super) async fn write(cluster: Arc<Cluster>, group: Group, edge: &'static st
             is_open = matches!(outcome, Some(Outcome::SessionOpened { .. }));
             continue;
         }
+
         let Some(block) = edge.block() else { continue };
         let results = match carry_out(&cluster, &group, &block.command).await {
             None => break,
@@ -112,11 +117,13 @@ pub(super) async fn write(cluster: Arc<Cluster>, group: Group, edge: &'static st
             Some(Outcome::Rejected(rejection)) => vec![Err(rejection)],
             Some(_) => Vec::new(),
         };
+
         match &results[..] {
             [Ok(outcome)] if outcome.duplicates.is_empty() => {
                 if group.is_added() {
                     cluster.count(|counts| counts.added_records += RECORDS);
                 }
+
                 stored.push(AcknowledgedBlock {
                     sid: block.sid,
                     number: block.number,
@@ -139,11 +146,13 @@ pub(super) async fn write(cluster: Arc<Cluster>, group: Group, edge: &'static st
             }
         }
     }
+
     cluster.until_caught_up().await;
     for node in cluster.members(&group) {
         let Some(view) = node.host().and_then(|host| host.read_local(group.id).ok()) else {
             continue;
         };
+
         for block in &stored {
             let found = query::manifest_hash(&view, block.sid, block.number).unwrap();
             if found != Some(block.manifest) {
@@ -156,6 +165,7 @@ pub(super) async fn write(cluster: Arc<Cluster>, group: Group, edge: &'static st
             }
         }
     }
+
     cluster.count(|counts| counts.records += stored.len() as u64 * RECORDS);
 }
 
@@ -166,8 +176,10 @@ pub(super) async fn enrol(cluster: Arc<Cluster>, group: Group) {
     if group.is_added() {
         return;
     }
+
     for number in 0.. {
         sleep(cluster.pause() * 3).await;
+
         // Reuse a few names, because the number of enrolled services is limited.
         let service = format!("intake-{}", number % 7);
         let name = service.parse().unwrap();
@@ -175,6 +187,7 @@ pub(super) async fn enrol(cluster: Arc<Cluster>, group: Group) {
             0 => CommandBody::EnrolIntake { name },
             _ => CommandBody::RevokeIntake { name },
         };
+
         let command = records::command("operator", &format!("{service} {number}"), body);
         match carry_out(&cluster, &group, &command).await {
             None => return,
@@ -203,6 +216,7 @@ pub(super) async fn read(cluster: Arc<Cluster>, group: Group) {
         else {
             continue;
         };
+
         let known = cluster.history.known(group.shard);
         let answer = tokio::select! {
             biased;

@@ -59,6 +59,7 @@ pub(super) async fn damage_files(cluster: Arc<Cluster>) {
         if let Some(absent) = &absent {
             cluster.end(absent, End::Killed);
         }
+
         let earlier = node.disk.durable_copy();
         sleep(cluster.chance.time(&ms(200, 1500))).await;
         if cluster.chance.one_in(2) {
@@ -71,6 +72,7 @@ pub(super) async fn damage_files(cluster: Arc<Cluster>) {
             lose_writes_before_an_election(&cluster, &node, &absent, &earlier).await;
             continue;
         }
+
         if node.process().is_some() && cluster.chance.one_in(2) {
             let ends = [End::Killed, End::PowerCut, End::TornPowerCut];
             faults::end(&cluster, &node, *cluster.chance.pick(&ends).unwrap());
@@ -92,6 +94,7 @@ async fn lose_writes_before_an_election(
     for other in running.filter(|other| other.process().is_some()) {
         cluster.end(other, End::Killed);
     }
+
     let paths = node.disk.paths();
     match paths.iter().rfind(|path| path.ends_with(".wal")) {
         Some(newest) if cluster.chance.one_in(2) => {
@@ -106,9 +109,11 @@ async fn lose_writes_before_an_election(
             node.disk.revert_to(earlier);
         }
     }
+
     faults::start(cluster, node).await;
     faults::start(cluster, absent).await;
     sleep(cluster.chance.time(&ms(2000, 4000))).await;
+
     for other in cluster.nodes.values() {
         faults::start(cluster, other).await;
     }
@@ -124,6 +129,7 @@ pub(super) fn damage_file(
     let Some(content) = node.disk.content(path) else {
         return;
     };
+
     // Most bytes of a redb file are zeros that were never used.
     let used: Vec<usize> = (0..content.len())
         .step_by(61)
@@ -151,6 +157,7 @@ pub(super) fn damage_file(
             "has a flipped bit"
         }
     };
+
     cluster.note(|| format!("{path} of node {} {what} ({offset})", node.id));
     cluster.count(|counts| match path.rsplit('.').next() {
         Some("wal" | "end") => counts.damaged_logs += 1,
@@ -171,6 +178,7 @@ pub(super) fn compare_reads(cluster: &Cluster, node: &Node) {
         let Some((place, own)) = read(node) else {
             continue;
         };
+
         let sound = cluster
             .nodes
             .values()
@@ -180,6 +188,7 @@ pub(super) fn compare_reads(cluster: &Cluster, node: &Node) {
         let Some((Ok(own), Ok(sound))) = sound.map(|(_, sound)| (rows(&own), rows(&sound))) else {
             continue;
         };
+
         cluster.count(|counts| counts.compared_reads += 1);
         if own != sound {
             let text = format!("node {} returned wrong rows of {}", node.id, group.shard);
@@ -210,18 +219,22 @@ pub(super) fn check_disks(cluster: &Cluster) -> Result<(), String> {
 
 fn check_disk(cluster: &Cluster, node: &Node) -> Result<(), Box<dyn Error + Send + Sync>> {
     let copy = node.disk.durable_copy();
+
     // The log does not sync its mark. A kernel writes it back soon, but the simulated disk never does.
     let mark = node.disk.content("wal.end").unwrap_or_default();
     copy.overwrite("wal.end", 0, &mark);
+
     let disk = copy.shared();
     let (wal, _writer) = Wal::open_stepwise(disk.clone(), WalOptions::new(node.id))?;
     if wal.log_end() == LogEnd::Lost {
         return Err("the log has lost its end".into());
     }
+
     for group in cluster.groups_on_node(node.id) {
         let path = format!("{}/records.redb", group_directory(group.id));
         let store = RecordStore::open(&disk, &path, &RecordStoreOptions::default())?;
         store.check_files()?;
+
         let mut scrub = Scrub::new(&store);
         while scrub.step(&store)?.is_some() {}
         let applied = AppliedState::load(&store.read())?;
@@ -229,5 +242,6 @@ fn check_disk(cluster: &Cluster, node: &Node) -> Result<(), Box<dyn Error + Send
             return Err(format!("{path}: {mismatch}").into());
         }
     }
+
     Ok(())
 }

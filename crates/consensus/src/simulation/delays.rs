@@ -87,6 +87,7 @@ fn an_idle_group_reports_its_leader_all_the_time() {
         let group = scenario.group.id;
         let is_idle = |node: &Arc<Node>| node.host().unwrap().is_idle(group);
         within(RECOVERY, until(|| voters.iter().all(is_idle))).await;
+
         let end = Instant::now() + timings().patience() * 2;
         while Instant::now() < end {
             for node in &voters {
@@ -99,6 +100,7 @@ fn an_idle_group_reports_its_leader_all_the_time() {
                     .unwrap();
                 assert_eq!(status.leader, Some(scenario.leader.id));
             }
+
             sleep(Duration::from_millis(20)).await;
         }
     });
@@ -118,9 +120,11 @@ fn all_voters_report_a_lost_majority_within_twice_their_patience() {
                 || statuses.any(|status| status.id == group && status.leader.is_some())
         };
         assert!(voters.iter().all(names_leader));
+
         for follower in &scenario.followers {
             scenario.isolate(follower);
         }
+
         within(
             timings().patience() * 2,
             until(|| !voters.iter().any(names_leader)),

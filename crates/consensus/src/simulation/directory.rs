@@ -98,6 +98,7 @@ pub(super) async fn steer(cluster: Arc<Cluster>, group: Group) {
                     entry.has_begun = true;
                 });
             }
+
             let voters = cluster.entry(&group).voters;
             let wanted = Wanted {
                 voters: &voters,
@@ -113,14 +114,17 @@ pub(super) async fn steer(cluster: Arc<Cluster>, group: Group) {
                 .await;
             }
         }
+
         let entry = cluster.entry(&group);
         for node in cluster.nodes.values() {
             let Some(process) = node.process() else {
                 continue;
             };
+
             let host = &process.host;
             host.set_members(cluster.listed());
             let has_it = host.watch_applied(group.id).is_some();
+
             // A vault also deletes a replica that has left while it was down, and that it never opens.
             let is_stored = || {
                 host.stored_groups()

@@ -26,6 +26,7 @@ async fn start(seed: u64, round_trip_ms: u64) -> (Arc<Cluster>, Group) {
         conditions.lost = 10;
     });
     assert!(cluster.begin().await, "the groups begin");
+
     cluster.phase.send_replace(Phase::Calm);
     let group = cluster.groups[0].clone();
     let begun = timeout(RECOVERY, clients::begin(&cluster, &group)).await;
@@ -97,6 +98,7 @@ fn a_one_way_cut_replaces_the_leader_only_when_it_loses_its_quorum() {
         cluster
             .network
             .change(|conditions| conditions.blocked = mute);
+
         let cut = Instant::now();
         write(&cluster, &group, "under a new leader").await;
         assert_ne!(leader(&cluster, &group).0.node(), first);

@@ -62,6 +62,7 @@ unsafe extern "C" fn getrandom(buffer: *mut c_void, length: usize, flags: u32) -
             )
         };
     };
+
     // SAFETY: the caller guarantees exclusive access to `length` bytes during the call.
     let bytes = unsafe { std::slice::from_raw_parts_mut(buffer.cast::<u8>(), length) };
     for piece in bytes.chunks_mut(8) {
@@ -73,6 +74,7 @@ unsafe extern "C" fn getrandom(buffer: *mut c_void, length: usize, flags: u32) -
         let mixed = (mixed ^ (mixed >> 31)).to_le_bytes();
         piece.copy_from_slice(&mixed[..piece.len()]);
     }
+
     SIMULATED_ENVIRONMENT.set(Some(environment));
     length as isize
 }
@@ -120,10 +122,12 @@ unsafe extern "C" fn syscall(
     if let (libc::SYS_futex, Some(mut environment)) = (number, SIMULATED_ENVIRONMENT.get()) {
         let command = second as c_int & COMMAND;
         let waits = command == libc::FUTEX_WAIT || command == libc::FUTEX_WAIT_BITSET;
+
         // SAFETY: the fourth argument of a futex wait is a pointer to a `timespec`, or null.
         let until = unsafe { (fourth as *const libc::timespec).as_ref() };
         if let (true, Some(until)) = (waits, until) {
             let until = until.tv_sec as u64 * SECOND_NS + until.tv_nsec as u64;
+
             // `FUTEX_WAIT` takes a duration, and `FUTEX_WAIT_BITSET` an absolute time.
             let until = match command {
                 libc::FUTEX_WAIT => environment.now_ns + until,
@@ -131,11 +135,13 @@ unsafe extern "C" fn syscall(
             };
             environment.now_ns = environment.now_ns.max(until);
             SIMULATED_ENVIRONMENT.set(Some(environment));
+
             // SAFETY: the pointer is to this thread's own `errno`.
             unsafe { libc::__errno_location().write(libc::ETIMEDOUT) };
             return -1;
         }
     }
+
     // SAFETY: the function has this type as far as its caller's registers go, and the arguments are the caller's own.
     unsafe {
         transmute::<*mut c_void, Syscall>(original_function(c"syscall"))(

@@ -43,10 +43,12 @@ pub(super) async fn start(cluster: &Arc<Cluster>, node: &Arc<Node>) {
     if node.process().is_some() {
         return;
     }
+
     // Power may fail again while it starts.
     if cluster.is_stormy() && cluster.chance.one_in(6) {
         node.disk.fail_power_after(cluster.chance.within(0..30));
     }
+
     cluster.note(|| format!("node {} starts", node.id));
     let host = match node.start(cluster) {
         Ok(host) => host,
@@ -61,6 +63,7 @@ pub(super) async fn start(cluster: &Arc<Cluster>, node: &Arc<Node>) {
             return;
         }
     };
+
     for group in &cluster.groups {
         // A salvaged log may have outdated entries until its group has started.
         if !host.has_damaged_log() && !is_in_order(&host, group.id) {
@@ -71,6 +74,7 @@ pub(super) async fn start(cluster: &Arc<Cluster>, node: &Arc<Node>) {
             cluster.history.record_violation(text);
         }
     }
+
     for group in cluster.groups_on_node(node.id) {
         let Err(error) = open(&host, &group, &cluster.entry(&group)).await else {
             continue;
@@ -78,10 +82,12 @@ pub(super) async fn start(cluster: &Arc<Cluster>, node: &Arc<Node>) {
         if !node.runs(&host) {
             return;
         }
+
         // The directory tries again.
         if matches!(error, HostError::LacksEntries(_)) {
             continue;
         }
+
         // A node that could not open one of its groups is useless, so restart it.
         let has_power = !node.disk.has_no_power();
         let is_damaged = |segment| {
@@ -93,6 +99,7 @@ pub(super) async fn start(cluster: &Arc<Cluster>, node: &Arc<Node>) {
             let text = format!("node {} does not open {}: {error}", node.id, group.shard);
             cluster.history.record_violation(text);
         }
+
         let how = if has_power {
             End::Killed
         } else {
@@ -202,6 +209,7 @@ async fn partition_network(cluster: Arc<Cluster>) {
         })
         .collect();
     cluster.note(|| format!("nobody hears: {blocked:?}"));
+
     cluster
         .network
         .change(|conditions| conditions.blocked = blocked);
@@ -261,6 +269,7 @@ async fn shift_clocks(cluster: Arc<Cluster>) {
     } else {
         (QUITE_WRONG, cluster.chance.some(&ids))
     };
+
     let most = most.as_micros() as u64;
     for node in wrong.into_iter().filter_map(|id| cluster.node(id)) {
         let ahead = cluster.chance.within(0..2 * most) as i64 - most as i64;
@@ -282,6 +291,7 @@ async fn administer(cluster: Arc<Cluster>, group: Group) {
         return;
     };
     let Some(host) = node.host() else { return };
+
     // Errors are ignored, because any of these may fail while faults are injected.
     match cluster.chance.within(0..3) {
         0 => {
@@ -314,6 +324,7 @@ async fn move_replica(cluster: Arc<Cluster>, group: Group) {
     else {
         return;
     };
+
     let others: Vec<NodeId> = cluster
         .node_ids()
         .into_iter()
@@ -324,10 +335,12 @@ async fn move_replica(cluster: Arc<Cluster>, group: Group) {
         return;
     };
     cluster.note(|| format!("{} moves from node {from} to node {to}", group.shard));
+
     let mut after: Vec<NodeId> = before.iter().copied().filter(|id| id != from).collect();
     after.push(*to);
     after.sort();
     cluster.enter(&group, |entry| entry.voters = after);
+
     let hurries = std::env::var_os(MOVES).is_some();
     if hurries || cluster.chance.one_in(2) {
         let away = if hurries {
@@ -349,6 +362,7 @@ pub(super) async fn go_wrong(cluster: Arc<Cluster>) {
     } else {
         0
     };
+
     let mut faults = JoinSet::new();
     while cluster.is_stormy() {
         sleep(cluster.chance.time(&cluster.quiet)).await;
@@ -369,9 +383,11 @@ pub(super) async fn go_wrong(cluster: Arc<Cluster>) {
             },
         };
     }
+
     faults.abort_all();
     while faults.join_next().await.is_some() {}
     cluster.network.calm();
+
     for node in cluster.nodes.values() {
         node.clock.set(0);
         node.empty();

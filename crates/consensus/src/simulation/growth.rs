@@ -65,6 +65,7 @@ pub(super) async fn add_partition(cluster: &Arc<Cluster>, added: &Group) -> Opti
         cluster.history.record_violation(text);
         None
     };
+
     sleep(cluster.chance.time(&ms(0, 3000))).await;
     cluster.note(|| format!("{} is added", added.shard));
     cluster.enter(added, |entry| entry.voters.clone_from(&added.voters));
@@ -77,12 +78,14 @@ pub(super) async fn add_partition(cluster: &Arc<Cluster>, added: &Group) -> Opti
         first_at: Some(BEGINNING.minus(BACKDATING)),
     };
     send(home, "growth", growth.clone()).await?;
+
     let layout = read(cluster, home, |view| query::layout_to_copy(view).ok()?).await?;
     send(added, "layout", CommandBody::CopyLayout(layout.clone())).await?;
     if cluster.chance.one_in(2) {
         send(home, "repeated growth", growth).await?;
         send(added, "repeated layout", CommandBody::CopyLayout(layout)).await?;
     }
+
     let state = read(cluster, home, |view| query::home_state(view).ok()?).await?;
     send(added, "enrolments", CommandBody::MirrorHome(state)).await?;
     let certificate = Box::new(issued.certificate);
@@ -93,6 +96,7 @@ pub(super) async fn add_partition(cluster: &Arc<Cluster>, added: &Group) -> Opti
         CommandBody::InstallCertificate { certificate },
     )
     .await?;
+
     Some(kid)
 }
 

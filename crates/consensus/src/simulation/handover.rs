@@ -79,6 +79,7 @@ fn a_voter_reports_a_taken_entry_only_once_it_is_durable() {
             assert!(hand_over(&scenario, previous).await);
             sleep(RECOVERY).await;
         };
+
         let report = async {
             while reported_end(&scenario).await == previous {
                 sleep(Duration::from_millis(10)).await;
@@ -124,6 +125,7 @@ fn the_handover_is_repeated_before_the_wait_for_a_silent_voter_ends() {
         })
         .await;
         let cluster = &scenario.cluster;
+
         let group = scenario.group.id;
         let (sender, [receiver, silent]) = (&scenario.leader, &scenario.followers);
         let lost = scenario.write(sender, "lost").await;
@@ -135,14 +137,17 @@ fn the_handover_is_repeated_before_the_wait_for_a_silent_voter_ends() {
             .forget_applied(group, u64::MAX)
             .await
             .unwrap();
+
         cluster.end(receiver, End::Killed);
         scenario.write(sender, "behind the gap").await;
         let last = last_index(&scenario, sender);
         cluster.end(silent, End::Killed);
         cluster.end(sender, End::Killed);
+
         let log = sender.disk.content(SEGMENT).unwrap();
         let offset = log.windows(lost.len()).position(|bytes| lost == bytes);
         assert!(sender.disk.flip_bit(SEGMENT, offset.unwrap() as u64, 0));
+
         sender.salvages_log.store(true, Ordering::Relaxed);
         faults::start(cluster, sender).await;
         let has_opened = || sender.host().unwrap().find_group(group).is_some();

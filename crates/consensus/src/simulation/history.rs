@@ -120,6 +120,7 @@ impl History {
             first.or_insert(place.commands);
             group.links.get(at) != Some(&place.link)
         });
+
         if differs {
             let at = place.commands;
             self.record_loss(
@@ -194,6 +195,7 @@ impl History {
                 all.extend(value);
             }
         }
+
         let digest = sha256(&all);
         let is_same = self.group(shard, |group| {
             *group.contents.entry(index).or_insert(digest) == digest
@@ -203,6 +205,7 @@ impl History {
                 "node {node} holds other rows of {shard} at index {index} than another node"
             ));
         }
+
         Ok(())
     }
 }
@@ -229,6 +232,7 @@ impl StateMachine for CheckedStateMachine {
         if !(self.is_alive)() {
             return Err(StoreError("the process has ended".to_owned()));
         }
+
         let outcome = self.machine.apply(store, stamp, command)?;
         let Place { commands, link } = Place::read(store)?;
         let link = [
@@ -243,6 +247,7 @@ impl StateMachine for CheckedStateMachine {
         };
         place.put(store)?;
         self.history.applied(self.node, self.shard, place, command);
+
         Ok(outcome)
     }
 

@@ -345,6 +345,7 @@ impl Cluster {
         if !directory::is_settled(self, group) {
             return false;
         }
+
         let states: Option<Vec<u64>> = self
             .members(group)
             .into_iter()
@@ -374,14 +375,17 @@ impl Cluster {
             let shard = group.shard;
             self.history.check(id, shard, place);
             self.note(|| format!("node {id} has of {shard} {place:?}"));
+
             let applied = *host.watch_applied(group.id).unwrap().borrow();
             self.history.contents(id, shard, applied, &view).unwrap();
             if place.commands < self.history.known(shard) {
                 let text = format!("node {id} lacks commands of {shard} that were acknowledged");
                 self.history.record_violation(text);
             }
+
             is_loss_declared |= !query::losses(&view).unwrap().is_empty();
         }
+
         self.count(|counts| counts.declared_losses += u64::from(is_loss_declared));
         if is_loss_declared && !damage::is_on() {
             let text = format!("{} declares a loss, although no disk is bad", group.shard);
@@ -403,6 +407,7 @@ impl Cluster {
             },
             answer: us(1, 300),
         };
+
         let count = 3 + chance.within(0..3).min(1);
         let nodes: BTreeMap<NodeId, Arc<Node>> = (1..=count)
             .map(|id| (NodeId(id), Node::new(id, seed << 8, latency())))
@@ -412,6 +417,7 @@ impl Cluster {
             while voters.len() > 3 {
                 voters.remove(chance.within(0..voters.len() as u64) as usize);
             }
+
             Group {
                 id: GroupId(id),
                 shard: ShardId {
@@ -421,12 +427,14 @@ impl Cluster {
                 voters,
             }
         };
+
         let added = growth::is_on().then_some((3, "FR", 1));
         let groups: Vec<Group> = [(1, "FR", 0), (2, "DE", 0)]
             .into_iter()
             .chain(added)
             .map(group)
             .collect();
+
         let entry = |group: &Group| Entry {
             voters: if group.is_added() {
                 Vec::new()
@@ -436,6 +444,7 @@ impl Cluster {
             members: Default::default(),
             has_begun: false,
         };
+
         let directory = groups.iter().map(|group| (group.id, entry(group)));
         let (failed, failures) = mpsc::unbounded_channel();
         let cluster = Arc::new(Self {
@@ -460,6 +469,7 @@ impl Cluster {
             chance,
         });
         tokio::spawn(faults::end_failed_processes(cluster.clone(), failures));
+
         cluster
     }
 
@@ -483,10 +493,12 @@ impl Cluster {
 /// Runs the whole simulation for one seed, and returns its report.
 async fn live(seed: u64, is_told: bool) -> run::Report {
     let mut timings = node::timings();
+
     // With these seeds, a quiet group's store stays far behind its log, as it does in production.
     if seed % 4 == 3 {
         timings.quiet_checkpoint_period *= 100;
     }
+
     let cluster = Cluster::new(seed, timings, is_told);
     tokio::spawn(trace::follow_replicas(cluster.clone()));
     if !cluster.begin().await {
@@ -495,6 +507,7 @@ async fn live(seed: u64, is_told: bool) -> run::Report {
         cluster.history.record_violation(text);
         return cluster.report();
     }
+
     cluster.phase.send_replace(Phase::Storm);
     let storm = tokio::spawn(faults::go_wrong(cluster.clone()));
     if damage::hits_all_nodes() {
@@ -503,6 +516,7 @@ async fn live(seed: u64, is_told: bool) -> run::Report {
     } else if damage::is_on() {
         tokio::spawn(damage::damage_files(cluster.clone()));
     }
+
     let mut clients = Vec::new();
     for group in cluster.groups.clone() {
         let cluster = cluster.clone();
@@ -512,9 +526,11 @@ async fn live(seed: u64, is_told: bool) -> run::Report {
             } else {
                 clients::begin(&cluster, &group).await
             };
+
             let Some(kid) = begun else {
                 return;
             };
+
             let write = |edge| clients::write(cluster.clone(), group.clone(), edge, kid);
             let [first, second] = records::EDGES.map(write);
             tokio::join!(
@@ -525,9 +541,11 @@ async fn live(seed: u64, is_told: bool) -> run::Report {
             );
         }));
     }
+
     sleep(storm_length()).await;
     cluster.phase.send_replace(Phase::Calm);
     cluster.note(|| "calm".to_owned());
+
     let _ = storm.await;
     calm_down(&cluster).await;
     for client in clients {
@@ -537,9 +555,11 @@ async fn live(seed: u64, is_told: bool) -> run::Report {
                 .record_violation(format!("a client failed: {error}"));
         }
     }
+
     if damage::hits_all_nodes() {
         scattered_damage::excuse_declared_loss(&cluster);
     }
+
     cluster.report()
 }
 
@@ -584,15 +604,18 @@ async fn recover(cluster: &Arc<Cluster>) -> Option<&'static str> {
         while cluster.nodes.values().any(|node| node.process().is_none()) {
             keep_nodes_running(cluster).await;
         }
+
         while growth::is_pending(cluster) {
             keep_nodes_running(cluster).await;
         }
+
         for group in &cluster.groups {
             let before = cluster.history.known(group.shard);
             while !cluster.is_over() && cluster.history.known(group.shard) <= before {
                 keep_nodes_running(cluster).await;
             }
         }
+
         // Cancel power cuts that were scheduled during a node's start and have not happened yet.
         cluster
             .nodes
@@ -601,6 +624,7 @@ async fn recover(cluster: &Arc<Cluster>) -> Option<&'static str> {
         cluster.phase.send_replace(Phase::Over);
         catch_up(cluster).await;
     };
+
     // Damage that nothing reads stays until the node's own scrub finds it.
     let repaired = async {
         while let Err(damage) = damage::check_disks(cluster) {
@@ -609,6 +633,7 @@ async fn recover(cluster: &Arc<Cluster>) -> Option<&'static str> {
             catch_up(cluster).await;
         }
     };
+
     if timeout(RECOVERY, recovered).await.is_err() {
         Some("not whole")
     } else {
@@ -620,6 +645,7 @@ async fn recover(cluster: &Arc<Cluster>) -> Option<&'static str> {
 /// Lets the cluster recover, and checks that each group's replicas have the same content.
 async fn calm_down(cluster: &Arc<Cluster>) {
     let mut problem = recover(cluster).await;
+
     // The first replica that an operator repairs may be one that another is waiting for.
     for _ in 0..2 {
         if problem.is_some()
@@ -630,6 +656,7 @@ async fn calm_down(cluster: &Arc<Cluster>) {
             problem = recover(cluster).await;
         }
     }
+
     if let Some(problem) = problem {
         trace::describe_cluster(cluster);
         let text = format!("{problem} after {} s without a fault", RECOVERY.as_secs());
@@ -637,6 +664,7 @@ async fn calm_down(cluster: &Arc<Cluster>) {
         cluster.phase.send_replace(Phase::Whole);
         return;
     }
+
     cluster.phase.send_replace(Phase::Whole);
     for group in &cluster.groups {
         cluster.compare(group);

@@ -160,6 +160,7 @@ impl Route for SimulatedRoute {
             let Listener { host, alive } = self.reach(&to).await?;
             let (answer, answered) = oneshot::channel();
             let from = self.from;
+
             // The callee goes on whether or not the caller still waits.
             let ends = ended(alive.clone());
             tokio::spawn(async move {
@@ -172,6 +173,7 @@ impl Route for SimulatedRoute {
                     }
                 }
             });
+
             let closed = || LinkError::Call(CallError::Closed);
             let handled = answered.await.map_err(|_| closed())?;
             let Some(delay) = self.network.delay(to.id, from) else {
@@ -181,6 +183,7 @@ impl Route for SimulatedRoute {
             if !*alive.borrow() || !*self.alive.borrow() {
                 return Err(closed());
             }
+
             handled.map_err(|refusal| {
                 LinkError::Call(CallError::Refused {
                     code: refusal.code,
@@ -203,6 +206,7 @@ impl Route for SimulatedRoute {
                 let network = self.network.clone();
                 Box::new(move || network.delay(from, to))
             };
+
             let from = self.from;
             let near = ended(self.alive.clone());
             let far = ended(alive);
@@ -213,6 +217,7 @@ impl Route for SimulatedRoute {
                     () = far => {}
                 }
             };
+
             let there = delay(from, to.id);
             let back = delay(to.id, from);
             let handler = move |sender, receiver| -> BoxFuture<'static, _> {

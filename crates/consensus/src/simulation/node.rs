@@ -102,6 +102,7 @@ pub(super) fn timings() -> RaftTimings {
     } else {
         RaftTimings::default().copies_patience
     };
+
     RaftTimings {
         copies_patience,
         checkpoint_period: Duration::from_secs(2),
@@ -186,6 +187,7 @@ impl Node {
         options.wal.reserve_bytes = 4 << 10;
         options.store.cache_bytes = 4 << 20;
         options.replaces_damaged_log |= self.salvages_log.load(Ordering::Relaxed);
+
         if damage::is_victim(self.id) {
             options.replaces_damaged_log = true;
             options.timings.scrub_pause = Duration::from_secs(1);
@@ -193,6 +195,7 @@ impl Node {
         if damage::is_victim(self.id) || (damage::is_on() && cluster.chance.one_in(2)) {
             options.timings.inquiry_patience = Duration::from_secs(20);
         }
+
         let node = self.id.0;
         let history = cluster.history.clone();
         let watched = is_alive.clone();
@@ -202,6 +205,7 @@ impl Node {
             let GroupKind::Shard(shard) = *kind else {
                 return machine;
             };
+
             let is_alive = watched.clone();
             Arc::new(CheckedStateMachine {
                 machine,
@@ -211,6 +215,7 @@ impl Node {
                 is_alive: Box::new(move || *is_alive.borrow()),
             })
         });
+
         let this = self.clone();
         let weak = Arc::downgrade(cluster);
         let watched = is_alive.clone();
@@ -222,6 +227,7 @@ impl Node {
                 cluster.gives_up(&this, watched.clone(), reason);
             }
         });
+
         prepare_disk(&options)?;
         let (wal, writer) = open_log(
             &options,
@@ -234,6 +240,7 @@ impl Node {
             cluster.clone(),
             is_alive.clone(),
         ));
+
         let way = SimulatedRoute {
             network: cluster.network.clone(),
             from: self.id,
@@ -245,11 +252,13 @@ impl Node {
             // A vault reads these from its own directory before it opens any other group.
             host.set_members(cluster.listed());
         }
+
         let listener = Listener {
             host: host.clone(),
             alive: is_alive,
         };
         cluster.network.listens(self.id, listener);
+
         let process = Process {
             host: host.clone(),
             alive,
@@ -257,6 +266,7 @@ impl Node {
         self.is_full
             .store(self.disk.is_limited(), Ordering::Relaxed);
         *lock(&self.process) = Some(Arc::new(process));
+
         Ok(host)
     }
 
@@ -297,12 +307,14 @@ async fn write_log(
                 if written.is_empty() {
                     break;
                 }
+
                 sleep(cluster.chance.time(&latency.answer)).await;
                 written.answer();
                 while writer.maintain() == Some(true) {}
             }
         }
     };
+
     tokio::select! {
         biased;
         () = ended(alive) => {}

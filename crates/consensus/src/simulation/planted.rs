@@ -207,6 +207,7 @@ fn without_truncations(batch: &[u8]) -> Vec<u8> {
     /// A record's header: length (4 bytes), checksum (4), group (4), kind (1) and index (8).
     const HEAD: usize = 21;
     const TRUNCATE: u8 = 4;
+
     let mut batch = batch.to_vec();
     let mut at = 0;
     while let Some(head) = batch.get(at..at + HEAD) {
@@ -219,7 +220,9 @@ fn without_truncations(batch: &[u8]) -> Vec<u8> {
             let checksum = crc32c::crc32c_append(crc32c::crc32c(&record[..4]), &record[8..]);
             record[4..8].copy_from_slice(&checksum.to_le_bytes());
         }
+
         at += HEAD + length;
     }
+
     batch
 }

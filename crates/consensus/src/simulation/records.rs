@@ -145,6 +145,7 @@ pub(crate) fn setup_commands(shard: ShardId) -> (Vec<Bytes>, KeyId) {
             outcome => outcome,
         }
     };
+
     take("system", "genesis".to_owned(), genesis(shard), &mut store);
     take("system", "adoption".to_owned(), adoption(), &mut store);
     for edge in EDGES {
@@ -158,15 +159,18 @@ pub(crate) fn setup_commands(shard: ShardId) -> (Vec<Bytes>, KeyId) {
             &mut store,
         );
     }
+
     let call = CommandBody::CallForKeys(plan());
     let Outcome::Drafted { draft } = take("operator", "call".to_owned(), call, &mut store) else {
         panic!("a call makes a draft");
     };
+
     for (role, slot) in members() {
         let offer = offer(draft, role, slot);
         let what = format!("offer {role} {slot}");
         take("member", what, CommandBody::OfferKeys { offer }, &mut store);
     }
+
     let body = query::drafts(&store)
         .unwrap()
         .last()
@@ -185,6 +189,7 @@ pub(crate) fn setup_commands(shard: ShardId) -> (Vec<Bytes>, KeyId) {
         };
         take("member", format!("sign {role} {slot}"), body, &mut store);
     }
+
     (commands, kid(&certificate, 0))
 }
 
@@ -244,6 +249,7 @@ impl Edge {
         let number = self.sessions;
         let mut nonce = [0; 16];
         nonce[..8].copy_from_slice(&number.to_be_bytes());
+
         let commitment = |role| {
             threshold()
                 .holder_sets()
@@ -254,6 +260,7 @@ impl Edge {
                     value: [holders.0; 32],
                 })
         };
+
         let body = HeaderBody {
             suite: SUITE,
             kid: self.kid,
@@ -266,6 +273,7 @@ impl Edge {
             max_block: bailiwick_types::limits::SESSION_BLOCKS,
             commitments: Role::ALL.into_iter().flat_map(commitment).collect(),
         };
+
         let part = |(role, slot)| SealedPart {
             role,
             slot,
@@ -279,6 +287,7 @@ impl Edge {
             next: 0,
             previous: Digest::default(),
         });
+
         let open = CommandBody::OpenSession { header };
         (
             command(self.name.as_str(), &format!("open {number}"), open),
@@ -307,12 +316,14 @@ impl Edge {
         } else {
             (0, 0, 0)
         };
+
         let length = SealedRecord::ciphertext_length(Category::Ip) + details;
         let record = |at: u64| {
             let text = format!("{} {} {number} {at}", self.name, self.sessions);
             let id = sha256(text.as_bytes());
             let mut record = [0; 16];
             record.copy_from_slice(&id.0[..16]);
+
             SealedRecord {
                 record: RecordId(record),
                 subject: subject(id),
@@ -322,6 +333,7 @@ impl Edge {
                 ciphertext: id.0.into_iter().cycle().take(length).collect(),
             }
         };
+
         let records: Vec<SealedRecord> = (0..count).map(record).collect();
         let place = BlockPlace {
             sid: session.sid,
@@ -338,6 +350,7 @@ impl Edge {
             previous: session.previous,
             edge_time: session.opened_at,
         };
+
         let block = SealedBlock {
             signature: manifest.sign(&self.key),
             manifest,
@@ -346,12 +359,14 @@ impl Edge {
         };
         session.next += 1;
         session.previous = block.manifest.hash();
+
         let body = CommandBody::AppendBlocks(vec![ListedBlock {
             wire: block.to_wire().into(),
             contents: vec![tag; block.records.len() * CONTENT_BYTES].into(),
             numbers: Bytes::new(),
             ranks: vec![1; block.records.len() * rank_bytes].into(),
         }]);
+
         Some(Block {
             command: command(
                 self.name.as_str(),

@@ -51,11 +51,13 @@ fn identity() -> Arc<TlsIdentity> {
     let key = rcgen::KeyPair::generate().unwrap();
     let mut params = rcgen::CertificateParams::default();
     params.is_ca = rcgen::IsCa::Ca(rcgen::BasicConstraints::Unconstrained);
+
     let uri = "spiffe://test.example/vault/eu/v1".try_into().unwrap();
     params.subject_alt_names = vec![rcgen::SanType::URI(uri)];
     let certificate = params.self_signed(&key).unwrap().pem();
     std::fs::write(file("certificate.pem"), certificate).unwrap();
     std::fs::write(file("key.pem"), key.serialize_pem()).unwrap();
+
     let files = TlsFiles {
         certificate: file("certificate.pem"),
         key: file("key.pem"),
@@ -100,11 +102,13 @@ fn a_seed_holds() {
     if let Ok(seed) = seed {
         watch(seed);
     }
+
     let seed = seed.unwrap_or(0);
     let is_told = std::env::var_os(PRINT_EVENTS_VARIABLE).is_some();
     if is_told {
         trace::print_log_messages();
     }
+
     let report = simulate(seed, async move || live(seed, is_told).await);
     let Counts {
         acknowledged,
@@ -132,6 +136,7 @@ fn a_seed_holds() {
         report.digest,
         report.lasted.as_secs(),
     );
+
     let switches: String = [DAMAGE, GROWTH]
         .into_iter()
         .filter_map(|name| Some(format!("{name}={} ", std::env::var(name).ok()?)))
@@ -156,12 +161,14 @@ fn run_in_subprocess(seed: u64, fault: Option<Fault>) -> Output {
         ])
         .env(SEED, seed.to_string())
         .env(PRINT_EVENTS_VARIABLE, "1");
+
     if let Some(fault) = fault {
         command.env(PLANTED, format!("{fault:?}"));
     }
     if fault == Some(Fault::ReturningMember) {
         command.env(MOVES, "1");
     }
+
     let damage = match (fault, seed % 20) {
         (Some(fault), _) => fault.needs_damage().then_some("1"),
         (None, 4 | 12 | 14) => Some("1"),
@@ -174,6 +181,7 @@ fn run_in_subprocess(seed: u64, fault: Option<Fault>) -> Output {
     if fault.is_none() && seed % 5 == 2 {
         command.env(GROWTH, "1");
     }
+
     command.output().unwrap()
 }
 
@@ -193,6 +201,7 @@ fn run_seeds(seeds: Range<u64>, fault: Option<Fault>, take: impl Fn(u64, Output)
             }
         }
     };
+
     std::thread::scope(|scope| {
         let workers = std::thread::available_parallelism().map_or(1, usize::from);
         (0..workers).for_each(|_| drop(scope.spawn(work)));
@@ -248,17 +257,21 @@ fn all_seeds_hold() {
         for (name, value) in figures {
             *lock(&sums).entry(name).or_insert(0_u64) += value;
         }
+
         if !output.status.success() {
             let [events, errors] = [output.stdout, output.stderr];
             let text = String::from_utf8_lossy(&[events, errors].concat()).into_owned();
             println!("==== seed {seed}{text}");
             lock(&failed).push(seed);
         }
+
         false
     });
+
     let sums = lock(&sums).clone();
     let took = begun.elapsed().as_secs_f64();
     println!("{} seeds in {took:.1} s: {sums:?}", to - from);
+
     let failed = lock(&failed).clone();
     assert!(
         failed.is_empty(),

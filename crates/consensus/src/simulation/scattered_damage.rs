@@ -43,6 +43,7 @@ pub(super) async fn damage_all_nodes(cluster: Arc<Cluster>) {
         if !cluster.is_stormy() {
             return;
         }
+
         let hits_logs = cluster.chance.one_in(3);
         let ends_all = hits_logs && cluster.chance.one_in(2);
         let stores = cluster.nodes.values().filter(|_| !hits_logs);
@@ -53,16 +54,19 @@ pub(super) async fn damage_all_nodes(cluster: Arc<Cluster>) {
             if node.process().is_some() && (ends_all || cluster.chance.one_in(6)) {
                 faults::end(&cluster, node, End::Killed);
             }
+
             if hits_logs {
                 damage_entry(&cluster, node);
             } else {
                 damage_rows(&cluster, node, &stored);
             }
         }
+
         // The reads find the damage, and the repairs begin.
         if cluster.chance.one_in(2) {
             compare_reads(&cluster, &victim);
         }
+
         sleep(cluster.chance.time(&ms(50, 600))).await;
         match cluster.chance.within(0..8) {
             _ if !cluster.is_stormy() => return,
@@ -112,8 +116,10 @@ fn damage_entry(cluster: &Cluster, node: &Node) {
                 entries.push((payload.to_vec(), path.clone(), offset));
             });
         }
+
         entries
     };
+
     let others: Vec<BTreeSet<Vec<u8>>> = cluster
         .nodes
         .values()
@@ -125,16 +131,19 @@ fn damage_entry(cluster: &Cluster, node: &Node) {
                 .collect()
         })
         .collect();
+
     let mut places = lock(&cluster.damaged_places);
     let mut entries = entries_of(node);
     entries.retain(|(payload, ..)| {
         let copies = others.iter().filter(|other| other.contains(payload));
         copies.count() >= 2 && !places.entries.contains_key(payload)
     });
+
     let last = &entries[entries.len().saturating_sub(30)..];
     let Some((payload, path, start)) = cluster.chance.pick(last) else {
         return;
     };
+
     let offset = *start as u64 + cluster.chance.within(0..payload.len() as u64);
     places.entries.insert(payload.clone(), node.id);
     node.disk.flip_bit(path, offset, offset as u8);
@@ -149,6 +158,7 @@ fn damage_rows(cluster: &Cluster, node: &Node, stored: &StoredRows) {
     let Some(path) = cluster.chance.pick(&paths) else {
         return;
     };
+
     let length = node.disk.content(path).map_or(0, |bytes| bytes.len());
     let offset = cluster.chance.within(0..length as u64 + 1);
     let kind = cluster.chance.within(0..6);
@@ -159,10 +169,12 @@ fn damage_rows(cluster: &Cluster, node: &Node, stored: &StoredRows) {
             disk.flip_bit(path, offset, offset as u8);
         }
     };
+
     let copy = node.disk.durable_copy();
     let Some(before) = stored.get(&node.id) else {
         return;
     };
+
     damage(&copy);
     let after = readable_on(&copy).unwrap_or_default();
     let mut places = lock(&cluster.damaged_places);
@@ -173,9 +185,11 @@ fn damage_rows(cluster: &Cluster, node: &Node, stored: &StoredRows) {
     if before.difference(&after).any(is_scarce) {
         return;
     }
+
     let lost = before.difference(&after);
     places.rows.extend(lost.map(|row| (row.clone(), node.id)));
     damage(&node.disk);
+
     let rows = before.len().saturating_sub(after.len());
     cluster.note(|| {
         format!(
@@ -214,6 +228,7 @@ fn has_single_copy(cluster: &Cluster, group: &Group) -> bool {
     let hosts = cluster.nodes.values().filter_map(|node| node.host());
     let replicas: Vec<_> = hosts.filter_map(|host| host.find_group(group.id)).collect();
     let stores = || replicas.iter().map(|replica| replica.machine.store());
+
     // A repair asks only voters, so the leftover replica of a former member is no second copy.
     let furthest = replicas
         .iter()
@@ -226,9 +241,11 @@ fn has_single_copy(cluster: &Cluster, group: &Group) -> bool {
         .filter_map(|replica| readable_rows(replica.machine.store()))
         .collect();
     let is_single = |row: &RowName| readable.iter().filter(|rows| rows.contains(row)).count() == 1;
+
     for store in stores() {
         describe_gaps(cluster, store, &readable);
     }
+
     let is_lost_in = |store: &RecordStore, row: &RowName| {
         let (table, key) = row;
         store.read().salvage(*table).is_ok_and(|salvage| {
@@ -236,6 +253,7 @@ fn has_single_copy(cluster: &Cluster, group: &Group) -> bool {
                 && salvage.view.get(*table, key).is_ok_and(|row| row.is_none())
         })
     };
+
     // Other rows may just be on their way to a second store.
     let places = lock(&cluster.damaged_places);
     let mut single = places.rows.keys().filter(|row| is_single(row));
@@ -267,6 +285,7 @@ pub(super) async fn repeat_first_commands(cluster: Arc<Cluster>) {
         .iter()
         .find(|group| group.shard == shard)
         .expect("the history names only the cluster's groups");
+
     let hosts = cluster.nodes.values().filter_map(|node| node.host());
     let has_lost_them = hosts
         .filter_map(|host| host.read_local(group.id).ok())
@@ -276,6 +295,7 @@ pub(super) async fn repeat_first_commands(cluster: Arc<Cluster>) {
     if !has_lost_them {
         return;
     }
+
     for (what, body) in [
         ("repeated genesis", records::genesis(shard)),
         ("repeated adoption", records::adoption()),
@@ -310,6 +330,7 @@ pub(super) async fn call_operator(cluster: &Arc<Cluster>) -> bool {
         if damaged.is_empty() || !has_single_copy(cluster, group) {
             continue;
         }
+
         is_called = true;
         trace::describe_cluster(cluster);
         for host in damaged {
@@ -323,5 +344,6 @@ pub(super) async fn call_operator(cluster: &Arc<Cluster>) -> bool {
             });
         }
     }
+
     is_called
 }

@@ -29,15 +29,18 @@ impl Scenario {
                 answer: us(1, 300),
             });
         }
+
         assert!(cluster.begin().await, "the groups begin");
         cluster.phase.send_replace(Phase::Calm);
         let group = cluster.groups[0].clone();
         let begun = timeout(RECOVERY, clients::begin(&cluster, &group)).await;
         assert!(matches!(begun, Ok(Some(_))), "the shard is set up");
+
         // The followers learn what is committed, and their failure detectors connect.
         sleep(Duration::from_secs(1)).await;
         let mut voters = cluster.members(&group);
         voters.sort_by_key(|node| !node.host().unwrap().is_leader(group.id));
+
         Self {
             cluster,
             group,

@@ -38,6 +38,7 @@ fn describe_replica(node: &Node, id: GroupId) -> Option<(String, String)> {
         status.leader.map(|leader| leader.0),
         host.replica_fault(id).as_deref().unwrap_or("no fault"),
     );
+
     let place = format!(
         "purged {}, applied {}, last {}",
         status.purged, status.applied, status.last_log

@@ -52,6 +52,7 @@ impl Follower {
             checkpoint_bytes: u64::MAX,
         })
         .unwrap();
+
         let log = LogStore::new(wal.group(group), machine.clone(), Arc::default(), fatal);
         Self {
             log,
@@ -97,12 +98,14 @@ fn a_follower_allocates_at_most_1_kb_for_a_record() {
     let (mut commands, kid) = setup_commands(shard);
     let mut edge = Edge::new(shard, EDGES[0], kid).with_details();
     commands.push(edge.open(BEGINNING).0);
+
     for _ in 0..2 * BLOCKS {
         let block = edge.block_with(BLOCK_RECORDS, |id| {
             SubjectPseudonym(*id.0.last_chunk().unwrap())
         });
         commands.push(block.unwrap().command);
     }
+
     let messages: Vec<Vec<u8>> = (0..)
         .zip(commands)
         .map(|(index, command)| message(index, command))
@@ -114,7 +117,9 @@ fn a_follower_allocates_at_most_1_kb_for_a_record() {
         .enable_time()
         .build()
         .unwrap();
+
     let mut follower = Follower::open(Arc::new(OsDisk::new(directory.path().into())), shard);
+
     // The first checkpoint leaves files in which ids are looked up, and memory that new rows reuse.
     runtime.block_on(follower.follow(earlier));
     let allocated = allocation_counter::measure(|| runtime.block_on(follower.follow(measured)));
@@ -124,6 +129,7 @@ fn a_follower_allocates_at_most_1_kb_for_a_record() {
     assert_eq!(info.records, 2 * records);
     assert!(follower.machine.store().has_files());
     assert!(measured[0].len() as u64 > 267 * BLOCK_RECORDS);
+
     let bytes = allocated.bytes_total / records;
     assert!(bytes <= 1000, "{bytes} bytes for a record");
     assert!(allocated.count_total <= records, "{allocated:?}");

@@ -52,6 +52,7 @@ impl BackgroundWork {
         if !store.needs_maintenance() || self.is_running.swap(true, Ordering::AcqRel) {
             return;
         }
+
         let is_running = Arc::clone(&self.is_running);
         let failures = Arc::clone(&self.failures);
         let store = store.clone();
@@ -70,6 +71,7 @@ impl BackgroundWork {
                 });
                 tokio::time::sleep(RETRY_DELAY).await;
             }
+
             is_running.store(false, Ordering::Release);
         });
     }

@@ -87,15 +87,18 @@ impl HostedGroup {
             .clone();
         let members_from = membership.log_id().as_ref().map(|id| id.index);
         let mut state = lock(&self.backup_mark.state);
+
         let generation = self.machine.checks().generation();
         if self.machine.is_loading() {
             return 0..0;
         }
+
         let applied = self.machine.applied_index();
         if generation != state.generation {
             (state.generation, state.applied_at_start) = (generation, applied);
             state.is_replaced = true;
         }
+
         let members_from = members_from.filter(|_| !state.is_replaced);
         state.applied_at_start.min(members_from.unwrap_or(u64::MAX)) + 1..applied + 1
     }
@@ -189,6 +192,7 @@ impl Host {
         if !self.is_leader(id) {
             return;
         }
+
         let (_, members) = group.voters_and_members();
         for node in members.into_iter().filter(|node| *node != self.node()) {
             let host = self.shared();
@@ -247,6 +251,7 @@ impl Host {
         if limit == 0 {
             return;
         }
+
         let has_space = self.space() == Space::Ample;
         let mut kept: Vec<_> = self
             .all()
@@ -254,6 +259,7 @@ impl Host {
             .map(|group| (self.bytes_kept_for_backup(&group), group))
             .collect();
         kept.sort_unstable_by_key(|(bytes, _)| *bytes);
+
         let mut total = 0;
         for (bytes, group) in kept {
             total += bytes;

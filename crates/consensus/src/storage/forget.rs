@@ -41,19 +41,23 @@ impl Host {
             let Some(group) = self.find_group(id) else {
                 return Ok(false);
             };
+
             let upto = group.machine.applied_index();
             tokio::join!(
                 self.wait_for_absent(&group, upto),
                 self.wait_for_backup(&group, upto)
             );
+
             let stopped = |cause: String| HostError::Stopped(id, cause);
             if let Some(damage) = group.machine.store().damage() {
                 return Err(HostError::Storage(damage));
             }
+
             timeout(PURGE_DEADLINE, purge_log(&group, upto))
                 .await
                 .map_err(|_| stopped(format!("timed out removing the log up to entry {upto}")))?
                 .map_err(|error| stopped(error.to_string()))?;
+
             // The log ends the process if it cannot copy the entries that are still needed.
             let lacks_space =
                 || self.options().reserve_bytes > 0 && free / 2 < self.log_statistics().live_bytes;
@@ -64,7 +68,9 @@ impl Host {
                 let text = "the disk has too little free space to rewrite the log";
                 return Err(HostError::Storage(text.to_owned()));
             }
+
             write_durably(|done| self.wal().forget_purged(done)).await?;
+
             // Rewrite one store at a time, and skip a group that was removed meanwhile, because
             // rewriting would recreate its files.
             let _one = self.lock_files().await;
@@ -72,12 +78,14 @@ impl Host {
             if !hosted.is_some_and(|hosted| Arc::ptr_eq(&hosted, &group)) {
                 return Ok(false);
             }
+
             let machine = group.machine.clone();
             let is_rewritten = run_blocking(move || machine.rewrite(free)).await;
             if group.former_store.exists() {
                 let text = "the former store stays until a second voter confirms the snapshot";
                 return Err(HostError::Storage(text.to_owned()));
             }
+
             is_rewritten.map_err(HostError::storage)
         })
     }
@@ -114,9 +122,11 @@ impl Host {
         let deadline = Instant::now() + patience;
         let is_behind =
             |member: &NodeId| *member != self.node() && group.comparison.last(*member) < upto;
+
         // A replica that is being sent a snapshot gets longer to catch up. If the Raft log entries
         // after that snapshot were purged, it would need another one.
         let receivers = group.machine.snapshot_receivers();
+
         // Loading rows takes long, and any replica may be the leader by the time that a lagging member
         // is done. A transfer of files resumes from a recent state instead, and needs no old entries.
         let loaded_by = if group.machine.store().uses_files() {
@@ -124,6 +134,7 @@ impl Host {
         } else {
             deadline + max_load_time(group.machine.store_bytes())
         };
+
         let awaits_laggard = || {
             let applied = group.machine.applied_bytes();
             Instant::now() < loaded_by && group.laggards.purge_limit(applied).is_some()

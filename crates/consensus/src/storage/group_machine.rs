@@ -224,6 +224,7 @@ impl GroupMachine {
         options
             .last_stamp
             .fetch_max(applied.log_time.micros(), Ordering::Relaxed);
+
         Ok(Self(Arc::new(Inner {
             options,
             store,
@@ -427,14 +428,17 @@ impl GroupMachine {
 
     fn write_checkpoint(&self) -> io::Result<()> {
         let wanted = self.applied().next_index();
+
         // Only one flush to disk runs at a time. A caller that had to wait skips its own flush if
         // the other covered its entries, even though more were applied meanwhile.
         let mut last = lock(&self.0.checkpointing);
+
         // Read this before checking for damage, so that it counts no skipped entry.
         let before = self.applied().next_index();
         if self.0.durable_before.load(Ordering::Acquire) >= wanted || self.is_damaged() {
             return Ok(());
         }
+
         self.0.bytes_since.store(0, Ordering::Relaxed);
         self.keep_past_state();
         match self
@@ -445,6 +449,7 @@ impl GroupMachine {
             Err(_) if self.is_damaged() => return Ok(()),
             Err(error) => return Err(self.failed(&error)),
         }
+
         self.0.durable_before.fetch_max(before, Ordering::AcqRel);
         *last = Instant::now();
         Ok(())
@@ -577,6 +582,7 @@ impl GroupMachine {
         if self.is_damaged() {
             return Ok(self.skip_batch(entries));
         }
+
         let begun = Instant::now();
         let mut applied = self.applied().clone();
         let outcomes = match self.write_entries(&mut applied, entries) {
@@ -584,6 +590,7 @@ impl GroupMachine {
             Err(_) if self.is_damaged() => return Ok(self.skip_batch(entries)),
             Err(error) => return Err(self.failed(&error)),
         };
+
         self.set_applied(applied);
         self.hand_over_view();
         let machine = self.state_machine();
@@ -591,6 +598,7 @@ impl GroupMachine {
         if !entries.iter().all(is_block) {
             self.0.applied_other.send_replace(());
         }
+
         self.0.recorders.apply.record(begun.elapsed());
         Ok(outcomes)
     }
@@ -605,6 +613,7 @@ impl GroupMachine {
             if !self.is_damaged() {
                 return Ok(true);
             }
+
             self.keep_past_state();
             let mut stored = AppliedState::load(&self.view())?;
             let (next, end) = (stored.next_index(), self.applied().next_index());
@@ -617,10 +626,12 @@ impl GroupMachine {
                 }
                 return Ok(true);
             }
+
             let entries = read_entries(log, next, end.min(next + batch_entries))?;
             if entries.is_empty() {
                 return Ok(false);
             }
+
             match self.write_entries(&mut stored, &entries) {
                 Ok(_) => {}
                 // Come as close as possible to the entry that fails.
@@ -645,6 +656,7 @@ impl GroupMachine {
                 Some(digest) => digest,
                 None => RunningDigest::begin(store, applied.next_index())?,
             };
+
             let mut outcomes = Vec::with_capacity(entries.len());
             for entry in entries {
                 if applied
@@ -656,17 +668,20 @@ impl GroupMachine {
                         entry.log_id
                     )));
                 }
+
                 applied.last = Some(entry.log_id);
                 bytes += record_length(entry);
                 planted!(SkippedApply => if self.applied_bytes() == 0 && outcomes.is_empty() && entry.log_id.index > 1 {
                     outcomes.push(Outcome::default());
                     continue;
                 });
+
                 let hashing = Hashing::of(entry, || machine.allows_hashed_pieces(store))?;
                 outcomes.push(digest.apply_with(store, entry, hashing, |store| {
                     apply_entry(applied, machine.as_ref(), store, entry)
                 })?);
             }
+
             let row = encode(&*applied).map_err(|error| StoreError(error.to_string()))?;
             planted!(RepeatedApply => {
                 let row = encode(&*self.applied()).map_err(|error| StoreError(error.to_string()))?;
@@ -675,8 +690,10 @@ impl GroupMachine {
             });
             store.put(APPLIED_TABLE, APPLIED_KEY, &row)?;
             digest.save(store)?;
+
             Ok((outcomes, digest))
         })?;
+
         self.0
             .bytes_since
             .fetch_add(bytes as u64, Ordering::Relaxed);
@@ -760,6 +777,7 @@ impl GroupMachine {
                 (path, FileList::default(), None)
             }
         };
+
         // The file was verified when it arrived, so a failure is one of this node's disk.
         let reader = SnapshotReader::open(disk, &path)
             .map_err(|error| self.failed(&StoreError(error.to_string())))?;
@@ -768,10 +786,13 @@ impl GroupMachine {
                 "the snapshot's log position differs from the announced one",
             ));
         }
+
         let _applying = lock(&self.0.applying);
+
         // The earlier states may be wrong, and the log will not continue them.
         self.0.past_states.pause();
         self.0.past_states.resume();
+
         let path_of = |entry: &FileEntry| self.incoming_path(entry);
         let replaced = self
             .0
@@ -781,12 +802,14 @@ impl GroupMachine {
             (self.0.options.fatal)(&error.to_string());
             io::Error::other(error)
         })?;
+
         let applied = AppliedState::load(&self.view())?;
         if applied.meta() != *meta {
             return Err(crate::raft::malformed(
                 "the snapshot's log position differs from the one in its header",
             ));
         }
+
         self.0
             .durable_before
             .store(applied.next_index(), Ordering::Release);
@@ -794,6 +817,7 @@ impl GroupMachine {
         self.set_applied(applied);
         self.hand_over_view();
         self.0.snapshotted.store(true, Ordering::Release);
+
         // The store now has the data. If removing the file fails, the next start removes it.
         let _ = disk.remove(&path);
         Ok(())
@@ -909,6 +933,7 @@ impl RaftStateMachine<Types> for GroupMachine {
             let stops = self.0.checks.stops_at(entry.log_id.index);
             batch.push(entry);
             responders.push(responder);
+
             if batch.len() >= BATCH_ENTRIES || bytes >= BATCH_BYTES || stops {
                 self.make_room().await?;
                 self.apply_and_respond(&batch, std::mem::take(&mut responders))?;
@@ -916,9 +941,11 @@ impl RaftStateMachine<Types> for GroupMachine {
                 bytes = 0;
             }
         }
+
         if batch.is_empty() {
             return Ok(());
         }
+
         self.make_room().await?;
         self.apply_and_respond(&batch, responders)
     }

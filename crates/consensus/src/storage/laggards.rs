@@ -73,15 +73,18 @@ impl Laggards {
         own: OwnProgress,
     ) {
         let mut known = lock(&self.known);
+
         // A replica that does not answer the first exchange of digests may be far behind and merely
         // slow, so assume that it needs the whole Raft log.
         let assumed = known.is_none().then_some(0);
         let laggards = known.get_or_insert_default();
+
         let limit = own.applied_bytes.saturating_add(own.store_bytes);
         for (node, applied) in members {
             let Some(applied) = applied.or(assumed) else {
                 continue;
             };
+
             let (threshold, kept_until_bytes) = laggards
                 .remove(&node)
                 .map_or((own.recent, limit), |earlier| {

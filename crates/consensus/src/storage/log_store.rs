@@ -116,6 +116,7 @@ impl LogStore {
         if range.is_empty() {
             return Ok(Vec::new());
         }
+
         // Reading from the disk must not block an async worker.
         let records = match self.log.read_cached(range.clone(), max_bytes) {
             Some(records) => records,
@@ -131,6 +132,7 @@ impl LogStore {
                 })?
             }
         };
+
         records
             .iter()
             .map(|record| entry(&record.payload))
@@ -148,12 +150,14 @@ impl LogStore {
             let entries = self.read(range.clone(), APPLY_BYTES).await?;
             let Some(last) = entries.last() else { break };
             range.start = last.log_id.index + 1;
+
             let stamps = entries.iter().map(|entry| match &entry.payload {
                 EntryPayload::Normal(proposal) => proposal.stamp.micros(),
                 EntryPayload::Blank | EntryPayload::Membership(_) => 0,
             });
             greatest = stamps.fold(greatest, u64::max);
         }
+
         // Read the store's log time last, so that an entry applied in the meantime still counts.
         let greatest = greatest.max(self.machine.log_time().micros());
         self.last_stamp.store(greatest, Ordering::Relaxed);
@@ -193,6 +197,7 @@ impl RaftLogReader<Types> for LogStore {
         range.end = range
             .end
             .min(state.last.map_or(0, |last| last.saturating_add(1)));
+
         // No size limit is needed: openraft calls this only for single entries, and for 64 entries
         // at a restart.
         let mut entries: Vec<Entry> = Vec::new();
@@ -202,6 +207,7 @@ impl RaftLogReader<Types> for LogStore {
             range.start = last.log_id.index + 1;
             entries.extend(more);
         }
+
         Ok(entries)
     }
 
@@ -213,6 +219,7 @@ impl RaftLogReader<Types> for LogStore {
         R: RangeBounds<u64> + Clone + Debug + OptionalSend,
     {
         let mut range = Self::to_range(&range);
+
         // openraft counts the whole range as applied, so a missing entry must be an error.
         if !self.guarded {
             range.end = range.end.min(
@@ -222,15 +229,18 @@ impl RaftLogReader<Types> for LogStore {
                     .map_or(0, |last| last.saturating_add(1)),
             );
         }
+
         let state = (self.clone(), range);
         let chunks = futures::stream::try_unfold(state, |(store, range)| async move {
             if range.is_empty() {
                 return Ok(None);
             }
+
             let entries = store.read(range.clone(), APPLY_BYTES).await?;
             let Some(last) = entries.last() else {
                 return Err(malformed("an entry is missing from the log"));
             };
+
             let rest = last.log_id.index + 1..range.end;
             let entries = futures::stream::iter(entries.into_iter().map(Ok));
             Ok(Some((entries, (store, rest))))
@@ -311,11 +321,13 @@ impl RaftLogStorage<Types> for LogStore {
                 self.last_stamp
                     .fetch_max(proposal.stamp.micros(), Ordering::Relaxed);
             }
+
             records.push(LogRecord {
                 index: entry.log_id.index,
                 payload: record(&entry)?,
             });
         }
+
         self.machine.backlog().add(&records);
         planted!(EarlyAnswer => {
             self.log.append(records, Box::new(drop));
@@ -324,6 +336,7 @@ impl RaftLogStorage<Types> for LogStore {
         });
         self.log
             .append(records, self.done(|result| callback.io_completed(result)));
+
         Ok(())
     }
 

@@ -188,6 +188,7 @@ impl OfflineNode {
             // The mark of a log that the operator has deleted says nothing about the new one.
             self.wal.set_log_end(LogEnd::Intact)?;
         }
+
         let meta = snapshot_meta(snapshot).map_err(storage(group))?;
         let firsts = |nodes: &[NodeId]| -> Vec<MemberId> {
             nodes.iter().copied().map(MemberId::original).collect()
@@ -196,13 +197,16 @@ impl OfflineNode {
         self.disk
             .create_directory(&group_directory(group))
             .map_err(OfflineError::Folder)?;
+
         let options = RecordStoreOptions::default();
         let store =
             RecordStore::open(&self.disk, &store_path(group), &options).map_err(storage(group))?;
         snapshot.load_into(&store).map_err(storage(group))?;
+
         let view = store.read();
         let mut applied = AppliedState::load(&view).map_err(storage(group))?;
         drop(view);
+
         let last = match applied.last {
             Some(last) if applied.meta() == meta => last,
             _ => {
@@ -212,6 +216,7 @@ impl OfflineNode {
             }
         };
         applied.membership = StoredMembership::new(Some(last), members).into();
+
         store
             .write_durably(|rows| {
                 rows.put(APPLIED_TABLE, APPLIED_KEY, &row(&applied)?)?;
@@ -219,6 +224,7 @@ impl OfflineNode {
             })
             .map_err(storage(group))?;
         self.begin_log(group, last)?;
+
         Ok(SnapshotPosition::from_applied(&applied))
     }
 
@@ -283,12 +289,15 @@ impl OfflineNode {
             let last = replay(&log, end, machine.as_ref(), rows, &mut applied)
                 .map_err(|error| StoreError(error.to_string()))?;
             found = Some((stored, last, applied, query(&*rows)?));
+
             // Return an error to roll the transaction back, since this is only a trial.
             Err::<(), _>(StoreError("tried out".to_owned()))
         });
+
         let Some((stored, last, applied, answer)) = found else {
             return Err(tried.map_or_else(storage(group), |()| storage(group)("nothing was read")));
         };
+
         let position = SnapshotPosition::from_applied(&applied);
         let survey = Survey {
             group,
@@ -316,6 +325,7 @@ impl OfflineNode {
         if !survey.voters.contains(&self.node) {
             return Err(OfflineError::NoVoter(group));
         }
+
         let log = self.wal.group(group);
         let state = log.state();
         let voted = state
@@ -325,12 +335,14 @@ impl OfflineNode {
             .transpose()
             .map_err(storage(group))?
             .map_or(0, |(vote, _)| vote.leader_id.term);
+
         let itself = member_id::in_log(&state, self.node)
             .map_err(storage(group))?
             .unwrap_or(MemberId::original(self.node));
         let term = voted.max(survey.last.0) + 1;
         let vote = next_vote_record(&state, &Vote::new(term, itself.0)).map_err(storage(group))?;
         durably(|done| log.save_vote(vote, done))?;
+
         let index = survey.last.1 + 1;
         let alone = Entry {
             log_id: log_id(term, index),
@@ -342,6 +354,7 @@ impl OfflineNode {
             // Log time never runs backwards, so a zero timestamp leaves it unchanged.
             payload: EntryPayload::Normal(Proposal::new(Timestamp::default(), command.into())),
         }));
+
         let last = (term, survey.last.1 + entries.len() as u64);
         let row = |entry: &Entry| {
             let index = entry.log_id.index;
@@ -354,6 +367,7 @@ impl OfflineNode {
             .collect::<io::Result<Vec<LogRecord>>>()
             .map_err(storage(group))?;
         durably(|done| log.append(rows, done))?;
+
         let doubt = self.wal.log_end().min(LogEnd::Uncertain);
         self.wal.set_log_end(doubt)?;
         Ok(Survey {
@@ -466,11 +480,13 @@ mod tests {
             LogRecord { index, payload }
         };
         durably(|done| log.append((0..5).map(blank).collect(), done)).expect("appended");
+
         let end_with = |committed: Option<LogId>| {
             log.save_committed(encode(&committed).expect("encodes"));
             committed_end(&log).expect("read")
         };
         assert_eq!(end_with(Some(log_id(2, 3))), 4);
+
         for other in [None, Some(log_id(3, 3)), Some(log_id(2, 5))] {
             assert_eq!(end_with(other), 0, "{other:?}");
         }

@@ -61,10 +61,12 @@ impl Replay {
         let mut entries = records.iter().map(entry).collect::<io::Result<Vec<_>>>()?;
         let next = applied.next_index();
         entries.retain(|entry| entry.log_id.index >= next);
+
         let mut numbered = entries.iter().zip(next..);
         if numbered.any(|(entry, index)| entry.log_id.index != index) {
             return Err(malformed("an entry is missing"));
         }
+
         let written = self.store.write(|rows| {
             for entry in &entries {
                 applied.last = Some(entry.log_id);

@@ -39,9 +39,11 @@ impl Retention {
         {
             self.samples.push_back((index, bytes));
         }
+
         if self.samples.len() > SAMPLES {
             self.samples.pop_front();
         }
+
         let mut behind = None;
         while let Some((index, at)) = self.samples.front().copied()
             && (bytes - at > self.keep_bytes || (index <= everywhere && self.samples.len() > 1))
@@ -49,6 +51,7 @@ impl Retention {
             behind = Some(index);
             self.samples.pop_front();
         }
+
         self.purge_next = behind.filter(|index| *index > 0);
         (self.purge_next.is_some(), purge)
     }

@@ -119,6 +119,7 @@ impl SnapshotTransfer {
         if !lock(&receivers.sending).insert(member.0) {
             return None;
         }
+
         let receiver = Receiver {
             last,
             loaded: None,
@@ -127,6 +128,7 @@ impl SnapshotTransfer {
                 .saturating_add(machine.store_bytes()),
         };
         receivers.receivers().insert(member.0, receiver);
+
         Some(Self {
             machine: machine.clone(),
             member: member.0,

@@ -70,9 +70,11 @@ fn open(disk: Arc<dyn Disk>) -> io::Result<OpenGroup> {
         *told.lock().unwrap() = reason.to_owned();
         hook.store(true, Ordering::SeqCst);
     });
+
     let mut options = WalOptions::new(NodeId(1));
     options.segment_bytes = 16 << 10;
     options.retained_bytes = 64 << 10;
+
     let wal = Wal::open(disk.clone(), options).map_err(io::Error::other)?;
     let last_stamp = Arc::new(AtomicU64::new(0));
     let machine = GroupMachine::open(MachineOptions {
@@ -89,6 +91,7 @@ fn open(disk: Arc<dyn Disk>) -> io::Result<OpenGroup> {
         last_stamp: last_stamp.clone(),
         checkpoint_bytes: u64::MAX,
     })?;
+
     let log = LogStore::new(wal.group(GroupId(7)), machine.clone(), last_stamp, fatal);
     Ok(OpenGroup {
         wal,
@@ -172,6 +175,7 @@ async fn work(
         .await?
         .last_log_id
         .map_or(0, |last| last.index + 1);
+
     let mut applied = opened
         .machine
         .applied_state()
@@ -189,6 +193,7 @@ async fn work(
             1 if next > applied => {
                 // Never truncate applied entries, because they are committed.
                 let keep = applied + random.below(next - applied);
+
                 // The entries may disappear as soon as the truncation is requested.
                 known.entries.retain(|index, _| *index < keep);
                 opened
@@ -225,6 +230,7 @@ async fn work(
                     .blocking_append(batch.clone())
                     .await
                     .map_err(io::Error::other)?;
+
                 known
                     .entries
                     .extend(batch.into_iter().map(|entry| (entry.log_id.index, entry)));
@@ -232,6 +238,7 @@ async fn work(
             }
         }
     }
+
     Ok(())
 }
 
@@ -244,6 +251,7 @@ async fn check(opened: &mut OpenGroup, known: &AcknowledgedWrites) {
         "vote {vote:?} below the acknowledged {:?}",
         known.vote
     );
+
     let state = opened.log.get_log_state().await.unwrap();
     let from = state
         .last_purged_log_id
@@ -258,15 +266,18 @@ async fn check(opened: &mut OpenGroup, known: &AcknowledgedWrites) {
         .iter()
         .map(|entry| (entry.log_id.index, entry))
         .collect();
+
     for (index, entry) in known.entries.range(from..) {
         assert_eq!(found.get(index), Some(&entry), "acknowledged entry {index}");
     }
+
     let (applied, _) = opened.machine.applied_state().await.unwrap();
     let applied = applied.map_or(0, |last| last.index + 1);
     assert!(
         applied >= from,
         "the log was purged to {from} and the store has only {applied}"
     );
+
     apply(
         &mut opened.machine,
         entries
@@ -277,6 +288,7 @@ async fn check(opened: &mut OpenGroup, known: &AcknowledgedWrites) {
     )
     .await
     .unwrap();
+
     let rows = opened
         .machine
         .view()
@@ -303,6 +315,7 @@ async fn acknowledged_survives_power_cuts() {
         for _ in 0..4 {
             let mut opened = open(disk.shared()).expect("opens after a power cut");
             check(&mut opened, &known).await;
+
             // Unacknowledged entries may have survived. From now on they must be kept too.
             let from = known.purged;
             let entries = opened
@@ -313,16 +326,20 @@ async fn acknowledged_survives_power_cuts() {
             known
                 .entries
                 .extend(entries.into_iter().map(|entry| (entry.log_id.index, entry)));
+
             disk.fail_power_after(5 + random.below(150));
+
             // An error here is the expected power cut.
             let _ = work(&mut opened, &mut random, &mut known).await;
             drop(opened);
+
             if random.below(2) == 0 {
                 disk.crash();
             } else {
                 disk.crash_torn();
             }
         }
+
         let mut opened = open(disk.shared()).expect("opens after a power cut");
         check(&mut opened, &known).await;
     }
@@ -373,6 +390,7 @@ async fn purge_waits_for_the_store() {
         opened.log.purge(log_id(1, 3)).await.is_err(),
         "entry 3 is not applied"
     );
+
     drop(opened);
     disk.crash();
     let mut opened = open(disk.shared()).unwrap();
@@ -408,8 +426,10 @@ fn open_machine_with_memory(machine: impl StateMachine, overlay_bytes: usize) ->
 #[tokio::test]
 async fn a_store_with_enough_rows_in_memory_is_made_durable_at_once() {
     let mut machine = open_machine(Keeper);
+
     // A kept state would count as a view of the store.
     machine.past_states().pause();
+
     // Each round adds about 20 KiB, and a checkpoint is due at 32 KiB.
     for round in 0..4 {
         let entries = (1..=28).map(|index| proposal(1, 28 * round + index, 690));
@@ -417,6 +437,7 @@ async fn a_store_with_enough_rows_in_memory_is_made_durable_at_once() {
         while machine.is_shared() {
             tokio::task::yield_now().await;
         }
+
         let has_changes = machine.checkpoint_due(&crate::RaftTimings {
             checkpoint_period: Duration::ZERO,
             quiet_checkpoint_period: Duration::ZERO,
@@ -433,6 +454,7 @@ async fn large_changes_wait_for_a_checkpoint_while_the_log_keeps_their_entries()
     machine.store().use_files(&layout).unwrap();
     apply(&mut machine, vec![proposal(1, 1, 10)]).await.unwrap();
     machine.checkpoint().unwrap();
+
     let timings = crate::RaftTimings {
         checkpoint_period: Duration::ZERO,
         keep_entries: 20,
@@ -457,6 +479,7 @@ async fn the_group_with_the_most_rows_frees_the_nodes_memory() {
         machine.past_states().pause();
         machine.join_budget(&budget);
     }
+
     let entries =
         |indexes: std::ops::Range<u64>| indexes.map(|index| proposal(1, index, 690)).collect();
     let settle = async |machine: &GroupMachine| {
@@ -465,10 +488,12 @@ async fn the_group_with_the_most_rows_frees_the_nodes_memory() {
         }
         machine.store().row_bytes()
     };
+
     // Each entry adds about 750 bytes. Neither store reaches its own limit of 32 KiB.
     apply(&mut large, entries(1..29)).await.unwrap();
     apply(&mut small, entries(1..3)).await.unwrap();
     assert!(settle(&large).await > 20_000);
+
     apply(&mut small, entries(3..17)).await.unwrap();
     assert_eq!(settle(&large).await, 0);
     assert!(settle(&small).await > 10_000);
@@ -488,6 +513,7 @@ fn a_received_file_is_kept_only_if_it_is_undamaged() {
     let sender = open_machine(Keeper);
     let layout = Layout::new(1, &[(ROWS.kind, Access::Ranges)]);
     sender.store().use_files(&layout).unwrap();
+
     let put = |rows: &mut dyn WriteStore| rows.put(ROWS, b"key", &[7; 1000]);
     sender.store().write(put).unwrap();
     let pinned = sender.store().pin().unwrap();
@@ -499,13 +525,16 @@ fn a_received_file_is_kept_only_if_it_is_undamaged() {
         file.write(bytes)?;
         file.keep()
     };
+
     let mut damaged = intact.clone();
     damaged[500] ^= 1;
     assert!(receive(&damaged).is_err());
     assert!(receive(&[&intact[..], b"more"].concat()).is_err());
     assert_eq!(receiver.missing_files(pinned.files()).unwrap(), [true]);
+
     receive(&intact).unwrap();
     assert_eq!(receiver.missing_files(pinned.files()).unwrap(), [false]);
+
     // A transfer whose sender no longer has the file removes it.
     receiver.missing_files(&Default::default()).unwrap();
     assert_eq!(receiver.missing_files(pinned.files()).unwrap(), [true]);
@@ -519,6 +548,7 @@ async fn other_tasks_go_on_while_a_small_command_is_applied() {
         begun: Arc<Notify>,
         end: Mutex<mpsc::Receiver<()>>,
     }
+
     impl StateMachine for SlowMachine {
         fn apply(
             &self,
@@ -534,11 +564,13 @@ async fn other_tasks_go_on_while_a_small_command_is_applied() {
             Ok(Vec::new())
         }
     }
+
     let (begun, (sender, end)) = (Arc::new(Notify::new()), mpsc::channel());
     let mut machine = open_machine(SlowMachine {
         begun: begun.clone(),
         end: Mutex::new(end),
     });
+
     let other = tokio::spawn(async move {
         begun.notified().await;
         sender.send(())
@@ -568,6 +600,7 @@ async fn log_time_never_goes_back() {
             Ok(Vec::new())
         }
     }
+
     let mut machine = open_machine(Times(seen.clone()));
     let stamped = |index, stamp| Entry {
         log_id: log_id(1, index),
@@ -590,6 +623,7 @@ async fn an_installed_snapshot_survives_power_cuts() {
     let mut leader = open(sender.shared()).unwrap();
     let entries: Vec<Entry> = (0..40).map(|index| proposal(2, index, index)).collect();
     apply(&mut leader.machine, entries).await.unwrap();
+
     let mut builder = leader.machine.get_snapshot_builder().await;
     let meta = builder.build_snapshot().await.unwrap().meta;
     let mut before = 0;
@@ -601,6 +635,7 @@ async fn an_installed_snapshot_survives_power_cuts() {
             .await
             .unwrap();
         follower.machine.checkpoint().unwrap();
+
         let snapshot = leader
             .machine
             .get_current_snapshot()
@@ -608,12 +643,14 @@ async fn an_installed_snapshot_survives_power_cuts() {
             .unwrap()
             .unwrap();
         disk.fail_power_after(operations);
+
         let installed = follower
             .machine
             .install_snapshot(&meta, snapshot.snapshot)
             .await;
         drop(follower);
         disk.crash_torn();
+
         let mut follower = open(disk.shared()).unwrap();
         let (applied, _) = follower.machine.applied_state().await.unwrap();
         let rows = follower
@@ -622,6 +659,7 @@ async fn an_installed_snapshot_survives_power_cuts() {
             .scan_prefix(ROWS, &[], usize::MAX)
             .unwrap()
             .len();
+
         if applied == meta.last_log_id {
             assert_eq!(rows, 40);
             after += 1;
@@ -631,6 +669,7 @@ async fn an_installed_snapshot_survives_power_cuts() {
             before += 1;
         }
     }
+
     assert!(
         before > 0 && after > 0,
         "{before} cuts before, {after} after"

@@ -55,6 +55,7 @@ impl DiskFile for ViewFile {
             Some(pass) => pass,
             None => Pass::start(self.view.clone(), self.metadata.clone())?,
         };
+
         while !bytes.is_empty() {
             if offset < pass.end() {
                 // Writing to a slice shortens it to the part that is not filled yet.
@@ -64,6 +65,7 @@ impl DiskFile for ViewFile {
                 return Err(ErrorKind::UnexpectedEof.into());
             }
         }
+
         if pass.end() >= self.length
             && pass.digest.clone().finish().as_ref() != self.digest.as_ref()
         {
@@ -71,6 +73,7 @@ impl DiskFile for ViewFile {
                 "the store gave other rows when it was read again",
             ));
         }
+
         *current = Some(pass);
         Ok(())
     }

@@ -30,6 +30,7 @@ async fn a_follower_that_cannot_apply_stops_receiving_and_catches_up_later() {
     let mut cluster = Cluster::of_three(steady()).await;
     let follower = cluster.leader().await % 3 + 1;
     cluster.stop(follower).await;
+
     let (resume, stalled) = mpsc::channel();
     cluster.machine = Arc::new(StalledKeeper(Mutex::new(stalled)));
     cluster.start(follower).await;
@@ -39,6 +40,7 @@ async fn a_follower_that_cannot_apply_stops_receiving_and_catches_up_later() {
     for _ in 0..32 {
         cluster.propose(&command).await;
     }
+
     let received = || cluster.status(follower).last_log;
     until("a full backlog", || (received() >= 16).then_some(())).await;
     tokio::time::sleep(Duration::from_secs(1)).await;

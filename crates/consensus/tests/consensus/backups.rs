@@ -64,12 +64,14 @@ async fn any_replica_can_continue_the_backup_until_it_is_too_far_behind() {
             .then_some(())
     })
     .await;
+
     tokio::time::sleep(PURGE_CHECKS).await;
     for node in 1..=3 {
         let host = cluster.host(node);
         assert!(host.keeps_entries_after(GROUP, term, backed_up));
         assert!(!host.keeps_entries_after(GROUP, term + 1, last));
         assert!(!host.keeps_entries_after(GROUP, term, backed_up - 1));
+
         let between = |after| commands_between(&cluster, node, after, last);
         assert_eq!(between(backed_up).as_ref(), Some(&commands));
         assert_eq!(between(last), Some(Vec::new()));
@@ -125,10 +127,12 @@ async fn an_erasure_waits_for_the_next_increment_but_not_for_ever() {
             assert_eq!(cluster.status(follower).purged, 0);
             cluster.host(leader).release_entries(GROUP, last);
         };
+
         let erasure = cluster.host(follower).forget_applied(GROUP, u64::MAX);
         let (erased, ()) = tokio::join!(within("the erasure", erasure), increment);
         assert!(erased.unwrap());
     };
+
     let impatient = async {
         let cluster = cluster_with_backups(Duration::from_millis(500)).await;
         let last = propose_all(&cluster, &[b"erased".to_vec()]).await;
@@ -149,6 +153,7 @@ async fn another_groups_backlog_gives_way_to_an_erasure_only_on_a_small_disk() {
     (cluster.backup_bytes, cluster.reserve_bytes) = (100 << 20, 1);
     cluster.start_voters().await;
     propose_all(&cluster, &[b"erased".to_vec()]).await;
+
     let host = cluster.host(1);
     let other = GroupId(2);
     let spec = GroupSpec {
@@ -159,6 +164,7 @@ async fn another_groups_backlog_gives_way_to_an_erasure_only_on_a_small_disk() {
     host.ensure_group(spec).await.unwrap();
     until("the other group's leader", || host.leader(other)).await;
     host.propose(other, vec![7; 2 << 20].into()).await.unwrap();
+
     for (free, keeps_backlog) in [(u64::MAX, true), (3 << 20, false)] {
         let erasure = host.forget_applied(GROUP, free);
         within("the erasure", erasure).await.unwrap();
@@ -171,6 +177,7 @@ async fn a_snapshot_without_a_file_has_the_bytes_of_one_with_a_file() {
     let cluster = Cluster::of_three(steady()).await;
     let commands: Vec<Vec<u8>> = (0..3).map(|number| vec![number; 900_000]).collect();
     propose_all(&cluster, &commands).await;
+
     let host = cluster.host(1);
     let [first, second] = [(); 2].map(|()| host.read_local(GROUP).unwrap());
     let file = host.save_snapshot(GROUP, first, 1).await.unwrap();
@@ -179,11 +186,13 @@ async fn a_snapshot_without_a_file_has_the_bytes_of_one_with_a_file() {
     let asked = is_wanted.clone();
     let open =
         SavedSnapshot::without_file(view.clone(), move || asked.load(Ordering::SeqCst)).unwrap();
+
     cluster.propose(b"later").await;
 
     assert_eq!(open.position(), file.position());
     let checked = open.reader().check().unwrap();
     assert!(checked.chunks > 2 && checked == file.reader().check().unwrap());
+
     for offset in (0..file.length()).step_by(700_000) {
         let [own, expected] = [&open, &file].map(|saved| saved.read(offset, 700_000).unwrap());
         assert!(own == expected, "at {offset}");
@@ -192,6 +201,7 @@ async fn a_snapshot_without_a_file_has_the_bytes_of_one_with_a_file() {
     open.read(0, 100).unwrap();
     is_wanted.store(false, Ordering::SeqCst);
     assert!(open.reader().check().is_err());
+
     drop(open);
     assert_eq!(Arc::strong_count(&view), 1, "no thread keeps the view open");
 }

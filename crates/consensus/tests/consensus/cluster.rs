@@ -26,9 +26,11 @@ async fn proposals_are_read_back_and_followers_name_the_leader() {
             index
         );
     }
+
     let view = cluster.host(leader).read(GROUP).await.unwrap();
     assert_eq!(rows(&view).len(), 20);
     assert_eq!(rows(&view)[7], b"command 7");
+
     let follower = (1..=3).find(|id| *id != leader).unwrap();
     let expected = cluster.address(follower, leader);
     let refused = cluster
@@ -41,21 +43,25 @@ async fn proposals_are_read_back_and_followers_name_the_leader() {
     else {
         panic!("{refused:?}");
     };
+
     assert_eq!((named.id, named.address), (NodeId(leader), expected));
     let refused = cluster.host(follower).read(GROUP).await.map(|_| ());
     assert!(
         matches!(refused, Err(ReadError::NotLeader { leader: Some(_) })),
         "{refused:?}"
     );
+
     until("followers", || {
         (cluster.local_rows(follower).len() == 20).then_some(())
     })
     .await;
+
     let unknown = cluster
         .host(leader)
         .propose(GroupId(77), Bytes::new())
         .await;
     assert_eq!(unknown, Err(ProposeError::NoSuchGroup(GroupId(77))));
+
     let long = Bytes::from(vec![0; bailiwick_consensus::Host::COMMAND_BYTES + 1]);
     let refused = cluster.host(leader).propose(GROUP, long).await;
     assert!(matches!(refused, Err(ProposeError::TooLarge { .. })));
@@ -68,6 +74,7 @@ async fn after_the_leader_ends_another_leads_with_all_that_was_acknowledged() {
     for index in 0..30u64 {
         cluster.propose(&index.to_be_bytes()).await;
     }
+
     cluster.stop(old).await;
     let new = cluster.leader().await;
     let outcome = cluster
@@ -80,6 +87,7 @@ async fn after_the_leader_ends_another_leads_with_all_that_was_acknowledged() {
         30,
         "all thirty are there"
     );
+
     let view = cluster.host(new).read(GROUP).await.unwrap();
     let expected: Vec<Vec<u8>> = (0..30u64)
         .map(|index| index.to_be_bytes().to_vec())
@@ -92,11 +100,13 @@ async fn leadership_is_handed_over_on_request() {
     let cluster = Cluster::of_three(steady()).await;
     let old = cluster.leader().await;
     cluster.propose(b"before").await;
+
     let to = old % 3 + 1;
     until("the next leader to have it", || {
         (cluster.local_rows(to).len() == 1).then_some(())
     })
     .await;
+
     let mut watched = cluster.host(old).watch_leadership(GROUP).unwrap();
     cluster
         .host(old)
@@ -106,11 +116,13 @@ async fn leadership_is_handed_over_on_request() {
     assert_eq!(*watched.borrow_and_update(), Some(NodeId(to)));
     assert_eq!(cluster.propose(b"after").await, 1);
     assert!(cluster.host(to).is_leader(GROUP));
+
     let again = cluster.host(old).transfer_leader(GROUP, NodeId(to)).await;
     assert!(
         matches!(again, Err(AdministerError::NotLeader { .. })),
         "{again:?}"
     );
+
     let nobody = cluster.host(to).transfer_leader(GROUP, NodeId(4)).await;
     assert_eq!(nobody, Err(AdministerError::UnknownNode(NodeId(4))));
 }
@@ -120,37 +132,46 @@ async fn a_restarted_follower_has_what_it_had_and_catches_up() {
     let mut cluster = Cluster::of_three(quick()).await;
     let leader = cluster.leader().await;
     let follower = leader % 3 + 1;
+
     for index in 0..10u64 {
         cluster.propose(&index.to_be_bytes()).await;
     }
+
     until("the follower", || {
         (cluster.local_rows(follower).len() == 10).then_some(())
     })
     .await;
     cluster.stop(follower).await;
+
     for index in 10..25u64 {
         cluster.propose(&index.to_be_bytes()).await;
     }
+
     cluster.start(follower).await;
     cluster.ensure(follower).await;
     assert!(
         cluster.local_rows(follower).len() >= 10,
         "what it had survives its restart"
     );
+
     until("catching up", || {
         (cluster.local_rows(follower).len() == 25).then_some(())
     })
     .await;
+
     // Restart all three at once. Every acknowledged command must still be on their disks.
     for id in 1..=3 {
         cluster.stop(id).await;
     }
+
     for id in 1..=3 {
         cluster.start(id).await;
     }
+
     for id in 1..=3 {
         cluster.ensure(id).await;
     }
+
     assert_eq!(cluster.propose(b"again").await, 25);
 }
 
@@ -190,9 +211,11 @@ async fn what_was_acknowledged_survives_a_power_cut_of_all_nodes() {
             assert_eq!(cluster.propose(&command).await, number, "none is missing");
             acknowledged.push(command.to_vec());
         }
+
         let view = cluster.host(cluster.leader().await).read(GROUP).await;
         assert_eq!(rows(&view.unwrap()), acknowledged);
         cluster.disks.values().for_each(SimulatedDisk::crash_torn);
+
         for id in 1..=3 {
             cluster.stop(id).await;
         }
@@ -225,11 +248,13 @@ async fn a_blank_learner_gets_a_snapshot_over_its_own_connection() {
     };
     let mut cluster = Cluster::of_three(timings).await;
     let leader = cluster.leader().await;
+
     // Make the snapshot larger than one message, so that it is sent in chunks.
     let command = vec![7; 100 << 10];
     for _ in 0..60 {
         cluster.propose(&command).await;
     }
+
     cluster.host(leader).snapshot(GROUP).await.unwrap();
     let purged = until("the purge", || {
         Some(cluster.status(leader).purged).filter(|at| *at > 40)
@@ -237,6 +262,7 @@ async fn a_blank_learner_gets_a_snapshot_over_its_own_connection() {
     .await;
     cluster.start(4).await;
     cluster.ensure(4).await;
+
     let voters = cluster.spec().voters;
     cluster
         .host(leader)
@@ -247,16 +273,19 @@ async fn a_blank_learner_gets_a_snapshot_over_its_own_connection() {
         (cluster.local_rows(4).len() == 60).then_some(())
     })
     .await;
+
     // The purged entries can only have arrived in a snapshot. The status shows it a moment later.
     until("the snapshot in the status", || {
         (cluster.status(4).snapshot >= purged).then_some(())
     })
     .await;
     assert!(cluster.local_rows(4).iter().all(|row| *row == command));
+
     let connections = cluster.links[&(leader, 4)]
         .connections
         .load(Ordering::SeqCst);
     assert!(connections >= 2, "one for messages, one for snapshots");
+
     // The learner then follows the log, and keeps the snapshot's data across a restart.
     cluster.propose(b"after").await;
     until("the log", || {
@@ -267,12 +296,14 @@ async fn a_blank_learner_gets_a_snapshot_over_its_own_connection() {
     cluster.start(4).await;
     cluster.ensure(4).await;
     assert!(cluster.local_rows(4).len() >= 60);
+
     let members = cluster.status(leader).members;
     assert!(
         members
             .iter()
             .any(|member| member.node == NodeId(4) && !member.voter)
     );
+
     cluster
         .host(leader)
         .change_membership(GROUP, voters, Vec::new())
@@ -296,27 +327,33 @@ async fn no_snapshot_is_written_for_a_member_that_is_down() {
     let mut cluster = Cluster::new(3, timings, false).await;
     cluster.disks = (1..=3).map(|id| (id, SimulatedDisk::new(id))).collect();
     cluster.start_voters().await;
+
     let leader = cluster.leader().await;
     let follower = leader % 3 + 1;
     cluster.stop(follower).await;
+
     for _ in 0..30 {
         cluster.propose(&[7; 100 << 10]).await;
     }
+
     cluster.host(leader).snapshot(GROUP).await.unwrap();
     until("the purge", || {
         (cluster.status(leader).purged > 20).then_some(())
     })
     .await;
+
     let disk = cluster.disks[&leader].shared();
     let written = || {
         let files = disk.list(&format!("groups/{GROUP}")).unwrap();
         files.iter().any(|name| name.starts_with("to-"))
     };
+
     let begin = Instant::now();
     while begin.elapsed() < Duration::from_secs(2) {
         assert!(!written(), "a snapshot for nobody");
         tokio::time::sleep(Duration::from_millis(1)).await;
     }
+
     cluster.start(follower).await;
     cluster.ensure(follower).await;
     until("the snapshot", || {
@@ -335,14 +372,17 @@ async fn snapshot_receiver_catches_up_from_the_log() {
     };
     let mut cluster = Cluster::of_three(timings).await;
     let leader = cluster.leader().await;
+
     for _ in 0..30 {
         cluster.propose(&[7; 100 << 10]).await;
     }
+
     cluster.host(leader).snapshot(GROUP).await.unwrap();
     until("the purge", || {
         (cluster.status(leader).purged > 20).then_some(())
     })
     .await;
+
     // Let only a third of the snapshot through.
     let link = cluster.links[&(leader, 4)].clone();
     link.room.store(1 << 20, Ordering::SeqCst);
@@ -353,15 +393,19 @@ async fn snapshot_receiver_catches_up_from_the_log() {
         .change_membership(GROUP, cluster.spec().voters, vec![NodeId(4)])
         .await
         .unwrap();
+
     until("the snapshot on its way", || {
         (link.room.load(Ordering::SeqCst) < 64 << 10).then_some(())
     })
     .await;
+
     let sent = cluster.status(leader).applied;
     for _ in 0..30 {
         cluster.propose_at(leader, b"meanwhile").await;
     }
+
     cluster.host(leader).snapshot(GROUP).await.unwrap();
+
     // The leader checks twice a second whether the log can be purged.
     tokio::time::sleep(Duration::from_millis(1200)).await;
     link.room.store(u64::MAX, Ordering::SeqCst);
@@ -370,6 +414,7 @@ async fn snapshot_receiver_catches_up_from_the_log() {
         (cluster.local_rows(4).len() == 60).then_some(())
     })
     .await;
+
     let loaded = until("the snapshot in the status", || {
         Some(cluster.status(4).snapshot).filter(|at| *at > 20)
     })
@@ -385,13 +430,16 @@ async fn a_replica_that_has_not_caught_up_says_so() {
     let leader = cluster.leader().await;
     cluster.propose(b"one").await;
     cluster.start(4).await;
+
     let there = GroupSpec {
         learners: vec![NodeId(4)],
         ..cluster.spec()
     };
     cluster.host(4).ensure_group(there).await.unwrap();
     assert_eq!(cluster.status(4).behind, 0, "nobody has told it anything");
+
     let follower = leader % 3 + 1;
+
     // Retry, because a leader's first heartbeats carry no commit index yet.
     for _ in 0..200 {
         let heartbeat = cluster.nodes[&follower].last_append.lock().unwrap().clone();
@@ -401,11 +449,14 @@ async fn a_replica_that_has_not_caught_up_says_so() {
             let told = cluster.host(4).handle_call(from, operation, heartbeat);
             assert!(told.await.is_ok());
         }
+
         if cluster.status(4).behind > 0 {
             break;
         }
+
         tokio::time::sleep(Duration::from_millis(20)).await;
     }
+
     assert!(cluster.status(4).behind > 0);
     until("a follower at rest", || {
         (cluster.status(follower).behind == 0).then_some(())
@@ -424,6 +475,7 @@ async fn a_deposed_leader_serves_no_linearizable_reads() {
     };
     let cluster = Cluster::of_three(timings).await;
     let old = cluster.leader().await;
+
     cluster.propose(b"before").await;
     cluster.block(old, true);
     let others: Vec<u64> = (1..=3).filter(|id| *id != old).collect();
@@ -439,6 +491,7 @@ async fn a_deposed_leader_serves_no_linearizable_reads() {
         .propose(GROUP, Bytes::from_static(b"behind its back"))
         .await
         .unwrap();
+
     let read = cluster.host(old).read(GROUP).await.map(|view| rows(&view));
     assert!(
         matches!(
@@ -447,11 +500,13 @@ async fn a_deposed_leader_serves_no_linearizable_reads() {
         ),
         "{read:?}"
     );
+
     let lost = cluster
         .host(old)
         .propose(GROUP, Bytes::from_static(b"lost"))
         .await;
     assert!(lost.is_err(), "{lost:?}");
+
     cluster.block(old, false);
     until("the old leader", || {
         let rows = cluster.local_rows(old);
@@ -466,6 +521,7 @@ async fn one_clock_that_is_ahead_moves_no_time_and_costs_no_leader() {
     let mut cluster = Cluster::of_three(quick()).await;
     let wrong = cluster.leader().await;
     cluster.propose(b"right").await;
+
     let before = cluster.host(wrong).log_time(GROUP);
     let ahead = |cluster: &Cluster| cluster.nodes[&wrong].clock.0.store(3600, Ordering::SeqCst);
     ahead(&cluster);
@@ -476,6 +532,7 @@ async fn one_clock_that_is_ahead_moves_no_time_and_costs_no_leader() {
     cluster.start(wrong).await;
     ahead(&cluster);
     cluster.ensure(wrong).await;
+
     let leader = cluster.leader().await;
     if leader != wrong {
         cluster
@@ -484,6 +541,7 @@ async fn one_clock_that_is_ahead_moves_no_time_and_costs_no_leader() {
             .await
             .unwrap();
     }
+
     assert_eq!(cluster.propose_at(wrong, b"from the beginning").await, 2);
     let since = cluster.host(wrong).log_time(GROUP).since(before);
     assert!(since < Duration::from_secs(60), "it went on by {since:?}");
@@ -516,16 +574,20 @@ async fn a_log_that_is_an_hour_ahead_goes_on() {
     let mut cluster = Cluster::of_three(steady()).await;
     let leader = cluster.leader().await;
     cluster.propose(b"0").await;
+
     let right = leader % 3 + 1;
     for (_, node) in cluster.nodes.iter().filter(|(id, _)| **id != right) {
         node.clock.0.store(3600, Ordering::SeqCst);
     }
+
     cluster.propose(b"1").await;
     let ahead = cluster.host(leader).log_time(GROUP);
     assert!(ahead > SystemClock.now().plus(Duration::from_secs(3000)));
+
     for node in cluster.nodes.values() {
         node.clock.0.store(0, Ordering::SeqCst);
     }
+
     assert_eq!(cluster.propose(b"2").await, 2);
 
     // Leave out each node once, so that both of the others are needed for a majority.
@@ -534,12 +596,15 @@ async fn a_log_that_is_an_hour_ahead_goes_on() {
         for id in 1..=3 {
             cluster.stop(id).await;
         }
+
         for id in (1..=3).filter(|id| *id != missing) {
             cluster.start(id).await;
         }
+
         for id in (1..=3).filter(|id| *id != missing) {
             cluster.ensure(id).await;
         }
+
         assert_eq!(cluster.propose(b"more").await, number);
         cluster.start(missing).await;
         cluster.ensure(missing).await;
@@ -549,6 +614,7 @@ async fn a_log_that_is_an_hour_ahead_goes_on() {
         })
         .await;
     }
+
     let since = cluster.host(1).log_time(GROUP).since(ahead);
     assert!(since < Duration::from_secs(1), "it went on by {since:?}");
 }
@@ -564,14 +630,17 @@ async fn a_node_of_another_region_refuses_the_group_and_its_log() {
         (cluster.local_rows(follower).len() == 1).then_some(())
     })
     .await;
+
     cluster.nodes[&follower]
         .allowed
         .store(false, Ordering::SeqCst);
+
     let again = cluster.host(follower).ensure_group(cluster.spec()).await;
     assert!(
         matches!(again, Err(HostError::Placement(GROUP))),
         "{again:?}"
     );
+
     // The change takes effect at once, even on the append stream that is already open.
     cluster.propose(b"not for there").await;
     tokio::time::sleep(Duration::from_millis(300)).await;
@@ -580,6 +649,7 @@ async fn a_node_of_another_region_refuses_the_group_and_its_log() {
         1,
         "nothing arrives where it may not be"
     );
+
     cluster.nodes[&follower]
         .allowed
         .store(true, Ordering::SeqCst);
@@ -600,21 +670,25 @@ async fn a_message_in_another_nodes_name_is_refused() {
         cluster.nodes[&follower].last_append.lock().unwrap().clone()
     })
     .await;
+
     let host = cluster.host(follower);
     let forged = host
         .handle_call(NodeId(other), Operation::RaftAppend, heartbeat.clone())
         .await;
     assert_eq!(forged.unwrap_err().code, 4);
+
     let genuine = host
         .handle_call(NodeId(leader), Operation::RaftAppend, heartbeat)
         .await;
     assert!(genuine.is_ok(), "{genuine:?}");
+
     let garbage = host.handle_call(
         NodeId(leader),
         Operation::RaftVote,
         Bytes::from_static(b"x"),
     );
     assert_eq!(garbage.await.unwrap_err().code, 1);
+
     let not_raft = host
         .handle_call(NodeId(leader), Operation::Directory, Bytes::new())
         .await;
@@ -647,16 +721,20 @@ async fn a_vault_that_is_no_member_is_not_heard_in_the_group() {
     let mut cluster = Cluster::of_three(steady()).await;
     let leader = cluster.leader().await;
     cluster.start(4).await;
+
     let follower = leader % 3 + 1;
+
     // Wait until the follower knows the members. Until then, a new group accepts any vault.
     until("the members", || {
         (cluster.status(follower).members.len() == 3).then_some(())
     })
     .await;
+
     let heartbeat = until("a heartbeat", || {
         cluster.nodes[&follower].last_append.lock().unwrap().clone()
     })
     .await;
+
     let host = cluster.host(follower);
     let ask = async || {
         let heartbeat = heartbeat.clone();
@@ -668,6 +746,7 @@ async fn a_vault_that_is_no_member_is_not_heard_in_the_group() {
             .code
     };
     assert_eq!(ask().await, 9);
+
     // Once the directory lists the vault, it passes the membership check and fails only the check
     // of the sender's identity.
     let listed = [1, 2, 3, 4].map(NodeId).into();
@@ -682,9 +761,11 @@ async fn a_step_is_taken_from_the_membership_that_was_seen_and_no_other() {
     let leader = cluster.leader().await;
     cluster.start(4).await;
     cluster.ensure(4).await;
+
     let host = cluster.host(leader).clone();
     let seen = host.group_report(GROUP).unwrap();
     assert_eq!(seen.voters(), [1, 2, 3].map(NodeId));
+
     let add = Step::AddLearner(NodeId(4));
     host.take_step(GROUP, seen.membership, add).await.unwrap();
     let stale = Step::SetVoters(vec![NodeId(leader)]);
@@ -693,22 +774,26 @@ async fn a_step_is_taken_from_the_membership_that_was_seen_and_no_other() {
         matches!(refused, Err(AdministerError::Refused(_))),
         "{refused:?}"
     );
+
     let report = until("the learner to catch up", || {
         let report = host.group_report(GROUP)?;
         let member = *report.member(NodeId(4))?;
         (report.settled && member.trailing == Some(0)).then_some(report)
     })
     .await;
+
     let other = leader % 3 + 1;
     let mut voters = report.voters();
     voters.retain(|voter| voter.0 != other);
     voters.push(NodeId(4));
     voters.sort();
     cluster.stop(other).await;
+
     let swap = Step::SetVoters(voters.clone());
     host.take_step(GROUP, report.membership, swap)
         .await
         .unwrap();
+
     let report = host.group_report(GROUP).unwrap();
     assert_eq!(report.voters(), voters);
     assert_eq!(

@@ -43,15 +43,18 @@ async fn stalled(keep_for_absent: Duration) -> (Cluster, u64) {
     let mut cluster = Cluster::new(4, timings, false).await;
     cluster.machine = Arc::new(FileKeeper);
     cluster.start_voters().await;
+
     for number in 0..COMMANDS {
         cluster.propose(&vec![number; COMMAND_BYTES]).await;
     }
+
     let leader = cluster.leader().await;
     cluster.host(leader).snapshot(GROUP).await.unwrap();
     until("the purge", || {
         (cluster.status(leader).purged > 50).then_some(())
     })
     .await;
+
     let link = &cluster.links[&(leader, RECEIVER)];
     link.room.store(STORE_BYTES * 2 / 3, Ordering::SeqCst);
     cluster.start(RECEIVER).await;
@@ -61,6 +64,7 @@ async fn stalled(keep_for_absent: Duration) -> (Cluster, u64) {
         .change_membership(GROUP, cluster.spec().voters, vec![NodeId(RECEIVER)])
         .await
         .unwrap();
+
     until("half of the files", || {
         (received_bytes(&cluster) > STORE_BYTES / 2).then_some(())
     })
@@ -73,9 +77,11 @@ async fn a_transfer_of_files_resumes_after_a_restart() {
     let (mut cluster, leader) = stalled(steady().keep_for_absent).await;
     let copied = bytes_in(&cluster, leader, |name| name.contains(".snapshot"));
     assert_eq!(copied, 0, "the leader makes no copy");
+
     cluster.stop(RECEIVER).await;
     let link = cluster.links[&(leader, RECEIVER)].clone();
     link.cut();
+
     // The link has no room to carry the first half again.
     link.room.store(STORE_BYTES * 2 / 3, Ordering::SeqCst);
     cluster.start(RECEIVER).await;

@@ -19,15 +19,18 @@ async fn snapshot_after_absence(keep_for_absent: Duration) -> u64 {
     let away = (1..=3).find(|id| *id != leader).unwrap();
     cluster.propose(b"before").await;
     cluster.stop(away).await;
+
     for _ in 0..10 {
         cluster.propose(b"meanwhile").await;
     }
+
     let forgetting = [1, 2, 3]
         .into_iter()
         .filter(|id| *id != away)
         .map(|id| cluster.host(id).clone())
         .map(|host| tokio::spawn(async move { host.forget_applied(GROUP, u64::MAX).await }))
         .collect::<Vec<_>>();
+
     if keep_for_absent.is_zero() {
         until("the purge", || {
             (cluster.status(leader).purged >= 11).then_some(())
@@ -36,20 +39,24 @@ async fn snapshot_after_absence(keep_for_absent: Duration) -> u64 {
     } else {
         tokio::time::sleep(Duration::from_secs(2)).await;
     }
+
     cluster.start(away).await;
     cluster.ensure(away).await;
     until("what was missed", || {
         (cluster.local_rows(away).len() == 11).then_some(())
     })
     .await;
+
     for forgotten in forgetting {
         assert!(
             forgotten.await.unwrap().unwrap(),
             "the file was written anew"
         );
     }
+
     let purged = cluster.status(leader).purged;
     assert!(purged >= 11, "the log has gone to entry {purged}");
+
     // The status shows a snapshot only after a short delay.
     tokio::time::sleep(Duration::from_secs(1)).await;
     cluster.status(away).snapshot

@@ -13,6 +13,7 @@ async fn a_group_at_rest_keeps_its_leader_wakes_and_replaces_a_silent_one() {
     let cluster = Cluster::of_three(timings.clone()).await;
     let leader = cluster.leader().await;
     cluster.propose(b"before").await;
+
     let term = cluster.status(leader).term;
     until("all three to rest", || {
         (1..=3)
@@ -20,11 +21,13 @@ async fn a_group_at_rest_keeps_its_leader_wakes_and_replaces_a_silent_one() {
             .then_some(())
     })
     .await;
+
     // Wait for longer than two leases.
     tokio::time::sleep(timings.election_max * 2 + Duration::from_secs(1)).await;
     assert_eq!(cluster.status(leader).term, term, "no election");
     assert_eq!(cluster.propose(b"after").await, 1);
     assert_eq!(cluster.status(leader).term, term, "no election");
+
     until("all three to rest again", || {
         (1..=3)
             .all(|id| cluster.host(id).is_idle(GROUP))

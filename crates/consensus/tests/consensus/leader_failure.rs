@@ -34,7 +34,9 @@ async fn one_node_that_is_refused_by_a_living_leader_deposes_nobody() {
     let cluster = direct().await;
     let leader = cluster.leader().await;
     cluster.propose(b"before").await;
+
     let term = cluster.status(leader).term;
+
     // Give one follower a wrong address for the leader, at which connections are refused.
     let follower = leader % 3 + 1;
     let closed = reserve_port();
@@ -45,21 +47,25 @@ async fn one_node_that_is_refused_by_a_living_leader_deposes_nobody() {
         .find(|peer| peer.id == NodeId(leader))
         .unwrap()
         .address = nobody;
+
     cluster.host(follower).set_peers(peers);
     until("the follower's evidence", || {
         cluster.host(follower).leader(GROUP).is_none().then_some(())
     })
     .await;
+
     // During this time the follower asks for pre-votes.
     tokio::time::sleep(Duration::from_secs(1)).await;
     assert_eq!(cluster.status(leader).term, term);
     assert!(cluster.host(leader).is_leader(GROUP));
+
     let other = follower % 3 + 1;
     let other = if other == leader {
         other % 3 + 1
     } else {
         other
     };
+
     assert_eq!(
         cluster.host(other).leader(GROUP).map(|known| known.id),
         Some(NodeId(leader)),

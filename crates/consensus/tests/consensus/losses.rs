@@ -41,6 +41,7 @@ async fn cluster_with_two_copies() -> (Cluster, SimulatedDisk) {
     cluster.propose(b"everywhere").await;
     wait_for_rows(&cluster, &[b"everywhere"]).await;
     cluster.stop(FORGETFUL).await;
+
     let earlier = cluster.disks[&FORGETFUL].durable_copy();
     cluster.start(FORGETFUL).await;
     cluster.ensure(FORGETFUL).await;
@@ -49,6 +50,7 @@ async fn cluster_with_two_copies() -> (Cluster, SimulatedDisk) {
     cluster.stop(ABSENT).await;
     cluster.propose(b"on two disks").await;
     wait_for_rows(&cluster, &[b"everywhere", b"again", b"on two disks"]).await;
+
     (cluster, earlier)
 }
 
@@ -118,6 +120,7 @@ async fn revert(cluster: &mut Cluster, earlier: SimulatedDisk) {
 async fn a_loss_that_one_group_reports_holds_for_all_groups_but_not_for_ever() {
     undisturbed(async || {
         let (mut cluster, earlier) = cluster_with_two_copies().await;
+
         // Node 4 leads another group, and so remembers what the forgetful node has acknowledged.
         let other = GroupSpec {
             id: GroupId(2),
@@ -126,22 +129,27 @@ async fn a_loss_that_one_group_reports_holds_for_all_groups_but_not_for_ever() {
             ..cluster.spec()
         };
         cluster.start(4).await;
+
         for node in [FORGETFUL, 4] {
             let host = cluster.host(node);
             host.ensure_group(other.clone()).await.unwrap();
         }
+
         until("the learner to have caught up", || {
             let report = cluster.host(4).group_report(other.id)?;
             (report.member(NodeId(FORGETFUL))?.trailing == Some(0)).then_some(())
         })
         .await;
+
         let command = Bytes::from_static(b"other");
         cluster.host(4).propose(other.id, command).await.unwrap();
+
         // The forgetful node must not give up before the test has seen its fault.
         let impatient = cluster.timings.clone();
         cluster.timings.inquiry_patience = Duration::from_secs(3600);
         cluster.timings.loss_patience = Duration::from_secs(3600);
         revert(&mut cluster, earlier).await;
+
         let host = cluster.host(FORGETFUL).clone();
         host.ensure_group(other).await.unwrap();
         cluster.ensure(FORGETFUL).await;
@@ -157,15 +165,18 @@ async fn a_loss_that_one_group_reports_holds_for_all_groups_but_not_for_ever() {
         cluster.stop(FORGETFUL).await;
         restart(&mut cluster, FORGETFUL).await;
         assert!(cluster.host(FORGETFUL).replica_fault(GROUP).is_some());
+
         wait_for_fault(&cluster, FORGETFUL, "has lost the end of its log").await;
 
         // The report could be false, so the group goes on in the end, and records the loss.
         cluster.stop(FORGETFUL).await;
         cluster.timings = impatient;
+
         let begun = Instant::now();
         for node in [ABSENT, FORGETFUL] {
             restart(&mut cluster, node).await;
         }
+
         cluster.leader().await;
         assert!(begun.elapsed() >= LOSS_PATIENCE);
         wait_for_rows(&cluster, &[b"everywhere", b"again", LOSS]).await;
@@ -181,6 +192,7 @@ async fn the_replica_that_kept_lost_entries_has_the_loss_recorded_and_is_not_ove
         cluster.ensure(FORGETFUL).await;
         cluster.start(ABSENT).await;
         cluster.ensure(ABSENT).await;
+
         // No node knows of the loss yet.
         assert_eq!(cluster.propose(b"instead").await, 2);
 
@@ -191,9 +203,11 @@ async fn the_replica_that_kept_lost_entries_has_the_loss_recorded_and_is_not_ove
             serves_rows(&cluster, ABSENT, &recorded).then_some(())
         })
         .await;
+
         let holder = cluster.host(HOLDER);
         wait_for_fault(&cluster, HOLDER, "entries that its group has lost").await;
         let mut kept = crate::support::rows(&holder.inspect(GROUP).unwrap());
+
         // If the forgetful node has led one term twice, both commands have the same id. Only the digests
         // then show the loss, and the holder still applies the entries that follow.
         kept.pop_if(|row| row == LOSS);
@@ -215,11 +229,13 @@ async fn a_leader_that_most_voters_refuse_gives_way() {
         revert(&mut cluster, earlier).await;
         cluster.ensure(FORGETFUL).await;
         restart(&mut cluster, ABSENT).await;
+
         let mut rows: Vec<&[u8]> = vec![b"everywhere", b"again"];
         for _ in 0..3 {
             cluster.propose(b"instead").await;
             rows.push(b"instead");
         }
+
         wait_for_rows(&cluster, &rows).await;
 
         cluster.stop(FORGETFUL).await;
@@ -231,11 +247,13 @@ async fn a_leader_that_most_voters_refuse_gives_way() {
         .await;
         restart(&mut cluster, FORGETFUL).await;
         rows.push(LOSS);
+
         until("the others to go on", || {
             serves_rows(&cluster, ABSENT, &rows).then_some(())
         })
         .await;
         wait_for_fault(&cluster, HOLDER, "entries that its group has lost").await;
+
         let kept = crate::support::rows(&holder.inspect(GROUP).unwrap());
         assert_eq!(kept[2..], [b"on two disks"]);
     })
@@ -265,17 +283,21 @@ async fn cluster_with_two_damaged_logs(damaged: fn(&[u8]) -> usize) -> Cluster {
         &[b"everywhere", b"again", b"on two disks", b"last"],
     )
     .await;
+
     let mark = cluster.disks[&FORGETFUL].content("wal.end").unwrap();
     earlier.overwrite("wal.end", 0, &mark);
     revert(&mut cluster, earlier).await;
+
     let segment = cluster.data(HOLDER).join(SEGMENT);
     let mut bytes = std::fs::read(&segment).unwrap();
     let length = damaged(&bytes);
     bytes[..length].fill(1);
     std::fs::write(segment, bytes).unwrap();
+
     for node in [ABSENT, HOLDER] {
         restart(&mut cluster, node).await;
     }
+
     cluster.ensure(FORGETFUL).await;
     cluster
 }
@@ -329,6 +351,7 @@ async fn the_only_copy_of_an_entry_is_handed_over_or_its_loss_is_recorded() {
         let mut cluster = cluster_with_a_gap_in_the_only_copy().await;
         cluster.start(HOLDER).await;
         open_with_gap(&cluster, HOLDER).await;
+
         let outcomes: [&[&[u8]]; 3] = [
             &[PURGED, b"on two disks"],
             &[PURGED, b"on two disks", LOSS],
@@ -364,6 +387,7 @@ async fn the_entries_behind_a_gap_go_to_the_voter_whose_store_covers_it() {
         let mut cluster = cluster_that_keeps_its_logs().await;
         let forgotten = cluster.host(ABSENT).forget_applied(GROUP, u64::MAX);
         forgotten.await.unwrap();
+
         let rows = leave_entries_behind_a_gap(&mut cluster).await;
         start_without_group(&mut cluster, ABSENT).await;
         tokio::time::sleep(cluster.timings.inquiry_patience).await;
@@ -375,6 +399,7 @@ async fn the_entries_behind_a_gap_go_to_the_voter_whose_store_covers_it() {
         calls.refuse(Some(&take));
         open_with_gap(&cluster, ABSENT).await;
         assert_holder_waits_until(&cluster, || calls.count(&take) >= 2).await;
+
         calls.refuse(None);
         open_all_with_rows(&cluster, &rows).await;
     })
@@ -410,9 +435,11 @@ async fn cluster_that_keeps_its_logs() -> Cluster {
     };
     let mut cluster = Cluster::new(3, timings, false).await;
     cluster.machine = Arc::new(Chronicle::default());
+
     for node in 1..=3 {
         cluster.disks.insert(node, SimulatedDisk::new(node));
     }
+
     cluster.start_voters().await;
     cluster.propose(PURGED).await;
     cluster.propose(b"everywhere").await;
@@ -513,16 +540,20 @@ async fn cluster_with_a_gap_in_the_only_copy() -> Cluster {
     };
     let mut cluster = Cluster::new(3, timings, false).await;
     cluster.machine = Arc::new(Chronicle::default());
+
     for node in [HOLDER, FORGETFUL] {
         cluster.disks.insert(node, SimulatedDisk::new(node));
     }
+
     cluster.start_voters().await;
     cluster.propose(PURGED).await;
     wait_for_rows(&cluster, &[PURGED]).await;
     purge_logs(&cluster).await;
+
     let earlier = cluster.disks[&FORGETFUL].durable_copy();
     cluster.stop(ABSENT).await;
     cluster.propose(b"on two disks").await;
+
     let damaged = copy_with_gap(&cluster, HOLDER);
 
     revert(&mut cluster, earlier).await;

@@ -33,6 +33,7 @@ async fn settle(cluster: &Cluster, leader: u64, voters: &[u64]) {
         voters: &voters,
         learners: &[],
     };
+
     let deadline = tokio::time::Instant::now() + std::time::Duration::from_secs(30);
     loop {
         let host = cluster.host(leader);
@@ -46,12 +47,14 @@ async fn settle(cluster: &Cluster, leader: u64, voters: &[u64]) {
             {
                 return;
             }
+
             if let Some(step) = next_step(&report, wanted, &PromptJudge) {
                 // A step based on an outdated membership is refused. The next iteration sees the
                 // new one.
                 let _ = host.take_step(GROUP, report.membership, step).await;
             }
         }
+
         let now = tokio::time::Instant::now();
         assert!(now < deadline, "{:?}", host.group_report(GROUP));
         tokio::time::sleep(std::time::Duration::from_millis(50)).await;
@@ -77,13 +80,16 @@ async fn a_voter_whose_log_is_gone_does_not_vote_away_what_it_acknowledged() {
     let late = leader % 3 + 1;
     let wiped = (leader + 1) % 3 + 1;
     cluster.block(late, true);
+
     let acknowledged = Bytes::from_static(b"acknowledged");
     let proposed = cluster.host(leader).propose(GROUP, acknowledged).await;
     assert!(proposed.is_ok(), "{proposed:?}");
+
     cluster.host(wiped).remove_group(GROUP).await.unwrap();
     cluster.stop(leader).await;
     cluster.block(late, false);
     cluster.ensure(wiped).await;
+
     // Long enough for several elections.
     tokio::time::sleep(cluster.timings.election_max * 5).await;
     for id in [late, wiped] {
@@ -94,10 +100,12 @@ async fn a_voter_whose_log_is_gone_does_not_vote_away_what_it_acknowledged() {
     // operator.
     cluster.start(leader).await;
     cluster.ensure(leader).await;
+
     let now = cluster.leader_among(&[leader, late]).await;
     settle(&cluster, now, &[1, 2, 3]).await;
     let view = cluster.host(now).read(GROUP).await.unwrap();
     assert_eq!(rows(&view), [b"acknowledged".to_vec()]);
+
     cluster.stop(leader).await;
     let now = cluster.leader_among(&[late, wiped]).await;
     let more = cluster
@@ -113,19 +121,23 @@ async fn old_membership_does_not_make_a_rejoined_node_leader() {
     let mut cluster = Cluster::new(3, steady(), false).await;
     cluster.start(1).await;
     cluster.start(2).await;
+
     // Only the node under test is quick to stand for election.
     cluster.timings = quick();
     cluster.start(3).await;
+
     let alone = GroupSpec {
         voters: nodes(&[3]),
         ..cluster.spec()
     };
     cluster.host(3).ensure_group(alone).await.unwrap();
     cluster.leader_among(&[3]).await;
+
     for number in 0..60u8 {
         let command = Bytes::from(vec![number; 100 << 10]);
         cluster.host(3).propose(GROUP, command).await.unwrap();
     }
+
     open(&cluster, 1).await;
     open(&cluster, 2).await;
     settle(&cluster, 3, &[1, 2, 3]).await;
@@ -134,10 +146,12 @@ async fn old_membership_does_not_make_a_rejoined_node_leader() {
         .transfer_leader(GROUP, NodeId(1))
         .await
         .unwrap();
+
     settle(&cluster, 1, &[1, 2]).await;
     cluster.host(3).remove_group(GROUP).await.unwrap();
 
     open(&cluster, 3).await;
+
     // The log is 6 MB long and is sent in messages of 1 MB. Let only the first part through.
     cluster.links[&(1, 3)].room.store(5 << 19, Ordering::SeqCst);
     let host = cluster.host(1);
@@ -148,6 +162,7 @@ async fn old_membership_does_not_make_a_rejoined_node_leader() {
         (!cluster.local_rows(3).is_empty()).then_some(())
     })
     .await;
+
     tokio::time::sleep(cluster.timings.election_max * 5).await;
     assert!(cluster.local_rows(3).len() < 60, "only a part has arrived");
     assert!(!cluster.host(3).is_leader(GROUP), "two leaders");
@@ -161,12 +176,14 @@ async fn a_replica_moves_away_and_back() {
     let mut cluster = Cluster::of_three(steady()).await;
     cluster.start(4).await;
     open(&cluster, 4).await;
+
     let mut leader = cluster.leader_among(&[1, 2, 3]).await;
     for round in 0..2u64 {
         for (voters, gone, back) in [([1, 2, 4], 3, 4), ([1, 2, 3], 4, 3)] {
             if cluster.host(back).watch_applied(GROUP).is_none() {
                 open(&cluster, back).await;
             }
+
             if leader == gone {
                 cluster
                     .host(gone)
@@ -175,6 +192,7 @@ async fn a_replica_moves_away_and_back() {
                     .unwrap();
                 leader = 1;
             }
+
             settle(&cluster, leader, &voters).await;
             cluster.host(gone).remove_group(GROUP).await.unwrap();
             cluster.propose_at(leader, &round.to_be_bytes()).await;
@@ -184,6 +202,7 @@ async fn a_replica_moves_away_and_back() {
             leader = cluster.leader_among(&voters).await;
         }
     }
+
     let members: Vec<(NodeId, bool)> = cluster
         .status(leader)
         .members
@@ -195,6 +214,7 @@ async fn a_replica_moves_away_and_back() {
         [1, 2, 3].map(|id| (NodeId(id), true)),
         "by their numbers"
     );
+
     let view = cluster.host(leader).read(GROUP).await.unwrap();
     assert_eq!(rows(&view).len(), 4);
 }

@@ -40,16 +40,19 @@ async fn a_restored_group_goes_on_on_other_nodes_with_what_the_snapshot_had() {
     for number in 0..20u8 {
         cluster.propose(&[number]).await;
     }
+
     let blank =
         cluster
             .host(1)
             .save_snapshot(GroupId(7), cluster.host(1).read_local(GROUP).unwrap(), 1);
     assert!(matches!(blank.await, Err(SaveError::NoSuchGroup(_))));
+
     let (_folder, path) = saved(&cluster).await;
     cluster.propose(b"after the snapshot").await;
     for id in 1..=3 {
         cluster.stop(id).await;
     }
+
     // In a real cluster the new nodes have already opened the group, but it is empty because no old
     // member was left to send them data.
     for id in 4..=6 {
@@ -62,6 +65,7 @@ async fn a_restored_group_goes_on_on_other_nodes_with_what_the_snapshot_had() {
         cluster.host(id).ensure_group(begun).await.unwrap();
         cluster.stop(id).await;
     }
+
     let voters = nodes(&[4, 5, 6]);
     let mut position = (0, 0);
     for id in 4..=6 {
@@ -71,26 +75,33 @@ async fn a_restored_group_goes_on_on_other_nodes_with_what_the_snapshot_had() {
             .restore(GROUP, &reader(&path), &voters, &[], |_| Ok(()))
             .unwrap();
         assert_eq!(restored.voters, voters);
+
         position = (restored.term, restored.index);
+
         // A restore never overwrites existing data.
         let again = node.restore(GROUP, &reader(&path), &voters, &[], |_| Ok(()));
         assert!(matches!(again, Err(OfflineError::Exists(GROUP))));
         node.close();
     }
+
     for id in 4..=6 {
         cluster.start(id).await;
     }
+
     for id in 4..=6 {
         cluster.ensure(id).await;
     }
+
     assert_eq!(cluster.propose(b"goes on").await, 20);
     let mut expected: Vec<Vec<u8>> = (0..20u8).map(|number| vec![number]).collect();
     expected.push(b"goes on".to_vec());
+
     for id in 4..=6 {
         until("all replicas", || {
             (cluster.local_rows(id) == expected).then_some(())
         })
         .await;
+
         // A restore can change rows, so the old backup must not be continued.
         let (term, index) = position;
         assert!(!cluster.host(id).keeps_entries_after(GROUP, term, index));
@@ -103,24 +114,29 @@ async fn the_last_of_three_voters_takes_over_with_all_that_was_acknowledged() {
     for number in 0..20u8 {
         cluster.propose(&[number]).await;
     }
+
     until("the last one to have them", || {
         (cluster.local_rows(3).len() == 20).then_some(())
     })
     .await;
+
     let term = cluster.status(3).term;
     for id in 1..=3 {
         cluster.stop(id).await;
     }
+
     let kind = cluster.kind;
     let stranger = OfflineNode::open(NodeId(4), cluster.data(4)).unwrap();
     assert!(matches!(
         stranger.take_over(GROUP, &kind, None),
         Err(OfflineError::Missing(GROUP))
     ));
+
     stranger.close();
     let node = OfflineNode::open(NodeId(3), cluster.data(3)).unwrap();
     let (before, ()) = node.survey(GROUP, &kind, |_| Ok(())).unwrap();
     assert_eq!(before.voters, nodes(&[1, 2, 3]));
+
     let (same, ()) = node.survey(GROUP, &kind, |_| Ok(())).unwrap();
     assert_eq!(before, same, "a survey changes nothing");
     let entered = b"entered by an operator".to_vec();
@@ -128,10 +144,12 @@ async fn the_last_of_three_voters_takes_over_with_all_that_was_acknowledged() {
     assert_eq!(after.voters, nodes(&[3]));
     assert_eq!(after.last.1, before.last.1 + 2);
     assert!(after.last.0 > term, "above any term that was heard of");
+
     node.close();
     cluster.start(3).await;
     cluster.ensure(3).await;
     assert_eq!(cluster.propose(b"goes on").await, 21);
+
     let rows = cluster.local_rows(3);
     assert_eq!((rows.len(), &rows[20]), (22, &entered));
     let members = cluster.status(3).members;
@@ -151,20 +169,25 @@ async fn severed_nodes_are_ignored_when_they_return() {
             .then_some(())
     })
     .await;
+
     for id in 1..=3 {
         cluster.stop(id).await;
     }
+
     let node = OfflineNode::open(NodeId(3), cluster.data(3)).unwrap();
     node.take_over(GROUP, &cluster.kind, None).unwrap();
     node.close();
+
     let lost = nodes(&[1, 2]).into_iter().collect();
     cluster.severed.insert(3, lost);
     for id in 1..=3 {
         cluster.start(id).await;
     }
+
     for id in 1..=3 {
         cluster.ensure(id).await;
     }
+
     let there = cluster.leader_among(&[1, 2]).await;
     assert_eq!(cluster.leader_among(&[3]).await, 3);
     for (leader, command) in [(there, b"there"), (3, b"alone")] {
@@ -172,6 +195,7 @@ async fn severed_nodes_are_ignored_when_they_return() {
         let proposed = cluster.host(leader).propose(GROUP, command).await;
         assert!(proposed.is_ok(), "{proposed:?}");
     }
+
     // Wait long enough for an election in which one side could override the other.
     tokio::time::sleep(cluster.timings.election_max * 2).await;
     for (id, command) in [(there, b"there"), (3, b"alone")] {

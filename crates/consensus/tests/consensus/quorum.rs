@@ -28,6 +28,7 @@ async fn a_leader_that_lost_its_quorum_says_so_and_goes_on_when_it_is_back() {
     for other in &others {
         cluster.block(*other, true);
     }
+
     until("nobody to name a leader", || {
         (1..=3)
             .all(|id| told(&cluster, id) == [None; 3])
@@ -39,6 +40,7 @@ async fn a_leader_that_lost_its_quorum_says_so_and_goes_on_when_it_is_back() {
     for other in &others {
         cluster.block(*other, false);
     }
+
     assert_eq!(cluster.propose(b"after").await, 1);
 }
 
@@ -69,13 +71,16 @@ async fn the_only_node_that_reaches_a_majority_becomes_leader() {
         voters: (1..=5).map(NodeId).collect(),
         ..cluster.spec()
     };
+
     for id in 1..=5 {
         cluster.start(id).await;
     }
+
     for id in 1..=5 {
         let host = cluster.host(id);
         host.ensure_group(spec.clone()).await.unwrap();
     }
+
     let leader = cluster.leader().await;
     let middle = leader % 5 + 1;
     for connected in 1..=5 {
@@ -83,6 +88,7 @@ async fn the_only_node_that_reaches_a_majority_becomes_leader() {
             cluster.part(connected, other, ![connected, other].contains(&middle));
         }
     }
+
     until("the one in the middle to lead", || {
         let known = told(&cluster, middle);
         (known == [Some(NodeId(middle)); 3]).then_some(())

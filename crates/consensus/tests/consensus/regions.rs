@@ -166,6 +166,7 @@ async fn group_that_allows_both(ceiling: Option<&[&str]>) -> Cluster {
     for id in [1, AMERICAN, SPARE] {
         cluster.start(id).await;
     }
+
     cluster.host(AMERICAN).set_ceiling(roster(&BOTH));
     let alone = GroupSpec {
         voters: vec![NodeId(1)],
@@ -175,6 +176,7 @@ async fn group_that_allows_both(ceiling: Option<&[&str]>) -> Cluster {
     cluster.leader_among(&[1]).await;
     cluster.propose_at(1, ABROAD).await;
     cluster.propose_at(1, SECRET).await;
+
     let saved = cluster.data(1).join("groups/1/regions");
     until("the regions", || std::fs::read(&saved).ok()?.pop()).await;
     open(&cluster, AMERICAN).await;
@@ -187,6 +189,7 @@ async fn restart(cluster: &mut Cluster) {
     cluster.stop(1).await;
     cluster.start(1).await;
     lie(cluster, "us");
+
     for from in [AMERICAN, SPARE] {
         let host = cluster.host(from);
         let pause = cluster.timings.heartbeat;
@@ -198,6 +201,7 @@ async fn restart(cluster: &mut Cluster) {
                 pause * 20,
             )
         };
+
         let connected = async {
             while matches!(call().await, Err(AskError::NoAnswer(_))) {
                 tokio::time::sleep(pause).await;
@@ -236,6 +240,7 @@ async fn a_lying_directory_gets_no_byte_of_a_german_group_to_an_american_vault()
     cluster.stop(follower).await;
     cluster.start(follower).await;
     lie(&cluster, "us");
+
     let control = async {
         while !pulls_secret(&cluster, leader, follower).await {
             tokio::time::sleep(cluster.timings.heartbeat).await;
@@ -256,6 +261,7 @@ async fn a_new_member_knows_the_regions_before_its_first_entry() {
     let wider = (u32::MAX, vec![region("eu"), region("us")]);
     let call = (MEMBER, GROUP, cluster.kind, REGIONS, wider);
     assert!(ask(&cluster, AMERICAN, SPARE, &call).await.is_some());
+
     let refused = add(&cluster, SPARE).await.unwrap_err().to_string();
     assert!(refused.contains("open to another region"), "{refused}");
 
@@ -264,6 +270,7 @@ async fn a_new_member_knows_the_regions_before_its_first_entry() {
     add(&cluster, SPARE).await.unwrap();
     assert_eq!(cluster.host(SPARE).regions(GROUP), Some(vec![region("eu")]));
     assert_eq!(ask(&cluster, AMERICAN, SPARE, &call).await, None);
+
     let has_record = || (cluster.local_rows(SPARE) == [SECRET]).then_some(());
     until("the record at home", has_record).await;
 }
@@ -274,13 +281,16 @@ async fn a_list_that_was_planted_before_the_first_entry_gives_way_to_the_rows() 
     cluster.certify_abroad(AMERICAN);
     cluster.kind = GroupKind::Shard(ShardId::home("DE".parse().unwrap()));
     cluster.machine = Arc::new(German);
+
     for id in 1..=AMERICAN {
         cluster.start(id).await;
     }
+
     let maker = GROUP.maker(&cluster.spec().voters).unwrap().0;
     let follower = maker % 3 + 1;
     cluster.ensure(follower).await;
     lie(&cluster, "us");
+
     let wider = vec![region("eu"), region("us")];
     let call = (MEMBER, GROUP, cluster.kind, REGIONS, (u32::MAX, &wider));
     assert!(ask(&cluster, AMERICAN, follower, &call).await.is_some());
@@ -289,6 +299,7 @@ async fn a_list_that_was_planted_before_the_first_entry_gives_way_to_the_rows() 
     for id in [follower % 3 + 1, maker] {
         cluster.ensure(id).await;
     }
+
     let leader = cluster.leader_among(&[1, 2, 3]).await;
     cluster.propose_at(leader, SECRET).await;
     let at_home = Some(vec![region("eu")]);
@@ -304,6 +315,7 @@ async fn a_planted_list_adds_no_region_to_the_roster() {
     lie(&cluster, "us");
     let wider = (u32::MAX, BOTH.map(region).to_vec());
     let call = (MEMBER, GROUP, cluster.kind, REGIONS, wider);
+
     // An empty replica does not listen to the American vault, and cuts the same list from a neighbour.
     assert_eq!(ask(&cluster, AMERICAN, SPARE, &call).await, None);
     assert!(ask(&cluster, 1, SPARE, &call).await.is_some());
@@ -312,6 +324,7 @@ async fn a_planted_list_adds_no_region_to_the_roster() {
     add(&cluster, SPARE).await.unwrap();
     let leader = cluster.leader_among(&[1, 2, 3]).await;
     cluster.propose_at(leader, SECRET).await;
+
     let has_both = || (cluster.local_rows(SPARE) == [SECRET; 2]).then_some(());
     until("the old and the new record", has_both).await;
     assert!(pulls_secret(&cluster, leader, SPARE).await);
@@ -331,6 +344,7 @@ async fn a_forged_or_renamed_group_passes_no_record_abroad() {
     // After a restart, the directory calls the group American.
     restart(&mut cluster).await;
     cluster.kind = home("US");
+
     let renamed = cluster.host(1).join_group(cluster.spec()).await;
     assert!(
         matches!(renamed, Err(HostError::Placement(_))),
@@ -355,6 +369,7 @@ async fn a_forged_or_renamed_group_passes_no_record_abroad() {
     cluster.host(1).set_ceiling(roster(&BOTH));
     add(&cluster, AMERICAN).await.unwrap();
     assert!(pulls_secret(&cluster, AMERICAN, 1).await);
+
     until("the records abroad", || {
         stores_secret(&cluster.data(AMERICAN)).then_some(())
     })

@@ -45,9 +45,11 @@ async fn a_damaged_leader_hands_over_and_waits_for_a_confirmed_copy() {
     let mut cluster = Cluster::new(3, timings, false).await;
     cluster.machine = Arc::new(FileKeeper);
     cluster.start_voters().await;
+
     for number in 0..COMMANDS {
         cluster.propose(&[number; 2000]).await;
     }
+
     let damaged = cluster.leader().await;
     let absent = damaged % 3 + 1;
     let sound = (damaged + 1) % 3 + 1;
@@ -80,6 +82,7 @@ async fn a_damaged_leader_hands_over_and_waits_for_a_confirmed_copy() {
         (!cluster.host(damaged).is_damaged(GROUP)).then_some(())
     })
     .await;
+
     let rows = cluster.local_rows(damaged);
     assert_eq!(rows.len(), usize::from(COMMANDS) + 1);
     assert_eq!(rows, cluster.local_rows(sound));
@@ -141,6 +144,7 @@ async fn the_only_copy_of_a_page_is_taken_only_on_an_operators_word() {
         let view = cluster.host(node).read_local(GROUP).unwrap();
         assert!(view.scan_prefix(ROWS, &[], usize::MAX).is_err());
     }
+
     until("both replicas to say what they wait for", || {
         let fault = |node| cluster.host(node).replica_fault(GROUP);
         let waits = |fault: String| fault.contains("have not confirmed the lost rows");
@@ -166,10 +170,12 @@ async fn logs_that_have_lost_different_entries_complete_each_other() {
     cluster.disks = (1..=3)
         .map(|node| (node, SimulatedDisk::new(node)))
         .collect();
+
     cluster.start_voters().await;
     for number in 1..=4 {
         cluster.propose(&[number; 100]).await;
     }
+
     // A replica applies an entry before its own log has synced it.
     let disks = cluster.disks.clone();
     let after_power_cut: Vec<SimulatedDisk> = until("all logs to have the last command", || {
@@ -177,12 +183,14 @@ async fn logs_that_have_lost_different_entries_complete_each_other() {
             let bytes = copy.content(SEGMENT).unwrap();
             bytes.windows(100).any(|bytes| bytes == [4; 100])
         };
+
         disks
             .values()
             .map(|disk| Some(disk.durable_copy()).filter(has_it))
             .collect()
     })
     .await;
+
     for (node, copy) in (1..=3).zip(after_power_cut) {
         cluster.stop(node).await;
         let bytes = copy.content(SEGMENT).unwrap();
@@ -192,15 +200,18 @@ async fn logs_that_have_lost_different_entries_complete_each_other() {
         copy.flip_bit(SEGMENT, offset.unwrap() as u64 + 50, 0);
         cluster.disks.insert(node, copy);
     }
+
     for node in 1..=3 {
         cluster.start(node).await;
         let members = cluster.spec().voters.into_iter().collect();
         cluster.host(node).set_members([(GROUP, members)].into());
         assert!(cluster.host(node).has_damaged_log());
     }
+
     for node in 1..=3 {
         cluster.ensure(node).await;
     }
+
     assert_eq!(cluster.propose(b"afterwards").await, 4);
     until_all_have(&cluster, 5).await;
 }
@@ -216,6 +227,7 @@ async fn a_damaged_replica_with_the_longest_log_passes_it_on_and_remembers_its_d
     cluster.machine = Arc::new(FileKeeper);
     cluster.start_voters().await;
     cluster.propose(&[1; 2000]).await;
+
     let leader = cluster.leader().await;
     let damaged = leader % 3 + 1;
     let behind = (leader + 1) % 3 + 1;
@@ -225,6 +237,7 @@ async fn a_damaged_replica_with_the_longest_log_passes_it_on_and_remembers_its_d
         (cluster.local_rows(damaged).len() == 2).then_some(())
     })
     .await;
+
     cluster.host(damaged).snapshot(GROUP).await.unwrap();
     cluster.stop(leader).await;
     flip_bit(&cluster, damaged);
@@ -236,10 +249,12 @@ async fn a_damaged_replica_with_the_longest_log_passes_it_on_and_remembers_its_d
     // No scrub finds the damage again.
     cluster.timings.scrub_pause = Duration::from_secs(3600);
     cluster.stop(damaged).await;
+
     for node in [behind, damaged] {
         cluster.start(node).await;
         cluster.ensure(node).await;
     }
+
     assert!(cluster.host(damaged).is_damaged(GROUP));
     until("the sound replica to lead", || {
         cluster.host(behind).is_leader(GROUP).then_some(())
@@ -257,10 +272,12 @@ async fn a_replica_that_has_lost_the_end_of_its_log_elects_no_leader_without_it(
     };
     let mut cluster = Cluster::of_three(timings).await;
     cluster.propose(b"everywhere").await;
+
     let holder = 1;
     let forgetful = 2;
     let absent = 3;
     cluster.stop(absent).await;
+
     let segment = cluster.data(forgetful).join("wal/0000000000000001.wal");
     let earlier = std::fs::read(&segment).unwrap();
     cluster.propose(b"on two disks").await;
@@ -273,6 +290,7 @@ async fn a_replica_that_has_lost_the_end_of_its_log_elects_no_leader_without_it(
         cluster.start(node).await;
         cluster.ensure(node).await;
     }
+
     until("the replica to name the node that it waits for", || {
         let fault = cluster.host(forgetful).replica_fault(GROUP)?;
         (fault.contains("has lost the end of its log") && fault.ends_with("from node 1"))
@@ -355,20 +373,24 @@ async fn two_voters_go_on_after_a_power_cut_that_the_third_does_not_survive() {
     };
     let mut cluster = Cluster::of_three(timings).await;
     cluster.propose(b"before").await;
+
     // A voter whose log is still empty could not rule out that it has lost everything.
     until("both survivors to have the command", || {
         let has_it = |node| cluster.local_rows(node).len() == 1;
         (has_it(1) && has_it(2)).then_some(())
     })
     .await;
+
     for node in 1..=3 {
         cluster.stop(node).await;
     }
+
     for node in 1..=2 {
         std::fs::write(cluster.data(node).join("wal.end"), b"torn").unwrap();
         cluster.start(node).await;
         cluster.ensure(node).await;
     }
+
     assert_eq!(cluster.propose(b"afterwards").await, 1);
     for host in [cluster.host(1), cluster.host(2)] {
         until("the doubt to end", || {
@@ -421,16 +443,20 @@ async fn a_first_voter_that_comes_late_makes_a_majority() {
     let maker = GROUP.maker(&cluster.spec().voters).unwrap().0;
     let wiped = maker % 3 + 1;
     let late = (maker + 1) % 3 + 1;
+
     for node in [wiped, maker] {
         cluster.start(node).await;
         cluster.ensure(node).await;
     }
+
     cluster.propose(b"on two disks").await;
     cluster.host(wiped).remove_group(GROUP).await.unwrap();
     cluster.start(late).await;
+
     for node in [wiped, late] {
         cluster.host(node).join_group(cluster.spec()).await.unwrap();
     }
+
     until("the late voter to have the command", || {
         (cluster.local_rows(late).len() == 1).then_some(())
     })
@@ -443,6 +469,7 @@ async fn a_group_begins_although_the_disk_was_full_at_its_creation() {
     let mut cluster = Cluster::new(1, quick(), false).await;
     let disk = SimulatedDisk::new(1);
     cluster.disks.insert(1, disk.clone());
+
     let alone = GroupSpec {
         voters: vec![NodeId(1)],
         ..cluster.spec()
@@ -454,6 +481,7 @@ async fn a_group_begins_although_the_disk_was_full_at_its_creation() {
         .ensure_group(alone.clone())
         .await
         .unwrap_err();
+
     cluster.stop(1).await;
 
     disk.set_capacity(None);

@@ -54,6 +54,7 @@ fn plant(cluster: &Cluster, id: u64, command: &[u8], instead_of: &[u8]) {
         .find(|record| record.payload.get(HEAD..) == Some(instead_of))
         .unwrap();
     record.payload = Bytes::from([&record.payload[..HEAD], command].concat());
+
     let (sender, done) = mpsc::channel();
     let waiting = sender.clone();
     log.truncate_after(None, Box::new(move |result| waiting.send(result).unwrap()));
@@ -62,6 +63,7 @@ fn plant(cluster: &Cluster, id: u64, command: &[u8], instead_of: &[u8]) {
         records,
         Box::new(move |result| sender.send(result).unwrap()),
     );
+
     done.recv().unwrap().unwrap();
     wal.close();
     disk.remove(&format!("groups/{GROUP}/records.redb"))
@@ -134,9 +136,11 @@ async fn a_replica_with_another_entry_serves_no_more_and_does_not_lead() {
     cluster.stop(odd).await;
     plant(&cluster, odd, b"another", &4u64.to_be_bytes());
     restart(&mut cluster, odd).await;
+
     let index = differs(&cluster, odd).await;
     assert!((4..64).contains(&index), "{index}");
     assert_eq!(agreement(&cluster, fine), Agreement::Agrees);
+
     until("the replica to claim a loss", || {
         let fault = cluster.host(odd).replica_fault(GROUP)?;
         fault
@@ -153,6 +157,7 @@ async fn a_replica_with_another_entry_serves_no_more_and_does_not_lead() {
             .differs_at()
     })
     .await;
+
     let refused = cluster.host(odd).read_local(GROUP);
     assert!(
         matches!(refused, Err(ReadError::Differs { .. })),
@@ -167,6 +172,7 @@ async fn a_replica_with_another_entry_serves_no_more_and_does_not_lead() {
     // another node. It never leads.
     let other = 6 - odd - fine;
     cluster.stop(other).await;
+
     let leader = cluster.leader_among(&[odd, fine]).await;
     assert_eq!(leader, fine);
     cluster.propose(b"while one is away").await;
@@ -176,6 +182,7 @@ async fn a_replica_with_another_entry_serves_no_more_and_does_not_lead() {
     cluster.stop(odd).await;
     restart(&mut cluster, odd).await;
     assert_eq!(agreement(&cluster, odd), Agreement::Differs { index });
+
     let proposed = cluster
         .host(odd)
         .propose(GROUP, Bytes::from_static(b"no"))
@@ -202,6 +209,7 @@ async fn no_backup_from_before_a_rebuild_is_continued_after_a_restart() {
         continues(&cluster).then_some(())
     })
     .await;
+
     cluster.stop(odd).await;
     plant(&cluster, odd, b"another", &4u64.to_be_bytes());
     restart(&mut cluster, odd).await;
@@ -226,20 +234,24 @@ async fn two_that_differ_name_each_other_until_the_third_decides() {
     for id in 1..=3 {
         cluster.stop(id).await;
     }
+
     plant(&cluster, 1, b"another", &4u64.to_be_bytes());
     restart(&mut cluster, 1).await;
     restart(&mut cluster, 2).await;
+
     for id in [1, 2] {
         until("a dispute", || {
             matches!(agreement(&cluster, id), Agreement::Disputed { .. }).then_some(())
         })
         .await;
+
         let refused = cluster.host(id).read_local(GROUP);
         assert!(
             matches!(refused, Err(ReadError::Differs { .. })),
             "{refused:?}"
         );
     }
+
     restart(&mut cluster, 3).await;
     differs(&cluster, 1).await;
     until("the other to serve again", || {
@@ -268,14 +280,17 @@ async fn what_an_older_build_has_written_is_compared_as_a_whole() {
             {
                 rows.delete(CONSENSUS_TABLE, &key).unwrap();
             }
+
             if id == 2 {
                 rows.put(ROWS, &7u64.to_be_bytes(), b"another").unwrap();
             }
         });
     }
+
     for id in 1..=3 {
         restart(&mut cluster, id).await;
     }
+
     let index = differs(&cluster, 2).await;
     assert!(index > 100, "{index}");
     for id in [1, 3] {
@@ -285,6 +300,7 @@ async fn what_an_older_build_has_written_is_compared_as_a_whole() {
         .await;
         assert_eq!(agreement(&cluster, id), Agreement::Agrees);
     }
+
     until("the one that differs to hand over the lead", || {
         let leader = cluster.host(1).leader(GROUP)?;
         (leader.id != NodeId(2)).then_some(())
@@ -306,6 +322,7 @@ async fn a_store_that_differs_alone_is_found_on_demand() {
             content.digest.filter(|_| content.index == index)
         })
         .await;
+
         let others = || comparison(&cluster, id).others.into_iter();
         until("all others to have the same", || {
             let has = |content: Content| content.digest == Some(digest);
@@ -314,6 +331,7 @@ async fn a_store_that_differs_alone_is_found_on_demand() {
         })
         .await;
     }
+
     cluster.stop(odd).await;
     change_store(&cluster, odd, |rows| {
         rows.put(ROWS, &7u64.to_be_bytes(), b"flipped").unwrap()
@@ -326,6 +344,7 @@ async fn a_store_that_differs_alone_is_found_on_demand() {
         Agreement::Agrees,
         "only the store differs"
     );
+
     let index = check(&cluster).await;
     assert_eq!(differs(&cluster, odd).await, index);
 }
@@ -339,6 +358,7 @@ async fn a_replica_that_differs_is_rebuilt_from_the_leader() {
     plant(&cluster, odd, b"another", &4u64.to_be_bytes());
     restart(&mut cluster, odd).await;
     differs(&cluster, odd).await;
+
     let leader = cluster.leader().await;
     let refused = cluster.host(leader).rebuild_replica(GROUP).await;
     assert!(
@@ -349,11 +369,13 @@ async fn a_replica_that_differs_is_rebuilt_from_the_leader() {
     rebuild(&cluster, odd).await;
     assert_eq!(agreement(&cluster, odd), Agreement::Agrees);
     assert_eq!(cluster.propose(b"on").await, 10);
+
     until("all to have the same", || {
         let rows = [1, 2, 3].map(|id| cluster.local_rows(id));
         (rows[0].len() == 11 && rows[0] == rows[1] && rows[1] == rows[2]).then_some(())
     })
     .await;
+
     // The rebuilt replica's log continues after the snapshot, so it can lead.
     cluster
         .host(leader)
@@ -376,6 +398,7 @@ async fn a_check_right_after_a_rebuild_keeps_its_result() {
     restart(&mut cluster, odd).await;
     differs(&cluster, odd).await;
     rebuild(&cluster, odd).await;
+
     let index = check(&cluster).await;
     tokio::time::sleep(period).await;
     until("the digest", || {
@@ -393,37 +416,45 @@ async fn where_no_two_agree_an_operator_decides() {
     for id in 1..=3 {
         cluster.stop(id).await;
     }
+
     plant(&cluster, 1, b"first", &4u64.to_be_bytes());
     plant(&cluster, 2, b"second", &4u64.to_be_bytes());
     for id in 1..=3 {
         restart(&mut cluster, id).await;
     }
+
     for id in 1..=3 {
         until("a dispute", || {
             matches!(agreement(&cluster, id), Agreement::Disputed { .. }).then_some(())
         })
         .await;
     }
+
     cluster.host(2).choose_replica(GROUP).await.unwrap();
     for id in [1, 3] {
         differs(&cluster, id).await;
     }
+
     until("the chosen one to lead", || {
         cluster.host(2).is_leader(GROUP).then_some(())
     })
     .await;
+
     // A diverged replica must not take over. The chosen one stays the leader, and the group keeps
     // working.
     let transfer = cluster.host(2).transfer_leader(GROUP, NodeId(3)).await;
     assert!(transfer.is_err(), "{transfer:?}");
+
     for id in [1, 3] {
         rebuild(&cluster, id).await;
     }
+
     until("the decision to be over", || {
         (agreement(&cluster, 2) == Agreement::Agrees).then_some(())
     })
     .await;
     cluster.propose(b"on").await;
+
     for id in 1..=3 {
         until("the chosen content", || {
             let rows = cluster.local_rows(id);

@@ -36,11 +36,13 @@ impl LoadingCluster {
             ..steady()
         };
         let mut cluster = Cluster::of_three(timings).await;
+
         // Make the store several megabytes large, because its size determines how long the receiver
         // is waited for.
         for _ in 0..COMMANDS {
             cluster.propose(&vec![7; 500 << 10]).await;
         }
+
         for voter in 1..=3 {
             until("the commands", || {
                 (cluster.local_rows(voter).len() == COMMANDS).then_some(())
@@ -52,6 +54,7 @@ impl LoadingCluster {
             })
             .await;
         }
+
         let loader = Arc::new(SlowLoader::new(cluster.data(RECEIVER)));
         cluster.slow_loaders.insert(RECEIVER, loader.clone());
         cluster.start(RECEIVER).await;
@@ -61,7 +64,9 @@ impl LoadingCluster {
             .change_membership(GROUP, cluster.spec().voters, vec![NodeId(RECEIVER)])
             .await
             .unwrap();
+
         until("the loading", || loader.is_loading().then_some(())).await;
+
         // Give every voter time to learn that the receiver is lagging.
         sleep(COMPARE_PERIOD * 3).await;
         Self { cluster, loader }
@@ -127,6 +132,7 @@ async fn a_voter_that_was_restarted_still_has_the_log() {
     loading.log_goes_on().await;
     let restarted = loading.follower().await;
     loading.cluster.stop(restarted).await;
+
     // Delay the node's first digest comparison until after its first chance to purge.
     loading.cluster.timings.compare_period = PURGE_CHECKS;
     loading.cluster.start(restarted).await;
@@ -137,6 +143,7 @@ async fn a_voter_that_was_restarted_still_has_the_log() {
         .snapshot(GROUP)
         .await
         .unwrap();
+
     sleep(PURGE_CHECKS * 2).await;
     loading.hand_over(restarted).await;
     assert_eq!(loading.finish().await, 1);

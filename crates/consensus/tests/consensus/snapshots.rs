@@ -27,15 +27,18 @@ async fn cluster_with_laggard(forges: Option<&'static [u8]>) -> Cluster {
         // A comparison of digests would stop the forger first.
         timings.compare_period = Duration::from_secs(3600);
     }
+
     let mut cluster = Cluster::new(3, timings, false).await;
     for node in 1..=3 {
         let forges = forges.filter(|_| node == SENDER);
         cluster.machine = Arc::new(Chronicle { forges });
         cluster.start(node).await;
     }
+
     for node in [1, 3, 2] {
         cluster.ensure(node).await;
     }
+
     cluster.propose(b"first").await;
     let leader = cluster.host(cluster.leader().await);
     leader.transfer_leader(GROUP, NodeId(SENDER)).await.unwrap();
@@ -45,6 +48,7 @@ async fn cluster_with_laggard(forges: Option<&'static [u8]>) -> Cluster {
     .await;
     cluster.stop(RECEIVER).await;
     cluster.propose(b"second").await;
+
     let sender = cluster.host(SENDER);
     sender.forget_applied(GROUP, u64::MAX).await.unwrap();
     cluster
@@ -60,6 +64,7 @@ async fn the_old_store_stays_until_a_second_voter_confirms_the_snapshot() {
         (cluster.local_rows(RECEIVER).len() == 2).then_some(())
     })
     .await;
+
     // The sender has the same content, but the receiver does not hear the witness.
     until(
         "the receiver to compare its content with the sender",
@@ -70,11 +75,13 @@ async fn the_old_store_stays_until_a_second_voter_confirms_the_snapshot() {
         },
     )
     .await;
+
     tokio::time::sleep(Duration::from_millis(500)).await;
     let former = format!("groups/1/{FORMER_STORE}");
     let disk: Arc<dyn Disk> = Arc::new(OsDisk::new(cluster.data(RECEIVER)));
     let store = RecordStore::open(&disk, &former, &RecordStoreOptions::default()).unwrap();
     assert_eq!(rows(&store.read()), [b"first"]);
+
     drop(store);
 
     cluster.part(RECEIVER, WITNESS, false);

@@ -19,6 +19,7 @@ async fn records_are_refused_first_and_only_without_a_majority_that_has_room() {
     cluster.reserve_bytes = 16 * MIB;
     cluster.disks = (1..=3).map(|id| (id, SimulatedDisk::new(id))).collect();
     cluster.start_voters().await;
+
     let cluster = &cluster;
     let leave = async |node: u64, mib: u64, space: Space| {
         let disk = &cluster.disks[&node];
@@ -28,6 +29,7 @@ async fn records_are_refused_first_and_only_without_a_majority_that_has_room() {
         })
         .await;
     };
+
     let refuses = async |leader: u64, space: Space, command: &'static [u8]| {
         let host = cluster.host(leader);
         until("the leader to notice", || {
@@ -45,6 +47,7 @@ async fn records_are_refused_first_and_only_without_a_majority_that_has_room() {
         (!cluster.host(first).is_leader(GROUP)).then_some(())
     })
     .await;
+
     let leader = cluster.leader().await;
     let third = 6 - first - leader;
     assert_eq!(cluster.propose(BLOCK).await, 0);
@@ -64,11 +67,13 @@ async fn records_are_refused_first_and_only_without_a_majority_that_has_room() {
     for node in [first, third] {
         leave(node, 20, Space::Ample).await;
     }
+
     until("the group to have room again", || {
         (cluster.host(leader).group_space(GROUP) == Some(Space::Ample)).then_some(())
     })
     .await;
     assert_eq!(cluster.propose(BLOCK).await, 2);
+
     until("all replicas to catch up", || {
         (1..=3)
             .all(|node| cluster.local_rows(node).len() == 3)

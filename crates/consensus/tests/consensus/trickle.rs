@@ -27,6 +27,7 @@ async fn a_trickled_command_costs_one_sync_and_no_checkpoint() {
     cluster.machine = Arc::new(FileKeeper);
     cluster.disks = (1..=3).map(|id| (id, SimulatedDisk::new(id))).collect();
     cluster.start_voters().await;
+
     let disk = cluster.disks[&1].clone();
     cluster.propose(b"first").await;
     until("the first checkpoint, which does not wait", || {
@@ -40,7 +41,9 @@ async fn a_trickled_command_costs_one_sync_and_no_checkpoint() {
         cluster.propose(&[7; 600]).await;
         tokio::time::sleep(Duration::from_millis(250)).await;
     }
+
     assert_eq!(segment_files(&disk), 1);
+
     // A command takes a write, a sync and the end mark. A stall can add the same for its commit position.
     let operations = disk.operations() - before;
     assert!(operations <= 6 * COMMANDS, "{operations}");
@@ -54,9 +57,11 @@ async fn a_trickled_command_costs_one_sync_and_no_checkpoint() {
         committed.ends_with(&last.to_le_bytes()).then_some(copy)
     })
     .await;
+
     for node in 1..=3 {
         cluster.stop(node).await;
     }
+
     cluster.disks.insert(1, after_power_cut);
     cluster.start(1).await;
     cluster.ensure(1).await;

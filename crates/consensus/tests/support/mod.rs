@@ -159,18 +159,21 @@ impl Link {
         is_forward: bool,
     ) {
         use tokio::io::{AsyncReadExt, AsyncWriteExt};
+
         let mut blocked = self.blocked.subscribe();
         let mut buffer = vec![0; 64 << 10];
         loop {
             let Ok(read @ 1..) = from.read(&mut buffer).await else {
                 return;
             };
+
             let room = self.room.load(Ordering::SeqCst);
             if is_forward && room < read as u64 {
                 self.blocked.send_replace(true);
             } else if is_forward && room < u64::MAX {
                 self.room.fetch_sub(read as u64, Ordering::SeqCst);
             }
+
             if blocked.wait_for(|blocked| !blocked).await.is_err() {
                 return;
             }
@@ -303,17 +306,20 @@ pub fn steady() -> RaftTimings {
 /// Issues the nodes' certificates. They are all for the region `eu`, except that of the node `abroad`.
 fn certificates(directory: &Path, size: u64, abroad: Option<u64>) {
     use rcgen::{BasicConstraints, CertificateParams, IsCa, Issuer, KeyPair, SanType};
+
     let mut authority = CertificateParams::default();
     authority.is_ca = IsCa::Ca(BasicConstraints::Unconstrained);
     let key = KeyPair::generate().unwrap();
     let certificate = authority.self_signed(&key).unwrap();
     std::fs::write(directory.join("authority.pem"), certificate.pem()).unwrap();
+
     let issuer = Issuer::new(authority, key);
     for id in 1..=size {
         let mut params = CertificateParams::default();
         let region = if abroad == Some(id) { "us" } else { "eu" };
         let uri = format!("spiffe://test.example/vault/{region}/v{id}");
         params.subject_alt_names = vec![SanType::URI(uri.try_into().unwrap())];
+
         let key = KeyPair::generate().unwrap();
         let certificate = params.signed_by(&key, &issuer).unwrap();
         std::fs::write(directory.join(format!("v{id}.pem")), certificate.pem()).unwrap();
@@ -330,6 +336,7 @@ impl Cluster {
         for (from, to) in (1..=size).flat_map(|from| (1..=size).map(move |to| (from, to))) {
             links.insert((from, to), Link::start().await);
         }
+
         Self {
             directory,
             timings,
@@ -407,6 +414,7 @@ impl Cluster {
             revocations: None,
         };
         let tls = TlsIdentity::load(files, "test.example".parse().unwrap()).unwrap();
+
         let clock = Arc::new(ShiftedClock::default());
         let allowed = Arc::new(AtomicBool::new(true));
         let mut options = HostOptions::new(NodeId(id), file(format!("data{id}")), tls.clone());
@@ -416,27 +424,33 @@ impl Cluster {
         options.reserve_bytes = self.reserve_bytes;
         options.backup_bytes = self.backup_bytes;
         options.severed = self.severed.get(&id).cloned().unwrap_or_default();
+
         if let Some(disk) = self.disks.get(&id) {
             options.disk = disk.shared();
             options.wal.segment_bytes = 1 << 20;
         }
+
         // A power cut must stop only this node, not abort the whole test process. The same goes for
         // a scrub that runs while a test's folder is being deleted.
         options.fatal = Arc::new(move |reason| tracing::error!(id, reason, "a node has failed"));
         if let Some(loader) = self.slow_loaders.get(&id) {
             options.disk = loader.clone();
         }
+
         let machine = self.machine.clone();
         options.machines = Arc::new(move |_| machine.clone());
         let asked = allowed.clone();
         options.placement = Arc::new(move |_| asked.load(Ordering::SeqCst));
+
         let host = Host::start(options).unwrap();
         if let Some(roster) = &self.ceiling {
             host.set_ceiling(roster.clone());
         }
+
         let port = reserve_port();
         let listener = TcpListener::bind(port.local_addr().unwrap()).await.unwrap();
         self.ports.push(port);
+
         let last_append = Arc::new(Mutex::new(None));
         let repair_calls = Arc::new(RepairCalls::default());
         let handler = ToHost {
@@ -446,9 +460,11 @@ impl Cluster {
         };
         let server =
             Server::serve(listener, tls, Arc::new(handler), ServerOptions::default()).unwrap();
+
         for from in 1..=self.size {
             *self.links[&(from, id)].to.lock().unwrap() = Some(server.local_addr());
         }
+
         self.nodes.insert(
             id,
             Node {
@@ -460,6 +476,7 @@ impl Cluster {
                 server,
             },
         );
+
         for (id, node) in &self.nodes {
             node.host.set_peers(self.peers(*id));
         }

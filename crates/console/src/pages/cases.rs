@@ -172,6 +172,7 @@ pub(crate) fn query(fields: &[(&str, &str)]) -> String {
             format!("%{byte:02X}")
         }
     };
+
     let pairs: Vec<String> = fields
         .iter()
         .filter(|(_, value)| !value.is_empty())
@@ -194,6 +195,7 @@ pub(crate) async fn show(
         let list: TodoList = visit.get("/v1/todo").await?;
         return Ok(page(&unanswered_page(&visit, &asked, &list)));
     }
+
     let states: Vec<&str> = RequestState::ALL
         .into_iter()
         .filter(|state| includes(&asked.state, *state))
@@ -202,10 +204,12 @@ pub(crate) async fn show(
     if states.is_empty() {
         return Err(PageError::NotFound);
     }
+
     let states = match asked.state.as_str() {
         "" => String::new(),
         _ => states.join(","),
     };
+
     let wanted = query(&[
         ("q", asked.q.trim()),
         ("states", &states),
@@ -233,6 +237,7 @@ fn unanswered_page(visit: &Visit, asked: &SearchQuery, list: &TodoList) -> Cases
         .filter(|at| *at < found.len())
         .unwrap_or(0);
     let end = found.len().min(offset + ORDERS_PER_PAGE);
+
     let link = |at: usize| search_link(visit, asked, &asked.state, ("after", &at.to_string()));
     let shown = &found[offset..end];
     CasesPage {
@@ -260,6 +265,7 @@ fn filters(visit: &Visit, asked: &SearchQuery, list: &CaseList) -> [Vec<Filter>;
             .filter(|total| includes(filter, total.state));
         (!is_desk(visit)).then(|| included.map(|total| total.count).sum::<u32>())
     };
+
     let filter = |value: &'static str, name: &'static str| Filter {
         value,
         name,
@@ -267,12 +273,14 @@ fn filters(visit: &Visit, asked: &SearchQuery, list: &CaseList) -> [Vec<Filter>;
         link: search_link(visit, asked, value, ("", "")),
         is_chosen: asked.state == value,
     };
+
     // The cases in these states have several labels, and the filter's name must be true of all.
     let state_name = |state: RequestState| match state {
         RequestState::Disclosed => language.of(cases::RELEASED),
         RequestState::Delivered => language.of(cases::USED),
         _ => codes::state(language, state).name,
     };
+
     let groups = GROUPS.map(|(value, name)| filter(value, language.of(name)));
     let states = RequestState::ALL
         .into_iter()
@@ -292,11 +300,13 @@ fn cases_page(visit: &Visit, asked: &SearchQuery, list: &CaseList) -> CasesPage 
             (name, cursor.as_deref()?),
         ))
     };
+
     let mut rows = Vec::new();
     for detail in &list.requests {
         let part = list.arrivals.iter().find(|part| part.request == detail.id);
         add_row(visit, &mut rows, detail, part.map(|part| part.arrival));
     }
+
     // An approver knows no arrivals, so its list has a row for each request.
     for ((row, detail), number) in rows.iter_mut().zip(&list.requests).zip(&list.case_numbers) {
         let number = if number.is_empty() {
@@ -306,14 +316,17 @@ fn cases_page(visit: &Visit, asked: &SearchQuery, list: &CaseList) -> CasesPage 
         };
         row.number = format!("{number} · {}", detail.jurisdiction);
     }
+
     let waiting = list.waiting_arrivals.iter().map(|arrival| (arrival, true));
     let closed = list.closed_arrivals.iter().map(|arrival| (arrival, false));
     let [groups, states] = filters(visit, asked, list);
+
     let range = if is_desk(visit) {
         cases::request_range
     } else {
         cases::page_range
     };
+
     CasesPage {
         shell: Shell::for_visit(visit, language.of(cases::TITLE)),
         words: text.to_owned(),
@@ -381,6 +394,7 @@ mod tests {
             let asked = asked.expect("a search");
             assert_eq!(asked.q.as_deref(), Some("412 Js 3345/26&x="));
             assert_eq!(asked.states.as_deref(), Some("disclosed,delivered,closed"));
+
             for text in [
                 format!("href=\"/{folder}/DE/0101").as_str(),
                 "01010101 · DE",
@@ -393,6 +407,7 @@ mod tests {
             ] {
                 assert!(page.contains(text), "{text}: {page}");
             }
+
             let unknown = world.get("/cases?state=lost", &world.cookie()).await;
             assert_eq!(unknown.status, 404);
         }

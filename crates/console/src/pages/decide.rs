@@ -39,10 +39,12 @@ pub(crate) async fn review(
         let asked = Questionnaire::new(&visit, &reply, &draft).await;
         (asked.questions(), asked.citations())
     };
+
     let (decision, text) = match answers.decided(reply.file.now.panel, &asked, &citations)? {
         Ok(decided) => decided,
         Err(open) => return Ok(incomplete(&visit, &of, reply, &open).await),
     };
+
     let statement = prepare(&visit, &of, decision, &text).await?;
     earlier_answers::note(&visit, of, &reply);
     let file = reply.file;
@@ -73,6 +75,7 @@ pub(crate) async fn take_back(visit: Visit, CasePath(of): CasePath) -> Result<Re
                 && statement.challenge() == prepared.challenge
         })
         .ok_or_else(other_statement)?;
+
     let request = &file.request;
     let authority = visit.console.authority(&request.authority);
     let shown = SigningPrompt {
@@ -99,6 +102,7 @@ async fn prepare(
     let path = format!("{}/prepared", visit.upstream_path(of));
     let prepared: Prepared = visit.post(&path, &asked).await?;
     let bytes = hex::decode(&prepared.statement).unwrap_or_default();
+
     match ApprovalStatement::from_bytes(&bytes) {
         Ok(statement)
             if statement.request == of.request
@@ -159,6 +163,7 @@ fn consequences(language: Language, file: &CaseFile, decision: Decision) -> Vec<
             language.of(crate::words::case::LEADS_TO_DENIAL).to_owned(),
         );
     }
+
     if decision != Decision::Approve {
         if now.panel {
             lines.push(language.of(decide::TO_PANEL).to_owned());
@@ -167,6 +172,7 @@ fn consequences(language: Language, file: &CaseFile, decision: Decision) -> Vec<
             lines.push(decide::others(language, now.needed, now.left));
         }
     }
+
     lines
 }
 
@@ -204,16 +210,19 @@ mod tests {
             let page = review(&world, QUESTIONS.len(), approve, &ada).await;
             sign(&world, &page, &ada).await.location().to_owned()
         };
+
         let queue = &world.approver.queue;
         queue.lock().expect("unpoisoned").requests[1]
             .undecided
             .clear();
+
         let third = CASE.replace("01", "03");
         assert_eq!(decide().await, third);
 
         let case = &world.approver.case;
         let show = |byte| case.lock().expect("unpoisoned").request.id.0 = [byte; 32];
         show(3);
+
         let page = world.get(&third, &ada).await.text;
         let back = format!("<a href=\"{CASE}\" rel=\"prev\">Amtsgericht Berlin, 2026/4711</a>");
         assert!(
@@ -242,6 +251,7 @@ mod tests {
             panic!("{} decisions", taken.len());
         };
         assert_eq!(approval.verify(), Ok(()));
+
         // The reviewer's download and the console's copy for auditors both have the logged digest.
         let text = world.get(&format!("{CASE}/answers"), &ada).await.text;
         let bare = QUESTIONS
@@ -250,6 +260,7 @@ mod tests {
         assert!(text.starts_with(&bare), "{text}");
         assert_eq!(approval.statement.checklist, checklist_digest(&text));
         assert_ne!(approval.statement.checklist, checklist_digest(&bare));
+
         let mut kept = std::fs::read_dir(world.data().join(FOLDER)).expect("a folder");
         let kept = kept.next().expect("a file").expect("a file").path();
         assert_eq!(std::fs::read_to_string(kept).expect("a text"), text);
@@ -258,6 +269,7 @@ mod tests {
         let logged = "Your decision is logged";
         assert!(world.get(CASE, &ada).await.text.contains(logged));
         assert!(!world.get(CASE, &ada).await.text.contains(logged), "once");
+
         let again = sign(&world, &page, &ada).await;
         assert_eq!(again.status, 410, "a ticket is taken once");
     }
@@ -268,6 +280,7 @@ mod tests {
         let ada = world.cookie();
         let names = world.get(CASE, &ada).await.questions();
         assert_eq!(names.len(), 4);
+
         for name in &names {
             for (answer, error) in [("no", "You answered no"), ("x", "1 is missing")] {
                 let fields: Vec<(&str, &str)> = names
@@ -277,6 +290,7 @@ mod tests {
                     .collect();
                 let page = world.post(&format!("{CASE}/review"), &fields, &ada).await;
                 assert_eq!(page.status, 422);
+
                 let is_told = page.text.contains(&format!("href=\"#{name}\""))
                     && page.text.contains(error)
                     && page.text.contains("It is &#60;forged&#62;</textarea>");
@@ -343,6 +357,7 @@ mod tests {
         let ada = world.cookie();
         let approve = [("decision", "approve"), ("reason", "")];
         assert_eq!(review(&world, 12, approve, &ada).await.status, 422);
+
         let fields = [approve[0], ("q-genuine", "yes"), ("q-matches", "yes")];
         let page = world.post(&format!("{CASE}/review"), &fields, &ada).await;
         assert_eq!(page.status, 422);
@@ -352,6 +367,7 @@ mod tests {
         );
         assert_eq!(page.text.matches(r#"value="yes" checked"#).count(), 2);
         assert_eq!(page.text.matches("autofocus").count(), 1);
+
         let refuse = [("decision", "refuse"), ("reason", "")];
         let page = review(&world, 0, refuse, &ada).await;
         assert!(
@@ -395,6 +411,7 @@ mod tests {
                 counts_from: Some(case.request.received_at),
             });
         }
+
         let page = world.get(CASE, &ada).await;
         let counts =
             "Your approval counts from <time class=\"at\" datetime=\"2026-11-23T09:00:00Z\">";
@@ -407,6 +424,7 @@ mod tests {
         let sentence =
             "You take back your decision on the request from Amtsgericht Berlin (2026/4711).";
         assert!(page.text.contains(sentence), "{}", page.text);
+
         *world.approver.silent.lock().expect("unpoisoned") = 1;
         assert_eq!(sign(&world, &page, &ada).await.location(), CASE);
         let looks = world.approver.looks.lock().expect("unpoisoned").clone();
@@ -422,6 +440,7 @@ mod tests {
             case.now.approve = false;
             (case.own, case.taken_back) = (None, true);
         }
+
         let page = world.get(CASE, &ada).await;
         for text in [
             "Your decision has been taken back",
@@ -430,6 +449,7 @@ mod tests {
         ] {
             assert!(page.text.contains(text), "{text}: {}", page.text);
         }
+
         assert!(!page.text.contains("value=\"approve\""));
     }
 
@@ -441,6 +461,7 @@ mod tests {
         let refuse = [("decision", "refuse"), ("reason", "overbroad")];
         let page = review(&world, 0, refuse, &ada).await;
         *world.approver.silent.lock().expect("unpoisoned") = TIMES;
+
         let page = sign(&world, &page, &ada).await;
         assert_eq!(page.status, 503);
         assert!(
@@ -448,10 +469,12 @@ mod tests {
             "{}",
             page.text
         );
+
         let ticket = page.value(TICKET);
         let fields = [("ticket", ticket.as_str())];
         let page = world.post(&format!("{CASE}/again"), &fields, &ada).await;
         assert_eq!(page.location(), next_case());
+
         let taken = world.approver.decisions.lock().expect("unpoisoned");
         assert_eq!(taken.len(), usize::from(TIMES) + 1);
         assert!(taken.iter().all(|submission| submission == &taken[0]));

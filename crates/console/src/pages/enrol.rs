@@ -139,6 +139,7 @@ pub(crate) async fn begin(
         let problem = language.of(enrol::UNKNOWN_CODE);
         return Ok(first_page(&console, language, Some(problem)));
     };
+
     let can_sign = console
         .people
         .now()
@@ -168,6 +169,7 @@ fn next_page(
         true => enrol::FIRST,
     }
     .map(|text| language.of(text));
+
     let shown = match &enrolment.step {
         Step::Make => EnrolPage {
             make: Some(console.creation_options(&enrolment.person, is_second)),
@@ -182,6 +184,7 @@ fn next_page(
             ..empty(console, language, attempt)
         },
     };
+
     page(&EnrolPage {
         problem,
         ticket: console.enrolments.keep(enrolment),
@@ -198,11 +201,13 @@ impl Console {
         } else {
             ("sign in", "required", "client-device")
         };
+
         let user = if is_second {
             Digest(bailiwick_random::bytes())
         } else {
             sha256(format!("{of} {person}").as_bytes())
         };
+
         CreationOptions {
             // The challenge for creating a passkey is never verified. Only the test signature that
             // the new passkey makes afterwards is.
@@ -241,6 +246,7 @@ pub(crate) async fn receive_passkey(
     if decode_field(&form.credential)?.len() > ID_BYTES {
         return Err(PageError::Malformed);
     }
+
     let language = language(&headers);
     let key = match public_key(
         &decode_field(&form.public_key)?,
@@ -256,6 +262,7 @@ pub(crate) async fn receive_passkey(
             return Ok(next_page(&console, language, enrolment, problem));
         }
     };
+
     let rp_id = console.config.rp_id();
     let origin = &console.config.origin;
     let credential = Credential::new(rp_id, origin, key).map_err(|_| PageError::Malformed)?;
@@ -302,6 +309,7 @@ pub(crate) async fn verify_trial(
         let problem = EnrolmentError::from(error).text(language);
         return Ok(next_page(&console, language, enrolment, Some(problem)));
     }
+
     let (sign_in, decide) = match enrolment.sign_in {
         Some(sign_in) => (sign_in, Some(passkey)),
         None if enrolment.decides => {
@@ -310,6 +318,7 @@ pub(crate) async fn verify_trial(
         }
         None => (passkey, None),
     };
+
     let person = enrolment.person;
     let made = decide
         .as_ref()
@@ -324,11 +333,13 @@ pub(crate) async fn verify_trial(
         tracing::error!(error, "nobody was enrolled");
         return Err(PageError::Expired);
     }
+
     let text = if made.is_some() {
         language.of(enrol::MADE)
     } else {
         language.of(enrol::MADE_ONE)
     };
+
     Ok(page(&EnrolPage {
         made,
         is_done: true,
@@ -410,12 +421,14 @@ mod tests {
             "{}",
             page.text
         );
+
         let page = make(&world, &page, "Zmlyc3Q", 0x05).await;
         assert!(
             page.text.contains(r#"data-resident="discouraged""#),
             "{}",
             page.text
         );
+
         let page = make(&world, &page, "c2Vjb25k", 0x05).await;
         let command =
             "bailiwick review enrol --person ben --origin https://decide.example.org --key MFkw";
@@ -430,6 +443,7 @@ mod tests {
             (ben.sign_in[0].id.as_str(), ben.decide[0].id.as_str()),
             ("Zmlyc3Q", "c2Vjb25k")
         );
+
         let page = world.post("/enrol", &[("code", &code)], "").await;
         assert!(
             page.text.contains("This code does not work."),
@@ -455,9 +469,11 @@ mod tests {
                 users.push(page.value("data-user"));
                 page = make(&world, &page, id, 0x05).await;
             }
+
             assert!(!page.text.contains("data-resident"), "{}", page.text);
             assert_eq!(page.text.contains("review enrol"), decide.is_some());
         }
+
         assert_ne!(users[0], users[1], "a phone would replace the first one");
         let people = world.console.people.now();
         let enrolled = people.iter().find(|enrolled| enrolled.person == ben);
@@ -474,6 +490,7 @@ mod tests {
             page = make(&world, &page, "Zmlyc3Q", flags).await;
             assert!(page.text.contains(reason), "{}", page.text);
         }
+
         for (key, reason) in [("", "did not hand over"), ("AAAA", "type of key")] {
             let ticket = page.value(TICKET);
             let fields = [
@@ -492,11 +509,14 @@ mod tests {
         let code = invite(world.data(), &name("mila"), false).expect("a code");
         let page = world.post("/enrol", &[("code", &code)], "").await;
         assert!(page.text.contains("Step 1 of 2"), "{}", page.text);
+
         let page = make(&world, &page, "bWlsYQ", 0x05).await;
         let is_done = page.text.contains("You can sign in now.");
+
         // A sign-in passkey needs no entry in a trust file.
         let is_all = !page.text.contains("review enrol");
         assert!(is_done && is_all, "{}", page.text);
+
         let people = world.console.people.now();
         let mila = people
             .iter()
@@ -509,6 +529,7 @@ mod tests {
         let page = world.post("/enrol", &[("code", &code)], "").await;
         let page = make(&world, &page, "aXJpcw", 0x05).await;
         assert!(page.text.contains("Step 3 of 4"), "{}", page.text);
+
         let page = make(&world, &page, "ZGVjaWRlcw", 0x05).await;
         let command = "bailiwick review enrol --person iris";
         assert!(page.text.contains(command), "{}", page.text);

@@ -176,6 +176,7 @@ pub(crate) fn error_page(
         PageError::Unconfirmed { action, ticket } => Some(ResendOffer { action, ticket }),
         _ => None,
     };
+
     let mut response = page(&ErrorPage {
         shell: Shell::outside(site, language, title),
         explained,
@@ -186,6 +187,7 @@ pub(crate) fn error_page(
             .map(|path| site.address(&path)),
     });
     *response.status_mut() = page_error.status();
+
     response
 }
 
@@ -230,6 +232,7 @@ mod tests {
             let rules = order.policies[0].rules.iter().cycle().take(200);
             order.policies[0].rules = rules.cloned().collect();
         }
+
         for language in Language::ALL {
             let cookie = format!("{}; language={language}", world.cookie());
             for (path, text) in [
@@ -290,6 +293,7 @@ mod tests {
                 .text
                 .contains("looked at</textarea>")
         );
+
         for (obstacle, text) in [
             ("own-request", "others must decide on it"),
             ("decided", "shares your seat has decided"),
@@ -315,6 +319,7 @@ mod tests {
             .flatten()
             .map(|file| file.expect("a file").path())
             .filter(|path| path.is_file());
+
         let mut count = 0;
         for path in files {
             let text = std::fs::read_to_string(&path).expect("text");
@@ -325,6 +330,7 @@ mod tests {
             }
             count += 1;
         }
+
         assert!(count >= 20, "{count} templates");
     }
 }

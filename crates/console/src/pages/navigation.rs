@@ -51,6 +51,7 @@ pub(crate) fn tabs(visit: &Visit, here: &str) -> Vec<Tab> {
             ("/report", visit.say(report::REPORT), is_clerk),
         ],
     };
+
     sections
         .into_iter()
         .filter(|(_, _, is_shown)| *is_shown)

@@ -131,6 +131,7 @@ fn unpack(contents: Vec<u8>) -> Unpacked {
     let name = String::new();
     let mut files = vec![Attachment { name, contents }];
     files.extend(within);
+
     // A browser cannot display a .p7m file, and its signatures cover only the document in it.
     let signed: Vec<Attachment> = files
         .iter()
@@ -142,6 +143,7 @@ fn unpack(contents: Vec<u8>) -> Unpacked {
         })
         .collect();
     files.extend(signed);
+
     Unpacked {
         mail,
         files,
@@ -218,6 +220,7 @@ impl Item {
                         .map(|at| fact(visit.say(arrival::SENT), instant(visit.language, at))),
                 );
                 item.note = (mail.left_out > 0).then_some(visit.say(arrival::SHORTENED));
+
                 Some(Cow::Borrowed(mail.text.as_str()))
             }
             (None, Some((media_type, _))) => {
@@ -227,6 +230,7 @@ impl Item {
             }
             (None, None) => as_text(contents),
         };
+
         let format = UnreadFormat::of(contents);
         item.format = format.map(|format| format.name);
         match &text {
@@ -240,6 +244,7 @@ impl Item {
             Some(_) if format.is_some() => item.note = Some(visit.say(arrival::NOT_SHOWN)),
             Some(_) => {}
         }
+
         item.text = text.map(|text| text.chars().take(MAX_TEXT_CHARS).collect());
         item
     }
@@ -271,6 +276,7 @@ async fn show(
     let shell = Shell::for_visit(&visit, visit.say(arrival::ORIGINAL));
     let mut items: Vec<Item> = Vec::new();
     let mut seen: BTreeMap<Digest, usize> = BTreeMap::new();
+
     let mut fax_room = FaxRoom::default();
     for file in 0..ATTACHMENTS {
         let (count, contents) = fetch(&visit, &path, file).await?;
@@ -282,6 +288,7 @@ async fn show(
                 has_failed,
                 is_superseded,
             } = unpacked.await.map_err(|_| PageError::Malformed)?;
+
             for (at, attachment) in files.into_iter().enumerate() {
                 // Small attachments of an e-mail are also stored as separate files, so list each
                 // content only once.
@@ -306,6 +313,7 @@ async fn show(
                         item.pages = ShownPage::all_of(&visit, &fax);
                         item.note = fax.has_more.then(|| visit.say(arrival::SHORTENED));
                     }
+
                     items.push(item);
                 }
             }
@@ -315,14 +323,17 @@ async fn show(
                 ..Item::default()
             });
         }
+
         if file + 1 >= count {
             break;
         }
     }
+
     items.sort_by_key(Item::rank);
     let mails = items.iter_mut().filter(|item| !item.facts.is_empty());
     name_the_unnamed(mails, visit.say(arrival::MAIL_TEXT));
     name_the_unnamed(&mut items, visit.say(arrival::FILE));
+
     let mut shown = page(&OriginalPage { shell, items });
     shown
         .headers_mut()
@@ -338,11 +349,13 @@ async fn take(
     let (_, contents) = fetch(&visit, &place.upstream(&visit)?, place.file).await?;
     let contents = contents.ok_or(PageError::NotFound)?;
     let item = place.item;
+
     let version = if superseded::is_wrapped(&contents) {
         "superseded"
     } else {
         "original"
     };
+
     let unpacked = tokio::task::spawn_blocking(move || {
         let Unpacked { mail, files, .. } = unpack(contents);
         let attachment = files.into_iter().nth(item)?;
@@ -355,8 +368,10 @@ async fn take(
                 download_ending(&attachment),
             ),
         };
+
         Some((attachment, served_as))
     });
+
     let (attachment, (disposition, media_type, ending)) = unpacked
         .await
         .map_err(|_| PageError::Malformed)?

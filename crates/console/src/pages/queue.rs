@@ -71,6 +71,7 @@ pub(crate) async fn show(visit: Visit, Query(part): Query<Part>) -> Result<Respo
         role: seat.role,
         slot: seat.slot,
     };
+
     let is_all = part.show == "all";
     let mut address = format!("/v1/queue?limit={PAGE}");
     if !is_all {
@@ -79,17 +80,20 @@ pub(crate) async fn show(visit: Visit, Query(part): Query<Part>) -> Result<Respo
     if let Some(after) = part.after.as_deref().filter(|after| is_bookmark(after)) {
         address.push_str(&format!("&after={after}"));
     }
+
     let mut queue: QueueReply = visit.get(&address).await?;
     queue.requests.truncate(PAGE);
     queue
         .requests
         .sort_by_key(|entry| entry.undecided.contains(&own) && has_quorum(entry, own));
+
     let next = next_case(&visit, own, queue.clone(), None).await;
     let now = clock::now();
     let home = visit.console.address("/");
     let row = |entry: &QueueEntry| row(&visit, entry, now);
     let show = if is_all { "show=all&" } else { "" };
     let (holds, incomplete) = reminders(&visit).await;
+
     Ok(page(&QueuePage {
         shell: if is_all {
             Shell::in_section(&visit, visit.say(queue::TITLE_ALL), "/?show=all")
@@ -149,18 +153,21 @@ async fn next_case(
                 spare = spare.or(Some(entry));
             }
         }
+
         let Some(after) = queue
             .next
             .filter(|after| number < LOOK_AHEAD && is_bookmark(after))
         else {
             break;
         };
+
         let address = format!("/v1/queue?limit={PAGE}&role={role}&slot={slot}&after={after}");
         let Ok(further) = visit.get(&address).await else {
             break;
         };
         queue = further;
     }
+
     spare
 }
 
@@ -186,6 +193,7 @@ fn row(visit: &Visit, entry: &QueueEntry, now: Timestamp) -> Row {
             queue::records(language, entry.count),
         ),
     };
+
     Row {
         link: visit.case_link(entry.jurisdiction, entry.id),
         authority: visit.console.authority(&entry.authority),
@@ -260,6 +268,7 @@ mod tests {
             queue.requests[2].state = RequestState::Escalated;
             queue.requests[2].waits_for.clear();
         }
+
         let page = world.get("/?show=all", &world.cookie()).await.text;
         let label = |state| codes::state(Language::English, state).name;
         for (text, times) in [

@@ -200,6 +200,7 @@ fn row(language: Language, decided: &LoggedDecision, now: Timestamp) -> Row {
     let view = decided.about.as_ref().ok();
     let (can_take_back, can_confirm) =
         allowed_actions(decided.standing, view.map(|view| view.state));
+
     let (standing, counts_from) = match decided.standing {
         DecisionStatus::Final => (language.of(second_look::BY_KEY_FILE), None),
         DecisionStatus::TakenBack => (language.of(case::TAKEN_BACK), None),
@@ -207,6 +208,7 @@ fn row(language: Language, decided: &LoggedDecision, now: Timestamp) -> Row {
         DecisionStatus::Confirmed => (language.of(second_look::CONFIRMED), None),
         DecisionStatus::ByPasskey => (language.of(second_look::BY_PASSKEY), None),
     };
+
     let request = statement.request.to_string();
     Row {
         id: decided.id(),
@@ -243,12 +245,14 @@ fn sentence(language: Language, decision: Decision, view: Option<&RequestView>) 
             Decision::Approve => language.of(case::APPROVED).to_owned(),
             Decision::Refuse(code) => case::refused(language, codes::refusal_of(language, code)),
         };
+
         return format!(
             "{}. {}",
             capitalised(&word),
             language.of(second_look::NOT_SHOWN)
         );
     };
+
     let addresses = selection.count.saturating_sub(selection.phones);
     let records = case::records_of(language, addresses, selection.phones);
     let asked = DecisionSummary {
@@ -293,6 +297,7 @@ mod tests {
             about: Err("no vault answers".to_owned()),
             standing: DecisionStatus::ByPasskey,
         };
+
         let copy = LoggedDecision {
             jurisdiction: "FR".parse().expect("a code"),
             ..logged.clone()
@@ -340,6 +345,7 @@ mod tests {
             }
             signed
         });
+
         let own = address.strip_prefix(ORIGIN).expect("a path");
         for (path, site, status) in [
             (own, "cross-site", 403),
@@ -356,6 +362,7 @@ mod tests {
             let answer = router.clone().oneshot(request).await.expect("an answer");
             assert_eq!(answer.status(), status, "{path} {site}");
         }
+
         drop(router);
         assert_eq!(signed.await.expect("it ends"), [LookAction::TakeBack]);
     }

@@ -189,13 +189,16 @@ pub(crate) async fn decide(
         .take(&form.ticket)
         .filter(|waiting| waiting.person == visit.person && waiting.of == of)
         .ok_or(PageError::Expired)?;
+
     let (person, assertion) = console.assertion(PasskeyUse::Decide, &form.signed)?;
     if person != visit.person {
         return Err(PageError::UnknownPasskey);
     }
+
     assertion
         .verify(&statement.challenge())
         .map_err(PageError::NotVerified)?;
+
     signed_answers::keep(&visit, &of, &answers);
     let signed = SignedStatement {
         person,
@@ -265,10 +268,12 @@ async fn hand_in(visit: &Visit, signed: SignedStatement) -> Result<Response, Pag
     let console = &visit.console;
     let of = signed.of;
     let path = format!("{}/{}", visit.upstream_path(&of), path_of(signed.deed));
+
     let in_call = match signed.deed {
         SignedAction::CalledBack => next_in_call(visit, &of).await,
         _ => None,
     };
+
     let sent: Result<RequestDetail, PageError> = send(visit, &path, &signed.object).await;
     if sent.as_ref().is_err_and(is_transient) {
         return Err(PageError::Unconfirmed {
@@ -276,11 +281,13 @@ async fn hand_in(visit: &Visit, signed: SignedStatement) -> Result<Response, Pag
             ticket: console.signed.keep(signed),
         });
     }
+
     let detail = sent?;
     let deed = signed_answers::send_reason(visit, &of, signed.answers)
         .await
         .map_or(SignedAction::ObjectedWithoutReason, |()| signed.deed);
     visit.session.note_done(of.request, deed);
+
     let here = console.address(&visit.path);
     let page_of = |next: OfRequest| {
         (
@@ -288,6 +295,7 @@ async fn hand_in(visit: &Visit, signed: SignedStatement) -> Result<Response, Pag
             visit.case_link(next.jurisdiction, next.request),
         )
     };
+
     let next = match in_call {
         Some((next, sentence)) => Some((page_of(next), [desk::STATED, sentence])),
         None if matches!(deed, SignedAction::Transcribed | SignedAction::CalledBack) => {
@@ -298,9 +306,11 @@ async fn hand_in(visit: &Visit, signed: SignedStatement) -> Result<Response, Pag
             .await
             .map(|next| (page_of(next), [team::PREVIOUS_LOGGED, team::NEXT_IS_OPEN])),
     };
+
     let Some(((request, link), texts)) = next else {
         return Ok(Redirect::to(&here).into_response());
     };
+
     let authority = console.authority(&detail.authority);
     let previous = PreviousCase {
         texts: texts.map(|text| visit.say(text)),
@@ -308,6 +318,7 @@ async fn hand_in(visit: &Visit, signed: SignedStatement) -> Result<Response, Pag
         title: format!("{authority}, {}", detail.reference),
     };
     visit.session.note_previous(request, previous);
+
     Ok(Redirect::to(&link).into_response())
 }
 

@@ -88,18 +88,22 @@ pub(crate) async fn sign_in(
     assertion
         .verify(&challenge)
         .map_err(PageError::NotVerified)?;
+
     if !console.sign_ins.spend(&form.ticket, now) {
         return Err(PageError::Expired);
     }
+
     let roles = console
         .upstream
         .get::<Vec<AccessRole>>(&person, ROLES_PATH)
         .await;
+
     // Any other failure is shown on the next page, which asks the service again.
     if roles.is_err_and(|page_error| page_error.status() == StatusCode::FORBIDDEN) {
         tracing::warn!(%person, action = "POST /sign-in", "access was refused");
         return Err(PageError::NotAllowed);
     }
+
     let passkey = assertion.credential().identity();
     let token = console.sessions.begin(person, passkey, now);
     let cookie = console
@@ -141,6 +145,7 @@ mod tests {
         let world = World::new();
         let page = attempt(&world, |_| {}).await;
         assert_eq!((page.status.as_u16(), page.location()), (303, "/"));
+
         let cookie = page.headers[SET_COOKIE].to_str().expect("text");
         for part in [
             "__Host-session=",
@@ -151,6 +156,7 @@ mod tests {
         ] {
             assert!(cookie.contains(part), "{cookie}");
         }
+
         let session = cookie.split(';').next().expect("a value");
         assert_eq!(world.get("/", session).await.status, 200);
 
@@ -210,16 +216,20 @@ mod tests {
             let code = format!("wrong{guess}");
             world.post("/enrol", &[("code", &code)], "").await;
         }
+
         for _ in 0..12 {
             let refused = attempt(&world, |given| given.challenge.0[0] ^= 1).await;
             assert_eq!(refused.status, 403);
         }
+
         for _ in 0..5000 {
             world.console.sign_ins.issue(Instant::now());
         }
+
         let form = signed(ID, answer(challenge(&page)));
         let own = world.sign("/sign-in", &page.value(TICKET), &form, "").await;
         assert_eq!(own.status, 303, "{}", own.text);
+
         let ben = "ben".parse().expect("a name");
         let code = crate::invite(world.data(), &ben, false).expect("a code");
         let page = world.post("/enrol", &[("code", &code)], "").await;

@@ -110,11 +110,13 @@ impl NextStep {
                     .iter()
                     .any(|decision| Some(decision.seat) == seat)
             });
+
         let is_yours = match duty {
             Duty::Panel => seat.is_some() && !has_decided,
             Duty::Open => reader.is_clerk && reader.has_answers,
             _ => reader.is_clerk && duty.actor() == Actor::Clerk,
         };
+
         // The recipient opens the records or runs the search outside this console.
         let recipient = request.map(|request| request.recipient.to_string());
         let is_recipients = !is_yours && matches!(duty, Duty::Open | Duty::Find);
@@ -253,6 +255,7 @@ impl RequestStatus {
             .map(|task| NextStep::new(reader, task, detail.whole))
             .collect();
         steps.sort_by_key(|step| !step.is_yours);
+
         Self {
             state: label(reader, detail),
             reason: detail
@@ -353,6 +356,7 @@ fn label(reader: &Reader<'_>, detail: &RequestFacts<'_>) -> codes::State {
         ),
         _ => return codes::state_of(reader.language, standing.purpose, state),
     };
+
     codes::State {
         name,
         meaning,
@@ -396,9 +400,11 @@ mod tests {
         } else {
             detail.received_at
         };
+
         let standing = RequestStatus::new(&clerk(&name("mila"), now.0), &detail);
         let has_work = state.is_open() || !standing.steps.is_empty();
         assert_eq!(standing.due.is_some(), has_work, "{state}: the deadline");
+
         let own = standing.steps.iter().filter(|step| step.is_yours);
         (standing.state.name, own.map(|step| step.duty).collect())
     }
@@ -406,6 +412,7 @@ mod tests {
     #[test]
     fn a_label_says_only_what_has_happened() {
         use RequestState::{Closed, Delivered, Disclosed, Refused, Releasing};
+
         let letter = Duty::Letter;
         for (state, unsent, is_late, label, duty) in [
             (Releasing, Some(true), false, "Being released", None),

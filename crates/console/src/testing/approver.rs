@@ -142,6 +142,7 @@ pub(crate) fn history() -> CaseHistory {
         event.slot = seat.map(slot);
         event
     };
+
     let mut stopped = event("stopped", Some("intake-1"), "", None);
     stopped.note = Some("entered twice [by mila]".to_owned());
     let mut history = CaseHistory::default();
@@ -152,6 +153,7 @@ pub(crate) fn history() -> CaseHistory {
         event("decided", Some("ben"), "overbroad", Some(2)),
         stopped,
     ];
+
     history
 }
 
@@ -299,6 +301,7 @@ pub(crate) fn queue(count: u8) -> QueueReply {
         }],
         undecided: vec![own],
     };
+
     QueueReply {
         open: count.into(),
         overdue: 1,

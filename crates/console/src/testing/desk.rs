@@ -162,6 +162,7 @@ async fn todo(State(desk): State<Arc<Desk>>) -> Json<TodoList> {
     if let Some(list) = desk.todo.lock().expect("unpoisoned").clone() {
         return Json(list);
     }
+
     let mut cases = desk.listed.lock().expect("unpoisoned").clone();
     let incomplete = RequestId([1; 32]);
     for request in [
@@ -183,17 +184,20 @@ async fn todo(State(desk): State<Arc<Desk>>) -> Json<TodoList> {
             requests: vec![(&detail).into()],
             ..CaseStanding::default()
         };
+
         let mut case = CaseTasks::new(detail.received_at);
         case.set_tasks(&standing, clock::now());
         for task in &mut case.tasks {
             task.contact.clone_from(&detail.contact);
         }
+
         case.number = hex::encode(&request.0[..4]);
         case.authority = Some(detail.authority.clone());
         case.reference.clone_from(&detail.reference);
         case.requests.push(detail);
         cases.push(case);
     }
+
     for (arrival, _) in desk.inbox.arrivals.lock().expect("unpoisoned").iter() {
         let unentered = UnenteredOrder {
             duty: if arrival.notes.preservation {
@@ -208,6 +212,7 @@ async fn todo(State(desk): State<Arc<Desk>>) -> Json<TodoList> {
             },
             due: arrival.due.0,
         };
+
         let standing = CaseStanding {
             unentered: Some(unentered),
             ..CaseStanding::default()
@@ -220,6 +225,7 @@ async fn todo(State(desk): State<Arc<Desk>>) -> Json<TodoList> {
         case.assignee.clone_from(&arrival.assignee);
         cases.push(case);
     }
+
     Json(TodoList {
         more: true,
         missing: vec!["FR".parse().expect("a state")],
@@ -266,6 +272,7 @@ async fn hold(State(desk): State<Arc<Desk>>, Json(ask): Json<PlaceHold>) -> Resp
         let error = FieldError::new("request", code, "refused");
         return (StatusCode::CONFLICT, Json(ErrorBody { error })).into_response();
     }
+
     let detail = HoldDetail {
         id: HoldId([7; 32]),
         jurisdiction: germany(),
@@ -282,6 +289,7 @@ async fn hold(State(desk): State<Arc<Desk>>, Json(ask): Json<PlaceHold>) -> Resp
         to_sign: String::new(),
     };
     desk.holds.lock().expect("unpoisoned").push(ask);
+
     Json(detail).into_response()
 }
 
@@ -313,10 +321,12 @@ async fn enter_plan(State(desk): State<Arc<Desk>>, Json(plan): Json<EntryPlan>) 
     if !plan.requests.iter().all(is_served) {
         return Problem::input("jurisdiction", "not_served", "no key").into_response();
     }
+
     desk.plans.lock().expect("unpoisoned").push(plan.clone());
     if let Some(reply) = desk.plan_reply.lock().expect("unpoisoned").clone() {
         return Json(reply).into_response();
     }
+
     let item = |planned: PlannedRequest| {
         let jurisdiction = planned.jurisdiction;
         match enter(&desk, planned) {
@@ -326,6 +336,7 @@ async fn enter_plan(State(desk): State<Arc<Desk>>, Json(plan): Json<EntryPlan>) 
             }
         }
     };
+
     let requests: Vec<Value> = plan.requests.into_iter().map(item).collect();
     Json(json!({"requests": requests})).into_response()
 }
@@ -339,19 +350,23 @@ fn enter(desk: &Desk, planned: PlannedRequest) -> Result<RequestDetail, FieldErr
             ..request()
         });
     };
+
     let found = *desk.matches.lock().expect("unpoisoned");
     let cap = ask.cap.unwrap_or(100);
+
     // In France, simulate that another clerk entered the order first.
     let is_own = planned.jurisdiction == germany();
     if is_own && found > cap {
         let message = format!("the scope selects {found} records, more than the cap of {cap}");
         return Err(FieldError::new("request", "request-over-cap", &message));
     }
+
     let mut entered = desk.entered.lock().expect("unpoisoned");
     let is_known = entered
         .iter()
         .any(|(jurisdiction, _)| *jurisdiction == planned.jurisdiction);
     entered.push((planned.jurisdiction, ask));
+
     Ok(RequestDetail {
         entered_by: name(if is_own { "ada" } else { "clerk-1" }),
         entered_before: Some(is_known || !is_own),
@@ -382,6 +397,7 @@ async fn read(State(desk): State<Arc<Desk>>, Path(of): Path<OfRequest>) -> Json<
     if let Some(changed) = changed.filter(|detail| detail.id == of.request) {
         return Json(changed);
     }
+
     Json(match of.request {
         DISCLOSED => disclosed(),
         ESCALATED => escalated(&desk),
@@ -392,6 +408,7 @@ async fn read(State(desk): State<Arc<Desk>>, Path(of): Path<OfRequest>) -> Json<
             opened.waits_for.clear();
             opened.state = RequestState::Delivered;
             opened.unsent = Some(true);
+
             let case = opened.case.as_mut().expect("it came with its order");
             case.priority = "emergency".to_owned();
             case.due = Some(moment("2026-12-04T17:00:00Z"));
@@ -486,6 +503,7 @@ fn escalated(desk: &Desk) -> RequestDetail {
             seat: decided.seat,
             decision: "approve".to_owned(),
         }));
+
     RequestDetail {
         case: Some(case),
         id: ESCALATED,

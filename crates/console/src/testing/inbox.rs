@@ -67,12 +67,14 @@ async fn register(
     let mut court = AuthorityCard::new(name("amtsgericht-berlin"), germany(), "court".to_owned());
     court.officers.push(name("judge-weber"));
     court.seals = inbox.seals.lock().expect("unpoisoned").clone();
+
     let mut cards = AuthorityCards::default();
     let all = [
         vec![court],
         inbox.others.lock().expect("unpoisoned").clone(),
     ]
     .concat();
+
     let words = asked.q.unwrap_or_default();
     let mut matches = all
         .iter()
@@ -83,6 +85,7 @@ async fn register(
     cards
         .authorities
         .extend(matches.by_ref().take(limit as usize).cloned());
+
     cards.more = matches.next().is_some();
     let named = all
         .iter()
@@ -109,6 +112,7 @@ async fn add(State(inbox): State<Arc<Inbox>>, Json(new): Json<NewArrival>) -> Js
         .lock()
         .expect("unpoisoned")
         .push((detail.clone(), new.files));
+
     Json(detail)
 }
 

@@ -54,5 +54,6 @@ pub(crate) fn for_reason(language: Language, reason: Reason) -> (&'static str, S
         }
         _ => ("", COMPARE),
     };
+
     (field, with_label(language, field, language.of(text)))
 }

@@ -39,6 +39,7 @@ pub(crate) fn state_of(language: Language, purpose: Purpose, state: RequestState
     if purpose != Purpose::Search {
         return general;
     }
+
     let (name, meaning) = match state {
         RequestState::Disclosed => (SEARCH_STATE_DISCLOSED, SEARCH_STATE_DISCLOSED_MEANING),
         RequestState::Delivered | RequestState::Closed => {
@@ -48,6 +49,7 @@ pub(crate) fn state_of(language: Language, purpose: Purpose, state: RequestState
         RequestState::Failed => ([general.name; 3], SEARCH_STATE_FAILED),
         _ => return general,
     };
+
     State {
         name: language.of(name),
         meaning: language.of(meaning),
@@ -290,15 +292,19 @@ mod tests {
             let opens = of_search(Language::English).contains("open");
             assert!(!opens, "{state}: a search opens no records");
         }
+
         for code in RefusalCode::ALL {
             assert_distinct(&[all(&|language| refusal_of(language, code))]);
         }
+
         for kind in IssuerKind::ALL {
             assert_distinct(&[all(&|language| issuer(language, *kind))]);
         }
+
         for kind in CaseType::ALL {
             assert_distinct(&[all(&|language| case_type(language, *kind))]);
         }
+
         for &word in Stated::KNOWN_WORDS {
             let said = Language::ALL.map(|language| statement(language, word));
             assert_distinct(&[said]);

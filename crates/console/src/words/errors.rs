@@ -52,6 +52,7 @@ pub(crate) fn explain(language: Language, error: &ApiError) -> Explanation {
         Some(cause) => Some(error_table::for_cause(*cause)),
         None => error_table::for_code(error.code.as_str(), &error.field),
     };
+
     let key = error.field.trim_start_matches("order.");
     let text = match (known, RefusalCode::from_word(error.code.as_str())) {
         (Some(text), _) => language.of(text).to_owned(),
@@ -63,6 +64,7 @@ pub(crate) fn explain(language: Language, error: &ApiError) -> Explanation {
         }
         (None, None) => language.of(SERVER_DOES_NOT_ACCEPT).to_owned(),
     };
+
     Explanation::with_detail(with_label(language, key, &text), error)
 }
 

@@ -81,10 +81,12 @@ fn lengths(language: Language, length: u32, limit: u32) -> [String; 2] {
         120..2880 => (60, HOURS),
         _ => (1440, DAYS),
     };
+
     let tenths = [
         (u64::from(length) * 10).div_ceil(minutes),
         u64::from(limit) * 10 / minutes,
     ];
+
     tenths.map(|tenths| {
         let whole = number(language, u32::try_from(tenths / 10).unwrap_or(u32::MAX));
         let unit = language.of(unit);
@@ -138,6 +140,7 @@ mod tests {
             assert_eq!(said(Language::English).as_deref(), Some(english));
             assert_eq!(said(Language::German).as_deref(), Some(german));
         }
+
         assert_eq!(
             limit(Language::French, Reason::SpeechOffence, "1 of 256"),
             None

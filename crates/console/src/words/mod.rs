@@ -66,6 +66,7 @@ mod tests {
                 decide::others(language, 2, 1),
             ]
         };
+
         assert_eq!(
             said(Language::English),
             [
@@ -77,6 +78,7 @@ mod tests {
                 "Your committee can then no longer approve the case: it is refused at once.",
             ]
         );
+
         let mut all = Language::ALL.map(said).concat();
         let count = all.len();
         all.sort_unstable();

@@ -32,6 +32,7 @@ pub(crate) fn translate(language: Language, code: &str) -> Option<&'static str> 
             return Some(super::codes::case_type(language, kind));
         }
     };
+
     (language != Language::English).then(|| language.of(name))
 }
 
@@ -65,6 +66,7 @@ mod tests {
                         .filter_map(|kind| instrument.terms(*kind))
                 })
                 .flat_map(|terms| &terms.listed_offences);
+
             for code in listed
                 .chain(&law.safeguards.speech_offences)
                 .chain(law.safeguards.refused_offences.keys())

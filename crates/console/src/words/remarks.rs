@@ -121,6 +121,7 @@ issuing = { kind = "prosecutor", date = 2026-12-21, before_validation = true }
 "#;
         let received = bailiwick_intake::read(form.as_bytes()).expect("a form");
         assert!(received.doubts.len() >= 4, "{:?}", received.doubts);
+
         for warning in &received.doubts {
             for language in Language::ALL {
                 assert_eq!(

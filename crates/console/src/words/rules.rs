@@ -150,6 +150,7 @@ pub(crate) fn disposition(
         "deny" => language.of(DISPOSITION_DENY),
         other => return other.to_owned(),
     };
+
     let reasons: Vec<&str> = code
         .map(|code| refusal(language, rule, code))
         .into_iter()
@@ -232,6 +233,7 @@ mod tests {
                 demand: None,
                 code: Some(code.to_owned()),
             });
+
             let text = refusal_of_request(Language::English, &request).expect("a reason");
             assert!(text.contains(said), "{rule:?}: {text}");
         }

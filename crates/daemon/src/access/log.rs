@@ -140,6 +140,7 @@ impl AccessLog {
             files::give_to_folder_owner(&self.folder)?;
             files::sync_parent(&self.folder)?;
         }
+
         let folder = File::open(&self.folder)?;
         folder.lock()?;
         let months = self.monthly_files()?;
@@ -149,19 +150,23 @@ impl AccessLog {
             .find_map(|path| last_digest(path).transpose())
             .transpose()?
             .unwrap_or(START);
+
         let month: String = now.to_string().chars().take("2026-12".len()).collect();
         let month_file = self.folder.join(month).with_extension(EXTENSION);
+
         // If the clock was set back, the chain must still continue in the newest file.
         let path = months
             .last()
             .filter(|last| **last > month_file)
             .unwrap_or(&month_file);
+
         let entry = AccessEntry {
             at: now.into(),
             access,
             previous,
         };
         let line = serde_json::to_string(&entry)?;
+
         let mut file = OpenOptions::new()
             .append(true)
             .create(true)
@@ -171,6 +176,7 @@ impl AccessLog {
             files::give_to_folder_owner(path)?;
             folder.sync_all()?;
         }
+
         file.write_all(format!("{line}\n").as_bytes())?;
         file.sync_data()?;
         let Access {
@@ -179,6 +185,7 @@ impl AccessLog {
             action,
             object,
         } = &entry.access;
+
         let digest = sha256(line.as_bytes());
         tracing::info!(person, role, action, object, %digest, "access");
         Ok(())
@@ -195,11 +202,13 @@ impl AccessLog {
             for number in 1_u64.. {
                 let mut line = Vec::new();
                 reader.read_until(b'\n', &mut line)?;
+
                 // Skip an unfinished last line. Access is granted only after its line is completely
                 // written, so this access did not happen.
                 let Some(line) = line.strip_suffix(b"\n") else {
                     break;
                 };
+
                 let digest = sha256(line);
                 let fault = match serde_json::from_slice::<AccessEntry>(line) {
                     Err(_) => Some("is not an entry"),
@@ -211,6 +220,7 @@ impl AccessLog {
                         is_broken.then_some("does not follow the line before it")
                     }
                 };
+
                 report.last = Some(digest);
                 if report.fault.is_none() {
                     report.fault =
@@ -218,6 +228,7 @@ impl AccessLog {
                 }
             }
         }
+
         Ok(report)
     }
 
@@ -276,10 +287,12 @@ mod tests {
         record(&log, "ada", "2026-11-30T23:00:00Z")?;
         record(&log, "ben", "2026-11-30T23:30:00Z")?;
         record(&log, "cleo", "2026-12-01T00:30:00Z")?;
+
         // A crash leaves half a line, and the clock is set back.
         let mut file = OpenOptions::new().append(true).open(&december)?;
         file.write_all(b"{\"at\":")?;
         record(&log, "dan", "2026-11-30T23:59:00Z")?;
+
         let (logged, report) = logged_people(&log)?;
         assert_eq!(logged, ["ada", "ben", "cleo", "dan"]);
         assert_eq!((report.fault, report.lacks_start), (None, false));
@@ -290,6 +303,7 @@ mod tests {
             std::fs::write(&november, &changed)?;
             assert!(logged_people(&log)?.1.fault.is_some(), "{changed}");
         }
+
         std::fs::remove_file(&november)?;
         let (_, report) = logged_people(&log)?;
         assert_eq!((report.fault, report.lacks_start), (None, true));

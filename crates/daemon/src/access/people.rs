@@ -170,10 +170,12 @@ impl TrustedPeople {
             let status = StatusCode::SERVICE_UNAVAILABLE;
             return Err(Denial::new(status, "trust", "unconfirmed", reason));
         }
+
         self.read().map_err(|error| {
             let path = self.source.path().display();
             let error = format!("{error:#}");
             tracing::error!(%path, error, "cannot read the people of the trust file");
+
             let reason = "the trust file cannot be read, so no person has access: correct the \
                           file, as the service's log describes";
             Denial::new(
@@ -226,6 +228,7 @@ mod tests {
             let people = trusted.now().ok()?;
             Some(people.has(&person, post, place.parse().ok()))
         };
+
         let first = Post::Reviewer(Role::Workflow, Slot::new(1)?);
         let legal = Post::Reviewer(Role::LegalReview, Slot::new(1)?);
         assert_eq!(has("anna", first, "FR"), None, "there is no file");
@@ -256,6 +259,7 @@ mod tests {
         std::fs::write(&path, edited)?;
         assert_eq!(has("anna", first, "FR"), Some(false));
         assert_eq!(has("gina", Post::Panel, "FR"), Some(true));
+
         std::fs::write(&path, format!("{SAMPLE}\n[["))?;
         assert_eq!(has("gina", Post::Panel, "FR"), None, "it is not TOML");
         Ok(())

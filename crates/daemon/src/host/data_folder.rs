@@ -40,14 +40,17 @@ fn give_back(data: &Path, is_new: bool) -> io::Result<()> {
         Some(seen) if seen.is_dir() || seen.uid() == 0 && seen.is_symlink() => {}
         _ => return Ok(()),
     }
+
     if is_new {
         files::give_to_folder_owner(data)?;
     }
+
     let folder = File::open(data)?;
     let owner = folder.metadata()?;
     if owner.uid() == 0 {
         return Ok(());
     }
+
     match give_entries(&folder, &owner) {
         // In a container, root may lack the right to give files away.
         Err(error) if error.kind() == ErrorKind::PermissionDenied => Ok(()),
@@ -62,6 +65,7 @@ fn give_entries(folder: &File, owner: &Metadata) -> io::Result<()> {
         if !seen.is_dir() && !seen.is_file() {
             continue;
         }
+
         let opened = File::open(&path)?;
         let found = opened.metadata()?;
         if (found.dev(), found.ino()) != (seen.dev(), seen.ino()) {
@@ -70,10 +74,12 @@ fn give_entries(folder: &File, owner: &Metadata) -> io::Result<()> {
         if found.is_dir() {
             give_entries(&opened, owner)?;
         }
+
         // A file with a second name could be any file of the machine.
         if found.uid() == 0 && (found.is_dir() || seen.nlink() == 1 && found.nlink() == 1) {
             fchown(&opened, Some(owner.uid()), Some(owner.gid()))?;
         }
     }
+
     Ok(())
 }

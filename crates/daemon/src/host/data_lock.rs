@@ -51,6 +51,7 @@ impl DataLock {
             source,
         };
         std::fs::create_dir_all(data).map_err(failed)?;
+
         let file = OpenOptions::new()
             .create(true)
             .truncate(false)

@@ -139,14 +139,17 @@ pub(crate) fn decode_text(bytes: &[u8]) -> Option<String> {
             return String::from_utf8(text.to_vec()).ok();
         }
     };
+
     let unit = if is_big_endian {
         u16::from_be_bytes
     } else {
         u16::from_le_bytes
     };
+
     let (pairs, []) = rest.as_chunks::<2>() else {
         return None;
     };
+
     let units: Vec<u16> = pairs.iter().copied().map(unit).collect();
     String::from_utf16(&units).ok()
 }

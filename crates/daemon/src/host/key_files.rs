@@ -85,6 +85,7 @@ impl PseudonymSecrets {
                 Timestamp::parse_rfc3339(time).ok()?.minute(),
             ))
         };
+
         let mut lines = text.trim().lines();
         let first = secret(lines.next()?)?;
         let successors: Vec<_> = lines.map(later_key).collect::<Option<_>>()?;

@@ -113,6 +113,7 @@ mod tests {
         let path = |name: &str| root.path().join(name);
         fs::create_dir(path("other"))?;
         fs::write(path("other/old"), "kept")?;
+
         let state = OpenFolder::create(&path("state"))?;
         let keys = state.open_subfolder("keys")?;
         keys.replace_file("old", b"one")?;

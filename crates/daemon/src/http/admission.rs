@@ -79,11 +79,13 @@ async fn accept_with_limit<Source: Listener, Served>(
             sleep(RETRY).await;
             continue;
         };
+
         while !make_room(&mut places, limit) {
             if stop.run_until_cancelled(sleep(RETRY)).await.is_none() {
                 return;
             }
         }
+
         let place = Arc::new(ConnectionSlot::new());
         places.push(Arc::downgrade(&place));
         let served = PLACE.scope(place.clone(), serve(stream));
@@ -108,6 +110,7 @@ fn make_room(places: &mut Vec<Weak<ConnectionSlot>>, limit: usize) -> bool {
     if places.len() < limit {
         return true;
     }
+
     let now = Instant::now();
     let spare = places
         .iter()
@@ -120,6 +123,7 @@ fn make_room(places: &mut Vec<Weak<ConnectionSlot>>, limit: usize) -> bool {
     if let Some(place) = places.swap_remove(index).upgrade() {
         place.closed.cancel();
     }
+
     true
 }
 
@@ -227,6 +231,7 @@ mod tests {
             sleep(3 * NEW_GRACE).await;
             text_reply(StatusCode::OK, "slow")
         };
+
         tokio::spawn(async move {
             let serve = |stream: TcpStream| serve_calls(stream, handler, CancellationToken::new());
             accept_with_limit(
@@ -238,6 +243,7 @@ mod tests {
             )
             .await;
         });
+
         Ok(address)
     }
 

@@ -130,6 +130,7 @@ pub async fn serve_http<Stream, Service, Body>(
     });
     let served = builder.serve_connection(TokioIo::new(stream), service);
     tokio::pin!(served);
+
     let ending = tokio::select! {
         _ = &mut served => return,
         ending = poll_only_when_woken(ends) => ending,

@@ -103,6 +103,7 @@ where
                       console's own user";
         return Err(io::Error::other(reason));
     }
+
     let listener = bind_socket(&section.socket)?;
     let own_user = || rustix::process::geteuid().as_raw();
     let user = section.user.unwrap_or_else(own_user);

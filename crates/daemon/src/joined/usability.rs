@@ -30,7 +30,9 @@ impl MemberFolder {
                 anyhow::anyhow!("the authority or the list of {name} cannot be loaded: {reason}")
             })?;
         }
+
         let name = &self.node.name;
+
         // If the key file cannot be read, no bundle is better than another.
         let keys = read_tls_keys(&self.paths().tls_key).unwrap_or_default();
         let has_key = |bundle: &Bundle| {
@@ -39,12 +41,14 @@ impl MemberFolder {
                     .any(|key| is_request_for(&member.card.request, key))
             })
         };
+
         if bundle.certificates.contains_key(name)
             && !has_key(bundle)
             && self.accepted().is_ok_and(|accepted| has_key(&accepted))
         {
             return Err(MissingTlsKey.into());
         }
+
         Ok(())
     }
 }

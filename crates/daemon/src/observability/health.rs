@@ -169,12 +169,14 @@ impl HealthReport {
         } else {
             service.missing()
         };
+
         let state = service.standing(&missing);
         let degraded = if missing.is_empty() {
             all_degradations(service)
         } else {
             Vec::new()
         };
+
         Self {
             service: service.kind(),
             name: service.name().clone(),
@@ -288,6 +290,7 @@ async fn answer(listener: Arc<Listener>, method: Method, uri: Uri) -> Reply {
         "/metrics" => |listener, _| Ok(listener.metrics()),
         _ => return text_reply(StatusCode::NOT_FOUND, ""),
     };
+
     if method != Method::GET && method != Method::HEAD {
         let mut refusal = text_reply(StatusCode::METHOD_NOT_ALLOWED, "");
         refusal
@@ -295,6 +298,7 @@ async fn answer(listener: Arc<Listener>, method: Method, uri: Uri) -> Reply {
             .insert(ALLOW, HeaderValue::from_static("GET,HEAD"));
         return refusal;
     }
+
     // A service may block while it reports. It is alive even if no thread is free for that.
     let may_block = uri.path() != "/livez";
     let render = move || {
@@ -304,6 +308,7 @@ async fn answer(listener: Arc<Listener>, method: Method, uri: Uri) -> Reply {
     if !may_block {
         return render();
     }
+
     tokio::task::spawn_blocking(render)
         .await
         .unwrap_or_else(|_| text_reply(StatusCode::SERVICE_UNAVAILABLE, "stopping\n"))
@@ -389,6 +394,7 @@ mod tests {
         ] {
             assert_eq!(status_for_query(query).ok(), Some(Some(200)), "{query}");
         }
+
         for query in [
             "",
             "?standbyok=false",
@@ -397,6 +403,7 @@ mod tests {
         ] {
             assert_eq!(status_for_query(query).ok(), Some(Some(429)), "{query}");
         }
+
         let reason = status_for_query("?standbyok=perhaps").expect_err("neither true nor false");
         assert!(
             reason.contains("standbyok: expected true or false"),

@@ -44,6 +44,7 @@ impl LogQueue {
                 count.fetch_add(1, Ordering::Relaxed);
             }
         };
+
         // If the thread cannot start, the queue is closed, and every line counts as dropped.
         let _ = std::thread::Builder::new()
             .name("log".to_owned())

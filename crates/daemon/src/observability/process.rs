@@ -61,12 +61,15 @@ impl ProcessMetrics {
         ];
         let help = "1, with the service and its version as labels";
         metrics.gauge("bailiwick_build_info", None, help, [(build, 1.0)])?;
+
         let ready = f64::from(u8::from(self.service.missing().is_empty()));
         let help = "1 when the service is ready, as /readyz reports";
         metrics.gauge("bailiwick_ready", None, help, [(Unlabelled, ready)])?;
+
         let degraded = f64::from(u8::from(!all_degradations(&*self.service).is_empty()));
         let help = "1 when something needs an operator although the service may be ready; /readyz says what";
         metrics.gauge("bailiwick_degraded", None, help, [(Unlabelled, degraded)])?;
+
         let dropped = super::telemetry::dropped_lines() as f64;
         let help = "Log lines that were dropped because the log could not be written";
         metrics.counter(
@@ -75,6 +78,7 @@ impl ProcessMetrics {
             help,
             [(Unlabelled, dropped)],
         )?;
+
         let end = self.tls.not_after().seconds() as f64;
         metrics.gauge(
             "bailiwick_tls_certificate_expiry_timestamp",
@@ -82,12 +86,14 @@ impl ProcessMetrics {
             "When the service's own TLS certificate expires (Unix time)",
             [(Unlabelled, end)],
         )?;
+
         let first = self
             .tls
             .revocation_lists()
             .into_iter()
             .map(|list| list.ends)
             .min();
+
         metrics.gauge(
             "bailiwick_tls_revocations_expiry_timestamp",
             Some(Unit::Seconds),
@@ -118,6 +124,7 @@ impl ProcessMetrics {
             help,
             single_sample(Some(processor_seconds())),
         )?;
+
         let help = "Resident memory of the process";
         let unit = Some(Unit::Bytes);
         metrics.gauge(
@@ -126,10 +133,12 @@ impl ProcessMetrics {
             help,
             single_sample(resident_bytes()),
         )?;
+
         let help = "Open files and sockets of the process";
         metrics.gauge("process_open_fds", None, help, single_sample(open_files()))?;
         let help = "When the process started (Unix time)";
         let start = Some(self.started_at.seconds() as f64);
+
         metrics.gauge(
             "process_start_time",
             Some(Unit::Seconds),

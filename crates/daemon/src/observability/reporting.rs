@@ -108,6 +108,7 @@ pub fn trust_digest(origin: &str, roster: &TrustRoster) -> Digest {
             );
         }
     }
+
     sha256(Vec::from_iter(lines).join("\n").as_bytes())
 }
 
@@ -158,6 +159,7 @@ async fn run(service: Arc<dyn Reporting>, cluster: Cluster) {
         for line in service.warnings() {
             report.degraded.push(format!("{WARNING}{line}"));
         }
+
         let served: BTreeSet<_> = report
             .jurisdictions
             .iter()
@@ -167,6 +169,7 @@ async fn run(service: Arc<dyn Reporting>, cluster: Cluster) {
             && let Ok(description) = cluster.describe().await
         {
             let addresses = home_voter_addresses(&description, &report.jurisdictions);
+
             // Look up the vaults again before every report until all of the service's jurisdictions
             // exist. While a cluster is being set up, one may appear at any moment.
             let existing = description.jurisdictions();
@@ -177,8 +180,10 @@ async fn run(service: Arc<dyn Reporting>, cluster: Cluster) {
                 describe_at = Instant::now() + DESCRIBE_PERIOD;
                 described = served;
             }
+
             vaults = addresses;
         }
+
         let checks = service.key_checks(&report.jurisdictions).await;
         let calls = vaults.iter().map(|(address, hosted)| {
             send(
@@ -188,6 +193,7 @@ async fn run(service: Arc<dyn Reporting>, cluster: Cluster) {
                 report_for_vault(&report, &checks, hosted),
             )
         });
+
         // Vaults that are down, or too old for any report, are left out.
         let answers: Vec<ReportAnswer> = join_all(calls).await.into_iter().flatten().collect();
         if !answers.is_empty() {
@@ -196,9 +202,11 @@ async fn run(service: Arc<dyn Reporting>, cluster: Cluster) {
                 .trust_comparison()
                 .update(differing.copied().collect());
         }
+
         for jurisdiction in certificates.update(&answers) {
             service.clone().certificate_added(jurisdiction);
         }
+
         sleep(REPORT_PERIOD).await;
     }
 }
@@ -309,6 +317,7 @@ mod tests {
                 .push((bailiwick_types::RequestId([1; 32]), "a reason".to_owned()));
             report.jurisdictions.push(entry);
         }
+
         let now = crate::clock::now();
         let checks = jurisdictions.map(|code| KeyCheck::new(code, now, false, Vec::new()));
         let timed = report_for_vault(&report, &checks, &jurisdictions[..1]);

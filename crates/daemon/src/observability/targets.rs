@@ -40,6 +40,7 @@ const FORMER_PATHS: [(&str, &str); 5] = [
 /// as their target, also applies to the modules where that code now lives.
 pub(super) fn translate_filter(filter: &str) -> String {
     let mut directives: Vec<(&str, &str)> = filter.split(',').map(split_directive).collect();
+
     // Of two directives for one module, the later one counts. That must be the more specific one.
     directives.sort_by_key(|(target, _)| target.len());
     let mut translated = Vec::new();
@@ -56,6 +57,7 @@ pub(super) fn translate_filter(filter: &str) -> String {
             }
         }
     }
+
     translated.push(filter.to_owned());
     translated.join(",")
 }

@@ -47,12 +47,14 @@ pub fn start_logging(section: &LogSection) -> Result<(), ParseError> {
         if logger.try_init().is_err() {
             tracing::debug!("logging has already been started");
         }
+
         Log {
             queue,
             filter,
             last_drop: Mutex::new((0, Instant::now())),
         }
     });
+
     Ok(())
 }
 
@@ -140,6 +142,7 @@ mod tests {
             filter: filter.to_owned(),
             format,
         };
+
         // The logger starts with another filter, so that every case also covers a reload.
         let (logger, handle) = build_logger(
             EnvFilter::new("error"),
@@ -156,6 +159,7 @@ mod tests {
             tracing::debug!(target: "bailiwick_desk::orders", "a line");
             tracing::debug!(target: "bailiwick_commands::status", "a line");
         });
+
         std::fs::read_to_string(file.path()).expect("the log")
     }
 
@@ -194,6 +198,7 @@ mod tests {
                 .collect();
             assert_eq!(targets, expected, "{filter}");
         }
+
         let text = sample_log_output("debug", LogFormat::Text);
         assert!(
             text.contains(&format!("{vault}: not bailiwick_vault")),

@@ -57,6 +57,7 @@ impl Fetcher {
         let offers = newer_offers(listed, accepted);
         self.failures
             .retain(|address, _| offers.iter().any(|(vault, _)| vault == address));
+
         for (address, manifest) in offers {
             if self
                 .failures
@@ -65,6 +66,7 @@ impl Fetcher {
             {
                 continue;
             }
+
             let version = manifest.version;
             match self.install(&address, manifest, accepted).await {
                 Ok(()) => {
@@ -81,6 +83,7 @@ impl Fetcher {
                 }
             }
         }
+
         false
     }
 
@@ -105,6 +108,7 @@ impl Fetcher {
             is_trusted || !sealed.has_first_format(),
             "it has an earlier release's format and an unknown signer, so copy it by hand"
         );
+
         let member = self.member.clone();
         let installing = spawn_blocking(move || {
             let bundle = member.install(&open(&sealed, &member)?)?;
@@ -131,10 +135,12 @@ impl Fetcher {
                 }
                 None => self.failures.clear(),
             }
+
             let new_fault = self.fault();
             if let Some(line) = new_fault.as_ref().filter(|_| new_fault != fault()) {
                 tracing::error!("{line}");
             }
+
             *FAULT.lock().unwrap_or_else(PoisonError::into_inner) = new_fault;
             sleep(FETCH_PERIOD).await;
         }

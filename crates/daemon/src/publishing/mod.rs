@@ -109,6 +109,7 @@ pub async fn list_manifests(
         let call = cluster.send_to_node_within(address, LIST_BUNDLES, &held, ASK_TIMEOUT);
         calls.push(async move { (address, call.await) });
     }
+
     let mut manifests = Vec::new();
     let mut answered = 0;
     let mut until = Instant::now() + ASK_TIMEOUT;
@@ -119,6 +120,7 @@ pub async fn list_manifests(
         if answered == enough {
             until = Instant::now() + STRAGGLER_TIMEOUT;
         }
+
         // A vault has one bundle of each organisation.
         let possible = listed
             .into_iter()
@@ -126,6 +128,7 @@ pub async fn list_manifests(
             .filter(BundleManifest::is_within_limits);
         manifests.extend(possible.map(|manifest| (address.clone(), manifest)));
     }
+
     manifests
 }
 

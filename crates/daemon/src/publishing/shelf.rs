@@ -50,6 +50,7 @@ impl Shelf {
                 .any(|roster| sealed.manifest.is_signed_by(roster));
             (is_signed && sealed.is_whole()).then(|| (sealed.manifest.committee, Arc::new(sealed)))
         };
+
         let stored = Mutex::new(Role::ALL.into_iter().filter_map(read).collect());
         Arc::new(Self {
             folder,
@@ -110,16 +111,19 @@ impl Shelf {
         if let Some(answer) = self.answer_without_parts(&manifest) {
             return answer;
         }
+
         let index = index as usize;
         if !manifest.has_part(index, &part) {
             return refusal("a part was changed on its way");
         }
+
         let committee = manifest.committee;
         if index == 0 {
             let manifest = manifest.clone();
             let parts = Vec::new();
             uploads.insert(committee, SealedBundle { manifest, parts });
         }
+
         let Some(upload) = uploads
             .get_mut(&committee)
             .filter(|upload| upload.manifest == manifest && upload.parts.len() == index)
@@ -130,6 +134,7 @@ impl Shelf {
         if index + 1 < manifest.parts.len() {
             return UploadState::Incomplete;
         }
+
         let whole = uploads.remove(&committee);
         whole.map_or(UploadState::Incomplete, |sealed| self.save(sealed))
     }
@@ -139,6 +144,7 @@ impl Shelf {
         let Some(bundle) = self.accepted.borrow().clone() else {
             return Some(refusal("it was not set up with a bundle"));
         };
+
         if !bundle
             .rosters()
             .both()
@@ -149,6 +155,7 @@ impl Shelf {
                 "its own bundle does not name the key that has signed",
             ));
         }
+
         let stored = lock(&self.stored).get(&manifest.committee)?.clone();
         let BundleManifest {
             version, digest, ..
@@ -172,10 +179,12 @@ impl Shelf {
             files::replace(&path, &bytes)?;
             files::give_to_folder_owner(&path)
         };
+
         if let Err(error) = write() {
             tracing::error!(%committee, %error, "cannot save a published bundle");
             return refusal(&format!("it cannot save the bundle: {error}"));
         }
+
         let version = sealed.manifest.version.version;
         tracing::info!(%committee, version, "published bundle stored");
         lock(&self.stored).insert(committee, Arc::new(sealed));
@@ -190,11 +199,13 @@ impl Shelf {
             let Some(bundle) = bundle.filter(|_| is_in_use(cluster.tls())) else {
                 continue;
             };
+
             let vaults = vault_addresses(&bundle);
             for (address, manifest) in list_manifests(&cluster, &vaults, None, usize::MAX).await {
                 if self.answer_without_parts(&manifest).is_some() {
                     continue;
                 }
+
                 match download(&cluster, &address, manifest).await {
                     Ok(sealed) => {
                         let shelf = self.clone();

@@ -37,6 +37,7 @@ impl AccountRecords {
         let Some(line) = request.lookup_line().filter(|_| !accounts.is_empty()) else {
             return Vec::new();
         };
+
         let asked = AskedAccounts {
             accounts: &accounts,
             line: &line,

@@ -153,6 +153,7 @@ impl Described for LinkReport {
         ] {
             object = object.field::<bool>(schemas, name, description, false);
         }
+
         for (name, description) in [
             (
                 "chosen_among",
@@ -169,6 +170,7 @@ impl Described for LinkReport {
         ] {
             object = object.field::<u32>(schemas, name, description, false);
         }
+
         object.finish(false)
     }
 }

@@ -152,6 +152,7 @@ pub async fn read_objections(
         let code = refusal.statement.decision.as_str();
         let mut entry = OpenedObjection::new(of.role, of.slot, code);
         entry.person = trust.and_then(|trust| trust.reviewer(&refusal.reviewer).cloned());
+
         let opened = key
             .zip(sealed)
             .and_then(|(key, sealed)| Objection::open(key, refusal, order, &sealed));
@@ -159,8 +160,10 @@ pub async fn read_objections(
             entry.answers = Some(opened.answers);
             list.order = opened.order.map(|(text, _)| text).or(list.order.take());
         }
+
         list.objections.push(entry);
     }
+
     Ok(list)
 }
 
@@ -211,6 +214,7 @@ mod tests {
                 .seal(&panel.encapsulation_key(), &refusal())
                 .unwrap()
         };
+
         let ticket = Some(order_digest(b"{}", &[3; 32]));
         let open = |key, sealed: Vec<u8>| Objection::open(key, &refusal(), ticket, &sealed);
 

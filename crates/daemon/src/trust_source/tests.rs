@@ -51,6 +51,7 @@ fn forged_changed_and_older_files_are_refused_also_after_a_restart() -> anyhow::
     let second = sign(&trust_text_with_clerk("ada"), 2, &key(1));
     host.write(&trust_text_with_clerk("eve"))?;
     assert!(host.start().is_err(), "there is no signed file at all");
+
     host.write(&first)?;
     let (source, _) = host.start()?;
     assert_eq!((source.new_version_on_disk(), source.fault()), (None, None));
@@ -60,6 +61,7 @@ fn forged_changed_and_older_files_are_refused_also_after_a_restart() -> anyhow::
         .new_version_on_disk()
         .context("the second version is offered")?;
     assert_eq!(version.text(), second);
+
     source.save(&version)?;
     source.confirm(&version);
 
@@ -81,6 +83,7 @@ fn forged_changed_and_older_files_are_refused_also_after_a_restart() -> anyhow::
         assert_eq!(source.new_version_on_disk(), None, "{reason}");
         let (restarted, in_use) = host.start()?;
         assert_eq!(in_use, second, "{reason}");
+
         for source in [&source, &restarted] {
             let fault = source.fault().context(reason)?;
             assert!(
@@ -92,6 +95,7 @@ fn forged_changed_and_older_files_are_refused_also_after_a_restart() -> anyhow::
                 "{reason}"
             );
         }
+
         host.write(&second)?;
         for source in [&source, &restarted] {
             assert_eq!(
@@ -101,6 +105,7 @@ fn forged_changed_and_older_files_are_refused_also_after_a_restart() -> anyhow::
             );
         }
     }
+
     Ok(())
 }
 

@@ -54,10 +54,12 @@ impl StateFile {
             "{} has format version {version}, but this program reads only versions up to {VERSION}",
             path.display()
         );
+
         let mut state: State = serde_json::from_slice(json)?;
         if version == 1 {
             state.parts = serde_json::from_slice::<OldLists>(json)?.into_parts();
         }
+
         let taken_at = Timestamp(u64::from_be_bytes(time));
         Ok(Self {
             copied_at: state.arrivals.keys().map(|id| (*id, taken_at)).collect(),
@@ -100,6 +102,7 @@ impl DeskBackup {
         let is_chosen = day.is_some();
         let last_day = day.unwrap_or_else(|| day_of(now));
         let mut newest: Option<StateFile> = None;
+
         let mut skipped = Vec::new();
         for name in days.iter().rev().filter(|name| **name <= last_day) {
             let mut copies = Vec::new();
@@ -109,6 +112,7 @@ impl DeskBackup {
                     Err(error) => skipped.push(format!("{error:#}")),
                 }
             }
+
             copies.sort_by_key(|copy| Reverse(copy.taken_at));
             for copy in copies {
                 match &mut newest {
@@ -117,10 +121,12 @@ impl DeskBackup {
                     None => newest = Some(copy),
                 }
             }
+
             if newest.as_ref().is_some_and(|newest| newest.is_sound) {
                 break;
             }
         }
+
         let newest = newest
             .filter(|newest| !is_chosen || day_of(newest.taken_at) == last_day)
             .with_context(|| match skipped.first() {
@@ -128,6 +134,7 @@ impl DeskBackup {
                 None if is_chosen => format!("{} has no copy of {last_day}", folder.display()),
                 None => format!("{} has no backup of a desk", folder.display()),
             })?;
+
         Ok(Self {
             folder: folder.to_owned(),
             key,
@@ -195,6 +202,7 @@ impl DeskBackup {
                 inbox.merge_part(*request, part)?;
             }
         }
+
         let mut added = 0;
         for (id, arrival) in &self.state.arrivals {
             let is_added = inbox.add_missing(*id, arrival, self.copied_at[id], |file| {
@@ -202,11 +210,13 @@ impl DeskBackup {
             })?;
             added += usize::from(is_added);
         }
+
         // The desk reads the requests since the backup from the vaults, so its figures are complete again.
         inbox.set_began_at(inbox.began_at.min(self.state.book_began_at))?;
         if let Some(owner) = files::optional(std::fs::read(self.folder.join(OWNER)))? {
             files::replace(&data.join(OWN_ID), &owner)?;
         }
+
         Ok(added)
     }
 }

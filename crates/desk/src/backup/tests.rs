@@ -63,10 +63,12 @@ fn a_desk_with_other_keys_gets_every_case_and_duty_back() -> anyhow::Result<()> 
     let mut writer = site.writer("old", &old);
     let (_, answered) = enter(&old, 1, true)?;
     writer.update(MONDAY)?;
+
     let (case, due) = enter(&old, 2, false)?;
     let (expired, lone) = enter(&old, 3, false)?;
     old.remove(expired)?;
     writer.update(MONDAY)?;
+
     for file in files::entries(&site.path("backup").join(day_of(MONDAY)))? {
         assert!(!String::from_utf8_lossy(&std::fs::read(file)?).contains("order"));
     }
@@ -74,6 +76,7 @@ fn a_desk_with_other_keys_gets_every_case_and_duty_back() -> anyhow::Result<()> 
     // The new desk is started too early, and must leave the backup alone.
     let early = Arc::new(open_at(&site.path("new"), 2, MONDAY.plus(DAY))?);
     early.change_part(answered, PartChange::Due)?;
+
     let refused = site
         .writer("new", &early)
         .update(MONDAY)
@@ -83,9 +86,11 @@ fn a_desk_with_other_keys_gets_every_case_and_duty_back() -> anyhow::Result<()> 
     assert_eq!((site.restore("new", 2)?, site.restore("new", 2)?), (2, 0));
     let new = open(&site.path("new"), 2)?;
     assert_eq!(new.due_replies(), [due, lone].into());
+
     for request in [answered, due, lone] {
         assert_eq!(new.part(request), old.part(request));
     }
+
     assert_eq!(
         (new.complete_since(MONDAY.plus(DAY)), new.snapshot().1.len()),
         (MONDAY, 1)
@@ -105,15 +110,18 @@ fn a_restore_mends_damage_and_keeps_newer_work() -> anyhow::Result<()> {
     writer.update(MONDAY)?;
     old.change_part(settled, PartChange::Settled)?;
     std::fs::write(site.path(&format!("old/inbox/{sound}/0")), "?")?;
+
     let refused = writer
         .update(MONDAY.plus(DAY))
         .expect_err("a damaged original");
     assert!(format!("{refused:#}").contains("lacks 1 originals"));
+
     std::fs::write(site.path(&format!("old/inbox/{damaged}/case")), "?")?;
 
     assert_eq!(site.restore("old", 1)?, 1);
     let mended = open(&site.path("old"), 1)?;
     assert_eq!((mended.unreadable, mended.due_replies().len()), (0, 1));
+
     let is_held = |id| mended.get(id).map(|case| case.restored_from.is_some());
     assert_eq!([damaged, sound].map(is_held), [Some(true), Some(false)]);
 
@@ -137,9 +145,11 @@ fn a_desk_with_damage_takes_no_case_out_of_its_backup() -> anyhow::Result<()> {
             std::fs::remove_dir_all(data.join("inbox"))
         },
     ];
+
     for lose in losses {
         let site = Site::new()?;
         let data = site.path("old");
+
         // Three runs of the desk on one day each back up a new case, which is then lost.
         let mut cases = Vec::new();
         for number in 1..=3 {
@@ -150,24 +160,30 @@ fn a_desk_with_damage_takes_no_case_out_of_its_backup() -> anyhow::Result<()> {
             lose(&data, case)?;
             cases.push(case);
         }
+
         // The desk runs with the damage for longer than it keeps a sound backup.
         let mut writer = site.writer("old", &open(&data, 1)?);
         for day in 1..=3 {
             writer.update(MONDAY.plus(DAY * day))?;
         }
+
         // A damaged state in the backup does not hide the others.
         let broken = site.path("backup").join(day_of(MONDAY)).join("state-0");
         std::fs::write(broken, "?")?;
+
         let backup = site.backup(MONDAY.plus(DAY * 3))?;
         assert_eq!(backup.skipped().len(), 1);
         assert_eq!(backup.restore_into(&data, open_at(&data, 1, MONDAY)?)?, 3);
+
         let mended = open(&data, 1)?;
         for (number, case) in (1..).zip(cases) {
             let original = format!("order {number}").into_bytes();
             assert_eq!(mended.file(case, &sha256(&original))?, original);
         }
+
         assert_eq!(mended.due_replies().len(), 3);
     }
+
     Ok(())
 }
 
@@ -187,6 +203,7 @@ fn copies_expire_except_for_the_last() -> anyhow::Result<()> {
         let kept: Vec<String> = kept.iter().map(|day| day_of(time(*day))).collect();
         assert_eq!(days(&site.path("backup"))?, kept);
     }
+
     writer.update(time(3))?;
     assert_eq!(
         site.backup(time(4))?.taken_at(),

@@ -70,10 +70,12 @@ pub(crate) async fn keep_writing(
             return;
         };
         writer = returned;
+
         let failure = outcome.err().map(|error| format!("backup: {error:#}"));
         if let Some(failure) = &failure {
             tracing::error!("{failure}");
         }
+
         *lock() = BackupHealth {
             busy_since: None,
             failure,
@@ -150,10 +152,12 @@ impl Writer {
         } else {
             partial.clone()
         };
+
         let written = Some((path.clone(), sha256(&json)));
         if self.written == written && path.exists() {
             return Ok(());
         }
+
         files::create_private_folder(&copy)?;
         let unreadable = self.copy_originals(key, &state, &copy)?;
         let path = if unreadable == 0 { path } else { partial };
@@ -164,6 +168,7 @@ impl Writer {
             unreadable == 0,
             "it lacks {unreadable} originals, which are damaged in the inbox"
         );
+
         self.written = written;
         Ok(())
     }
@@ -187,6 +192,7 @@ impl Writer {
                 if copy.join(&name).exists() {
                     continue;
                 }
+
                 match inbox.file(*id, file) {
                     Ok(original) => {
                         files::place(&copy.join(&name), &key.seal(place(&name), &original)?)?;
@@ -196,6 +202,7 @@ impl Writer {
                 }
             }
         }
+
         files::sync_folder(copy)?;
         Ok(unreadable)
     }

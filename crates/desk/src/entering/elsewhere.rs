@@ -80,6 +80,7 @@ impl Desk {
                 .collect(),
             ..RecordPlaces::default()
         });
+
         let looking = tokio::spawn(async move {
             let PartSearch {
                 caller,
@@ -88,10 +89,12 @@ impl Desk {
                 unasked,
                 ..
             } = &search;
+
             let records = match &search.without_records {
                 Some(accounts) => desk.record_places(caller, accounts, view, unasked).await,
                 None => None,
             };
+
             let looking = desk.look_for_parts(caller, arrival, view, places, records.as_ref());
             let missing = Box::pin(looking).await.inspect_err(|problem| {
                 tracing::warn!(
@@ -101,10 +104,12 @@ impl Desk {
             })?;
             Ok((records, missing))
         });
+
         let patience = match priority {
             Priority::Emergency => LOOKUP_TIMEOUT,
             Priority::Routine | Priority::High => Duration::MAX,
         };
+
         if let Ok(found) = tokio::time::timeout(patience, looking).await {
             let reason =
                 "the look-ups in other jurisdictions were interrupted: send the same call again";
@@ -117,6 +122,7 @@ impl Desk {
                 )
             })?;
         }
+
         let case = arrival
             .and_then(|id| self.inbox.get(id))
             .filter(Case::is_partly_entered);
@@ -142,6 +148,7 @@ impl Desk {
             line: &view.request.lookup_line()?,
             case: &case,
         };
+
         let mut keys = self.pseudonym_keys();
         keys.retain(|place, _| !unasked.contains(place));
         let holdings = look_for_records(&self.cluster, &keys, asked)
@@ -150,10 +157,12 @@ impl Desk {
             .without(view.request.jurisdiction);
         let found = holdings.found();
         let mut empty = holdings.empty();
+
         let inquiry = Inquiry::of_lookup(&view.request.scope);
         let mut unknown = inquiry.doubtful_places(&self.cluster, empty.clone()).await;
         empty.retain(|place| !unknown.contains(place));
         unknown.extend(holdings.unknown.into_keys());
+
         Some(RecordPlaces {
             found,
             empty,
@@ -179,11 +188,13 @@ impl Desk {
                     .iter()
                     .map(|account| named_pseudonym(&custody.pseudonyms, account));
                 let found = find_requests(&self.cluster, *jurisdiction, subjects.collect(), order);
+
                 (
                     *jurisdiction,
                     tokio::time::timeout(LOOKUP_TIMEOUT, found).await,
                 )
             });
+
         let mut elsewhere = Elsewhere {
             requests: Vec::new(),
             missing: Vec::new(),
@@ -196,6 +207,7 @@ impl Desk {
                 _ => elsewhere.missing.push(jurisdiction),
             }
         }
+
         elsewhere
     }
 }

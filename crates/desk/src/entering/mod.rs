@@ -135,10 +135,12 @@ impl Checked<'_> {
                     .then(WarningLine::shares_case),
             );
         }
+
         let needs_files = !self.is_signed || self.order.documents != attachments_digest(&[]);
         if place.arrival.is_some() && needs_files && ask.attachments.is_empty() {
             warnings.push(WarningLine::attachments_missing());
         }
+
         warnings
     }
 }
@@ -181,11 +183,13 @@ impl Desk {
                 warnings: entry.warnings(),
             });
         }
+
         let sent = Box::pin(self.send_request(&entry, entered)).await?;
         let submission = &sent.submission;
         let view = &sent.submission.view;
         let mut warnings = warning_lines(&submission.warnings)?;
         warnings.extend(self.note_clerk(&entry, &sent).await?);
+
         let places = EntryPlaces::new(
             self,
             &entry.order,
@@ -194,6 +198,7 @@ impl Desk {
             &submission.unasked.named,
         )
         .await;
+
         warnings.extend(self.repetition_warnings(&entry, &sent));
         warnings.extend(entry.warnings());
         let lead = self
@@ -201,6 +206,7 @@ impl Desk {
             .await;
         warnings.extend(lead.map(WarningLine::lead_missing));
         self.record_entry(&entry, &sent, &places).await?;
+
         let accounts = &sent.accounts;
         let names_accounts = !entry.is_search && call.found.is_none();
         let search = PartSearch {
@@ -217,6 +223,7 @@ impl Desk {
             self.elsewhere(call.place.jurisdiction, accounts, sent.order),
             wait_for_checks(&self.cluster, view.clone()),
         );
+
         let (records, missing) = found?;
         warnings.extend(missing.iter().filter_map(WarningLine::part_missing));
         let detail = RequestDetail {
@@ -225,6 +232,7 @@ impl Desk {
             entered_before: Some(submission.was_entered_before),
             ..views::detail(&latest)
         };
+
         Ok(EntryReply {
             detail: Some(detail),
             warnings,
@@ -250,6 +258,7 @@ impl Desk {
         let (Some(id), here) = (call.place.arrival, call.place.jurisdiction) else {
             return Ok(entry);
         };
+
         entry.corrections = self
             .inbox
             .get(id)
@@ -257,6 +266,7 @@ impl Desk {
         self.check_version(id, &call.ask.attachments).await?;
         self.replace_outdated(id, &entry).await?;
         entry.case = self.inbox.get(id);
+
         let is_announced = match call.place.only {
             Some(step) => step == Preparation::Announce,
             // If this call fails, the other jurisdictions' requests must not pass for the whole order.
@@ -266,10 +276,12 @@ impl Desk {
                 .flat_map(Case::current_entries)
                 .any(|other| other.jurisdiction != here),
         };
+
         if is_announced {
             self.change(id, Change::Announced(here, entry.is_search))
                 .await?;
         }
+
         Ok(entry)
     }
 
@@ -282,6 +294,7 @@ impl Desk {
             ask,
             found,
         } = entry.call;
+
         let outdated = self.inbox.get(id).map_or(Vec::new(), |case| {
             case.outdated_by(&entry.order, entry.is_search, entry.is_signed)
         });
@@ -294,14 +307,17 @@ impl Desk {
                 reason,
             ));
         }
+
         if outdated.is_empty() || place.only == Some(Preparation::Check) {
             return Ok(());
         }
+
         // A later generation is entered in one jurisdiction only, so the case then lacks the others.
         let only_in = ask
             .generation
             .filter(|number| *number > 1)
             .map(|_| place.jurisdiction);
+
         let by = caller.id.clone();
         self.change(
             id,
@@ -312,6 +328,7 @@ impl Desk {
             },
         )
         .await?;
+
         self.stop_requests(id).await
     }
 
@@ -328,6 +345,7 @@ impl Desk {
         ) = (entry.call, entry.case.as_ref());
         let files = self.order_files(place.arrival, ask).await?;
         let named_clerk = place.clerk.as_ref().filter(|clerk| **clerk != caller.id);
+
         // A sealed order would go on without the clerk's signature, so it must not bear her name.
         let is_sealed = named_clerk.is_some() && self.is_sealed(&entered, &files).await?;
         if is_sealed {
@@ -338,18 +356,22 @@ impl Desk {
             let access = Access::new(caller.id.as_str(), role, "name-clerk", &object);
             self.record_access(access).await?;
         }
+
         let arrived_at = case.map(Case::version_received_at);
+
         // The answered request of an earlier version must not stand in for the corrected one.
         let is_again = ask.again == Some(true)
             || case.is_some_and(|case| case.mail.versions.has_answered_request);
         let policies: Vec<_> = self.policies.values().map(|file| &file.policy).collect();
         let entered = add_arrival(&self.cluster, entered, arrived_at).await?;
         let mut own = adapt_lead(&self.cluster, entered, policies.clone()).await?;
+
         // Approvers would otherwise take a correction with a later date for a new order.
         if own.ordered_last_address().is_some() {
             let version = case.map_or(1, |case| case.generation_of(&own));
             own.request.generation = own.request.generation.max(version);
         }
+
         let options = Options {
             trust: &self.trust,
             pseudonyms: &self.custody(place.jurisdiction)?.pseudonyms,
@@ -366,12 +388,14 @@ impl Desk {
                 case: &attributed(&own.request.reference, &caller.id),
             }),
         };
+
         let document = own.document.digest();
         let scope = own.request.scope.clone();
         let accounts = own.document.accounts.clone();
         let order = own.ticket.as_ref().map(|ticket| ticket.order);
         let submitted = submit(&self.cluster, own.with_reach(policies), options).await;
         let submission = submitted.map_err(submission_problem)?;
+
         Ok(Sent {
             has_own_text: submission.view.request.documents == document,
             has_own_scope: submission.view.request.scope == scope,
@@ -393,6 +417,7 @@ impl Desk {
             .clerk
             .as_ref()
             .filter(|clerk| **clerk != caller.id && !sent.is_sealed);
+
         let is_callers = view.request.entered_by == caller.id;
         let needs_clerk = caller.role != PERSON && entry.takes_transcription;
         Ok(
@@ -423,10 +448,13 @@ impl Desk {
                 warnings.extend(answered.map(WarningLine::answered_before));
             }
         }
+
         let order = Order::parse(&ask.package.order);
+
         // The period of an order for current data depends on the moment of entry.
         let is_current = order.as_ref().is_ok_and(|order| order.scope.is_current);
         let is_same_scope = is_current || sent.has_own_scope;
+
         let is_same_order = match self.inbox.of_request(view.request.jurisdiction, view.id) {
             Some((_, _, kept)) => {
                 Order::parse(&kept.order) == order
@@ -439,6 +467,7 @@ impl Desk {
         if sent.submission.was_entered_before && !(is_same_order && is_same_scope) {
             warnings.push(WarningLine::not_applied());
         }
+
         warnings
     }
 
@@ -457,7 +486,9 @@ impl Desk {
         ) = (entry.call, &sent.submission.view);
         let request = (place.jurisdiction, view.id);
         let arrival = place.arrival;
+
         let is_empty = view.selection.count == 0;
+
         // An entry that is interrupted during its look-ups must not leave a final denial.
         if arrival.is_none() && (is_empty || entry.is_search) {
             self.change_part(request, PartChange::MayNeed(places.possible_needs()))
@@ -468,10 +499,12 @@ impl Desk {
             self.change_part(request, PartChange::Unasked(unasked))
                 .await?;
         }
+
         if let Some(id) = arrival {
             if sent.has_own_text && entry.takes_transcription {
                 self.keep_call(id, entry.call, view).await?;
             }
+
             let order = sent.has_own_text.then(|| EnteredOrder {
                 jurisdiction: request.0,
                 request: request.1,
@@ -492,11 +525,13 @@ impl Desk {
             };
             self.change(id, Change::Entered(Box::new(entered))).await?;
         }
+
         // Only the console needs a list of the requests that still await a reply. A case management
         // system keeps its own.
         let is_due = self.config.console.is_some();
         let view = view.clone();
         let order = Order::parse(&ask.package.order).ok();
+
         self.in_inbox(move |inbox| {
             inbox.note_request(&view, order.as_ref(), arrival, is_due, clock::now())
         })

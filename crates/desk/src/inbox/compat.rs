@@ -65,6 +65,7 @@ impl<T> OldList<T> {
             Err(error) if error.kind() == ErrorKind::InvalidData => (std::fs::read(&path)?, true),
             Err(error) => return Err(checked::name_in(&path, &error)),
         };
+
         let mut lines = Vec::new();
         for line in String::from_utf8_lossy(&bytes).lines() {
             match parse(line) {
@@ -72,6 +73,7 @@ impl<T> OldList<T> {
                 None => is_damaged |= !line.is_empty(),
             }
         }
+
         let damaged = is_damaged.then_some(bytes);
         Ok(Self { lines, damaged })
     }
@@ -91,22 +93,27 @@ impl OldLists {
         fn of(parts: &mut BTreeMap<RequestId, Part>, request: RequestKey) -> &mut Part {
             parts.entry(request.1).or_insert(Part::new(request.0))
         }
+
         let mut parts = BTreeMap::new();
         for (request, facts) in self.book {
             let custody = facts.custody;
             of(&mut parts, (custody, request)).facts = Some(facts);
         }
+
         for (request, sent) in self.sent {
             of(&mut parts, request).sent = Some(sent);
         }
+
         for request in self.letters {
             let part = of(&mut parts, request);
             part.is_due = true;
+
             // The book learnt of a bounce only within an hour.
             if part.sent.is_none() {
                 part.note_bounce();
             }
         }
+
         parts
     }
 }
@@ -148,6 +155,7 @@ pub(super) fn migrate(inbox: &mut Inbox, now: Timestamp) -> io::Result<()> {
     let book = OldList::read(data, BOOK, |line| {
         serde_json::from_str::<BookLine>(line).ok()
     })?;
+
     let mut began_at = None;
     let mut facts = BTreeMap::new();
     for line in &book.lines {
@@ -160,12 +168,14 @@ pub(super) fn migrate(inbox: &mut Inbox, now: Timestamp) -> io::Result<()> {
             BookLine::Request(request, line) => drop(facts.insert(*request, (**line).clone())),
         }
     }
+
     if book.report_damage(data, BOOK)? {
         began_at = Some(now);
     }
     if let Some(began_at) = began_at {
         inbox.set_began_at(began_at)?;
     }
+
     sent.report_damage(data, SENT)?;
     let has_lost_letters = letters.report_damage(data, LETTERS)?;
     let lists = OldLists {
@@ -173,12 +183,15 @@ pub(super) fn migrate(inbox: &mut Inbox, now: Timestamp) -> io::Result<()> {
         sent: sent.lines,
         book: facts,
     };
+
     for (request, part) in lists.into_parts() {
         inbox.merge_part(request, &part)?;
     }
+
     if has_lost_letters {
         list_unanswered(inbox)?;
     }
+
     [LETTERS, SENT, BOOK]
         .into_iter()
         .try_for_each(|name| delete(data, name))

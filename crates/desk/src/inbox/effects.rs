@@ -63,6 +63,7 @@ impl Inbox {
             };
             io::Error::new(kind, Refusal(refused))
         })?;
+
         let mut remaining = Vec::new();
         for effect in effects {
             match effect {
@@ -75,6 +76,7 @@ impl Inbox {
                 Effect::Stop(..) | Effect::Trace(_) | Effect::Submit(_) => remaining.push(effect),
             }
         }
+
         Ok(remaining)
     }
 
@@ -133,6 +135,7 @@ impl Inbox {
         if known == part.as_ref() {
             return Ok(());
         }
+
         let is_new = known.is_none();
         let path = self.part_path(request);
         if let Some(part) = &part {
@@ -142,10 +145,12 @@ impl Inbox {
             files::optional(std::fs::remove_file(&path))?;
             files::sync_parent(&path)?;
         }
+
         cases.set_lone(request, part);
         if is_new {
             self.note_growth(cases);
         }
+
         Ok(())
     }
 

@@ -83,6 +83,7 @@ impl Inbox {
         {
             return Err(compat::too_new(&path, version, VERSION));
         }
+
         let mut inbox = Self {
             data: data.to_owned(),
             folder: data.join("inbox"),
@@ -96,6 +97,7 @@ impl Inbox {
         };
         files::create_private_folder(&inbox.folder.join(PARTS))?;
         files::sync_folder(&inbox.folder)?;
+
         let cases = inbox.load_cases()?;
         let (parts, damaged) = inbox.load_parts()?;
         let is_partly_lost = header
@@ -104,6 +106,7 @@ impl Inbox {
         if is_partly_lost {
             checked::report_damage(data, "inbox", now.to_string().as_bytes())?;
         }
+
         let had_header =
             stored.is_some() || inbox.lock().parts().next().is_some() || data.join(OWN_ID).exists();
         if header.is_none() && had_header {
@@ -112,7 +115,9 @@ impl Inbox {
         if is_partly_lost || !damaged.is_empty() {
             inbox.began_at = now;
         }
+
         inbox.save_header()?;
+
         // A clerk can end a task that is not needed, but cannot notice one that is missing.
         for request in damaged {
             inbox.change_part(request, PartChange::Due)?;
@@ -120,6 +125,7 @@ impl Inbox {
                 std::fs::remove_file(inbox.part_path(request))?;
             }
         }
+
         // A lone part is left from a crash, or from a time when its case could not be read.
         inbox.gather(inbox.collect(|_, case| Some(case.request_keys())).concat())?;
         compat::migrate(&mut inbox, now)?;
@@ -133,6 +139,7 @@ impl Inbox {
             let Some(id) = name_of(&folder).and_then(|name| name.parse().ok()) else {
                 continue;
             };
+
             match self
                 .read(id, CASE)
                 .and_then(|json| Ok(serde_json::from_slice::<Case>(&json)?))
@@ -151,13 +158,16 @@ impl Inbox {
                         .extend(marked_cases(&folder));
                 }
             }
+
             count += 1;
         }
+
         Ok(count)
     }
 
     fn load_case(&mut self, id: Digest, mut case: Case) -> io::Result<()> {
         self.remove_file(id, UNWANTED)?;
+
         // Earlier releases wrote no marks.
         self.mark_unread(id, &case.unread_in())?;
         let originals = 0..case.files.len();
@@ -166,11 +176,14 @@ impl Inbox {
             .map(|file| file.len())
             .collect();
         case.bytes = sizes.iter().sum();
+
         // The files are never encrypted again, so they can have an older key.
         if sizes.len() < case.files.len() || (!sizes.is_empty() && self.read(id, "0").is_err()) {
             self.unreadable += 1;
         }
+
         let mut contents = self.lock();
+
         // While this case could not be read, another arrival of its order may have got the same part.
         let twice: Vec<_> = case
             .parts
@@ -178,6 +191,7 @@ impl Inbox {
             .collect();
         contents.insert(id, case);
         drop(contents);
+
         twice
             .iter()
             .try_for_each(|(request, part)| self.merge_part(*request, part))
@@ -190,6 +204,7 @@ impl Inbox {
             .into_iter()
             .filter_map(|path| Some((request_of(&path)?, path)))
             .collect();
+
         let mut damaged = Vec::new();
         for (request, path) in &parts {
             let stored = std::fs::read(path).map_err(|error| checked::name_in(path, &error))?;
@@ -200,6 +215,7 @@ impl Inbox {
                 damaged.push(*request);
             }
         }
+
         Ok((parts.len(), damaged))
     }
 

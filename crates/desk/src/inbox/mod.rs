@@ -175,11 +175,13 @@ impl Inbox {
         if used + needed as u64 + CASE_BYTES > self.max_bytes {
             return Ok(false);
         }
+
         files::create_private_folder(&self.folder.join(id.to_string()))?;
         self.mark_unwanted(id)?;
         for (number, file) in contents.iter().enumerate() {
             self.write(id, &number.to_string(), file)?;
         }
+
         let arrival = Case {
             title,
             received_at,
@@ -189,6 +191,7 @@ impl Inbox {
             ..Case::default()
         };
         self.store_new(id, Change::Arrived(Box::new(arrival)), clock::now())?;
+
         Ok(true)
     }
 
@@ -210,9 +213,11 @@ impl Inbox {
                 self.write(id, &name, &contents)?;
             }
         }
+
         if self.get(id).is_some() {
             return Ok(false);
         }
+
         let restored = Change::Restored {
             case: Box::new(arrival.clone()),
             taken_at,
@@ -221,6 +226,7 @@ impl Inbox {
         };
         self.store_new(id, restored, clock::now())?;
         self.gather(arrival.request_keys())?;
+
         Ok(true)
     }
 

@@ -35,11 +35,13 @@ pub(crate) fn enter(
     let text = include_str!("../../../../config/order.json");
     let mut view = view_about(&[]);
     (view.id, view.logged_at) = (RequestId([number; 32]), MONDAY);
+
     let request = (view.request.jurisdiction, view.id);
     let original = format!("order {number}").into_bytes();
     let id = inbox
         .add(String::new(), MONDAY, &[original])?
         .expect("room");
+
     let entry = EnteredOrder {
         jurisdiction: request.0,
         request: request.1,
@@ -59,11 +61,13 @@ pub(crate) fn enter(
         places: EntryPlaces::default(),
     };
     inbox.change(id, Change::Entered(Box::new(entry)), MONDAY)?;
+
     let order = Order::parse(text).expect("an order");
     inbox.note_request(&view, Some(&order), Some(id), true, MONDAY)?;
     if is_answered {
         inbox.note_sent(request, &name("mila"), MONDAY)?;
     }
+
     Ok((id, request))
 }
 

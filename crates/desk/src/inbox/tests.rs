@@ -56,6 +56,7 @@ fn an_arrival_survives_a_restart_and_is_unreadable_without_the_key() -> io::Resu
         let stored = std::fs::read(entry?.path())?;
         assert!(!String::from_utf8_lossy(&stored).contains("account-4711"));
     }
+
     let stranger = open(data.path(), &[2]);
     assert!(stranger.get(id).is_none() && stranger.unreadable == 1);
 
@@ -147,10 +148,12 @@ fn only_the_parts_outlive_a_case_and_not_for_ever() -> io::Result<()> {
             .keys()
             .eq([&request.1])
     );
+
     inbox.remove(id)?;
     let inbox = reopen(data.path())?;
     assert_eq!((inbox.measure(|_| true).0, inbox.part(request)), (0, part));
     assert!(!data.path().join(format!("inbox/{id}")).exists());
+
     for (later, has_sender, has_line) in [
         (YEAR, true, true),
         (SENDER_KEPT, false, true),
@@ -163,6 +166,7 @@ fn only_the_parts_outlive_a_case_and_not_for_ever() -> io::Result<()> {
         let found = (part.sent.is_some(), replied_at);
         assert_eq!(found, (has_sender, has_line.then_some(MONDAY)));
     }
+
     assert!(!inbox.part_path(request).exists());
     assert!(reopen(data.path())?.faults().is_empty());
     Ok(())
@@ -193,6 +197,7 @@ fn every_loss_is_reported_until_an_operator_has_dealt_with_it() -> io::Result<()
         let (expired, lone) = enter(&inbox, 1, true)?;
         let (id, _) = enter(&inbox, 2, false)?;
         inbox.remove(expired)?;
+
         let part = inbox.part_path(lone);
         match loss {
             "part" => std::fs::remove_file(part)?,
@@ -204,16 +209,19 @@ fn every_loss_is_reported_until_an_operator_has_dealt_with_it() -> io::Result<()
             "inbox" => std::fs::remove_dir_all(data.join("inbox"))?,
             _ => std::fs::remove_file(data.join(HEADER))?,
         }
+
         reopen(data)?;
         let inbox = reopen(data)?;
         assert_eq!(inbox.complete_since(MONDAY), MONDAY.plus(YEAR), "{loss}");
         assert_eq!(inbox.is_due(lone), loss == "changed part", "{loss}");
+
         let [fault] = &inbox.faults()[..] else {
             panic!("not one fault for the {loss}");
         };
         std::fs::remove_file(fault.split_once("delete ").expect("a path").1)?;
         assert!(reopen(data)?.faults().is_empty(), "{loss}");
     }
+
     Ok(())
 }
 
@@ -232,24 +240,30 @@ fn folder_of_1_1_0(data: &Path) -> io::Result<Vec<(RequestKey, Part, PathBuf)>> 
         } else {
             sent += &format!("{place} {request} {MONDAY} mila\n");
         }
+
         book += &format!(
             "\n{}",
             serde_json::json!({ "request": [request, part.facts] })
         );
+
         let mut case = serde_json::json!(inbox.get(id));
         case.as_object_mut().expect("a case").remove("parts");
         inbox.write(id, CASE, case.to_string().as_bytes())?;
+
         let mut file = data.join(format!("inbox/{id}/{CASE}"));
         if number == 3 {
             std::fs::remove_dir_all(data.join(format!("inbox/{id}")))?;
             file = inbox.part_path((place, request));
         }
+
         parts.push(((place, request), part, file));
     }
+
     std::fs::remove_file(data.join(HEADER))?;
     for (name, text) in [("letters", letters), ("sent", sent), ("order-book", book)] {
         std::fs::write(data.join(name), text)?;
     }
+
     Ok(parts)
 }
 
@@ -273,16 +287,19 @@ fn the_old_lists_move_into_the_cases_wherever_a_crash_interrupts_that() -> io::R
                 std::fs::write(data.join(name), list)?;
             }
         }
+
         reopen(data)?;
         assert!(LISTS.iter().all(|name| !data.join(name).exists()));
         let inbox = reopen(data)?;
         for (request, part, _) in &parts {
             assert_eq!(inbox.part(*request), *part, "step {step}");
         }
+
         assert_eq!(inbox.due_replies(), [parts[0].0].into());
         assert_eq!((inbox.began_at, inbox.snapshot().1.len()), (MONDAY, 1));
         assert!(inbox.faults().is_empty(), "step {step}");
     }
+
     Ok(())
 }
 
@@ -293,6 +310,7 @@ fn damaged_old_lists_are_reported_and_lose_no_duty() -> io::Result<()> {
     let parts = folder_of_1_1_0(data)?;
     std::fs::write(data.join("letters"), "\0\0")?;
     std::fs::rename(data.join("sent"), data.join("sent.written"))?;
+
     let book = std::fs::read(data.join("order-book"))?;
     std::fs::write(data.join("order-book"), &book[..book.len() - 9])?;
     for _ in 0..2 {
@@ -304,6 +322,7 @@ fn damaged_old_lists_are_reported_and_lose_no_duty() -> io::Result<()> {
             (MONDAY.plus(YEAR), 3)
         );
     }
+
     Ok(())
 }
 

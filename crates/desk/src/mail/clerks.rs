@@ -135,10 +135,12 @@ async fn heard(
     {
         return Ok(answered);
     }
+
     let mut requests = Vec::new();
     for entry in case.current_entries() {
         requests.push(read_request(&desk.cluster, entry.jurisdiction, entry.request).await?);
     }
+
     let latest = case.current_entries().next_back();
     let order = latest
         .map(|entry| OrderSaid::of_kept(&entry.order, []))
@@ -147,6 +149,7 @@ async fn heard(
     let obstacle = answered
         .iter()
         .find_map(|view| facts.check_heard(view).err());
+
     answered.retain(|view| facts.check_heard(view).is_ok());
     match obstacle {
         Some(obstacle) if answered.is_empty() => Err(refusal(obstacle)),
@@ -218,6 +221,7 @@ pub(crate) async fn read(desk: Call<Desk>, of: OfRequest) -> Result<CaseMail, Pr
         Some(entry) => !is_logged(&desk, entry, &arrival).await?,
         None => false,
     };
+
     let authority = authority.filter(|_| !is_unlogged);
     let contact = authority.map_or("", |entry| entry.callback_contact.as_str());
     let dispatches = arrival.mail.dispatches.into_iter();
@@ -295,6 +299,7 @@ pub(crate) async fn send(
     if answered.any(|request| arrival.mail.versions.is_replaced(*request)) {
         return Err(problem(Refused::ORDER_CHANGED));
     }
+
     let register = desk.register.get();
     let (authority, to) = addressee(&register, &arrival)
         .and_then(|entry| Some((entry, addresses(&entry.callback_contact).next()?)))
@@ -306,6 +311,7 @@ pub(crate) async fn send(
     if !is_logged(&desk, authority, &arrival).await? {
         return Err(not_logged(authority));
     }
+
     let file = BASE64_STANDARD
         .decode(&new.file)
         .ok()
@@ -314,9 +320,11 @@ pub(crate) async fn send(
             let reason = "neither a letter as a PDF nor an encrypted answer, of at most 16 MiB";
             Problem::input("file", "malformed", reason)
         })?;
+
     if arrival.mail.dispatches.len() >= MAX_DISPATCHES {
         return Err(conflict("id", "length", "the case has 100 e-mails already"));
     }
+
     // The desk must know of a disclosure before a restore can lose it.
     desk.refresh_notice_of(of).await;
     let language = mail_language(&register, authority);
@@ -346,6 +354,7 @@ pub(crate) async fn send(
         is_noted: false,
         needs_call: false,
     };
+
     let mailroom = desk.mailroom.clone();
     desk.in_inbox(move |_| mailroom.post(id, dispatch, &file))
         .await?;

@@ -55,6 +55,7 @@ impl Sender {
                         .any(|own| own.eq_ignore_ascii_case(address))
             })
             .collect();
+
         Self {
             check: match (mail.is_authenticated, entries.is_empty()) {
                 (true, false) => SenderCheck::Verified,
@@ -111,12 +112,14 @@ impl Matches {
                     .get(*case)
                     .is_some_and(|case| case.is_of(&sender.authorities))
         };
+
         let is_receipt = |code: &Digest| {
             all.find_dispatch(|sent| sent.receipt == Some(*code))
                 .is_some()
         };
         let mut cases = all.find_cases(mail, answered);
         cases.sort_by_cached_key(|case| !is_own(case));
+
         Self {
             answered,
             named: all.find_by_reference(id, &sender.authorities, sender.words(mail), &cases),
@@ -175,12 +178,14 @@ impl Mailroom {
         if find(mail.fingerprint).is_some() || (mail.has_failed_lookup && twin.is_some()) {
             return Ok(Ok(()));
         }
+
         let sender = Sender::of(mail, register);
         let twin = twin.filter(|(_, twin)| mail.is_authenticated && is_unchecked_copy(twin, files));
         if !sender.is_verified() && twin.is_none() && !self.make_room_for_untrusted(files, now)? {
             let reason = "too much mail from unknown or unverified senders waits: have it sorted";
             return Ok(Err(NoRoom(reason)));
         }
+
         let id = twin
             .as_ref()
             .map_or_else(|| Digest(bailiwick_random::bytes()), |(id, _)| *id);
@@ -188,12 +193,15 @@ impl Mailroom {
         let matches = self
             .inbox
             .look(|cases| Matches::find(cases, id, mail, &sender, answered));
+
         let received_at = mail.received_at.min(now);
+
         // The desk may have answered and deleted such an old e-mail. It may also be an order that was
         // found in the junk folder, so it is stored all the same.
         let may_be_forgotten = received_at.plus(self.kept) <= now;
         let address = mail.address.as_deref().unwrap_or_default();
         let is_registered = sender.is_registered();
+
         // Only a registered address is asked to confirm an e-mail, because any other may be a forger's victim.
         // A stranger who quotes a case's number is acknowledged, and so cannot test whether it exists.
         let is_acknowledged = (mail.is_authenticated || (mail.has_failed_lookup && is_registered))
@@ -205,6 +213,7 @@ impl Mailroom {
                 .as_ref()
                 .is_none_or(|(_, twin)| twin.mail.dispatches.is_empty())
             && state.may_acknowledge(address, is_registered, now);
+
         let mut record = matches.record(mail, &sender);
         if is_acknowledged {
             // A correction must not get a second case number.
@@ -217,11 +226,13 @@ impl Mailroom {
                 now,
             ));
         }
+
         let warning = if mail.is_authenticated {
             ""
         } else {
             UNVERIFIED
         };
+
         let title = format!("[{}] {warning}{}", id.short(), mail.title);
         if twin.is_some() {
             self.inbox
@@ -229,11 +240,13 @@ impl Mailroom {
         } else if !self.inbox.add_mail(id, title, received_at, files, record)? {
             return Ok(Err(NoRoom("the inbox is full: raise inbox_gib")));
         }
+
         if is_acknowledged {
             state
                 .acknowledged
                 .push((now, address.to_owned(), is_registered));
         }
+
         Ok(Ok(()))
     }
 
@@ -244,11 +257,13 @@ impl Mailroom {
             .receipts
             .iter()
             .filter_map(|code| self.find_dispatch(|it| it.receipt == Some(*code)));
+
         let mut case = None;
         for (arrival, dispatch) in confirmed {
             self.advance(arrival, dispatch.mail.id, Delivery::Confirmed, now)?;
             case = case.or(Some(arrival));
         }
+
         let referred = mail
             .references
             .iter()
@@ -256,6 +271,7 @@ impl Mailroom {
         if let Some((arrival, dispatch)) = referred.as_ref().filter(|_| mail.is_bounce) {
             self.advance(*arrival, dispatch.mail.id, Delivery::Bounced, now)?;
         }
+
         Ok(case.or(referred.map(|(arrival, _)| arrival)))
     }
 
@@ -269,21 +285,25 @@ impl Mailroom {
                 mail.is_discarded() && mail.cases().next().is_none() && !mail.may_be_evicted();
             mail.mail.is_untrusted && (mail.is_waiting() || mail.is_unsorted() || is_kept)
         };
+
         let is_spare = Case::may_be_evicted;
         let (count, open_bytes) = self.inbox.measure(is_open);
         if count >= MAX_UNTRUSTED || !fits(open_bytes) {
             return Ok(false);
         }
+
         let mut spare = self
             .inbox
             .collect(|id, mail| is_spare(mail).then_some((mail.closed_at, id)));
         spare.sort_unstable();
+
         for (_, id) in spare {
             if fits(open_bytes + self.inbox.measure(is_spare).1) {
                 break;
             }
             self.inbox.change(id, Change::Evicted, now)?;
         }
+
         Ok(true)
     }
 
@@ -345,6 +365,7 @@ impl Mailroom {
             None if stored.is_unsorted() => FilingAction::Discard,
             _ => return self.inbox.change(id, Change::FailuresNoted, now),
         };
+
         let decision = Decision {
             action,
             by,
@@ -394,6 +415,7 @@ fn acknowledgement(
     });
     let said = say(&Facts::default(), ask).expect("an acknowledgement needs no facts");
     let letter = said.into_letter();
+
     Dispatch {
         mail: SentMail {
             id: Digest(bailiwick_random::bytes()),

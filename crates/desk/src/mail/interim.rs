@@ -89,6 +89,7 @@ pub(super) fn check(
 pub(crate) async fn read(desk: Call<Desk>, of: OfArrivalLetter) -> Result<Stationery, Problem> {
     let case = unentered(&desk, of.arrival)?;
     let register = desk.register.get();
+
     // The page also offers a hold and a download, so it must not fail with one jurisdiction's vaults.
     let can_send = match register.authority(&of.authority) {
         Some(entry) if desk.config.mail.is_some() => {
@@ -96,6 +97,7 @@ pub(crate) async fn read(desk: Call<Desk>, of: OfArrivalLetter) -> Result<Statio
         }
         _ => false,
     };
+
     Ok(Stationery {
         letterhead: desk.config.letterhead.clone(),
         signatory: desk.config.signatory.clone(),
@@ -116,6 +118,7 @@ pub(crate) async fn send(
     if case.mail.dispatches.len() >= MAX_DISPATCHES {
         return Err(conflict("id", "length", "the case has 100 e-mails already"));
     }
+
     let register = desk.register.get();
     let (language, file) = check(&register, &of.authority, &new)?;
     if let Some(entry) = register.authority(&of.authority)
@@ -123,6 +126,7 @@ pub(crate) async fn send(
     {
         return Err(not_logged(entry));
     }
+
     let now = clock::now();
     let sender = desk.config.letterhead.join("\n");
     let dispatch = Dispatch {
@@ -144,6 +148,7 @@ pub(crate) async fn send(
         is_noted: false,
         needs_call: false,
     };
+
     let mailroom = desk.mailroom.clone();
     desk.in_inbox(move |_| mailroom.post(of.arrival, dispatch, &file))
         .await?;

@@ -90,6 +90,7 @@ mod tests {
     #[test]
     fn an_entry_counts_only_if_two_people_have_logged_it() {
         use LoggedEntry::{Different, Equal, Missing, Waiting};
+
         let sample = include_str!("../../../../config/register.toml");
         let register = Register::parse(sample).expect("the sample");
         let own = register.authorities().next().expect("an entry");
@@ -97,6 +98,7 @@ mod tests {
         let mut other = own.clone();
         moved.callback_contact += ", somebody@elsewhere.example";
         other.name = name("another-court");
+
         let logged = |entry: &AuthorityEntry| RegisteredAuthority {
             entry: entry.to_bytes().into(),
             callback: None,
@@ -104,6 +106,7 @@ mod tests {
             confirmed_by: name("hugo"),
             since: Timestamp(0),
         };
+
         let waiting = |entry: &AuthorityEntry, is_confirmed: bool| WaitingChange {
             id: Digest::default(),
             change: change(entry, None, None),
@@ -112,6 +115,7 @@ mod tests {
             confirmed_by: is_confirmed.then(|| name("hugo")),
             due_at: Timestamp(0),
         };
+
         for (in_effect, change, expected) in [
             (own, waiting(&moved, true), Equal),
             (&moved, waiting(own, true), Different),

@@ -66,6 +66,7 @@ impl Mailroom {
         if let Some(case) = untouched.first() {
             return Ok(Some(*case));
         }
+
         let files: Vec<Vec<u8>> = (0..message.files.len())
             .map(|number| self.inbox.read(id, &number.to_string()))
             .collect::<io::Result<_>>()?;
@@ -75,6 +76,7 @@ impl Mailroom {
         } else {
             message.title
         };
+
         let mail = message.mail;
         let record = MailRecord {
             is_explained: true,
@@ -88,6 +90,7 @@ impl Mailroom {
             is_urgent: mail.is_urgent,
             ..MailRecord::default()
         };
+
         let at = message.received_at;
         let has_room = self.inbox.add_copy(case, title, at, &files, record)?;
         Ok(has_room.then_some(case))
@@ -144,6 +147,7 @@ pub(crate) async fn state(
     } else {
         check_reach(&desk, message.mail.reply_to.into_iter().chain([id]))?;
     }
+
     // A clerk is not shown the orders of other jurisdictions, so she cannot say that the change spares them.
     if matches!(
         statement,
@@ -151,6 +155,7 @@ pub(crate) async fn state(
     ) {
         check_reach(&desk, desk.inbox.look(|cases| cases.held_by(id)))?;
     }
+
     desk.change(id, Change::Stated(statement, desk.caller.id.clone()))
         .await?;
     Ok(Nothing {})
@@ -169,6 +174,7 @@ pub(crate) async fn file(
         desk.change(id, Change::Compared { shown, changed }).await?;
         return Ok(FilingResult { case: None });
     }
+
     let home = message.mail.reply_to.filter(|_| message.mail.is_aside);
     let case = match filing.case.as_deref().filter(|number| !number.is_empty()) {
         Some(number) => Some(
@@ -178,12 +184,14 @@ pub(crate) async fn file(
         ),
         None => home,
     };
+
     let is_leaving = matches!(
         filing.action,
         FilingAction::Move | FilingAction::NewOrder | FilingAction::Discard
     );
     let left = home.filter(|_| is_leaving);
     check_reach(&desk, [id].into_iter().chain(case).chain(left))?;
+
     let stored = desk.inbox.get(case.unwrap_or(id));
     let decision = Decision {
         action: filing.action,
@@ -194,9 +202,11 @@ pub(crate) async fn file(
             .map(|case| desk.due(&case)),
         superseded: Vec::new(),
     };
+
     let mailroom = desk.mailroom.clone();
     desk.in_inbox(move |_| mailroom.file(id, decision, clock::now()))
         .await?;
+
     if filing.action == FilingAction::FurtherOrder {
         let mailroom = desk.mailroom.clone();
         let case = desk.in_inbox(move |_| mailroom.start_further_case(id));
@@ -204,9 +214,11 @@ pub(crate) async fn file(
             case: Some(case.await?.ok_or_else(|| problem(Refused::INBOX_FULL))?),
         });
     }
+
     // The decision is stored. If the vaults do not answer, the desk keeps trying and the page says so.
     if desk.stop_requests(case.unwrap_or(id)).await.is_err() {
         tracing::warn!("the requests of a changed order have not been stopped yet");
     }
+
     Ok(FilingResult { case })
 }

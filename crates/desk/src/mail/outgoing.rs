@@ -67,6 +67,7 @@ impl Mailroom {
         *lock(&self.last_report) = (Instant::now(), report.faults);
         let mut state = lock(&self.state);
         state.retry_at.retain(|_, at| now < *at);
+
         match report.attempt {
             None => {}
             Some((id, Outcome::Deferred)) => drop(state.retry_at.insert(id, now.plus(RETRY_AFTER))),
@@ -74,6 +75,7 @@ impl Mailroom {
                 state
                     .announcements
                     .retain(|announcement| announcement.id != id);
+
                 if let Some((arrival, _)) = self.find_dispatch(|it| it.mail.id == id) {
                     let delivery = match outcome {
                         Outcome::Accepted => Delivery::Sent,
@@ -83,16 +85,19 @@ impl Mailroom {
                 }
             }
         }
+
         while let Some((arrival, late)) =
             self.find_dispatch(|it| it.is_waiting() && it.expires_at() <= now)
         {
             self.advance(arrival, late.mail.id, Delivery::Failed, now)?;
         }
+
         let is_due = |id: &Digest| !state.retry_at.contains_key(id);
         let announcement = state
             .announcements
             .iter()
             .find(|announcement| is_due(&announcement.id));
+
         let next = self.inbox.look(|cases| {
             cases
                 .dispatches()
@@ -107,6 +112,7 @@ impl Mailroom {
         else {
             return Ok(announcement.cloned());
         };
+
         let id = mail.id;
         let to = mail.to.clone();
         let attachment = match mail.kind.file_name() {
@@ -121,6 +127,7 @@ impl Mailroom {
                 }
             },
         };
+
         Ok(next.map(|(_, dispatch)| Outgoing {
             id,
             to,

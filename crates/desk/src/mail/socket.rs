@@ -35,6 +35,7 @@ pub(crate) fn serve(current: &Arc<Current<Desk>>, stop: CancellationToken) {
     let Some(section) = &desk.config.mail else {
         return;
     };
+
     let socket = ConsoleSection {
         socket: section.socket.clone(),
         user: section.user,
@@ -43,6 +44,7 @@ pub(crate) fn serve(current: &Arc<Current<Desk>>, stop: CancellationToken) {
         role: PeerRole::Backend,
         trust_domain: desk.config.trust_domain.clone(),
     };
+
     let router = Router::new()
         .route("/mail/incoming", post(receive))
         .route("/mail/exchange", post(exchange))
@@ -64,6 +66,7 @@ async fn receive(
         .map(|file| BASE64_STANDARD.decode(file))
         .collect::<Result<_, _>>()
         .map_err(|_| Problem::input("files", "malformed", "not base64"))?;
+
     let texts = std::iter::once(&mail.title).chain(&mail.address);
     let is_within_limits = (1..=ATTACHMENTS).contains(&files.len())
         && files.iter().map(Vec::len).sum::<usize>() <= ORIGINALS_BYTES
@@ -75,6 +78,7 @@ async fn receive(
         let reason = "the e-mail has too many files or references, or too long a title";
         return Err(Problem::input("body", "length", reason));
     }
+
     let desk = current.get();
     let own = desk.clone();
     desk.in_inbox(move |_| {

@@ -158,6 +158,7 @@ fn an_order_is_one_arrival_with_one_acknowledgement_across_restarts() -> io::Res
     let mail = from(COURT);
     let arrival = deliver(&open(&data), &mail);
     assert_eq!(deliver(&open(&data), &mail), arrival);
+
     let unreported = exchange(&open(&data), None, MONDAY).expect("an e-mail");
     let sent = send_all(&open(&data));
     assert!(sent.len() == 1 && sent[0].id == unreported.id && sent[0].to == COURT);
@@ -165,9 +166,11 @@ fn an_order_is_one_arrival_with_one_acknowledgement_across_restarts() -> io::Res
         sent[0].subject,
         format!("Notre dossier {}", arrival.short())
     );
+
     // The case number is random, and can have the account's digits.
     let text = sent[0].text.replace(arrival.short().as_str(), "");
     assert!(text.contains("2027-01-15 08:00 UTC") && !text.contains("4711"));
+
     let room = open(&data);
     deliver(&room, &mail);
     assert!(send_all(&room).is_empty());
@@ -216,15 +219,18 @@ fn forged_automatic_and_repeated_mail_gets_no_acknowledgement() -> io::Result<()
     };
     let arrival = room.inbox.get(deliver(&room, &forged)).expect("an arrival");
     assert!(arrival.is_waiting() && arrival.title.contains("(unverified)"));
+
     let automatic = Incoming {
         is_automatic: true,
         ..from(COURT)
     };
     deliver(&room, &automatic);
     assert!(send_all(&room).is_empty());
+
     for _ in 0..=STRANGERS_ACKNOWLEDGEMENTS {
         deliver(&room, &from("new@court.example"));
     }
+
     assert_eq!(send_all(&room).len(), STRANGERS_ACKNOWLEDGEMENTS);
     Ok(())
 }
@@ -250,6 +256,7 @@ fn unknown_senders_are_listed_apart_and_cannot_fill_the_inbox() -> io::Result<()
             .get(first_order)
             .is_some_and(|it| it.is_waiting())
     );
+
     sort(&room, room.unsorted()[0].arrival, false)?;
     assert!(kinds(&open(&data)).is_empty() && store("junk@example.org", 2));
     Ok(())
@@ -261,9 +268,11 @@ fn a_request_is_answered_only_while_its_e_mail_is_delivered() -> io::Result<()> 
     let room = open(&data);
     let arrival = case(&room);
     assert!(post_answer(&room, arrival, 1) && !post_answer(&room, arrival, 1));
+
     let id = Digest([1; 32]);
     assert!(exchange(&room, Some((id, Outcome::Deferred)), MONDAY).is_none());
     assert!(!is_answered(&room));
+
     let again = exchange(&room, None, MONDAY.plus(RETRY_AFTER)).expect("an e-mail");
     assert_eq!(again.attachment, Some(("answer.zip".into(), "UEs=".into())));
     send_all(&room);
@@ -274,17 +283,20 @@ fn a_request_is_answered_only_while_its_e_mail_is_delivered() -> io::Result<()> 
         references: vec![Digest([9; 32]), id],
         ..from("mailer-daemon@example.org")
     };
+
     let first_sent = |is_automatic| room.inbox.get(arrival)?.mail.first_sent(is_automatic);
     assert_eq!([true, false].map(first_sent), [Some(MONDAY); 2]);
     let bounce = deliver(&room, &bounce);
     assert!(delivery(&room, 1) == Delivery::Bounced && !is_answered(&room));
     assert_eq!([true, false].map(first_sent), [Some(MONDAY), None]);
     assert_eq!(kinds(&room), [ItemKind::Bounce]);
+
     sort(&room, bounce, false)?;
 
     // A reply shows that the answer was opened only if it has the code.
     assert!(post_answer(&room, arrival, 2));
     send_all(&room);
+
     for (code, expected) in [(3, Delivery::Sent), (2, Delivery::Confirmed)] {
         let reply = Incoming {
             references: vec![Digest([2; 32])],
@@ -294,6 +306,7 @@ fn a_request_is_answered_only_while_its_e_mail_is_delivered() -> io::Result<()> 
         deliver(&room, &reply);
         assert!(delivery(&open(&data), 2) == expected && is_answered(&room));
     }
+
     assert_eq!(kinds(&room), [ItemKind::Reply; 2]);
     assert_eq!(room.inbox.measure(Case::is_waiting).0, 1, "only the order");
 
@@ -309,6 +322,7 @@ fn a_refused_e_mail_leaves_no_attachment_and_replaces_none() -> io::Result<()> {
     let arrival = case(&room);
     let attachment = |number| room.inbox.read(arrival, &Digest([number; 32]).to_string());
     assert!(post_answer(&room, arrival, 1));
+
     let again = room.post(arrival, answer_mail(1), b"other");
     assert_eq!(outcome(again), refused(Refused::REPEATED));
     assert_eq!(attachment(1)?, b"PK");
@@ -318,6 +332,7 @@ fn a_refused_e_mail_leaves_no_attachment_and_replaces_none() -> io::Result<()> {
         ..from(COURT)
     };
     deliver(&room, &follow_up);
+
     let held = room.post(arrival, answer_mail(2), b"PK");
     assert_eq!(outcome(held), refused(Refused::UNREAD));
     assert!(attachment(2).is_err());
@@ -353,6 +368,7 @@ fn no_answer_leaves_while_a_follow_up_is_unread() -> io::Result<()> {
     };
     let arrival = deliver(&room, &order);
     let acknowledgement = send_all(&room)[0].id;
+
     let number = vec![arrival.short()];
     let follow_ups = [
         Incoming {
@@ -372,6 +388,7 @@ fn no_answer_leaves_while_a_follow_up_is_unread() -> io::Result<()> {
             ..from("stranger@example.org")
         },
     ];
+
     for (answer, follow_up) in (1..).zip(&follow_ups) {
         assert!(post_answer(&room, arrival, answer));
         let reply = deliver(&room, follow_up);
@@ -383,6 +400,7 @@ fn no_answer_leaves_while_a_follow_up_is_unread() -> io::Result<()> {
         assert!(!post_answer(&open(&data), arrival, 100));
         sort(&room, reply, false)?;
     }
+
     assert_eq!(room.inbox.measure(Case::is_waiting).0, 1, "only the order");
     let [to_stranger] = &send_all(&room)[..] else {
         panic!("only the stranger is acknowledged");
@@ -403,6 +421,7 @@ fn a_follow_up_holds_back_a_denial_but_no_other_letter() -> io::Result<()> {
             outcome(room.post(arrival, letter, b"%PDF"))
         };
         assert_eq!(post(1), Ok(()));
+
         let follow_up = Incoming {
             case_numbers: vec![arrival.short()],
             ..from(COURT)
@@ -411,6 +430,7 @@ fn a_follow_up_holds_back_a_denial_but_no_other_letter() -> io::Result<()> {
         assert_eq!(delivery(&room, 1) == Delivery::Failed, is_denial);
         assert_eq!(post(2).is_err(), is_denial);
     }
+
     Ok(())
 }
 
@@ -431,6 +451,7 @@ fn only_a_verified_authority_can_announce_an_emergency() -> io::Result<()> {
         let arrival = room.inbox.get(deliver(&room, &mail)).expect("an arrival");
         assert_eq!(arrival.notes.emergency, is_emergency);
     }
+
     Ok(())
 }
 
@@ -443,6 +464,7 @@ fn an_answer_that_waits_too_long_is_not_sent_and_shows_in_the_health() -> io::Re
     assert!(exchange(&room, None, MONDAY.plus(CLERKS_PATIENCE)).is_none());
     assert!(delivery(&room, 1) == Delivery::Failed && !is_answered(&room));
     assert_eq!(kinds(&room), [ItemKind::Failure]);
+
     let fault = "mail: cases with an e-mail that was not sent: 1";
     assert_eq!(room.faults(Instant::now()), [fault]);
     sort(&room, arrival, false)?;
@@ -461,6 +483,7 @@ fn only_the_active_authority_of_all_requests_is_written_to() -> io::Result<()> {
     let data = tempfile::tempdir()?;
     let room = open(&data);
     let mut arrival = room.inbox.get(case(&room)).expect("an arrival");
+
     let entry = |forum: &str, authority: &str| {
         EnteredOrder {
         is_search: false,
@@ -482,6 +505,7 @@ fn only_the_active_authority_of_all_requests_is_written_to() -> io::Result<()> {
         files: Vec::new(),
     }
     };
+
     let paris = entry("FR", "tribunal-paris");
     let sample = include_str!("../../../../config/register.toml");
     let suspended = sample.replacen("status = \"active\"", "status = \"suspended\"", 1);
@@ -498,6 +522,7 @@ fn only_the_active_authority_of_all_requests_is_written_to() -> io::Result<()> {
             is_written_to
         );
     }
+
     Ok(())
 }
 

@@ -40,10 +40,12 @@ impl Desk {
 
     async fn stop_request(&self, id: Digest, key: RequestKey, reason: &str) -> Result<(), Problem> {
         let (jurisdiction, request) = key;
+
         // Another call may stop and settle the request meanwhile, which must not look like an answer.
         let was_due = self.inbox.is_due(key);
         let view = find_request(&self.cluster, jurisdiction, request).await?;
         let state = view.map(|view| view.state).filter(|state| !state.is_end());
+
         // Records that the authority already has cannot be taken back.
         let is_answered =
             matches!(state, Some(RequestState::Delivered | RequestState::Closed)) && !was_due;
@@ -57,6 +59,7 @@ impl Desk {
                 }
             }
         }
+
         self.change(id, Change::Stopped(key, is_answered)).await
     }
 
@@ -77,6 +80,7 @@ impl Desk {
         } else {
             return Ok(());
         };
+
         Err(Problem::new(
             StatusCode::CONFLICT,
             "arrival",
@@ -111,6 +115,7 @@ pub(crate) async fn keep_informed(desk: Arc<Desk>) {
                 .map(|key| (key, None)),
         );
     }
+
     loop {
         let notes = desk.inbox.look(Cases::mail_notes);
         sent.retain(|key, _| notes.contains_key(key));
@@ -122,6 +127,7 @@ pub(crate) async fn keep_informed(desk: Arc<Desk>) {
                 silent.extend(known.is_none().then_some(key.0));
             }
         }
+
         let mut has_failed = !silent.is_empty();
         let changed = desk
             .inbox
@@ -129,6 +135,7 @@ pub(crate) async fn keep_informed(desk: Arc<Desk>) {
         for id in changed {
             has_failed |= desk.stop_requests(id).await.is_err();
         }
+
         tokio::time::sleep(if has_failed {
             PAUSE_AFTER_FAILURE
         } else {

@@ -24,6 +24,7 @@ fn tasks_of(request: &OpenRequest, now: Timestamp) -> Vec<Task> {
             Duty::Findings => TaskKind::Correction,
             duty => duty.kind()?,
         };
+
         let due = task.due?;
         Some(Task {
             kind,
@@ -41,6 +42,7 @@ fn tasks_of(request: &OpenRequest, now: Timestamp) -> Vec<Task> {
                 .filter(|_| Duty::from(kind).needs_contact()),
         })
     };
+
     request_tasks(standing, now)
         .into_iter()
         .filter_map(convert)
@@ -77,6 +79,7 @@ pub(crate) async fn list(desk: Call<Desk>, _: Nothing) -> Result<TaskList, Probl
         })
         .collect();
     tasks.sort_by_key(|task| (!task.emergency, task.due));
+
     let mut entered: Vec<EnteredRequest> = queue
         .entries
         .iter()
@@ -86,6 +89,7 @@ pub(crate) async fn list(desk: Call<Desk>, _: Nothing) -> Result<TaskList, Probl
         .chain(desk.others.to_open(&desk.inbox))
         .filter(|request| viewer.is_clerk_in(request.jurisdiction))
         .collect();
+
     for request in &mut entered {
         let since_arrival = |due: Moment| {
             desk.due_since_arrival(request.jurisdiction, request.request, due.0)
@@ -93,6 +97,7 @@ pub(crate) async fn list(desk: Call<Desk>, _: Nothing) -> Result<TaskList, Probl
         };
         request.due = request.due.map(since_arrival);
     }
+
     let is_cut = shorten(&mut entered, now);
     Ok(TaskList {
         tasks,
@@ -120,6 +125,7 @@ fn shorten(entered: &mut Vec<EnteredRequest>, now: Timestamp) -> bool {
             due,
         )
     });
+
     let more = entered.get(MAX_LISTED_REQUESTS).is_some_and(waits);
     entered.truncate(MAX_LISTED_REQUESTS);
     more
@@ -156,6 +162,7 @@ mod tests {
             lapses: lapses.into(),
             ..approved_line(&waiting(Awaited::Recipient))
         };
+
         let hour = Duration::from_secs(3600);
         let [late, ready] =
             [SOON, SOON.plus(hour)].map(|lapses| entered(RequestState::Disclosed, lapses));
@@ -164,9 +171,11 @@ mod tests {
         list.extend([approved.clone(), ready.clone()]);
         assert!(!shorten(&mut list, SOON), "those are late");
         assert_eq!(list[..3], [ready.clone(), approved, late]);
+
         list.extend(vec![ready; MAX_LISTED_REQUESTS]);
         assert!(shorten(&mut list, SOON), "another one waits");
         assert_eq!(list.len(), MAX_LISTED_REQUESTS);
+
         let emergency = EnteredRequest {
             emergency: Some(true),
             ..entered(RequestState::Delivered, SOON.plus(hour))
@@ -199,6 +208,7 @@ mod tests {
                 awaited,
                 Awaited::Correction(_) | Awaited::EnforcingAuthority(_) | Awaited::Validation(_)
             );
+
             let due = task.and_then(|(_, due)| due);
             assert_eq!(due, has_own_deadline.then_some(SOON.into()), "{awaited:?}");
             let is_listed = due_at_office(&awaited, SOON).is_some();

@@ -80,6 +80,7 @@ impl Desk {
                 }
             }
         }
+
         read
     }
 
@@ -122,6 +123,7 @@ pub(super) async fn list(desk: Call<Desk>, _: Nothing) -> Result<TodoList, Probl
         .map(|request| (request.key(), request))
         .collect();
     let mut wanted = first_requests(&desk.open_cases(&viewer, requests.values()));
+
     let elsewhere = desk.others.to_open(&desk.inbox);
     wanted.extend(
         elsewhere
@@ -130,6 +132,7 @@ pub(super) async fn list(desk: Call<Desk>, _: Nothing) -> Result<TodoList, Probl
             .filter(|request| viewer.is_clerk_in(request.0))
             .take(REQUESTS_AT_ONCE),
     );
+
     let mut missing = BTreeSet::from_iter(queue.missing);
     for (key, read) in desk.read_in_full(&wanted).await {
         match read {
@@ -137,6 +140,7 @@ pub(super) async fn list(desk: Call<Desk>, _: Nothing) -> Result<TodoList, Probl
             Err(_) => missing.extend([key.0]),
         }
     }
+
     let is_unread = |request: &RequestKey| {
         !(requests.contains_key(request)
             || queue.waiting.contains(request)
@@ -147,6 +151,7 @@ pub(super) async fn list(desk: Call<Desk>, _: Nothing) -> Result<TodoList, Probl
     list.more = queue.more || has_unread || elsewhere.len() > REQUESTS_AT_ONCE;
     list.more_panel = queue.more_panel;
     list.missing = missing.into_iter().collect();
+
     Ok(list)
 }
 

@@ -104,6 +104,7 @@ impl Listing<'_> {
                 Scope::Case(case) => Some(case),
                 Scope::Open => self.inbox.entered_from(id).into_iter().next(),
             };
+
             if let Some(case) = arrival.filter(|_| self.viewer.is_clerk_in(jurisdiction)) {
                 parts.entry(case).or_default().push(request);
             } else {
@@ -111,6 +112,7 @@ impl Listing<'_> {
                 listed.extend((is_open || scope != Scope::Open).then_some(case));
             }
         }
+
         let parts = |id| parts.get(&id).map_or(&[][..], Vec::as_slice);
         self.inbox.look(|cases| match scope {
             Scope::Open => {
@@ -118,6 +120,7 @@ impl Listing<'_> {
             }
             Scope::Case(id) => listed.extend(self.case(cases, id, parts(id), scope)),
         });
+
         listed
     }
 
@@ -156,6 +159,7 @@ impl Listing<'_> {
                 .retain(|task| is_on_panel && task.duty.actor() == Actor::Panel);
             state.due = state.due.filter(|_| !state.tasks.is_empty());
         }
+
         let is_open = state.is_open();
         let mut listed = describe(state, &[request], request.received_at.0);
         let arrival = self.inbox.entered_from(id).into_iter().next();
@@ -163,6 +167,7 @@ impl Listing<'_> {
         listed.phase = listed
             .phase
             .filter(|_| self.viewer.is_clerk_in(jurisdiction));
+
         (listed, is_open)
     }
 }
@@ -178,6 +183,7 @@ fn describe(state: CaseState, parts: &[&OpenRequest], at: Timestamp) -> CaseTask
         .map(|task| task.urgency)
         .min()
         .unwrap_or(Urgency::Routine);
+
     listed.tasks = state.tasks;
     for task in &mut listed.tasks {
         let part = parts
@@ -187,10 +193,12 @@ fn describe(state: CaseState, parts: &[&OpenRequest], at: Timestamp) -> CaseTask
             .filter(|_| task.duty.needs_contact())
             .and_then(|part| part.contact.clone());
     }
+
     if let Some(latest) = parts.iter().max_by_key(|part| part.received_at) {
         listed.authority = Some(latest.authority.clone());
         listed.reference.clone_from(&latest.reference);
     }
+
     listed.requests = parts
         .iter()
         .filter_map(|part| part.detail.clone())
@@ -205,6 +213,7 @@ fn name(listed: &mut CaseTasks, id: Digest, case: &Case) {
     listed.title.clone_from(&case.title);
     listed.assignee.clone_from(&case.assignee);
     listed.sender = case.mail.sole_sender();
+
     let typed = |name: &str| {
         let field = case.notes.typed.iter().find(|field| field.name == name);
         field.map(|field| field.value.trim())
@@ -212,6 +221,7 @@ fn name(listed: &mut CaseTasks, id: Digest, case: &Case) {
     let authority = typed("authority").filter(|id| *id != "not-listed");
     listed.typed_authority = authority.and_then(|id| id.parse().ok());
     listed.typed_reference = typed("reference").map(str::to_owned);
+
     if listed.authority.is_none()
         && let Some(entry) = case.entries.last()
         && let Ok(order) = serde_json::from_str::<CaseName>(&entry.order)

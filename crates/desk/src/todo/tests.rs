@@ -60,6 +60,7 @@ fn rows(
         .iter()
         .filter(|case| case.urgency == Urgency::Emergency);
     assert!(emergencies.count() <= 1, "only a verified e-mail is one");
+
     list.cases
         .iter()
         .map(|case| {
@@ -74,25 +75,30 @@ fn rows(
 #[test]
 fn each_open_case_is_one_row_for_those_who_may_see_it() -> io::Result<()> {
     use serde_json::json;
+
     let data = tempfile::tempdir()?;
     let inbox = open(data.path(), 1)?;
     let (case, part) = enter(&inbox, 1, false)?;
     enter(&inbox, 2, true)?;
+
     let stranger = receive(&inbox, 10, json!({ "is_aside": true }))?;
     let forged = receive(&inbox, 11, json!({ "is_urgent": true }))?;
     let urgent = receive(&inbox, 12, json!({ "is_urgent": true, "sender": "court" }))?;
     receive(&inbox, 13, json!({ "is_aside": true, "reply_to": case }))?;
+
     let lost_case = Digest([7; 32]);
     let orphan = receive(
         &inbox,
         14,
         json!({ "is_aside": true, "reply_to": lost_case }),
     )?;
+
     let elsewhere = (part.0, RequestId([9; 32]));
     let requests = [
         waiting_for(Awaited::Panel(2), part),
         waiting_for(Awaited::Notification, elsewhere),
     ];
+
     let expected = [
         (Some(urgent), vec![Duty::Enter]),
         (Some(forged), vec![Duty::Enter]),
@@ -118,6 +124,7 @@ fn each_open_case_is_one_row_for_those_who_may_see_it() -> io::Result<()> {
 #[test]
 fn an_unentered_order_is_listed_with_what_is_known_of_it() -> io::Result<()> {
     use bailiwick_api::desk::TypedField;
+
     let data = tempfile::tempdir()?;
     let inbox = open(data.path(), 1)?;
     let id = receive(&inbox, 10, serde_json::json!({ "sender": "court" }))?;
@@ -125,6 +132,7 @@ fn an_unentered_order_is_listed_with_what_is_known_of_it() -> io::Result<()> {
         let fields = [("authority", typed), ("reference", "7/26")];
         let fields = fields.map(|(name, value)| TypedField::new(name.into(), value.into()));
         inbox.update(id, |case| case.notes.typed = fields.to_vec())?;
+
         let listing = Listing {
             inbox: &inbox,
             policies: Vec::new(),
@@ -138,6 +146,7 @@ fn an_unentered_order_is_listed_with_what_is_known_of_it() -> io::Result<()> {
         assert_eq!(names, [None, Some("court"), authority]);
         assert_eq!(case.typed_reference.as_deref(), Some("7/26"));
     }
+
     Ok(())
 }
 

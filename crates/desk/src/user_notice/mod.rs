@@ -82,6 +82,7 @@ impl Desk {
         let mut parts = Vec::new();
         for entry in &arrival.entries {
             let view = find_request(&self.cluster, entry.jurisdiction, entry.request).await?;
+
             // The id covers the request's subjects, so a vault cannot have another user told.
             if view
                 .as_ref()
@@ -90,12 +91,14 @@ impl Desk {
                 let reason = "the vaults returned another request";
                 return Err(conflict("request", "conflict", reason));
             }
+
             let order = serde_json::from_str(&entry.order)
                 .map_err(|_| conflict("order", "malformed", "its secrecy cannot be read"))?;
             let is_settled_in_history = match &view {
                 Some(view) => self.is_settled_in_history(view).await?,
                 None => false,
             };
+
             let part = CasePart {
                 order,
                 view,
@@ -110,6 +113,7 @@ impl Desk {
             );
             parts.push(part);
         }
+
         for part in &mut parts {
             let policy = part
                 .view
@@ -117,10 +121,12 @@ impl Desk {
                 .and_then(|view| self.policies.get(&view.request.forum));
             part.law = policy.and_then(|file| file.policy.law());
         }
+
         let now = clock::now();
         let mut findings = Findings::new(&parts, now);
         let extended = self.inbox.look(|cases| cases.extended_elsewhere(id));
         findings.secret_until = findings.secret_until.max(extended);
+
         let users = Users::new(&parts, |place| {
             Some(&self.custodies.get(&place)?.pseudonyms)
         });
@@ -151,6 +157,7 @@ impl Desk {
     /// A case whose requests cannot be read stays as it is.
     pub(super) async fn refresh_notices(&self) {
         let now = clock::now();
+
         // This makes up for an outage, an upgrade or a restore. Cancellations are repeated too.
         let extended = self.inbox.collect(|id, arrival| {
             arrival
@@ -160,11 +167,13 @@ impl Desk {
                 .any(|it| now < it.until.0)
                 .then_some(id)
         });
+
         for id in extended {
             if self.send_extension(id).await.is_err() {
                 tracing::warn!("cannot tell the vaults of an extended secrecy");
             }
         }
+
         self.refresh_where(|arrival| arrival.needs_findings(now))
             .await;
     }
@@ -179,6 +188,7 @@ impl Desk {
                  the restored case",
             ));
         }
+
         let _sending = self.sending_extension.lock().await;
         let mut is_complete = true;
         let case = self.inbox.look(|cases| cases.whole_case(id));
@@ -198,15 +208,18 @@ impl Desk {
                 is_complete &= sent.is_ok();
             }
         }
+
         if !is_complete {
             let reason = "the desk has recorded the change, but could not tell the vaults: it tries \
                           again every hour, or you can repeat the call";
             return Err(vaults_not_told(reason));
         }
+
         // The findings may still have an end of secrecy that the vaults no longer show.
         for id in case {
             self.refresh_notice(id).await?;
         }
+
         Ok(())
     }
 
@@ -254,11 +267,13 @@ impl Desk {
         }) else {
             return;
         };
+
         let ordered = detail.case.as_ref().and_then(|case| case.secret_until);
         let until = ordered.map_or(extended, |ordered| ordered.0.max(extended));
         if let Some(case) = &mut detail.case {
             case.secret_until = Some(until.into());
         }
+
         let mut steps = detail.steps();
         steps.retain(|step| {
             !matches!(
@@ -279,6 +294,7 @@ impl Desk {
             kinds,
             sender: &self.config.letterhead,
         };
+
         let write = |language: Language| {
             let mut text = NoticeText::default();
             text.language = language.to_string();
@@ -300,6 +316,7 @@ pub(super) async fn read(desk: Call<Desk>, asked: OfArrival) -> Result<NoticeCas
     let mut case = NoticeCase::default();
     case.stage = arrival.notice_stage(now);
     case.assignee.clone_from(&arrival.assignee);
+
     case.due = arrival
         .notice_due(desk.config.notice_time(), now)
         .map(Into::into);
@@ -309,6 +326,7 @@ pub(super) async fn read(desk: Call<Desk>, asked: OfArrival) -> Result<NoticeCas
         .inbox
         .look(|cases| cases.unchecked_since(asked.arrival))
         .map(Into::into);
+
     case.can_confirm = arrival.confirmable(now).is_ok() && case.restored_from.is_none();
     case.waiting = count(record.waiting().len());
     case.delivered = count(reported(Some(true)));
@@ -317,11 +335,13 @@ pub(super) async fn read(desk: Call<Desk>, asked: OfArrival) -> Result<NoticeCas
     case.kept_until = arrival
         .closed_at
         .map(|at| at.plus(desk.config.kept_time()).into());
+
     if let Some(confirmation) = &record.confirmation {
         case.confirmed_by = Some(confirmation.by.clone());
         case.confirmed_at = Some(confirmation.at.into());
         case.skipped = count(confirmation.skipped);
     }
+
     if let Some(order) = &findings.disclosed {
         case.authority = title(&desk.register.get(), &order.authority);
         case.reference.clone_from(&order.reference);
@@ -338,6 +358,7 @@ pub(super) async fn read(desk: Call<Desk>, asked: OfArrival) -> Result<NoticeCas
             case.accounts = users.named.into_keys().collect();
         }
     }
+
     case.lost = findings.lost;
     case.unsettled = findings.unsettled;
     Ok(case)
@@ -401,6 +422,7 @@ pub(super) async fn confirm(
         desk.change(id, Change::LostSettled).await?;
         return Ok(Nothing {});
     }
+
     // Before this check, the list would reveal the accounts of a case that is still secret.
     desk.own_case(&desk.caller, id)?
         .confirmable(clock::now())
@@ -412,6 +434,7 @@ pub(super) async fn confirm(
         let reason = "an e-mail about this case is unread, and may extend its secrecy";
         return Err(conflict("notice", "unread_reply", reason));
     }
+
     let search = move || {
         let users = match &sent.list {
             Some(list) => name_users(&desk, users, list)?,
@@ -419,6 +442,7 @@ pub(super) async fn confirm(
         };
         Ok::<_, Problem>((desk, users))
     };
+
     let (desk, users) = tokio::task::spawn_blocking(search).await.map_err(|_| {
         let reason = "the search of the list was interrupted: try again";
         Problem::new(StatusCode::SERVICE_UNAVAILABLE, "call", "stopping", reason)
@@ -427,6 +451,7 @@ pub(super) async fn confirm(
         let reason = "it lacks the account of a user whom a search has found";
         return Err(Problem::input("list", "incomplete", reason));
     }
+
     let by = desk.caller.id.clone();
     desk.change(id, Change::NoticeConfirmed(findings, users, by))
         .await?;
@@ -451,9 +476,11 @@ pub(super) async fn fetch(desk: Call<Desk>, _: Nothing) -> Result<UserNotices, P
             notice.legal_basis.clone_from(&order.legal_basis);
             notice.kinds.clone_from(&user.kinds);
             notice.texts = desk.notice_texts(order, &user.kinds);
+
             notice
         })
         .collect();
+
     Ok(reply)
 }
 

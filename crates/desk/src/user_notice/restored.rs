@@ -24,6 +24,7 @@ pub(crate) async fn check(
             .extensions
             .is_empty();
     }
+
     for id in case {
         let (findings, _) = desk.refresh_notice(id).await?;
         let language = findings
@@ -33,9 +34,11 @@ pub(crate) async fn check(
         let by = desk.caller.id.clone();
         desk.change(id, Change::Checked { basis, by }).await?;
     }
+
     if is_extended {
         desk.send_extension(asked.arrival).await?;
     }
+
     Ok(Nothing {})
 }
 
@@ -59,6 +62,7 @@ mod tests {
         let case = || inbox.get(id).expect("the case");
         let change = |change| inbox.change(id, change, MONDAY);
         let is_offered = || inbox.look(|cases| !cases.offered(MONDAY).is_empty());
+
         let restore = || {
             change(Change::Restored {
                 case: Box::new(case()),
@@ -66,6 +70,7 @@ mod tests {
                 unread_in: Vec::new(),
             })
         };
+
         let mut findings = Findings {
             entries: 1,
             is_over: true,
@@ -83,6 +88,7 @@ mod tests {
             ..Findings::default()
         };
         change(Change::Reviewed(findings.clone(), Vec::new()))?;
+
         let mut users = Users::default();
         users
             .named
@@ -97,6 +103,7 @@ mod tests {
         restore()?;
         assert_eq!(case().notice_stage(MONDAY), NoticeStage::Due);
         assert!(!is_offered() && case().confirmable(MONDAY).is_err());
+
         change(Change::Checked {
             basis: None,
             by: name("mila"),

@@ -90,6 +90,7 @@ impl Request {
             Fate::Answered if self.is_settled => RequestState::Closed,
             Fate::Answered | Fate::Searched => RequestState::Delivered,
         };
+
         match self.fate {
             Fate::Searched => view.request.purpose = Purpose::Search,
             Fate::Annulled => view.releases.push((Role::Workflow, slot(1), 1)),
@@ -100,6 +101,7 @@ impl Request {
             ),
             Fate::InReview | Fate::Refused => {}
         }
+
         CasePart {
             order: serde_json::from_value(order).expect("an order"),
             view: Some(view),
@@ -209,6 +211,7 @@ fn entry(number: usize, order: String) -> Change {
         "DE".parse().expect("a state"),
         RequestId([number as u8; 32]),
     );
+
     Change::Entered(Box::new(Entry {
         request,
         order: Some(EnteredOrder {
@@ -292,15 +295,18 @@ impl History {
         if !is_hourly || self.arrival.needs_findings(now) {
             review(&mut self.arrival, &parts, now);
         }
+
         model.finished = model
             .is_done()
             .then(|| model.finished.unwrap_or(model.today));
+
         let is_unsettled = model.disclosures().any(|it| !it.is_settled);
         assert_eq!(
             self.arrival.notice_stage(now) == NoticeStage::Due,
             model.may_tell() && is_unsettled && !model.is_confirmed,
             "the task: {model:?}"
         );
+
         let due = self.arrival.notice_due(DAY * NOTICE_DAYS, now);
         assert_eq!(due, model.due().map(time), "the due date: {model:?}");
         Users::new(&parts, |_| Some(&key))
@@ -311,6 +317,7 @@ impl History {
         let clerk = CLERKS[self.dice.roll(2)];
         let chosen = self.dice.roll(self.model.requests.len());
         let model = &mut self.model;
+
         let arrival = &mut self.arrival;
         match self.dice.roll(32) {
             // Without limits on requests and extensions, few cases would ever end.
@@ -345,6 +352,7 @@ impl History {
                     );
                     assert_eq!(extended.is_ok(), is_valid);
                 }
+
                 if is_valid {
                     model.extensions.push((until, clerk, true));
                     (model.is_confirmed, model.finished) = (false, None);
@@ -356,6 +364,7 @@ impl History {
                 let cancelled =
                     change(arrival, Change::ExtensionCancelled(place, name(clerk)), now);
                 assert_eq!(cancelled.is_ok(), extension.is_some());
+
                 if let Some(extension) = extension {
                     extension.2 = false;
                 }
@@ -366,6 +375,7 @@ impl History {
                 let model = &mut self.model;
                 let is_allowed = model.may_tell() && !model.is_confirmed;
                 assert_eq!(confirmed.is_ok(), is_allowed, "confirming: {model:?}");
+
                 if is_allowed {
                     (model.is_confirmed, model.finished) = (true, None);
                 }
@@ -396,6 +406,7 @@ impl History {
             assert_eq!(*first.or_insert(user.notice), user.notice, "an id changed");
             assert!(seen.insert(user.account.clone()), "a notice is doubled");
         }
+
         assert_eq!(seen, model.visible(), "the backend sees: {model:?}");
         let has_expired = has_expired(&self.arrival, DAY * KEPT_DAYS, now);
         let expected = model
@@ -420,6 +431,7 @@ fn random_histories_agree_with_the_model() {
             fetched: BTreeMap::new(),
         };
         history.enter();
+
         let mut before = 0;
         for _ in 0..150 {
             history.step();
@@ -433,6 +445,7 @@ fn random_histories_agree_with_the_model() {
             }
         }
     }
+
     let reached = [offered, stopped, deleted];
     assert!(reached.iter().all(|count| *count >= 40), "{reached:?}");
 }
@@ -523,12 +536,14 @@ fn each_user_is_told_once_and_only_of_their_own_kinds() {
     let [found, lower, upper] = ["found", uuid, &uuid.to_uppercase()].map(|id| pseudonym(&key, id));
     let mut request = view_about(&[found, lower, upper]);
     request.state = RequestState::Delivered;
+
     let place = request.request.jurisdiction;
     for line in &mut request.request.scope {
         if line.subject == found {
             line.categories = vec![Category::Phone];
         }
     }
+
     let subjects = [uuid, "+4915112345678", "left-out"];
     let order = json!({"instrument": "warrant", "scope": {"subjects": subjects}});
     let part = CasePart {
@@ -538,6 +553,7 @@ fn each_user_is_told_once_and_only_of_their_own_kinds() {
     };
     let mut users = Users::new(&[part], |_| Some(&key));
     assert_eq!(Vec::from_iter(users.unnamed.keys()), [&(place, found)]);
+
     users.name(place, [(found, "found".to_owned())].into());
     let expected = [(uuid, Category::Ip), ("found", Category::Phone)]
         .map(|(account, kind)| (account.to_owned(), BTreeSet::from([kind])));
@@ -563,6 +579,7 @@ fn an_extension_stops_the_notices_of_the_cases_other_arrivals() -> std::io::Resu
             .expect("room");
         let key = key();
         let findings = Findings::new(&[answered()], time(1));
+
         let users = Users::new(&[answered()], |_| Some(&key));
         for change in [
             entry(ids.len(), order),
@@ -571,8 +588,10 @@ fn an_extension_stops_the_notices_of_the_cases_other_arrivals() -> std::io::Resu
         ] {
             inbox.change(id, change, time(1))?;
         }
+
         ids.push(id);
     }
+
     let offered = |day| inbox.look(|cases| cases.offered(time(day)).len());
     assert_eq!(offered(1), 4);
     let unaware = inbox.get(ids[1]).expect("a case");
@@ -592,6 +611,7 @@ fn an_extension_stops_the_notices_of_the_cases_other_arrivals() -> std::io::Resu
         .collect();
     assert_eq!(elsewhere, [None, Some(time(5)), None, None]);
     assert_eq!(offered(1), 2);
+
     let ends: Vec<_> = ids
         .iter()
         .map(|id| inbox.look(|cases| cases.extended_until(*id)))
@@ -604,6 +624,7 @@ fn an_extension_stops_the_notices_of_the_cases_other_arrivals() -> std::io::Resu
         arrival.mail.is_aside = true;
         arrival.mail.reply_to = Some(ids[1]);
     })?;
+
     let unread: Vec<_> = ids
         .iter()
         .map(|id| inbox.look(|cases| cases.has_unread_reply(*id)))
@@ -650,15 +671,18 @@ fn a_lost_disclosure_stays_secret_and_is_then_told_and_settled() {
         fate: Fate::Refused,
         ..request.clone()
     };
+
     for is_entered_again in [false, true] {
         let restored = || {
             let mut part = again.part(2);
             part.view = part.view.filter(|_| is_entered_again);
             part
         };
+
         let mut arrival = arrival();
         enter(&mut arrival, 0);
         refresh(&mut arrival, request.part(1), 1);
+
         // Only the copies outlive the findings.
         let copies = std::mem::take(&mut arrival.notice.copies);
         arrival.notice = NoticeRecord::default();
@@ -670,6 +694,7 @@ fn a_lost_disclosure_stays_secret_and_is_then_told_and_settled() {
         let users = refresh(&mut arrival, restored(), 5);
         assert_eq!(arrival.notice_stage(time(5)), NoticeStage::Due);
         confirm(&mut arrival, users, "mila", time(5)).expect("it is due");
+
         let user = offered(&arrival, time(5)).remove(0);
         assert_eq!(user.account, "ada");
         let report = Change::NoticeReported(user.notice, true);

@@ -56,6 +56,7 @@ pub(super) fn add_clerks(layout: &Layout) -> anyhow::Result<()> {
         if root.join(format!("keys/{person}.passkey")).exists() {
             continue;
         }
+
         let path = root.join("trust.toml");
         let named = || format!("cannot add {person} to {}", path.display());
         let text = std::fs::read_to_string(&path).with_context(named)?;
@@ -63,6 +64,7 @@ pub(super) fn add_clerks(layout: &Layout) -> anyhow::Result<()> {
         let passkey = layout.passkey(person)?;
         let entry = json!({"person": person, "states": [], "passkey": passkey.credential()});
         let entry = toml::Value::try_from(entry)?;
+
         let jurisdictions = trust
             .get_mut("jurisdictions")
             .and_then(toml::Value::as_array_mut);
@@ -76,8 +78,10 @@ pub(super) fn add_clerks(layout: &Layout) -> anyhow::Result<()> {
                 .with_context(named)?
                 .push(entry.clone());
         }
+
         files::replace(&path, toml::to_string(&trust)?.as_bytes()).with_context(named)?;
     }
+
     Ok(())
 }
 
@@ -104,6 +108,7 @@ pub(crate) fn write_desk(
         console: Some(create::console()),
         ..create::desk(ports)
     };
+
     // A development cluster made by an earlier version has no signing key for the intake service,
     // and does not require signed commands.
     config
@@ -112,6 +117,7 @@ pub(crate) fn write_desk(
     change(&mut config);
     files::create_private_folder(&folder)
         .with_context(|| format!("cannot create {}", folder.display()))?;
+
     let path = folder.join("clerk.toml");
     files::replace(&path, toml::to_string(&config)?.as_bytes())
         .with_context(|| format!("cannot write {}", path.display()))?;
@@ -165,6 +171,7 @@ mod tests {
         std::fs::write(&path, &without)?;
         add_clerks(&layout)?;
         assert_eq!(std::fs::read_to_string(&path)?, without, "he was removed");
+
         std::fs::remove_file(root.join("keys/noah.passkey"))?;
         add_clerks(&layout)?;
         let trust = bailiwick_casework::profile::read_trust(&path)?;
@@ -172,6 +179,7 @@ mod tests {
             let mut caseworkers = section.caseworkers.iter();
             assert!(caseworkers.any(|caseworker| caseworker.person == name(COLLEAGUE)));
         }
+
         Ok(())
     }
 
@@ -184,10 +192,12 @@ mod tests {
         let config = DeskConfig::load(&service.config)?;
         let callers = ["mila", "noah", "gina", "hugo", "iris", "backend-1"];
         assert_eq!(config.callers, BTreeSet::from(callers.map(name)));
+
         let socket = config.console.context("a console")?.socket;
         assert_eq!(socket, backends(&layout, CLERK).socket);
         let register = config.register.context("a register")?;
         assert!(register.exists() && config.trust.exists());
+
         // The second desk can run beside it.
         let other = DeskConfig::load(&root.join("intake-1/intake-1.toml"))?;
         assert_ne!(other.listen, config.listen);

@@ -91,11 +91,13 @@ async fn newest_waiting(cluster: &Cluster) -> Result<Option<RequestView>, Failur
         .or_fail("could not read the queue")?
         .entries;
     waiting.sort_by_key(|entry| Reverse(entry.number));
+
     for entry in waiting.iter().take(MAX_CASES_SEARCHED) {
         let view = read(cluster, jurisdiction, entry.id).await?;
         if view.request.entered_by.as_str() == CLERK {
             return Ok(Some(view));
         }
     }
+
     Ok(None)
 }

@@ -105,6 +105,7 @@ async fn make_order(layout: &Layout) -> Result<(Value, SigningKey), Failure> {
     let number = u16::from_be_bytes([drawn[4], drawn[5]]);
     let reference = format!("{}/{number}", &now.to_string()[..4]);
     let window = Window::recent(now);
+
     let backend = edge(&Profile::load(&layout.profile(BACKEND))?)?;
     let records = vec![record(&account, window)];
     put_batch(&backend, &PutRecords { records }).await?;
@@ -260,12 +261,14 @@ pub fn open<'a>(
             .open(jurisdiction, known.id, patience, false)
             .await
             .map_err(|error| not_opened(known.state, &error))?;
+
         if opened.opening.unopened.is_empty() {
             recipient
                 .acknowledge(&opened)
                 .await
                 .or_fail("could not acknowledge the delivery")?;
         }
+
         Ok(disclosed(&opened.opening))
     })
 }

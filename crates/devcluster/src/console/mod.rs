@@ -55,6 +55,7 @@ pub fn serve(layout: &Layout) -> LocalBoxFuture<'_, Result<Steps<'_>, Failure>> 
         clerk::add_clerks(layout)?;
         let trust = read_trust(&layout.root().join("trust.toml"))?;
         let mut consoles = BTreeMap::new();
+
         let mut can_decide = true;
         for (role, slot, person) in reviewers(layout.committee()) {
             let passkey = layout.passkey(person)?;
@@ -67,11 +68,13 @@ pub fn serve(layout: &Layout) -> LocalBoxFuture<'_, Result<Steps<'_>, Failure>> 
             };
             consoles.insert(person, console(layout, asked, passkey)?);
         }
+
         for person in clerk::PEOPLE {
             let passkey = layout.passkey(person)?;
             let asked = clerk::backends(layout, person);
             consoles.insert(person, console(layout, asked, passkey)?);
         }
+
         let (steps, asking) = Steps::new(layout);
         let site = Site {
             origin: layout.ports().console_origin(),
@@ -79,6 +82,7 @@ pub fn serve(layout: &Layout) -> LocalBoxFuture<'_, Result<Steps<'_>, Failure>> 
             around: Surroundings::from_layout(layout, can_decide),
             asking,
         };
+
         let address = (Ipv4Addr::LOCALHOST, layout.ports().console());
         let listener = TcpListener::bind(address)
             .await
@@ -107,6 +111,7 @@ fn add_sockets(layout: &Layout) -> anyhow::Result<()> {
                 .with_context(|| format!("cannot write {}", path.display()))?;
         }
     }
+
     Ok(())
 }
 
@@ -135,6 +140,7 @@ fn console(
 ) -> anyhow::Result<Router> {
     let person = passkey.person().clone();
     let data = layout.root().join("consoles").join(person.as_str());
+
     // The same passkey signs in and decides. It never prompts, so a user could not tell two apart.
     let enrolled = EnrolledPerson {
         person: person.clone(),
@@ -142,6 +148,7 @@ fn console(
         decide: vec![passkey.enrolled()],
     };
     write_people(&data, &[enrolled])?;
+
     let config = ConsoleConfig {
         name: name(&format!("console-{person}")),
         serves: asked.serves,
@@ -156,6 +163,7 @@ fn console(
         log: LogSection::default(),
         base: format!("/{person}"),
     };
+
     let key_holder = KeyHolder::Socket(config.socket.clone());
     let console = Console::open(config, Some(Arc::new(passkey)))?;
     console.set_own_routes(bailiwick_approver::console::router(key_holder));
@@ -178,6 +186,7 @@ mod tests {
         let config = root.join("workflow-1/workflow-1.toml");
         let socket = ApproverConfig::load(&config)?.console;
         assert!(socket.is_some());
+
         let mut earlier: toml::Table = toml::from_str(&std::fs::read_to_string(&config)?)?;
         earlier.remove("console").context("a section")?;
         std::fs::write(&config, toml::to_string(&earlier)?)?;
@@ -188,6 +197,7 @@ mod tests {
             add_sockets(&layout)?;
             assert_eq!(ApproverConfig::load(&config)?.console, socket);
         }
+
         let trust = read_trust(&root.join("trust.toml"))?;
         assert!(!is_trusted(&trust, &layout.passkey("anna")?));
         assert!(is_trusted(&trust, &layout.passkey("ben")?));

@@ -39,6 +39,7 @@ impl Stage {
                 .as_ref()
                 .map_or(Self::Mail, |_| Self::Typing);
         };
+
         let is_transcribed = view
             .case
             .iter()
@@ -202,10 +203,12 @@ fn case_line(view: &RequestView, is_held_back: bool) -> CaseLine {
         RequestState::Triage => "being checked".to_owned(),
         state => state.as_str().replace('-', " "),
     };
+
     let next = next_step(view)
         .filter(|_| view.state.is_pending())
         .map(|step| format!(": it is waiting for {}", step.awaited))
         .unwrap_or_default();
+
     CaseLine {
         id: view.id,
         path: format!("requests/{}/{}", view.request.jurisdiction, view.id),
@@ -259,6 +262,7 @@ fn reviewer_lines(around: &Surroundings, view: &RequestView) -> Vec<ReviewerLine
         case: format!("/{name}/cases/{jurisdiction}/{id}"),
         decision: decision_at(view, role, slot).map(|decision| in_words(decision, "approved")),
     };
+
     let panel = PANEL
         .into_iter()
         .map(|(seat, name)| ReviewerLine {
@@ -268,6 +272,7 @@ fn reviewer_lines(around: &Surroundings, view: &RequestView) -> Vec<ReviewerLine
             decision: panel_decision(view, seat).map(|decision| in_words(decision, "let it go on")),
         })
         .filter(|line| line.decision.is_some() || view.state == RequestState::Escalated);
+
     required_reviewers(around.committee, view)
         .into_iter()
         .map(reviewer)
@@ -335,6 +340,7 @@ mod tests {
             answer: Some(mail.to_owned()),
             ..case(RequestState::Delivered)
         };
+
         let actions = [
             "<button>Send the court",
             "href=\"/mila\"",
@@ -343,6 +349,7 @@ mod tests {
             "Send the answer as mila",
             "To: post@court.example\n\nAnbei &#60;7&#62;</pre>",
         ];
+
         let stages = [
             Progress::default(),
             mailed,
@@ -351,6 +358,7 @@ mod tests {
             case(RequestState::Disclosed),
             answered,
         ];
+
         for (progress, expected) in stages.iter().zip(actions) {
             let page = shown(progress);
             let offered: Vec<&str> = actions
@@ -415,6 +423,7 @@ mod tests {
         view.decisions = vec![Approval::sign(objection, &SigningKey::from_bytes(&[1; 32]))];
         view.state = RequestState::Escalated;
         view.awaited = vec![Awaited::Panel(2)];
+
         let page = page_of(&view);
         for text in [
             "refused: it endangers fundamental rights",
@@ -427,10 +436,12 @@ mod tests {
         // The panel has allowed the request to continue, and dora's refusal still counts.
         view.state = RequestState::InReview;
         view.awaited = vec![Awaited::Approvals(Role::LegalReview, 2)];
+
         let page = page_of(&view);
         for text in ["See the case as dora", "Decide as fay"] {
             assert!(page.contains(text), "{text}: {page}");
         }
+
         assert!(!page.contains("/gina") && !page.contains("chloe"), "{page}");
     }
 }

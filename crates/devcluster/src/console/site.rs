@@ -198,12 +198,14 @@ mod tests {
             around: Surroundings::from_layout(&layout, true),
             asking,
         };
+
         let site = site.router();
 
         let page = call(&site, "GET /", &[HOST]).await;
         assert_eq!(page.status(), StatusCode::OK);
         assert!(page.headers().contains_key(REFRESH), "it is starting");
         assert!(page.headers().contains_key("content-security-policy"));
+
         let elsewhere = [("host", "127.0.0.1:7404")];
         let page = call(&site, "GET /", &elsewhere).await;
         assert_eq!(page.status(), StatusCode::MISDIRECTED_REQUEST);

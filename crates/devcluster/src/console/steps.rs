@@ -129,6 +129,7 @@ impl<'a> Steps<'a> {
             Act::Mail | Act::MailLastAddress => self.mail(act == Act::MailLastAddress).await,
             Act::Approve => self.approve().await,
         };
+
         let seen = self.refresh().await;
         let answer = self
             .entered
@@ -140,6 +141,7 @@ impl<'a> Steps<'a> {
             }
             _ => false,
         };
+
         Progress {
             mailed: self.mailed.as_ref().map(|(order, _)| order.clone()),
             entered: self.entered.clone(),
@@ -154,12 +156,14 @@ impl<'a> Steps<'a> {
             Some(known) => Some(known.clone()),
             None => example::saved_request(self.layout).await,
         };
+
         // An earlier version saved the id of an order that no clerk had entered.
         let known = known.filter(|view| view.request.entered_by.as_str() == CLERK);
         let since = self.mailed.as_ref().map(|(_, at)| *at);
         self.entered = entered::read_newest_case(self.layout, known.as_ref())
             .await?
             .filter(|view| since.is_none_or(|since| view.logged_at >= since));
+
         match &self.entered {
             Some(view) if known.as_ref().is_none_or(|known| known.id != view.id) => {
                 example::remember(self.layout, view.id)

@@ -52,6 +52,7 @@ pub(super) fn identities(committee: Threshold) -> Vec<(PeerRole, Option<Region>,
         (1..=committee.members())
             .map(move |slot| (PeerRole::approver(role), None, approver(role, slot)))
     });
+
     let services_and_staff = [
         (PeerRole::Edge, EDGE),
         (PeerRole::Backend, BACKEND),
@@ -105,6 +106,7 @@ pub(crate) fn create_searching(
         fs::remove_dir_all(&beside)
             .with_context(|| format!("cannot remove {}", beside.display()))?;
     }
+
     let maker = Maker {
         root: beside.clone(),
         ports: Ports::from_base(port),
@@ -115,6 +117,7 @@ pub(crate) fn create_searching(
         .make(now)
         .with_context(|| format!("cannot make {}", beside.display()))?;
     fs::rename(&beside, root).with_context(|| format!("cannot rename to {}", root.display()))?;
+
     Layout::open(root)?.context("the folder that was just made is there")
 }
 
@@ -123,17 +126,21 @@ impl Maker {
         for folder in ["tls", "keys", "policies", "profiles", "logs"] {
             fs::create_dir_all(self.root.join(folder))?;
         }
+
         self.issue_certificates()?;
         let [provider, counsel] = self.bundles(now)?;
         self.unpack(&provider)?;
         self.write_members(&provider)?;
         self.write_members(&counsel)?;
+
         let nodes = BTreeMap::from([("nodes", provider.own.vaults())]);
         self.write("nodes.toml", &nodes)?;
+
         // `bailiwick dev` does not start this second desk. Scripts for earlier releases do.
         self.write(format!("{INTAKE}/{INTAKE}.toml"), &desk(self.ports))?;
         let mut cluster = [0; 16];
         cluster.copy_from_slice(&draw()?[..16]);
+
         let cluster = ClusterId(cluster);
         let port = self.ports.base();
         let made_at = now.seconds();
@@ -289,6 +296,7 @@ mod tests {
         let layout = create(&root, 7400, now).unwrap();
         let services = layout.services();
         assert_eq!(services.len(), 13);
+
         for service in &services {
             let path = &service.config;
             match service.verb {
@@ -297,6 +305,7 @@ mod tests {
                 _ => drop(EdgeConfig::load(path).unwrap()),
             }
         }
+
         for id in [OPERATOR, BACKEND, INTAKE, RECIPIENT, AUDITOR, "anna", "fay"] {
             let profile = Profile::load(&layout.profile(id)).unwrap();
             assert!(profile.tls.certificate.exists(), "{id}");
@@ -304,6 +313,7 @@ mod tests {
                 assert_eq!(profile.trust_file().unwrap().jurisdictions.len(), 3, "{id}");
             }
         }
+
         let reopened = Layout::open(&root).unwrap().unwrap();
         assert_eq!(reopened.cluster(), layout.cluster());
     }
@@ -317,10 +327,12 @@ mod tests {
             .unwrap()
             .trust_file()
             .unwrap();
+
         for (_, _, person) in reviewers(layout.committee()) {
             let file = bailiwick_daemon::files::read_signing_key(&layout.key(person)).unwrap();
             let passkey = layout.passkey(person).unwrap();
             assert_eq!(passkey.credential().origin(), "http://localhost:7404");
+
             let keys = [IdentityKey::of(&file), passkey.credential().identity()];
             for section in &trust.jurisdictions {
                 assert_eq!(
@@ -357,6 +369,7 @@ mod tests {
         let now = Timestamp::from_seconds(1_800_000_000);
         let committee = Threshold::new(3, 5).unwrap();
         create_with(committee, &root, 7400, now).unwrap();
+
         let layout = Layout::open(&root).unwrap().unwrap();
         assert_eq!(layout.committee(), committee);
         let approvers: Vec<_> = layout
@@ -365,10 +378,12 @@ mod tests {
             .filter(|service| service.verb == "approver")
             .collect();
         assert_eq!(approvers.len(), 10);
+
         for approver in approvers {
             let config = ApproverConfig::load(&approver.config).unwrap();
             assert_eq!(config.health, local(approver.health));
         }
+
         let trusted = Profile::load(&layout.profile(OPERATOR))
             .unwrap()
             .trust_file()
@@ -379,10 +394,12 @@ mod tests {
             let trusted = trusted.roster.committee(role);
             assert_eq!((trusted.needed, trusted.members.len()), (3, 5));
         }
+
         for (_, _, person) in reviewers(committee) {
             let profile = Profile::load(&layout.profile(person)).unwrap();
             assert!(profile.reviewer().is_ok(), "{person}");
         }
+
         // A folder made by an earlier version does not state the committees' size.
         let file = root.join("cluster.toml");
         let text = fs::read_to_string(&file)
@@ -392,6 +409,7 @@ mod tests {
             .collect::<Vec<_>>()
             .join("\n");
         fs::write(&file, text).unwrap();
+
         let earlier = Layout::open(&root).unwrap().unwrap();
         assert_eq!(earlier.committee(), usual_committee());
     }

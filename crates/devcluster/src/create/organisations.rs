@@ -51,12 +51,15 @@ impl Maker {
             register: Some(people::register(|id| identity_key(&self.key(id.as_str())))?),
             revocations: None,
         };
+
         let mut provider = self.organisation(Role::Workflow, now)?;
         let mut counsel = self.organisation(Role::LegalReview, now)?;
         provider.admit(self.services_and_staff()?, now, rng)?;
+
         for clerk in [CLERK, COLLEAGUE] {
             provider.admit_clerk(name(clerk));
         }
+
         for person in PANEL
             .map(|(_, person)| person)
             .into_iter()
@@ -64,6 +67,7 @@ impl Maker {
         {
             provider.admit_passkey(self.passkey(person)?)?;
         }
+
         for (code, region, authority) in JURISDICTIONS {
             let served = ServedJurisdiction {
                 code: jurisdiction(code),
@@ -78,9 +82,11 @@ impl Maker {
             };
             provider.serve(served, None, rng)?;
         }
+
         provider.accept(provider.examine(&counsel.publish(&own, now, rng)?.roster)?);
         let published = provider.publish(&own, now, rng)?;
         counsel.accept(counsel.examine(&published.roster)?);
+
         let bundles = published
             .bundle
             .zip(counsel.publish(&own, now, rng)?.bundle);
@@ -110,6 +116,7 @@ impl Maker {
         let title = name(organisation(role));
         let mut made = Organisation::create(title, role, name(TRUST_DOMAIN), None, now, rng)?;
         made.set_quorum(self.committee.needed());
+
         for (_, slot, person) in reviewers(self.committee).filter(|(of, _, _)| *of == role) {
             let id = approver(role, slot);
             let cards = vec![
@@ -123,6 +130,7 @@ impl Maker {
             made.admit(cards, now, rng)?;
             made.admit_passkey(self.passkey(person)?)?;
         }
+
         Ok(made)
     }
 
@@ -135,6 +143,7 @@ impl Maker {
                 ..self.card(Kind::Vault, &format!("vault-{number}"))?
             });
         }
+
         for (kind, id, port) in [
             (Kind::Edge, EDGE, self.ports.edge()),
             (Kind::Desk, INTAKE, self.ports.desk()),
@@ -144,10 +153,12 @@ impl Maker {
                 ..self.card(kind, id)?
             });
         }
+
         cards.push(Card {
             searches: true,
             ..self.card(Kind::Recipient, RECIPIENT)?
         });
+
         let staff = [
             (Kind::Operator, OPERATOR),
             (Kind::Operator, SECOND_OPERATOR),
@@ -160,6 +171,7 @@ impl Maker {
         {
             cards.push(self.card(kind, id)?);
         }
+
         Ok(cards)
     }
 
@@ -174,11 +186,13 @@ impl Maker {
             Kind::Recipient | Kind::Backend | Kind::Auditor => public(&draw()?),
             _ => identity_key(&self.key(id))?,
         };
+
         let seed = match kind {
             Kind::Recipient => secret(&self.key(id))?,
             Kind::Desk => secret(&self.key(PANEL_KEY))?,
             _ => draw()?,
         };
+
         let encryption = || EncryptionKey(DecapsulationKey::from_bytes(&seed).encapsulation_key());
         Ok(Card {
             encryption: kind.has_encryption_key().then(encryption),

@@ -34,11 +34,13 @@ impl Maker {
                 tls_key: tls.key,
                 own_certificate: tls.certificate,
             };
+
             let generator = Generator {
                 bundle,
                 member,
                 paths: &paths,
             };
+
             let file = format!("{id}/{id}.toml");
             match member.card.kind {
                 Kind::Vault => {
@@ -50,8 +52,10 @@ impl Maker {
                 Kind::Edge => self.write(file, &self.edge(generator)?)?,
                 _ => self.write(format!("profiles/{id}.toml"), &profile(generator)?)?,
             }
+
             self.copy_own_files(bundle, member)?;
         }
+
         Ok(())
     }
 

@@ -71,12 +71,14 @@ fn invent(outgoing: &OutgoingPartial, recipient: &Recipient, key: &SigningKey) -
             .map(|set| (*set, bailiwick_random::bytes()))
             .collect(),
     });
+
     let body = PartialBody {
         place,
         selection: outgoing.selection,
         roster: 0,
         records: records.collect(),
     };
+
     let mut plaintext = Encoder::new();
     plaintext.list(|e| body.encode(e)).bytes(&body.sign(key).0);
     match hpke::seal(

@@ -47,6 +47,7 @@ pub(super) async fn run(stage: &Stage, timeline: &Timeline) -> Result<(), Failur
         "the two users' records are stored",
         || stored.to_string(),
     )?;
+
     let [first, second] = &order.accounts;
     let (_, _, confirmed) = order.numbers()[0];
     timeline.step(&format!(
@@ -54,6 +55,7 @@ pub(super) async fn run(stage: &Stage, timeline: &Timeline) -> Result<(), Failur
          numbers twice. Their numbers and IP addresses are stored so that none of our staff can read them.",
         Language::English.date(confirmed),
     ));
+
     let request = enter(stage, &order).await?.id;
     wait_for_state(stage, request, RequestState::Incomplete).await?;
     state(stage, CLERK, request, Stated::Transcribed).await??;
@@ -68,6 +70,7 @@ pub(super) async fn run(stage: &Stage, timeline: &Timeline) -> Result<(), Failur
         "it was taken".to_owned()
     })?;
     state(stage, COLLEAGUE, request, called).await??;
+
     let view = wait_for_state(stage, request, RequestState::InReview).await?;
     timeline.step(
         "Anybody could have sent that e-mail, and the clerk may not confirm it herself. A colleague calls the court at the \
@@ -79,6 +82,7 @@ pub(super) async fn run(stage: &Stage, timeline: &Timeline) -> Result<(), Failur
         "Two reviewers of each of two independent committees compare the order with the original and with the law, and \
          approve it. Only now can the records be read. The answer to the court lists:",
     );
+
     let key = pseudonym_key(&stage.profile(INTAKE)?, court::jurisdiction())?;
     let records = disclosed(&opening);
     for (account, (number, address)) in order.accounts.iter().zip(RECORDS) {
@@ -94,10 +98,12 @@ pub(super) async fn run(stage: &Stage, timeline: &Timeline) -> Result<(), Failur
             "the account's present number and its address",
             || values.join(", "),
         )?;
+
         timeline.detail(&format!(
             "{account}: phone number {number}, IP address {address}"
         ));
     }
+
     timeline.detail("The two replaced numbers, and an address from the day before, were not ordered and stay unreadable.");
     Box::pin(last_address(stage, timeline, order)).await
 }
@@ -117,10 +123,12 @@ async fn last_address(
     wait_for_state(stage, request, RequestState::Incomplete).await?;
     state(stage, CLERK, request, Stated::Transcribed).await??;
     state(stage, COLLEAGUE, request, confirmed_call()).await??;
+
     let view = wait_for_state(stage, request, RequestState::InReview).await?;
     let records = disclosed(&approve_and_open(stage, &view).await?);
     let mut values: Vec<&str> = records.iter().map(|record| record.value.as_str()).collect();
     values.sort_unstable();
+
     let (account, (number, address)) = (&order.accounts[0], RECORDS[0]);
     expect(
         values == [number, address],
@@ -131,6 +139,7 @@ async fn last_address(
         "Another order names no period, and asks for the number and the last IP address of {account}. After the same \
          checks, only his newest minute opens: {number}, {address}."
     ));
+
     Ok(())
 }
 
@@ -169,11 +178,13 @@ async fn enter(stage: &Stage, order: &MailedOrder) -> Result<RequestView, Failur
     );
     typed["scope"]["subjects"] = json!(order.accounts);
     typed["scope"]["kinds"] = json!(["phone", "ip"]);
+
     if order.is_for_last_address {
         typed["scope"] = json!({
             "subjects": [order.accounts[0]], "kinds": ["phone", "ip"], "purpose": "identify", "last_address": true,
         });
     }
+
     let recipient = RecipientCard::load(&stage.layout.recipient_card())?;
     let intake = stage.caller(INTAKE)?;
     submit_transcribed(

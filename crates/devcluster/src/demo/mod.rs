@@ -62,6 +62,7 @@ pub fn run(options: &DemoOptions) -> Result<(), Failure> {
             )),
         }
     });
+
     stage.end();
     told?;
     timeline.end(stage.kept());

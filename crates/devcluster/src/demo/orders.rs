@@ -48,6 +48,7 @@ async fn enter_speech_order(
     let mut order = order(signer.as_str(), window);
     order["offence"] =
         json!({"code": "insult", "label": "called the mayor a fool", "maximum_years": 1});
+
     let key = stage.layout.key(signer.as_str());
     let key = read_signing_key(&key).for_file(&key)?;
     let request = court::enter(&stage.layout, &order, &key).await?.id;
@@ -56,6 +57,7 @@ async fn enter_speech_order(
         "A court asks who called the mayor a fool. Its signature is genuine, but the offence is speech, so the \
          order goes to the rights panel before any reviewer can approve it.",
     );
+
     let code = RefusalCode::PressOrExpression;
     for (_, person) in PANEL.iter().take(2) {
         let profile = stage.profile(person)?;
@@ -68,6 +70,7 @@ async fn enter_speech_order(
             .await
             .map_err(|error| review_failure(&error))?;
     }
+
     is_refused(stage, request, code).await?;
     timeline.step("Two members of the panel refuse it to protect freedom of expression. Their reason is logged, and nothing is disclosed.");
     Ok(())
@@ -80,6 +83,7 @@ async fn forged(stage: &Stage, timeline: &Timeline, window: Window) -> Result<()
         json!({"code": "abduction", "label": "a child was taken", "maximum_years": 10});
     order["priority"] = json!("emergency");
     order["threat"] = json!({"victim": "child", "statement": "no time for questions"});
+
     let begun = Instant::now();
     let key = SigningKey::from_bytes(&draw()?);
     let request = court::enter(&stage.layout, &order, &key).await?;
@@ -90,6 +94,7 @@ async fn forged(stage: &Stage, timeline: &Timeline, window: Window) -> Result<()
          register, so it is refused after {:.1} seconds, before any person has to read it.",
         begun.elapsed().as_secs_f64(),
     ));
+
     Ok(())
 }
 

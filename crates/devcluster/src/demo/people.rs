@@ -87,10 +87,12 @@ fn member(number: u32, window: Window) -> RecordInput {
         1 => ("DE", "+491512"),
         _ => ("US", "+1415"),
     };
+
     if number.is_multiple_of(2) {
         let address = format!("203.0.113.{}", number % 250 + 1);
         return ip(&account, residence, address, 1024 + number % 60_000, at);
     }
+
     let number = match residence {
         "FR" => format!("{prefix}{:08}", 10_000_000 + number),
         "DE" => format!("{prefix}{:07}", 1_000_000 + number),

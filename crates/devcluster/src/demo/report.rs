@@ -33,6 +33,7 @@ async fn log_sizes(stage: &Stage) -> Result<BTreeMap<Jurisdiction, u64>, Failure
         .into_iter()
         .filter_map(|(_, status)| status.ok())
         .flat_map(|status| status.groups);
+
     let mut logged = BTreeMap::new();
     for group in groups {
         if let Some(shard) = group.shard.filter(|shard| shard.partition == 0) {
@@ -40,6 +41,7 @@ async fn log_sizes(stage: &Stage) -> Result<BTreeMap<Jurisdiction, u64>, Failure
             *leaves = group.leaves.max(*leaves);
         }
     }
+
     Ok(logged)
 }
 
@@ -59,6 +61,7 @@ async fn quarter_openings(
         let logged = logged.get(&heading.jurisdiction).copied().unwrap_or(0);
         heading.closed || heading.first + heading.count >= logged
     };
+
     loop {
         let early = match open(cluster, trust, codes, period).await {
             Ok(opened) if opened.iter().all(is_whole) => return Ok(opened),
@@ -73,6 +76,7 @@ async fn quarter_openings(
         if Instant::now() >= until {
             return Err(early);
         }
+
         tokio::time::sleep(RETRY_PAUSE).await;
     }
 }
@@ -88,11 +92,13 @@ pub(super) async fn run(
     let trust = profile.trust_file()?;
     let cluster = stage.cluster(AUDITOR)?;
     let period = Quarter::of(bailiwick_client::now());
+
     let codes: Vec<_> = trust
         .jurisdictions
         .iter()
         .map(|known| known.jurisdiction)
         .collect();
+
     let out = match out {
         Some(out) => out,
         None => tempfile::Builder::new()
@@ -101,6 +107,7 @@ pub(super) async fn run(
             .map_err(|error| anyhow::anyhow!("a folder for the report: {error}"))?
             .keep(),
     };
+
     let options = BuildOptions {
         period,
         jurisdictions: codes.clone(),
@@ -113,6 +120,7 @@ pub(super) async fn run(
         &trust,
         quarter_openings(stage, &cluster, &trust, &codes, period).await?,
     )?;
+
     let checked = checked(&out, &trust, &read_openings(&out)?)?;
     let main = &checked.tables.main;
     let seen = ["received", "disclosed_full", "refused"].map(|column| total(main, column));
@@ -121,6 +129,7 @@ pub(super) async fn run(
         "7 requests in the report, 4 answered, 2 refused",
         || format!("{seen:?}"),
     )?;
+
     timeline.step(&format!(
         "the quarter's transparency report: 7 requests, 4 answered, 2 refused; {} cells \
          recounted from the opened leaves of the logs in {:.1} s",
@@ -128,6 +137,7 @@ pub(super) async fn run(
         begun.elapsed().as_secs_f64(),
     ));
     timeline.detail(&format!("read it: {}", out.join(PAGE).display()));
+
     Ok(())
 }
 

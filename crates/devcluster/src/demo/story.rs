@@ -82,6 +82,7 @@ async fn fill(
         "the subject's records are stored",
         || stored.to_string(),
     )?;
+
     let begun = Instant::now();
     let stored = stage.put(filler_records(records, window), LANES).await?;
     let rate = stored as f64 / begun.elapsed().as_secs_f64();
@@ -93,6 +94,7 @@ async fn fill(
          from JSON",
         stored + known.len(),
     ));
+
     Ok(expected)
 }
 
@@ -131,21 +133,25 @@ async fn one_committee_opens_nothing(
     for person in WORKFLOW {
         stage.approve(person, first).await?;
     }
+
     opens_nothing(stage, first).await?;
     timeline.step("opening is refused: all 3 workflow approvals, no legal review");
     for person in LEGAL {
         stage.approve(person, second).await?;
     }
+
     opens_nothing(stage, second).await?;
     timeline
         .step("opening is refused: all 3 legal-review approvals of another request, no workflow");
     opens_nothing(stage, first).await?;
+
     for request in [first, second] {
         let view = view(stage, request).await?;
         expect(view.releases.is_empty(), "nobody released anything", || {
             format!("{} releases", view.releases.len())
         })?;
     }
+
     timeline.step("one role for one request and the other for another: nobody released anything");
     Ok(())
 }
@@ -164,6 +170,7 @@ async fn lose_a_leader(
     expect(stored == 1, "records are still stored", || {
         stored.to_string()
     })?;
+
     stage.stop("workflow-3")?;
     let stored = stage.put(more_records(1000, window), 1).await?;
     expect(stored == 1000, "records are still stored", || {
@@ -174,6 +181,7 @@ async fn lose_a_leader(
          workflow-3 is stopped; 1,001 more records stored",
         gap.as_secs_f64(),
     ));
+
     Ok(())
 }
 
@@ -188,6 +196,7 @@ async fn disclose(
     for person in LEGAL {
         stage.approve(person, request).await?;
     }
+
     let approved = Instant::now();
     let quick = open_as_recipient(stage, request, false).await?;
     let quorum = approved.elapsed();
@@ -197,15 +206,18 @@ async fn disclose(
          in, and only the selection",
         quorum.as_secs_f64() * 1000.0,
     ));
+
     for record in disclosed(&quick.opening) {
         timeline.detail(&format!(
             "{:5}  {:16}  {}",
             record.kind, record.value, record.at
         ));
     }
+
     wait_for_releases(stage, request, 5).await?;
     let all = open_as_recipient(stage, request, true).await?;
     compare(&all, expected)?;
+
     let is_liar_alone = matches!(
         &contradicted(&all.opening)[..],
         [(Role::LegalReview, slot, _)] if slot.number() == 3
@@ -215,10 +227,12 @@ async fn disclose(
         "legal-review slot 3, and nobody else, is contradicted",
         || format!("{:?}", all.opening.contradicted),
     )?;
+
     timeline.step(&format!(
         "{LIAR} returned wrong values: contradicted by {} others, and survived",
         all.members.len() - 1,
     ));
+
     let (recipient, _) = stage.open(request, NO_RELEASE_WAIT, false).await?;
     recipient
         .acknowledge(&all)
@@ -234,14 +248,17 @@ async fn freeze(stage: &Stage, timeline: &Timeline, window: Window) -> Result<()
         .freeze(home(), true, "the demonstration")
         .await
         .or_fail("could not freeze the jurisdiction")?;
+
     for person in WORKFLOW.iter().chain(&LEGAL).take(5) {
         stage.approve(person, third).await?;
     }
+
     opens_nothing(stage, third).await?;
     operator
         .freeze(home(), false, "the demonstration")
         .await
         .or_fail("could not unfreeze the jurisdiction")?;
+
     let disclosure = open_as_recipient(stage, third, false).await?;
     expect(
         disclosure.opening.records.len() == 1,
@@ -252,6 +269,7 @@ async fn freeze(stage: &Stage, timeline: &Timeline, window: Window) -> Result<()
         "a frozen jurisdiction released nothing, although both quorums had approved; once \
              unfrozen, it did",
     );
+
     Ok(())
 }
 
@@ -273,6 +291,7 @@ async fn verify_log(
             .filter(|(_, leaf)| leaf.content.kind() == kind)
             .count()
     };
+
     let seen = (
         count(first, LeafKind::Decision),
         count(first, LeafKind::Release),
@@ -285,12 +304,14 @@ async fn verify_log(
         "6 decisions, 5 releases, 1 delivery; 3 decisions, 0 releases",
         || format!("{seen:?}"),
     )?;
+
     timeline.step(&format!(
         "the log of {}: {} leaves, inclusion of each verified under one checkpoint cosigned by \
          both committees",
         home(),
         log.leaves.len(),
     ));
+
     for (index, leaf) in log
         .leaves
         .iter()
@@ -302,6 +323,7 @@ async fn verify_log(
             leaf.logged_at
         ));
     }
+
     Ok(())
 }
 
@@ -319,6 +341,7 @@ async fn open_to_everybody(
         .state(home(), request, Stated::NoticeSettled)
         .await
         .or_fail("could not submit the statement")?;
+
     let auditor = stage.profile(AUDITOR)?;
     let cluster = stage.cluster(AUDITOR)?;
     let leaves = open_request(&cluster, &auditor.trust_file()?, (home(), request))
@@ -326,6 +349,7 @@ async fn open_to_everybody(
         .map_err(|error| receipt_failure(&error))?
         .leaves
         .len();
+
     // The request, its selection, 6 decisions, 5 releases, the delivery, and the statement that
     // notice is settled.
     expect(leaves >= 15, "all that the log says of it", || {
@@ -335,6 +359,7 @@ async fn open_to_everybody(
         "the subject was informed, and the gag order has ended: {leaves} leaves about the \
          request are opened, and anybody can check them against the published log",
     ));
+
     Ok(())
 }
 
@@ -373,6 +398,7 @@ async fn wait_for_releases(stage: &Stage, request: RequestId, count: usize) -> R
         if view.releases.len() >= count && view.state >= RequestState::Disclosed {
             return Ok(());
         }
+
         expect(
             Instant::now() < until,
             "all members that run release",

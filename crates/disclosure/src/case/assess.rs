@@ -46,6 +46,7 @@ pub fn evaluate_case(
         .filter(|_| case.request() == id)
         .ok_or(PolicyRefusal::OtherRequest)?;
     let selection = history.selection(case.selection());
+
     let recipients = sources.trust.recipient_facts();
     let facts = RequestFacts {
         request,
@@ -307,6 +308,7 @@ fn notice_terms(
     let Some(order) = case.facts().map(|facts| &facts.order) else {
         return NoticeTerms::default();
     };
+
     let secret_until = order.gag_until.unwrap_or_default();
     let Some((law, terms)) = sources.law_and_terms(request, order) else {
         return NoticeTerms {
@@ -314,6 +316,7 @@ fn notice_terms(
             ..NoticeTerms::default()
         };
     };
+
     let by_authority = |party| party == Party::IssuingAuthority;
     let confirmations = terms.notify.map_or(0, |notify| notify.confirmations());
     NoticeTerms {

@@ -153,10 +153,12 @@ impl EarlierRequests {
                 .max(),
             is_said_to_have_ended: false,
         };
+
         let id = request.id();
         if request.purpose == Purpose::Search && !self.is_search(id) {
             Arc::make_mut(&mut self.searches).insert(id);
         }
+
         self.requests.insert(id, earlier);
     }
 
@@ -230,6 +232,7 @@ impl EarlierRequests {
         let Some(own) = self.requests.get(&id).filter(|own| at < own.deleted_at) else {
             return BTreeSet::new();
         };
+
         let searches = self
             .searches
             .iter()
@@ -240,6 +243,7 @@ impl EarlierRequests {
                     && search.authority == own.authority
                     && is_same_reference(&search.reference, &own.reference)
             });
+
         searches
             .chain([own])
             .flat_map(|request| &request.scope)
@@ -301,6 +305,7 @@ impl EarlierRequests {
             }
             Some(_) => None,
         };
+
         let others = follower
             .facts()
             .daily_releases()
@@ -309,6 +314,7 @@ impl EarlierRequests {
             .filter_map(of_authority)
             .filter(|(release, _)| !has_order(follower, release.request))
             .collect();
+
         Asker {
             authority: request.authority.clone(),
             subjects: count_subjects(request),
@@ -339,27 +345,32 @@ impl EarlierRequests {
             let generation = latest.entry(earlier.reference.as_str()).or_default();
             *generation = earlier.generation.max(*generation);
         }
+
         let is_replaced = |id: &RequestId| {
             let has_later = |earlier: &EarlierRequest| {
                 latest
                     .get(earlier.reference.as_str())
                     .is_some_and(|latest| earlier.generation < *latest)
             };
+
             let is_over = |history: &RequestHistory| {
                 history.recall().is_some() && history.releases().is_empty()
             };
             self.requests.get(id).is_some_and(has_later)
                 && follower.facts().request(*id).is_some_and(is_over)
         };
+
         let mut claims = BTreeMap::<&Digest, BTreeSet<Result<_, &Digest>>>::new();
         for (order, id) in orders.iter().filter(|(_, id)| !is_replaced(id)) {
             let claim = self
                 .requests
                 .get(id)
                 .map(|earlier| (earlier.reference.as_str(), earlier.scope.as_slice()));
+
             // An unread request could ask for anything, so its order counts separately.
             claims.entry(order).or_default().insert(claim.ok_or(order));
         }
+
         let own_claims =
             BTreeSet::from([Ok((request.reference.as_str(), request.scope.as_slice()))]);
         claims
@@ -402,12 +413,15 @@ impl EarlierRequests {
                 None if self.forgotten.contains(&id) => continue,
                 earlier => earlier?,
             };
+
             let Some(end) = earlier.last_address_end else {
                 continue;
             };
+
             let logged = history.and_then(RequestHistory::logged);
             let entered_at = logged.map(|logged| logged.logged_at);
             let recall = history.and_then(RequestHistory::recall);
+
             // A clerk can also leave out a separator, as in "1JS 47-26" for "1 Js 47/26".
             let is_same_case = is_same_reference(&earlier.reference, &request.reference)
                 || searchable(&earlier.reference) == searchable(&request.reference);
@@ -417,6 +431,7 @@ impl EarlierRequests {
             if earlier.authority != request.authority || !(is_repeated || is_corrected) {
                 continue;
             }
+
             let may_open = |history: &RequestHistory| {
                 let is_over = recall.is_some()
                     || history.refusal().is_some()
@@ -424,12 +439,14 @@ impl EarlierRequests {
                     || history.selections().iter().all(|(list, _)| list.count == 0);
                 !is_over || !history.releases().is_empty()
             };
+
             entries.push(EarlierEntry {
                 scope: &earlier.scope,
                 entered_at: entered_at.filter(|_| is_repeated),
                 may_open: history.is_none_or(may_open),
             });
         }
+
         Some(entries)
     }
 
@@ -456,27 +473,32 @@ impl EarlierRequests {
                 None if self.forgotten.contains(&id) => continue,
                 earlier => earlier?,
             };
+
             let released = history.is_none_or(|history| !history.releases().is_empty());
             let same_case =
                 earlier.authority == request.authority && earlier.reference == request.reference;
             if same_case && self.is_search(id) && request.purpose != Purpose::Search {
                 continue;
             }
+
             let refused = history.is_some_and(|history| history.refusal().is_some());
             if !released && !refused && replaces_earlier(follower, request, id, earlier) {
                 continue;
             }
+
             let same_subject = earlier
                 .scope
                 .iter()
                 .any(|line| subjects.contains(&line.subject));
             if same_case || same_subject || earlier.documents == request.documents {
                 let recalled = history.is_some_and(|history| history.recall().is_some());
+
                 // While a request is open, a refusal of its repetition must not show whether it has records.
                 let is_denied = earlier.is_said_to_have_ended
                     && history.is_some_and(RequestHistory::has_selected_nothing);
                 let is_over =
                     refused || recalled || is_denied || earlier.not_after <= follower.log_time();
+
                 // A correction can recall a request between its release and its answer. The
                 // request stays in this list, so reviewers must still judge the repetition.
                 let may_ask_again = !released || may_be_corrected(follower, id, request.id(), law);
@@ -490,6 +512,7 @@ impl EarlierRequests {
                 });
             }
         }
+
         Some(related)
     }
 }
@@ -534,10 +557,12 @@ fn may_be_corrected(
     let (Some(recall), Some(case)) = (recall, orders.case(earlier)) else {
         return false;
     };
+
     let later_order = orders.case(later).and_then(|case| case.order());
     let Some(((order, logged), (later_order, _))) = case.order().zip(later_order) else {
         return false;
     };
+
     let is_overruled = case.statements().iter().any(|(statement, _)| {
         matches!(statement.what, Stated::Annulled | Stated::EnforcingObjected)
     });

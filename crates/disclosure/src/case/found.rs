@@ -140,6 +140,7 @@ pub(crate) fn find_subjects(
     {
         sources.check_allowed(identifier.category())?;
     }
+
     let window = order_time_window(opened)?;
     let scope = order_scope(opened)?;
     let mut subjects = FoundSubjects::new();
@@ -153,6 +154,7 @@ pub(crate) fn find_subjects(
                 .ok_or(SearchResultRefusal::OutsideWindow)?,
             _ => window,
         };
+
         let subject = sources.verify_record_subject(opened, &identifier, record, from, to)?;
         let port = record.login().and_then(|login| login.port);
         let ports = ordered_ports(scope.as_ref(), text);
@@ -162,8 +164,10 @@ pub(crate) fn find_subjects(
         {
             return Err(SearchResultRefusal::OtherPort);
         }
+
         subjects.entry(text.clone()).or_default().insert(subject);
     }
+
     Ok(subjects)
 }
 
@@ -231,6 +235,7 @@ impl SearchResultSources<'_> {
             .trust
             .edge(&body.edge)
             .ok_or_else(|| SearchResultRefusal::UnknownEdge(body.edge.clone()))?;
+
         let certificate = self
             .certificate_for_period(&body.kid)
             .ok_or(SearchResultRefusal::Certificate(sid))?;
@@ -242,12 +247,14 @@ impl SearchResultSources<'_> {
             .first_pseudonym(label.pseudonym_version, label.subject)
             .filter(|_| (label.jurisdiction, label.category) == (jurisdiction, kind))
             .ok_or(SearchResultRefusal::Elsewhere)?;
+
         // A number belongs to its user until another user confirms it, so any confirmation before
         // the window's end counts.
         let is_seen = kind == Category::Phone || from <= label.minute;
         if !is_seen || label.minute >= to {
             return Err(SearchResultRefusal::OutsideWindow);
         }
+
         let no_part = SearchResultRefusal::NoPart(sid);
         let seat = opened.seat();
         let key = self
@@ -255,18 +262,21 @@ impl SearchResultSources<'_> {
             .period_key(jurisdiction, body.kid)
             .filter(|_| !self.is_due(&certificate, &body.kid))
             .ok_or(no_part.clone())?;
+
         let part = self
             .supplied
             .get(&sid)
             .or_else(|| header.header().part(seat.role, seat.slot))
             .filter(|part| (part.role, part.slot) == (seat.role, seat.slot))
             .ok_or(no_part.clone())?;
+
         // The record's search token (the value by which a search recognises it) may have been
         // computed from another spelling of the phone number, or from the special identifier for an
         // IP address that was stored late.
         let forms = identifier
             .forms()
             .map(|form| form.pseudonym(self.pseudonyms));
+
         let late = (kind == Category::Ip)
             .then(|| late_identifier(&identifier.pseudonym(self.pseudonyms), label.minute));
         for searched in forms.chain(late) {
@@ -277,6 +287,7 @@ impl SearchResultSources<'_> {
                 Err(_) => return Err(no_part),
             }
         }
+
         Err(SearchResultRefusal::OtherIdentifier)
     }
 

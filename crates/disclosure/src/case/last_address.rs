@@ -42,7 +42,9 @@ impl LastAddresses {
         if !request.asks_for_last_address() {
             return Ok(Self(minutes));
         }
+
         let named = key.pseudonyms_by_account(names).into_values();
+
         // A person whom a search has found has no name in the document.
         let people = subjects
             .iter()
@@ -52,6 +54,7 @@ impl LastAddresses {
                 if !account.contains(&line.subject) {
                     continue;
                 }
+
                 let is_same = |subject: &SubjectPseudonym| {
                     *minutes.entry(*subject).or_insert(line.from) == line.from
                 };
@@ -60,6 +63,7 @@ impl LastAddresses {
                 }
             }
         }
+
         Ok(Self(minutes))
     }
 
@@ -83,12 +87,14 @@ impl LastAddresses {
         let Some(cutoff) = ordered else {
             return Ok(());
         };
+
         let follower = sources.follower;
         let earlier = sources.earlier;
         let Some(entries) = earlier.entries_of_order(follower, place, request, order.issued_at)
         else {
             return Ok(());
         };
+
         let mut first_entry = place.logged_at;
         for entry in entries {
             for line in entry.scope {
@@ -99,11 +105,13 @@ impl LastAddresses {
                 {
                     return Err(CaseRefusal::SecondMinute);
                 }
+
                 first_entry = entry
                     .entered_at
                     .map_or(first_entry, |at| at.min(first_entry));
             }
         }
+
         let earliest = cutoff.end(first_entry.minus(CURRENT_NUMBER_SLACK));
         let ends = earliest..=cutoff.end(first_entry.plus(CLOCK_LEAD));
         if request

@@ -92,6 +92,7 @@ pub fn check_links(
         .map(|theft| DeclaredTheft::new(theft.clone(), theft.since))
         .chain(declared.iter().cloned())
         .collect();
+
     let mut checks = BTreeMap::<String, LinkCheck>::new();
     let mut is_in_time = BTreeMap::<(&String, SubjectPseudonym), bool>::new();
     for (target, record) in &found.records {
@@ -101,6 +102,7 @@ pub fn check_links(
         check.is_after_order |= origin.is_after(order.issued_at);
         check.is_uncovered |= !is_covered(record);
         check.is_suspect |= origin.is_suspect(&thefts);
+
         if let Ok(address) = target.parse() {
             let login = SeenLogin::of_record(record);
             let uses = order.scope.uses(address);
@@ -109,8 +111,10 @@ pub fn check_links(
                 .or_default() |= uses.iter().map(|used| used.fit(&login)).any(Fit::is_match);
         }
     }
+
     for ((target, _), is_in_time) in is_in_time {
         checks.entry(target.clone()).or_default().is_other_time |= !is_in_time;
     }
+
     checks
 }

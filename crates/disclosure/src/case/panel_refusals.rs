@@ -26,6 +26,7 @@ impl CaseAssembly<'_> {
             let theirs = earlier.kept_subjects(follower, id, self.place.logged_at);
             !theirs.is_disjoint(subjects.all_names())
         };
+
         let quorum = |id: RequestId| {
             let forum = self.sources.earlier.forum(id);
             forum
@@ -34,6 +35,7 @@ impl CaseAssembly<'_> {
                 .filter_map(|place| self.sources.policies.get(place)?.quorum().rights_panel)
                 .fold(2, u8::max)
         };
+
         let has_consent = |id: RequestId| {
             let case = follower.order_history().case(id);
             let votes = case
@@ -42,6 +44,7 @@ impl CaseAssembly<'_> {
                 .map(|(vote, _)| vote);
             consenting_members(self.sources.trust, votes).len() >= usize::from(quorum(id))
         };
+
         let refused = requests_logged_before(follower, self.place)
             .filter_map(|(id, _)| {
                 self.deciding_vote(id, || quorum(id))
@@ -50,6 +53,7 @@ impl CaseAssembly<'_> {
                     .filter(|_| shares_subject(id))
             })
             .min()?;
+
         Some(match self.is_approved_before(refused) {
             true => PanelRefusal::AfterApproval,
             false => PanelRefusal::BeforeApproval,
@@ -91,6 +95,7 @@ impl CaseAssembly<'_> {
                 (said.decision == Decision::Approve).then_some((said.role, said.slot))
             })
             .collect();
+
         let demanded = review_quorum(self.request, self.sources);
         Role::ALL.into_iter().all(|role| {
             let approvals = seats.iter().filter(|(of, _)| *of == role).count();
@@ -144,6 +149,7 @@ pub fn entered_meanwhile(follower: &LogFollower, refused: RequestId) -> Vec<Requ
     let Some((entry, refusal)) = entry.zip(refusal_leaf(follower, refused, || false)) else {
         return Vec::new();
     };
+
     let meanwhile = entry.index + 1..refusal;
     let open = follower.facts().requests().filter(|(id, history)| {
         history

@@ -191,12 +191,14 @@ impl<'a> OpenedOrder<'a> {
         if request.jurisdiction != jurisdiction {
             return Err(SubjectRefusal::Jurisdiction);
         }
+
         let seat = keys.seat(trust)?;
         let role = seat.role;
         let slot = seat.slot;
         if (sealed.role, sealed.slot, sealed.digest) != (role, slot, request.documents) {
             return Err(SubjectRefusal::OtherDocument);
         }
+
         let certificate = sealed.certificate;
         let info = SealedDocument::info(&certificate, &sealed.digest, role, slot);
         let opened = keys.open_document(jurisdiction, certificate, &info, &sealed.sealed)?;
@@ -209,6 +211,7 @@ impl<'a> OpenedOrder<'a> {
         if document.reference != request.reference {
             return Err(SubjectRefusal::Reference);
         }
+
         let own_version = pseudonyms.version;
         let got = document.pseudonym_version;
         if own_version != got {
@@ -217,6 +220,7 @@ impl<'a> OpenedOrder<'a> {
                 got,
             });
         }
+
         Ok(Self {
             request,
             seat,
@@ -279,6 +283,7 @@ impl<'a> OpenedOrder<'a> {
             }
         };
         check_keys(self.request, pseudonyms, &named_subjects)?;
+
         let mut addresses = BTreeMap::new();
         for account in &self.document.accounts {
             if let Some(Identifier::Ip(address)) = Identifier::parse(account) {
@@ -287,6 +292,7 @@ impl<'a> OpenedOrder<'a> {
                 addresses.extend(subjects.map(|subject| (subject, address)));
             }
         }
+
         let accounts = &self.document.accounts;
         let identifiers = accounts
             .iter()
@@ -300,6 +306,7 @@ impl<'a> OpenedOrder<'a> {
             .chain(identifiers)
             .chain(named_subjects.iter().copied())
             .collect();
+
         Ok(SubjectsConfirmed {
             addresses,
             all_names,
@@ -366,6 +373,7 @@ impl<'a> OpenedOrder<'a> {
                 }
             }
         }
+
         Ok(named_subjects)
     }
 
@@ -388,6 +396,7 @@ impl<'a> OpenedOrder<'a> {
                 }
             }
         }
+
         let is_other = |line: &ScopeLine| {
             let kind = named_subjects.get(&line.subject);
             kind.is_some_and(|kind| line.categories != [*kind])
@@ -556,16 +565,19 @@ fn check_keys(
     if request.purpose != Purpose::Search && needed != got {
         return Err(SubjectRefusal::Keys { needed, got });
     }
+
     let all_subjects = named_subjects
         .iter()
         .flat_map(|first| pseudonyms.all_pseudonyms(*first).take(usize::from(got)))
         .collect();
     check_subjects(&request.scope, &all_subjects)?;
+
     let mut first_lines = request.scope.clone();
     first_lines.retain(|line| named_subjects.contains(&line.subject));
     if got > 1 && pseudonyms.lines_under(got, &first_lines) != request.scope {
         return Err(SubjectRefusal::Aliases);
     }
+
     Ok(())
 }
 

@@ -39,6 +39,7 @@ impl CaseAssembly<'_> {
         if !is_unsigned_emergency(&self.case.ticket) {
             return 0;
         }
+
         let CaseSources {
             follower, earlier, ..
         } = *self.sources;
@@ -55,6 +56,7 @@ impl CaseAssembly<'_> {
                     && logged.ticket.order != self.case.ticket.order
                     && utc_day(place.logged_at) == utc_day(self.place.logged_at)
                     && earlier.is_search(*request) == is_search;
+
                 // An order from the log that this one continues has index 0, and has lost its calls.
                 let is_ahead = || {
                     place.index == 0

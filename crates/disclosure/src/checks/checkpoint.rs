@@ -114,12 +114,14 @@ impl FoldedCheckpoint {
         if follower.origin() != trust.origin() {
             return Err(CheckpointRefusal::OtherOrigin);
         }
+
         let folded = follower.size();
         let agreed = follower.agreed().map_or(0, |(size, _)| size);
         if folded < agreed {
             let size = agreed;
             return Err(CheckpointRefusal::NotFolded { size, folded });
         }
+
         Ok(Self {
             reference: CheckpointReference {
                 jurisdiction: trust.jurisdiction(),
@@ -236,6 +238,7 @@ impl CosignedCheckpoint {
                 count_role(signed, trust, role, required.required_from(role), now)?;
             }
         }
+
         let has_cosigned = |key: &NoteVerifier| {
             let time = trust.verified_cosignatures.cosigned_at(key, signed);
             time.is_some_and(|time| is_fresh(time, now))
@@ -246,10 +249,12 @@ impl CosignedCheckpoint {
         if counted < needed {
             return Err(CheckpointRefusal::TooFewWitnesses { counted, needed });
         }
+
         let CommitteesCheckpoint {
             reference,
             cosigned_at,
         } = committees;
+
         Ok(Self {
             reference,
             cosigned_at,
@@ -281,6 +286,7 @@ impl CosignedCheckpoint {
             cosigners
                 >= cosignatures_needed(trust, role).max(trust.cosignatures().required_from(role))
         };
+
         check_recomputed_root(signed, trust, follower).is_ok()
             && Role::ALL.into_iter().all(has_quorum)
             && trust.witnesses().count_cosigners(is_named) >= trust.witnesses().needed()
@@ -321,6 +327,7 @@ fn check_recomputed_root(
     if offered.origin != trust.origin() || follower.origin() != trust.origin() {
         return Err(CheckpointRefusal::OtherOrigin);
     }
+
     // A follower that is catching up after a fork lacks leaves that the member has acted on, such
     // as a recall.
     let own_root = follower
@@ -330,6 +337,7 @@ fn check_recomputed_root(
             size: offered.size,
             folded: follower.size(),
         })?;
+
     if own_root != offered.root {
         return Err(CheckpointRefusal::Fork {
             size: offered.size,
@@ -337,6 +345,7 @@ fn check_recomputed_root(
             offered: Box::new(signed.clone()),
         });
     }
+
     Ok(CheckpointReference {
         jurisdiction: trust.jurisdiction(),
         size: offered.size,
@@ -371,6 +380,7 @@ fn count_role(
         .map(|cosigner| &cosigner.verifier)
         .collect();
     keys.sort_by_cached_key(|key| !cache.is_cached(key, signed));
+
     let needed = cosignatures_needed(trust, role).max(required);
     let counted: Vec<Timestamp> = keys
         .into_iter()
@@ -378,6 +388,7 @@ fn count_role(
         .filter(|time| is_fresh(*time, now))
         .take(needed)
         .collect();
+
     match counted.iter().min() {
         Some(oldest) if counted.len() == needed => Ok(*oldest),
         _ => Err(CheckpointRefusal::TooFew {

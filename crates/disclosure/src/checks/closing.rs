@@ -78,6 +78,7 @@ impl ConfirmedClosing {
             .closing(kid)
             .filter(|(index, _)| of_log && *index < checkpoint.size())
             .ok_or(ClosingRefusal::NotLogged(kid))?;
+
         let announced = lifecycle.has_announced(kid);
         let mut same = vec![leader];
         for answer in answers {
@@ -89,13 +90,16 @@ impl ConfirmedClosing {
             if !is_trusted || same.contains(&voter) {
                 continue;
             }
+
             let intends = answer.intents.contains(&(seat.role, seat.slot));
             if answer.closed != *closed || (announced && !intends) {
                 let voter = voter.clone();
                 return Err(ClosingRefusal::Contradicted { voter });
             }
+
             same.push(voter);
         }
+
         let confirmed = same.len();
         let needed = VOTERS.min(trust.voters().len());
         if confirmed >= needed {

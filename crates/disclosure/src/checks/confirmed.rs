@@ -107,12 +107,14 @@ impl ConfirmedSelection {
                 let voter = answer.voter.clone();
                 return Err(ConfirmationRefusal::Omitted { voter, partition });
             }
+
             let agrees = |answer: &&VoterAnswer| answer.selection == *selection;
             let (same, other): (Vec<_>, Vec<_>) = answers().partition(agrees);
             let mut same: BTreeSet<&Name> = same.iter().map(|answer| &answer.voter).collect();
             if partition == 0 && trusted(leader) {
                 same.insert(leader);
             }
+
             // Count only voters that answered, because the trust file may list some that have left
             // the group.
             let other: BTreeSet<&Name> = other.iter().map(|answer| &answer.voter).collect();
@@ -122,6 +124,7 @@ impl ConfirmedSelection {
                 let voter = (*voter).clone();
                 return Err(ConfirmationRefusal::Contradicted { voter, partition });
             }
+
             let needed = VOTERS.min(trust.voters().len());
             if same.len() < needed {
                 let confirmed = same.len();
@@ -132,6 +135,7 @@ impl ConfirmedSelection {
                 });
             }
         }
+
         Ok(Self {
             request: labels.request(),
             parts: labels.parts().to_vec(),

@@ -121,6 +121,7 @@ impl IndexVerifier {
             .zip(whole_selection)
             .and_then(|(history, (_, whole))| history.selection(*whole))
             .ok_or(IndexRefusal::OtherRequest)?;
+
         // With several partitions, the home group fixed its own part of the selection before the
         // other partitions fixed theirs.
         let partitions = follower.partitions();
@@ -131,6 +132,7 @@ impl IndexVerifier {
         let retention = policies
             .get(trust.jurisdiction())
             .and_then(|policy| policy.statement().terms.retention);
+
         // The leader deletes records by log time.
         let now = now.max(follower.log_time());
         let is_search = request.request().purpose == Purpose::Search;
@@ -139,6 +141,7 @@ impl IndexVerifier {
                 && (trust.indexes_from..frozen).contains(leaf)
                 && !index.is_due(now, retention)
         });
+
         let scope = [&request.request().scope[..], labels.carried()].concat();
         let subjects: BTreeSet<_> = scope.iter().map(|line| line.subject).collect();
         let records = labels.records().iter().map(|record| record.position);
@@ -228,6 +231,7 @@ impl IndexVerifier {
             .filter(|erasure| erasure.is_logged(tree))
             .flat_map(|erasure| &erasure.entries)
             .collect();
+
         for record in records {
             match record {
                 ShownRecord::Erased(entry) if !erased.contains(entry) => {
@@ -244,11 +248,13 @@ impl IndexVerifier {
                     if !self.retractions.iter().any(may_cover) {
                         return Err(IndexRefusal::Omitted { kid, minute });
                     }
+
                     self.unproven.push((*index, subject, *record));
                 }
                 ShownRecord::Erased(_) | ShownRecord::Kept(_) => {}
             }
         }
+
         Ok(())
     }
 
@@ -302,6 +308,7 @@ impl IndexVerifier {
                 Some(((manifest.sid, manifest.block), manifest.edge_time))
             })
             .collect();
+
         let before = self.unproven.len();
         let retractions = &self.retractions;
         self.unproven.retain(|(index, subject, record)| {
@@ -311,9 +318,11 @@ impl IndexVerifier {
                     .any(|known| known.covers(subject, index.category, record.minute, *at))
             })
         });
+
         if self.unproven.len() < before {
             return Ok(());
         }
+
         self.check_all_proven()
     }
 

@@ -324,6 +324,7 @@ impl<'a> LabelVerifier<'a> {
         if !belong_together {
             return Err(LabelRefusal::OtherRequest);
         }
+
         Ok(Self {
             request,
             quorum,
@@ -423,8 +424,10 @@ impl<'a> LabelVerifier<'a> {
             {
                 return Err(refused);
             }
+
             self.begin(partition, selection.clone())?;
         }
+
         self.verify_partition_page(partition, page)
     }
 
@@ -457,27 +460,33 @@ impl<'a> LabelVerifier<'a> {
         {
             return Err(LabelRefusal::Partition(partition));
         }
+
         if page.records.len() > PAGE_RECORDS {
             return Err(LabelRefusal::Page(page.records.len()));
         }
+
         // Each record has one session and one block, so a page never needs more of either than the
         // limit on records.
         if page.sessions.len() > PAGE_RECORDS || page.blocks.len() > PAGE_RECORDS {
             let longest = page.sessions.len().max(page.blocks.len());
             return Err(LabelRefusal::Page(longest));
         }
+
         // A caller asks for pages until the list is complete, so empty pages could keep it asking
         // forever.
         if page.records.is_empty() && !self.is_complete(partition) {
             return Err(LabelRefusal::EmptyPage);
         }
+
         for header in &page.sessions {
             self.verify_session(header)?;
         }
+
         self.blocks.clear();
         for block in &page.blocks {
             self.verify_block(block)?;
         }
+
         for record in &page.records {
             let verified = match self.request.request().purpose {
                 Purpose::Search => self.search_entry(partition, record)?,
@@ -485,6 +494,7 @@ impl<'a> LabelVerifier<'a> {
             };
             self.records.push(verified);
         }
+
         Ok(())
     }
 
@@ -498,7 +508,9 @@ impl<'a> LabelVerifier<'a> {
         if expected != got {
             return Err(LabelRefusal::Index { expected, got });
         }
+
         self.check_parts()?;
+
         // Drop sessions that have no selected record, because they are not part of the release.
         let mut used: BTreeMap<SessionId, SessionEvidence> = BTreeMap::new();
         for record in &self.records {
@@ -507,6 +519,7 @@ impl<'a> LabelVerifier<'a> {
                 used.insert(sid, session);
             }
         }
+
         // The home group has joined all parts, so its replicas can confirm the whole selection.
         let whole_selection = (0, self.quorum.selection().id());
         let other_parts = self
@@ -514,6 +527,7 @@ impl<'a> LabelVerifier<'a> {
             .iter()
             .filter(|part| part.partition > 0)
             .map(|part| (part.partition, part.selection.id()));
+
         Ok(VerifiedLabels {
             parts: std::iter::once(whole_selection)
                 .chain(other_parts)
@@ -537,6 +551,7 @@ impl<'a> LabelVerifier<'a> {
             let inputs = self.records[part.begin..self.records_through_part(index)]
                 .iter()
                 .map(|record| (record.x, record.category));
+
             // With one partition, that partition's records are the whole selection, which
             // `VerifiedSelection` compares with the log afterwards.
             let is_unpartitioned = self.partitions.count() == 1;
@@ -544,6 +559,7 @@ impl<'a> LabelVerifier<'a> {
                 return Err(LabelRefusal::PartDiffers { partition });
             }
         }
+
         Ok(())
     }
 
@@ -552,10 +568,12 @@ impl<'a> LabelVerifier<'a> {
         if self.sessions.contains_key(&sid) {
             return Ok(());
         }
+
         let body = &header.body;
         if body.shard.jurisdiction != self.request.request().jurisdiction {
             return Err(LabelRefusal::Jurisdiction(sid));
         }
+
         let edge_key = *self
             .trust
             .edge(&body.edge)
@@ -567,6 +585,7 @@ impl<'a> LabelVerifier<'a> {
         if erase_by <= self.now && !self.kept_periods.contains(&body.kid) {
             return Err(LabelRefusal::EraseBy(sid));
         }
+
         let kid = body.kid;
         let mut header = header
             .clone()
@@ -575,6 +594,7 @@ impl<'a> LabelVerifier<'a> {
         if let Some(seat) = self.seat {
             header.keep_only_part(seat.role, seat.slot);
         }
+
         let evidence = SessionEvidence {
             header,
             certificate: certificate.id(),
@@ -583,6 +603,7 @@ impl<'a> LabelVerifier<'a> {
             erase_by,
         };
         self.sessions.insert(sid, evidence);
+
         Ok(())
     }
 
@@ -604,10 +625,12 @@ impl<'a> LabelVerifier<'a> {
         if number >= session.header.body().max_block {
             return Err(LabelRefusal::NoBlock { sid, block: number });
         }
+
         let partition = session.header.body().shard.partition;
         if partition > 0 && !self.is_logged(partition, block) {
             return Err(LabelRefusal::BlockNotLogged { sid, block: number });
         }
+
         manifest
             .verify(&session.edge_key, &block.signature)
             .map_err(|source| LabelRefusal::Manifest {
@@ -616,6 +639,7 @@ impl<'a> LabelVerifier<'a> {
                 source,
             })?;
         self.blocks.insert((sid, number), manifest.clone());
+
         Ok(())
     }
 
@@ -666,6 +690,7 @@ impl<'a> LabelVerifier<'a> {
         let label = &record.label;
         let sid = label.sid;
         let block = label.block;
+
         let session = self
             .sessions
             .get(&sid)
@@ -674,6 +699,7 @@ impl<'a> LabelVerifier<'a> {
             .blocks
             .get(&(sid, block))
             .ok_or(LabelRefusal::NoBlock { sid, block })?;
+
         let request = self.request.request();
         let is_doubtful = self
             .doubtful
@@ -690,6 +716,7 @@ impl<'a> LabelVerifier<'a> {
         if !inside || label.edge != session.header.body().edge {
             return Err(LabelRefusal::OutOfScope { index });
         }
+
         let belongs_here = self
             .partitions
             .layout()
@@ -698,6 +725,7 @@ impl<'a> LabelVerifier<'a> {
         if session.header.body().shard.partition != partition || !belongs_here {
             return Err(LabelRefusal::Partition(partition));
         }
+
         let position = label.position(partition);
         self.check_order(position, index)?;
         let leaf = label.manifest_leaf(&record.alpha, &record.ciphertext_hash);
@@ -707,6 +735,7 @@ impl<'a> LabelVerifier<'a> {
         self.proofs
             .verify(&leaf.0, record_index, count, &manifest.root.0, proof)
             .map_err(|source| LabelRefusal::NotWritten { index, source })?;
+
         Ok(VerifiedRecord {
             position,
             record: label.record,

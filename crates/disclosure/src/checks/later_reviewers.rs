@@ -60,6 +60,7 @@ impl<'a> LaterReviewers<'a> {
         if member.reviewers.contains(key) {
             return Some(Admission::Immediate);
         }
+
         let names_key = |later: &&VerifiedCertificate| {
             later
                 .body()
@@ -68,9 +69,11 @@ impl<'a> LaterReviewers<'a> {
                 .is_some_and(|now| now.identity == member.identity && now.reviewers.contains(key))
         };
         self.newest.filter(names_key)?;
+
         if certificate.body().is_lasting() {
             return Some(Admission::Immediate);
         }
+
         Some(Admission::Delayed(self.day_old.filter(names_key)?.id()))
     }
 }

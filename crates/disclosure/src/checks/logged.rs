@@ -98,10 +98,12 @@ impl ReleaseLogged {
         {
             return Err(ReleaseLoggedRefusal::Checkpoint);
         }
+
         if follower.root_at(before.size) != Some(before.root) {
             let size = before.size;
             return Err(ReleaseLoggedRefusal::OtherHistory { size });
         }
+
         let from = approvable.quorum().complete_at();
         let to = reference.size;
         let missing = ReleaseLoggedRefusal::NotLogged { from, to };
@@ -111,6 +113,7 @@ impl ReleaseLogged {
             .request(request.id())
             .ok_or(missing.clone())?;
         let own_releases: Vec<&LoggedRelease> = history.releases_of(approvable.seat()).collect();
+
         let intent = approvable.intent();
         if let Some(other) = own_releases.iter().find(|release| {
             release.intent.recipient != intent.recipient
@@ -119,6 +122,7 @@ impl ReleaseLogged {
             let index = other.place.index;
             return Err(ReleaseLoggedRefusal::OtherRelease { index });
         }
+
         let place = own_releases
             .iter()
             .find(|release| {
@@ -128,11 +132,13 @@ impl ReleaseLogged {
             .ok_or(missing)?
             .place;
         let leaf_index = place.index;
+
         check_alive(request.request(), history, follower, now)?;
         NotFrozen::verify(&FoldedCheckpoint::from(checkpoint), follower)?;
         if !approvable.policy().is_current(follower, now) {
             return Err(ReleaseLoggedRefusal::Outdated);
         }
+
         let quorum = approvable.quorum();
         let spending = BudgetInputs {
             seat: approvable.seat(),
@@ -141,6 +147,7 @@ impl ReleaseLogged {
             posted: &BTreeMap::new(),
         };
         check_budget(trust, follower, quorum, spending, now)?;
+
         // A release counts against the budget of the day in its leaf's log time. A dishonest leader
         // could stop log time so that all releases fall on one past day, so check that day's budget
         // too.
@@ -148,10 +155,12 @@ impl ReleaseLogged {
         if day != budget_day(follower, now) {
             check_budget_of_day(trust, follower, quorum, spending, day)?;
         }
+
         let kept_periods = follower.key_lifecycle().kept_periods(now);
         if approvable.labels().is_overdue(&kept_periods, now) {
             return Err(ReleaseLoggedRefusal::EraseBy);
         }
+
         Ok(Self {
             request: request.id(),
             leaf_index,

@@ -124,11 +124,13 @@ impl ListedRecords {
         if labels.request() != request.id() {
             return None;
         }
+
         let records = labels
             .records()
             .iter()
             .filter(|record| record.position.partition == partition);
         let policy = policies.get(trust.jurisdiction());
+
         Some(Self {
             request: request.clone(),
             trust: trust.clone(),
@@ -157,6 +159,7 @@ impl ListedRecords {
         if self.request.request().purpose == Purpose::Search {
             return ListComparison::Complete;
         }
+
         if let Some(page) = page {
             if let Some(record) = self.first_omitted_record(page) {
                 return ListComparison::Omitted(record);
@@ -164,12 +167,14 @@ impl ListedRecords {
             let Some(last) = page.records.last() else {
                 return ListComparison::Complete;
             };
+
             // Advance by at least one record for each page, whatever indexes the vault sends.
             self.shown_records = last.index.max(self.shown_records).saturating_add(1);
             if self.shown_records >= SELECTION_RECORDS {
                 return ListComparison::Complete;
             }
         }
+
         // A selection has at most 100,000 records.
         let more = (self.positions.len() / RECORDS_SHOWN_PER_MINUTE) as u32;
         if waited < SHOWING * (1 + more) {
@@ -190,11 +195,13 @@ impl ListedRecords {
             })
             .peekable();
         records.peek()?;
+
         let sessions: BTreeMap<SessionId, &SessionHeader> = page
             .sessions
             .iter()
             .map(|header| (header.id(), header))
             .collect();
+
         records.find_map(|record| {
             let header = sessions.get(&record.label.sid)?;
             self.check_if_omitted(page, header, record)
@@ -217,6 +224,7 @@ impl ListedRecords {
         };
         let block = page.blocks.iter().find(|block| of_block(&block.manifest))?;
         let manifest = &block.manifest;
+
         let (partition, layout) = self.partition;
         let is_here = layout
             .of_kinds(&label.subject, &[label.category])
@@ -224,6 +232,7 @@ impl ListedRecords {
             && body.shard.partition == partition
             && body.shard.jurisdiction == self.trust.jurisdiction()
             && body.edge == label.edge;
+
         let ends_carried =
             |line: &ScopeLine| line.covers(&label.subject, label.category, label.minute);
         let is_asked_for =
@@ -231,9 +240,11 @@ impl ListedRecords {
         if !is_here || !is_asked_for || self.is_explained(body.kid, manifest, label) {
             return None;
         }
+
         let edge = self.trust.edge(&body.edge)?;
         header.verify_signature(edge).ok()?;
         manifest.verify(edge, &block.signature).ok()?;
+
         let leaf = label.manifest_leaf(&record.alpha, &record.ciphertext_hash);
         manifest.includes(label.index, &leaf, &record.proof).ok()?;
         Some(OmittedRecord {
@@ -249,6 +260,7 @@ impl ListedRecords {
         let was_due = self
             .retention
             .is_some_and(|terms| due(terms) <= self.frozen_at);
+
         let is_closed = self.lifecycle.closing(kid).is_some() || self.lifecycle.has_attested(kid);
         let is_retracted = self.retractions.iter().any(|retraction| {
             retraction.covers(

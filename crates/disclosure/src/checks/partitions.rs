@@ -73,8 +73,10 @@ impl TouchedPartitions {
         if request.checkpoint() != reference || !of_log {
             return Err(PartitionRefusal::OtherRequest);
         }
+
         let facts = follower.partitions();
         let size = reference.size;
+
         // Partitions that were added after the request had no records when its selection was fixed.
         let layout = facts.layout_at(request.place().index);
         let mut touched = BTreeMap::new();
@@ -90,8 +92,10 @@ impl TouchedPartitions {
                     Anchor::Root(root.ok_or(PartitionRefusal::NoRoot { partition, size })?)
                 }
             };
+
             touched.insert(partition, anchor);
         }
+
         Ok(Self {
             request: request.id(),
             checkpoint: reference,

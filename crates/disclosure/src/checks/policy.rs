@@ -148,10 +148,12 @@ impl PolicyPassed {
         if case.request() != request.id() || case.selection() != quorum.selection().id() {
             return Err(PolicyRefusal::OtherCase);
         }
+
         let disclosure_request = request.request();
         check_quorums(policies, disclosure_request, quorum)?;
         check_second_look(trust, follower, request.id(), now)?;
         check_panel(policies, disclosure_request, quorum, case)?;
+
         let decisions: Vec<DecisionFact> = quorum
             .decisions()
             .iter()
@@ -161,6 +163,7 @@ impl PolicyPassed {
                 key: decision.key,
             })
             .collect();
+
         let recipients = trust.recipient_facts();
         let received = request.place().logged_at;
         let facts = RequestFacts {
@@ -184,6 +187,7 @@ impl PolicyPassed {
             received_at: Some(received),
             case: case.facts(),
         };
+
         let evaluations = evaluate_both(policies, &facts)?;
         evaluations.iter().try_for_each(check_permitted)?;
         let spending = BudgetInputs {
@@ -193,6 +197,7 @@ impl PolicyPassed {
             posted: &BTreeMap::new(),
         };
         check_budget_ahead(trust, follower, quorum, spending, now)?;
+
         let until = case
             .facts()
             .into_iter()
@@ -200,6 +205,7 @@ impl PolicyPassed {
             .flatten()
             .filter(|time| *time > now)
             .min();
+
         Ok(Self {
             request: request.id(),
             selection: quorum.selection().id(),
@@ -234,8 +240,10 @@ impl PolicyPassed {
             if is_folded || request == self.request {
                 continue;
             }
+
             let other_asker = other.policy().asker();
             records.insert(request, other_asker.budgeted_records(other.intent().count));
+
             // Requests with an order are counted by their tickets instead.
             let has_order = follower
                 .order_history()
@@ -245,9 +253,11 @@ impl PolicyPassed {
                 asker.posted.push(u64::from(other_asker.subjects));
             }
         }
+
         if records.is_empty() {
             return Ok(());
         }
+
         let spending = BudgetInputs {
             seat: self.seat,
             asker: &asker,
@@ -318,6 +328,7 @@ fn check_quorums(
             }
         }
     }
+
     Ok(())
 }
 
@@ -510,6 +521,7 @@ pub(crate) fn check_budget_of_day(
     let counts = |other: &RequestId| *other != request && !spending.asker.searches.contains(other);
     let logged = releases.records_before_leaf(spending.seat, day, spending.before, counts);
     let used = logged + posted.map(|records| u64::from(*records)).sum::<u64>();
+
     if used.saturating_add(u64::from(count)) > u64::from(budget.records_per_day) {
         let budget = budget.records_per_day;
         return Err(PolicyRefusal::DayBudget {
@@ -518,6 +530,7 @@ pub(crate) fn check_budget_of_day(
             budget,
         });
     }
+
     Ok(())
 }
 
@@ -540,6 +553,7 @@ fn check_orders_of_day(
         .case(request)
         .and_then(|case| case.order())
         .map(|(order, _)| &order.ticket.officer);
+
     let orders: Vec<&LoggedOrder> = follower
         .facts()
         .daily_releases()
@@ -554,6 +568,7 @@ fn check_orders_of_day(
         .copied()
         .filter(|order| Some(&order.ticket.officer) == officer)
         .collect();
+
     let others: Vec<u64> = asker
         .others
         .iter()
@@ -562,11 +577,13 @@ fn check_orders_of_day(
         .chain(&asker.posted)
         .copied()
         .collect();
+
     let subjects = |orders: &[&LoggedOrder]| -> u64 {
         orders.iter().map(|order| u64::from(order.subjects)).sum()
     };
     let budget = trust.budget().orders;
     let named_subjects = asker.subjects;
+
     // A request without an order has no officer to charge.
     let by_officer = u32::from(officer.is_some());
     let counts: [(&'static str, u64, u32, u32); 4] = [
@@ -595,6 +612,7 @@ fn check_orders_of_day(
             budget.subjects_per_officer_day,
         ),
     ];
+
     let exceeds_budget = |(_, used, more, budget): &&(&'static str, u64, u32, u32)| {
         used.saturating_add(u64::from(*more)) > u64::from(*budget)
     };

@@ -180,6 +180,7 @@ impl QuorumCertificate {
         {
             return Err(QuorumRefusal::OtherCheckpoint);
         }
+
         let size = checkpoint.size();
         let missing = QuorumRefusal::SelectionNotLogged { size };
         let history = follower
@@ -192,6 +193,7 @@ impl QuorumCertificate {
             // The order of an empty request may have been repeated, so it must never get records.
             .filter(|(logged, _)| logged.count == 0 || !history.has_selected_nothing())
             .ok_or(missing)?;
+
         let logged_at = request.place().logged_at;
         let certificates =
             verify_involved_certificates(certificates, follower, trust, size, logged_at)?;
@@ -210,11 +212,13 @@ impl QuorumCertificate {
             size,
             now,
         };
+
         let looks = follower.second_looks().for_request(request.id());
         let (decisions, objections, next) = ballot.count_decisions(history, looks)?;
         let complete_at = ballot
             .size_at_quorum(&decisions)
             .map_err(|refusal| next.map_or(refusal, |(_, waits)| waits))?;
+
         // If a reviewer takes a decision back in a second look, approvers must log their releases
         // again after that leaf.
         let taken_back = looks.iter().rfind(|logged| logged.look.takes_back());
@@ -281,6 +285,7 @@ fn verify_involved_certificates(
     if certificates.is_empty() || certificates.len() > LIVE_CERTIFICATES + LASTING_CERTIFICATES {
         return Err(QuorumRefusal::Certificates(certificates.len()));
     }
+
     let mut involved = BTreeMap::new();
     for certificate in certificates {
         // The caller may have verified it against a different trust file.
@@ -288,6 +293,7 @@ fn verify_involved_certificates(
         if certificate.body().jurisdiction != trust.jurisdiction() {
             return Err(QuorumRefusal::CertificateJurisdiction);
         }
+
         let id = certificate.id();
         let is_logged = follower
             .facts()
@@ -296,9 +302,11 @@ fn verify_involved_certificates(
         if !is_logged {
             return Err(QuorumRefusal::CertificateNotLogged(id));
         }
+
         let seated = follower.key_lifecycle().seated_at(certificate, at);
         involved.insert(id, seated);
     }
+
     Ok(involved)
 }
 
@@ -348,30 +356,36 @@ impl Ballot<'_> {
         });
         let mut counted: BTreeMap<Seat, CountedDecision> = BTreeMap::new();
         let mut refused: BTreeSet<Seat> = BTreeSet::new();
+
         let mut next: Option<Wait> = None;
         for decision in history.decisions() {
             let Some(person) = self.deciding_person(decision) else {
                 continue;
             };
+
             let statement = &decision.approval.statement;
             let seat = Seat {
                 role: statement.role,
                 slot: statement.slot,
             };
+
             let Some(from) = reconsidered.counts_from(person, decision) else {
                 continue;
             };
             if *person == self.request.request().entered_by {
                 return Err(QuorumRefusal::Requester(seat));
             }
+
             // A reviewer's refusal counts for any selection, whenever it was logged. An approval
             // counts only if it names exactly this selection and these key certificates, and the
             // checkpoint covers it.
             let is_asked = self.is_of_ballot(statement) && decision.place.index < self.size;
+
             let wait = match self.admitted_from(seat, &decision.approval.reviewer) {
                 Some(until) if from < until => (until, QuorumRefusal::LaterReviewer { until }),
                 _ => (from, QuorumRefusal::Waits { until: from }),
             };
+
             if statement.decision != Decision::Approve {
                 refused.insert(seat);
             } else if is_asked && self.now < wait.0 {
@@ -388,6 +402,7 @@ impl Ballot<'_> {
                 });
             }
         }
+
         counted.retain(|seat, _| !refused.contains(seat));
         let mut persons: BTreeMap<&Name, Seat> = BTreeMap::new();
         for decision in counted.values() {
@@ -396,6 +411,7 @@ impl Ballot<'_> {
                 return Err(QuorumRefusal::SamePerson { first, second });
             }
         }
+
         Ok((counted.into_values().collect(), refused, next))
     }
 
@@ -455,6 +471,7 @@ impl Ballot<'_> {
                 .map(|decision| decision.leaf_index)
                 .collect();
             leaves.sort_unstable();
+
             let last = needed
                 .checked_sub(1)
                 .and_then(|last| leaves.get(last))
@@ -465,6 +482,7 @@ impl Ballot<'_> {
                 })?;
             size = size.max(last + 1);
         }
+
         Ok(size)
     }
 

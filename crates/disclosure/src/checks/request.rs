@@ -86,6 +86,7 @@ impl LoggedRequest {
         {
             return Err(RequestRefusal::OtherJurisdiction);
         }
+
         let size = checkpoint.size();
         let history = follower
             .facts()
@@ -95,6 +96,7 @@ impl LoggedRequest {
             .logged()
             .filter(|place| place.index < size)
             .ok_or(RequestRefusal::NotIncluded { size })?;
+
         check_alive(&request, history, follower, now)?;
         check_recipient(&request, trust)?;
         Ok(Self {
@@ -146,6 +148,7 @@ pub(crate) fn check_alive(
     if let Some((_, place)) = history.refusal() {
         return Err(RequestRefusal::Refused { index: place.index });
     }
+
     match history.recall() {
         Some(place) => Err(RequestRefusal::Recalled { index: place.index }),
         None => Ok(()),
@@ -167,6 +170,7 @@ fn check_recipient(
         .iter()
         .find(same)
         .ok_or(RequestRefusal::Recipient)?;
+
     if trusted.any_authority || trusted.authorities.contains(&request.authority) {
         Ok(())
     } else {

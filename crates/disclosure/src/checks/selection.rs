@@ -66,6 +66,7 @@ impl VerifiedSelection {
         if !belong_together || request.checkpoint() != reference {
             return Err(SelectionRefusal::OtherRequest);
         }
+
         let selection = Selection::of(request.id(), labels.inputs());
         let count = selection.count;
         let cap = request.request().cap;
@@ -75,6 +76,7 @@ impl VerifiedSelection {
         if count > cap {
             return Err(SelectionRefusal::OverCap { count, cap });
         }
+
         let id = selection.id();
         let size = checkpoint.size();
         let is_logged = follower
@@ -85,6 +87,7 @@ impl VerifiedSelection {
         if !is_logged {
             return Err(SelectionRefusal::NotLogged { size });
         }
+
         Ok(Self {
             request: request.id(),
             id,

@@ -80,6 +80,7 @@ impl AcceptedContinuation {
         before: &LogFollower,
     ) -> Result<Self, ContinuationRefusal> {
         let expected = trust.continuation();
+
         // A member that has followed nothing yet can only rely on its trust file.
         let blank = before.size() == 0;
         let continuation = expected
@@ -94,6 +95,7 @@ impl AcceptedContinuation {
             kept,
             ..
         } = &continuation.before;
+
         let origin = || origin.clone();
         if before.size() > cosigned.leaves {
             return Err(ContinuationRefusal::More {
@@ -102,6 +104,7 @@ impl AcceptedContinuation {
                 told: cosigned.leaves,
             });
         }
+
         let other = |head: &&TreeHead| {
             let own_root = before.root_at(head.leaves);
             !blank && own_root.is_some_and(|own_root| own_root != head.root.0)
@@ -112,6 +115,7 @@ impl AcceptedContinuation {
                 leaves: head.leaves,
             });
         }
+
         let follower = before.for_continued_log(trust.origin());
         Ok(Self {
             continuation,
@@ -167,6 +171,7 @@ impl ExpectedLogStart {
             LeafContent::Continuation(signed) => Some(signed),
             _ => None,
         };
+
         let expected = self.0.as_ref().filter(|_| index == 1);
         match (expected, signed) {
             (None, None) => true,

@@ -66,6 +66,7 @@ impl DailyReleases {
             .filter(|other| place(other) == (seat, day))
             .map(|other| other.intent.count)
             .max();
+
         // A request's releases in an earlier log share one entry, because they have no leaves in
         // this log.
         let counted = (seat, DailyRelease::from_release(release));
@@ -199,11 +200,13 @@ mod tests {
                 recipient: Digest([1; 32]),
                 signature: Signature([0; 64]),
             };
+
             let logged_at = Timestamp::from_seconds(day * SECONDS_PER_DAY + index);
             let content = LeafContent::Release(intent);
             let leaf = OpenedLeaf::new(logged_at, content, &[0; 32], 0);
             facts.fold_leaf(index, &leaf);
         }
+
         facts
     }
 

@@ -184,6 +184,7 @@ impl RequestHistory {
             .map(|place| place.logged_at)
             .collect();
         mentions.sort_unstable();
+
         let last = mentions.into_iter().reduce(|last, next| {
             if is_over_for_good(last, next) {
                 last
@@ -288,10 +289,12 @@ impl LogFacts {
                 for release in &mut carried_over.releases {
                     release.place.index = EARLIER_LOG;
                 }
+
                 (*id, carried_over)
             })
             .filter(|(_, carried_over)| *carried_over != RequestHistory::default())
             .map(|(id, carried_over)| (id, Arc::new(carried_over)));
+
         Self::from(StoredFacts {
             requests: requests.collect(),
             certificates: Arc::default(),
@@ -447,6 +450,7 @@ mod tests {
             recipient: Digest([1; 32]),
             signature: Signature([0; 64]),
         };
+
         let mut history = RequestHistory::default();
         for intent in [unsigned, ReleaseIntent::sign(unsigned, &own_key)] {
             let place = LeafPlace {
@@ -456,12 +460,14 @@ mod tests {
             assert!(!history.is_released(|_| Some(IdentityKey::of(&own_key))));
             history.releases.push(LoggedRelease { intent, place });
         }
+
         let is_released = |history: &RequestHistory, key| {
             let key = IdentityKey::of(key);
             history.is_released(|_| Some(key))
         };
         assert!(!is_released(&history, &other));
         assert!(is_released(&history, &own_key));
+
         history.releases.clear();
         assert!(is_released(&history, &own_key), "it is remembered");
         assert!(!is_released(&history, &other));

@@ -99,6 +99,7 @@ impl PartialEq for KeyLifecycle {
             holds,
             until,
         } = self;
+
         *member == other.member
             && *updates == other.updates
             && *attestations == other.attestations
@@ -181,6 +182,7 @@ impl KeyLifecycle {
                         self.forget_period(attestation.kid);
                     }
                 }
+
                 self.keep_attestation(attestation);
             }
             LeafContent::PeriodClosed(closed) => self.close(index, closed),
@@ -359,6 +361,7 @@ impl KeyLifecycle {
                 }
             }
         };
+
         let periods = self
             .closed
             .values()

@@ -218,6 +218,7 @@ mod tests {
         let signed = ticket.clone().sign(&own_key, Timestamp::default());
         let mut forged = signed.clone();
         forged.officer = name("officer-roux");
+
         let mut order_history = OrderHistory::default();
         for (number, ticket) in (1..).zip([ticket, forged, signed]) {
             let place = LeafPlace {
@@ -231,6 +232,7 @@ mod tests {
             };
             order_history.fold_leaf(place, &LeafContent::Order(Box::new(order)));
         }
+
         let orders = |order_history: &OrderHistory, key| {
             let key = IdentityKey::of(key);
             order_history
@@ -240,6 +242,7 @@ mod tests {
         };
         assert_eq!(orders(&order_history, &own_key), [3]);
         assert!(orders(&order_history, &other).is_empty());
+
         let (order, _) = order_history
             .history_mut(RequestId([3; 32]))
             .order

@@ -111,6 +111,7 @@ pub(crate) fn open_until(case: &CaseHistory, wait: SecondLookWait) -> Option<Tim
         .iter()
         .filter(|(statement, _)| is_open(statement))
         .map(|(_, place)| place.logged_at);
+
     let decided = case
         .panel()
         .iter()
@@ -156,6 +157,7 @@ impl SecondLookEffect {
             let Some(owner) = person_with_key(&look.reviewer) else {
                 continue;
             };
+
             // Another person of the slot may have signed the same statement.
             let is_own = |decision: &&LoggedDecision| {
                 let approval = &decision.approval;
@@ -167,6 +169,7 @@ impl SecondLookEffect {
             if own_decisions.peek().is_none() || look.verify_in(trust.origin()).is_err() {
                 continue;
             }
+
             for decision in own_decisions {
                 if look.takes_back() {
                     let approves = decision.approval.statement.decision == Decision::Approve;
@@ -176,6 +179,7 @@ impl SecondLookEffect {
                 }
             }
         }
+
         effect
     }
 

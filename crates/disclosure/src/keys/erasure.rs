@@ -103,10 +103,12 @@ impl MemberKeys {
                 self.attest_erased(kid, trust).map(ErasureAction::Attest)
             };
         }
+
         let intent = self.erase_intent(certificate, kid, trust)?;
         let decision = lifecycle
             .decide_erasure(certificate, closed, grace, now)
             .ok_or(ErasureError::NoPeriod(kid))?;
+
         // Keys whose intent was logged in a predecessor of this log are already gone, regardless of
         // holds placed since.
         if decision.erases() || lifecycle.erased_at(kid).is_some() {
@@ -262,7 +264,9 @@ impl UnverifiedKeys {
         if folded < size {
             return Err(ErasureError::Behind { folded, size }.into());
         }
+
         let jurisdiction = checkpoint.reference().jurisdiction;
+
         // A key that is due but not listed as erased may be waiting for a hold's capsules.
         // `next_erasure` decides about it once the keys are in use.
         let held_periods = self.0.held_periods(jurisdiction);
@@ -272,6 +276,7 @@ impl UnverifiedKeys {
             destroy(*kid)?;
             self.0.erase(jurisdiction, *kid);
         }
+
         self.0.keep_only(jurisdiction);
         Ok((self.0, to_erase_again))
     }

@@ -141,8 +141,10 @@ impl LoggedHold {
         if !of_log || lifecycle.size() < checkpoint.size() {
             return Err(HeldRefusal::Checkpoint);
         }
+
         let (order, decisions) = lifecycle.hold(id).ok_or(HeldRefusal::NotLogged(id))?;
         let roster = trust.roster();
+
         // A passkey of a page without TLS counts only in a development cluster.
         let decisions: Vec<SignedHoldDecision> = decisions
             .iter()
@@ -152,6 +154,7 @@ impl LoggedHold {
             .cloned()
             .collect();
         let mut hold = VerifiedHold::place_signed(order.clone(), root, &decisions, roster, quorum)?;
+
         let mut followed: Vec<HoldStatement> = Vec::new();
         for decision in &decisions {
             let statement = decision.statement;
@@ -166,12 +169,14 @@ impl LoggedHold {
                 }
             }
         }
+
         if let Some(until) = lifecycle.hold_ends_at(id) {
             hold.last_until(until);
         }
         if hold.order().jurisdiction != trust.jurisdiction() || !hold.is_live(now) {
             return Err(HeldRefusal::Ended(id));
         }
+
         Ok(Self(hold))
     }
 
@@ -275,14 +280,17 @@ impl HeldRecords {
             inputs: Vec::new(),
             last: None,
         };
+
         for page in pages {
             verifier.verify_page(page)?;
         }
+
         let count = verifier.inputs.len() as u32;
         let root = Digest(MerkleTree::from_leaves(verifier.inputs).root());
         if (logged.hold().id(), count, root) != (summary.hold, summary.count, summary.root) {
             return Err(HeldRefusal::OtherRecords);
         }
+
         let mut sessions = verifier.sessions;
         sessions.retain(|_, session| !session.records.is_empty());
         Ok(Self {
@@ -324,13 +332,16 @@ impl HeldRecordsVerifier<'_> {
         if longest > PAGE_RECORDS {
             return Err(HeldRefusal::Page(longest));
         }
+
         for header in &page.sessions {
             self.verify_session(header)?;
         }
+
         self.blocks.clear();
         for block in &page.blocks {
             self.verify_block(block)?;
         }
+
         page.records
             .iter()
             .try_for_each(|record| self.verify_record(record))
@@ -345,6 +356,7 @@ impl HeldRecordsVerifier<'_> {
         if body.kid != self.kid {
             return Err(HeldRefusal::OtherPeriod(sid));
         }
+
         let edge_key = *self
             .trust
             .edge(&body.edge)
@@ -357,6 +369,7 @@ impl HeldRecordsVerifier<'_> {
             .filter(|c| c.body().jurisdiction == jurisdiction)
             .filter(|_| body.shard.jurisdiction == jurisdiction)
             .ok_or(HeldRefusal::Certificate(sid))?;
+
         let verified = header.clone().verify_under(certificate.body(), &edge_key);
         let session = HeldSession {
             header: verified.map_err(|source| HeldRefusal::Header { sid, source })?,
@@ -365,6 +378,7 @@ impl HeldRecordsVerifier<'_> {
             records: Vec::new(),
         };
         self.sessions.insert(sid, session);
+
         Ok(())
     }
 
@@ -372,6 +386,7 @@ impl HeldRecordsVerifier<'_> {
         let manifest = &block.manifest;
         let sid = manifest.sid;
         let number = manifest.block;
+
         // Reject block numbers beyond the session's limit, because such a number could select the
         // keys used for searches.
         let session = self
@@ -387,6 +402,7 @@ impl HeldRecordsVerifier<'_> {
                 source,
             })?;
         self.blocks.insert((sid, number), manifest.clone());
+
         Ok(())
     }
 
@@ -407,10 +423,12 @@ impl HeldRecordsVerifier<'_> {
         if !is_held || label.edge != body.edge {
             return Err(HeldRefusal::OutOfHold(index));
         }
+
         let position = label.position(body.shard.partition);
         if self.last.is_some_and(|last| last >= position) {
             return Err(HeldRefusal::Order(index));
         }
+
         let leaf = label.manifest_leaf(&record.alpha, &record.ciphertext_hash);
         manifest
             .includes(label.index, &leaf, &record.proof)
@@ -418,6 +436,7 @@ impl HeldRecordsVerifier<'_> {
         self.last = Some(position);
         self.inputs.push(label.record_input(&record.alpha).0);
         session.records.push((label.clone(), record.alpha));
+
         Ok(())
     }
 }
@@ -476,6 +495,7 @@ impl MemberKeys {
         if held_records.hold() != hold.id() {
             return Err(HeldRefusal::OtherRecords);
         }
+
         let seat = self.seat(trust)?;
         let mut by_period: BTreeMap<KeyId, Vec<Capsule>> = BTreeMap::new();
         for (sid, session) in &held_records.sessions {
@@ -487,6 +507,7 @@ impl MemberKeys {
             let dealt = || session.header.header().part(seat.role, seat.slot);
             let part = supplied.or_else(dealt).ok_or(KeysError::OtherCertificate)?;
             let header = &session.header;
+
             let certificate = &session.certificate;
             let records = &session.records;
             let sealed = seal_capsules(
@@ -500,6 +521,7 @@ impl MemberKeys {
             )?;
             by_period.entry(kid).or_default().extend(sealed);
         }
+
         let period = |(kid, capsules): (KeyId, Vec<Capsule>)| {
             let inputs = capsules.iter().map(|capsule| capsule.place.x.0).collect();
             let unsigned = CapsuleStatement {
@@ -511,12 +533,14 @@ impl MemberKeys {
                 root: Digest(MerkleTree::from_leaves(inputs).root()),
                 signature: Signature([0; 64]),
             };
+
             PeriodCapsules {
                 kid,
                 capsules,
                 unsigned,
             }
         };
+
         Ok(by_period.into_iter().map(period).collect())
     }
 }

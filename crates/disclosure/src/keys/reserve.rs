@@ -28,6 +28,7 @@ impl MemberKeys {
             name: own.name.clone(),
             identity: own.identity,
         };
+
         let jurisdiction = trust.jurisdiction();
         let mut signed = Vec::new();
         for (periods, keys) in runs {
@@ -40,6 +41,7 @@ impl MemberKeys {
                 &self.identity,
             ));
         }
+
         Ok(KeyReserve::new(seat.role, member, signed))
     }
 

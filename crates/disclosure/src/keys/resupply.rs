@@ -108,10 +108,12 @@ impl MemberKeys {
         let key = self
             .period_key(trust.jurisdiction(), kid)
             .ok_or(KeysError::NoKey(kid))?;
+
         let part = supplied
             .or_else(|| header.header().part(seat.role, seat.slot))
             .ok_or(OldSessionError::NoPart)?;
         let update = &session.update;
+
         Ok(resupply(
             rng,
             update,

@@ -146,6 +146,7 @@ impl MemberKeys {
         if (seat.role, seat.slot) == (role, slot) {
             return Err(SuccessionRefusal::OwnSlot);
         }
+
         let successor = update.successor.clone();
         let following = roster.propose((role, slot), update.departure, successor)?;
         if following != *update {
@@ -153,6 +154,7 @@ impl MemberKeys {
             let got = update.number;
             return Err(RosterError::OutOfOrder { last, got }.into());
         }
+
         let present = trust.roster().committee(role).member(slot);
         let (successor, _) = update
             .successor
@@ -163,6 +165,7 @@ impl MemberKeys {
         if !proposed.is_offered() {
             return Err(SuccessionRefusal::Offer { role, slot });
         }
+
         check_usable(role, successor)?;
         let left = roster.occupants(role, slot).last().is_some_and(|before| {
             trust.former().iter().any(|former| {
@@ -171,6 +174,7 @@ impl MemberKeys {
                     && former.departure == update.departure
             })
         });
+
         if !left {
             let departure = update.departure;
             return Err(SuccessionRefusal::Departure {
@@ -179,6 +183,7 @@ impl MemberKeys {
                 departure,
             });
         }
+
         Ok(update.sign(seat.role, seat.slot, self.signing_key()))
     }
 }

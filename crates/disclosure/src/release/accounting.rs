@@ -160,6 +160,7 @@ impl Ledger {
         if self.has(request) {
             return None;
         }
+
         let mut entry = IssuedParts {
             origin: self.origin.clone(),
             seat: self.seat,
@@ -173,6 +174,7 @@ impl Ledger {
         entry.signature = sign(keys.signing_key(), SignatureTag::Issued, |e| {
             entry.signed(e)
         });
+
         Some(entry)
     }
 
@@ -207,10 +209,12 @@ impl Ledger {
         let Some(first) = entries.peek() else {
             return Ok(None);
         };
+
         let seat = first.seat;
         let member = *slot_member_keys(trust, seat)
             .find(|member| first.verify(member).is_ok())
             .ok_or(LedgerError::NotSigned(first.number))?;
+
         let mut ledger = Self::new(trust.origin(), seat);
         for entry in entries {
             if entry.verify(&member).is_err() {
@@ -218,6 +222,7 @@ impl Ledger {
             }
             ledger.add_entry(entry)?;
         }
+
         Ok(Some(HandedLedger { member, ledger }))
     }
 }
@@ -370,6 +375,7 @@ struct RequestActivity {
 pub fn searches<'a>(log: impl IntoIterator<Item = &'a LeafContent>) -> BTreeSet<RequestId> {
     let mut searches = BTreeSet::new();
     let mut roles: BTreeMap<RequestId, BTreeSet<Role>> = BTreeMap::new();
+
     // The requests that were disclosed, or that arrived before the log began to count.
     let mut others = BTreeSet::new();
     let mut is_counting = false;
@@ -398,10 +404,12 @@ pub fn searches<'a>(log: impl IntoIterator<Item = &'a LeafContent>) -> BTreeSet<
             LeafContent::CaseStep(step) => step.counted.events,
             _ => CaseEvents::default(),
         };
+
         let counted = released.take();
         searches.extend(counted.filter(|_| events.contains(CaseEvent::NoData)));
         others.extend(counted.filter(|_| events.contains(CaseEvent::Disclosed)));
     }
+
     roles.retain(|request, roles| roles.len() == Role::ALL.len() && !others.contains(request));
     searches.extend(roles.into_keys());
     searches
@@ -425,7 +433,9 @@ pub fn reconcile(
                 let Some(member) = intent_signer(intent, trust) else {
                     continue;
                 };
+
                 let movements = requests.entry(intent.request).or_default();
+
                 // The same intent logged again is the same release.
                 let first = movements.releases.entry(member);
                 first.or_insert((*index, intent.count));
@@ -441,6 +451,7 @@ pub fn reconcile(
             _ => {}
         }
     }
+
     let searches = searches(leaves.iter().map(|(_, leaf)| &leaf.content));
     let mut imbalances: Vec<(u64, Imbalance)> = Vec::new();
     for (request, movements) in &requests {
@@ -452,6 +463,7 @@ pub fn reconcile(
             imbalances.extend(ledger_imbalance(*request, movements, ledger));
         }
     }
+
     for HandedLedger { member, ledger } in ledgers {
         let seat = ledger.seat;
         let logged = |request| {
@@ -468,6 +480,7 @@ pub fn reconcile(
             imbalances.push((u64::MAX, imbalance));
         }
     }
+
     imbalances.sort_by_key(|(leaf, _)| *leaf);
     let account = |signer: MemberIdentity| {
         let releases = requests
@@ -475,6 +488,7 @@ pub fn reconcile(
             .filter_map(|activity| activity.releases.get(&signer));
         let (seat, member) = signer;
         let present = trust.roster().committee(seat.role).member(seat.slot);
+
         MemberAccount {
             seat,
             has_left: present.is_none_or(|present| present.identity != member),
@@ -485,15 +499,18 @@ pub fn reconcile(
                 .map(|handed| handed.ledger.total()),
         }
     };
+
     let members = trust.cosigners().iter().flat_map(|cosigner| {
         let seat = cosigner.seat;
         slot_member_keys(trust, seat).map(move |member| account((seat, *member)))
     });
+
     // List a former member only if it has released something or provided a ledger.
     let is_of_interest = |account: &MemberAccount| {
         !account.has_left || account.logged > 0 || account.issued.is_some()
     };
     let deliveries = requests.values().filter_map(|activity| activity.delivery);
+
     Accounts {
         members: members.filter(is_of_interest).collect(),
         delivered: deliveries.map(|(_, records)| u64::from(records)).sum(),
@@ -537,16 +554,19 @@ fn delivery_imbalance(
                 *largest = (*largest).max(*parts);
             }
         }
+
         let mut parts: Vec<u32> = by_slot.into_values().collect();
         parts.sort_unstable_by(|a, b| b.cmp(a));
         let by_certificates = movements.involved.needed(|id| needed(id, role));
         let own_threshold = trust.roster().committee(role).needed;
         let needed = by_certificates.ok().flatten().unwrap_or(own_threshold);
+
         parts
             .get(usize::from(needed).saturating_sub(1))
             .copied()
             .unwrap_or_default()
     });
+
     let released = by_role.min().filter(|_| !is_search).unwrap_or_default();
     let imbalance = Imbalance::Delivered {
         request,
@@ -581,5 +601,6 @@ fn ledger_imbalance(
         },
         Some(_) => return None,
     };
+
     Some((leaf, imbalance))
 }

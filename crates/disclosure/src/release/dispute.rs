@@ -146,11 +146,13 @@ fn differing_set(answers: [&SignedPartial; 2], index: u32) -> Option<SlotMask> {
     if first.role != second.role || first.slot == second.slot {
         return None;
     }
+
     let record = answers[0]
         .body
         .records
         .iter()
         .find(|record| record.index == index)?;
+
     record
         .values
         .iter()
@@ -173,11 +175,13 @@ impl Dispute {
         if contradictions.is_empty() {
             return Vec::new();
         }
+
         let tree: MerkleTree = records
             .iter()
             .map(|record| record.label.record_input(&record.alpha).0)
             .collect();
         let id = selection.id();
+
         let mut disputes = BTreeMap::new();
         for contradiction in contradictions {
             let index = contradiction.index;
@@ -205,6 +209,7 @@ impl Dispute {
                 }
             }
         }
+
         disputes.into_values().collect()
     }
 
@@ -237,6 +242,7 @@ impl Dispute {
         {
             return Err(DisputeError::OtherSession);
         }
+
         verify_inclusion(
             &self.label.record_input(&self.alpha).0,
             u64::from(self.index),
@@ -245,6 +251,7 @@ impl Dispute {
             &self.proof,
         )
         .map_err(|_| DisputeError::NotSelected)?;
+
         for answer in &self.answers {
             let seat = partial_seat(answer);
             let is_signed = answer.body.selection == self.selection.id()
@@ -257,9 +264,11 @@ impl Dispute {
                 return Err(DisputeError::NotSigned(seat));
             }
         }
+
         if differing_set(self.answers.each_ref(), self.index) != Some(self.holders) {
             return Err(DisputeError::NoContradiction);
         }
+
         Ok(VerifiedDispute {
             dispute: self,
             certificate,
@@ -301,6 +310,7 @@ impl VerifiedDispute<'_> {
         let history = facts
             .request(selection.request)
             .ok_or(DisputeError::NotLogged)?;
+
         let cosigned = follower.agreed().map_or(0, |(size, _)| size);
         let has_released = |seat, member: &IdentityKey, before: u64| {
             history.releases_of(seat).any(|release| {
@@ -312,6 +322,7 @@ impl VerifiedDispute<'_> {
         if !has_released(own_seat, &identity, cosigned) {
             return Err(DisputeError::NotLogged);
         }
+
         for answer in &self.dispute.answers {
             let seat = partial_seat(answer);
             let mut members = self.certificate.speakers(seat.role, seat.slot);
@@ -321,9 +332,11 @@ impl VerifiedDispute<'_> {
                 return Err(DisputeError::OtherNotLogged(seat));
             }
         }
+
         if facts.freeze().is_some() || history.recall().is_some() {
             return Err(DisputeError::Stopped);
         }
+
         Ok(())
     }
 
@@ -382,23 +395,27 @@ impl MemberKeys {
             .iter()
             .find(|answer| partial_seat(answer) == seat && answer.verify(&identity).is_ok())
             .ok_or(DisputeError::NotAParty)?;
+
         verified.check_log(follower, seat, identity)?;
         let header = &verified.header;
         let kid = header.body().kid;
         let period_key = self
             .period_key(trust.jurisdiction(), kid)
             .ok_or(KeysError::NoKey(kid))?;
+
         let part = session
             .supplied
             .as_ref()
             .or_else(|| header.header().part(seat.role, seat.slot))
             .ok_or(DisputeError::Part)?;
+
         let certificate = &verified.certificate;
         let key = session_key_of_part(header, certificate, part, dispute.holders, period_key)
             .map_err(|_| DisputeError::Part)?;
         if verified.check_share(own_answer, &key) != Finding::AsCommitted {
             return Err(DisputeError::OwnValueWrong);
         }
+
         Ok(Revelation {
             dispute: dispute.clone(),
             certificate: certificate.certificate().clone(),

@@ -452,6 +452,7 @@ impl<Fetched: Default> DueRelease<Fetched> {
             }
             _ => None,
         };
+
         (Some(ReleaseState::Due(self)), action)
     }
 
@@ -495,6 +496,7 @@ impl<Fetched: Default> DueRelease<Fetched> {
             };
             return (Some(ReleaseState::Due(self)), news.map(ReleaseAction::Say));
         }
+
         let action = if is_released {
             ReleaseAction::Say(ReleaseNews::NotSentAgain(refusal))
         } else {
@@ -639,6 +641,7 @@ impl SealingRelease {
                     refused_at: None,
                     is_under_way: false,
                 };
+
                 (
                     Some(ReleaseState::Sealed(outbox)),
                     Some(ReleaseAction::Send),
@@ -691,6 +694,7 @@ impl Outbox {
                     let news = ReleaseNews::Withheld(refusal);
                     return (None, Some(ReleaseAction::Say(news)));
                 }
+
                 // Wait for the log to advance.
                 (self.refused_at, self.is_under_way) = (None, false);
                 None
@@ -710,6 +714,7 @@ impl Outbox {
             ReleaseEvent::TakenBack => return (Some(ReleaseState::default()), None),
             _ => None,
         };
+
         (Some(ReleaseState::Sealed(self)), action)
     }
 

@@ -64,6 +64,7 @@ impl SealedRelease {
         if follower.is_catching_up() {
             return Err(ReleaseLoggedRefusal::Checkpoint);
         }
+
         let under = &self.premises;
         let facts = follower.facts();
         let lifecycle = follower.key_lifecycle();
@@ -76,10 +77,12 @@ impl SealedRelease {
             })
             .ok_or(ReleaseLoggedRefusal::Outdated)?;
         check_alive(&under.request, history, follower, now)?;
+
         if let Some(freeze) = facts.freeze() {
             let index = freeze.place.index;
             return Err(FrozenRefusal::Frozen { index }.into());
         }
+
         let is_destroyed = under
             .opened
             .iter()
@@ -89,10 +92,12 @@ impl SealedRelease {
             .iter()
             .map(|(hold, _)| *hold)
             .any(|hold| !lifecycle.is_hold_active(hold, now));
+
         let is_current = !self.is_old(now) && under.policy.is_current(follower, now);
         if is_destroyed || has_ended || !is_current {
             return Err(ReleaseLoggedRefusal::Outdated);
         }
+
         let kept_periods = lifecycle.kept_periods(now);
         let is_overdue =
             |(kid, end): (&KeyId, &Timestamp)| *end <= now && !kept_periods.contains(kid);

@@ -123,6 +123,7 @@ fn unlogged_or_miscounted_release_is_an_alarm() {
     let imbalances_for =
         |issued: &[(RequestId, u32)]| reconcile_ledgers(&world, &[(first_seat, issued)]).imbalances;
     let secret = imbalances_for(&[(REQUEST, PARTS), (other, 7)]);
+
     let not_logged = Imbalance::NotLogged {
         seat: first_seat,
         request: other,
@@ -130,6 +131,7 @@ fn unlogged_or_miscounted_release_is_an_alarm() {
     };
     assert_eq!(secret, [not_logged]);
     assert!(secret[0].is_alarm());
+
     let more = imbalances_for(&[(REQUEST, PARTS + 1)]);
     assert!(matches!(
         more[..],
@@ -140,6 +142,7 @@ fn unlogged_or_miscounted_release_is_an_alarm() {
         }]
     ));
     assert!(more[0].is_alarm());
+
     // The approver may have stopped after logging its release, or been restored from an old backup.
     // This is reported, but is no alarm.
     let stopped = imbalances_for(&[]);
@@ -160,13 +163,16 @@ fn a_delivery_without_both_quorums_is_an_alarm() {
         ));
         assert_eq!(imbalances[0].is_alarm(), alarm, "{records}");
     }
+
     let mut world = World::new();
     for seat in &quorum_seats()[..3] {
         log_release(&mut world, *seat, REQUEST);
     }
+
     let request = REQUEST;
     let count = PARTS;
     world.log_leaf(LeafContent::Delivery { request, count });
+
     let imbalances = reconcile_ledgers(&world, &[]).imbalances;
     assert!(
         matches!(imbalances[..], [Imbalance::Delivered { released: 0, .. }]),
@@ -184,10 +190,12 @@ fn unsigned_release_leaf_is_not_counted() {
     for seat in [first, other, signed] {
         log_release(&mut world, seat, REQUEST);
     }
+
     world.log_leaf(LeafContent::Release(unsigned_intent(forged, REQUEST)));
     let request = REQUEST;
     let count = PARTS;
     world.log_leaf(LeafContent::Delivery { request, count });
+
     let accounts = reconcile_ledgers(&world, &[]);
     assert!(
         matches!(
@@ -196,6 +204,7 @@ fn unsigned_release_leaf_is_not_counted() {
         ),
         "{accounts:?}"
     );
+
     let logged = |accounts: &Accounts, seat: Seat| {
         accounts
             .members
@@ -204,6 +213,7 @@ fn unsigned_release_leaf_is_not_counted() {
             .unwrap()
             .logged
     };
+
     assert_eq!(
         (logged(&accounts, signed), logged(&accounts, forged)),
         (5, 0)
@@ -219,9 +229,11 @@ fn unsigned_release_leaf_is_not_counted() {
         reviewers: Vec::new(),
         departure: Departure::Lost,
     };
+
     member.identity = IdentityKey::of(&SigningKey::from_bytes(&[9; 32]));
     assert_eq!(logged(&reconcile_ledgers(&world, &[]), other), 0);
     world.trust.former.push(left);
+
     let accounts = reconcile_ledgers(&world, &[]);
     let of_slot: Vec<_> = accounts
         .members
@@ -230,9 +242,11 @@ fn unsigned_release_leaf_is_not_counted() {
         .map(|account| (account.has_left, account.logged))
         .collect();
     assert_eq!(of_slot, [(false, 0), (true, 5)]);
+
     // A former approver's ledger is attributed to it, and not to its successor.
     let accounts = reconcile_ledgers(&world, &[(other, &[(REQUEST, PARTS + 1)])]);
     assert!(accounts.imbalances.iter().any(Imbalance::is_alarm));
+
     let issued: Vec<_> = accounts
         .members
         .iter()
@@ -255,6 +269,7 @@ fn unacknowledged_release_is_reported() {
         );
         log_release(&mut world, seat, REQUEST);
     }
+
     let imbalances = reconcile_ledgers(&world, &[]).imbalances;
     assert!(
         matches!(
@@ -279,6 +294,7 @@ fn a_search_balances_without_a_record() {
         for seat in quorum_seats() {
             log_release(&mut world, seat, REQUEST);
         }
+
         world.log_leaf(LeafContent::Tally(Box::new(Tally {
             case: 0,
             class: CaseClass {
@@ -293,10 +309,12 @@ fn a_search_balances_without_a_record() {
             minutes: 0,
             users: Vec::new(),
         })));
+
         let request = REQUEST;
         world.log_leaf(LeafContent::Delivery { request, count });
         reconcile_ledgers(&world, &[]).imbalances
     };
+
     assert_eq!(imbalances_for(CaseEvent::NoData, 0), []);
     assert!(imbalances_for(CaseEvent::NoData, 1)[0].is_alarm());
     assert!(!imbalances_for(CaseEvent::Approved, 0)[0].is_alarm());
@@ -312,13 +330,16 @@ fn a_search_that_is_not_counted_yet_balances() {
         if is_older {
             world.log_leaf(LeafContent::Request { request });
         }
+
         world.log_leaf(LeafContent::ReportPeriod("2026-Q4".parse().unwrap()));
         for seat in quorum_seats() {
             log_release(&mut world, seat, request);
         }
+
         world.log_leaf(LeafContent::Delivery { request, count });
         reconcile_ledgers(&world, &[]).imbalances
     };
+
     assert_eq!(imbalances_for(false, 0), []);
     assert!(imbalances_for(false, 1)[0].is_alarm());
     assert_eq!(imbalances_for(true, PARTS), []);
@@ -337,24 +358,29 @@ fn incomplete_or_foreign_ledger_is_refused() {
     };
     assert_eq!(audited(&honest), Ok(Some(6)));
     assert_eq!(audited(&[]), Ok(None));
+
     let missing = [honest[0].clone(), honest[2].clone()];
     let number = LedgerError::Number {
         expected: 2,
         found: 3,
     };
     assert_eq!(audited(&missing), Err(number));
+
     let mut edited = honest.clone();
     edited[1].parts = 1;
     assert_eq!(audited(&edited), Err(LedgerError::NotSigned(2)));
+
     let mut foreign = ledger_entries(&world, quorum_seats()[1], &issued[..1]);
     foreign[0].seat = first_seat;
     assert_eq!(audited(&foreign), Err(LedgerError::NotSigned(1)));
+
     for entry in &honest {
         assert_eq!(
             IssuedParts::from_bytes(&entry.to_bytes()).as_ref(),
             Ok(entry)
         );
     }
+
     // A request that is released again gets no second entry, because the same shares are resent.
     let ledger = Ledger::verify_handed_over(&honest, &world.trust)
         .unwrap()

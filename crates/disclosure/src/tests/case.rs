@@ -51,6 +51,7 @@ fn a_policy_with_instruments_demands_the_order() {
     let filing = story.filing(1);
     let case = story.submit_filing(filing);
     assert_eq!(story.assess(&case), AssessedDisposition::Review);
+
     story.approve(&case);
     let checks = story
         .world
@@ -58,11 +59,13 @@ fn a_policy_with_instruments_demands_the_order() {
         .unwrap();
     let (_, evaluation) = &checks.policy.evaluations()[0];
     assert_eq!(evaluation.findings().len(), 30);
+
     story.run_release_checks(&case).unwrap();
 
     let mut story = Story::new();
     let mut request = story.filing(1).request;
     request = story.world.with_document(request);
+
     let case = story.world.submit(&request);
     story.approve(&case);
     let refused = story.run_release_checks(&case).unwrap_err();
@@ -81,9 +84,11 @@ fn a_ticket_of_another_officer_is_refused() {
     let mut filing = story.filing(1);
     filing.officer = "officer-roux";
     filing.key = signing_key("officer-roux");
+
     let case = story.submit_filing(filing);
     assert_eq!(story.case_refusal(&case), CaseRefusal::Differs("officer"));
     assert_eq!(story.assess(&case), refusing_disposition(0, FORGED));
+
     story.approve(&case);
     assert!(matches!(
         story.run_release_checks(&case),
@@ -94,6 +99,7 @@ fn a_ticket_of_another_officer_is_refused() {
     let mut story = Story::new();
     let mut filing = story.filing(1);
     filing.key = signing_key("officer-roux");
+
     let case = story.submit_filing(filing);
     assert_eq!(story.assess(&case), refusing_disposition(2, FORGED));
 
@@ -104,12 +110,14 @@ fn a_ticket_of_another_officer_is_refused() {
     let ((request, _), (_, ticket)) = (story.seal(filing), story.seal(other));
     let case = story.submit(request, ticket);
     assert_eq!(story.case_refusal(&case), CaseRefusal::OtherTicket);
+
     // A vault logs no ticket, so that the order is never counted.
     let mut story = Story::new();
     let filing = story.filing(1);
     let (request, _) = story.seal(filing);
     let case = story.world.submit(&request);
     assert_eq!(story.case_refusal(&case), CaseRefusal::NoTicket);
+
     // A clerk adds a ticket to a request that has no order.
     let mut story = Story::new();
     let filing = story.filing(1);
@@ -128,9 +136,11 @@ fn a_swapped_subject_is_refused_at_triage_and_release() {
     let filing = story.filing(1);
     let (mut request, ticket) = story.seal(filing);
     request.scope[0].subject = subject(2);
+
     let case = story.submit(request, ticket);
     assert_eq!(story.assess(&case), refusing_disposition(0, FORGED));
     story.approve(&case);
+
     for role in Role::ALL {
         for number in [1, 2] {
             let refused = story.world.release_refusal(&case, seat(role, number));
@@ -138,11 +148,13 @@ fn a_swapped_subject_is_refused_at_triage_and_release() {
             assert_eq!(refused, ReleaseRefusal::Subjects(expected));
         }
     }
+
     // The clerk also lists the other account in the document, but the order does not name it.
     let mut story = Story::new();
     let mut filing = story.filing(1);
     filing.accounts = vec![2];
     filing.request.scope[0].subject = subject(2);
+
     let case = story.submit_filing(filing);
     let beyond = CaseRefusal::Beyond("scope.subjects");
     assert_eq!(story.case_refusal(&case), beyond);
@@ -166,6 +178,7 @@ fn a_mistaken_request_does_not_end_its_orders_secrecy() {
         filing.accounts = vec![2];
         filing.request.scope[0].subject = subject(2);
         filing.order = filing.order.replace("\"issued_at\"", &wording);
+
         let case = story.submit_filing(filing);
         let refusal = story.case_refusal(&case);
         let request = &case.request;
@@ -192,14 +205,17 @@ fn an_objection_is_not_passed_over() {
     let seat = seat(Role::LegalReview, 3);
     let mut objection = story.world.statement(&case, seat);
     objection.decision = Decision::Refuse(RefusalCode::Overbroad);
+
     let key = story.world.member(seat).reviewer.clone();
     story.world.log_approval(objection, &key);
     story.approve(&case);
+
     let needed = 2;
     let waiting = |cleared| ReleaseRefusal::Policy(PolicyRefusal::Objection { cleared, needed });
     let refused = story.run_release_checks(&case).unwrap_err();
     assert!(refused.may_pass_later(), "the panel may be about to decide");
     assert_eq!(refused, waiting(0));
+
     story.log_panel_decision(&case, "rita", 1, Decision::Approve);
     assert_eq!(story.run_release_checks(&case), Err(waiting(1)));
     story.log_panel_decision(&case, "rosa", 2, Decision::Approve);
@@ -225,6 +241,7 @@ fn unsigned_release_does_not_make_an_officer_known() {
         recipient: earlier.request.recipient.key.recipient_hash(),
         signature: Signature([0; 64]),
     }));
+
     let contact = contact_digest(CONTACT);
     let confirmed = true;
     story.log_statement(&case, "otto", Stated::CalledBack { contact, confirmed });
@@ -244,11 +261,13 @@ fn an_officer_is_known_for_two_years() {
     let answered = story.submit_filing(filing);
     story.approve(&answered);
     story.run_release_checks(&answered).unwrap();
+
     let mut earlier_orders = |number: u8, at: Timestamp| {
         story.world.now = at;
         let filing = story.other_case(number);
         let case = story.submit_filing(filing);
         story.world.sync();
+
         let (_, known_case) = story
             .world
             .assemble_case(&case, seat(Role::Workflow, 1))
@@ -256,9 +275,11 @@ fn an_officer_is_known_for_two_years() {
         let officer = known_case.facts().unwrap().officer.clone();
         officer.unwrap().earlier_orders
     };
+
     let last = NOON.plus(HOUR * 24 * 365 * 2);
     assert_eq!(earlier_orders(2, last), 1);
     assert_eq!(earlier_orders(3, last.plus(HOUR)), 0);
+
     let follower = &story.world.follower;
     assert!(follower.facts().request(answered.request.id()).is_some());
 }
@@ -270,26 +291,33 @@ fn approvals_are_void_after_narrowing() {
     let mut story = Story::new();
     let mut filing = story.filing(1);
     filing.order = ORDER.replace("\"fraud\", \"label\"", "\"insult\", \"label\"");
+
     let wide = story.submit_filing(filing);
     let escalated = AssessedDisposition::Escalate { rule: 12 };
     assert_eq!(story.assess(&wide), escalated);
+
     story.log_panel_decision(&wide, "rita", 1, Decision::Approve);
     story.log_panel_decision(&wide, "rosa", 2, Decision::Approve);
     assert_eq!(story.assess(&wide), AssessedDisposition::Review);
+
     story.approve(&wide);
 
     let mut filing = story.filing(2);
     filing.order = ORDER.replace("\"fraud\", \"label\"", "\"insult\", \"label\"");
     filing.request.generation = 2;
     filing.request.scope[0].to.0 -= 10;
+
     let narrow = story.submit_filing(filing);
+
     // The new generation is not a duplicate of the one it replaces, but needs new decisions.
     assert_eq!(story.assess(&narrow), escalated);
     let refused = story.run_release_checks(&narrow).unwrap_err();
     assert!(matches!(refused, ReleaseRefusal::Quorum(_)), "{refused}");
+
     story.approve(&narrow);
     let refused = story.run_release_checks(&narrow).unwrap_err();
     assert!(matches!(refused, ReleaseRefusal::Policy(_)), "{refused}");
+
     story.log_panel_decision(&narrow, "rita", 1, Decision::Approve);
     story.log_panel_decision(&narrow, "rosa", 2, Decision::Approve);
     story.run_release_checks(&narrow).unwrap();
@@ -330,15 +358,18 @@ fn nobody_is_in_two_roles_or_on_the_panel_too() {
         let error = TrustFile::parse(&changed).unwrap_err().to_string();
         assert!(error.contains(&format!("field {field}:")), "{error}");
     }
+
     // The person who entered the request is on the rights panel, so their seat does not count.
     let mut story = Story::new();
     let mut filing = story.filing(1);
     filing.request.entered_by = name("rita");
     filing.order = ORDER.replace("\"fraud\", \"label\"", "\"insult\", \"label\"");
+
     let case = story.submit_filing(filing);
     for (person, number) in [("rita", 1), ("rosa", 2), ("rolf", 3)] {
         story.log_panel_decision(&case, person, number, Decision::Approve);
     }
+
     assert_eq!(
         story.assess(&case),
         AssessedDisposition::Escalate { rule: 12 }
@@ -354,6 +385,7 @@ fn a_logged_change_suspends_an_authority() {
     let case = story.submit_filing(filing);
     let authority = name("tribunal-paris");
     let entry = story.world.register.authority(&authority).unwrap().clone();
+
     let logged = |digest| {
         LeafContent::AuthorityChange(AuthorityChange {
             authority: authority.clone(),
@@ -362,9 +394,11 @@ fn a_logged_change_suspends_an_authority() {
     };
     story.world.log_leaf(logged(entry.digest()));
     assert_eq!(story.assess(&case), AssessedDisposition::Review);
+
     story.world.log_leaf(logged(Digest([1; 32])));
     let invalid = RefusalCode::InvalidIssuingAuthority;
     assert_eq!(story.assess(&case), refusing_disposition(1, invalid));
+
     story.approve(&case);
     assert!(matches!(
         story.run_release_checks(&case),
@@ -383,6 +417,7 @@ fn an_admitted_authority_needs_the_log_and_the_own_register() {
             .replace("[\"tribunal-paris\", ", "[")
             .replace("# registered =", "registered =")
     });
+
     let recipient = &mut story.world.trust.recipients[0];
     (recipient.authorities, recipient.any_authority) = (Vec::new(), true);
     let filing = story.filing(1);
@@ -393,6 +428,7 @@ fn an_admitted_authority_needs_the_log_and_the_own_register() {
     let digest = story.world.register.authority(&authority).unwrap().digest();
     let change = AuthorityChange { authority, digest };
     story.world.log_leaf(LeafContent::AuthorityChange(change));
+
     let own = std::mem::take(&mut story.world.register);
     assert_eq!(story.assess(&case), invalid);
     let abroad = register().replace("forum = \"FR\"", "forum = \"DE\"");
@@ -417,6 +453,7 @@ fn change_after_the_checks_stops_the_release() {
         let mut story = Story::new();
         let mut filing = story.filing(1);
         filing.order = ORDER.replace("2026-12-24T08:00:00Z", "2026-11-24T13:00:00Z");
+
         let case = story.submit_filing(filing);
         story.approve(&case);
         let approvable = story.world.approvable(&case, seat).unwrap();
@@ -424,6 +461,7 @@ fn change_after_the_checks_stops_the_release() {
             .world
             .log_leaf(LeafContent::Release(*approvable.intent()));
         assert!(story.world.release_logged(&approvable).is_ok());
+
         if is_suspended {
             let authority = paris.clone();
             let digest = Digest([1; 32]);
@@ -432,9 +470,11 @@ fn change_after_the_checks_stops_the_release() {
         } else {
             story.world.now = NOON.plus(HOUR);
         }
+
         let refused = story.world.release_logged(&approvable).unwrap_err();
         let outdated = ReleaseLoggedRefusal::Outdated;
         assert_eq!(refused, ReleaseRefusal::Logged(outdated));
+
         let refused = story.run_release_checks(&case).unwrap_err();
         assert!(matches!(refused, ReleaseRefusal::Policy(_)), "{refused}");
     }
@@ -470,21 +510,26 @@ fn an_officers_day_is_counted_by_each_member() {
         story.approve(&case);
         story.run_release_checks(&case).unwrap();
     }
+
     let filing = story.other_case(3);
     let case = story.submit_filing(filing);
     story.approve(&case);
+
     let refused = story.run_release_checks(&case).unwrap_err();
     let over = matches!(
         &refused,
         ReleaseRefusal::Policy(PolicyRefusal::OrderBudget { what, used: 2, .. }) if what.contains("officer")
     );
     assert!(over && refused.may_pass_later(), "{refused}");
+
     // A trust file without budgets for orders allows no order.
     story.world.trust.budget.orders = Default::default();
     assert!(story.run_release_checks(&case).is_err());
+
     // Other approvers keep their own count, and the budget is new on the next day.
     story.world.trust = Story::new().world.trust;
     story.world.use_policy(|_| POLICY.to_owned());
+
     let other: Seat = seat(Role::LegalReview, 1);
     assert!(story.world.approvable(&case, other).is_ok());
     story.world.now = NOON.plus(13 * HOUR);
@@ -504,15 +549,18 @@ fn an_approvers_clock_alone_does_not_refuse_an_order_as_expired() {
             .unwrap()
             .map(|judgement| judgement.disposition())
     };
+
     let expired = Timestamp::parse_rfc3339("2026-12-24T08:00:00Z").unwrap();
     assert_eq!(signed_at(&mut story, expired), None);
     assert_eq!(
         signed_at(&mut story, NOON),
         Some(AssessedDisposition::Review)
     );
+
     // Further leaves move the log's time.
     story.world.now = expired;
     story.approve(&case);
+
     let refusal = refusing_disposition(7, RefusalCode::Expired);
     assert_eq!(signed_at(&mut story, expired), Some(refusal));
 }
@@ -541,11 +589,13 @@ fn an_order_without_a_period_covers_only_the_current_number() {
         let (head, _) = ORDER.split_once("\"scope\"").unwrap();
         let scope = r#"{"subjects": ["account-1"], "kinds": ["phone"], "purpose": "identify"}"#;
         filing.order = format!("{head}\"scope\": {scope}}}");
+
         let now = story.world.now.minute().0;
         let line = &mut filing.request.scope[0];
         line.categories = vec![Category::Phone];
         line.from = Minute(now - minutes_ago);
         line.to = Minute(now + 1);
+
         let case = story.submit_filing(filing);
         if is_current {
             story.world.sync();
@@ -574,6 +624,7 @@ fn continued_log_keeps_officer_budgets_and_suspensions() {
             authority: authority.clone(),
             digest,
         }));
+
     let released = story.submit_filing(story.filing(1));
     story.approve(&released);
     story.run_release_checks(&released).unwrap();
@@ -581,6 +632,7 @@ fn continued_log_keeps_officer_budgets_and_suspensions() {
     continue_log(&mut story.world, 3);
     let again = story.submit_filing(story.other_case(3));
     story.approve(&again);
+
     let expected = PolicyRefusal::OrderBudget {
         what: "orders of the officer",
         used: 1,

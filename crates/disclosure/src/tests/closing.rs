@@ -67,6 +67,7 @@ fn one_lying_voter_destroys_no_key() {
     let other_closing = period_closing(kid, &[[1; 32]]);
     let before = CommitteesCheckpoint::from(&world.checkpoint());
     world.log_leaf(LeafContent::PeriodClosed(logged_closing.clone()));
+
     let checkpoint = CommitteesCheckpoint::from(&world.checkpoint());
     let lifecycle = key_lifecycle(&world, seat);
     let leader = name("vault-1");
@@ -81,6 +82,7 @@ fn one_lying_voter_destroys_no_key() {
             &trust,
         )
     };
+
     let confirmed = 1;
     let needed = 2;
     let alone = Err(ClosingRefusal::TooFew { confirmed, needed });
@@ -94,23 +96,27 @@ fn one_lying_voter_destroys_no_key() {
         alone,
         "no voter"
     );
+
     let voter = name("vault-2");
     let contradicted = Err(ClosingRefusal::Contradicted { voter });
     assert_eq!(
         confirm(&[closing_answer("vault-2", &other_closing, &[])]),
         contradicted
     );
+
     let same = [closing_answer("vault-2", &logged_closing, &[])];
     let early = ConfirmedClosing::verify(&before, &lifecycle, (kid, seat), &same, &leader, &trust);
     assert_eq!(early, Err(ClosingRefusal::NotLogged(kid)), "not cosigned");
 
     let confirmed = confirm(&same).unwrap();
+
     // One vault cannot claim either that a further partition has no numbers left.
     for (second, is_empty) in [("vault-1", false), ("vault-9", false), ("vault-2", true)] {
         let answers = ["vault-1", second].map(|voter| closing_answer(voter, &logged_closing, &[]));
         let checked = confirmed.check_partition_is_empty(&answers, &trust);
         assert_eq!(checked.is_ok(), is_empty, "{second}");
     }
+
     let erase_by = world.certificate.body().periods[0].erase_by;
     let when = (DAY, erase_by);
     let next = |world: &World, confirmed: &ConfirmedClosing, lifecycle: &KeyLifecycle| {
@@ -121,9 +127,11 @@ fn one_lying_voter_destroys_no_key() {
     let ErasureAction::Announce(intent) = next(&world, &confirmed, &lifecycle) else {
         panic!("nothing needs the keys");
     };
+
     // The approver's own intent in the followed log is not enough either. The second vault must
     // have it too.
     world.log_leaf(LeafContent::EraseIntent(intent));
+
     let checkpoint = CommitteesCheckpoint::from(&world.checkpoint());
     let announced = key_lifecycle(&world, seat);
     let confirm = |intents: &[Seat]| {
@@ -137,9 +145,11 @@ fn one_lying_voter_destroys_no_key() {
             &trust,
         )
     };
+
     assert_eq!(confirm(&[]), contradicted);
     let confirmed = confirm(&[seat]).unwrap();
     assert_eq!(next(&world, &confirmed, &announced), ErasureAction::Destroy);
+
     let index = world.members.iter().position(|m| m.seat == seat).unwrap();
     assert!(world.members[index].keys.erase(france(), kid));
     let last = next(&world, &confirmed, &announced);
@@ -155,17 +165,21 @@ fn held_records_are_released_after_their_keys_are_due() {
     let seat = seat(Role::Workflow, 1);
     let kid = world.certificate.kid(0).unwrap();
     world.now = world.certificate.body().periods[0].erase_by.plus(DAY);
+
     let mut request = world.request(1);
     request.not_after = world.now.plus(DAY);
     let case = world.submit(&request);
     world.approve_by_quorums(&case);
+
     let refused = world.release_refusal(&case, seat);
     let due = matches!(refused, ReleaseRefusal::Labels(LabelRefusal::EraseBy(_)));
     assert!(due, "{refused}");
+
     let naming_request = period_closing(kid, &[request.id().0]);
     world.log_leaf(LeafContent::PeriodClosed(naming_request));
     let approvable = world.approvable(&case, seat).unwrap();
     world.release_order(approvable).unwrap();
+
     let lifecycle = key_lifecycle(&world, seat);
     assert!(lifecycle.kept_periods(world.now).contains(&kid));
 
@@ -179,11 +193,13 @@ fn held_records_are_released_after_their_keys_are_due() {
         kid,
         &[request.id().0],
     )));
+
     let intent = world
         .member(seat)
         .keys
         .erase_intent(&world.certificate, kid, &world.trust);
     world.log_leaf(LeafContent::EraseIntent(intent.unwrap()));
+
     let lifecycle = key_lifecycle(&world, seat);
     assert!(
         !lifecycle.kept_periods(world.now).contains(&kid),
@@ -206,18 +222,21 @@ fn periods_are_due_after_many_years() {
             .map(|closed| closed.kid)
             .collect::<Vec<_>>()
     };
+
     let most = (LIVE_CERTIFICATES * CERTIFICATE_PERIODS) as u64;
     let others = (0..most).map(|number| {
         let kid = KeyId(bailiwick_envelope::sha256(&number.to_be_bytes()).0);
         fold(LeafContent::PeriodClosed(period_closing(kid, &[]))).len()
     });
     assert_eq!(others.last(), Some(most as usize));
+
     let due = fold(LeafContent::PeriodClosed(period_closing(own_kid, &[])));
     assert!(due.contains(&own_kid) && due.len() == most as usize);
 
     let key = world.member(seat).keys.signing_key();
     let attested = ErasureAttestation::sign(own_kid, seat.role, seat.slot, key);
     assert!(!fold(LeafContent::Erased(attested)).contains(&own_kid));
+
     let repeated = fold(LeafContent::PeriodClosed(period_closing(own_kid, &[])));
     assert!(!repeated.contains(&own_kid));
 }
@@ -233,6 +252,7 @@ fn capsules_that_were_never_stated_are_orphans() {
         let kid = world.certificate.kid(0).unwrap();
         let key = world.member(seat).keys.signing_key().clone();
         world.log_leaf(LeafContent::PeriodClosed(period_closing(kid, &[hold.0])));
+
         if is_stated {
             let unsigned = CapsuleStatement {
                 hold,
@@ -246,15 +266,18 @@ fn capsules_that_were_never_stated_are_orphans() {
             let statement = CapsuleStatement::sign(unsigned, &key);
             world.log_leaf(LeafContent::Capsules(statement));
         }
+
         let is_orphan = |world: &World| key_lifecycle(world, seat).is_orphan(kid, hold);
         assert!(!is_orphan(&world), "the period's keys are there");
         let attested = ErasureAttestation::sign(kid, seat.role, seat.slot, &key);
         world.log_leaf(LeafContent::Erased(attested));
         assert_eq!(is_orphan(&world), !is_stated);
+
         // A dishonest leader closes the period without the hold, and logs the attestation again.
         world.log_leaf(LeafContent::PeriodClosed(period_closing(kid, &[])));
         world.log_leaf(LeafContent::Erased(attested));
         assert_eq!(is_orphan(&world), !is_stated);
+
         // The approver's statement also carries over to a log that continues this one.
         let next = key_lifecycle(&world, seat)
             .for_continued_log()

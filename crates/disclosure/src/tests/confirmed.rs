@@ -39,6 +39,7 @@ fn assert_waits_when_second_voter_finds(count: impl Fn(u32) -> u32) {
         ..case.selection.clone()
     };
     world.second_voter = SecondVoter::Found(other_selection.id());
+
     let refused = world
         .run_checks(&case, seat(Role::Workflow, 1))
         .unwrap_err();
@@ -114,14 +115,17 @@ fn one_voter_that_has_the_record_outweighs_two_that_lie() {
     changed.records[1].alpha.0[0] ^= 1;
     world.second_vault_page = Some(changed);
     assert!(world.run_checks(&logged, seat(Role::Workflow, 1)).is_ok());
+
     let mut unsigned = page.clone();
     unsigned.sessions[0].signature.0[0] ^= 1;
     world.second_vault_page = Some(unsigned);
     assert!(world.run_checks(&logged, seat(Role::Workflow, 1)).is_ok());
+
     let mut unsigned = page;
     for block in &mut unsigned.blocks {
         block.signature.0[0] ^= 1;
     }
+
     world.second_vault_page = Some(unsigned);
     assert!(world.run_checks(&logged, seat(Role::Workflow, 1)).is_ok());
 }
@@ -133,12 +137,15 @@ fn substituted_record_does_not_hide_an_omission() {
     let mut world = World::without_records();
     let minute = NOON.minute().0 - 60;
     world.write(&[(1, 0, minute); 2]);
+
     let first = std::mem::take(&mut world.blocks);
+
     // The first two of these records repeat the earlier ones, with the same ids.
     world.write(&[(1, 0, minute); 40]);
     world.blocks = [first, std::mem::take(&mut world.blocks)].concat();
     trust_also(&mut world, "vault-3", 33);
     world.now = NOON.plus(Duration::from_secs(120));
+
     let request = world.request(1);
     let without = |places: [(u16, u16); 2]| {
         world.case_selecting(&request, |label| {
@@ -148,10 +155,12 @@ fn substituted_record_does_not_hide_an_omission() {
     let honest = without([(1, 0), (1, 1)]);
     let logged = without([(0, 1), (1, 1)]);
     assert_eq!((logged.selection.count, honest.selection.count), (40, 40));
+
     world.submit_case(&logged);
     world.approve_by_quorums(&logged);
     world.second_voter = SecondVoter::Outvoted(honest.selection.id());
     world.second_vault_page = Some(honest.pages[0].clone());
+
     let refused = world
         .run_checks(&logged, seat(Role::Workflow, 1))
         .unwrap_err();
@@ -173,6 +182,7 @@ fn a_voter_has_a_minute_to_show_its_list() {
     let last = Duration::from_secs(59);
     let late = Duration::from_secs(60);
     assert_eq!(listed.compare(None, last), ListComparison::Unfinished);
+
     let first = EvidencePage {
         records: page.records[..1].to_vec(),
         ..page.clone()
@@ -185,11 +195,13 @@ fn a_voter_has_a_minute_to_show_its_list() {
     assert_eq!(listed.compare(None, last), ListComparison::Unfinished);
     assert_eq!(listed.next_index(), 1);
     assert_eq!(listed.compare(None, late), ListComparison::TimedOut);
+
     let comparison = listed.compare(Some(&page), late);
     assert!(
         matches!(comparison, ListComparison::Omitted(_)),
         "{comparison:?}"
     );
+
     // An empty page completes the comparison, even after the time limit.
     let end = EvidencePage::default();
     assert_eq!(listed.compare(Some(&end), late), ListComparison::Complete);
@@ -217,15 +229,18 @@ fn legitimately_missing_record_does_not_block_the_release() {
     let mut world = World::without_records();
     let minute = NOON.minute().0 - 60;
     world.write(&[(1, 0, minute), (1, 1, minute)]);
+
     let first = std::mem::take(&mut world.blocks);
     world.write(&[(1, 0, minute)]);
     world.blocks = [first, std::mem::take(&mut world.blocks)].concat();
     trust_also(&mut world, "vault-3", 33);
     world.now = NOON.plus(Duration::from_secs(120));
+
     let request = world.request(1);
     let both = world.find(&request);
     let logged = world.case_selecting(&request, |label| request.covers(label) && label.block == 0);
     assert_eq!((logged.selection.count, both.selection.count), (2, 3));
+
     world.submit_case(&logged);
     world.approve_by_quorums(&logged);
     world.second_voter = SecondVoter::Outvoted(both.selection.id());
@@ -237,18 +252,21 @@ fn legitimately_missing_record_does_not_block_the_release() {
     let mut world = World::new();
     trust_also(&mut world, "vault-3", 33);
     world.now = NOON.plus(Duration::from_secs(120));
+
     let request = world.request(1);
     let logged = world.find(&request);
     let mut body = world.header.body.clone();
     let parts = world.header.parts.clone();
     body.kid = KeyId([7; 32]);
     world.header = SessionHeader::sign(body, parts, &world.edge);
+
     for block in &mut world.blocks {
         block.manifest.sid = world.header.id();
         let place = block.place(france(), &name("edge-1"));
         block.manifest.root = block_root(&place, &block.records);
         block.signature = block.manifest.sign(&world.edge);
     }
+
     let again = world.find(&request);
     assert_ne!(logged.selection.id(), again.selection.id());
     world.submit_case(&logged);

@@ -84,12 +84,15 @@ fn continued_log_keeps_budgets_and_voids_requests() {
     let seat = seat(Role::Workflow, 1);
     let mut world = World::new();
     world.trust.budget.records_per_day = 5;
+
     let released = world.approved_case();
     let approvable = world.approvable(&released, seat).unwrap();
     drop(world.release_order(approvable).unwrap());
+
     let open = world.submit(&world.request(2));
     world.approve_by_quorums(&open);
     world.sync();
+
     let is_undelivered = |world: &World| {
         let history = world.follower.facts().request(released.request.id());
         history.unwrap().is_undelivered(seat)
@@ -102,11 +105,14 @@ fn continued_log_keeps_budgets_and_voids_requests() {
         let not_there = RequestRefusal::NotIncluded { size: 3 };
         assert_eq!(refusal, ReleaseRefusal::Request(not_there));
     }
+
     assert!(!is_undelivered(&world), "nobody can ask for it here");
+
     // The old log's releases count against a new request's budget, so it can be released only on
     // the next day.
     let again = world.submit(&world.request(3));
     world.approve_by_quorums(&again);
+
     let expected = PolicyRefusal::DayBudget {
         used: 3,
         count: 3,
@@ -116,13 +122,16 @@ fn continued_log_keeps_budgets_and_voids_requests() {
         world.release_refusal(&again, seat),
         ReleaseRefusal::Policy(expected)
     );
+
     // A release leaf of the old log does not count as logged in the new one, even for an identical
     // intent.
     let anew = world.submit(&released.request.clone());
     world.approve_by_quorums(&anew);
+
     let approvable = world.approvable(&anew, seat).unwrap();
     let refusal = world.release_logged(&approvable).expect_err("not logged");
     assert!(matches!(refusal, ReleaseRefusal::Logged(_)), "{refusal:?}");
+
     world.now = NOON.plus(Duration::from_secs(43_200) + STAMP_LEAD);
     assert!(world.approvable(&again, seat).is_ok());
 }
@@ -144,6 +153,7 @@ fn a_freeze_goes_on_until_it_is_ended() {
     });
     world.sync();
     continue_log(&mut world, 2);
+
     let case = world.submit(&world.request(3));
     world.approve_by_quorums(&case);
     let frozen = FrozenRefusal::Frozen { index: 2 };
@@ -151,6 +161,7 @@ fn a_freeze_goes_on_until_it_is_ended() {
         world.release_refusal(&case, seat),
         ReleaseRefusal::Frozen(frozen)
     );
+
     world.log_leaf(LeafContent::Unfreeze {
         by: name("operator"),
     });
@@ -164,10 +175,12 @@ fn continuation_needs_a_quorum_of_both_committees() {
     world.approved_case();
     world.sync();
     announce_continuation(&mut world, 3);
+
     let whole = continuation_signed_by(&world, &quorum_seats());
     let [first, second, third, fourth] = quorum_seats();
     let mut otherwise = whole.clone();
     otherwise.continuation.before.reason = "another".to_owned();
+
     let bad = [
         continuation_signed_by(&world, &[first, second]),
         continuation_signed_by(&world, &[third, fourth]),
@@ -175,28 +188,33 @@ fn continuation_needs_a_quorum_of_both_committees() {
         continuation_signed_by(&world, &[first, second, third, third]),
         otherwise,
     ];
+
     let refused = |world: &World| {
         let signed = world.leader_checkpoint(&world.leaves);
         let vouched = world.verify_leader_checkpoint(&signed);
         let advanced = world.follower.advance(&world.leaves, &vouched, world.now);
         assert_eq!(advanced, Err(FollowError::Continuation { index: 1 }));
     };
+
     let before = world.follower.clone();
     for signed in bad {
         start_continued_log(&mut world, signed);
         refused(&world);
         world.follower = before.clone();
     }
+
     // A new log without a continuation leaf is refused too.
     start_continued_log(&mut world, whole.clone());
     world.leaves.remove(1);
     refused(&world);
+
     // An approver whose trust file does not mention the continuation refuses it.
     world.follower = before.clone();
     start_continued_log(&mut world, whole);
     world.trust.continues = None;
     refused(&world);
     world.follower = before;
+
     let refusal = accept_continuation(&world).expect_err("not told");
     assert!(matches!(refusal, ContinuationRefusal::NotTold { .. }));
 }
@@ -243,11 +261,13 @@ fn a_former_members_signature_stays_valid_but_a_stolen_key_starts_no_log() {
         let mut world = World::new();
         world.sync();
         announce_continuation(&mut world, 2);
+
         let signed = continuation_signed_by(&world, &quorum_seats());
         let member = world.follower.clone();
         let successor = LogFollower::new(world.trust.origin());
         start_continued_log(&mut world, signed);
         replace_first_signer(&mut world, departure);
+
         // A reviewer who left earlier has an entry with the same approver's key.
         let earlier = FormerMember {
             departure: Departure::Retired,
@@ -260,6 +280,7 @@ fn a_former_members_signature_stays_valid_but_a_stolen_key_starts_no_log() {
             starts_a_log,
             "{departure:?}"
         );
+
         world.trust.former.clear();
         assert!(!follows_new_log(&world, &successor), "the key is unknown");
     }
@@ -296,6 +317,7 @@ fn a_continuation_outlasts_a_higher_quorum_and_counts_each_slot_once() {
     replace_first_signer(&mut world, Departure::Retired);
     let slot = signed.signatures[0].slot;
     signed.signatures[1] = continuation.sign(Role::Workflow, slot, &signing_key("successor"));
+
     let refused = signed.verify_past(world.trust.roster(), world.trust.former());
     assert_eq!(refused.unwrap_err().have, 1);
 }
@@ -307,9 +329,11 @@ fn a_member_signs_only_what_its_own_log_allows() {
     let mut world = World::new();
     world.approved_case();
     world.sync();
+
     let continuation = announce_continuation(&mut world, 3);
     assert_eq!(continuation.jurisdiction, france());
     assert!(accept_continuation(&world).is_ok());
+
     let folded = world.follower.size();
     let change = |world: &mut World, change: fn(&mut LogBefore)| {
         world.trust.continues = Some(continuation.before.clone());
@@ -317,12 +341,14 @@ fn a_member_signs_only_what_its_own_log_allows() {
         accept_continuation(world).expect_err("refused")
     };
     let refusal = change(&mut world, |before| before.cosigned.leaves -= 1);
+
     let expected = ContinuationRefusal::More {
         origin: ORIGIN.to_owned(),
         folded,
         told: folded - 1,
     };
     assert_eq!(refusal, expected);
+
     let refusal = change(&mut world, |before| before.cosigned.root = Digest([1; 32]));
     assert!(matches!(refusal, ContinuationRefusal::Fork { .. }));
     let refusal = change(&mut world, |before| before.origin.push('x'));

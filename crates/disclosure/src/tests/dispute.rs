@@ -104,19 +104,23 @@ impl Scene {
         let mut world = World::new();
         let case = world.approved_case();
         world.approve(&case, workflow_seat(3));
+
         let legal = [1, 2].map(|slot| seat(Role::LegalReview, slot));
         let mut partials =
             Vec::from([1, 2].map(|slot| release(&mut world, &case, workflow_seat(slot))));
         let early_log = cosigned_log(&mut world);
+
         for member_seat in [workflow_seat(3)].into_iter().chain(legal) {
             partials.push(release(&mut world, &case, member_seat));
         }
+
         let honest: Vec<SignedPartial> = partials[..3]
             .iter()
             .map(|partial| SignedPartial::clone(partial.signed()))
             .collect();
         let mut body = honest[2].body.clone();
         body.records[2].values[0].1[0] ^= 1;
+
         let lie = sign_partial(&world, workflow_seat(3), body);
         partials[2] = seal_and_open(&mut world, workflow_seat(3), &lie);
 
@@ -133,6 +137,7 @@ impl Scene {
         .unwrap();
         let disputes = Dispute::find(selection, &records, &partials, &opening.contradicted);
         assert_eq!(disputes.len(), 1);
+
         let dispute = Dispute::from_bytes(&disputes[0].to_bytes()).unwrap();
 
         Self {
@@ -151,12 +156,14 @@ impl Scene {
             header: world.header.clone(),
             supplied: None,
         };
+
         let keys = &world
             .members
             .iter()
             .find(|member| member.seat == seat)
             .unwrap()
             .keys;
+
         let to = auditor_key().encapsulation_key();
         keys.reveal(
             &mut world.rng,
@@ -180,6 +187,7 @@ fn a_dispute_clears_the_honest_member_and_names_the_liar() {
     let mut scene = Scene::new();
     let dispute = scene.dispute.clone();
     assert_eq!((dispute.index, dispute.holders), (2, SlotMask(0b101)));
+
     let revelation = scene.reveal(workflow_seat(1), &dispute).unwrap();
     let revelation = Revelation::from_bytes(&revelation.to_bytes()).unwrap();
     let verdict = revelation.judge(&scene.world.trust, &auditor_key());
@@ -192,6 +200,7 @@ fn a_dispute_clears_the_honest_member_and_names_the_liar() {
     // is contradicted.
     let mut framed = dispute;
     framed.answers.reverse();
+
     let revelation = scene.reveal(workflow_seat(1), &framed).unwrap();
     let verdict = revelation.judge(&scene.world.trust, &auditor_key());
     assert_eq!(
@@ -210,9 +219,11 @@ fn no_key_is_revealed_without_a_logged_and_contradicted_release() {
     let agreeing =
         scene.refusal_after_change(|scene, dispute| dispute.answers[0] = scene.honest[2].clone());
     assert_eq!(agreeing, DisputeError::NoContradiction);
+
     let unsigned = scene
         .refusal_after_change(|_, dispute| dispute.answers[0].body.records[2].values[0].1[1] ^= 1);
     assert_eq!(unsigned, DisputeError::NotSigned(workflow_seat(3)));
+
     let other_record = scene.refusal_after_change(|_, dispute| dispute.label.block = 0);
     assert_eq!(other_record, DisputeError::NotSelected);
 
@@ -224,6 +235,7 @@ fn no_key_is_revealed_without_a_logged_and_contradicted_release() {
         dispute.holders = SlotMask(0b011);
     });
     assert_eq!(foreign_key, DisputeError::NoContradiction);
+
     // The other committee's values always differ, and prove nothing.
     let other_committee = scene.refusal_after_change(|scene, dispute| {
         let mut body = dispute.answers[0].body.clone();
@@ -235,6 +247,7 @@ fn no_key_is_revealed_without_a_logged_and_contradicted_release() {
     let dispute = scene.dispute.clone();
     let outsider = scene.reveal(workflow_seat(2), &dispute).unwrap_err();
     assert_eq!(outsider, DisputeError::NotAParty);
+
     let liar = scene.reveal(workflow_seat(3), &dispute).unwrap_err();
     assert_eq!(liar, DisputeError::OwnValueWrong);
 
@@ -243,6 +256,7 @@ fn no_key_is_revealed_without_a_logged_and_contradicted_release() {
         scene.refusal_after_change(|_, _| ()),
         DisputeError::NotLogged
     );
+
     scene.log = cosigned;
     let kid = scene.world.header.body.kid;
     assert!(scene.world.members[0].keys.erase(france(), kid));
@@ -286,6 +300,7 @@ fn no_key_is_revealed_during_a_freeze_or_after_a_recall() {
             Some(DisputeError::Stopped),
         ),
     ];
+
     for (leaf, expected) in steps {
         scene.world.log_leaf(leaf);
         scene.log = cosigned_log(&mut scene.world);

@@ -58,6 +58,7 @@ fn log_the_rest(world: &mut World, case: &Case) {
         subjects: 1,
         ticket,
     };
+
     let statement = CaseStatement::sign(request, Stated::NoticeSettled, name("clerk"), NOON, &key);
     let seat = seat(Role::Workflow, 1);
     let look = SecondLookStatement {
@@ -68,6 +69,7 @@ fn log_the_rest(world: &mut World, case: &Case) {
         action: LookAction::TakeBack,
         at: NOON,
     };
+
     for content in [
         LeafContent::Order(Box::new(order)),
         LeafContent::Statement(Box::new(statement)),
@@ -89,6 +91,7 @@ fn forgotten_request_cannot_be_revived() {
     let approvable = world.approvable(&case, seat).unwrap();
     drop(world.release_order(approvable).unwrap());
     log_the_rest(&mut world, &case);
+
     let is_about = |content: &LeafContent| content.request() == Some(request);
     let contents = world.leaves.iter().map(|leaf| leaf.content.clone());
     let again: Vec<LeafContent> = contents.filter(is_about).collect();
@@ -97,6 +100,7 @@ fn forgotten_request_cannot_be_revived() {
         reason: "annulled".to_owned(),
         by: name("judge"),
     });
+
     advance_days(&mut world, REMEMBERED);
     assert!(world.follower.facts().request(request).is_some());
 
@@ -106,6 +110,7 @@ fn forgotten_request_cannot_be_revived() {
     assert!(follower.facts().request(request).is_none());
     assert!(follower.order_history().is_empty() && follower.second_looks().is_empty());
     assert!(follower.partitions().is_empty());
+
     // The index of releases by day is rebuilt when the facts are loaded.
     let facts = codec::encode_file(follower.facts()).unwrap();
     let read: LogFacts = codec::decode_file(&facts).unwrap();
@@ -115,15 +120,18 @@ fn forgotten_request_cannot_be_revived() {
     for content in again {
         world.log_leaf(content);
     }
+
     let refused = world.release_refusal(&case, seat);
     let size = world.leaves.len() as u64;
     let not_there = RequestRefusal::NotIncluded { size };
     assert_eq!(refused, ReleaseRefusal::Request(not_there));
+
     let after = &world.follower;
     assert_eq!(after.facts(), before.facts());
     assert!(after.order_history().is_empty() && after.second_looks().is_empty());
     assert!(after.partitions().is_empty());
     assert_eq!(after.ended(), before.ended());
+
     // The request also stays ended in a log that continues this one.
     assert!(
         after
@@ -156,13 +164,16 @@ fn forgotten_answered_request_is_still_a_duplicate() {
     let answered = world.approved_case();
     let approvable = world.approvable(&answered, seat(Role::Workflow, 1));
     drop(world.release_order(approvable.unwrap()).unwrap());
+
     let unanswered = world.submit(&world.request(2)).request.id();
     advance_days(&mut world, FORGOTTEN);
     let again = world.submit(&world.request(3)).request;
     world.sync();
+
     let follower = &world.follower;
     let id = answered.request.id();
     assert!([id, unanswered].iter().all(|id| follower.ended().has(*id)));
+
     let place = follower
         .facts()
         .request(again.id())
@@ -178,6 +189,7 @@ fn forgotten_answered_request_is_still_a_duplicate() {
             .is_none(),
         "unread"
     );
+
     earlier.add_fetched(id, &answered.request).unwrap();
     let before = earlier
         .related_earlier_requests(follower, place, &again, None)
@@ -197,12 +209,14 @@ fn content_of_an_ended_request_is_forgotten() {
     let answered = world.approved_case();
     let approvable = world.approvable(&answered, seat(Role::Workflow, 1));
     drop(world.release_order(approvable.unwrap()).unwrap());
+
     let unanswered = world.submit(&world.request(2)).request;
     let old = [&answered.request, &unanswered];
     let mut earlier = EarlierRequests::default();
     for request in old {
         earlier.add(request);
     }
+
     // `has_lapsed` is false for an unknown request, so it shows whether these are still known.
     let are_known = |earlier: &EarlierRequests, world: &World| {
         old.map(|request| earlier.has_lapsed(request.id(), &world.follower, world.now))
@@ -223,6 +237,7 @@ fn content_of_an_ended_request_is_forgotten() {
     let id = answered.request.id();
     let place = follower.facts().request(next).unwrap().logged().unwrap();
     assert_eq!(earlier.unread(follower, place), [id]);
+
     earlier.add_fetched(id, &answered.request).unwrap();
     earlier.forget_ended(follower);
     assert!(earlier.unread(follower, place).is_empty());

@@ -96,6 +96,7 @@ fn restored_keystore_reerases() {
     let kid = world.certificate.kid(0).unwrap();
     let approvable = world.approvable(&case, seat).unwrap();
     let order = world.release_order(approvable).unwrap();
+
     let backup = world
         .member(seat)
         .keys
@@ -104,6 +105,7 @@ fn restored_keystore_reerases() {
         .to_bytes();
     let restored_keys = restore_keys(&backup, kid);
     let checkpoint = world.checkpoint();
+
     let still = key_lifecycle(&world, &world.leaves);
     let (keys, to_erase_again) = restored_keys
         .serve(&(&checkpoint).into(), &still, &none, |_| {
@@ -119,15 +121,18 @@ fn restored_keystore_reerases() {
     let intent = keys.erase_intent(&world.certificate, kid, &trust).unwrap();
     let early = keys.attest_erased(kid, &trust);
     assert_eq!(early, Err(ErasureError::StillHeld(kid)), "no lie is signed");
+
     world.log_leaf(LeafContent::EraseIntent(intent));
     assert!(world.members[index].keys.erase(france(), kid));
     let attested = world.members[index]
         .keys
         .attest_erased(kid, &trust)
         .unwrap();
+
     let behind = key_lifecycle(&world, &world.leaves[..world.leaves.len() - 1]);
     let with_intent = key_lifecycle(&world, &world.leaves);
     world.log_leaf(LeafContent::Erased(attested));
+
     let checkpoint = world.checkpoint();
     let whole = key_lifecycle(&world, &world.leaves);
     assert_eq!(whole.attestations(kid), [attested]);
@@ -142,11 +147,13 @@ fn restored_keystore_reerases() {
             matches!(served, Err(ErasureError::Behind { folded: f, size: s }) if (f, s) == (folded, size))
         );
     }
+
     // If the key cannot be destroyed on disk, no key is used either.
     let failing = restore_keys(&backup, kid).serve(&(&checkpoint).into(), &whole, &none, |kid| {
         Err(ErasureError::NoPeriod(kid))
     });
     assert!(failing.is_err());
+
     let destroyed = RefCell::new(Vec::new());
     let (keys, to_erase_again) = restore_keys(&backup, kid)
         .serve(&(&checkpoint).into(), &whole, &none, |kid| {
@@ -159,6 +166,7 @@ fn restored_keystore_reerases() {
         (vec![kid], vec![kid])
     );
     assert!(!keys.has_period_key(france(), kid));
+
     let answer = keys.acknowledge(&header(&world), &world.certificate, &trust);
     assert_eq!(answer, Err(KeysError::NoKey(kid)));
     let released = order.execute(&keys, &mut world.rng).map(|_| ());
@@ -178,6 +186,7 @@ fn a_new_log_brings_no_erased_key_back() {
     let attestation = ErasureAttestation::sign(kid, seat.role, seat.slot, keys.signing_key());
     let attested = OwnErasures::from_attestations(&keys.identity(), &[attestation]);
     let checkpoint = world.checkpoint();
+
     let lifecycle = key_lifecycle(&world, &world.leaves);
     assert_eq!(lifecycle.erased_at(kid), None);
     let (keys, to_erase_again) = restore_keys(&backup, kid)
@@ -202,6 +211,7 @@ fn erasure_signed_by_another_key_is_ignored() {
         .period_key(france(), kid)
         .unwrap()
         .to_bytes();
+
     let stranger = bailiwick_envelope::SigningKey::from_bytes(&[3; 32]);
     let colleague = world
         .member(seat(Role::Workflow, 2))
@@ -214,9 +224,11 @@ fn erasure_signed_by_another_key_is_ignored() {
         let erased = ErasureAttestation::sign(kid, member_seat.role, member_seat.slot, key);
         world.log_leaf(LeafContent::Erased(erased));
     }
+
     let checkpoint = world.checkpoint();
     let lifecycle = key_lifecycle(&world, &world.leaves);
     assert_eq!(lifecycle.erased_at(kid), None);
+
     let attested = OwnErasures::from_attestations(
         &world.member(member_seat).keys.identity(),
         &[&stranger, &colleague]
@@ -228,6 +240,7 @@ fn erasure_signed_by_another_key_is_ignored() {
         })
         .unwrap();
     assert!(to_erase_again.is_empty() && keys.has_period_key(france(), kid));
+
     let (roster, refused) = lifecycle.roster(&world.certificate);
     assert!(refused.is_empty());
     let attested = lifecycle.attestations(kid);
@@ -254,6 +267,7 @@ fn certify(
     body.periods = periods(retention, NOON, count).unwrap();
     body.not_before = NOON;
     body.not_after = body.periods[count - 1].not_after;
+
     let sign = |(member, keys): (&MemberWorld, &DraftKeys)| {
         let trust = &world.trust;
         member
@@ -261,6 +275,7 @@ fn certify(
             .sign_certificate_within(&body, trust, keys, retention)
             .unwrap()
     };
+
     let signatures = world.members.iter().zip(&keys).map(sign).collect();
     let certificate = KeyCertificate {
         body: body.clone(),
@@ -284,6 +299,7 @@ fn no_key_outlives_retention_plus_period() {
             member.keys.erase(france(), kid);
         }
     }
+
     let retention = Retention::new(DAY * 7, DAY * 30).unwrap();
     let (certificate, body, mut drafts) = certify(&mut world, &retention, 40);
     assert_bad_schedules_are_refused(&world, &body, &drafts, &retention);
@@ -292,28 +308,33 @@ fn no_key_outlives_retention_plus_period() {
     let own_draft = drafts.swap_remove(0);
     let keys = &mut world.members[0].keys;
     keys.adopt(&certificate, &trust, own_draft).unwrap();
+
     let mut attested = 0;
     let mut log_time = NOON;
     for hour in 0..(40 + 32) * 24u32 {
         let time = NOON.plus(HOUR * hour);
         log_time = log_time.max(time);
+
         // On every second day the approver's clock is a week behind, so log time must decide.
         let clock = if hour % 48 < 24 {
             time
         } else {
             time.minus(WEEK)
         };
+
         let now = clock.max(log_time);
         for (kid, erase_by, decision) in erasure_decisions(keys, &certificate, &[], now) {
             if !decision.erases() {
                 assert_eq!(decision, EraseDecision::NotDue { erase_by });
                 continue;
             }
+
             keys.erase_intent(&certificate, kid, &trust).unwrap();
             assert!(keys.erase(france(), kid));
             keys.attest_erased(kid, &trust).unwrap();
             attested += 1;
         }
+
         for (index, period) in body.periods.iter().enumerate() {
             let has_key = keys.has_period_key(france(), certificate.kid(index).unwrap());
             let oldest = period
@@ -323,6 +344,7 @@ fn no_key_outlives_retention_plus_period() {
                 !has_key || time < oldest,
                 "period {index} is held in hour {hour}"
             );
+
             let duty = period.not_after.plus(retention.minimum());
             assert!(
                 has_key || time >= duty,
@@ -330,6 +352,7 @@ fn no_key_outlives_retention_plus_period() {
             );
         }
     }
+
     assert_eq!((attested, keys.held_periods(france()).count()), (40, 0));
 }
 
@@ -377,6 +400,7 @@ fn assert_bad_schedules_are_refused(
             },
         ),
     ];
+
     for (change, expected) in changes {
         let mut changed = body.clone();
         change(&mut changed);
@@ -388,6 +412,7 @@ fn assert_bad_schedules_are_refused(
             assert_eq!(signed, Err(ErasureError::Schedule(expected.clone())));
         }
     }
+
     // If the policy states no retention, the approver's own limits apply.
     let keys = &world.members[0].keys;
     let trust = &world.trust;
@@ -398,24 +423,29 @@ fn assert_bad_schedules_are_refused(
             .map(drop)
     };
     assert_eq!(lasting(body, [30, 30]), Ok(()));
+
     let early = ScheduleError::ErasedEarly { period: 0 };
     assert_eq!(lasting(body, [31, 366]), Err(early.into()));
     let late = ScheduleError::OutlivesRetention { period: 0 };
     assert_eq!(lasting(body, [1, 29]), Err(late.into()));
+
     // This period lasts ten years, and its keys are destroyed a month later.
     let mut endless = body.clone();
     let period = &mut endless.periods[0];
     period.not_after = period.not_before.plus(DAY * 3650);
     period.erase_by = period.not_after.plus(DAY * 30);
+
     let too_long = ScheduleError::TooLong {
         period: 0,
         allowed: WEEK,
     };
     assert_eq!(lasting(&endless, [1, 366]), Err(too_long.into()));
+
     let mut moment = body.clone();
     let period = &mut moment.periods[0];
     period.not_after = period.not_before.plus(Duration::from_secs(1));
     period.erase_by = period.not_after.plus(DAY * 30);
+
     let too_short = ScheduleError::TooShort {
         period: 0,
         expected: DAY,
@@ -426,6 +456,7 @@ fn assert_bad_schedules_are_refused(
     let mut late = body.clone();
     let last = late.periods.last_mut().unwrap();
     assert_eq!(check_begin(body, NOON), Ok(()));
+
     last.not_before = NOON.plus(AHEAD + DAY);
     assert_eq!(check_begin(&late, NOON), Err(ScheduleError::FarAhead));
 }
@@ -438,6 +469,7 @@ fn a_hold_without_capsules_keeps_the_keys() {
     let seat = seat(Role::LegalReview, 2);
     let keys = &world.member(seat).keys;
     let erase_by = world.certificate.body().periods[0].erase_by;
+
     let plan = |kept: Option<[u8; 2]>, now: Timestamp| {
         let cover = |kept: [u8; 2]| HoldCoverage {
             hold: HoldId([1; 32]),
@@ -448,6 +480,7 @@ fn a_hold_without_capsules_keeps_the_keys() {
         assert_eq!(decided.len(), 1);
         decided[0].2
     };
+
     let late = erase_by.plus(DAY * 30);
     assert_eq!(plan(None, late), EraseDecision::Erase);
     assert!(matches!(

@@ -40,6 +40,7 @@ fn part_for_more_than_the_scope_refused() {
     let mut world = World::new();
     let mut request = world.request(1);
     request.scope[0].to.0 = NOON.minute().0 - 57;
+
     let case = world.case_selecting(&request, |label: &Label| label.subject == subject(1));
     approve_all(&mut world, &case);
     assert_eq!(
@@ -51,6 +52,7 @@ fn part_for_more_than_the_scope_refused() {
     let mut world = World::new();
     let mut request = world.request(1);
     request.scope[0].categories = vec![Category::Phone];
+
     let case = world.case_selecting(&request, |label: &Label| label.subject == subject(1));
     approve_all(&mut world, &case);
     assert_eq!(
@@ -91,6 +93,7 @@ fn tampered_label_refused() {
         |label| label.index += 1,
         |label| label.category = Category::Ip,
     ];
+
     for change in change {
         let mut world = World::new();
         let mut tampered = world.approved_case();
@@ -100,12 +103,14 @@ fn tampered_label_refused() {
             LabelRefusal::NotWritten { index: 0, .. }
         ));
     }
+
     let mut world = World::new();
     let request = world.request(1);
     let mut case = world.case_selecting(&request, |label: &Label| label.subject == subject(2));
     for record in &mut case.pages[0].records {
         record.label.subject = subject(1);
     }
+
     approve_all(&mut world, &case);
     assert!(matches!(
         evidence_refusal(&mut world, &case),
@@ -140,11 +145,13 @@ fn incomplete_repeated_or_reordered_list_refused() {
     let case = world.approved_case();
     let mut short = case.clone();
     short.pages[0].records.pop();
+
     let expected = LabelRefusal::Index {
         expected: 3,
         got: 2,
     };
     assert_eq!(evidence_refusal(&mut world, &short), expected);
+
     let mut twice = case.clone();
     let record = twice.pages[0].records[0].clone();
     twice.pages[0].records[1] = record;
@@ -153,6 +160,7 @@ fn incomplete_repeated_or_reordered_list_refused() {
         evidence_refusal(&mut world, &twice),
         LabelRefusal::Order { index: 1 }
     );
+
     let mut more = case;
     let mut record = more.pages[0].records[2].clone();
     record.index = 3;
@@ -175,36 +183,42 @@ fn foreign_edges_and_manifests_refused() {
         evidence_refusal(&mut world, &forged),
         LabelRefusal::Manifest { block: 0, .. }
     ));
+
     let mut forged = case.clone();
     forged.pages[0].sessions[0].body.max_block += 1;
     assert!(matches!(
         evidence_refusal(&mut world, &forged),
         LabelRefusal::Header { .. }
     ));
+
     let mut forged = case.clone();
     forged.pages[0].sessions[0].body.kid.0[0] ^= 1;
     assert!(matches!(
         evidence_refusal(&mut world, &forged),
         LabelRefusal::Certificate(_)
     ));
+
     let mut missing = case.clone();
     missing.pages[0].sessions.clear();
     assert!(matches!(
         evidence_refusal(&mut world, &missing),
         LabelRefusal::NoSession(_)
     ));
+
     let mut missing = case.clone();
     missing.pages[0].blocks.pop();
     assert!(matches!(
         evidence_refusal(&mut world, &missing),
         LabelRefusal::NoBlock { block: 1, .. }
     ));
+
     let mut empty = case.clone();
     empty.pages.insert(0, EvidencePage::default());
     assert_eq!(
         evidence_refusal(&mut world, &empty),
         LabelRefusal::EmptyPage
     );
+
     let mut long = case;
     long.pages.insert(0, EvidencePage::default());
     let record = long.pages[1].records[0].clone();

@@ -90,9 +90,11 @@ fn user_found_by_a_number_is_disclosed() {
     let mut world = world();
     let found_record = search_for_proof(&mut world, NUMBER);
     assert_eq!(found_record.label.subject, subject(1));
+
     let request = request(&mut world, &[NUMBER]);
     let case = world.submit(&request);
     assert_eq!(case.selection.count, 2);
+
     world.approve_by_quorums(&case);
     let member_seat = seat(Role::Workflow, 1);
     let refusal = SubjectRefusal::NotFound;
@@ -101,6 +103,7 @@ fn user_found_by_a_number_is_disclosed() {
         world.release_refusal(&case, member_seat),
         ReleaseRefusal::Subjects(refusal)
     );
+
     world.store_search_results(&request, &[(NUMBER, &found_record)]);
     for role in Role::ALL {
         let approvable = world.approvable(&case, seat(role, 2)).unwrap();
@@ -124,6 +127,7 @@ fn a_proof_of_something_else_is_refused() {
             other => panic!("{other}"),
         }
     };
+
     // The record of another number is refused, with its own values or with this number's.
     assert_eq!(refused(&other), SearchResultRefusal::OtherIdentifier);
     let mut mixed = other.clone();
@@ -132,6 +136,7 @@ fn a_proof_of_something_else_is_refused() {
         refused(&mixed),
         SearchResultRefusal::Record(FoundError::Values)
     );
+
     // This number's token is appended to another person's record, or this number's record is
     // relabelled as another person's.
     let not_written = |refusal: SearchResultRefusal| {
@@ -140,13 +145,16 @@ fn a_proof_of_something_else_is_refused() {
             SearchResultRefusal::Record(FoundError::NotWritten(_))
         )
     };
+
     let sealed = own_record.ciphertext.len() - TOKEN_BYTES;
     mixed.ciphertext.truncate(sealed);
     mixed.ciphertext.extend(&own_record.ciphertext[sealed..]);
     assert!(not_written(refused(&mixed)));
+
     let mut relabelled = own_record.clone();
     relabelled.label.subject = subject(2);
     assert!(not_written(refused(&relabelled)));
+
     // Changing or omitting any value is detected.
     for index in 0..own_record.values.len() {
         let mut changed = own_record.clone();
@@ -155,12 +163,14 @@ fn a_proof_of_something_else_is_refused() {
             refused(&changed),
             SearchResultRefusal::Record(FoundError::Values)
         );
+
         changed.values.remove(index);
         assert_eq!(
             refused(&changed),
             SearchResultRefusal::Record(FoundError::Values)
         );
     }
+
     // The record's edge is not in the trust file.
     let mut unknown = own_record.clone();
     unknown.header.body.edge = name("edge-9");
@@ -168,6 +178,7 @@ fn a_proof_of_something_else_is_refused() {
         refused(&unknown),
         SearchResultRefusal::UnknownEdge(name("edge-9"))
     );
+
     let mut unknown = own_record.clone();
     unknown.header.body.kid.0[0] ^= 1;
     assert!(matches!(
@@ -183,11 +194,13 @@ fn a_proof_of_another_session_is_refused() {
     let first = search_for_proof(&mut world, NUMBER);
     world.open_searchable();
     write(&mut world, BEFORE);
+
     let second = search_for_proof(&mut world, NUMBER);
     assert_ne!(first.values, second.values);
     let case = submit_request(&mut world, &[NUMBER]);
     let mut values = second.clone();
     values.values.clone_from(&first.values);
+
     let mut header = second.clone();
     header.header = first.header.clone();
     for (record, expected) in [(values, FoundError::Values), (header, FoundError::Apart)] {
@@ -197,6 +210,7 @@ fn a_proof_of_another_session_is_refused() {
             expected
         );
     }
+
     world.store_search_results(&case.request, &[(NUMBER, &second)]);
     assert!(
         world
@@ -212,10 +226,12 @@ fn forge_record(world: &World, mut record: FoundRecord) -> FoundRecord {
     record.header = SessionHeader::sign(body, parts, &world.edge);
     record.label.sid = record.header.id();
     record.label.index = 0;
+
     let token = SearchToken::of_values(record.values.iter().map(|(_, _, value)| value));
     let sealed = record.ciphertext.len() - TOKEN_BYTES;
     record.ciphertext.truncate(sealed);
     record.ciphertext.extend(token.0);
+
     let leaf = record
         .label
         .manifest_leaf_of(&record.alpha, &record.ciphertext);
@@ -227,6 +243,7 @@ fn forge_record(world: &World, mut record: FoundRecord) -> FoundRecord {
         previous: Digest::default(),
         edge_time: world.now,
     };
+
     record.signature = record.manifest.sign(&world.edge);
     record.proof.clear();
     record
@@ -240,6 +257,7 @@ fn dishonest_edge_cannot_forge_a_search_result() {
     let own_record = search_for_proof(&mut world, NUMBER);
     let case = submit_request(&mut world, &[NUMBER]);
     type Change = fn(&mut FoundRecord);
+
     let change: [(Change, SearchResultRefusal); 3] = [
         (
             |record| record.values.iter_mut().for_each(|value| value.2[0] ^= 1),
@@ -257,6 +275,7 @@ fn dishonest_edge_cannot_forge_a_search_result() {
             SearchResultRefusal::Elsewhere,
         ),
     ];
+
     for (change, expected) in change {
         let mut record = own_record.clone();
         change(&mut record);
@@ -276,16 +295,19 @@ fn a_proof_is_not_replayed_for_another_order() {
     let own_record = search_for_proof(&mut world, NUMBER);
     let first = submit_request(&mut world, &[NUMBER]);
     world.store_search_results(&first.request, &[(NUMBER, &own_record)]);
+
     let mut other = world.request(4);
     other.reference = "2026/2".to_owned();
     let other = world.with_named_accounts(other, &[OTHER]);
     let other = world.submit(&other);
     world.sync();
+
     let replayed = subject_refusal(&mut world, &other);
     assert!(matches!(
         replayed,
         SubjectRefusal::Found(SearchResultRefusal::File(OpenFileError::Sealed(_)))
     ));
+
     for (text, expected) in [
         (NUMBER, SearchResultRefusal::NotNamed),
         (OTHER, SearchResultRefusal::OtherIdentifier),
@@ -295,6 +317,7 @@ fn a_proof_is_not_replayed_for_another_order() {
             SubjectRefusal::Found(expected)
         );
     }
+
     // A phone number's record is presented as the result for an IP address.
     let address = submit_request(&mut world, &[ADDRESS]);
     assert_eq!(
@@ -324,6 +347,7 @@ fn user_outside_the_window_is_refused() {
             assert!(world.assemble_case(&case, seat(Role::Workflow, 1)).is_ok());
             continue;
         }
+
         let outside = SubjectRefusal::Found(SearchResultRefusal::OutsideWindow);
         assert_eq!(
             subject_refusal(&mut world, &case),
@@ -340,6 +364,7 @@ fn the_request_asks_for_exactly_who_was_found() {
     let mut world = world();
     let first = search_for_proof(&mut world, ADDRESS);
     assert_eq!(first.label.subject, subject(1));
+
     // After this, the first record with the token is subject 2's.
     world.blocks.reverse();
     let second = search_for_proof(&mut world, ADDRESS);
@@ -350,6 +375,7 @@ fn the_request_asks_for_exactly_who_was_found() {
         subject: subject(number),
         ..request.scope[0].clone()
     };
+
     let first_result = (ADDRESS, &first);
     let two = (ADDRESS, &second);
     let other = SubjectRefusal::NotNamed { line: 0 };
@@ -368,9 +394,11 @@ fn the_request_asks_for_exactly_who_was_found() {
         let mut request = request.clone();
         request.scope = subjects.iter().map(|number| line(*number)).collect();
         request.scope.sort();
+
         let case = world.submit(&request);
         world.sync();
         world.store_search_results(&case.request, search_results);
+
         match expected {
             None => assert!(world.assemble_case(&case, seat(Role::Workflow, 1)).is_ok()),
             Some(expected) => assert_eq!(subject_refusal(&mut world, &case), expected),
@@ -389,7 +417,9 @@ fn an_address_stands_for_no_more_people_than_the_policy_allows() {
             format!("{policy}{search}max_people = {allowed}\n")
         });
         write(&mut world, BEFORE);
+
         let first = search_for_proof(&mut world, ADDRESS);
+
         // After this, the first record with the token is subject 2's.
         world.blocks.reverse();
         let second = search_for_proof(&mut world, ADDRESS);
@@ -402,9 +432,11 @@ fn an_address_stands_for_no_more_people_than_the_policy_allows() {
         };
         request.scope.push(of_second);
         request.scope.sort();
+
         let case = world.submit(&request);
         world.approve_by_quorums(&case);
         world.store_search_results(&request, &[(ADDRESS, &first), (ADDRESS, &second)]);
+
         match world.approvable(&case, seat(Role::Workflow, 1)) {
             Ok(_) => assert_eq!(allowed, 2),
             Err(ReleaseRefusal::Policy(PolicyRefusal::Rule { code, reason, .. })) => {
@@ -425,15 +457,18 @@ fn without_its_part_or_a_policy_a_member_confirms_nobody() {
     let found_record = search_for_proof(&mut world, NUMBER);
     let case = submit_request(&mut world, &[NUMBER]);
     world.store_search_results(&case.request, &[(NUMBER, &found_record)]);
+
     let no_part = SubjectRefusal::Found(SearchResultRefusal::NoPart(found_record.header.id()));
     assert_eq!(no_part.code(), RefusalCode::InsufficientInformation);
     let now = std::mem::replace(&mut world.now, world.certificate.body().periods[0].erase_by);
     assert_eq!(subject_refusal(&mut world, &case), no_part);
+
     world.now = now;
     let kid = found_record.header.body.kid;
     for member in &mut world.members {
         assert!(member.keys.erase(case.request.jurisdiction, kid));
     }
+
     assert_eq!(subject_refusal(&mut world, &case), no_part);
 
     world.use_policy(|policy| format!("{policy}# nobody\n"));
@@ -449,6 +484,7 @@ fn a_number_is_found_under_its_other_form() {
     let [ordered, stored] = ["+541123456789", "+5491123456789"];
     let mut world = World::with_searches_allowed();
     world.write_findable(&[(1, stored, NOON.minute().0 - BEFORE)]);
+
     let both = world.search_request(&[ordered, stored]);
     let search = world.with_named_accounts(both, &[ordered]);
     let case = world.select_sessions(&search);

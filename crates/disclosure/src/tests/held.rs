@@ -145,6 +145,7 @@ fn members_keep_capsules_and_the_period_may_end() {
     let held_records = verify_held_records(&world, &logged, &case).unwrap();
     let kid = world.certificate.kid(0).unwrap();
     assert_eq!(held_records.periods(), [kid]);
+
     let threshold = world.certificate.body().workflow.threshold;
     let mut statements = Vec::new();
     let dealt = BTreeMap::new();
@@ -161,9 +162,11 @@ fn members_keep_capsules_and_the_period_may_end() {
                 world.now,
             )
             .unwrap();
+
         let of_period = period_capsules.pop().unwrap();
         assert!(period_capsules.is_empty() && of_period.kid == kid);
         assert_eq!(of_period.capsules.len(), 3);
+
         for capsule in &of_period.capsules {
             let place = CapsulePlace { ..capsule.place };
             assert_eq!(
@@ -172,16 +175,19 @@ fn members_keep_capsules_and_the_period_may_end() {
             );
             assert!(open_capsule(&key, &place, capsule, threshold, 0).is_ok());
         }
+
         statements.push(
             of_period
                 .store_and_attest(keys, |_| Ok::<(), ()>(()))
                 .unwrap(),
         );
     }
+
     let roster = Roster::new(world.certificate.clone());
     let summary = (3, root(&case));
     let coverage = HoldCoverage::of(id, kid, summary, &statements, &roster);
     assert_eq!(coverage.kept, [SlotMask(0b111), SlotMask(0)]);
+
     let erase_by = world.certificate.body().periods[0].erase_by;
     let decide = |coverage| {
         decide_erasure(
@@ -193,12 +199,14 @@ fn members_keep_capsules_and_the_period_may_end() {
         )
         .erases()
     };
+
     assert!(!decide(coverage), "legal review keeps none yet");
     let both = HoldCoverage {
         kept: [SlotMask(0b111); 2],
         ..coverage
     };
     assert!(decide(both));
+
     // If storing the capsules fails, no statement is signed that would allow destroying the keys.
     let keys = &world.members[0].keys;
     let key = HoldKey::from_bytes(&[1; 32]);
@@ -229,6 +237,7 @@ fn a_successor_keeps_capsules_of_old_records() {
         .into_iter()
         .map(|(sid, part)| (sid, Some(part)))
         .collect();
+
     let (id, case) = place_hold(&mut world);
     let logged = verify_logged_hold(&mut world, id, root(&case)).unwrap();
     let held_records = verify_held_records(&world, &logged, &case).unwrap();
@@ -240,6 +249,7 @@ fn a_successor_keeps_capsules_of_old_records() {
     };
     let refused = make(&BTreeMap::new()).unwrap_err();
     assert!(matches!(refused, HeldRefusal::Capsule(_)), "{refused}");
+
     let period_capsules = make(&parts).unwrap().pop().unwrap();
     assert_eq!(period_capsules.capsules.len(), 3);
     let threshold = world.certificate.body().workflow.threshold;
@@ -259,16 +269,19 @@ fn a_hold_is_taken_from_the_log_only() {
     let other = HoldId([9; 32]);
     let refused = verify_logged_hold(&mut world, other, root).unwrap_err();
     assert_eq!(refused, HeldRefusal::NotLogged(other));
+
     let mut elsewhere = root;
     elsewhere.0[0] ^= 1;
     let refused = verify_logged_hold(&mut world, id, elsewhere).unwrap_err();
     assert!(matches!(refused, HeldRefusal::Hold(_)), "{refused:?}");
+
     let checkpoint = world.checkpoint();
     let behind = KeyLifecycle::default();
     let trust = &world.trust;
     let now = world.now;
     let stale = LoggedHold::verify(&checkpoint, &behind, trust, quorum(), (id, root), now);
     assert_eq!(stale.unwrap_err(), HeldRefusal::Checkpoint);
+
     let more = HoldQuorum::new(2, 1).unwrap();
     let life_now = key_lifecycle(&world);
     let few = LoggedHold::verify(&checkpoint, &life_now, trust, more, (id, root), now);
@@ -278,6 +291,7 @@ fn a_hold_is_taken_from_the_log_only() {
     let order = order(&undecided);
     let id_of_undecided = order.id();
     undecided.log_leaf(LeafContent::Hold(Box::new(order)));
+
     let refused = verify_logged_hold(&mut undecided, id_of_undecided, root).unwrap_err();
     assert!(matches!(refused, HeldRefusal::Hold(_)));
 
@@ -289,6 +303,7 @@ fn a_hold_is_taken_from_the_log_only() {
         root,
     };
     log_hold_decisions(&mut world, release);
+
     let refused = verify_logged_hold(&mut world, id, root).unwrap_err();
     assert_eq!(refused, HeldRefusal::Ended(id));
 }
@@ -301,6 +316,7 @@ fn only_the_holds_own_records_get_capsules() {
     let (id, case) = place_hold(&mut world);
     let logged = verify_logged_hold(&mut world, id, root(&case)).unwrap();
     assert!(verify_held_records(&world, &logged, &case).is_ok());
+
     let changed = |change: &dyn Fn(&mut Case)| {
         let mut case = case.clone();
         change(&mut case);
@@ -308,6 +324,7 @@ fn only_the_holds_own_records_get_capsules() {
             .map(|_| ())
             .unwrap_err()
     };
+
     let fewer = changed(&|case| drop(case.pages[0].records.pop()));
     assert_eq!(fewer, HeldRefusal::OtherRecords);
     let twice = changed(&|case| {
@@ -315,14 +332,17 @@ fn only_the_holds_own_records_get_capsules() {
         case.pages[0].records.push(last);
     });
     assert_eq!(twice, HeldRefusal::Order(3));
+
     let tampered = changed(&|case| case.pages[0].records[1].alpha.0[0] ^= 1);
     assert!(matches!(tampered, HeldRefusal::NotWritten { index: 1, .. }));
     let relabelled = changed(&|case| case.pages[0].records[0].label.subject = subject(2));
     assert_eq!(relabelled, HeldRefusal::OutOfHold(0));
+
     let unsent = changed(&|case| case.pages[0].blocks.clear());
     assert_eq!(unsent, HeldRefusal::NoBlock(0));
     let forged = changed(&|case| case.pages[0].blocks[0].signature.0[0] ^= 1);
     assert!(matches!(forged, HeldRefusal::Manifest { .. }));
+
     let stranger = changed(&|case| case.pages[0].sessions[0].body.edge = name("edge-9"));
     assert!(matches!(stranger, HeldRefusal::UnknownEdge(_)));
     let long = changed(&|case| {
@@ -330,6 +350,7 @@ fn only_the_holds_own_records_get_capsules() {
         case.pages[0].blocks.resize(1025, block);
     });
     assert_eq!(long, HeldRefusal::Page(1025));
+
     let certificates = std::slice::from_ref(&world.certificate);
     let other = KeyId([7; 32]);
     let records = held_summary(&world, id);
@@ -341,6 +362,7 @@ fn only_the_holds_own_records_get_capsules() {
         &case.pages,
     );
     assert!(matches!(elsewhere, Err(HeldRefusal::OtherPeriod(_))));
+
     let more = world.case_selecting(&world.request(1), |_| true);
     let refused = verify_held_records(&world, &logged, &more)
         .map(|_| ())
@@ -358,11 +380,13 @@ fn held_records_are_released_without_keys() {
     let kid = world.certificate.kid(0).unwrap();
     let logged = verify_logged_hold(&mut world, id, root(&case)).unwrap();
     let held_records = verify_held_records(&world, &logged, &case).unwrap();
+
     let closed = PeriodClosed {
         kid,
         holds: vec![held_summary(&world, id)],
         others: 0,
     };
+
     let key = HoldKey::from_bytes(&[1; 32]);
     let mut stored = Vec::new();
     for member in &world.members {
@@ -376,11 +400,13 @@ fn held_records_are_released_without_keys() {
             .pop()
             .unwrap();
         let capsules = period_capsules.capsules.clone();
+
         let statement = period_capsules
             .store_and_attest(&member.keys, |_| Ok::<(), ()>(()))
             .unwrap();
         stored.push((member.seat, capsules, statement));
     }
+
     world.now = world.certificate.body().periods[0].erase_by.plus(DAY);
     world.log_leaf(LeafContent::Preservation(PreservationChange {
         preservation: id,
@@ -389,24 +415,29 @@ fn held_records_are_released_without_keys() {
         request: None,
     }));
     world.log_leaf(LeafContent::PeriodClosed(closed.clone()));
+
     let erases = |world: &World| {
         let decision =
             key_lifecycle(world).decide_erasure(&world.certificate, &closed, DAY * 5, world.now);
         decision.unwrap().erases()
     };
     assert!(!erases(&world), "nobody keeps capsules yet");
+
     for (_, _, statement) in &stored {
         world.log_leaf(LeafContent::Capsules(*statement));
     }
+
     assert!(erases(&world));
 
     let mut request = world.request(1);
     request.not_after = world.now.plus(DAY);
     let case = world.submit(&request);
     world.approve_by_quorums(&case);
+
     for member in &mut world.members {
         assert!(member.keys.erase(france(), kid));
     }
+
     let no_key = ReleaseError::NoKey(kid);
     let refusal_without_capsules = world.release_refusal(&case, seat);
     assert_eq!(
@@ -414,6 +445,7 @@ fn held_records_are_released_without_keys() {
         no_key.clone().into(),
         "no release is logged"
     );
+
     let release = |world: &mut World, capsules: KeptCapsules| {
         let parts = BTreeMap::new();
         let material = StoredMaterial { parts, capsules };
@@ -425,10 +457,12 @@ fn held_records_are_released_without_keys() {
         let member = world.members.iter().find(|member| member.seat == seat);
         order.execute(&member.unwrap().keys, &mut world.rng)
     };
+
     for (member_seat, capsules, _) in stored {
         let mut read = KeptCapsules::default();
         read.add(id, HoldKey::from_bytes(&key.to_bytes()), capsules);
         let released = release(&mut world, read).map(|partials| partials.len());
+
         // Another approver's capsules cannot be used.
         let expected = if member_seat == seat {
             Ok(1)
@@ -449,6 +483,7 @@ fn shares_from_capsules_are_not_sent_after_the_hold_ends() {
     let kid = world.certificate.kid(0).unwrap();
     let identity = world.member(seat).keys.identity();
     world.follower = world.follower.clone().with_member(identity);
+
     let mut period_capsules = BTreeMap::new();
     for salt in [2, 3] {
         let order = HoldOrder {
@@ -459,12 +494,14 @@ fn shares_from_capsules_are_not_sent_after_the_hold_ends() {
         let logged = verify_logged_hold(&mut world, id, root(&case)).unwrap();
         let held_records = verify_held_records(&world, &logged, &case).unwrap();
         let key = HoldKey::from_bytes(&[1; 32]);
+
         let keys = &world.member(seat).keys;
         let trust = &world.trust;
         let dealt = BTreeMap::new();
         let capsules = keys.make_capsules(&logged, &held_records, trust, &key, &dealt, world.now);
         period_capsules.insert(id, capsules.unwrap().pop().unwrap());
     }
+
     let holds: Vec<HoldId> = period_capsules.keys().copied().collect();
     let change = |preservation, phase| {
         LeafContent::Preservation(PreservationChange {
@@ -474,15 +511,18 @@ fn shares_from_capsules_are_not_sent_after_the_hold_ends() {
             request: None,
         })
     };
+
     world.now = world.certificate.body().periods[0].erase_by.plus(DAY);
     for id in &holds {
         world.log_leaf(change(*id, PreservationPhase::Active));
     }
+
     world.log_leaf(LeafContent::PeriodClosed(PeriodClosed {
         kid,
         holds: holds.iter().map(|id| held_summary(&world, *id)).collect(),
         others: 0,
     }));
+
     let mut capsules = KeptCapsules::default();
     for (id, period_capsules) in period_capsules {
         capsules.add(
@@ -490,15 +530,18 @@ fn shares_from_capsules_are_not_sent_after_the_hold_ends() {
             HoldKey::from_bytes(&[1; 32]),
             period_capsules.capsules.clone(),
         );
+
         let keys = &world.member(seat).keys;
         let statement = period_capsules
             .store_and_attest(keys, |_| Ok::<(), ()>(()))
             .unwrap();
         world.log_leaf(LeafContent::Capsules(statement));
     }
+
     let key = world.member(seat).keys.signing_key();
     let erased = EraseIntent::sign(kid, seat.role, seat.slot, world.now, key);
     world.log_leaf(LeafContent::EraseIntent(erased));
+
     let member = world.members.iter_mut().find(|member| member.seat == seat);
     assert!(member.unwrap().keys.erase(france(), kid));
 
@@ -506,6 +549,7 @@ fn shares_from_capsules_are_not_sent_after_the_hold_ends() {
     request.not_after = world.now.plus(DAY);
     let case = world.submit(&request);
     world.approve_by_quorums(&case);
+
     let parts = BTreeMap::new();
     let material = StoredMaterial { parts, capsules };
     let checks = world.run_checks(&case, seat).unwrap();
@@ -522,11 +566,13 @@ fn shares_from_capsules_are_not_sent_after_the_hold_ends() {
         .map(|id| sealed.uses_capsules((*id, kid)))
         .collect();
     assert_eq!(used, [true, false], "the first that has a record's capsule");
+
     let sent = |world: &World| {
         let partials = sealed.partials(&world.follower, world.now);
         partials.map(<[_]>::len)
     };
     assert_eq!(sent(&world), Ok(1));
+
     world.log_leaf(change(holds[0], PreservationPhase::Released));
     world.sync();
     assert!(
@@ -556,10 +602,12 @@ fn holds_are_known_after_many_years() {
             ..order.clone()
         };
         next.salt[..4].copy_from_slice(&number.to_be_bytes());
+
         let id = next.id();
         fold(lifecycle, placed_at, LeafContent::Hold(Box::new(next)));
         lifecycle.hold(id).is_some().then_some(id)
     };
+
     let extended = place(&mut lifecycle, 0, NOON).unwrap();
     let change = PreservationChange {
         preservation: extended,
@@ -574,6 +622,7 @@ fn holds_are_known_after_many_years() {
         None,
         "the others are open"
     );
+
     let next = place(&mut lifecycle, MOST, NOON.plus(DAY));
     assert!(next.is_some(), "they have ended");
     assert!(lifecycle.hold(extended).is_some(), "it stands");
@@ -586,6 +635,7 @@ fn the_number_in_force_gets_a_capsule_but_no_earlier_address() {
         let mut world = World::new();
         let mut order = order(&world);
         order.scope[0].from.0 = NOON.minute().0 - 58;
+
         let case = world.case_selecting(&world.request(1), |label| {
             label.subject == subject(1) && (has_address || (label.block, label.index) != (0, 1))
         });
@@ -595,6 +645,7 @@ fn the_number_in_force_gets_a_capsule_but_no_earlier_address() {
             until: order.expires_at,
             root: root(&case),
         };
+
         world.log_leaf(LeafContent::Hold(Box::new(order)));
         log_hold_decisions(&mut world, statement);
         let logged = verify_logged_hold(&mut world, statement.hold, statement.root).unwrap();
@@ -604,10 +655,12 @@ fn the_number_in_force_gets_a_capsule_but_no_earlier_address() {
             root: statement.root,
         };
         let closed = (world.certificate.kid(0).unwrap(), &summary);
+
         let certificates = std::slice::from_ref(&world.certificate);
         let held_records =
             HeldRecords::verify(&logged, &world.trust, certificates, closed, &case.pages);
         assert_eq!(held_records.as_ref().err(), refusal.as_ref());
+
         if let Ok(held_records) = held_records {
             let key = HoldKey::generate(&mut world.rng);
             let keys = &world.member(seat(Role::Workflow, 1)).keys;
@@ -644,6 +697,7 @@ fn a_hold_keeps_earlier_numbers_of_one_minute_only() {
             count: minutes.len() as u32,
             root: root(&listed),
         };
+
         let certificates = std::slice::from_ref(&world.certificate);
         let closed = (world.certificate.kid(0).unwrap(), &summary);
         let held_records =

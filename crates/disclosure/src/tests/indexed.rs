@@ -38,12 +38,14 @@ pub(super) fn honest_index(world: &World) -> (PeriodIndex, ShownSubject) {
         depth: 0,
         root: Digest::default(),
     };
+
     let entries: Vec<_> = records.iter().map(IndexedRecord::entry).collect();
     let bucket = vec![BucketEntry::new(
         index.subject(subject(1)).owner(),
         &entries,
     )];
     index.root = Digest(bucket_leaf(&bucket));
+
     let shown_subject = ShownSubject {
         bucket,
         proof: Vec::new(),
@@ -97,21 +99,25 @@ fn index_reveals_a_record_that_all_voters_omit() {
     let mut world = World::new();
     let (index, shown_subject) = honest_index(&world);
     world.log_leaf(LeafContent::PeriodIndex(index));
+
     let lacking = without_an_address(&mut world);
 
     assert_eq!(
         index_refusal(&mut world, &lacking),
         Some(IndexRefusal::NotShown(index.kid))
     );
+
     let mut less = shown_subject.clone();
     less.records.pop();
     world.indexed = vec![less];
+
     let source = IndexError::Records;
     let other = IndexRefusal::Shown {
         kid: index.kid,
         source,
     };
     assert_eq!(index_refusal(&mut world, &lacking), Some(other));
+
     let minute = last_record(&shown_subject).minute;
     world.indexed = vec![shown_subject];
     let omitted = IndexRefusal::Omitted {
@@ -155,6 +161,7 @@ fn refusal_for_erased_address(change: fn(&mut ProvenErasure)) -> Option<IndexRef
     let mut world = World::new();
     let (index, mut shown_subject) = honest_index(&world);
     world.log_leaf(LeafContent::PeriodIndex(index));
+
     let erased_entry = last_record(&shown_subject).entry();
     let salt = Digest([1; 32]);
     let other = Tombstones::leaf(&salt, &Digest([2; 32]));
@@ -165,6 +172,7 @@ fn refusal_for_erased_address(change: fn(&mut ProvenErasure)) -> Option<IndexRef
         records: 2,
         root: Digest(root),
     }));
+
     let lacking = without_an_address(&mut world);
     let hashes = world.leaves.iter().map(|leaf| leaf_hash(&leaf.data()));
     let proof = MerkleTree::from_leaves(hashes.collect()).prove(leaf as u64);
@@ -179,6 +187,7 @@ fn refusal_for_erased_address(change: fn(&mut ProvenErasure)) -> Option<IndexRef
     };
     change(&mut erasure);
     shown_subject.records.pop();
+
     shown_subject
         .records
         .push(ShownRecord::Erased(erased_entry));
@@ -200,6 +209,7 @@ fn only_a_logged_erasure_excuses_a_missing_record() {
         |erasure| erasure.leaf.logged_at = NOON.plus(Duration::from_secs(1)),
         |erasure| erasure.leaf.content = LeafContent::Unfreeze { by: name("clerk") },
     ];
+
     for change in changes {
         assert_eq!(
             refusal_for_erased_address(change),

@@ -34,9 +34,11 @@ fn release_needs_a_cosigned_checkpoint_over_intent_and_quorum() {
     let case = world.submit(&world.request(1));
     let before_the_quorum = world.checkpoint();
     world.approve_by_quorums(&case);
+
     let approvable = world.approvable(&case, seat).unwrap();
     let before_the_leaf = world.checkpoint();
     world.log_leaf(LeafContent::Release(*approvable.intent()));
+
     // The checkpoint has only the approver's own cosignature.
     let signed = world.checkpoint_cosigned_by(&[seat], world.now);
     let alone = CosignedCheckpoint::verify(&signed, &world.trust, &world.follower, world.now);
@@ -97,11 +99,13 @@ fn checks_do_not_outlive_the_history_that_they_were_made_under() {
     let case = world.approved_case();
     let approvable = world.approvable(&case, seat).unwrap();
     let size = world.follower.size();
+
     // Replace the last leaf with one that has the same content but a different hash.
     world.leaves.last_mut().unwrap().private_salt.0[0] ^= 1;
     world.follower = world.follower.restarted();
     world.folded_checkpoint();
     world.log_leaf(LeafContent::Release(*approvable.intent()));
+
     let cosigned = world.checkpoint();
     let refused = verify_logged_release(&world, &approvable, &cosigned).unwrap_err();
     assert_eq!(refused, ReleaseLoggedRefusal::OtherHistory { size });

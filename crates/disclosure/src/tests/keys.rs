@@ -29,25 +29,31 @@ fn members_sign_only_what_they_offered() {
             .sign_certificate(body, &world.trust, &keys[position])
     };
     assert!(sign(0, &body).is_ok());
+
     let mut swapped = body.clone();
     swapped.workflow.members[0].periods[0] = world.recipient.encapsulation_key();
     assert_eq!(sign(0, &swapped), Err(KeysError::OtherEntry));
+
     let mut swapped = body.clone();
     swapped.workflow.members[0].documents = world.recipient.encapsulation_key();
     assert_eq!(sign(0, &swapped), Err(KeysError::OtherEntry));
+
     // An operator raises the threshold above the trust file's, so that losing fewer approvers would
     // make all records unreadable.
     let mut milder = world.trust.clone();
     milder.roster.workflow.needed = 1;
+
     let refused = KeysError::Threshold {
         role: Role::Workflow,
         own: 1,
         got: 2,
     };
+
     let signed = world.members[0]
         .keys
         .sign_certificate(&body, &milder, &keys[0]);
     assert_eq!(signed, Err(refused));
+
     // An approver offers a low-order point as its key, which would stop all sealing because every
     // shared secret is zero.
     let mut unusable = body.clone();
@@ -55,21 +61,26 @@ fn members_sign_only_what_they_offered() {
     let mut bytes = key.as_bytes().to_vec();
     bytes[1184..].fill(0);
     *key = EncapsulationKey::new(&bytes).unwrap();
+
     let refused = KeysError::Unusable {
         role: Role::LegalReview,
         slot: unusable.legal_review.members[2].slot,
     };
     assert_eq!(sign(0, &unusable), Err(refused));
+
     let mut stranger = body.clone();
     stranger.legal_review.members[2].identity.0[0] ^= 1;
     assert!(matches!(sign(0, &stranger), Err(KeysError::Certificate(_))));
+
     let mut reviewer = body.clone();
     reviewer.legal_review.members[2].reviewers[0].0[0] ^= 1;
     assert!(matches!(sign(0, &reviewer), Err(KeysError::Certificate(_))));
+
     let mut fewer = body.clone();
     fewer.workflow.members.pop();
     fewer.workflow.threshold = Threshold::new(2, 3).unwrap();
     assert!(matches!(sign(0, &fewer), Err(KeysError::Certificate(_))));
+
     let mut elsewhere = body;
     elsewhere.jurisdiction = "DE".parse().unwrap();
     assert!(matches!(
@@ -109,6 +120,7 @@ fn members_acknowledge_sessions() {
             )
             .unwrap()
     };
+
     let header = verify(world.header.clone(), &world);
     let answer = |world: &World, header: &_| {
         let keys = &world.member(seat).keys;

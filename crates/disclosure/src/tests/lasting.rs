@@ -25,9 +25,11 @@ fn a_member_signs_lasting_keys_only_if_its_own_policy_keeps_numbers() {
         .collect();
     let mut body = offered_body(&world.members, &keys, &world.trust, Digest([1; 32]));
     make_lasting(&mut body);
+
     let mut longer = body.clone();
     longer.not_after = longer.not_after.plus(DAY);
     longer.periods[0].not_after = longer.not_after;
+
     for (body, keeps_numbers_in_use, signs) in [
         (&body, true, true),
         (&body, false, false),
@@ -40,6 +42,7 @@ fn a_member_signs_lasting_keys_only_if_its_own_policy_keeps_numbers() {
             keeps_numbers_in_use,
         };
         assert_eq!(RetentionTerms::from_bytes(&terms.to_bytes()), Ok(terms));
+
         let retention = Retention::of_terms(&terms).unwrap();
         let signed =
             world.members[0]
@@ -63,6 +66,7 @@ fn a_closed_lasting_period_is_destroyed_a_day_after_its_end_at_the_earliest() {
         holds: Vec::new(),
         others: 0,
     };
+
     let end = certificate.body().not_after;
     let lifecycle = world.follower.key_lifecycle();
     let erases = |now| {

@@ -181,6 +181,7 @@ fn a_backdated_certificate_does_not_shorten_the_delay() {
     let mut office = Office::with_gus(World::new());
     office.log_certificate();
     office.wait(DAY);
+
     let case = office.ask(1);
     let until = office.world.now.plus(DAY);
     let waits = QuorumRefusal::LaterReviewer { until };
@@ -192,10 +193,12 @@ fn a_backdated_certificate_does_not_shorten_the_delay() {
     let long_ago = office.world.now.minus(DAY);
     office.seen.note_certificates(facts, 2, long_ago);
     assert!(!office.seen.has_all_certificates(facts));
+
     office.see_log();
     office.wait(DAY - SECOND);
     office.see_log();
     assert_eq!(office.quorum(&case).err(), Some(waits));
+
     office.wait(SECOND);
     assert_eq!(office.quorum(&case).err(), None);
 }
@@ -264,6 +267,7 @@ fn the_other_committee_certifies_no_reviewer_that_its_trust_file_lacks() {
         .filter(|(member, _)| member.seat.role == Role::LegalReview)
         .map(|(member, keys)| member.keys.sign_certificate(&body, &unchanged, keys).err())
         .collect();
+
     let not_trusted = KeysError::Certificate(CertificateError::NotTrusted {
         role: Role::Workflow,
         slot: Some(seat(Role::Workflow, 1).slot),
@@ -291,17 +295,20 @@ fn a_certificate_needs_a_quorum_of_signers_who_are_in_office() {
             let keys = MemberKeys::new(name, signing_key(&format!("thief-{index}")));
             world.trust.roster.legal_review.members[index].identity = keys.identity();
             displaced.push((at, std::mem::replace(&mut world.members[at].keys, keys)));
+
             if are_former {
                 trust
                     .former
                     .push(former(world, Role::LegalReview, index, Departure::Stolen));
             }
         }
+
         office.log_certificate();
         office.world.trust = trust;
         for (at, keys) in displaced {
             office.world.members[at].keys = keys;
         }
+
         office.see_log();
         office.wait(DAY);
         let expected = (!counts).then_some(WITHOUT_GUS);
@@ -356,9 +363,11 @@ fn an_absent_member_accepts_no_reviewer_until_it_has_signed() {
                 .unwrap()
         })
         .collect();
+
     let absent = &world.members[2].keys;
     let reserve = absent.reserve(&unchanged, &[(body.periods.clone(), keys.remove(2))]);
     signatures[2].signature = reserve.unwrap().runs[0].signature;
+
     let mut certificate = KeyCertificate { body, signatures };
     let verify =
         |certificate: &KeyCertificate| certificate.clone().verify(world.trust.roster()).unwrap();
@@ -366,12 +375,14 @@ fn an_absent_member_accepts_no_reviewer_until_it_has_signed() {
     // Once another signer has left, the absent member would be the second of the quorum.
     let mut roster = world.trust.roster().clone();
     roster.workflow.members[1].identity = IdentityKey::of(&signing_key("successor"));
+
     let counts_gus = |later: &VerifiedCertificate| {
         let later = LaterReviewers::new(Some(later), Some(later), &roster);
         approvers_in_office(&world.certificate, later, &roster, Role::Workflow)[0]
             .1
             .contains(&name("gus"))
     };
+
     let without = verify(&certificate);
     assert!(!counts_gus(&without));
 
@@ -382,6 +393,7 @@ fn an_absent_member_accepts_no_reviewer_until_it_has_signed() {
         present.sign_after_absence(&without, &world.trust),
         Err(KeysError::OtherEntry)
     );
+
     certificate.signatures[2] = absent.sign_after_absence(&without, &world.trust).unwrap();
     assert!(counts_gus(&verify(&certificate)));
 }

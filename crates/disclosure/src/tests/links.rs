@@ -26,6 +26,7 @@ fn only_a_leaf_of_the_own_log_from_before_the_order_covers_a_block() {
     let digest = Digest(leaf_hash(&record.manifest.hash().0));
     world.log_leaf(LeafContent::Stored { count: 1, digest });
     world.sync();
+
     let tree = MerkleTree::from_leaves(
         world
             .leaves
@@ -33,6 +34,7 @@ fn only_a_leaf_of_the_own_log_from_before_the_order_covers_a_block() {
             .map(|leaf| leaf_hash(&leaf.data()))
             .collect::<Vec<_>>(),
     );
+
     let index = world.leaves.len() - 1;
     let proven = ProvenLeaf {
         index: index as u64,
@@ -45,11 +47,13 @@ fn only_a_leaf_of_the_own_log_from_before_the_order_covers_a_block() {
             .collect(),
     };
     let logged_at = proven.leaf.logged_at;
+
     let verify =
         |proven, partition, until| EarlierBlocks::verify(&world.follower, proven, partition, until);
     let blocks = verify(&proven, 0, logged_at).unwrap();
     let proof = BlockProof::new(0, None, Vec::new());
     assert!(blocks.covers(&record, &proof));
+
     let mut planted = record.clone();
     planted.manifest.block += 1;
     assert!(!blocks.covers(&planted, &proof));
@@ -57,6 +61,7 @@ fn only_a_leaf_of_the_own_log_from_before_the_order_covers_a_block() {
     let issued_at = logged_at.minus(SECOND);
     assert!(verify(&proven, 0, issued_at).is_none());
     assert!(verify(&proven, 1, logged_at).is_none());
+
     let mut backdated = proven.clone();
     backdated.leaf.logged_at = issued_at;
     assert!(verify(&backdated, 0, issued_at).is_none());
@@ -72,20 +77,24 @@ fn a_late_uncovered_or_suspect_link_is_a_finding() {
         let found = FoundAccounts {
             records: vec![(target.to_owned(), record)],
         };
+
         let mut order = Order::parse(include_str!("../../../../config/order.json")).unwrap();
         order.issued_at = stored_at;
         let check = |order: &Order, thefts: &[DeclaredTheft], is_covered: bool| {
             check_links(order, &found, &world.trust, thefts, |_| is_covered)[target].clone()
         };
+
         let sound = LinkCheck {
             stored_at,
             ..LinkCheck::default()
         };
         assert_eq!(check(&order, &[], true), sound);
         assert!(check(&order, &[], false).is_uncovered);
+
         let theft = Theft::new(Sender::Backend, name("backend-1"), stored_at);
         let declared = DeclaredTheft::new(theft, NOON.plus(3600 * SECOND));
         assert!(check(&order, &[declared], true).is_suspect);
+
         order.issued_at = stored_at.minus(SECOND);
         assert!(check(&order, &[], true).is_after_order);
         order.scope.connections = vec![Connection {

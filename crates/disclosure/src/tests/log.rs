@@ -28,6 +28,7 @@ fn stale_checkpoint_refused() {
         CosignedCheckpoint::verify(&signed, &world.trust, &world.follower, now).map(|_| ())
     };
     assert_eq!(verify(&world, NOON.plus(CHECKPOINT_AGE)), Ok(()));
+
     let late = NOON.plus(CHECKPOINT_AGE + Duration::from_secs(1));
     let expected = CheckpointRefusal::TooFew {
         role: Role::Workflow,
@@ -35,6 +36,7 @@ fn stale_checkpoint_refused() {
         needed: 2,
     };
     assert_eq!(verify(&world, late), Err(expected.clone()));
+
     // A cosignature dated in the future does not count either.
     assert_eq!(
         verify(&world, NOON.minus(Duration::from_secs(11))),
@@ -56,6 +58,7 @@ fn too_few_cosignatures_refused() {
     ];
     let signed = world.checkpoint_cosigned_by(&seats, NOON);
     let refusal = CosignedCheckpoint::verify(&signed, &world.trust, &world.follower, NOON);
+
     let expected = CheckpointRefusal::TooFew {
         role: Role::LegalReview,
         counted: 1,
@@ -132,12 +135,14 @@ fn no_cosignature_is_verified_that_is_known_or_not_needed() {
         assert_eq!(line, log.cosign(keys, NOON).unwrap());
         line
     };
+
     let verify = |signed: &SignedCheckpoint| {
         CosignedCheckpoint::verify(signed, &world.trust, &world.follower, NOON).map(|_| ())
     };
     let cached_seats = |signed: &SignedCheckpoint| seats_with_cached_cosignature(&world, signed);
     signed.add_signature(cosign(&log, own_seat)).unwrap();
     assert_eq!(cached_seats(&signed), [own_seat]);
+
     // This cosignature was made for another tree, so it is not cached for this one.
     signed.add_signature(cosign(&before, other)).unwrap();
     assert_eq!(cached_seats(&signed), [own_seat]);
@@ -153,6 +158,7 @@ fn no_cosignature_is_verified_that_is_known_or_not_needed() {
         let line = log.cosign(&world.member(member_seat).keys, NOON).unwrap();
         signed.add_signature(line).unwrap();
     }
+
     assert_eq!(verify(&signed), Ok(()));
     let needed = [others[0], own_seat, others[1], others[2]];
     assert_eq!(cached_seats(&signed), needed);
@@ -165,7 +171,9 @@ fn forked_log_refused() {
     let mut world = World::new();
     let case = world.approved_case();
     world.sync();
+
     let honest = world.follower.clone();
+
     // The fork has the same length, but lacks one of the approvals.
     let mut forked = world.leaves.clone();
     let last = forked.len() - 1;
@@ -179,6 +187,7 @@ fn forked_log_refused() {
         &[3; 32],
         last as u32,
     );
+
     let fork = world.leader_checkpoint(&forked);
     let Err(FollowError::Fork {
         offered,
@@ -189,17 +198,21 @@ fn forked_log_refused() {
     };
     assert_eq!(*offered, fork);
     assert_eq!(remembered.as_deref(), honest.last_checkpoint());
+
     // The fork does not authorise a release either, although all approvers have cosigned it.
     let mut fooled = LogFollower::new(ORIGIN)
         .advance(&forked, &world.verify_leader_checkpoint(&fork), world.now)
         .unwrap();
+
     let mut signed = fork.clone();
     for member in &world.members {
         let cosignature = persist(fooled.clone()).cosign(&member.keys, NOON).unwrap();
         signed.add_signature(cosignature).unwrap();
     }
+
     let refusal = CosignedCheckpoint::verify(&signed, &world.trust, &honest, NOON).unwrap_err();
     assert!(matches!(refusal, CheckpointRefusal::Fork { .. }));
+
     // A longer fork is still detected, because its root does not follow from the honest tree.
     forked.push(OpenedLeaf::new(
         NOON,
@@ -207,6 +220,7 @@ fn forked_log_refused() {
         &[3; 32],
         99,
     ));
+
     let longer = world.leader_checkpoint(&forked);
     fooled = fooled
         .advance(
@@ -233,12 +247,14 @@ fn checkpoint_older_than_the_request_refused() {
     let before = world.checkpoint();
     let case = world.approved_case();
     world.sync();
+
     let refusal = world.logged_request(&before, &case.request).unwrap_err();
     let size = before.size();
     assert_eq!(
         refusal,
         ReleaseRefusal::Request(RequestRefusal::NotIncluded { size })
     );
+
     // A checkpoint between the request and its approvals does not cover a quorum.
     let mut world = World::new();
     let case = world.submit(&world.request(1));
@@ -264,11 +280,13 @@ fn leaves_must_be_exactly_what_the_checkpoint_adds() {
         &world.verify_leader_checkpoint(&signed),
         world.now,
     );
+
     let expected = FollowError::Leaves {
         leaves: count - 1,
         needed: count,
     };
     assert_eq!(short, Err(expected));
+
     let mut swapped = world.leaves.clone();
     swapped.swap(2, 3);
     assert!(matches!(
@@ -279,6 +297,7 @@ fn leaves_must_be_exactly_what_the_checkpoint_adds() {
         ),
         Err(FollowError::Fork { .. })
     ));
+
     let folded = new
         .advance(
             &world.leaves,
@@ -286,6 +305,7 @@ fn leaves_must_be_exactly_what_the_checkpoint_adds() {
             world.now,
         )
         .unwrap();
+
     let smaller = world.leader_checkpoint(&world.leaves[..3]);
     assert_eq!(
         folded.advance(&[], &world.verify_leader_checkpoint(&smaller), world.now),
@@ -294,6 +314,7 @@ fn leaves_must_be_exactly_what_the_checkpoint_adds() {
             offered: 3
         })
     );
+
     let other = LogFollower::new("bailiwick.example/DE");
     assert!(matches!(
         other.advance(
@@ -303,6 +324,7 @@ fn leaves_must_be_exactly_what_the_checkpoint_adds() {
         ),
         Err(FollowError::OtherOrigin { .. })
     ));
+
     let unnamed = world.leader_checkpoint(&world.leaves[1..]);
     assert_eq!(
         new.advance(
@@ -312,11 +334,13 @@ fn leaves_must_be_exactly_what_the_checkpoint_adds() {
         ),
         Err(FollowError::Genesis { index: 0 })
     );
+
     let many = vec![world.leaves[0].clone(); ADVANCE_LEAVES + 1];
     assert_eq!(
         new.advance(&many, &world.verify_leader_checkpoint(&signed), world.now),
         Err(FollowError::TooMany(ADVANCE_LEAVES + 1))
     );
+
     // Applying the same checkpoint again changes nothing.
     assert_eq!(
         folded.advance(&[], &world.verify_leader_checkpoint(&signed), world.now),
@@ -352,6 +376,7 @@ fn every_split_folds_to_the_same_state() {
         world.now = world.now.plus(Duration::from_secs(number));
         world.log_leaf(LeafContent::Unfreeze { by: name("x") });
     }
+
     let mut stepwise = LogFollower::new(ORIGIN);
     for size in 1..=world.leaves.len() {
         let signed = world.leader_checkpoint(&world.leaves[..size]);
@@ -362,6 +387,7 @@ fn every_split_folds_to_the_same_state() {
                 world.now,
             )
             .unwrap();
+
         let at_once = LogFollower::new(ORIGIN)
             .advance(
                 &world.leaves[..size],
@@ -376,6 +402,7 @@ fn every_split_folds_to_the_same_state() {
             Some(signed.checkpoint().root)
         );
     }
+
     assert_eq!(
         stepwise.root_at(3),
         Some(
@@ -398,6 +425,7 @@ fn follower_step_copies_little_and_can_be_replayed() {
         let request = RequestId([number; 32]);
         world.log_leaf(LeafContent::Request { request });
     }
+
     world.sync();
     let before = world.follower.clone();
     let [untouched, recalled] = cases.map(|case| case.request.id());
@@ -406,6 +434,7 @@ fn follower_step_copies_little_and_can_be_replayed() {
         reason: String::new(),
         by: name("clerk"),
     });
+
     world.sync();
     let after = &world.follower;
     let is_shared = |request| {
@@ -413,6 +442,7 @@ fn follower_step_copies_little_and_can_be_replayed() {
         std::ptr::eq(histories[0], histories[1])
     };
     assert!(is_shared(untouched) && !is_shared(recalled));
+
     let copied = {
         let [old, new] = [&before, after].map(|state| state.facts().requests());
         old.zip(new)
@@ -420,6 +450,7 @@ fn follower_step_copies_little_and_can_be_replayed() {
             .count()
     };
     assert!(copied < 20, "{copied} of 258");
+
     let fresh = &world.leaves[before.size() as usize..];
     let checkpoint = after.last_checkpoint().unwrap();
     assert_eq!(
@@ -439,6 +470,7 @@ fn only_a_persisted_state_cosigns() {
     let mut world = World::new();
     world.approved_case();
     world.sync();
+
     let failed = world.follower.clone().persist_with(|_| Err("disk full"));
     assert_eq!(failed, Err("disk full"));
     let mut disk = Vec::new();
@@ -450,9 +482,11 @@ fn only_a_persisted_state_cosigns() {
             Ok::<(), bailiwick_types::codec::CodecError>(())
         })
         .unwrap();
+
     let read = PersistedFollower::load(|| bailiwick_types::codec::decode::<LogFollower>(&disk));
     assert_eq!(read.unwrap(), persisted);
     world.log_leaf(LeafContent::Unfreeze { by: name("x") });
+
     let signed = world.leader_checkpoint(&world.leaves);
     let tail = &world.leaves[world.leaves.len() - 1..];
     assert!(
@@ -500,6 +534,7 @@ fn a_demanded_witness_is_waited_for() {
         })
         .collect::<Vec<_>>()
         .join(", ");
+
     let group = |needed: usize, keys: &str| {
         let section = format!("witnesses = {{ needed = {needed}, keys = [{keys}] }}\nbudget");
         let text = world.trust_text.replacen("budget", &section, 1);
@@ -508,11 +543,13 @@ fn a_demanded_witness_is_waited_for() {
     for (needed, keys) in [(0, vkeys.as_str()), (4, &vkeys), (1, "")] {
         assert!(group(needed, keys).is_err(), "{needed}");
     }
+
     let demanding = group(2, &vkeys)
         .unwrap()
         .jurisdiction(world.trust.jurisdiction())
         .unwrap()
         .clone();
+
     let seats = all_seats(&world);
     let mut signed = world.checkpoint_cosigned_by(&seats, NOON);
     let checkpoint = signed.checkpoint().clone();
@@ -520,6 +557,7 @@ fn a_demanded_witness_is_waited_for() {
         let verified = CosignedCheckpoint::verify(&signed, &demanding, &world.follower, NOON);
         let is_claimed = CosignedCheckpoint::is_claimed(&signed, &demanding, &world.follower, NOON);
         assert_eq!(is_claimed, verified.is_ok());
+
         let few = CheckpointRefusal::TooFewWitnesses { counted, needed: 2 };
         match counted {
             0 | 1 => {
@@ -528,6 +566,7 @@ fn a_demanded_witness_is_waited_for() {
             }
             _ => assert!(verified.is_ok()),
         }
+
         let line = bailiwick_tlog::cosign(name, key, &checkpoint, NOON.seconds()).unwrap();
         signed.add_signature(line).unwrap();
     }
@@ -546,16 +585,19 @@ fn more_cosignatures_are_waited_for_where_the_trust_file_asks() {
     };
     assert!(asking("workflow = 4").is_err());
     assert!(asking("panel = 2").is_err());
+
     let asking = asking("legal-review = 3").unwrap();
     let asking = asking.jurisdiction(world.trust.jurisdiction()).unwrap();
     let two = all_seats(&world)[..5].to_vec();
     let last = seat(Role::LegalReview, 3);
     let mut signed = world.checkpoint_cosigned_by(&two, NOON);
     let refused = CosignedCheckpoint::verify(&signed, asking, &world.follower, NOON);
+
     let is_claimed = |signed: &SignedCheckpoint| {
         CosignedCheckpoint::is_claimed(signed, asking, &world.follower, NOON)
     };
     assert!(!is_claimed(&signed));
+
     let few = CheckpointRefusal::TooFew {
         role: Role::LegalReview,
         counted: 2,
@@ -565,6 +607,7 @@ fn more_cosignatures_are_waited_for_where_the_trust_file_asks() {
     assert!(ReleaseRefusal::from(few).may_pass_later());
     assert!(CommitteesCheckpoint::verify(&signed, asking, &world.follower, NOON).is_ok());
     assert!(CosignedCheckpoint::verify(&signed, &world.trust, &world.follower, NOON).is_ok());
+
     let follower = persist(world.follower.clone());
     let keys = &world.member(last).keys;
     signed

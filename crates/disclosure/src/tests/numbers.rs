@@ -99,6 +99,7 @@ fn a_number_is_released_if_it_was_replaced_only_after_the_order() {
     let mut world = world();
     let case = approved_case(&mut world, &[NUMBER_IN_FORCE]);
     world.sync();
+
     let (subjects, _) = world.assemble_case(&case, seat(Role::Workflow, 1)).unwrap();
     let stated = |issued_at, has_findings| {
         let mut rules = CarryRules::default();
@@ -109,10 +110,12 @@ fn a_number_is_released_if_it_was_replaced_only_after_the_order() {
         let list = properties.bind_with_rules(&mut request, [1; 32], &rules);
         DoubtfulRecords::verify(&subjects, &request, list.as_ref())
     };
+
     assert_eq!(
         stated(NOON, false).err(),
         Some(SubjectRefusal::FindingsNotStated)
     );
+
     // The records were sealed at noon.
     for (issued_at, is_released) in [(NOON.minus(Duration::from_secs(1)), true), (NOON, false)] {
         let mut world = self::world();
@@ -181,6 +184,7 @@ fn the_index_shows_that_the_listed_number_had_ended() {
             .iter()
             .map(|record| indexed(&record.label))
             .collect();
+
         let mut index = PeriodIndex {
             kid: world.header.body.kid,
             category: Category::Phone,
@@ -191,6 +195,7 @@ fn the_index_shows_that_the_listed_number_had_ended() {
             depth: 0,
             root: Digest::default(),
         };
+
         let entries: Vec<_> = records.iter().map(IndexedRecord::entry).collect();
         let bucket = vec![BucketEntry::new(
             index.subject(subject(1)).owner(),
@@ -204,6 +209,7 @@ fn the_index_shows_that_the_listed_number_had_ended() {
             records: records.into_iter().map(ShownRecord::Kept).collect(),
             erasures: Vec::new(),
         }];
+
         let logged = approved_case(&mut world, &[carried, NEW_NUMBER]);
         let omitted = ReleaseRefusal::Index(IndexRefusal::Omitted {
             kid: index.kid,

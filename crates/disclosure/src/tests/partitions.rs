@@ -41,19 +41,23 @@ impl PartitionedWorld {
         assert_eq!(partition_of(&subject(1), COUNT), HERE);
         let mut world = World::for_shard(shard(HERE));
         world.log_leaf(LeafContent::Partitions { count: COUNT });
+
         let minute = NOON.minute().0 - 60;
         world.write(&[(1, 0, minute), (1, 1, minute)]);
         world.write(&[(1, 1, minute + 5)]);
+
         let mut partitioned = Self {
             world,
             log: Vec::new(),
             logged_size: 0,
         };
+
         let origin = "bailiwick.example/FR/2".to_owned();
         partitioned.append(LeafContent::Genesis { origin });
         for block in 0..2 {
             partitioned.append_block(block);
         }
+
         partitioned
     }
 
@@ -167,6 +171,7 @@ fn subproof(old_size: usize, leaves: &[[u8; 32]], whole: bool) -> Vec<[u8; 32]> 
             vec![root(leaves)]
         };
     }
+
     let split = leaves.len().next_power_of_two() / 2;
     if old_size <= split {
         let mut proof = subproof(old_size, &leaves[..split], whole);
@@ -202,6 +207,7 @@ fn a_block_that_the_home_log_does_not_cover_is_refused() {
         shown_case.pages[0].blocks[1].logged = logged;
         shown_case
     };
+
     let refusal = |partitioned: &mut PartitionedWorld, case: &Case| {
         let refusal = partitioned.label_refusal(case);
         assert!(
@@ -209,20 +215,25 @@ fn a_block_that_the_home_log_does_not_cover_is_refused() {
             "{refusal}"
         );
     };
+
     let mut partitioned = PartitionedWorld::new();
     let case = partitioned.approved_case();
     refusal(&mut partitioned, &unlogged(&case, None));
+
     let other = partitioned.proven_leaf(1, partitioned.logged_size);
     refusal(&mut partitioned, &unlogged(&case, Some(other)));
+
     // The same leaf is logged again after the root.
     let late = partitioned.append_block(1);
     let size = partitioned.log.len() as u64;
     let late = partitioned.proven_leaf(late, size);
     refusal(&mut partitioned, &unlogged(&case, Some(late)));
+
     // The leaf's content differs from what the root commits to.
     let mut reopened = partitioned.proven_leaf(2, partitioned.logged_size);
     reopened.leaf.logged_at = Timestamp(1);
     refusal(&mut partitioned, &unlogged(&case, Some(reopened)));
+
     // Only the evidence was refused. The request still passes with honest evidence.
     let seat = seat(Role::Workflow, 1);
     partitioned.world.approvable(&case, seat).unwrap();
@@ -262,6 +273,7 @@ fn a_part_that_was_not_frozen_is_refused() {
     let other = partitioned.append(other);
     let case = partitioned.approved_case();
     let part_index = partitioned.append(LeafContent::Part(case.selection.clone()));
+
     let size = partitioned.log.len() as u64;
     let refusal = LabelRefusal::PartNotLogged { partition: HERE };
     let rooted = partitioned.logged_size;
@@ -279,9 +291,11 @@ fn a_further_partition_does_not_pass_for_the_home_group() {
     let mut partitioned = PartitionedWorld::new();
     let mut case = partitioned.approved_case();
     case.part = None;
+
     for block in &mut case.pages[0].blocks {
         block.logged = None;
     }
+
     let refusal = partitioned.label_refusal(&case);
     assert_eq!(refusal, LabelRefusal::Partition(0));
 
@@ -310,15 +324,18 @@ fn a_partition_where_the_subject_does_not_live_is_refused() {
         })
         .unwrap();
     let elsewhere = partition_of(&subject(strayed), COUNT);
+
     let minute = NOON.minute().0 - 60;
     partitioned.world.write(&[(strayed, 1, minute)]);
     let late = partitioned.append_block(2);
     let mut request = partitioned.world.request(1);
     request.scope[0].subject = subject(strayed);
+
     let request = partitioned.world.with_document(request);
     let case = partitioned.world.find(&request);
     let shown_case = partitioned.with_honest_evidence(&case);
     partitioned.approve(&shown_case);
+
     // The subject's real partition has no logged root yet.
     assert_eq!(
         partitioned.release_refusal(&shown_case),
@@ -327,6 +344,7 @@ fn a_partition_where_the_subject_does_not_live_is_refused() {
             size: partitioned.world.leaves.len() as u64,
         })
     );
+
     let root = PartitionRoot {
         partition: elsewhere,
         ..partitioned.first_root()
@@ -337,12 +355,14 @@ fn a_partition_where_the_subject_does_not_live_is_refused() {
         LabelRefusal::PartNotLogged { partition: HERE },
         "not touched: no root of it counts"
     );
+
     // The request involves this partition for another subject, and the partition also shows the
     // misplaced records.
     let mut request = partitioned.world.request(2);
     let mut line = request.scope[0].clone();
     line.subject = subject(strayed);
     request.scope.push(line);
+
     let request = partitioned.world.with_document(request);
     let both = partitioned.world.find(&request);
     let mut both = partitioned.with_honest_evidence(&both);
@@ -374,20 +394,24 @@ fn the_home_groups_own_part_is_in_its_log() {
         .unwrap();
     let mut world = World::for_shard(shard(0));
     world.log_leaf(LeafContent::Partitions { count: COUNT });
+
     let minute = NOON.minute().0 - 60;
     world.write(&[(number, 0, minute), (number, 1, minute)]);
     let mut request = world.request(1);
     request.scope[0].subject = subject(number);
+
     let request = world.with_document(request);
     let case = world.find(&request);
     world.submit_case(&case);
     world.approve_by_quorums(&case);
+
     let seat = seat(Role::Workflow, 1);
     let refusal = world.release_refusal(&case, seat);
     let size = world.leaves.len() as u64;
     let missing = ReleaseRefusal::Partitions(PartitionRefusal::NoPart { size });
     assert_eq!(refusal, missing);
     assert!(refusal.may_pass_later());
+
     world.log_leaf(LeafContent::Part(case.selection.clone()));
     world.approvable(&case, seat).unwrap();
 }
@@ -401,10 +425,12 @@ fn a_root_that_forks_a_partition_stops_the_follower() {
     let before = partitioned.world.follower.clone();
     partitioned.world.sync();
     assert_ne!(partitioned.world.follower, before);
+
     partitioned.append_block(0);
     let good = partitioned.root();
     let mut forked = good.clone();
     forked.root.0[0] ^= 1;
+
     let mut beyond = good.clone();
     beyond.partition = COUNT;
     let count = LeafContent::Partitions { count: COUNT };
@@ -418,6 +444,7 @@ fn a_root_that_forks_a_partition_stops_the_follower() {
         let refused = fold_extra_leaf(&partitioned.world, content);
         assert_eq!(refused.unwrap_err(), FollowError::Partitions { index });
     }
+
     fold_extra_leaf(&partitioned.world, LeafContent::PartitionRoot(good)).unwrap();
 }
 
@@ -459,6 +486,7 @@ fn a_request_after_a_growth_needs_the_added_partition_too() {
     let case = earlier.approved_case();
     earlier.world.log_leaf(growth.clone());
     earlier.world.approvable(&case, seat).unwrap();
+
     let layout = earlier.world.follower.partitions().layout();
     let partition = layout.of_subject(&subject(1)).nth(1).unwrap();
     assert!(fold_extra_leaf(&earlier.world, LeafContent::Partitions { count: 63 }).is_err());
@@ -471,6 +499,7 @@ fn a_request_after_a_growth_needs_the_added_partition_too() {
         later.release_refusal(&case),
         ReleaseRefusal::Partitions(PartitionRefusal::NoRoot { partition, size })
     );
+
     let root = PartitionRoot {
         partition,
         ..later.first_root()

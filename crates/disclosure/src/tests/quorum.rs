@@ -40,6 +40,7 @@ fn mix_two_requests_releases_nothing() {
         world.approve(&first, seat(Role::Workflow, slot));
         world.approve(&second, seat(Role::LegalReview, slot));
     }
+
     assert_eq!(
         check_quorum(&mut world, &first),
         too_few(Role::LegalReview, 0)
@@ -140,12 +141,15 @@ fn namesake_elsewhere_does_not_approve() {
     for role in Role::ALL {
         world.approve(&case, seat(role, 1));
     }
+
     world.approve(&case, seat(Role::LegalReview, 2));
+
     // Another jurisdiction knows this key under the name of workflow slot 2's reviewer.
     let namesake = SigningKey::from_bytes(&[77; 32]);
     let statement = world.statement(&case, seat(Role::Workflow, 2));
     world.log_approval(statement, &namesake);
     assert_eq!(check_quorum(&mut world, &case), too_few(Role::Workflow, 1));
+
     // A reviewer of another slot in the same committee signs for this slot.
     let statement = world.statement(&case, seat(Role::Workflow, 2));
     let neighbour = world.member(seat(Role::Workflow, 3)).reviewer.clone();
@@ -171,6 +175,7 @@ fn same_person_in_both_roles_is_refused() {
             .to_string()
             .contains("one person decides for two slots")
     );
+
     let person = world.member(w).person.clone();
     world.trust.roster.legal_review.members[0].reviewers[0].person = person;
     let expected = QuorumRefusal::SamePerson {
@@ -201,16 +206,19 @@ fn a_passkeys_approval_counts_if_every_field_is_right() {
     let mut world = World::new();
     world.trust.second_look = SecondLookWait::NONE;
     seat_deputy(&mut world, passkey().identity());
+
     let case = world.submit(&world.request(1));
     world.approve(&case, seat(Role::LegalReview, 1));
     world.approve(&case, seat(Role::LegalReview, 2));
     world.approve(&case, seat(Role::Workflow, 2));
+
     let statement = world.statement(&case, seat(Role::Workflow, 1));
     for (description, approval) in wrong_decisions(&statement) {
         world.log_leaf(LeafContent::Decision(Box::new(approval)));
         let counted = check_quorum(&mut world, &case);
         assert_eq!(counted, too_few(Role::Workflow, 1), "{description}");
     }
+
     let approval = signer::decide(&statement);
     world.log_leaf(LeafContent::Decision(Box::new(approval)));
     assert_eq!(check_quorum(&mut world, &case), Ok(()));
@@ -260,6 +268,7 @@ fn decision_by_revoked_reviewer_is_refused() {
     let mut world = World::new();
     let case = world.approved_case();
     assert_eq!(check_quorum(&mut world, &case), Ok(()));
+
     // The certificate still names the key, but the trust file no longer does.
     let revoked = IdentityKey::of(&world.member(seat(Role::Workflow, 1)).reviewer);
     let reviewers = &mut world.trust.roster.workflow.members[0].reviewers;
@@ -268,6 +277,7 @@ fn decision_by_revoked_reviewer_is_refused() {
         check_quorum(&mut world, &case),
         Err(QuorumRefusal::Certificate(_))
     ));
+
     // The trust file lists a second reviewer for the slot, but the certificate does not.
     let mut world = World::new();
     let late = SigningKey::from_bytes(&[78; 32]);
@@ -276,6 +286,7 @@ fn decision_by_revoked_reviewer_is_refused() {
         person: name("late"),
         key: IdentityKey::of(&late),
     });
+
     let case = world.submit(&world.request(1));
     world.approve(&case, seat(Role::Workflow, 1));
     let statement = world.statement(&case, seat(Role::Workflow, 2));
@@ -293,11 +304,13 @@ fn approval_for_generation_one_is_void_after_narrowing() {
     let mut narrowed = first.request.clone();
     narrowed.generation = 2;
     narrowed.scope[0].from.0 += 60;
+
     let second = world.submit(&narrowed);
     assert_eq!(
         check_quorum(&mut world, &second),
         too_few(Role::Workflow, 0)
     );
+
     // The old approvals do not count either if a vault logs them again with the new request's id.
     let statement = world.statement(&first, seat(Role::Workflow, 1));
     let mut relabelled = bailiwick_envelope::approval::Approval::sign(
@@ -306,6 +319,7 @@ fn approval_for_generation_one_is_void_after_narrowing() {
     );
     relabelled.statement.request = second.request.id();
     relabelled.statement.selection = second.selection.id();
+
     let content = bailiwick_envelope::leaf::LeafContent::Decision(Box::new(relabelled));
     world.log_leaf(content);
     assert_eq!(
@@ -322,14 +336,17 @@ fn decisions_bind_selection_and_certificates() {
     world.approve(&case, seat(Role::LegalReview, 1));
     world.approve(&case, seat(Role::LegalReview, 2));
     world.approve(&case, seat(Role::Workflow, 1));
+
     let seat = seat(Role::Workflow, 2);
     let key = world.member(seat).reviewer.clone();
     let mut statement = world.statement(&case, seat);
     statement.selection.0[0] ^= 1;
     world.log_approval(statement, &key);
+
     let mut statement = world.statement(&case, seat);
     statement.rosters[0].roster = 1;
     world.log_approval(statement, &key);
+
     let mut statement = world.statement(&case, seat);
     statement.rosters.clear();
     world.log_approval(statement, &key);
@@ -350,11 +367,13 @@ fn a_refusal_takes_the_slots_approval_back() {
         check_quorum(&mut world, &case),
         too_few(Role::LegalReview, 1)
     );
+
     world.approve(&case, member_seat);
     assert_eq!(
         check_quorum(&mut world, &case),
         too_few(Role::LegalReview, 1)
     );
+
     world.approve(&case, seat(Role::LegalReview, 3));
     assert_eq!(check_quorum(&mut world, &case), Ok(()));
 }
@@ -426,17 +445,21 @@ fn empty_allow_list_is_nobody() {
     assert!(refusal.contains("R01"), "{refusal}");
     let refusal = with_policy(|p| p.replace(r#"forums = ["FR"]"#, "forums = []"));
     assert!(refusal.contains("R18"), "{refusal}");
+
     let refusal = with_policy(|p| p.replace(r#"["phone", "ip"]"#, "[]"));
     assert!(refusal.contains("R17"), "{refusal}");
+
     // An empty list of recipients or edges allows none.
     let mut world = World::new();
     let case = world.approved_case();
     world.trust.recipients.clear();
+
     let seat = seat(Role::Workflow, 1);
     assert!(matches!(
         world.release_refusal(&case, seat),
         ReleaseRefusal::Request(_)
     ));
+
     let mut world = World::new();
     let case = world.approved_case();
     world.trust.edges.clear();
@@ -444,10 +467,12 @@ fn empty_allow_list_is_nobody() {
         world.release_refusal(&case, seat),
         ReleaseRefusal::Labels(_)
     ));
+
     // Without its own copy of the policy, an approver releases nothing.
     let mut world = World::new();
     let case = world.approved_case();
     world.policies = crate::PolicyCopies::default();
+
     let refusal = world.release_refusal(&case, seat);
     assert!(matches!(
         refusal,
@@ -474,6 +499,7 @@ fn a_larger_quorum_of_the_policy_is_waited_for() {
     };
     assert_eq!(refusal, ReleaseRefusal::Policy(too_few));
     assert!(refusal.may_pass_later());
+
     world.approve(&case, seat(Role::Workflow, 3));
     assert!(world.run_checks(&case, member_seat).is_ok());
 }

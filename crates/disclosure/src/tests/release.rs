@@ -33,6 +33,7 @@ fn selected_records(world: &World, case: &Case) -> Vec<SelectedRecord> {
         .flat_map(|block| &block.records)
         .map(|row| (row.record, &row.ciphertext))
         .collect();
+
     case.pages
         .iter()
         .flat_map(|page| &page.records)
@@ -63,6 +64,7 @@ fn release_and_open(world: &mut World, case: &Case) -> usize {
             }
         }
     }
+
     let kid = world.certificate.kid(0).unwrap();
     let certificates = BTreeMap::from([(kid, &world.certificate)]);
     let records = selected_records(world, case);
@@ -91,6 +93,7 @@ fn a_large_selection_comes_in_chunks() {
         let records: Vec<_> = (0..700).map(|_| (1, 1, minute)).collect();
         world.write(&records);
     }
+
     let case = world.approved_case();
     let seat = seat(Role::Workflow, 1);
     let approvable = world.approvable(&case, seat).unwrap();
@@ -101,6 +104,7 @@ fn a_large_selection_comes_in_chunks() {
         sealed.iter().map(|p| p.place.chunk).collect::<Vec<_>>(),
         [0, 1]
     );
+
     let identity = member.keys.identity();
     let open =
         |position: usize| open_partial(&world.recipient, &sealed[position], &identity).unwrap();
@@ -140,6 +144,7 @@ fn a_partial_is_begun_before_there_are_values() {
         approvable.begin_partial(&world.follower, &mut world.rng)
     };
     assert!(!begin(&mut approvable, &mut world), "there is no leaf");
+
     world.log_leaf(LeafContent::Release(*approvable.intent()));
     let logged = world.release_logged(&approvable).unwrap();
     assert!(begin(&mut approvable, &mut world));
@@ -163,17 +168,20 @@ fn recalled_request_not_released() {
         reason: "annulled".to_owned(),
         by: name("judge"),
     };
+
     let seat = seat(W1.0, W1.1);
     let mut world = World::new();
     let case = world.approved_case();
     let approvable = world.approvable(&case, seat).unwrap();
     world.log_leaf(LeafContent::Release(*approvable.intent()));
     world.log_leaf(recall(&case));
+
     let refusal = world.release_logged(&approvable).unwrap_err();
     let late = ReleaseLoggedRefusal::Request(RequestRefusal::Recalled {
         index: world.leaves.len() as u64 - 1,
     });
     assert_eq!(refusal, ReleaseRefusal::Logged(late));
+
     let refusal = world.release_refusal(&case, seat);
     assert!(matches!(
         refusal,
@@ -193,6 +201,7 @@ fn a_recall_beyond_the_checkpoint_counts() {
         reason: "annulled".to_owned(),
         by: name("judge"),
     });
+
     world.sync();
     let refusal = world
         .logged_request(&checkpoint, &case.request)
@@ -212,11 +221,13 @@ fn frozen_jurisdiction_releases_nothing() {
     let case = world.approved_case();
     let approvable = world.approvable(&case, seat).unwrap();
     world.log_leaf(LeafContent::Release(*approvable.intent()));
+
     let freeze = LeafContent::Freeze {
         reason: "alarm".to_owned(),
         by: name("operator"),
     };
     world.log_leaf(freeze);
+
     let late = world.release_logged(&approvable).unwrap_err();
     assert!(matches!(
         late,
@@ -226,6 +237,7 @@ fn frozen_jurisdiction_releases_nothing() {
         world.release_refusal(&case, seat),
         ReleaseRefusal::Frozen(_)
     ));
+
     world.log_leaf(LeafContent::Unfreeze {
         by: name("operator"),
     });
@@ -262,6 +274,7 @@ fn a_leaf_before_the_quorum_does_not_count() {
     let case = world.submit(&world.request(1));
     world.log_leaf(LeafContent::Release(intent));
     world.approve_by_quorums(&case);
+
     let approvable = world.approvable(&case, seat).unwrap();
     assert_eq!(*approvable.intent(), intent);
     let refusal = world.release_logged(&approvable).unwrap_err();
@@ -284,9 +297,11 @@ fn rerelease_other_recipient_refused() {
     let mut request = case.request.clone();
     let thief = bailiwick_threshold::DecapsulationKey::from_bytes(&[66; 32]);
     request.recipient.key = thief.encapsulation_key();
+
     let other = world.submit(&request);
     let refusal = world.release_refusal(&other, seat);
     assert_eq!(refusal, ReleaseRefusal::Request(RequestRefusal::Recipient));
+
     // The approvals do not transfer even if the trust file lists the other recipient.
     world.trust.recipients[0].key = thief.encapsulation_key();
     assert!(matches!(
@@ -304,6 +319,7 @@ fn rerelease_other_recipient_refused() {
     };
     world.log_leaf(LeafContent::Release(forged));
     world.log_leaf(LeafContent::Release(*approvable.intent()));
+
     let refusal = world.release_logged(&approvable).unwrap_err();
     assert!(matches!(
         refusal,
@@ -357,6 +373,7 @@ fn checks_of_two_requests_do_not_go_together() {
     let first = world.approved_case();
     let second = world.submit(&world.request(2));
     world.approve_by_quorums(&second);
+
     let seat = seat(W1.0, W1.1);
     let keys = |world: &World| world.members.iter().position(|m| m.seat == seat).unwrap();
     let a = world.run_checks(&first, seat).unwrap();
@@ -365,9 +382,11 @@ fn checks_of_two_requests_do_not_go_together() {
         quorum: b.quorum,
         ..a
     };
+
     let member = &world.members[keys(&world)].keys;
     let error = crate::ApprovableRelease::new(mixed, member).unwrap_err();
     assert_eq!(error, mismatch_refusal("quorum"));
+
     let mixed = crate::Checks {
         policy: world.run_checks(&first, seat).unwrap().policy,
         ..world.run_checks(&second, seat).unwrap()
@@ -407,6 +426,7 @@ fn budgets_per_request_and_day_hold() {
     let mut world = World::new();
     let case = world.approved_case();
     world.trust.budget.records_per_request = 2;
+
     let refusal = world.release_refusal(&case, seat);
     let expected = PolicyRefusal::RequestBudget {
         count: 3,
@@ -419,10 +439,12 @@ fn budgets_per_request_and_day_hold() {
     let case = world.approved_case();
     let approvable = world.approvable(&case, seat).unwrap();
     drop(world.release_order(approvable).unwrap());
+
     // Releasing the same request again does not count twice.
     assert!(world.approvable(&case, seat).is_ok());
     let second = world.submit(&world.request(2));
     world.approve_by_quorums(&second);
+
     let expected = PolicyRefusal::DayBudget {
         used: 3,
         count: 3,
@@ -430,9 +452,11 @@ fn budgets_per_request_and_day_hold() {
     };
     let full = ReleaseRefusal::Policy(expected);
     assert_eq!(world.release_refusal(&second, seat), full);
+
     // The next day's budget applies once no leader could still date a leaf on the previous day.
     world.now = world.now.plus(MIDNIGHT);
     assert_eq!(world.release_refusal(&second, seat), full);
+
     world.now = world.now.plus(STAMP_LEAD);
     assert!(world.approvable(&second, seat).is_ok());
 }
@@ -444,14 +468,17 @@ fn release_posted_just_after_midnight_counts_on_both_days() {
     let seat = seat(W1.0, W1.1);
     let mut world = World::new();
     world.trust.budget.records_per_day = 8;
+
     let first = world.approved_case();
     let approvable = world.approvable(&first, seat).unwrap();
     drop(world.release_order(approvable).unwrap());
+
     let [second, third] = [2, 3].map(|salt| {
         let case = world.submit(&world.request(salt));
         world.approve_by_quorums(&case);
         case
     });
+
     let midnight = world.now.plus(MIDNIGHT);
     world.now = midnight;
     let posted = world.approvable(&second, seat).unwrap();
@@ -466,6 +493,7 @@ fn release_posted_just_after_midnight_counts_on_both_days() {
             now,
         )
     };
+
     let full = PolicyRefusal::DayBudget {
         used: 6,
         count: 3,
@@ -483,9 +511,11 @@ fn a_full_day_delays_an_order_and_stops_no_other() {
     let seat = seat(W1.0, W1.1);
     let mut world = World::new();
     world.trust.budget.records_per_day = 5;
+
     let first = world.approved_case();
     let second = world.submit(&world.request(2));
     world.approve_by_quorums(&second);
+
     let posted = world.approvable(&first, seat).unwrap();
     let late = world.approvable(&second, seat).unwrap();
     let beside = |world: &World, other| {
@@ -498,6 +528,7 @@ fn a_full_day_delays_an_order_and_stops_no_other() {
             world.now,
         )
     };
+
     let full = PolicyRefusal::DayBudget {
         used: 3,
         count: 3,
@@ -509,6 +540,7 @@ fn a_full_day_delays_an_order_and_stops_no_other() {
     world.log_leaf(LeafContent::Release(*posted.intent()));
     world.log_leaf(LeafContent::Release(*late.intent()));
     assert!(world.release_logged(&posted).is_ok());
+
     let refused = ReleaseLoggedRefusal::Budget(full.clone());
     assert_eq!(
         world.release_logged(&late).unwrap_err(),
@@ -536,9 +568,11 @@ fn authority_budget_counts_requests_without_orders() {
     let seat = seat(W1.0, W1.1);
     let mut world = World::new();
     world.trust.budget.orders.requests_per_authority_day = 1;
+
     let first = world.approved_case();
     let approvable = world.approvable(&first, seat).unwrap();
     drop(world.release_order(approvable).unwrap());
+
     let second = world.submit(&world.request(2));
     world.approve_by_quorums(&second);
     let refused = ReleaseRefusal::Policy(PolicyRefusal::OrderBudget {
@@ -547,19 +581,23 @@ fn authority_budget_counts_requests_without_orders() {
         more: 1,
         budget: 1,
     });
+
     // No vault has shown the first request, so it counts until it is known to belong to another
     // authority.
     assert_eq!(world.release_refusal(&second, seat), refused);
+
     let unread = |world: &World, case: &Case| {
         let follower = &world.follower;
         let request = case.request.id();
         world.earlier.unread_releases(follower, seat, request)
     };
     assert_eq!(unread(&world, &second), [first.request.id()]);
+
     world.earlier.add(&first.request);
     assert_eq!(world.release_refusal(&second, seat), refused);
     let mut other = second.request.clone();
     other.authority = name("parquet-paris");
+
     let asker = world
         .earlier
         .asking_authority(&world.follower, seat, &other);
@@ -584,9 +622,11 @@ fn a_log_whose_time_stands_still_gives_no_second_budget() {
     let seat = seat(W1.0, W1.1);
     let mut world = World::new();
     world.trust.budget.records_per_day = 5;
+
     let first = world.approved_case();
     let second = world.submit(&world.request(2));
     world.approve_by_quorums(&second);
+
     let stamp = world.now;
     let tomorrow = stamp.plus(MIDNIGHT + STAMP_LEAD);
     let release = |world: &mut World, case| {
@@ -598,6 +638,7 @@ fn a_log_whose_time_stands_still_gives_no_second_budget() {
         world.release_logged(&approvable).map(drop)
     };
     assert_eq!(release(&mut world, &first), Ok(()));
+
     let expected = PolicyRefusal::DayBudget {
         used: 3,
         count: 3,
@@ -649,15 +690,18 @@ fn empty_and_oversize_selections_refused() {
     let mut world = World::new();
     let mut request = world.request(1);
     request.scope[0].subject = super::world::subject(9);
+
     let request = world.with_document(request);
     let case = world.submit(&request);
     world.approve_by_quorums(&case);
+
     let refusal = world.release_refusal(&case, seat);
     assert_eq!(refusal, ReleaseRefusal::Selection(SelectionRefusal::Empty));
 
     let mut world = World::new();
     let mut request = world.request(1);
     request.cap = 2;
+
     let case = world.submit(&request);
     world.approve_by_quorums(&case);
     assert!(matches!(

@@ -111,6 +111,7 @@ impl Story {
         let Some(ReleaseAction::Seal { order, count: 3 }) = action else {
             panic!("{action:?}");
         };
+
         let member = self
             .world
             .members
@@ -157,21 +158,25 @@ fn a_release_goes_from_its_approval_to_the_leaders_spool() {
     let foreseen = State::Foreseen(Some(fetched.clone()));
     let (due, action) = expect_kept(foreseen.apply_event(ReleaseEvent::Approved));
     assert!(action.is_none());
+
     let (due, action) = expect_kept(due.apply_event(wake_event(None)));
     assert!(matches!(action, Some(ReleaseAction::Check)));
     let (due, action) = expect_kept(due.apply_event(ReleaseEvent::NotYet));
     assert!(action.is_none());
     assert_eq!(Arc::strong_count(&fetched), 2, "it is not fetched twice");
+
     let (intended, _) = expect_kept(due.apply_event(story.passed_event()));
     assert_eq!(Arc::strong_count(&fetched), 1, "nobody needs it any more");
     let (intended, action) = expect_kept(intended.apply_event(ReleaseEvent::IntentPosted));
     assert!(matches!(action, Some(ReleaseAction::FindLeaf)));
+
     let (intended, action) = expect_kept(intended.apply_event(ReleaseEvent::NotYet));
     assert!(action.is_none());
     let logged = story.log_intent(&intended);
     let (sealing, action) = expect_kept(intended.apply_event(logged));
     assert!(matches!(&sealing, State::Sealing(one) if one.register == REGISTER));
     assert!(matches!(action, Some(ReleaseAction::Seal { .. })));
+
     let State::Sealed(outbox) = Story::new().sealed_state() else {
         panic!("it is sealed");
     };
@@ -226,6 +231,7 @@ fn a_refusal_waits_until_all_that_it_rests_on_is_cosigned() {
         assert_eq!(matches!(action, Some(ReleaseAction::Refuse(_))), is_final);
         state = next;
     }
+
     // The refusal is not reported a second time.
     let (state, action) = expect_kept(state.apply_event(wake_event(None)));
     assert!(matches!(state, State::Refused) && action.is_none());
@@ -257,6 +263,7 @@ fn a_late_refusal_is_not_put_off_for_ever() {
                 let logged = story.log_intent(&state);
                 (state, _) = expect_kept(state.apply_event(logged));
             }
+
             let cosigned = folded - 2;
             let other = ReleaseLoggedRefusal::OtherRelease { index: 9 };
             let (next, action) =
@@ -297,9 +304,11 @@ fn a_release_that_waits_for_room_in_the_budget_says_so_once() {
         expect_kept(State::default().apply_event(refusal_event(over_budget(), SIZES)));
     let (mut state, second) = expect_kept(state.apply_event(refusal_event(over_budget(), SIZES)));
     assert!(is_reported(&first) && !is_reported(&second) && state.is_over_budget());
+
     if let State::Due(due) = &mut state {
         due.note_room();
     }
+
     let (_, again) = expect_kept(state.apply_event(refusal_event(over_budget(), SIZES)));
     assert!(is_reported(&again));
 
@@ -309,6 +318,7 @@ fn a_release_that_waits_for_room_in_the_budget_says_so_once() {
     let (intended, second) = expect_kept(intended.apply_event(refusal_event(late(), SIZES)));
     assert!(is_reported(&first) && !is_reported(&second) && intended.is_over_budget());
     assert!(matches!(intended, State::Intended(_)), "its leaf stands");
+
     let (due, _) = expect_kept(intended.apply_event(ReleaseEvent::IntentRefused));
     assert!(due.is_over_budget(), "it was said");
 }
@@ -384,6 +394,7 @@ fn outdated_checks_are_made_again() {
         assert!(matches!(state, State::Due(_)));
         assert!(matches!(action, Some(ReleaseAction::Check)));
     }
+
     // An unusable checkpoint, or an intent that the leader refuses, does not make the release fail.
     let stale = CheckpointRefusal::OtherOrigin;
     let (state, action) = expect_kept(
@@ -392,6 +403,7 @@ fn outdated_checks_are_made_again() {
             .apply_event(refusal_event(stale, SIZES)),
     );
     assert!(matches!(state, State::Intended(_)) && action.is_none());
+
     for event in [ReleaseEvent::IntentRefused, ReleaseEvent::Interrupted] {
         let (state, action) = expect_kept(story.intended_state().apply_event(event));
         assert!(matches!(state, State::Due(_)) && action.is_none());
@@ -444,12 +456,14 @@ fn a_partial_that_was_not_taken_is_sent_again() {
         at: at + after,
         now: NOON,
     };
+
     let sent = ReleaseEvent::Sent {
         taken: 0,
         refused_at: Some(at),
     };
     let (state, action) = expect_kept(Story::new().sealed_state().apply_event(sent));
     assert!(state.is_refused_by_leader() && action.is_none());
+
     let (state, action) = expect_kept(state.apply_event(wake(Duration::ZERO)));
     assert!(action.is_none());
     let (_, action) = expect_kept(state.apply_event(wake(SEND_AGAIN)));
@@ -476,6 +490,7 @@ fn a_new_leader_gets_everything_again() {
             other => panic!("{other:?}"),
         }
     }
+
     let doubtful = ReleaseEvent::LeaderChanged {
         is_over: false,
         is_doubtful: true,
@@ -504,6 +519,7 @@ fn state_derived_from_a_destroyed_key_is_dropped() {
                 .apply_event(ReleaseEvent::Destroyed(destroyed)),
         );
         assert!(matches!(state, State::Due(_)), "its parts are open");
+
         for state in [story.sealed_state(), story.delivered_state()] {
             let (state, action) =
                 expect_kept(state.apply_event(ReleaseEvent::Destroyed(destroyed)));
@@ -555,6 +571,7 @@ fn nothing_of_an_ended_request_stays() {
         let name = format!("{state:?}");
         assert!(matches!(state.apply_event(over()), (None, None)), "{name}");
     }
+
     let fetched = Arc::new(());
     let state = State::Foreseen(Some(fetched.clone()));
     let (due, _) = expect_kept(state.apply_event(ReleaseEvent::Approved));
@@ -564,6 +581,7 @@ fn nothing_of_an_ended_request_stays() {
         (None, None)
     ));
     assert_eq!(Arc::strong_count(&fetched), 1);
+
     for end in [RequestEnd::Recalled, RequestEnd::Acknowledged] {
         for state in [
             story.sealed_state(),
@@ -576,6 +594,7 @@ fn nothing_of_an_ended_request_stays() {
             ));
         }
     }
+
     // Partials are dropped once they are older than any vault would keep them.
     let late = ReleaseEvent::Woken {
         end: None,

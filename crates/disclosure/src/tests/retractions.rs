@@ -145,6 +145,7 @@ fn a_vaults_word_for_a_retraction_excuses_nothing() {
         sign_in_one_committee,
         sign_as_vault,
     ];
+
     let signed: [fn(&mut Retraction); 5] = [
         |it| it.entered_by = name("person-workflow-1"),
         |it| it.filter = RecordFilter::new(Timestamp(0), Timestamp(NOON.0 - 1)),
@@ -152,6 +153,7 @@ fn a_vaults_word_for_a_retraction_excuses_nothing() {
         |it| it.filter.from = NOON.minute(),
         |it| it.accounts = [AccountHash::of(&subject(2))].into(),
     ];
+
     let logs: [[&'static [RetractionPhase]; 2]; 5] = [
         [&[], &[]],
         [&[Waiting], &[InEffect]],
@@ -159,6 +161,7 @@ fn a_vaults_word_for_a_retraction_excuses_nothing() {
         [&[Waiting, InEffect, Undone, InEffect], &[]],
         [&[Waiting, Refused, InEffect], &[]],
     ];
+
     let mut stories = Vec::from(shown.map(|shown| Story { shown, ..HONEST }));
     stories.extend(signed.map(|signed| Story { signed, ..HONEST }));
     stories.extend(logs.map(|[logged_before, logged_after]| Story {
@@ -166,6 +169,7 @@ fn a_vaults_word_for_a_retraction_excuses_nothing() {
         logged_after,
         ..HONEST
     }));
+
     for (number, story) in stories.into_iter().enumerate() {
         assert!(!story.passes_the_index(|_| ()), "story {number}");
         assert!(!story.passes_a_third_vault(), "story {number}");

@@ -31,14 +31,17 @@ impl Story {
         let seat = seat(Role::Workflow, 1);
         let identity = world.member(seat).keys.identity();
         world.follower = world.follower.clone().with_member(identity);
+
         let mut request = world.request(1);
         request.not_after = NOON.plus(10 * DAY);
         let case = world.submit(&request);
         world.approve_by_quorums(&case);
+
         let approvable = world.approvable(&case, seat).unwrap();
         let order = world.release_order(approvable).unwrap();
         let member = world.members.iter().find(|m| m.seat == seat).unwrap();
         let sealed = order.seal(&member.keys, &mut world.rng, world.now);
+
         Self {
             seat,
             request: request.id(),
@@ -78,6 +81,7 @@ fn nothing_is_sent_again_for_a_request_that_has_ended() {
     let story = Story::new();
     let request = story.request;
     assert_eq!(story.sendable_partials(), Ok(1));
+
     let reason = "annulled".to_owned();
     let by = name("judge");
     let (sent, index) = story.sendable_after_logging(LeafContent::Recall {
@@ -86,9 +90,11 @@ fn nothing_is_sent_again_for_a_request_that_has_ended() {
         by,
     });
     assert_eq!(sent, Err(RequestRefusal::Recalled { index }.into()));
+
     let code = RefusalCode::Overbroad;
     let (sent, index) = Story::new().sendable_after_logging(LeafContent::Refusal { request, code });
     assert_eq!(sent, Err(RequestRefusal::Refused { index }.into()));
+
     let lapsed = Story::new().sendable_at(NOON.plus(10 * DAY));
     assert_eq!(lapsed, Err(RequestRefusal::Expired.into()));
 }
@@ -103,6 +109,7 @@ fn outdated_partials_are_checked_again_before_resending() {
     let key = story.world.member(member_seat).keys.signing_key();
     let erased = EraseIntent::sign(kid, member_seat.role, member_seat.slot, NOON, key);
     assert!(story.sealed.uses_period_key(kid));
+
     let suspended = AuthorityChange {
         authority: name("tribunal-paris"),
         digest: Digest([1; 32]),
@@ -114,6 +121,7 @@ fn outdated_partials_are_checked_again_before_resending() {
         let (sent, _) = Story::new().sendable_after_logging(content);
         assert_eq!(sent, Err(ReleaseLoggedRefusal::Outdated));
     }
+
     let last = NOON.plus(SPOOL_LIFETIME);
     assert_eq!(Story::new().sendable_at(last), Ok(1));
     let late = last.plus(Duration::from_secs(1));
@@ -136,11 +144,13 @@ fn partials_are_sent_after_a_freeze_ends() {
     };
     story.world.log_leaf(freeze);
     story.world.sync();
+
     let index = story.world.leaves.len() as u64 - 1;
     assert_eq!(
         story.sendable_partials(),
         Err(FrozenRefusal::Frozen { index }.into())
     );
+
     let (sent, _) = story.sendable_after_logging(LeafContent::Unfreeze { by });
     assert_eq!(sent, Ok(1));
 }

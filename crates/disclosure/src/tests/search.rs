@@ -60,12 +60,14 @@ fn a_search_finds_the_records_of_a_number_or_an_address() {
     let case = submit_and_approve(&mut world, case);
     let tokens = world.search_tokens(&case);
     assert_eq!(tokens.len(), 2);
+
     let mut subjects: Vec<_> = tokens
         .iter()
         .map(|token| subjects_with_token(&world, token))
         .collect();
     subjects.sort_by_key(Vec::len);
     assert_eq!(subjects, [vec![subject(1)], vec![subject(1), subject(2)]]);
+
     // Another number has a different token in the same session, which matches no record.
     let request = world.search_request(&["+33600000000"]);
     let case = world.select_sessions(&request);
@@ -100,21 +102,25 @@ fn an_entry_that_is_not_of_the_scope_is_refused() {
         |entry| entry.alpha = Digest([1; 32]),
         |entry| entry.proof.push(Digest([1; 32])),
     ];
+
     for change in change {
         let refusal = refusal_after_change(|_, case| change(&mut case.pages[0].records[1]));
         let outside = LabelRefusal::OutOfScope { index: 1 };
         assert_eq!(refusal, ReleaseRefusal::Labels(outside));
     }
+
     let refusal = refusal_after_change(|_, case| case.pages[0].sessions.clear());
     assert!(matches!(
         refusal,
         ReleaseRefusal::Labels(LabelRefusal::NoSession(_))
     ));
+
     let refusal = refusal_after_change(|_, case| case.pages[0].records.swap(0, 1));
     assert!(matches!(
         refusal,
         ReleaseRefusal::Labels(LabelRefusal::Index { .. })
     ));
+
     let refusal = refusal_after_change(|_, case| {
         let first = case.pages[0].records[0].clone();
         case.pages[0].records[1] = EvidenceRecord { index: 1, ..first };
@@ -131,16 +137,19 @@ fn a_session_outside_the_window_is_refused() {
     let mut world = world();
     let other_search = world.search_request(&[ADDRESS]);
     let mut request = other_search.clone();
+
     // The session was opened at noon.
     request.scope[0].to = NOON.minute();
     let honest = world.select_sessions(&request);
     assert_eq!(honest.selection.count, 0);
+
     let mut case = world.select_sessions(&other_search);
     case.selection = Selection {
         request: request.id(),
         ..case.selection
     };
     case.request = request;
+
     let case = submit_and_approve(&mut world, case);
     let outside = LabelRefusal::OutOfScope { index: 0 };
     assert_eq!(
@@ -159,6 +168,7 @@ fn a_session_whose_keys_end_before_the_search_is_refused() {
         let mut request = world.search_request(&[NUMBER]);
         request.not_after = erase_by.minus(DELIVERY_TIME);
         request.not_after.0 += u64::from(is_late);
+
         let case = world.select_sessions(&request);
         let case = submit_and_approve(&mut world, case);
         match world.approvable(&case, first_workflow_seat()) {
@@ -191,6 +201,7 @@ fn a_search_is_for_the_orders_numbers_and_addresses_alone() {
         assert_eq!(first, other);
         first
     };
+
     let account = refuse(|world| {
         let mut request = world.request(1);
         request.purpose = Purpose::Search;
@@ -199,18 +210,21 @@ fn a_search_is_for_the_orders_numbers_and_addresses_alone() {
         world.select_sessions(&request)
     });
     assert_eq!(account, SubjectRefusal::SearchedAccount);
+
     let scoped = refuse(|world| {
         let mut request = world.search_request(&[NUMBER]);
         request.scope[0].subject = subject(1);
         world.select_sessions(&request)
     });
     assert_eq!(scoped, SubjectRefusal::NotNamed { line: 0 });
+
     let fewer = refuse(|world| {
         let mut request = world.search_request(&[NUMBER, ADDRESS]);
         request.scope.truncate(1);
         world.select_sessions(&request)
     });
     assert_eq!(fewer, SubjectRefusal::NotAsked(1));
+
     let kind = refuse(|world| {
         let mut request = world.search_request(&[NUMBER]);
         request.scope[0].categories = vec![Category::Ip];
@@ -229,10 +243,12 @@ fn an_ordinary_request_selects_no_session() {
     for record in &mut case.pages[0].records {
         record.label.block = SEARCH_BLOCK;
     }
+
     let case = submit_and_approve(&mut world, case);
     assert!(has_no_block(
         &world.release_refusal(&case, first_workflow_seat())
     ));
+
     // The attack also fails if an edge signs such a block.
     let mut case = case;
     let block = &mut case.pages[0].blocks[0];
@@ -295,17 +311,22 @@ fn a_search_counts_as_an_order_and_not_as_records() {
     });
     world.trust.budget.records_per_request = 2;
     world.trust.budget.records_per_day = 2;
+
     let request = world.search_request(&[NUMBER, ADDRESS, "+4930123456"]);
     let case = world.select_sessions(&request);
     assert_eq!(case.selection.count, 3);
+
     let case = submit_and_approve(&mut world, case);
     world.earlier.add(&case.request);
     assert_eq!(world.search_tokens(&case).len(), 3);
+
     let ordinary = world.submit(&world.request(2));
     assert_eq!(ordinary.selection.count, 2);
     world.approve_by_quorums(&ordinary);
+
     let approvable = world.approvable(&ordinary, first_workflow_seat()).unwrap();
     world.release_order(approvable).unwrap();
+
     // The search does count as one of the authority's orders.
     world.trust.budget.orders.requests_per_authority_day = 1;
     assert!(
@@ -323,9 +344,11 @@ fn a_header_is_no_proof_that_a_search_lacks_something() {
     let request = world.search_request(&[NUMBER]);
     let logged = world.select_sessions(&request);
     world.open_searchable();
+
     let other = world.select_sessions(&request);
     world.second_voter = SecondVoter::Found(other.selection.id());
     world.second_vault_page = other.pages.into_iter().next();
+
     let case = submit_and_approve(&mut world, logged);
     let contradicted = ConfirmationRefusal::Contradicted {
         voter: name("vault-2"),

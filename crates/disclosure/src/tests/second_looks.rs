@@ -116,6 +116,7 @@ fn only_the_persons_key_file_confirms() {
     let statement = SecondLookStatement::about(&approval, LookAction::Confirm, NOON);
     let mut forged = SecondLook::sign(statement, &other);
     forged.reviewer = IdentityKey::of(&person);
+
     for look in [
         signer::look_again(&approval, LookAction::Confirm),
         SecondLook::sign(statement, &other),
@@ -125,6 +126,7 @@ fn only_the_persons_key_file_confirms() {
         log_look(&mut world, look);
         assert_eq!(check_quorum(&mut world, &case), Err(waiting_refusal()));
     }
+
     log_look(&mut world, SecondLook::sign(statement, &person));
     assert_eq!(check_quorum(&mut world, &case), Ok(()));
 }
@@ -188,15 +190,18 @@ fn a_requesters_approval_stands_in_the_way_until_it_is_taken_back() {
     let (mut world, _) = case_awaiting_approval();
     let mut request = world.request(2);
     request.entered_by = world.member(passkey_seat()).person.clone();
+
     let case = world.submit(&request);
     for role in Role::ALL {
         world.approve(&case, seat(role, 2));
         world.approve(&case, seat(role, 3));
     }
+
     let approval = signer::decide(&world.statement(&case, passkey_seat()));
     log_decision(&mut world, &approval);
     let refused = QuorumRefusal::Requester(passkey_seat());
     assert_eq!(check_quorum(&mut world, &case), Err(refused));
+
     log_look(
         &mut world,
         signer::look_again(&approval, LookAction::TakeBack),
@@ -228,6 +233,7 @@ fn approval_taken_back_after_the_intent_stops_the_release() {
     let approvable = world.approvable(&case, passkey_seat()).unwrap();
     world.log_leaf(LeafContent::Release(*approvable.intent()));
     assert!(world.release_logged(&approvable).is_ok());
+
     let take_back = signer::look_again(&approval, LookAction::TakeBack);
     log_look(&mut world, take_back);
     let outdated = ReleaseRefusal::Logged(ReleaseLoggedRefusal::Outdated);

@@ -39,6 +39,7 @@ fn seal(world: &mut World, document: &[u8], digest: Digest, seat: Seat) -> Seale
         .member(seat.slot)
         .unwrap()
         .documents;
+
     let info = SealedDocument::info(&certificate, &digest, seat.role, seat.slot);
     let sealed = SealedDocument {
         certificate,
@@ -95,6 +96,7 @@ fn pseudonym_checked_by_each_role() {
     let fewer = request(&world, &["suspect-1"], digest);
     let mut more = request(&world, &["suspect-1", "dissident-7"], digest);
     more.scope[1].subject = subject(1);
+
     let mut by_role = [0, 0];
     for member_seat in all_seats(&world) {
         let sealed = seal(&mut world, &bytes, digest, member_seat);
@@ -103,17 +105,20 @@ fn pseudonym_checked_by_each_role() {
             (confirmed.request(), confirmed.seat()),
             (good.id(), member_seat)
         );
+
         let refused = verify(&world, member_seat, &other, &sealed).unwrap_err();
         assert!(
             matches!(refused, SubjectRefusal::NotNamed { .. }),
             "{refused:?}"
         );
+
         let refused = verify(&world, member_seat, &more, &sealed).unwrap_err();
         assert_eq!(refused, SubjectRefusal::NotNamed { line: 1 });
         let refused = verify(&world, member_seat, &fewer, &sealed).unwrap_err();
         assert_eq!(refused, SubjectRefusal::NotAsked(1));
         by_role[usize::from(member_seat.role == Role::LegalReview)] += 1;
     }
+
     assert_eq!(by_role, [3, 3]);
 
     // The approvers are sent a forged document that names the neighbour.
@@ -124,6 +129,7 @@ fn pseudonym_checked_by_each_role() {
         let expected = digest;
         let got = forged.digest();
         assert_eq!(refused, SubjectRefusal::Digest { expected, got });
+
         let naming_forged = seal(&mut world, &forged.to_bytes(), forged.digest(), member_seat);
         let refused = verify(&world, member_seat, &other, &naming_forged).unwrap_err();
         assert_eq!(refused, SubjectRefusal::OtherDocument);
@@ -143,31 +149,38 @@ fn documents_of_others_are_refused() {
     let good = request(&world, &["suspect-1"], digest);
     let mine = seal(&mut world, &bytes, digest, member_seat);
     assert!(verify(&world, member_seat, &good, &mine).is_ok());
+
     let theirs = seal(&mut world, &bytes, digest, colleague);
     let refused = verify(&world, member_seat, &good, &theirs).unwrap_err();
     assert_eq!(refused, SubjectRefusal::OtherDocument);
+
     let relabelled = SealedDocument {
         slot: member_seat.slot,
         ..theirs
     };
     let refused = verify(&world, member_seat, &good, &relabelled).unwrap_err();
     assert!(matches!(refused, SubjectRefusal::Sealed(_)));
+
     let mut elsewhere = good.clone();
     elsewhere.jurisdiction = "DE".parse().unwrap();
     let refused = verify(&world, member_seat, &elsewhere, &mine).unwrap_err();
     assert_eq!(refused, SubjectRefusal::Jurisdiction);
+
     let mut case = good.clone();
     case.reference = "2026/2".to_owned();
     assert_eq!(
         verify(&world, member_seat, &case, &mine),
         Err(SubjectRefusal::Reference)
     );
+
     let keys = &world.member(member_seat).keys;
     let old = SubjectsConfirmed::verify(keys, &world.trust, &key(2), &good, &mine);
     assert_eq!(old, Err(SubjectRefusal::Version { own: 2, got: 1 }));
+
     let junk = seal(&mut world, b"no document", digest, member_seat);
     let refused = verify(&world, member_seat, &good, &junk).unwrap_err();
     assert!(matches!(refused, SubjectRefusal::Malformed(_)));
+
     let unordered = document(&["b", "a"]).to_bytes();
     assert!(OrderDocument::from_bytes(&unordered).is_err());
     assert!(OrderDocument::from_bytes(&document(&[]).to_bytes()).is_err());
@@ -183,6 +196,7 @@ fn only_a_uuid_may_also_be_asked_for_in_its_other_case() {
     let order = document(&["ada", lower]);
     let member_seat = all_seats(&world)[0];
     let sealed = seal(&mut world, &order.to_bytes(), order.digest(), member_seat);
+
     for (accounts, is_confirmed) in [
         (vec!["ada", lower], true),
         (vec!["ada", lower, upper.as_str()], true),
@@ -205,6 +219,7 @@ fn the_letter_cases_of_a_uuid_count_as_one_subject() {
     let mixed = mixed.as_str();
     let mut world = World::without_records();
     let member_seat = all_seats(&world)[0];
+
     for (named, asked, repeated) in [
         (vec!["ADA", "ada", lower], vec!["ADA", "ada", lower], 0),
         (vec![lower], vec![lower, upper], 1),
@@ -230,6 +245,7 @@ fn a_request_must_cover_exactly_the_keys_that_its_window_needs() {
     let old = request(&world, &["dissident-7", "suspect-1"], order.digest());
     let start = old.scope[0].from;
     let end = old.scope[0].to;
+
     let check = |own: &PseudonymKey, request: &DisclosureRequest| {
         let keys = &world.member(member_seat).keys;
         SubjectsConfirmed::verify(keys, &world.trust, own, request, &sealed).err()
@@ -243,11 +259,13 @@ fn a_request_must_cover_exactly_the_keys_that_its_window_needs() {
     let keys = |needed, got| Some(SubjectRefusal::Keys { needed, got });
     assert_eq!(check(&own, &old), keys(2, 1));
     assert_eq!(check(&key(1), &whole), keys(1, 2));
+
     let only_marked = DisclosureRequest {
         salt: whole.salt,
         ..old.clone()
     };
     assert_eq!(check(&own, &only_marked), Some(SubjectRefusal::NotAsked(2)));
+
     for line in 0..whole.scope.len() {
         let mut other = whole.clone();
         other.scope[line].subject = subject(1);

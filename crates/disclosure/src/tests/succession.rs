@@ -116,6 +116,7 @@ fn a_member_signs_only_what_its_own_trust_file_says() {
         matches!(refused, SuccessionRefusal::Successor { .. }),
         "{refused}"
     );
+
     let mut stolen = after.clone();
     stolen.former[0].departure = Departure::Stolen;
     let refused = keys.sign_update(&roster, &update, &stolen).unwrap_err();
@@ -123,19 +124,23 @@ fn a_member_signs_only_what_its_own_trust_file_says() {
         matches!(refused, SuccessionRefusal::Departure { .. }),
         "{refused}"
     );
+
     let mut later = update.clone();
     later.signed.update.number = 2;
     let refused = keys.sign_update(&roster, &later, &after).unwrap_err();
     assert!(matches!(refused, SuccessionRefusal::Roster(_)), "{refused}");
+
     // The operator substitutes its own keys under the successor's name.
     let mut swapped = update.clone();
     let successor = swapped.signed.update.successor.as_mut().unwrap();
     successor.periods[0] = world.recipient.encapsulation_key();
+
     let refused = keys.sign_update(&roster, &swapped, &after).unwrap_err();
     assert!(
         matches!(refused, SuccessionRefusal::Offer { .. }),
         "{refused}"
     );
+
     let itself = MemberKeys::new(name("workflow-3"), signing_key("workflow-3-b"));
     let refused = itself.sign_update(&roster, &update, &after).unwrap_err();
     assert_eq!(refused, SuccessionRefusal::OwnSlot);
@@ -153,6 +158,7 @@ fn departed_reviewer_does_not_count_for_later_requests() {
     world.now = world.now.plus(DAY);
     let mut request = world.request(1);
     request.not_after = world.now.plus(DAY);
+
     let case = world.submit(&request);
     let place = seat(Role::Workflow, 3);
     let signers = signer_seats();
@@ -160,12 +166,14 @@ fn departed_reviewer_does_not_count_for_later_requests() {
         let key = world.member(member_seat).reviewer.clone();
         approve_by_update(&mut world, &case, member_seat, &key);
     }
+
     let too_few = QuorumRefusal::TooFew {
         role: Role::Workflow,
         counted: 1,
         needed: 2,
     };
     assert_eq!(check_quorum(&mut world, &case), Err(too_few.clone()));
+
     world.trust = after;
     assert_eq!(check_quorum(&mut world, &case), Err(too_few));
     approve_by_update(&mut world, &case, place, &signing_key("gus"));
@@ -180,6 +188,7 @@ fn a_reviewer_leaves_a_member_that_stays() {
     let case = world.submit(&world.request(1));
     world.approve_by_quorums(&case);
     assert_eq!(check_quorum(&mut world, &case), Ok(0));
+
     let member = &mut world.trust.roster.workflow.members[0];
     let old_reviewers = std::mem::replace(&mut member.reviewers, vec![reviewer("gus")]);
     let entry = FormerMember {
@@ -191,16 +200,20 @@ fn a_reviewer_leaves_a_member_that_stays() {
         reviewers: old_reviewers,
         departure: Departure::RemovedForCause,
     };
+
     let signed = world.certificate.certificate().clone();
     assert!(world.trust.verify_certificate(signed.clone()).is_err());
     world.trust.former = vec![entry];
+
     let certificate = world.trust.verify_certificate(signed).unwrap();
     assert!(certificate.is_current());
     let thresholds = world.trust.effective_thresholds(&certificate);
     assert!(!thresholds.new_sessions_must_stop(), "{thresholds:?}");
+
     let roster = &world.trust.roster;
     let former = &world.trust.former;
     assert_eq!(check_former(roster, former), Ok(()));
+
     let refused = check_quorum(&mut world, &case);
     assert!(
         matches!(refused, Err(QuorumRefusal::TooFew { counted: 1, .. })),
@@ -231,20 +244,24 @@ fn approvers_in_office_need_the_certificates_keys_and_one_of_its_reviewers() {
         .map(|(approver, _)| approver.to_string())
         .collect()
     };
+
     let mut after = trust_with_successor(&world.trust);
     let (mut roster, update) = update(&mut world, &after);
     sign_and_log_update(&mut world, &mut roster, update, &after);
+
     let tomorrow = world.now.plus(DAY);
     assert_eq!(
         in_office(&roster, &after, world.now),
         ["workflow-1", "workflow-2"]
     );
     assert_eq!(in_office(&roster, &after, tomorrow).len(), 3);
+
     after.roster.workflow.members[0].reviewers = vec![reviewer("hana")];
     assert_eq!(
         in_office(&roster, &after, tomorrow),
         ["workflow-2", "workflow-3"]
     );
+
     // A successor that keeps its predecessor's reviewers still lacks the keys.
     after.roster.workflow.members[2].reviewers = after.former[0].reviewers.clone();
     assert_eq!(in_office(&roster, &after, world.now), ["workflow-2"]);
@@ -317,6 +334,7 @@ pub(super) fn replace_member(world: &mut World) -> BTreeMap<SessionId, SealedPar
     successor
         .adopt(&roster.seated_at(now), &after, drawn)
         .unwrap();
+
     let in_force = roster.in_force(&id, now).unwrap();
     let session = OldSession::verify(world.header.clone(), in_force, &after).unwrap();
     let mut rng = StdRng::seed_from_u64(9);
@@ -329,10 +347,12 @@ pub(super) fn replace_member(world: &mut World) -> BTreeMap<SessionId, SealedPar
         from_first.unwrap().part.is_err(),
         "one holder has not every set"
     );
+
     let both = successor
         .collect(&mut rng, &session, &[&first, &second], &after)
         .unwrap();
     assert!(both.refused.is_empty(), "{:?}", both.refused);
+
     let parts = BTreeMap::from([(session.sid(), both.part.unwrap())]);
     (world.now, world.trust) = (now, after);
     world.members[2].keys = successor;
@@ -349,15 +369,18 @@ fn a_successor_releases_old_records_with_what_it_was_given() {
     let signers = signer_seats();
     let mut request = world.request(1);
     request.not_after = world.now.plus(DAY);
+
     let case = world.submit(&request);
     for place in [signers[0], signers[2], signers[3]] {
         let key = world.member(place).reviewer.clone();
         approve_by_update(&mut world, &case, place, &key);
     }
+
     approve_by_update(&mut world, &case, seat, &signing_key("gus"));
     let sid = *parts.keys().next().unwrap();
     let refused = ReleaseRefusal::Release(ReleaseError::Part(sid));
     assert_eq!(world.release_refusal(&case, seat), refused);
+
     let checks = world.run_checks(&case, seat).unwrap();
     let keys = &world.member(seat).keys;
     let dealt = checks.dealt_to_another(keys);
@@ -365,6 +388,7 @@ fn a_successor_releases_old_records_with_what_it_was_given() {
         dealt.iter().map(|session| session.sid).eq([sid]),
         "{dealt:?}"
     );
+
     let material = StoredMaterial {
         parts,
         ..StoredMaterial::default()
@@ -374,6 +398,7 @@ fn a_successor_releases_old_records_with_what_it_was_given() {
     let mut rng = StdRng::seed_from_u64(10);
     let sealed = order.execute(&world.member(seat).keys, &mut rng).unwrap();
     assert_eq!(sealed.len(), 1);
+
     let stayed = world.run_checks(&case, signers[0]).unwrap();
     let dealt = stayed.dealt_to_another(&world.member(signers[0]).keys);
     assert!(dealt.is_empty(), "it was dealt its own part");
@@ -387,6 +412,7 @@ fn an_approver_that_joins_after_a_restore_knows_the_earlier_successors() {
     let (mut roster, first) = update(&mut world, &after);
     sign_and_log_update(&mut world, &mut roster, first, &after);
     world.now = world.now.plus(DAY);
+
     let [leaving, stays, third, fourth] = signer_seats();
     let update = roster
         .propose((leaving.role, leaving.slot), Departure::Lost, None)
@@ -400,6 +426,7 @@ fn an_approver_that_joins_after_a_restore_knows_the_earlier_successors() {
         update,
         signatures,
     })));
+
     world.sync();
 
     let origin = world.trust.origin.clone();
@@ -412,6 +439,7 @@ fn an_approver_that_joins_after_a_restore_knows_the_earlier_successors() {
             world.log_leaf(leaf.content);
         }
     }
+
     // A member of the old log still knows that the second update is pending.
     for (follower, in_force) in [(LogFollower::new(&origin), 2), (member, 1)] {
         let checkpoint = world.leader_checkpoint(&world.leaves);

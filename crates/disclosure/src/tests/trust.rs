@@ -64,12 +64,14 @@ fn trust_files_are_refused_with_field_and_reason() {
             "key",
         ),
     ];
+
     for (from, to, expected) in cases {
         let changed = text.replace(from, to);
         assert_ne!(changed, text, "{from}");
         let error = parse_error(&changed);
         assert!(error.contains(expected), "{from} -> {to}: {error}");
     }
+
     let duplicate = format!("{text}\n{text}");
     assert!(parse_error(&duplicate).contains("listed twice"));
     let long = " ".repeat(super::super::trust::TRUST_FILE_BYTES + 1);
@@ -105,10 +107,12 @@ fn the_theft_of_an_edge_must_be_declared_from_its_time_or_earlier() {
     let since = "stolen_since = \"1970-01-01T00:01:00Z\",";
     assert!(parse(since).is_err(), "the edge could open new sessions");
     assert!(parse("retired = true, stolen_since = \"today\",").is_err());
+
     let file = parse(&format!("retired = true, {since}")).unwrap();
     let trust = file.jurisdiction(france()).unwrap();
     assert!(trust.edge(&name("edge-1")).is_some());
     assert!(trust.undeclared_theft(&[]).is_some());
+
     for (sender, id, second, suffices) in [
         (Sender::Edge, "edge-1", 60, true),
         (Sender::Edge, "edge-1", 59, true),
@@ -155,6 +159,7 @@ fn a_reviewer_may_decide_with_a_passkey() {
     let person = roster.reviewer(seat.role, seat.slot, &passkey().identity());
     assert_eq!(person, Some(&world.member(seat).person));
     assert!(file.is_passkey(&passkey().identity()) && !file.is_passkey(&key));
+
     let error = parse_error(&text.replace("https://decide.example.org", "https://example.com"));
     assert!(error.contains("origin: "), "{error}");
     let error = parse_error(&text.replace(&passkey_text, "state = 1"));
@@ -173,6 +178,7 @@ fn a_passkey_on_two_pages_is_one_vote() {
             passkey_text.trim().replace('\n', ", ")
         )
     };
+
     let pages = ["https://a.example.org", "https://b.example.org"].map(page);
     let [first, second] = [1, 2].map(|slot| world.member(seat(Role::Workflow, slot)));
     let key = |key| format!("key = \"{}\"", IdentityKey::of(key));
@@ -182,6 +188,7 @@ fn a_passkey_on_two_pages_is_one_vote() {
         pages[0], first.person, pages[1]
     );
     TrustFile::parse(&text.replace(&key(&first.reviewer), &twice)).unwrap();
+
     let text = text
         .replace(&key(&first.reviewer), &pages[0])
         .replace(&key(&second.reviewer), &pages[1]);
@@ -202,11 +209,13 @@ fn panel_passkey_belongs_to_one_person() {
     let entry = |person: &str, seat: u8| {
         format!("[[jurisdictions.panel]]\nseat = {seat}\nperson = \"{person}\"\n{passkey_text}\n")
     };
+
     let worker = |person: &str| {
         format!(
             "[[jurisdictions.caseworkers]]\nperson = \"{person}\"\n{passkey_text}\nstates = [\"notified\"]\n"
         )
     };
+
     let with = |entries: &str| {
         text.replacen(
             "[[jurisdictions.panel]]",
@@ -214,6 +223,7 @@ fn panel_passkey_belongs_to_one_person() {
             1,
         )
     };
+
     let accepted = with(&(entry("rita", 1) + &worker("rita")));
     let file = TrustFile::parse(&accepted).unwrap();
     let panel = file.jurisdiction(france()).unwrap().panel();
@@ -223,6 +233,7 @@ fn panel_passkey_belongs_to_one_person() {
             .map(|member| member.is_passkey)
             .eq([true, false])
     );
+
     for (entries, field) in [
         (entry("rita", 2), "panel"),
         (entry("rita", 1) + &worker("otto"), "caseworkers"),

@@ -67,9 +67,11 @@ fn a_trust_file_without_voters_follows_nobody() {
     let without = world.trust_text.replace(line, "voters = []");
     let file = TrustFile::parse(&without).unwrap();
     let trust = file.jurisdiction(world.trust.jurisdiction()).unwrap();
+
     let signed = world.leader_checkpoint(&world.leaves);
     let refused = VouchedCheckpoint::verify(signed, trust, &name("vault-1"));
     assert!(matches!(refused, Err(FollowError::UnknownVoter { .. })));
+
     let entry = line.trim_start_matches("voters = [").trim_end_matches(']');
     let other = entry.replace("vault-1", "vault-2");
     let twice = world
@@ -90,6 +92,7 @@ fn a_leaf_dated_into_the_future_counts_as_logged_now() {
     world.now = NOON.plus(Duration::from_secs(3600));
     world.log_leaf(LeafContent::Unfreeze { by: name("x") });
     world.log_leaf(LeafContent::Unfreeze { by: name("x") });
+
     let signed = world.leader_checkpoint(&world.leaves);
     let latest = NOON.plus(STAMP_LEAD);
     let follower = LogFollower::new(ORIGIN)
@@ -105,15 +108,18 @@ fn a_leaf_dated_into_the_future_counts_as_logged_now() {
     // keeps advancing.
     let later = NOON.plus(Duration::from_secs(60));
     world.log_leaf(LeafContent::Unfreeze { by: name("x") });
+
     let signed = world.leader_checkpoint(&world.leaves);
     let fresh = &world.leaves[world.leaves.len() - 1..];
     let follower = follower
         .advance(fresh, &world.verify_leader_checkpoint(&signed), later)
         .expect("and on");
     assert_eq!(follower.log_time(), later.plus(STAMP_LEAD));
+
     let right = NOON.plus(Duration::from_secs(3601));
     world.now = right;
     world.log_leaf(LeafContent::Unfreeze { by: name("x") });
+
     let signed = world.leader_checkpoint(&world.leaves);
     let fresh = &world.leaves[world.leaves.len() - 1..];
     let follower = follower.advance(fresh, &world.verify_leader_checkpoint(&signed), right);
@@ -135,6 +141,7 @@ fn a_fork_leaves_evidence_that_others_can_verify() {
             NOON,
         )
         .unwrap();
+
     world.leaves.pop();
     world.log_leaf(LeafContent::Unfreeze { by: name("thief") });
     let fork = world.leader_checkpoint(&world.leaves);
@@ -146,6 +153,7 @@ fn a_fork_leaves_evidence_that_others_can_verify() {
         (&evidence.offered, evidence.folded.as_ref()),
         (&fork, Some(&honest))
     );
+
     let text = evidence.to_text();
     for (heading, expected) in [
         ("== folded before\n", honest),
@@ -170,19 +178,23 @@ fn a_shorter_log_that_never_was_is_a_fork() {
         .advance(&world.leaves, &world.verify_leader_checkpoint(&short), NOON)
         .unwrap();
     world.log_leaf(LeafContent::Unfreeze { by: name("x") });
+
     let long = world.leader_checkpoint(&world.leaves);
     let tail = &world.leaves[world.leaves.len() - 1..];
     folded = folded
         .advance(tail, &world.verify_leader_checkpoint(&long), NOON)
         .unwrap();
+
     let behind = folded
         .advance(&[], &world.verify_leader_checkpoint(&short), NOON)
         .unwrap_err();
     assert!(matches!(behind, FollowError::Smaller { .. }));
     assert_eq!(ForkEvidence::from_error(&behind), None);
+
     world.leaves.truncate(1);
     let certificate = bailiwick_types::CertificateId([9; 32]);
     world.log_leaf(LeafContent::Certificate { certificate });
+
     let never = world.leader_checkpoint(&world.leaves);
     assert_eq!(never.checkpoint().size, short.checkpoint().size);
     let fork = folded
@@ -211,11 +223,13 @@ fn two_members_shown_different_histories_release_nothing_and_come_back() {
     let agreed = CommitteesCheckpoint::verify(&signed, &world.trust, &world.follower, NOON);
     let mut before = persist(world.follower.clone());
     before.agree(&agreed.unwrap());
+
     let before = before.follower().clone();
     let begin = before.size() as usize;
     let histories = ["one", "other"].map(|by| with_extra_leaf(&world.leaves, by));
     let mut notes = histories.each_ref().map(|log| world.leader_checkpoint(log));
     let members = [seat(Role::Workflow, 1), seat(Role::LegalReview, 1)];
+
     let followers = [0, 1].map(|index| {
         let vouched = world.verify_leader_checkpoint(&notes[index]);
         let follower = before.advance(&histories[index][begin..], &vouched, NOON);
@@ -227,10 +241,12 @@ fn two_members_shown_different_histories_release_nothing_and_come_back() {
             .cosign(keys, NOON)
             .unwrap();
         notes[index].add_signature(line).unwrap();
+
         let refused =
             CosignedCheckpoint::verify(&notes[index], &world.trust, &followers[index], NOON);
         assert!(matches!(refused, Err(CheckpointRefusal::TooFew { .. })));
     }
+
     let vouched = world.verify_leader_checkpoint(&notes[1]);
     let error = followers[0].advance(&[], &vouched, NOON).unwrap_err();
     let evidence = ForkEvidence::from_error(&error).unwrap();
@@ -246,10 +262,12 @@ fn two_members_shown_different_histories_release_nothing_and_come_back() {
         let vouched = world.verify_leader_checkpoint(&honest);
         let error = follower.advance(&world.leaves[size..], &vouched, NOON);
         let mut evidence = ForkEvidence::from_error(&error.unwrap_err()).unwrap();
+
         // The two checkpoints have different sizes. Another vault's checkpoint at one of those
         // sizes proves the fork to third parties.
         evidence.add(honest.clone());
         assert!(evidence.others.is_empty());
+
         evidence.add(world.leader_checkpoint(&world.leaves[..size]));
         assert_eq!(evidence.others.len(), 1);
         assert_eq!(evidence.to_text().matches("== ").count(), 3);
@@ -257,24 +275,29 @@ fn two_members_shown_different_histories_release_nothing_and_come_back() {
         let keys = &world.member(members[0]).keys;
         let first = world.verify_leader_checkpoint(&world.leader_checkpoint(&world.leaves[..2]));
         assert!(!follower.is_catching_up());
+
         let restarted = follower.restarted();
         assert!(restarted.is_catching_up());
         let restarted = restarted.advance(&world.leaves[..2], &first, NOON).unwrap();
         assert!(restarted.is_catching_up());
+
         // The partly read log may lack a recall that this approver has acted on, so it authorises
         // no release, even if it is cosigned.
         let early = world.leader_checkpoint(&world.leaves[..2]);
         let refused = CosignedCheckpoint::verify(&early, &world.trust, &restarted, NOON);
         assert!(matches!(refused, Err(CheckpointRefusal::NotFolded { .. })));
+
         let early = persist(restarted.clone()).cosign(keys, NOON).unwrap_err();
         let folded = 2;
         let agreed = begin as u64;
         assert_eq!(early, CosignError::FoldedAnew { folded, agreed });
+
         let whole = restarted
             .advance(&world.leaves[2..], &vouched, NOON)
             .unwrap();
         assert!(!whole.is_catching_up());
         assert!(persist(whole).cosign(keys, NOON).is_ok());
+
         // A log that lacks the tree that both committees cosigned is a fork, whichever vault shows
         // it.
         let rewritten = with_extra_leaf(&with_extra_leaf(&world.leaves[..2], "thief"), "thief");

@@ -215,6 +215,7 @@ impl World {
             .jurisdiction(france())
             .unwrap()
             .clone();
+
         let policy = Policy::parse(POLICY).unwrap();
         let policies = PolicyCopies::new(&trust, vec![policy]).unwrap();
         let certificate = certify(&mut rng, &mut members, &trust);
@@ -245,6 +246,7 @@ impl World {
             retractions: Vec::new(),
             doubtful: DoubtfulRecords::default(),
         };
+
         let origin = ORIGIN.to_owned();
         world.log_leaf(LeafContent::Genesis { origin });
         let certificate = world.certificate.id();
@@ -346,6 +348,7 @@ impl World {
             .get(&digest)
             .cloned()
             .unwrap_or_else(|| plain_document(request));
+
         let certificate = self.certificate.id();
         let seated = self
             .follower
@@ -354,6 +357,7 @@ impl World {
         let committee = seated.body().committee(seat.role);
         let to = &committee.member(seat.slot).unwrap().documents;
         let info = SealedDocument::info(&certificate, &digest, seat.role, seat.slot);
+
         SealedDocument {
             certificate,
             digest,
@@ -381,12 +385,15 @@ impl World {
             }
             subjects => subjects?,
         };
+
         let selection = case.selection.id();
         let files = &self.files;
         let sources = self.case_sources();
+
         let find_seal: crate::case::SealFinder = |files, signers, at| {
             use bailiwick_signature::{TrustedCertificates, find_signed};
             use bailiwick_types::seal::SealFailure;
+
             match files {
                 [b"crashes the verifier"] => Err(SealFailure::Crashed),
                 [b"is being verified"] => Err(SealFailure::Pending),
@@ -397,6 +404,7 @@ impl World {
                 )),
             }
         };
+
         let known_case =
             KnownCase::assemble(&subjects, request, selection, files, find_seal, &sources)?;
         Ok((subjects, known_case))
@@ -435,11 +443,13 @@ impl World {
                 logged: None,
             };
             pages.last_mut().unwrap().blocks.push(evidence.clone());
+
             for (index, record) in (0u16..).zip(&block.records) {
                 let label = record.label(&place, index);
                 if !selects(&label) {
                     continue;
                 }
+
                 if pages.last().unwrap().records.len() == crate::evidence::PAGE_RECORDS {
                     let blocks = vec![evidence.clone()];
                     pages.push(EvidencePage {
@@ -447,6 +457,7 @@ impl World {
                         ..EvidencePage::default()
                     });
                 }
+
                 let proof = tree.prove(u64::from(index)).unwrap();
                 let index = inputs.len() as u32;
                 inputs.push((label.record_input(&record.alpha), label.category));
@@ -459,6 +470,7 @@ impl World {
                 });
             }
         }
+
         pages[0].sessions.push(self.header.clone());
         Case {
             request: request.clone(),
@@ -565,6 +577,7 @@ impl World {
                 self.now,
             )
             .unwrap();
+
         let persisted = persist(self.follower.clone());
         for place in seats {
             let keys = &self.member(*place).keys;
@@ -572,6 +585,7 @@ impl World {
                 .add_signature(persisted.cosign(keys, at).unwrap())
                 .unwrap();
         }
+
         signed
     }
 
@@ -611,6 +625,7 @@ fn plain_document(request: &DisclosureRequest) -> OrderDocument {
         .map(|number| format!("account-{number}"))
         .collect();
     accounts.sort();
+
     OrderDocument {
         reference: request.reference.clone(),
         pseudonym_version: 1,

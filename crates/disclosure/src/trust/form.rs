@@ -83,6 +83,7 @@ impl JurisdictionTrust {
         if Checkpoint::new(&form.origin, 0, empty_root()).is_err() {
             return Err(bad("origin", "this cannot be the name of a log"));
         }
+
         if form
             .continues
             .as_ref()
@@ -90,6 +91,7 @@ impl JurisdictionTrust {
         {
             return Err(bad("continues.origin", "a log cannot continue itself"));
         }
+
         check_roster(jurisdiction, &form.roster)?;
         let too_many = |role: Role| {
             form.cosignatures.required_from(role) > form.roster.committee(role).members.len()
@@ -97,6 +99,7 @@ impl JurisdictionTrust {
         if Role::ALL.into_iter().any(too_many) {
             return Err(bad("cosignatures", "more than the committee's members"));
         }
+
         check_people(&form)?;
         check_former(&form.roster, &form.former).map_err(|reason| bad("former", reason))?;
         let signers = super::signers::list_signers(&form)?;
@@ -106,6 +109,7 @@ impl JurisdictionTrust {
             .filter(|edge| edge.retired)
             .map(|edge| edge.name.clone())
             .collect();
+
         let mut edges = BTreeMap::new();
         let mut edge_thefts = Vec::new();
         for edge in form.edges {
@@ -117,14 +121,17 @@ impl JurisdictionTrust {
                 }
                 edge_thefts.push(Theft::new(Sender::Edge, edge.name.clone(), since));
             }
+
             if edges.insert(edge.name, edge.key).is_some() {
                 return Err(bad("edges", "an edge is listed twice"));
             }
         }
+
         let mut owners = BTreeSet::new();
         if !form.policies.iter().all(|p| owners.insert(p.jurisdiction)) {
             return Err(bad("policies", "a jurisdiction's policy is listed twice"));
         }
+
         Ok(Self {
             jurisdiction,
             cosigners: build_cosigners(jurisdiction, &form.roster)?,
@@ -171,6 +178,7 @@ fn check_roster(jurisdiction: Jurisdiction, roster: &TrustRoster) -> Result<(), 
         let committee = roster.committee(role);
         let bad = |reason: &str| field_error(jurisdiction, &format!("roster.{role}"), reason);
         check_slots(committee).map_err(bad)?;
+
         for member in &committee.members {
             if !names.insert(&member.name) {
                 return Err(bad("a member's name is listed twice"));
@@ -178,21 +186,25 @@ fn check_roster(jurisdiction: Jurisdiction, roster: &TrustRoster) -> Result<(), 
             if !keys.insert(member.identity) {
                 return Err(bad("a key is listed twice"));
             }
+
             for reviewer in &member.reviewers {
                 if !keys.insert(reviewer.key) {
                     return Err(bad("a key is listed twice"));
                 }
+
                 // One person may have several keys, all of them at one slot.
                 let seat = (role, member.slot);
                 persons.insert((&reviewer.person, seat));
             }
         }
     }
+
     let distinct: BTreeSet<_> = persons.iter().map(|(person, _)| person).collect();
     if distinct.len() != persons.len() {
         let reason = "one person decides for two slots";
         return Err(field_error(jurisdiction, "roster", reason));
     }
+
     check_organisations(jurisdiction, roster)
 }
 
@@ -203,6 +215,7 @@ fn check_roster(jurisdiction: Jurisdiction, roster: &TrustRoster) -> Result<(), 
 /// call-back. A person has at most one key file, and one passkey for each page.
 fn check_people(form: &JurisdictionForm) -> Result<(), TrustError> {
     let bad = |name: &str, reason: &str| field_error(form.jurisdiction, name, reason);
+
     // The person to whom each key belongs. A member's own key belongs to no person.
     let mut owners: BTreeMap<IdentityKey, Option<&Name>> = BTreeMap::new();
     for role in Role::ALL {
@@ -216,6 +229,7 @@ fn check_people(form: &JurisdictionForm) -> Result<(), TrustError> {
             );
         }
     }
+
     let reviewers: BTreeSet<&Name> = owners.values().copied().flatten().collect();
     let mut seats: BTreeMap<Slot, &Name> = BTreeMap::new();
     let mut sitting: BTreeMap<&Name, Slot> = BTreeMap::new();
@@ -225,6 +239,7 @@ fn check_people(form: &JurisdictionForm) -> Result<(), TrustError> {
         if *seats.entry(member.seat).or_insert(person) != person {
             return Err(bad("panel.seat", "a seat is listed twice"));
         }
+
         let has_other_seat = *sitting.entry(person).or_insert(member.seat) != member.seat;
         let has_other_file = !member.is_passkey && !with_file.insert(person);
         let is_known = owners.insert(member.key, Some(person)).is_some();
@@ -235,20 +250,24 @@ fn check_people(form: &JurisdictionForm) -> Result<(), TrustError> {
             ));
         }
     }
+
     let people: BTreeSet<&Name> = owners.values().copied().flatten().collect();
     with_file.clear();
     for caseworker in &form.caseworkers {
         let person = &caseworker.person;
         let has_other_file = !caseworker.is_passkey && !with_file.insert(person);
+
         // A person who also has another role must use the same key file there.
         let is_own = match owners.insert(caseworker.key, Some(person)) {
             Some(owner) => owner == Some(person),
             None => caseworker.is_passkey || !people.contains(person),
         };
+
         if has_other_file || !is_own {
             let reason = "a person is listed twice, or a key belongs to another person";
             return Err(bad("caseworkers", reason));
         }
+
         if !caseworker
             .states
             .iter()
@@ -260,6 +279,7 @@ fn check_people(form: &JurisdictionForm) -> Result<(), TrustError> {
             ));
         }
     }
+
     Ok(())
 }
 
@@ -308,6 +328,7 @@ fn build_cosigners(
             cosigners.push(Cosigner { seat, verifier });
         }
     }
+
     Ok(cosigners)
 }
 
@@ -345,6 +366,7 @@ fn parse_recipients(
             let reason = "a recipient is listed twice";
             return Err(field_error(jurisdiction, "recipients.name", reason));
         }
+
         let key = parse_key(&form.key).ok_or_else(|| {
             let reason = "expected 1,216 bytes in hexadecimal or base64";
             field_error(jurisdiction, "recipients.key", reason)
@@ -358,6 +380,7 @@ fn parse_recipients(
             searches: form.searches,
         });
     }
+
     Ok(recipients)
 }
 

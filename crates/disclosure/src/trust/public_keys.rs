@@ -79,11 +79,13 @@ pub(super) fn check(text: &str) -> Result<BTreeSet<IdentityKey>, TrustError> {
             .flat_map(|member| member.reviewers)
             .chain(section.panel)
             .chain(section.caseworkers);
+
         for entry in people {
             passkeys.extend(entry.passkey.as_ref().map(Credential::identity));
             let Some(key) = entry.public_key() else {
                 continue;
             };
+
             let person = owners.entry(key).or_insert(entry.person.clone());
             if *person != entry.person {
                 return Err(field_error(
@@ -94,5 +96,6 @@ pub(super) fn check(text: &str) -> Result<BTreeSet<IdentityKey>, TrustError> {
             }
         }
     }
+
     Ok(passkeys)
 }

@@ -26,34 +26,41 @@ pub(super) fn list_signers(form: &JurisdictionForm) -> Result<Signers, TrustErro
         if !keys.insert(operator.key) {
             return Err(bad("operators", "a key is listed twice"));
         }
+
         grants.insert(Grant::new(
             Right::Operator,
             operator.person.clone(),
             operator.key,
         ));
     }
+
     for intake in &form.intakes {
         if !keys.insert(intake.key) {
             return Err(bad("intakes", "a key is listed twice"));
         }
         grants.insert(Grant::new(Right::Intake, intake.name.clone(), intake.key));
     }
+
     let operators: BTreeSet<_> = form
         .operators
         .iter()
         .map(|operator| &operator.person)
         .collect();
+
     let unfreeze_signers = form.unfreeze_signers.unwrap_or(1);
     if !(1..=operators.len().max(1)).contains(&usize::from(unfreeze_signers)) {
         let reason = "must be between 1 and the number of people under `operators`";
         return Err(bad("unfreeze_signers", reason));
     }
+
     for edge in form.edges.iter().filter(|edge| !edge.retired) {
         grants.insert(Grant::new(Right::Edge, edge.name.clone(), edge.key));
     }
+
     for member in &form.panel {
         grants.insert(Grant::new(Right::Panel, member.person.clone(), member.key));
     }
+
     let reviewers = Role::ALL
         .into_iter()
         .flat_map(|role| &form.roster.committee(role).members)
@@ -66,6 +73,7 @@ pub(super) fn list_signers(form: &JurisdictionForm) -> Result<Signers, TrustErro
             reviewer.key,
         ));
     }
+
     for caseworker in &form.caseworkers {
         grants.extend(
             Stated::KNOWN_WORDS
@@ -81,6 +89,7 @@ pub(super) fn list_signers(form: &JurisdictionForm) -> Result<Signers, TrustErro
                 }),
         );
     }
+
     Ok(Signers::new(grants, unfreeze_signers))
 }
 

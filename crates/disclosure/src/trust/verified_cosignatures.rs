@@ -162,6 +162,7 @@ mod tests {
             cache.cosigned_at(&own_verifier, &signed_checkpoint(8, &line)),
             None
         );
+
         for byte in [7, 8, 71] {
             let mut bytes = line.signature().to_vec();
             bytes[byte] ^= 1;
@@ -171,9 +172,11 @@ mod tests {
                 None
             );
         }
+
         // A key id has only four bytes, so another key can share it. The cache must not apply to
         // that key.
         assert_eq!(cache.find(&verifier(2), whole.body(), &line), None);
+
         let signature = line.signature().to_vec();
         let line = NoteSignature::new(NAME, verifier(2).key_id(), signature).expect("a line");
         let borrowed = signed_checkpoint(9, &line);
@@ -193,6 +196,7 @@ mod tests {
                     .is_some()
             );
         }
+
         assert_eq!(cache.lock_lines().len(), LINES);
         let first = cosign(NAME, &key(1), &checkpoint(0), 7).expect("signs");
         assert_eq!(

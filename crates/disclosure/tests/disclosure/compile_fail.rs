@@ -83,10 +83,12 @@ fn compile(source: &Path, externs: &[String], scratch: &Path) -> Vec<Rejection> 
         .filter_map(|error| {
             let spans = error["spans"].as_array()?;
             let mut place = spans.iter().find(|span| span["is_primary"] == true)?;
+
             // An error inside a macro counts for the line that calls the macro.
             while place["expansion"].is_object() {
                 place = &place["expansion"]["span"];
             }
+
             Some(Rejection {
                 line: place["line_start"].as_u64()?,
                 code: error["code"]["code"].as_str().map(str::to_owned),
@@ -146,5 +148,6 @@ fn skipping_a_check_does_not_compile() {
         );
         attempts += 1;
     }
+
     assert!(attempts >= 30, "only {attempts} attempts were found");
 }

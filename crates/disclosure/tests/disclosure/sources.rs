@@ -59,11 +59,13 @@ fn callers_are_not_trusted_to_check_access() {
             collect_sources(&path.join("src"), &mut paths);
         }
     }
+
     assert!(
         paths.len() > 50,
         "only {} files were looked at",
         paths.len()
     );
+
     let makers: Vec<&PathBuf> = paths
         .iter()
         .filter(|path| !path.ends_with("disclosure/src/tests/release.rs"))
@@ -74,9 +76,11 @@ fn callers_are_not_trusted_to_check_access() {
         panic!("partials can be made from {makers:?}");
     };
     assert!(only.ends_with("disclosure/src/release.rs"), "{only:?}");
+
     let text = text_without_tests(only);
     assert_eq!(text.matches("seal_partial(").count(), 1);
     assert_eq!(text.matches("part.values(").count(), 1);
+
     // Capsules are made in a single place too, and only from verified held records.
     let sealers: Vec<&PathBuf> = paths
         .iter()

@@ -68,14 +68,17 @@ impl<Record> Events<Record> {
                               with one that is not in the edge's `store_only`";
                 return Err(FieldError::new(field, FieldErrorCode::NOT_ALLOWED, reason));
             }
+
             Ok(())
         };
+
         let mut sort = |place: usize, Piece { text, record }: Piece<'_>| {
             let parsed = record.map_or_else(|| parse_record_text(text).map(RecordText::from), Ok);
             let error = match parsed {
                 Ok(record) => return validate(&record).map(|valid| records.push((place, valid))),
                 Err(error) => error,
             };
+
             let times: TimeFields = serde_json::from_slice(text).unwrap_or_default();
             if times.ended_at.is_some() {
                 check_removal("ended_at", text)?;
@@ -86,8 +89,10 @@ impl<Record> Events<Record> {
             } else {
                 return Err(error);
             }
+
             Ok(())
         };
+
         let mut invalid = Outcomes::default();
         let mut place = 0;
         let mut invalid_changes = Tally::default();
@@ -99,8 +104,10 @@ impl<Record> Events<Record> {
                 }
                 invalid.refuse(place, error);
             }
+
             place += 1;
         })?;
+
         Ok(Self {
             records,
             endings,

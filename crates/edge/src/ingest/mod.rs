@@ -96,6 +96,7 @@ async fn ingest(
         let status = StatusCode::UNSUPPORTED_MEDIA_TYPE;
         return Err(refuse(status, "content-type", "unsupported", reason));
     }
+
     let records = body.len() / USUAL_RECORD_BYTES;
     let reader = edge.clone();
     let sender = caller.clone();
@@ -106,9 +107,11 @@ async fn ingest(
     })?;
     let mut outcomes = events.invalid;
     edge.metrics.invalid(&outcomes.tally);
+
     edge.metrics
         .feeds
         .note_changes(&caller.id, &events.invalid_changes);
+
     // Every event states its own time. Records go first, because vaults of an earlier release
     // refuse an ending that comes before its number.
     for (places, records) in batches(events.records, BATCH_RECORDS) {
@@ -125,6 +128,7 @@ async fn ingest(
         edge.metrics.changes_answered(&caller.id, numbers);
         outcomes.add(places, results).map_err(send_again)?;
     }
+
     for (places, endings) in batches(events.endings, BATCH_RECORDS) {
         let endings = endings.into_iter().map(Ok).collect();
         let results = edge
@@ -133,6 +137,7 @@ async fn ingest(
         edge.metrics.changes_answered(&caller.id, &results);
         outcomes.add(places, results).map_err(send_again)?;
     }
+
     for (places, deletions) in batches(events.deletions, CONCURRENT_DELETIONS) {
         let calls: Vec<_> = deletions
             .iter()
@@ -147,9 +152,11 @@ async fn ingest(
         edge.metrics.changes_answered(&caller.id, &results);
         outcomes.add(places, results).map_err(send_again)?;
     }
+
     // Count refusals only now, or a repeated call would count them again.
     let accepted = outcomes.accepted();
     edge.metrics.answered(&caller.id, accepted, &outcomes.tally);
+
     let reply = outcomes.into_reply();
     Ok((status(&reply), Json(reply)).into_response())
 }

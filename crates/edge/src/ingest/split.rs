@@ -32,11 +32,13 @@ pub(super) fn split<'a>(
         take(Piece { text, record });
         Ok(())
     };
+
     let text = body
         .strip_prefix(b"\xef\xbb\xbf")
         .unwrap_or(body)
         .trim_ascii();
     let is_list = is_list(text);
+
     let mut rest = objects(text, &mut keep)?;
     while !rest.is_empty() {
         let (piece, after) = rest.split_at(piece_length(rest, is_list));
@@ -46,6 +48,7 @@ pub(super) fn split<'a>(
         }
         rest = after;
     }
+
     Ok(())
 }
 
@@ -65,12 +68,14 @@ fn objects<'a>(
         if !text.starts_with(b"{") {
             return Ok(text);
         }
+
         let mut values = serde_json::Deserializer::from_slice(text).into_iter::<IgnoredAny>();
         let (record, length) = match RecordText::read_usual(text) {
             Some((record, length)) => (Some(record), length),
             None if matches!(values.next(), Some(Ok(_))) => (None, values.byte_offset()),
             None => return Ok(text),
         };
+
         let (object, rest) = text.split_at(length);
         keep(object, record)?;
         text = rest;
@@ -134,17 +139,20 @@ mod tests {
             let body = body.replace('R', record);
             let mut pieces = Vec::new();
             split(body.as_bytes(), 10, |piece| pieces.push(piece)).expect("a few");
+
             let letter = |piece: &Piece<'_>| {
                 assert_eq!(
                     piece.record.is_some(),
                     piece.text == USUAL_RECORD.as_bytes()
                 );
+
                 if piece.text == record.as_bytes() {
                     'R'
                 } else {
                     'x'
                 }
             };
+
             pieces.iter().map(letter).collect::<String>()
         });
         assert_eq!(bare, usual, "{body}");

@@ -35,6 +35,7 @@ fn sample_edge(folder: &Path) -> anyhow::Result<Edge> {
     let trust = std::fs::read_to_string(crates.join("../config/trust.toml"))?;
     config.trust = folder.join("trust.toml");
     std::fs::write(&config.trust, trust.replace("# search = ", "search = "))?;
+
     let key = folder.join("key");
     bailiwick_daemon::files::write_secret(&key, &[7; 32])?;
     config.pseudonym_keys = [(france(), key.clone())].into();
@@ -42,6 +43,7 @@ fn sample_edge(folder: &Path) -> anyhow::Result<Edge> {
     config.data = folder.to_owned();
     config.seeds.clear();
     (config.conceal_addresses, config.conceal_numbers) = (false, false);
+
     let fixtures = crates.join("client/tests/client/fixtures");
     let files = TlsFiles {
         certificate: fixtures.join("edge.pem"),
@@ -51,6 +53,7 @@ fn sample_edge(folder: &Path) -> anyhow::Result<Edge> {
         revocations: None,
     };
     let tls = TlsIdentity::load(files, config.trust_domain.clone())?;
+
     let metrics = EdgeMetrics::register(&mut prometheus_client::registry::Registry::default());
     let runtime = tokio::runtime::Builder::new_current_thread().build()?;
     let _entered = runtime.enter();
@@ -65,6 +68,7 @@ fn sealer() -> anyhow::Result<Sealer> {
     let public_key = |kind, role, slot| {
         DecapsulationKey::from_bytes(&seed(kind, role, slot)).encapsulation_key()
     };
+
     let threshold = Threshold::new(2, 3)?;
     let committee = |role: Role| {
         let member = |slot: Slot| Member {
@@ -76,9 +80,11 @@ fn sealer() -> anyhow::Result<Sealer> {
             documents: public_key(0, role, slot),
             periods: vec![public_key(1, role, slot)],
         };
+
         let members = threshold.slots().map(member).collect();
         Committee { threshold, members }
     };
+
     let now = clock::now();
     let day = Duration::from_secs(86_400);
     let period = Period {
@@ -95,6 +101,7 @@ fn sealer() -> anyhow::Result<Sealer> {
         workflow: committee(Role::Workflow),
         legal_review: committee(Role::LegalReview),
     };
+
     let roster = TrustRoster {
         workflow: trusted(&body.workflow),
         legal_review: trusted(&body.legal_review),
@@ -135,8 +142,10 @@ fn production_body() -> String {
                 format!(r#""ip":{{"address":"{address}",{login},"seen_at":"{now}"}}"#)
             }
         };
+
         format!(r#"{{"account":"account-{index}","residence":"FR",{content}}}"#)
     };
+
     let records: Vec<String> = (0..RECORDS).map(record).collect();
     format!(r#"{{"records":[{}]}}"#, records.join(","))
 }
@@ -173,6 +182,7 @@ fn a_record_costs_at_most_three_allocations_on_both_routes() -> anyhow::Result<(
     let mut sealer = sealer()?;
     let backend = name("backend-1");
     let body = production_body();
+
     // The first phone number compiles its country's numbering plan.
     edge.validate_batch(&backend, body.as_bytes())?;
     for is_ingested in [false, true] {
@@ -189,14 +199,18 @@ fn a_record_costs_at_most_three_allocations_on_both_routes() -> anyhow::Result<(
                 let records = edge.validate_batch(&backend, body.as_bytes());
                 records.expect("a valid call")
             };
+
             wire = seal(&mut sealer, &prepare(&edge, records));
         });
+
         let sealed = SealedBlock::from_wire(&wire)?.records;
         assert_eq!(sealed.len(), RECORDS);
         assert!(sealed.iter().all(|record| record.details().is_some()));
+
         let count = allocations.count_total;
         assert!(count <= 3 * RECORDS as u64, "{count} allocations");
     }
+
     Ok(())
 }
 
@@ -211,6 +225,7 @@ fn every_record_of_a_call_gets_its_own_values() -> anyhow::Result<()> {
     let call = prepare(&edge, validate()?);
     let given = validate()?;
     assert_eq!(call.records.len(), RECORDS / 10 * 9);
+
     let key = &edge.custodies[&france()].pseudonym_key;
     let record_key = &edge.record_key;
     for (place, prepared) in call.places.iter().zip(&call.records) {
@@ -223,10 +238,12 @@ fn every_record_of_a_call_gets_its_own_values() -> anyhow::Result<()> {
         assert_eq!(prepared.content, record_key.tag_of(record));
         assert_eq!(prepared.number, record_key.number_tag(record));
         assert_eq!(prepared.rank, record_key.rank_of(&prepared.record));
+
         let identifier = Identifier::from_plaintext(&record.plaintext).pseudonym(key);
         assert_eq!(prepared.identifier, Some(identifier));
         assert_eq!(prepared.account.as_ref(), Some(&record.account));
     }
+
     Ok(())
 }
 
@@ -258,6 +275,7 @@ fn different_values_of_a_call_never_share_a_derived_id() -> anyhow::Result<()> {
         },
         |n| format!(r#""ip":{{"address":"2a01:cb00::{n}","seen_at""#),
     ];
+
     for (kind, key) in kinds.into_iter().flat_map(|kind| [(kind, 1), (kind, 2)]) {
         let record = |n| {
             format!(
@@ -277,9 +295,11 @@ fn different_values_of_a_call_never_share_a_derived_id() -> anyhow::Result<()> {
                 .or_default()
                 .push(place);
         }
+
         assert!(alone.len() < RECORDS, "no ids collide");
         for (usual, places) in alone {
             assert_eq!(ids.contains(&usual), places.len() == 1);
+
             // Neither repetitions nor the call's other records change an id.
             let (again, expected): (Vec<_>, Vec<_>) = places
                 .repeat(2)
@@ -289,6 +309,7 @@ fn different_values_of_a_call_never_share_a_derived_id() -> anyhow::Result<()> {
             assert_eq!(ids_of(&edge, key, &again)?, expected);
         }
     }
+
     Ok(())
 }
 
@@ -303,6 +324,7 @@ fn a_shippers_values_get_different_ids_in_whichever_batches_they_are() -> anyhow
     };
     let body = Vec::from_iter((0..2 * RECORDS).map(line)).join("\n");
     let events = read_events(&edge, &name("shipper"), body.as_bytes()).expect("few enough");
+
     let mut ids = BTreeSet::new();
     let mut usual_ids = BTreeSet::new();
     for (_, valid) in events.records {
@@ -312,6 +334,7 @@ fn a_shippers_values_get_different_ids_in_whichever_batches_they_are() -> anyhow
         ids.insert(call.records[0].record.record);
         usual_ids.insert(id);
     }
+
     assert!(usual_ids.len() < 2 * RECORDS, "no ids collide");
     assert_eq!(ids.len(), 2 * RECORDS);
     Ok(())
@@ -356,10 +379,12 @@ fn a_number_that_is_too_old_still_ends_the_one_in_its_former_custody() -> anyhow
     let folder = tempfile::tempdir()?;
     let mut edge = sample_edge(folder.path())?;
     edge.rules.served.insert("DE".parse()?);
+
     let body = br#"{"records":[
         {"account":"a","phone":{"number":"+33612345671","confirmed_at":"1600000000"},"former_custody":"DE"},
         {"account":"a","phone":{"number":"+33612345672","confirmed_at":"1650000000"}}
     ]}"#;
+
     let kept = KeptDays { min: 0, max: 30 };
     for keeps_numbers_in_use in [false, true] {
         let terms = RetentionTerms {
@@ -367,15 +392,18 @@ fn a_number_that_is_too_old_still_ends_the_one_in_its_former_custody() -> anyhow
             phone: kept,
             keeps_numbers_in_use,
         };
+
         let records = edge.validate_batch(&name("backend-1"), body)?;
         let admitted = Admissions::new(records, &[(france(), terms)].into(), clock::now());
         let is_accepted: Vec<bool> = admitted.records.iter().map(Result::is_ok).collect();
         assert_eq!(is_accepted, [false, keeps_numbers_in_use]);
+
         let [(0, ending)] = &admitted.former_endings[..] else {
             anyhow::bail!("the first number has no ending");
         };
         assert_eq!(ending.custody.as_str(), "DE");
     }
+
     Ok(())
 }
 
@@ -395,6 +423,7 @@ fn a_single_jurisdiction_keeps_a_foreign_number_that_has_no_residence() -> anyho
             .flatten()
             .next()
             .map(|valid| valid.record.custody);
+
         let ending = format!(r#"{{"account":"a",{residence}{number},"ended_at":{at}}}"#);
         let ending = bailiwick_client::normalise::parse_ending(ending.as_bytes())?;
         assert_eq!(
@@ -404,11 +433,13 @@ fn a_single_jurisdiction_keeps_a_foreign_number_that_has_no_residence() -> anyho
         );
         anyhow::Ok(custody)
     };
+
     edge.config.store_foreign_numbers = false;
     assert_eq!(custody(&edge, "")?, None);
     edge.config.store_foreign_numbers = true;
     assert_eq!(custody(&edge, "")?, Some(france()));
     assert_eq!(custody(&edge, r#""residence":"GB","#)?, None);
+
     edge.rules.served.insert("DE".parse()?);
     assert_eq!(custody(&edge, "")?, None);
     Ok(())
@@ -424,17 +455,20 @@ fn stored_in_clear(edge: &Edge, id: &str, value: &str) -> anyhow::Result<impl Pa
     } else {
         format!(r#""ip":{{"address":"{value}","seen_at":"1700000000"}}"#)
     };
+
     let body = format!(r#"{{"records":[{{"id":"{id}","account":"{ACCOUNT}",{content}}}]}}"#);
     let validate = || edge.validate_batch(&name("backend-1"), body.as_bytes());
     let call = prepare(edge, validate()?);
     let refused = validate()?.remove(0)?;
     let if_too_old = edge.confirmations_for_places(&refused.record, refused.is_concealed, None);
     assert_eq!(if_too_old.is_empty(), !value.starts_with('+'));
+
     let mut row = SealedBlock::from_wire(&seal(&mut sealer()?, &call))?
         .records
         .remove(0);
     row.alpha.0.fill(0);
     row.ciphertext.fill(0);
+
     let record = &call.records[0];
     Ok((
         row,
@@ -464,16 +498,19 @@ fn an_edges_keys_cannot_tell_concealed_addresses_apart() -> anyhow::Result<()> {
             let is_same = stored_in_clear(&edge, ID, real)? == stored_in_clear(&edge, ID, guess)?;
             assert_eq!(is_same, is_concealed, "{guess}");
         }
+
         // Without an id, not even the right guess gives the stored values.
         let is_same = stored_in_clear(&edge, "", real)? == stored_in_clear(&edge, "", real)?;
         assert_eq!(is_same, !is_concealed);
     }
+
     let records = edge.validate_batch(&name("backend-1"), production_body().as_bytes())?;
     for record in prepare(&edge, records).records {
         let is_number = record.record.plaintext.category() == Category::Phone;
         assert_eq!(record.content.0 != [0; 4], is_number);
         assert_eq!(record.number != NumberTag::NONE, is_number);
     }
+
     Ok(())
 }
 
@@ -496,9 +533,11 @@ fn a_row_is_concealed_and_its_id_depends_on_its_account_and_time() -> anyhow::Re
         let prepared = &call.records[0];
         assert_eq!(prepared.content.0, [0; 4]);
         assert_eq!(prepared.number, NumberTag::NONE);
+
         let confirmations = serde_json::to_string(&call.confirmations)?;
         anyhow::Ok((prepared.record.record, confirmations))
     };
+
     let real = "+33612345671";
     let since = "2026-01-02T03:04:05Z";
     let first = stored(ACCOUNT, real, since)?;
@@ -509,6 +548,7 @@ fn a_row_is_concealed_and_its_id_depends_on_its_account_and_time() -> anyhow::Re
         first.0,
         stored(ACCOUNT, real, "2026-01-02T03:04:05.000001Z")?.0
     );
+
     let at = bailiwick_types::Timestamp::parse_rfc3339(since)?;
     assert_eq!(first.0, edge.record_key.id_of_row(ACCOUNT, france(), at));
     assert_ne!(
@@ -549,6 +589,7 @@ fn only_an_explicit_null_ends_a_number() -> anyhow::Result<()> {
         assert_eq!(found, expected, "{fields}");
         assert!(found.is_ok() || events.endings.is_empty(), "{fields}");
     }
+
     Ok(())
 }
 
@@ -558,14 +599,17 @@ fn an_edges_keys_cannot_tell_concealed_numbers_apart() -> anyhow::Result<()> {
     let folder = tempfile::tempdir()?;
     let mut edge = sample_edge(folder.path())?;
     let real = "+33612345671";
+
     let guess = "+33798765432";
     for is_concealed in [false, true] {
         edge.config.conceal_numbers = is_concealed;
         let is_same = stored_in_clear(&edge, ID, real)? == stored_in_clear(&edge, ID, guess)?;
         assert_eq!(is_same, is_concealed);
+
         // Without an id, not even the right guess gives the stored values.
         let is_same = stored_in_clear(&edge, "", real)? == stored_in_clear(&edge, "", real)?;
         assert_eq!(is_same, !is_concealed);
+
         let by_id = format!(r#""id":"{ID}","#);
         let by_digits = format!(r#""number":"{real}","#);
         for (naming, has_digits) in [
@@ -585,12 +629,14 @@ fn an_edges_keys_cannot_tell_concealed_numbers_apart() -> anyhow::Result<()> {
             );
         }
     }
+
     let records = edge.validate_batch(&name("backend-1"), production_body().as_bytes())?;
     for record in prepare(&edge, records).records {
         let is_number = record.record.plaintext.category() == Category::Phone;
         assert_eq!(record.content.0 == [0; 4], is_number);
         assert_eq!(record.number, NumberTag::NONE);
     }
+
     Ok(())
 }
 
@@ -602,6 +648,7 @@ fn an_old_record_of_a_silent_jurisdiction_fails_without_a_wait() -> anyhow::Resu
     let record = format!(
         r#"{{"account":"a","residence":"FR","ip":{{"address":"80.1.1.1","seen_at":"{seen_at}"}}}}"#
     );
+
     let backend = name("backend-1");
     let body = format!(r#"{{"records":[{record}]}}"#);
     let records = edge.validate_batch(&backend, body.as_bytes())?;
@@ -610,6 +657,7 @@ fn an_old_record_of_a_silent_jurisdiction_fails_without_a_wait() -> anyhow::Resu
         // This question keeps the cache's lock and never goes on, so the call's own cannot end.
         let mut earlier = edge.custodies[&france()].retention.terms();
         assert!((&mut earlier).now_or_never().is_none());
+
         // France is found silent only while the call waits for its retention.
         let notice = async {
             tokio::time::sleep(Duration::from_millis(100)).await;
@@ -619,11 +667,13 @@ fn an_old_record_of_a_silent_jurisdiction_fails_without_a_wait() -> anyhow::Resu
             .0
             .ok()?;
         let events: Vec<Event<'_>> = admitted.records.iter().flatten().map(event).collect();
+
         edge.choose_keys(&events, &patience)
             .now_or_never()?
             .pop()?
             .err()
     };
+
     let runtime = tokio::runtime::Builder::new_current_thread()
         .enable_all()
         .build()?;
@@ -646,6 +696,7 @@ fn a_silent_region_is_noticed_after_failed_calls_have_cleared_the_cache() -> any
     let folder = tempfile::tempdir()?;
     let edge = sample_edge(folder.path())?;
     assert!(edge.cluster.cached_description().is_none());
+
     let mut known = Some(ClusterDescription {
         cluster: None,
         version: 1,
@@ -658,6 +709,7 @@ fn a_silent_region_is_noticed_after_failed_calls_have_cleared_the_cache() -> any
             leader: None,
         }],
     });
+
     let runtime = tokio::runtime::Builder::new_current_thread()
         .enable_all()
         .build()?;
@@ -665,5 +717,6 @@ fn a_silent_region_is_noticed_after_failed_calls_have_cleared_the_cache() -> any
         let silent = runtime.block_on(crate::silence::ask_vaults(&edge.cluster, &mut known));
         assert_eq!(silent, BTreeSet::from([france()]));
     }
+
     Ok(())
 }

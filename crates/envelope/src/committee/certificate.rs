@@ -202,6 +202,7 @@ impl CertificateBody {
             if !slots.eq(committee.threshold.slots()) {
                 return Err(CertificateError::Slots { role });
             }
+
             for member in &committee.members {
                 if member.periods.len() != self.periods.len() {
                     return Err(CertificateError::PeriodKeys {
@@ -211,6 +212,7 @@ impl CertificateBody {
                 }
             }
         }
+
         let organisations = |role| -> BTreeSet<&Name> {
             self.committee(role)
                 .members
@@ -218,6 +220,7 @@ impl CertificateBody {
                 .map(|member| &member.organisation)
                 .collect()
         };
+
         match organisations(Role::Workflow)
             .intersection(&organisations(Role::LegalReview))
             .next()
@@ -247,6 +250,7 @@ impl CertificateBody {
                 return Err(duplicate);
             }
         }
+
         Ok(())
     }
 }
@@ -314,6 +318,7 @@ impl KeyCertificate {
             .body
             .members()
             .map(|(role, member)| (role, member.slot));
+
         let signed = self
             .signatures
             .iter()
@@ -321,6 +326,7 @@ impl KeyCertificate {
         if !signed.eq(seats) {
             return Err(CertificateError::Signers);
         }
+
         let body = &self.body;
         let mut absent: Vec<(Role, Slot)> = Vec::new();
         for ((role, member), signed) in body.members().zip(&self.signatures) {
@@ -335,6 +341,7 @@ impl KeyCertificate {
             else {
                 continue;
             };
+
             absent.push((role, slot));
             let threshold = body.committee(role).threshold;
             let spare = usize::from(threshold.members() - signers_needed(threshold));
@@ -345,6 +352,7 @@ impl KeyCertificate {
                 return Err(CertificateError::Signature { role, slot, source });
             }
         }
+
         Ok(CheckedSignatures { id, absent })
     }
 
@@ -404,6 +412,7 @@ impl KeyCertificate {
         if let Ok(current) = self.clone().check_against_trust(checked.clone(), trust) {
             return Ok(current);
         }
+
         let mut successors = Vec::new();
         for (role, member) in self.body.members() {
             let slot = member.slot;
@@ -412,11 +421,13 @@ impl KeyCertificate {
                 let slot = Some(slot);
                 return Err(CertificateError::NotTrusted { role, slot });
             }
+
             let successor = trusted
                 .map(|trusted| trusted.identity)
                 .filter(|identity| *identity != member.identity);
             successors.extend(successor.map(|identity| (role, slot, identity)));
         }
+
         // A reviewer's departure leaves the certificate current, because the same members still
         // hold the keys.
         let is_whole = |role| {

@@ -111,6 +111,7 @@ fn untrusted_part(
             .filter(|trusted| trusted.matches_member(member))
             .cloned(),
     );
+
     let is_unknown = |key: &&IdentityKey| !same.iter().any(|trusted| trusted.has_reviewer(key));
     let reviewers: Vec<IdentityKey> = member
         .reviewers
@@ -118,6 +119,7 @@ fn untrusted_part(
         .filter(is_unknown)
         .copied()
         .collect();
+
     let is_member = !same.is_empty();
     (!is_member || !reviewers.is_empty()).then(|| UnknownMember {
         role,
@@ -154,12 +156,14 @@ impl fmt::Display for UnknownMember {
                  `former`"
             );
         }
+
         let keys = self
             .reviewers
             .iter()
             .map(IdentityKey::to_string)
             .collect::<Vec<String>>()
             .join(", ");
+
         write!(
             formatter,
             "{role} slot {slot}: `reviewers` of {name}, in the roster or under `former`, lacks who has the key {keys}"
@@ -192,6 +196,7 @@ pub fn members_without_reviewers(roster: &TrustRoster, former: &[FormerMember]) 
             .iter()
             .map(move |member| ("roster", role, member.slot, &member.name, &member.reviewers))
     });
+
     let left = former.iter().map(|former| {
         (
             "former",
@@ -201,6 +206,7 @@ pub fn members_without_reviewers(roster: &TrustRoster, former: &[FormerMember]) 
             &former.reviewers,
         )
     });
+
     members
         .chain(left)
         .filter(|(.., reviewers)| reviewers.is_empty())
@@ -225,10 +231,12 @@ pub fn check_former(roster: &TrustRoster, former: &[FormerMember]) -> Result<(),
             .flat_map(|role| &roster.committee(role).members)
     };
     let names: BTreeSet<&Name> = members().map(|member| &member.name).collect();
+
     let reviewers: BTreeSet<IdentityKey> = members()
         .flat_map(|member| &member.reviewers)
         .map(|reviewer| reviewer.key)
         .collect();
+
     let identities: BTreeSet<IdentityKey> = members().map(|member| member.identity).collect();
     for former in former {
         let barred = former.departure.lowers_the_threshold();
@@ -246,8 +254,10 @@ pub fn check_former(roster: &TrustRoster, former: &[FormerMember]) -> Result<(),
             if former.reviewers.iter().any(decides) {
                 return Err("a former reviewer still decides");
             }
+
             continue;
         }
+
         if identities.contains(&former.identity) || reviewers.contains(&former.identity) {
             return Err("a former member's key is still in the roster");
         }
@@ -258,6 +268,7 @@ pub fn check_former(roster: &TrustRoster, former: &[FormerMember]) -> Result<(),
             return Err("a reviewer of a member that is no longer trusted still decides");
         }
     }
+
     Ok(())
 }
 
@@ -279,12 +290,14 @@ pub fn standing(
                 .map(|former| former.departure)
                 .max_by_key(|departure| departure.lowers_the_threshold())
         };
+
         let members = || committee.members.iter();
         let vacant = members().filter(|member| left(member).is_some());
         let lost_slots: SlotMask = members()
             .filter(|member| left(member).is_some_and(Departure::lowers_the_threshold))
             .map(|member| member.slot)
             .collect();
+
         EffectiveThreshold {
             role,
             threshold: committee.threshold,

@@ -224,6 +224,7 @@ impl KeyReserve {
             )
             .is_ok()
         };
+
         (1..=RESERVE_RUNS).contains(&self.runs.len())
             && self
                 .runs

@@ -251,21 +251,25 @@ impl Roster {
         if self.updates.len() >= ROSTER_UPDATES {
             return Err(RosterError::TooMany);
         }
+
         let last = self.updates.len() as u32;
         let previous = self.updates.last().map_or(Digest([0; 32]), |last| last.id);
         if update.number != last + 1 || update.previous != previous {
             let number = update.number;
             return Err(RosterError::OutOfOrder { last, got: number });
         }
+
         let before = self.updates.last().map(|last| last.logged_at);
         if before.is_some_and(|before| logged_at < before) {
             return Err(RosterError::TimeRunsBack);
         }
+
         let role = update.role;
         let slot = update.slot;
         if !self.threshold(role).has(slot) {
             return Err(RosterError::NoSlot { role, slot });
         }
+
         Ok(())
     }
 
@@ -276,8 +280,10 @@ impl Roster {
         if successor.slot != update.slot {
             return Err(RosterError::OtherSlot(successor.slot));
         }
+
         self.check_unused(update, successor)?;
         let mut body = self.certificate.body().clone();
+
         // Even if a slot is vacant, its last approver stays in the certificate that is checked, so
         // that the successor cannot reuse that approver's keys.
         let seated = self
@@ -285,9 +291,11 @@ impl Roster {
             .iter()
             .map(|admitted| &admitted.update)
             .filter(|earlier| earlier.successor.is_some());
+
         for earlier in seated {
             seat_successor(&mut body, earlier);
         }
+
         seat_successor(&mut body, update);
         Ok(body.check()?)
     }
@@ -307,9 +315,11 @@ impl Roster {
             if !same_slot {
                 names.insert(&member.name);
             }
+
             receivers.insert(&member.documents);
             receivers.extend(&member.periods);
         }
+
         let signing = std::iter::once(&successor.identity).chain(&successor.reviewers);
         let receiving = std::iter::once(&successor.documents).chain(&successor.periods);
         let used = signing.into_iter().any(|key| signers.contains(key))
@@ -335,6 +345,7 @@ impl Roster {
         if !places.is_sorted_by(|a, b| a < b) {
             return Err(RosterError::Order);
         }
+
         for signature in &signed.signatures {
             let role = signature.role;
             let slot = signature.slot;
@@ -343,6 +354,7 @@ impl Roster {
                 .signing_key_at(role, slot, logged_at)
                 .filter(|_| !changed)
                 .ok_or(RosterError::MayNotSign { role, slot })?;
+
             let fill = |e: &mut Encoder| {
                 e.digest(id).u8(role.code()).u8(slot.number());
             };
@@ -350,12 +362,14 @@ impl Roster {
                 .verify(SignatureTag::RosterUpdate, fill, &signature.signature)
                 .map_err(|source| RosterError::Signature { role, slot, source })?;
         }
+
         for role in Role::ALL {
             let signed = signed
                 .signatures
                 .iter()
                 .filter(|signature| signature.role == role)
                 .count();
+
             let needed = usize::from(self.threshold(role).needed());
             if signed < needed {
                 return Err(RosterError::TooFew {
@@ -365,6 +379,7 @@ impl Roster {
                 });
             }
         }
+
         Ok(())
     }
 
@@ -453,11 +468,13 @@ impl Roster {
         if now < since {
             return Err(NotInForce::TooEarly { since });
         }
+
         let update = &admitted.update;
         let mut later = self.updates_for_slot(update.role, update.slot);
         if later.any(|other| other.update.number > update.number && other.in_force_from() <= now) {
             return Err(NotInForce::Superseded);
         }
+
         let successor = update.successor.as_ref().ok_or(NotInForce::Vacant)?;
         Ok(UpdateInForce {
             roster: self,
@@ -484,11 +501,13 @@ impl Roster {
                 self.updates_for_slot(role, *slot)
                     .any(|admitted| admitted.update.departure.lowers_the_threshold())
             });
+
             let vacant = slots().filter(|slot| {
                 self.updates_for_slot(role, *slot)
                     .last()
                     .is_some_and(|admitted| admitted.update.successor.is_none())
             });
+
             let threshold = self.threshold(role);
             let lost_slots: SlotMask = lost_slots.collect();
             EffectiveThreshold {
@@ -499,6 +518,7 @@ impl Roster {
                 effective: threshold.needed().saturating_sub(lost_slots.count()),
             }
         };
+
         EffectiveThresholds {
             roles: Role::ALL.map(threshold_for),
         }
@@ -515,6 +535,7 @@ impl Roster {
         else {
             return Vec::new();
         };
+
         self.certificate
             .body()
             .periods

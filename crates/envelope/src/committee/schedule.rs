@@ -280,6 +280,7 @@ fn check_periods(
     if body.periods.is_empty() {
         return Err(ScheduleError::Count(0));
     }
+
     for (index, period) in body.periods.iter().enumerate() {
         let length = period.not_after.since(period.not_before);
         if length > allowed {
@@ -288,12 +289,14 @@ fn check_periods(
                 allowed,
             });
         }
+
         if length < expected {
             return Err(ScheduleError::TooShort {
                 period: index,
                 expected,
             });
         }
+
         if period.erase_by > period.not_after.plus(*retention.end()) {
             return Err(ScheduleError::OutlivesRetention { period: index });
         }
@@ -301,6 +304,7 @@ fn check_periods(
             return Err(ScheduleError::ErasedEarly { period: index });
         }
     }
+
     Ok(())
 }
 
@@ -338,9 +342,11 @@ mod tests {
                 .windows(2)
                 .all(|pair| pair[0].not_after == pair[1].not_before)
         );
+
         for period in &planned {
             assert_eq!(period.erase_by.since(period.not_before), days(31));
         }
+
         assert_eq!(periods(&retention, start, 0), Err(ScheduleError::Count(0)));
         assert_eq!(
             periods(&retention, start, 41),

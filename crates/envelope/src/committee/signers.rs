@@ -240,6 +240,7 @@ impl Root {
             demands.sort_unstable();
             unfreeze_signers = unfreeze_signers.max(*demands.get(needed.checked_sub(1)?)?);
         }
+
         let quorums = |holds: &dyn Fn(&Signers) -> bool| {
             committees
                 .iter()
@@ -248,6 +249,7 @@ impl Root {
                 })
                 .count()
         };
+
         let listed: BTreeSet<&Grant> = committees
             .iter()
             .flat_map(|(_, lists)| lists)
@@ -261,6 +263,7 @@ impl Root {
             })
             .cloned()
             .collect();
+
         let signers = Signers::new(grants, unfreeze_signers);
         let is_given_up = quorums(&|list| !list.has_operator()) == 2;
         let was_required = before.is_some_and(|root| root.requires_signatures);

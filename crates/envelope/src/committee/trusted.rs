@@ -174,10 +174,12 @@ impl TrustRoster {
                 })
                 .collect(),
         };
+
         let committee = |role: Role| TrustedCommittee {
             needed: body.committee(role).threshold.needed(),
             members: body.committee(role).members.iter().map(member).collect(),
         };
+
         Self {
             workflow: committee(Role::Workflow),
             legal_review: committee(Role::LegalReview),

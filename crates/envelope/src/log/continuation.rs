@@ -210,6 +210,7 @@ impl SignedContinuation {
                     && self.continuation.verify(key, &signed.signature).is_ok()
             })
         };
+
         let departed = former
             .filter(|member| member.role == role)
             .map(|member| (member.slot, member.identity));
@@ -222,10 +223,12 @@ impl SignedContinuation {
             .filter(has_signed)
             .map(|(slot, _)| slot)
             .collect();
+
         let have = slots.len();
         if have < needed {
             return Err(ContinuationError { role, have, needed });
         }
+
         Ok(())
     }
 }
@@ -299,6 +302,7 @@ mod tests {
                 kept: head(4, 4),
             },
         };
+
         let key = SigningKey::from_bytes(&[7; 32]);
         let slot = Slot::new(1).expect("a slot");
         let signed = SignedContinuation {
@@ -308,9 +312,11 @@ mod tests {
         let decoded = SignedContinuation::from_bytes(&signed.to_bytes()).expect("decodes");
         assert_eq!(decoded, signed);
         assert_eq!(continuation.lost(), 5);
+
         let identity = IdentityKey::of(&key);
         let signature = signed.signatures[0].signature;
         assert!(continuation.verify(&identity, &signature).is_ok());
+
         let changed: [fn(&mut Continuation); 6] = [
             |c| c.jurisdiction = "DE".parse().expect("a code"),
             |c| c.origin.push('1'),
@@ -319,6 +325,7 @@ mod tests {
             |c| c.before.cosigned.leaves -= 1,
             |c| c.before.kept.root = Digest([5; 32]),
         ];
+
         for change in changed {
             let mut other = continuation.clone();
             change(&mut other);

@@ -420,6 +420,7 @@ impl OpenedLeaf {
             LeafContent::Refusal { code, .. } => *code as u8,
             _ => 0,
         };
+
         ReportTuple {
             kind: self.content.kind() as u8,
             day: (self.logged_at.seconds() / 86_400) as u32,

@@ -94,6 +94,7 @@ impl Canonical for ReportTuple {
         let kind = decoder.u8("tuple.kind")?;
         let day = decoder.u32("tuple.day")?;
         let code = decoder.u8("tuple.code")?;
+
         let counted = if kind == LeafKind::ReportPeriod as u8 {
             Counted::Period(Field::take(decoder, "tuple.quarter")?)
         } else if kind == LeafKind::Carried as u8 {
@@ -107,6 +108,7 @@ impl Canonical for ReportTuple {
         } else {
             Counted::Nothing
         };
+
         Ok(Self {
             kind,
             day,

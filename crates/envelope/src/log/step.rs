@@ -121,6 +121,7 @@ mod tests {
         let mut step = step(&[CaseEvent::Approved, CaseEvent::Disclosed], 61);
         (step.records, step.users) = (3, 1);
         assert_eq!(CaseStep::from_bytes(&step.to_bytes()), Ok(step.clone()));
+
         let refused = |change: &dyn Fn(&mut CaseStep)| {
             let mut changed = step.clone();
             change(&mut changed);
@@ -131,6 +132,7 @@ mod tests {
             &|s| s.counted.refusal = Some(RefusalCode::Overbroad)
         ));
         assert!(refused(&|s| s.users = SCOPE_LINES as u32 + 1));
+
         let received = |s: &mut CaseStep| s.counted.events = CaseEvents::of(&[CaseEvent::Received]);
         assert!(
             refused(&received),

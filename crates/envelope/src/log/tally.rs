@@ -208,6 +208,7 @@ impl OpenCases {
     #[must_use]
     pub fn after(self, events: CaseEvents) -> Self {
         use CaseEvent as Event;
+
         let ends = [
             Event::Disclosed,
             Event::NoData,
@@ -219,6 +220,7 @@ impl OpenCases {
             let ended = ends.iter().any(|end| events.contains(*end));
             (count + u32::from(events.contains(begins))).saturating_sub(u32::from(ended))
         };
+
         Self {
             pending: step(self.pending, Event::Received, &ends),
             untold: step(self.untold, Event::Disclosed, &[Event::NoticeSent]),

@@ -155,6 +155,7 @@ mod tests {
             category: None,
             priority: None,
         };
+
         let events = CaseEvents::of(&[CaseEvent::Received]);
         let step = CountedStep::new(class.clone(), events, None, 0);
         let row = |disclosed| QuarterTotal::Class {
@@ -162,6 +163,7 @@ mod tests {
             open: OpenCases::default(),
             disclosed,
         };
+
         let disclosed = Disclosed {
             users: 11,
             records: 40,
@@ -177,9 +179,11 @@ mod tests {
             row(Some(disclosed)),
             QuarterTotal::Country { forum, users: 11 },
         ];
+
         for total in totals {
             assert_eq!(QuarterTotal::from_bytes(&total.to_bytes()), Ok(total));
         }
+
         assert!(QuarterTotal::from_bytes(&steps(0).to_bytes()).is_err());
     }
 

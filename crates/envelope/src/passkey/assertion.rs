@@ -177,6 +177,7 @@ impl Assertion {
         if *rp_id_hash != sha256(self.credential.rp_id().as_bytes()).0 {
             return Err(AssertionError::RelyingParty);
         }
+
         let has_flag = |flag: u8| rest[0] & flag != 0;
         if !has_flag(USER_PRESENT) {
             return Err(AssertionError::NotPresent);
@@ -184,6 +185,7 @@ impl Assertion {
         if !has_flag(USER_VERIFIED) {
             return Err(AssertionError::NotVerified);
         }
+
         let is_longer = self.authenticator_data.len() > PLAIN_BYTES;
         let is_consistent = !has_flag(NEW_CREDENTIAL)
             && has_flag(EXTENSIONS) == is_longer

@@ -37,6 +37,7 @@ pub(super) fn check(
     if !field_equals("origin", origin) {
         return Err(AssertionError::Origin);
     }
+
     let is_own = matches!(
         fields.get("crossOrigin"),
         None | Some(Value::False | Value::Null)
@@ -107,11 +108,13 @@ impl Reader<'_> {
         if self.consume_if(b'}') {
             return Some(fields);
         }
+
         loop {
             let name = self.read_string()?;
             if !self.consume_if(b':') {
                 return None;
             }
+
             let value = self.read_value(depth)?;
             if fields.insert(name, value).is_some() {
                 return None;
@@ -161,6 +164,7 @@ impl Reader<'_> {
         if !self.consume_if(b'"') {
             return None;
         }
+
         let mut text = Vec::new();
         loop {
             match self.read_byte()? {
@@ -251,6 +255,7 @@ mod tests {
         let good =
             r#"{"type":"webauthn.get","challenge":"CHALLENGE","origin":"https://example.org"}"#;
         assert_eq!(check_client_data(good), Ok(()));
+
         let with_extra_field = |more: &str| good.replace('}', &format!(",{more}}}"));
         for text in [
             String::new(),
@@ -272,6 +277,7 @@ mod tests {
                 "{text}"
             );
         }
+
         for (more, error) in [
             (r#""crossOrigin":true"#, AssertionError::CrossOrigin),
             (r#""crossOrigin":"false""#, AssertionError::CrossOrigin),

@@ -341,13 +341,16 @@ fn is_origin(origin: &str, rp_id: &str) -> bool {
         Some(("http", rest)) if rp_id == "localhost" => (rest, 80),
         _ => return false,
     };
+
     let (host, port) = match rest.split_once(':') {
         Some((host, port)) => (host, Some(port)),
         None => (rest, None),
     };
+
     let is_below = host
         .strip_suffix(rp_id)
         .is_some_and(|below| below.is_empty() || below.ends_with('.'));
+
     // Browsers omit the default port.
     let is_stated = |port: &str| {
         let number: Result<u16, _> = port.parse();
@@ -376,6 +379,7 @@ mod tests {
         ] {
             assert_eq!(new(rp_id, origin), Ok(()), "{origin}");
         }
+
         for origin in [
             "https://example.org/",
             "https://example.org:443",
@@ -389,6 +393,7 @@ mod tests {
         ] {
             assert_eq!(new("example.org", origin), Err(CredentialError::Origin));
         }
+
         for rp_id in [
             "",
             "Example.org",

@@ -322,14 +322,17 @@ impl SealedBlock {
         if manifest.previous != session.previous {
             return Err(BlockError::Chain);
         }
+
         if usize::from(manifest.count) != self.records.len() {
             return Err(BlockError::Count);
         }
+
         manifest.verify(session.edge_key, &self.signature)?;
         let place = self.place(session.jurisdiction, session.edge);
         if block_root(&place, &self.records) != manifest.root {
             return Err(BlockError::Root);
         }
+
         Ok(VerifiedBlock { block: self, place })
     }
 

@@ -78,10 +78,12 @@ impl<'a> BorrowedBlock<'a> {
         let Some((head, mut rows)) = bytes.split_at_checked(BLOCK_HEAD) else {
             return Err(DecodeError::Truncated { field: "block" });
         };
+
         let count = u16::from_be_bytes(array_at(head, 34));
         if count == 0 || usize::from(count) > BLOCK_RECORDS {
             return Err(DecodeError::value("block.count", "outside 1 to 4096"));
         }
+
         let manifest = BatchManifest {
             sid: SessionId(array_at(head, 0)),
             block: u16::from_be_bytes(array_at(head, 32)),
@@ -90,13 +92,16 @@ impl<'a> BorrowedBlock<'a> {
             previous: Digest(array_at(head, 68)),
             edge_time: Timestamp(u64::from_be_bytes(array_at(head, 100))),
         };
+
         let mut records = Vec::with_capacity(usize::from(count));
         for _ in 0..count {
             records.push(read_row(&mut rows)?);
         }
+
         if !rows.is_empty() {
             return Err(DecodeError::Trailing(rows.len()));
         }
+
         Ok(Self {
             manifest,
             signature: Signature(array_at(head, 108)),
@@ -172,11 +177,13 @@ impl<'a> BorrowedRecord<'a> {
             LONG_DETAILS => AccountPadding::Long.suffix_length(category),
             _ => return Err(UNKNOWN_CATEGORY),
         };
+
         let length = ROW_HEAD + SealedRecord::ciphertext_length(category) + suffix;
         let Some((row, tail)) = rest.split_at_checked(length) else {
             return Err(DecodeError::Truncated { field: "row" });
         };
         *rest = tail;
+
         Ok(Self {
             record: RecordId(array_at(row, 1)),
             subject: SubjectPseudonym(array_at(row, 17)),

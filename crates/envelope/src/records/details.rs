@@ -270,13 +270,16 @@ mod tests {
                 alpha: Digest([7; 32]),
                 ciphertext,
             };
+
             let token = (suffix > 0).then_some(SearchToken([2; 16]));
             assert_eq!(record.search_token(), token);
             assert_eq!(record.details().map(|details| details.padding), padding);
+
             let mut row = Vec::new();
             record.write_row(&mut row);
             assert_eq!(row[0], category.code() | flags);
             assert_eq!(SealedRecord::from_row(&row), Ok(record));
+
             for invalid in [0x20, 0x40, 0x60, 0xe0] {
                 row[0] = category.code() | invalid;
                 assert!(SealedRecord::from_row(&row).is_err());

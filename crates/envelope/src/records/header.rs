@@ -145,10 +145,12 @@ impl SessionHeader {
         if body.suite != SUITE {
             return Err(HeaderError::Suite(body.suite));
         }
+
         let length = self.to_bytes().len();
         if length > HEADER_BYTES {
             return Err(HeaderError::Oversize(length));
         }
+
         let lifetime = body.expires_at.since(body.opened_at);
         if body.expires_at <= body.opened_at || lifetime > SESSION_LIFETIME_CEILING {
             return Err(HeaderError::Lifetime);
@@ -156,6 +158,7 @@ impl SessionHeader {
         if body.max_block == 0 || body.max_block > SESSION_BLOCKS {
             return Err(HeaderError::Blocks(body.max_block));
         }
+
         let thresholds = [
             (Role::Workflow, workflow),
             (Role::LegalReview, legal_review),
@@ -164,6 +167,7 @@ impl SessionHeader {
         if body.edge_certificate != edge_certificate_hash(&body.edge, edge_key) {
             return Err(HeaderError::EdgeCertificate);
         }
+
         let sid = self.verify_signature(edge_key)?;
         Ok(VerifiedHeader { header: self, sid })
     }
@@ -208,6 +212,7 @@ impl SessionHeader {
         {
             return Err(HeaderError::Commitments);
         }
+
         let slots = thresholds
             .iter()
             .flat_map(|(role, t)| t.slots().map(move |slot| (*role, slot)));
@@ -219,6 +224,7 @@ impl SessionHeader {
         {
             return Err(HeaderError::Parts);
         }
+
         Ok(())
     }
 }

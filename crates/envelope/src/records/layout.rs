@@ -244,6 +244,7 @@ mod tests {
             );
             shares[usize::from(after.of_subject(&subject).last().expect("one"))] += 1;
         }
+
         assert!(
             shares.iter().all(|share| (900..1100).contains(share)),
             "{shares:?}"

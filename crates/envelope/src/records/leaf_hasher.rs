@@ -37,6 +37,7 @@ impl LeafHasher {
             minute: Minute(0),
         }
         .to_bytes();
+
         let input = hash_input(HashTag::Leaf, |e| {
             e.u16(0).bytes(&label).digest(&zero).digest(&zero);
         });
@@ -83,6 +84,7 @@ impl LeafHasher {
         let mut put = |position: usize, bytes: &[u8]| {
             self.input[position..position + bytes.len()].copy_from_slice(bytes);
         };
+
         // Every field follows its length of 4 bytes. The index is both before the label, and in it
         // after the session and the block. The label ends with the record's id, the pseudonym
         // version, the subject, the category and the minute.
@@ -94,6 +96,7 @@ impl LeafHasher {
         put(end - 4, &record.minute.0.to_be_bytes());
         put(end + 4, &record.alpha.0);
         put(end + 40, ciphertext_hash);
+
         &self.input
     }
 }

@@ -80,6 +80,7 @@ impl CarriedNumbers {
         if label.category != Category::Phone {
             return is_inside;
         }
+
         let next_window = scope
             .iter()
             .filter(|line| line.asks_for_numbers_of(&label.subject))
@@ -325,6 +326,7 @@ mod tests {
             let admits = |minute: &u32| carried.admits(&scope, &phone_label(*minute));
             assert_eq!(minutes.iter().all(admits), is_admitted, "{minutes:?}");
         }
+
         let mut carried = CarriedNumbers::default();
         assert!(
             carried.admits(&scope, &phone_label(5)) && carried.admits(&scope, &phone_label(30))

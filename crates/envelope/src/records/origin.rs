@@ -83,6 +83,7 @@ mod tests {
             let declared = [DeclaredTheft::new(theft, at(declared_at))];
             assert_eq!(origin.is_suspect(&declared), is_suspect, "{declared:?}");
         }
+
         assert!(origin.is_after(at(9)) && !origin.is_after(at(10)));
     }
 }

@@ -163,16 +163,19 @@ mod tests {
         let first = root(2, Vec::new());
         first.follows(None).expect("the first root");
         let before = Some((2, first.root));
+
         // The third leaf is the sibling of the first two.
         let third = Digest([2; 32]);
         let second = root(3, vec![third]);
         second.follows(before).expect("one more leaf");
+
         let refused = |root: &PartitionRoot, why: &str| {
             assert!(root.follows(before).is_err(), "{why}");
         };
         refused(&first, "no larger");
         refused(&root(1, Vec::new()), "smaller");
         refused(&root(3, Vec::new()), "no proof");
+
         let mut forked = second.clone();
         forked.root.0[0] ^= 1;
         refused(&forked, "another tree");
@@ -186,6 +189,7 @@ mod tests {
             PartitionRoot::from_bytes(&root.to_bytes()),
             Ok(root.clone())
         );
+
         for partition in [0, PARTITIONS] {
             let bad = PartitionRoot {
                 partition,
@@ -193,6 +197,7 @@ mod tests {
             };
             assert!(PartitionRoot::from_bytes(&bad.to_bytes()).is_err());
         }
+
         let long = PartitionRoot {
             proof: vec![Digest([2; 32]); PROOF_HASHES + 1],
             ..root

@@ -58,20 +58,25 @@ impl Rank {
             .iter()
             .position(|candidate| *candidate == second)
             .expect("a shuffle keeps every second");
+
         let pad = |low: usize, high: usize| {
             let pair = high * (high - 1) / 2 + low;
             u64::from(pads[pair / 8] >> (pair % 8)) & 1
         };
+
         let mut shares = 0u64;
         for (lower, its_second) in seconds[..slot].iter().enumerate() {
             shares |= (pad(lower, slot) ^ u64::from(*its_second < second)) << lower;
         }
+
         for higher in slot + 1..SECONDS {
             shares |= pad(slot, higher) << higher;
         }
+
         let fraction = offset.wrapping_add((time.micros() % MICROS_PER_SECOND) as u32);
         let mut bytes = [0; Self::BYTES];
         bytes[..2].copy_from_slice(&key);
+
         let is_start = time == time.minute().start();
         bytes[2] = slot as u8 | if is_start { START } else { 0 };
         bytes[3..11].copy_from_slice(&shares.to_be_bytes());
@@ -272,9 +277,11 @@ mod tests {
                 let draw = u16::from_be_bytes([shuffle[2 * slot], shuffle[2 * slot + 1]]);
                 seconds.swap(slot, usize::from(draw) % (slot + 1));
             }
+
             let rank = ranks(seed, &[second as u64 * MICROS_PER_SECOND])[0];
             let slot = usize::from(rank.slot());
             assert_eq!(seconds[slot], second);
+
             for other in 0..64 {
                 let low = slot.min(other);
                 let high = slot.max(other);

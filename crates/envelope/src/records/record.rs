@@ -139,19 +139,23 @@ impl Plaintext {
                 got: padded.len(),
             });
         }
+
         if padded[0] != VERSION {
             return Err(DecodeError::value("plaintext.version", "unknown version"));
         }
+
         let plaintext = match category {
             Category::Phone => Self::Phone(decode_phone(padded)?),
             Category::Ip => Self::Ip(decode_ip(padded)?),
         };
+
         if plaintext.to_padded()?.as_slice() != padded {
             return Err(DecodeError::value(
                 "plaintext",
                 "not the canonical form of its value",
             ));
         }
+
         Ok(plaintext)
     }
 }
@@ -172,6 +176,7 @@ fn encode_ip(ip: &IpRecord, bytes: &mut Vec<u8>) -> Result<(), DecodeError> {
     if ip.port == Some(0) {
         return Err(DecodeError::value("ip.port", "port 0"));
     }
+
     let mut address = [0u8; 16];
     match ip.address {
         IpAddr::V4(v4) => {
@@ -183,6 +188,7 @@ fn encode_ip(ip: &IpRecord, bytes: &mut Vec<u8>) -> Result<(), DecodeError> {
             address.copy_from_slice(&v6.octets());
         }
     }
+
     bytes.extend_from_slice(&address);
     bytes.push(u8::from(ip.port.is_some()));
     bytes.extend_from_slice(&ip.port.unwrap_or(0).to_be_bytes());
@@ -190,6 +196,7 @@ fn encode_ip(ip: &IpRecord, bytes: &mut Vec<u8>) -> Result<(), DecodeError> {
     bytes.push(ip.event as u8);
     bytes.extend_from_slice(&ip.seen_at.0.to_be_bytes());
     bytes.extend_from_slice(&ip.accuracy_ms.to_be_bytes());
+
     Ok(())
 }
 
@@ -217,18 +224,21 @@ fn decode_ip(padded: &[u8]) -> Result<IpRecord, DecodeError> {
         6 => IpAddr::V6(Ipv6Addr::from(octets)),
         _ => return Err(DecodeError::value("ip.family", "neither 4 nor 6")),
     };
+
     let port = u16::from_be_bytes(array_at(padded, 19));
     let transport = match padded[21] {
         6 => TransportProtocol::Tcp,
         17 => TransportProtocol::Udp,
         _ => return Err(DecodeError::value("ip.transport", "neither TCP nor UDP")),
     };
+
     let event = match padded[22] {
         1 => IpEvent::Login,
         2 => IpEvent::Session,
         3 => IpEvent::Message,
         _ => return Err(DecodeError::value("ip.event", "unknown event")),
     };
+
     Ok(IpRecord {
         address,
         port: (padded[18] == 1).then_some(port),

@@ -167,9 +167,11 @@ impl FoundRecord {
         if !belong_together {
             return Err(FoundError::Apart);
         }
+
         manifest.verify(edge_key, &self.signature)?;
         let leaf = label.manifest_leaf_of(&self.alpha, &self.ciphertext);
         manifest.includes(label.index, &leaf, &self.proof)?;
+
         let token =
             SearchToken::behind(label.category, &self.ciphertext).ok_or(FoundError::NoToken)?;
         let sets = body
@@ -181,6 +183,7 @@ impl FoundRecord {
             .iter()
             .map(|(role, holders, _)| (*role, *holders))
             .eq(sets);
+
         let values = self.values.iter().map(|(_, _, value)| value);
         if are_whole && SearchToken::of_values(values) == token {
             Ok(header)
@@ -266,6 +269,7 @@ impl SearchEntry {
             if !line.categories.contains(&Category::Ip) {
                 continue;
             }
+
             let hours = late_hours(line.from, line.to.min(opened_at.minute()));
             for (place, hour) in (1..=LATE_HOURS).zip(hours) {
                 let identifier = late_identifier(&line.subject, hour);
@@ -278,6 +282,7 @@ impl SearchEntry {
                 entries.push((hour, entry));
             }
         }
+
         entries
     }
 
@@ -443,6 +448,7 @@ mod tests {
             from: Minute(6030),
             to: Minute(6120),
         }];
+
         let allowed = |opened: u32| -> Vec<SubjectPseudonym> {
             let open = (Minute(opened).start(), Minute(opened + 10).start());
             SearchEntry::allowed(&scope, &SessionId([1; 32]), open)
@@ -451,6 +457,7 @@ mod tests {
                 .map(|entry| entry.identifier)
                 .collect()
         };
+
         let [first, second] = [6059, 6060].map(|seen| late_identifier(&subject, Minute(seen)));
         assert_ne!(first, second);
         let addresses = [6059, 6060].map(|seen| (subject, Minute(seen)));

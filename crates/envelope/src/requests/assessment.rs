@@ -154,10 +154,12 @@ fn decode_additions(terms: &mut Decoder<'_>) -> Result<(ReviewQuorum, NoticeTerm
     if terms.is_empty() {
         return Ok(Default::default());
     }
+
     let quorum = ReviewQuorum {
         workflow: terms.u8("terms.workflow")?,
         legal_review: terms.u8("terms.legal_review")?,
     };
+
     let left_out = |field| DecodeError::value(field, "zeros are left out");
     if terms.is_empty() {
         return if quorum == ReviewQuorum::default() {
@@ -166,6 +168,7 @@ fn decode_additions(terms: &mut Decoder<'_>) -> Result<(ReviewQuorum, NoticeTerm
             Ok((quorum, NoticeTerms::default()))
         };
     }
+
     match NoticeTerms::decode(terms)? {
         none if none == NoticeTerms::default() => Err(left_out("terms.notice")),
         notice => Ok((quorum, notice)),
@@ -254,11 +257,13 @@ impl Canonical for Assessment {
         let disposition = AssessedDisposition::from_codes(codes);
         let unknown = DecodeError::value("assessment.disposition", "unknown disposition");
         let disposition = disposition.ok_or(unknown)?;
+
         let findings = decoder.digest("assessment.findings")?;
         let mut terms_decoder = decoder.list("assessment.terms")?;
         let terms = CaseTerms::decode(&mut terms_decoder)?;
         let (quorum, notice) = decode_additions(&mut terms_decoder)?;
         terms_decoder.finish()?;
+
         Ok(Self {
             request,
             role,

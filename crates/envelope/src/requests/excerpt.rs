@@ -81,6 +81,7 @@ impl RequestExcerpt {
         if !whole_blocks || !is_plain || !(TAIL..=REST).contains(&rest.len()) {
             return None;
         }
+
         let mut decoder = Decoder::new(&rest[rest.len() - TAIL..]);
         let shown_request = ShownRequest {
             id: RequestId(self.finish(&rest)?.0),
@@ -91,6 +92,7 @@ impl RequestExcerpt {
             generation: decoder.u32("request.generation").ok()?,
         };
         let _: [u8; 32] = decoder.array("request.salt").ok()?;
+
         decoder.finish().ok().map(|()| shown_request)
     }
 
@@ -188,6 +190,7 @@ mod tests {
         assert!(!leads(&|e| e.scope.0[0] ^= 1));
         assert!(!leads(&|e| e.hidden += 64));
         assert!(!leads(&|e| e.hidden = 0));
+
         for offset in 0..excerpt.rest.len() {
             assert!(!leads(&|e| {
                 let other = if &e.rest[offset..=offset] == "0" {

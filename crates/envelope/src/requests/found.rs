@@ -113,6 +113,7 @@ mod tests {
             max_block: 16,
             commitments: Vec::new(),
         };
+
         let label = Label {
             sid: SessionId([4; 32]),
             block: 0,
@@ -125,6 +126,7 @@ mod tests {
             category: Category::Phone,
             minute: Minute(8),
         };
+
         FoundRecord {
             header: SessionHeader::sign(body, Vec::new(), &SigningKey::from_bytes(&[9; 32])),
             manifest: BatchManifest {

@@ -104,6 +104,7 @@ impl RequestProperties {
                 false => Ok(marks.properties()),
             };
         };
+
         let properties = Self {
             is_for_last_address: marks.is_for_last_address,
             ..Self::from_extensions(&extensions.list)?
@@ -113,6 +114,7 @@ impl RequestProperties {
         {
             return Err(ExtensionError::Changed);
         }
+
         extensions.list.check_critical(KNOWN)?;
         extensions.decode_carry_rules()?;
         Ok(properties)
@@ -142,11 +144,13 @@ impl RequestProperties {
             Some([]) => Ok(true),
             Some(_) => Err(ExtensionError::Value(tag.number)),
         };
+
         let pseudonym_keys = match list.value(ExtensionTag::PSEUDONYM_KEYS) {
             None => 1,
             Some(&[high, low]) => u16::from_be_bytes([high, low]),
             Some(_) => return Err(ExtensionError::Value(ExtensionTag::PSEUDONYM_KEYS.number)),
         };
+
         Ok(Self {
             must_encrypt: is_set(ExtensionTag::MUST_ENCRYPT)?,
             pseudonym_keys,
@@ -274,6 +278,7 @@ mod tests {
                 has_findings: must_encrypt,
                 is_for_last_address: pseudonym_keys > 1,
             };
+
             let mut request = request();
             let own = properties.bind(&mut request, SEED).expect("a list");
             let verify = |shown| RequestProperties::verify(&request, shown);

@@ -159,6 +159,7 @@ mod tests {
         let signed = ChangeConsent::sign(france, change, ChangeStep::Propose, Timestamp(5), &key);
         signed.verify().expect("as signed");
         assert_eq!(ChangeConsent::from_bytes(&signed.to_bytes()), Ok(signed));
+
         let changes: [fn(&mut ChangeConsent); 4] = [
             |consent| consent.jurisdiction = "DE".parse().expect("Germany"),
             |consent| consent.change.0[0] ^= 1,

@@ -216,6 +216,7 @@ pub fn shred_status(
             .find(|member| attestation.verify(&member.identity).is_ok());
         attested.extend(signer.map(|member| (role, slot, member.identity)));
     }
+
     let erasure_for = |role: Role| {
         let threshold = roster.certificate().body().committee(role).threshold;
         let all_of = |slot: &Slot| {
@@ -224,6 +225,7 @@ pub fn shred_status(
                 .all(|member| attested.contains(&(role, *slot, member.identity)))
         };
         let (attested, missing): (Vec<Slot>, Vec<Slot>) = threshold.slots().partition(all_of);
+
         RoleErasure {
             role,
             threshold,
@@ -231,6 +233,7 @@ pub fn shred_status(
             missing: missing.into_iter().collect(),
         }
     };
+
     let roles = Role::ALL.map(erasure_for);
     Some(ShredStatus {
         kid,
@@ -282,6 +285,7 @@ impl HoldCoverage {
                 statement.count,
                 statement.root,
             );
+
             let signed = roster
                 .occupants(statement.role, statement.slot)
                 .last()
@@ -291,6 +295,7 @@ impl HoldCoverage {
                 *of_role = of_role.with(statement.slot);
             }
         }
+
         Self { hold, kept }
     }
 }
@@ -361,6 +366,7 @@ pub fn decide_erasure(
     if now < erase_by {
         return EraseDecision::NotDue { erase_by };
     }
+
     let missing = |hold: &HoldCoverage| {
         Role::ALL
             .into_iter()
@@ -378,6 +384,7 @@ pub fn decide_erasure(
             })
             .collect::<Vec<_>>()
     };
+
     let all: Vec<CapsulesMissing> = holds.iter().flat_map(missing).collect();
     let until = erase_by.plus(grace);
     if let Some(missing) = all.iter().find(|role| role.kept < role.needed) {
@@ -388,6 +395,7 @@ pub fn decide_erasure(
             EraseDecision::WaitWithAlarm(*missing)
         };
     }
+
     match all.iter().find(|role| role.kept < role.wanted) {
         None => EraseDecision::Erase,
         Some(missing) if now < until => EraseDecision::WaitForCapsules {

@@ -268,6 +268,7 @@ impl VerifiedHold {
         let id = order.id();
         let until = order.expires_at;
         check_lifetime(order.placed_at, until)?;
+
         let statement = HoldStatement {
             hold: id,
             action: HoldAction::Place,
@@ -275,6 +276,7 @@ impl VerifiedHold {
             root,
         };
         check_hold_quorum(&statement, &order.entered_by, decisions, trust, quorum)?;
+
         Ok(Self {
             order,
             id,
@@ -315,12 +317,14 @@ impl VerifiedHold {
         if self.released {
             return Err(HoldError::Released);
         }
+
         match statement.action {
             HoldAction::Place | HoldAction::Refuse => return Err(HoldError::OtherStatement),
             // Measure from the current end, so that the same extension cannot be applied twice.
             HoldAction::Extend => check_lifetime(self.until, statement.until)?,
             HoldAction::Release => {}
         }
+
         check_hold_quorum(statement, &self.order.entered_by, decisions, trust, quorum)?;
         self.released = statement.action == HoldAction::Release;
         self.until = match statement.action {
@@ -393,17 +397,20 @@ fn check_hold_quorum(
             seats.entry((role, slot)).or_insert(person);
         }
     }
+
     let mut persons: Vec<&&Name> = seats.values().collect();
     persons.sort_unstable();
     let has_duplicate = persons.windows(2).any(|pair| pair[0] == pair[1]);
     if has_duplicate || persons.iter().any(|person| **person == entered_by) {
         return Err(HoldError::SamePerson);
     }
+
     for role in Role::ALL {
         let counted = seats
             .keys()
             .filter(|(seat_role, _)| *seat_role == role)
             .count();
+
         let needed = usize::from(quorum.approvals_needed(role, statement.action));
         if counted < needed {
             return Err(HoldError::TooFew {
@@ -413,6 +420,7 @@ fn check_hold_quorum(
             });
         }
     }
+
     let counted = persons.len();
     let needed = usize::from(quorum.persons);
     if counted >= needed {

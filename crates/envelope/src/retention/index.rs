@@ -292,6 +292,7 @@ impl ShownSubject {
         if (asked.kid, asked.category) != (index.kid, index.category) {
             return Err(IndexError::OtherIndex);
         }
+
         let proof: Vec<Hash> = self.proof.iter().map(|hash| hash.0).collect();
         let at = index.bucket_of(&asked.subject);
         let buckets = index.buckets();
@@ -300,6 +301,7 @@ impl ShownSubject {
         if self.bucket == [BucketEntry::CROWDED] {
             return Ok(&[]);
         }
+
         let owner = asked.owner();
         let own_entry = self.bucket.iter().find(|entry| entry.owner == owner);
         let entry = |record: &ShownRecord| match record {
@@ -307,10 +309,12 @@ impl ShownSubject {
             ShownRecord::Erased(entry) => *entry,
         };
         let entries: Vec<Digest> = self.records.iter().map(entry).collect();
+
         let is_whole = match own_entry {
             Some(own_entry) => *own_entry == BucketEntry::new(owner, &entries),
             None => entries.is_empty(),
         };
+
         if is_whole {
             Ok(&self.records)
         } else {
@@ -411,6 +415,7 @@ mod tests {
         let bucket = vec![other, own_entry];
         let root = |bucket: &[BucketEntry]| index(0, Digest(bucket_leaf(bucket)));
         let whole = root(&bucket);
+
         let shown_subject = ShownSubject {
             bucket,
             proof: Vec::new(),
@@ -421,6 +426,7 @@ mod tests {
             shown_subject.verify(&subject, &whole),
             Ok(&shown_subject.records[..])
         );
+
         let mut erased = shown_subject.clone();
         erased.records[0] = ShownRecord::Erased(records[0].entry());
         assert_eq!(erased.verify(&subject, &whole), Ok(&erased.records[..]));
@@ -428,9 +434,11 @@ mod tests {
         let mut lacking = shown_subject.clone();
         lacking.records.pop();
         assert_eq!(lacking.verify(&subject, &whole), Err(IndexError::Records));
+
         let mut hidden = shown_subject.clone();
         hidden.bucket.pop();
         hidden.records.clear();
+
         let refused = hidden.verify(&subject, &whole);
         assert!(matches!(refused, Err(IndexError::Bucket(_))));
         let nobody = IndexedSubject {
@@ -441,9 +449,11 @@ mod tests {
             shown_subject.verify(&nobody, &whole),
             Err(IndexError::Records)
         );
+
         let mut nothing = shown_subject.clone();
         nothing.records.clear();
         assert_eq!(nothing.verify(&nobody, &whole), Ok(&[][..]));
+
         let phones = IndexedSubject {
             category: Category::Phone,
             ..subject

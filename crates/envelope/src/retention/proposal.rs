@@ -247,6 +247,7 @@ mod tests {
             extensions: 1,
             quorum,
         };
+
         Change::Policy(PolicyStatement {
             digest: Digest([1; 32]),
             version: 2,
@@ -275,6 +276,7 @@ mod tests {
             }),
         });
         let changes = [policy(365, 1), policy(366, 1), policy(365, 2), authority];
+
         for (index, change) in changes.iter().enumerate() {
             assert_eq!(Change::from_bytes(&change.to_bytes()), Ok(change.clone()));
             let same = changes.iter().filter(|other| other.id() == change.id());

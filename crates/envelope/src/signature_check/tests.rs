@@ -72,6 +72,7 @@ fn both_verifiers_agree_on_points_of_small_and_mixed_order() {
     let keys = points(3);
     let commitments = points(5);
     assert_eq!(keys.len(), 8 + 14);
+
     let mut accepted = 0;
     let mut refused_as_small = 0;
     for key in &keys {
@@ -87,6 +88,7 @@ fn both_verifiers_agree_on_points_of_small_and_mixed_order() {
             }
         }
     }
+
     // Eight of these have no part of small order.
     assert!(accepted > 32, "{accepted}");
     assert!(refused_as_small > 32, "{refused_as_small}");
@@ -113,6 +115,7 @@ fn both_verifiers_refuse_unreduced_scalars_and_changed_bits() {
         }
         assert!(!both_accept(&key.0, &message, &signature));
     }
+
     for bit in 0..512 {
         let mut signature = valid;
         let mut other_key = key.0;
@@ -121,6 +124,7 @@ fn both_verifiers_refuse_unreduced_scalars_and_changed_bits() {
         assert!(!both_accept(&key.0, &message, &signature));
         assert!(!both_accept(&other_key, &message, &valid));
     }
+
     for bytes in unreduced() {
         let unknown = (bytes, Scalar::ZERO);
         for (key, commitment) in [(key, unknown), (unknown, key)] {

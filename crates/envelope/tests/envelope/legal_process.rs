@@ -180,20 +180,25 @@ fn each_object_has_one_encoding() {
     one_encoding(&validation());
     one_encoding(&document(None));
     one_encoding(&document(Some(case())));
+
     for stated in all_statement_kinds() {
         one_encoding(&statement(stated));
     }
+
     for disposition in all_dispositions() {
         one_encoding(&assessment(disposition));
+
         // Default terms are not encoded, so older assessments still verify as they were signed.
         let mut larger = assessment(disposition);
         let length = larger.to_bytes().len();
         larger.quorum.legal_review = 3;
         one_encoding(&larger);
         assert_eq!(larger.to_bytes().len(), length + 10);
+
         larger
             .verify(&IdentityKey::of(&key(4)))
             .expect_err("another quorum was signed");
+
         let mut secret = assessment(disposition);
         secret.notice.secret_until = AT;
         one_encoding(&secret);
@@ -203,6 +208,7 @@ fn each_object_has_one_encoding() {
         secret.quorum.workflow = 3;
         one_encoding(&secret);
     }
+
     for decision in [Decision::Approve, Decision::Refuse(RefusalCode::Overbroad)] {
         one_encoding(&panel_decision(decision));
     }
@@ -220,6 +226,7 @@ fn plain_leaves() -> Vec<(u8, LeafContent, Option<RequestId>)> {
         reason: text(),
         by: by(),
     };
+
     let freeze = LeafContent::Freeze {
         reason: text(),
         by: by(),
@@ -228,6 +235,7 @@ fn plain_leaves() -> Vec<(u8, LeafContent, Option<RequestId>)> {
         by: by(),
         case: text(),
     };
+
     let code = RefusalCode::Overbroad;
     vec![
         (1, LeafContent::Genesis { origin: text() }, None),
@@ -257,6 +265,7 @@ fn leaves() -> Vec<(u8, LeafContent, Option<RequestId>)> {
         until: AT,
         request: Some(RequestId([1; 32])),
     };
+
     let authority = AuthorityChange {
         authority: name("court-paris"),
         digest: Digest([1; 32]),
@@ -267,21 +276,25 @@ fn leaves() -> Vec<(u8, LeafContent, Option<RequestId>)> {
         digest: Digest([2; 32]),
         in_force: AT,
     };
+
     let order = LoggedOrder {
         request: RequestId([1; 32]),
         subjects: 1,
         ticket: unsigned_ticket(),
     };
+
     let erasure = SubjectErasure {
         receipt: Digest([3; 32]),
         records: 4,
         refused: true,
     };
+
     let entered = EnteredFor {
         entry: Digest([1; 32]),
         person: name("anna"),
         service: name("desk-1"),
     };
+
     let held_in_period = |hold| HeldInPeriod {
         hold: HoldId([hold; 32]),
         count: 2,
@@ -292,6 +305,7 @@ fn leaves() -> Vec<(u8, LeafContent, Option<RequestId>)> {
         holds: vec![held_in_period(1), held_in_period(2)],
         others: 0,
     };
+
     let refusal = SignedRefusal {
         request: RequestId([1; 32]),
         role: Role::Workflow,
@@ -301,6 +315,7 @@ fn leaves() -> Vec<(u8, LeafContent, Option<RequestId>)> {
         refused_at: AT,
         signature: Signature([0; 64]),
     };
+
     let shredded = LeafContent::Shredded {
         kid: KeyId([4; 32]),
         records: 3,
@@ -309,6 +324,7 @@ fn leaves() -> Vec<(u8, LeafContent, Option<RequestId>)> {
         kid: KeyId([4; 32]),
         records: 3,
     };
+
     let stored = LeafContent::Stored {
         count: 7,
         digest: Digest([7; 32]),
@@ -323,6 +339,7 @@ fn leaves() -> Vec<(u8, LeafContent, Option<RequestId>)> {
         depth: 40,
         root: Digest([7; 32]),
     });
+
     let tombstones = LeafContent::Tombstones(Tombstones {
         records: 3,
         root: Digest([7; 32]),
@@ -336,11 +353,13 @@ fn leaves() -> Vec<(u8, LeafContent, Option<RequestId>)> {
         root: Digest([5; 32]),
         signature: Signature([6; 64]),
     };
+
     let answer = LeafContent::Answer {
         request: RequestId([1; 32]),
         by: "desk-1".parse().expect("a name"),
         manifest: Digest([2; 32]),
     };
+
     let look = SecondLookStatement {
         request: RequestId([1; 32]),
         role: Role::Workflow,
@@ -350,6 +369,7 @@ fn leaves() -> Vec<(u8, LeafContent, Option<RequestId>)> {
         at: AT,
     };
     let look = LeafContent::SecondLook(Box::new(SecondLook::sign(look, &key(1))));
+
     let request = Some(RequestId([1; 32]));
     let statement_leaf = LeafContent::Statement(Box::new(statement(Stated::Notified)));
     let assessed = LeafContent::Assessment(assessment(AssessedDisposition::Review));
@@ -376,6 +396,7 @@ fn leaves() -> Vec<(u8, LeafContent, Option<RequestId>)> {
         (75, look, request),
     ];
     leaves.extend(plain_leaves());
+
     leaves
 }
 
@@ -407,11 +428,13 @@ fn a_changed_field_is_not_what_was_signed() {
             signature.signed_at = Timestamp(AT.0 + 1);
         },
     ];
+
     for change in changes {
         let mut changed = signed.clone();
         change(&mut changed);
         assert!(matches!(changed.verify(), Err(TicketError::Signature(_))));
     }
+
     assert_eq!(unsigned_ticket().verify(), Err(TicketError::Unsigned));
 
     let mut other = validation();
@@ -452,6 +475,7 @@ fn reviewer_signature_is_not_valid_for_the_panel() {
         },
         &key(5),
     );
+
     let mut forged = panel_decision(Decision::Approve);
     forged.signature = approval.signature;
     assert!(forged.verify().is_err());
@@ -465,18 +489,21 @@ fn out_of_range_values_are_refused() {
             code: RefusalCode::Authenticity,
         })
         .to_bytes();
+
         // The encoding has 36 bytes for the request's id, and then one-byte fields that each follow
         // a four-byte length.
         bytes[36 + 3 * 5 + 4] = rule;
         bytes[36 + 4 * 5 + 4] = code;
         assert!(Assessment::from_bytes(&bytes).is_err(), "{rule} {code}");
     }
+
     for (order, findings) in [(ORDER_BYTES + 1, 0), (1, FINDINGS_BYTES + 1)] {
         let mut long = case();
         long.order = vec![b' '; order];
         long.findings = vec![0; findings];
         assert!(CaseDocument::from_bytes(&long.to_bytes()).is_err());
     }
+
     for (files, is_read) in [(64, true), (65, false)] {
         let many = OrderDocument {
             attachments: vec![Digest([7; 32]); files],
@@ -485,6 +512,7 @@ fn out_of_range_values_are_refused() {
         let read = OrderDocument::from_bytes(&many.to_bytes());
         assert_eq!(read.is_ok(), is_read, "{files} files");
     }
+
     let mut twice = document(Some(case())).to_bytes();
     let start = document(None).to_bytes().len() - 4;
     let list = twice.split_off(start);
@@ -542,6 +570,7 @@ fn documented_leaves(page: &str) -> Vec<(u8, &str, &str)> {
             .expect("two columns");
         let kinds = split_outside_brackets(kinds, ',');
         let fields = split_outside_brackets(fields, ';');
+
         // A row lists either one set of fields for all of its kinds, or one set for each.
         let has_own = fields.len() >= kinds.len();
         for (place, kind) in kinds.into_iter().enumerate() {
@@ -553,6 +582,7 @@ fn documented_leaves(page: &str) -> Vec<(u8, &str, &str)> {
             }
         }
     }
+
     pieces
 }
 
@@ -566,6 +596,7 @@ fn every_kind_of_leaf_is_documented() {
         let kind: LeafKind = serde_json::from_value((*name).into()).expect("a kind's name");
         assert_eq!((kind as u8, kind.as_str()), (*number, *name));
     }
+
     let is_known = |kind: &u8| {
         let mut encoder = Encoder::new();
         encoder.u8(*kind);
@@ -589,6 +620,7 @@ fn check_fields(description: &str, documented: &[&str], mut encoding: &[u8]) {
         let Some((length, rest)) = encoding.split_first_chunk::<4>() else {
             panic!("{description}: there is no {field}");
         };
+
         let (bytes, rest) = rest.split_at(u32::from_be_bytes(*length) as usize);
         encoding = rest;
         let fields = field
@@ -596,10 +628,12 @@ fn check_fields(description: &str, documented: &[&str], mut encoding: &[u8]) {
             .and_then(|list| list.strip_suffix(']'))
             .map(|list| split_outside_brackets(list, ','))
             .unwrap_or_default();
+
         // A single word stands for a structure that the specification describes elsewhere.
         if fields.len() > 1 {
             check_fields(description, &fields, bytes);
         }
+
         let documented_size = field
             .strip_suffix(')')
             .and_then(|field| field.rsplit_once('('));
@@ -613,6 +647,7 @@ fn check_fields(description: &str, documented: &[&str], mut encoding: &[u8]) {
             );
         }
     }
+
     assert!(
         encoding.is_empty(),
         "{description}: more than {documented:?}"
@@ -651,6 +686,7 @@ fn every_tag_is_documented() {
         .filter(|tag| !tag.starts_with("sig/"))
         .collect();
     assert_eq!(documented_tags, hashes);
+
     // In the specification, the tag is the second argument, after the signer or key.
     let second = |call: &str, tag: &str| {
         page.split(call)
@@ -660,9 +696,11 @@ fn every_tag_is_documented() {
     for tag in SignatureTag::ALL {
         assert!(second("Sig(", &format!("\"{}\"", tag.as_str())), "{tag:?}");
     }
+
     for tag in MacTag::ALL {
         assert!(second("mac(", &format!("{},", tag.as_str())), "{tag:?}");
     }
+
     for tag in HpkeTag::ALL {
         let info = format!("info = E(\"{}\"", tag.as_str());
         assert!(page.contains(&info), "{tag:?}");

@@ -65,6 +65,7 @@ fn the_specifications_assertions_are_judged() {
             credential.key().as_bytes(),
             hex_bytes(&vector["public_key"])
         );
+
         let read = Assertion::of_browser(
             credential,
             hex_bytes(&vector["authenticator_data"]),
@@ -73,11 +74,13 @@ fn the_specifications_assertions_are_judged() {
         )
         .unwrap();
         assert_eq!(read, assertion, "{name}");
+
         let expected = match name {
             "none-es256" | "packed-eddsa" => Err(AssertionError::NotVerified),
             "none-es256-crossOrigin" | "none-es256-topOrigin" => Err(AssertionError::CrossOrigin),
             _ => Ok(()),
         };
+
         let challenge = Digest(hex_bytes(&vector["challenge"]).try_into().unwrap());
         assert_eq!(assertion.verify(&challenge), expected, "{name}");
         assert_eq!(vector["holds"], expected.is_ok(), "{name}");
@@ -174,6 +177,7 @@ fn every_wrong_field_is_refused_of_panels_and_statements_too() {
         };
         assert!(wrong.verify_in(log).is_err(), "{description}");
     }
+
     let signatures = wrong_signatures(unsigned.challenge())
         .into_iter()
         .chain([("a decision's", decided.signature.clone())]);
@@ -184,9 +188,11 @@ fn every_wrong_field_is_refused_of_panels_and_statements_too() {
         };
         assert!(wrong.verify_in(log).is_err(), "{description}");
     }
+
     let mut other = decided;
     other.seat = Slot::new(2).unwrap();
     assert!(other.verify_in(log).is_err());
+
     let mut other = signed;
     other.what = Stated::EnforcingCleared;
     assert!(other.verify_in(log).is_err());
@@ -217,11 +223,13 @@ fn every_honest_authenticator_counts() {
         flags: 0x1d,
         ..honest
     };
+
     let extended = Answer {
         flags: 0x85,
         extensions: &[0xa1, 0x61, 0x61, 0x01],
         ..honest
     };
+
     let further = Answer {
         further: r#","more":{"later":[1]}"#,
         ..honest
@@ -240,6 +248,7 @@ fn a_second_look_is_about_one_decision() {
     let approval = decide(&statement());
     let mut other = statement();
     other.checklist.0[0] ^= 1;
+
     let by_file = SecondLookStatement::about(&approval, LookAction::Confirm, Timestamp(5));
     for look in [
         look_again(&approval, LookAction::TakeBack),
@@ -250,6 +259,7 @@ fn a_second_look_is_about_one_decision() {
         assert!(!look.is_about(&decide(&other)));
         assert!(!look.is_about(&Approval::sign(statement(), &key)));
         assert_eq!(SecondLook::from_bytes(&look.to_bytes()), Ok(look.clone()));
+
         let mut changed = look;
         changed.statement.action = if changed.takes_back() {
             LookAction::Confirm
@@ -307,6 +317,7 @@ fn key_file_panel_decisions_and_statements_keep_their_encoding() {
         signature: DecisionSignature::Key(signature),
         ..unsigned_panel_decision()
     };
+
     let mut before = Encoder::new();
     before
         .bytes(&[1; 32])
@@ -326,6 +337,7 @@ fn key_file_panel_decisions_and_statements_keep_their_encoding() {
         signature: DecisionSignature::Key(signature),
         ..unsigned_statement(Stated::Notified)
     };
+
     let mut before = Encoder::new();
     before
         .bytes(&[1; 32])
@@ -349,10 +361,12 @@ fn assertion_with_impossible_lengths_is_refused() {
     for (authenticator_data, client_data) in [(37, 0), (256, 1024)] {
         assert_eq!(assertion_with(authenticator_data, client_data), Ok(()));
     }
+
     for (authenticator_data, client_data) in [(36, 0), (257, 0), (37, 1025)] {
         let refused = assertion_with(authenticator_data, client_data);
         assert_eq!(refused, Err(AssertionError::Length));
     }
+
     let mut long = Encoder::new();
     long.list(|e| passkey().encode(e))
         .bytes(&[0; 37])
@@ -387,18 +401,21 @@ fn a_reviewers_entry_has_a_key_or_a_passkey() {
     let key = IdentityKey([7; 32]);
     let parsed = read(json!({ "person": "ada", "key": key }));
     assert_eq!(parsed.map(|reviewer| reviewer.key), Some(key));
+
     let passkey = passkey();
     let parsed = read(json!({ "person": "ada", "passkey": passkey }));
     assert_eq!(
         parsed.map(|reviewer| reviewer.key),
         Some(passkey.identity())
     );
+
     let form = json!({
         "rp_id": "decide.example.org", "origin": "https://decide.example.org",
         "algorithm": "ES256", "public_key": hex::encode(passkey.key().as_bytes()),
     });
     let parsed: Credential = serde_json::from_value(form.clone()).unwrap();
     assert_eq!(parsed, passkey);
+
     for (field, value) in [
         ("rp_id", "example.com"),
         ("origin", "https://decide.example.org/"),
@@ -411,6 +428,7 @@ fn a_reviewers_entry_has_a_key_or_a_passkey() {
         changed[field] = value.into();
         assert_eq!(read(json!({ "person": "ada", "passkey": changed })), None);
     }
+
     assert_eq!(read(json!({ "person": "ada" })), None);
     let both = json!({ "person": "ada", "key": key, "passkey": passkey });
     assert_eq!(read(both), None);
@@ -419,6 +437,7 @@ fn a_reviewers_entry_has_a_key_or_a_passkey() {
     let entry = json!({ "person": "iris", "seat": 3, "passkey": passkey });
     let iris: PanelMember = serde_json::from_value(entry).unwrap();
     assert_eq!((iris.key, iris.is_passkey), (passkey.identity(), true));
+
     let entry = json!({ "person": "jonas", "states": ["notified"], "key": key });
     let jonas: Caseworker = serde_json::from_value(entry).unwrap();
     assert_eq!((jonas.key, jonas.is_passkey), (key, false));
@@ -438,9 +457,11 @@ fn an_rsa_passkey_signs() {
     let spki: &[u8] = spki.as_ref();
     let key = PasskeyKey::from_spki(spki).unwrap();
     assert_eq!(key.to_spki(), spki);
+
     let mut other_exponent = spki.to_vec();
     *other_exponent.last_mut().unwrap() = 3;
     assert!(PasskeyKey::from_spki(&other_exponent).is_err());
+
     let credential = Credential::new("example.org", "https://example.org", key).unwrap();
     let written = serde_json::to_string(&credential).unwrap();
     assert_eq!(
@@ -453,6 +474,7 @@ fn an_rsa_passkey_signs() {
         r#"{{"type":"webauthn.get","challenge":"{}","origin":"https://example.org"}}"#,
         BASE64_URL_SAFE_NO_PAD.encode(challenge.0)
     );
+
     let hash = |text: &str| bailiwick_envelope::sha256(text.as_bytes()).0;
     let data = [&hash("example.org")[..], &[5, 0, 0, 0, 1]].concat();
     let message = [&data[..], &hash(&client_data)].concat();
@@ -460,6 +482,7 @@ fn an_rsa_passkey_signs() {
     let random = aws_lc_rs::rand::SystemRandom::new();
     pair.sign(&RSA_PKCS1_SHA256, &random, &message, &mut signature)
         .unwrap();
+
     let answer = |signature: &[u8]| {
         let client_data = client_data.clone().into_bytes();
         Assertion::of_browser(credential.clone(), data.clone(), client_data, signature)
@@ -468,6 +491,7 @@ fn an_rsa_passkey_signs() {
     assert_eq!(logged.verify(&challenge), Ok(()));
     assert!(logged.needs_version_15());
     assert_eq!(answer(&signature[..64]), Err(AssertionError::SignatureForm));
+
     signature[9] ^= 1;
     let changed = answer(&signature).unwrap().verify(&challenge);
     assert_eq!(changed, Err(AssertionError::Signature));

@@ -110,6 +110,7 @@ impl Answer {
         let client_data = format!(
             r#"{{"type":"{kind}","challenge":"{challenge}","origin":"{origin}"{further}}}"#
         );
+
         let counter = [0, 0, 0, 9];
         let authenticator_data = [
             sha256(self.rp_id.as_bytes()).0.as_slice(),
@@ -118,6 +119,7 @@ impl Answer {
             self.extensions,
         ]
         .concat();
+
         let hashed = sha256(client_data.as_bytes());
         let message = [authenticator_data.as_slice(), &hashed.0].concat();
         let private = parse_hex::<32>(PRIVATE);
@@ -174,6 +176,7 @@ pub fn wrong_signatures(challenge: Digest) -> Vec<(&'static str, DecisionSignatu
     // The same key signs on another page for which it is enrolled.
     let mut answer = honest;
     (answer.rp_id, answer.origin) = ("example.com", "https://example.com");
+
     let elsewhere = passkey_on(answer.rp_id, answer.origin);
     wrong.push(("page", by_passkey(answer.sign(elsewhere))));
 
@@ -182,6 +185,7 @@ pub fn wrong_signatures(challenge: Digest) -> Vec<(&'static str, DecisionSignatu
     let origin = "https://decide.example.org";
     let mut point: [u8; 65] = parse_hex(PUBLIC).unwrap();
     point[64] ^= 1;
+
     let number: [u8; 32] = point[1..33].try_into().unwrap();
     for (description, key) in [
         ("key", PasskeyKey::Es256(point)),

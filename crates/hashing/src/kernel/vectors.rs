@@ -77,6 +77,7 @@ fn round([a, b, c, d, e, f, g, h]: [__m256i; 8], word: __m256i, constant: u32) -
         b,
         _mm256_and_si256(_mm256_xor_si256(a, b), _mm256_xor_si256(b, c)),
     );
+
     let sigma0 = xor3(rotate!(a, 2), rotate!(a, 13), rotate!(a, 22));
     let sigma1 = xor3(rotate!(e, 6), rotate!(e, 11), rotate!(e, 25));
     let t1 = add3(
@@ -84,6 +85,7 @@ fn round([a, b, c, d, e, f, g, h]: [__m256i; 8], word: __m256i, constant: u32) -
         choice,
         sigma1,
     );
+
     [
         add3(sigma0, majority, t1),
         a,
@@ -142,6 +144,7 @@ fn transpose(rows: &[__m256i; 8]) -> [__m256i; 8] {
         quarters[first + 2] = _mm256_unpacklo_epi64(high, next_high);
         quarters[first + 3] = _mm256_unpackhi_epi64(high, next_high);
     }
+
     let mut columns = quarters;
     for index in 0..4 {
         let upper = quarters[index];
@@ -149,6 +152,7 @@ fn transpose(rows: &[__m256i; 8]) -> [__m256i; 8] {
         columns[index] = _mm256_permute2x128_si256::<0x20>(upper, lower);
         columns[index + 4] = _mm256_permute2x128_si256::<0x31>(upper, lower);
     }
+
     columns
 }
 

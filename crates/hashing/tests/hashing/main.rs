@@ -53,6 +53,7 @@ fn macs_equal_hmac_for_every_length_and_group_size() {
         hmac_each(&mut macs, &|index| &keys[index], &mut |index, message| {
             write_in_pieces(index, &messages[index], message);
         });
+
         for ((mac, secret), message) in macs.iter().zip(&secrets).zip(&messages) {
             let reference = Hmac::<Sha256>::new_from_slice(secret).expect("any length");
             let expected = reference.chain_update(message).finalize().into_bytes();

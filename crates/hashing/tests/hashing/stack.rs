@@ -42,6 +42,7 @@ fn no_secret_stays_on_the_stack() {
     assert!(leaves_a_trace(|secrets| {
         black_box(&[secrets[0]; 4]);
     }));
+
     let mut digests = vec![[0; 32]; 11];
     assert!(!leaves_a_trace(|secrets| {
         sha256_each(&mut digests, &mut |index, message| {

@@ -108,6 +108,7 @@ impl World {
         let size = self.machines.len();
         self.certificates
             .push(Threshold::new(self.needed, size as u8).unwrap());
+
         for period in (0..PERIODS).map(|index| (number, index)) {
             for set in
                 (0..1u32 << size).filter(|set| set.count_ones() + 1 == u32::from(self.needed))
@@ -132,6 +133,7 @@ impl World {
             {
                 continue;
             }
+
             self.machines[slot].inherited.insert(number);
             for period in (0..PERIODS).map(|index| (number, index)) {
                 let disks: Vec<&Disk> = self.machines.iter().map(|other| &other.disk).collect();
@@ -194,11 +196,13 @@ impl World {
         let mut observation = sound();
         let names: Vec<&str> = self.machines.iter().map(|machine| &*machine.name).collect();
         observation.committees[1] = committee(role, self.needed, &names);
+
         let numbers = 0..self.certificates.len();
         let whole = |number| CertificateKeys::new(id(number), [Holding::Held; PERIODS as usize]);
         for (seen, name) in observation.sightings.iter_mut().zip(["w1", "w2", "w3"]) {
             *seen = approver(Role::Workflow, name, numbers.clone().map(whole).collect());
         }
+
         for machine in &self.machines {
             let keys = |number| {
                 let holding = |index| match holds(machine, (number, index)) {
@@ -208,11 +212,13 @@ impl World {
                 };
                 CertificateKeys::new(id(number), (0..PERIODS).map(holding))
             };
+
             let checked = numbers.clone().map(keys).collect();
             observation
                 .sightings
                 .push(approver(role, &machine.name, checked));
         }
+
         let [workflow, _] = observation.periods[0].thresholds;
         observation
             .periods
@@ -224,6 +230,7 @@ impl World {
                 index: record.period.1,
                 thresholds: [workflow, self.certificates[record.period.0]],
             }));
+
         assess(&observation, NOW)
     }
 }
@@ -235,6 +242,7 @@ fn the_reported_margin_is_the_true_one_and_a_count_of_slots_is_not() {
         machine.signed.contains(&number) || machine.inherited.contains(&number)
     };
     let mut margins_met = BTreeSet::new();
+
     let mut is_a_loss_hidden_by_slots = false;
     for seed in 0..SEEDS {
         let mut world = World::new(seed);
@@ -245,6 +253,7 @@ fn the_reported_margin_is_the_true_one_and_a_count_of_slots_is_not() {
                 assert!(world.records.is_empty() && health.answers_orders);
                 continue;
             };
+
             let truth = world.true_margin();
             let place = format!("seed {seed}, step {step}: {margin:?}");
             assert_eq!(
@@ -253,12 +262,14 @@ fn the_reported_margin_is_the_true_one_and_a_count_of_slots_is_not() {
                 "{place}"
             );
             assert_eq!(health.answers_orders, truth >= 0, "{place}");
+
             margins_met.insert(truth);
             if truth < 0 && !is_a_loss_hidden_by_slots {
                 is_a_loss_hidden_by_slots = world.assess(by_slot).answers_orders;
             }
         }
     }
+
     assert_eq!(margins_met, BTreeSet::from([-1, 0, 1, 2, 3]));
     assert!(is_a_loss_hidden_by_slots);
 }

@@ -108,6 +108,7 @@ fn a_check_counts_only_as_its_approver_signed_it_for_this_jurisdiction() {
     };
     let mut changed = signed("FR", NOW, "l1");
     changed.certificates.push(held[0]);
+
     for (check, state) in [
         (signed("FR", NOW, "l2"), MemberState::Degraded),
         (signed("DE", NOW, "l1"), MemberState::Degraded),
@@ -120,6 +121,7 @@ fn a_check_counts_only_as_its_approver_signed_it_for_this_jurisdiction() {
             (vec![("l1", state)], (0, 1))
         );
     }
+
     let invented = judge(|all| {
         let report = seen(all, "l1").service.report.as_mut().unwrap();
         report.jurisdictions[0]
@@ -146,6 +148,7 @@ fn wrong_clocks_are_named_even_if_the_leader_has_one() {
     );
     assert!(approvers.problems[0].starts_with("l1: its clock is about 15 min ahead"));
     assert!(!approvers.answers_orders);
+
     let leader = judge(|all| {
         for seen in &mut all.sightings {
             seen.clock_offset_ms = Some(-120_000);

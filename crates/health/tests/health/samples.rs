@@ -66,6 +66,7 @@ pub(crate) fn sound() -> Observation {
         let seen = names.map(|name| approver(role, name, vec![keys]));
         observation.sightings.extend(seen);
     }
+
     for (role, name, expected) in [
         (PeerRole::Edge, "edge", &mut observation.needs.edges),
         (PeerRole::Intake, "desk", &mut observation.desks),
@@ -74,6 +75,7 @@ pub(crate) fn sound() -> Observation {
         expected.push(name.parse().unwrap());
         observation.sightings.push(service(role, name));
     }
+
     observation.periods.push(StoredPeriod {
         certificate: CERTIFICATE,
         index: 0,

@@ -33,12 +33,14 @@ pub(super) fn read(object: &Element, order: &mut Received) -> Result<(), ReadErr
     order.reference = object
         .text_of("auth:AuthorisationReference")
         .map(str::to_owned);
+
     let legal_type = object.child("auth:AuthorisationLegalType");
     match legal_type.and_then(|entry| word(entry, LEGAL_TYPES)) {
         Some("EPOC") => order.make_european(Aim::Disclose),
         Some("EPOCPR") => order.make_european(Aim::Preserve),
         _ => {}
     }
+
     let statuses = [
         "auth:AuthorisationStatus",
         "auth:AuthorisationDesiredStatus",
@@ -47,21 +49,25 @@ pub(super) fn read(object: &Element, order: &mut Received) -> Result<(), ReadErr
     order.case_type = object
         .child("auth:AuthorisationTypeOfCase")
         .and_then(words::case_type);
+
     object
         .all("auth:AuthorisationApprovalDetails")
         .for_each(|approval| read_approval(approval, order));
     if let Some(reference) = &order.issuing.reference {
         order.reference = Some(reference.clone());
     }
+
     let mut start = None;
     if let Some(timespan) = object.single("auth:AuthorisationTimespan")? {
         start = timespan.child("auth:StartTime");
         order.valid_from = time_of(timespan, "auth:StartTime")?;
         order.valid_until = time_of(timespan, "auth:EndTime")?;
     }
+
     let creation = object.child("auth:AuthorisationCreationTimestamp");
     let created = creation.map(time).transpose()?;
     order.issued_at = order.issuing.signed_at.or(created);
+
     // Without either, the draft assumes the start of the validity, and needs its offset.
     order.issued_offset = match order.issuing.signed_at {
         Some(_) => order.issuing.signed_offset,
@@ -69,6 +75,7 @@ pub(super) fn read(object: &Element, order: &mut Received) -> Result<(), ReadErr
     };
     read_urgency(object, order);
     read_note(object, "auth:AuthorisationManualInformation", order);
+
     Ok(())
 }
 
@@ -81,11 +88,13 @@ fn read_urgency(object: &Element, order: &mut Received) {
         .child("auth:AuthorisationPriority")
         .and_then(|entry| word(entry, PRIORITIES));
     order.has_priority = priority.is_some();
+
     match priority {
         Some("High") => order.priority = Priority::High,
         Some("EightHours") => order.priority = Priority::Emergency,
         _ => {}
     }
+
     let flags = object.child("auth:AuthorisationFlags").into_iter();
     for flag in flags.flat_map(|flags| flags.all("auth:AuthorisationFlag")) {
         match word(flag, FLAGS) {
@@ -96,6 +105,7 @@ fn read_urgency(object: &Element, order: &mut Received) {
             _ => {}
         }
     }
+
     if priority.is_some() {
         let waits = priority == Some("TenDaysSubjectToEA");
         order.check_notified("auth:AuthorisationPriority", waits);
@@ -112,24 +122,29 @@ pub(super) fn read_approval(approval: &Element, order: &mut Received) {
     } else {
         order.issuing != Authority::default()
     };
+
     if taken {
         // The message already named an authority in this role (issuing or validating), so only keep
         // this further approval verbatim.
         return approval.keep();
     }
+
     approval.keep_all(&["common:ApprovalDescription"]);
     keep_national(approval, "common:ApprovalNationalDetails", COUNTRY);
     if let Some(signature) = approval.child("common:ApprovalDigitalSignature") {
         keep_national(signature, "common:NationalDigitalSignature", COUNTRY);
     }
+
     // XML Schema allows both `true` and `1`.
     if let Some("true" | "1") = approval.text_of("common:ApprovalIsEmergency") {
         order.doubt(&approval.path, Remark::ApprovedBeforeValidation);
     }
+
     let details = approval.child("common:ApproverDetails");
     if let Some(identity) = details.and_then(|details| details.child("common:ApproverIdentity")) {
         keep_national(identity, "common:NationalApproverIdentity", COUNTRY);
     }
+
     let listed = details.into_iter().flat_map(|details| details.all(CONTACT));
     let owned = |text: Option<&str>| text.map(str::to_owned);
     let authority = Authority {
@@ -142,6 +157,7 @@ pub(super) fn read_approval(approval: &Element, order: &mut Received) {
         signed_offset: offset_of(approval.child("common:ApprovalTimestamp")),
         contacts: listed.flat_map(contacts).collect(),
     };
+
     if validates {
         order.validating = Some(authority)
     } else {
@@ -195,6 +211,7 @@ fn contacts(details: &Element) -> Vec<Contact> {
         address: text("common:Address"),
         languages: languages.map(str::to_owned).collect(),
     };
+
     let mut second = Contact::default();
     let name = text("common:ApproverAlternateName");
     let email = text("common:ApproverEmailAddress");
@@ -210,6 +227,7 @@ fn contacts(details: &Element) -> Vec<Contact> {
             *second = older;
         }
     }
+
     let is_stated = |contact: &Contact| *contact != Contact::default();
     [first, second].into_iter().filter(is_stated).collect()
 }

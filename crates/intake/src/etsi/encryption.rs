@@ -18,6 +18,7 @@ pub(super) fn read(objects: &[&Element], order: &mut Received) -> Result<(), Rea
     let Some(demand) = keys.first().or(references.first()) else {
         return Ok(());
     };
+
     let decode = |element: &Element| {
         let text: String = element.peek().split_whitespace().collect();
         BASE64_STANDARD
@@ -28,6 +29,7 @@ pub(super) fn read(objects: &[&Element], order: &mut Received) -> Result<(), Rea
         .into_iter()
         .map(decode)
         .collect::<Result<_, _>>()?;
+
     let remark = if certificates.is_empty() {
         Remark::NoCertificate
     } else {
@@ -35,6 +37,7 @@ pub(super) fn read(objects: &[&Element], order: &mut Received) -> Result<(), Rea
     };
     order.doubt(&demand.path, remark);
     order.encryption = Some(Encryption { certificates });
+
     Ok(())
 }
 

@@ -83,12 +83,14 @@ pub(crate) fn read(message: &Element) -> Result<Received, ReadError> {
         let kind = "answers an earlier message (ResponsePayload)";
         return Err(ReadError::other_kind(&answer.path, kind));
     }
+
     let requests = payload
         .required("RequestPayload")?
         .required("ActionRequests")?;
     if let Some(withdrawal) = withdrawal::find(requests) {
         return Err(withdrawal);
     }
+
     let objects: Vec<&Element> = requests
         .all("ActionRequest")
         .map(created_object)
@@ -102,6 +104,7 @@ pub(crate) fn read(message: &Element) -> Result<Received, ReadError> {
     };
     let tasks = of_kind(&TASKS);
     let authorisations = of_kind(&["auth:AuthorisationObject"]);
+
     if tasks.is_empty() {
         let kind = BESIDE_TASKS
             .iter()
@@ -112,6 +115,7 @@ pub(crate) fn read(message: &Element) -> Result<Received, ReadError> {
             );
         return Err(ReadError::other_kind(&requests.path, kind));
     }
+
     if let [_, second, ..] = authorisations.as_slice() {
         let reason =
             "there is a second authorisation: each order must come in a message of its own";
@@ -120,10 +124,13 @@ pub(crate) fn read(message: &Element) -> Result<Received, ReadError> {
     if let Some(authorisation) = authorisations.first() {
         authorisation::read(authorisation, &mut order)?;
     }
+
     for task in &tasks {
         check_authorised(task, authorisations.first().copied(), &mut order)?;
     }
+
     task::read_all(&tasks, &mut order)?;
+
     // If the ETSI `AuthorisationObject` lacks a file number or a date, take them from the issuing
     // authority's approval, which may be in another object.
     let issuing = &order.issuing;
@@ -134,18 +141,22 @@ pub(crate) fn read(message: &Element) -> Result<Received, ReadError> {
     if order.instrument.is_some() {
         order.check_competence("auth:AuthorisationApprovalDetails");
     }
+
     for document in of_kind(&["doc:DocumentObject"]) {
         order
             .documents
             .push(read_document(document, &mut order.doubts)?);
     }
+
     for kept in of_kind(&["dest:LDDestinationObject", "encryption:EncryptionObject"]) {
         kept.keep();
     }
+
     encryption::read(&objects, &mut order)?;
     for object in objects {
         list_unknown(object, &mut order);
     }
+
     Ok(order)
 }
 
@@ -203,6 +214,7 @@ fn check_authorised(
     let Some(associated) = task.child("AssociatedObjects") else {
         return Ok(());
     };
+
     let mut named = associated.all("AssociatedObject").peekable();
     if named.peek().is_none() {
         return Ok(());
@@ -211,6 +223,7 @@ fn check_authorised(
         order.doubt(&associated.path, Remark::OtherMessage);
         return Ok(());
     };
+
     let authorised = authorisation
         .child("ObjectIdentifier")
         .map_or("", Element::peek);
@@ -221,6 +234,7 @@ fn check_authorised(
     if named.any(|id| id.peek() == authorised) {
         return Ok(());
     }
+
     let reason = "it belongs to another authorisation than the message's";
     Err(ReadError::field(&associated.path, reason))
 }
@@ -289,6 +303,7 @@ fn read_document(object: &Element, doubts: &mut Vec<Doubt>) -> Result<Document, 
         &["doc:DocumentStatus", "doc:DocumentDesiredStatus"],
         doubts,
     );
+
     let kind = object.child("doc:DocumentType").map(|entry| {
         entry.keep();
         entry
@@ -296,6 +311,7 @@ fn read_document(object: &Element, doubts: &mut Vec<Doubt>) -> Result<Document, 
             .map_or("", Element::peek)
             .to_owned()
     });
+
     let reference = object.text_of("doc:DocumentReference");
     let name = object.text_of("doc:DocumentName").or(reference);
     let body = object.child("doc:DocumentBody");
@@ -303,6 +319,7 @@ fn read_document(object: &Element, doubts: &mut Vec<Doubt>) -> Result<Document, 
         .map(|body| read_contents(body, doubts))
         .transpose()?
         .unwrap_or_default();
+
     let media_type = body.and_then(|body| body.text_of("doc:ContentType"));
     Ok(Document {
         name: name.map(str::to_owned),
@@ -317,17 +334,20 @@ fn read_contents(body: &Element, doubts: &mut Vec<Doubt>) -> Result<Vec<u8>, Rea
     let Some(element) = body.child("doc:Contents") else {
         return Ok(Vec::new());
     };
+
     // Base64 in XML may contain line breaks.
     let text: String = element.read_elsewhere().split_whitespace().collect();
     let contents = BASE64_STANDARD
         .decode(text)
         .map_err(|_| ReadError::field(&element.path, "not base64"))?;
+
     let checksum = body.text_of("doc:Checksum");
     let algorithm = body.text_of("doc:ChecksumType").unwrap_or_default();
     let plain: String = algorithm
         .chars()
         .filter(char::is_ascii_alphanumeric)
         .collect();
+
     // Until V1.18 the checksum's type was not stated. ETSI's examples use SHA-256.
     let is_stated = plain.eq_ignore_ascii_case("sha256");
     if let Some(checksum) = checksum
@@ -340,5 +360,6 @@ fn read_contents(body: &Element, doubts: &mut Vec<Doubt>) -> Result<Vec<u8>, Rea
         }
         doubts.push(Doubt::new(&body.path, Remark::ChecksumDiffers));
     }
+
     Ok(contents)
 }

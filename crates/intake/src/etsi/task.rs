@@ -32,10 +32,12 @@ pub(super) fn read_all(tasks: &[&Element], order: &mut Received) -> Result<(), R
             return Err(ReadError::field(&tasks[0].path, reason));
         }
     };
+
     if order.instrument.is_some() && order.aim != aim {
         let reason = "the authorisation belongs to a certificate of the other kind";
         return Err(ReadError::field(&tasks[0].path, reason));
     }
+
     order.aim = aim;
     for task in tasks {
         let part = read(task, order)?;
@@ -48,6 +50,7 @@ pub(super) fn read_all(tasks: &[&Element], order: &mut Received) -> Result<(), R
             None => order.parts.push(part),
         }
     }
+
     Ok(())
 }
 
@@ -55,12 +58,14 @@ fn read(task: &Element, order: &mut Received) -> Result<Part, ReadError> {
     let state = read_state(task, order);
     order.forum = order.forum.or(state);
     task.keep_all(&KEPT);
+
     for national in [
         "task:NationalLDTaskingParameters",
         "task:NationalLPTaskingParameters",
     ] {
         keep_national(task, national, "task:CountryCode");
     }
+
     let statuses = ["task:Status", "task:DesiredStatus"];
     words::check_status(task, &statuses, &mut order.doubts);
     let flags = task.child("task:Flags");
@@ -74,10 +79,12 @@ fn read(task: &Element, order: &mut Received) -> Result<Part, ReadError> {
             _ => {}
         }
     }
+
     task.all("task:ApprovalDetails")
         .for_each(|approval| read_approval(approval, order));
     read_deadlines(task, order);
     read_note(task, "task:ManualInformation", order);
+
     let reference = task.text_of("task:Reference");
     let mut part = Part {
         references: reference.map(str::to_owned).into_iter().collect(),
@@ -90,6 +97,7 @@ fn read(task: &Element, order: &mut Received) -> Result<Part, ReadError> {
     if part.identifiers.len() > 1 {
         order.doubt(&task.path, Remark::SeveralIdentifiers);
     }
+
     Ok(part)
 }
 
@@ -116,10 +124,12 @@ fn read_details(details: &Element, part: &mut Part, order: &mut Received) -> Res
     part.data = data.iter().copied().collect();
     part.from = time_of(details, "task:StartTime")?;
     part.to = time_of(details, "task:EndTime")?;
+
     for name in ["task:ObservedTime", "task:ObservedTimes"] {
         let times: Result<Vec<_>, _> = details.all(name).map(time).collect();
         part.at.extend(times?);
     }
+
     let subtypes = details
         .child("task:Subtype")
         .into_iter()
@@ -130,6 +140,7 @@ fn read_details(details: &Element, part: &mut Part, order: &mut Received) -> Res
         let value = entry.child("common:Value").map_or("", Element::peek);
         part.details.push(value.to_owned());
     }
+
     let meant = details
         .child("task:TargetIdentifierSubtype")
         .and_then(|entry| entry.child("common:Value"));
@@ -139,6 +150,7 @@ fn read_details(details: &Element, part: &mut Part, order: &mut Received) -> Res
     if let Some(values) = details.single("task:RequestValues")? {
         part.identifiers = read_identifiers(values)?;
     }
+
     Ok(())
 }
 
@@ -173,6 +185,7 @@ fn read_identifier(element: &Element) -> Result<Identifier, ReadError> {
     let value = element.required("task:Value")?;
     let format = element.required("task:FormatType")?;
     format.keep();
+
     let part =
         |name| -> Result<&str, ReadError> { Ok(format.single(name)?.map_or("", Element::peek)) };
     let owner = part("task:FormatOwner")?;
@@ -181,12 +194,15 @@ fn read_identifier(element: &Element) -> Result<Identifier, ReadError> {
     if text.is_empty() {
         return Err(ReadError::field(&value.path, "empty"));
     }
+
     let wrong = |reason| ReadError::field(&value.path, reason);
+
     // Ignore case: the standard writes `IPv4Address`, and some senders write `IPV4Address`.
     let known = match owner {
         "ETSI" => name.to_ascii_lowercase(),
         _ => String::new(),
     };
+
     Ok(match known.as_str() {
         "serviceaccessidentifier" => Identifier::Account(text.to_owned()),
         "internationale164" => {

@@ -129,6 +129,7 @@ pub(super) fn data(entry: &Element) -> &'static [Data] {
     let Some((dictionary, value)) = etsi_entry(entry) else {
         return &[];
     };
+
     let of = |word: &str| {
         REQUESTS
             .iter()
@@ -144,9 +145,11 @@ pub(super) fn data(entry: &Element) -> &'static [Data] {
         (Some(named), asked) if asked != Some(named) => None,
         (_, asked) => asked,
     };
+
     if asked.is_some() {
         entry.keep();
     }
+
     asked.unwrap_or_default()
 }
 

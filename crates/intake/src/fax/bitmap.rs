@@ -44,12 +44,14 @@ impl Bitmap {
             .map_or(1.0, |(across, down)| across / down);
         let factor = |ratio: f64| ratio.round().clamp(1.0, MAX_STRETCH) as u32;
         let stretch = (factor(ratio.recip()), factor(ratio));
+
         let side = |length: u32, factor| {
             let stretched = length.checked_mul(factor)?;
             (1..=MAX_SIDE).contains(&stretched).then_some(stretched)
         };
         let across = side(stored.0, stretch.0)?;
         let down = side(stored.1, stretch.1)?;
+
         let orientation = directory
             .number(Tag::Orientation)
             .filter(|orientation| (1..=8).contains(orientation))
@@ -58,6 +60,7 @@ impl Bitmap {
             1..=4 => (across, down),
             _ => (down, across),
         };
+
         let colours = directory.number(Tag::PhotometricInterpretation);
         (across * down <= MAX_PIXELS && matches!(colours, None | Some(0 | 1))).then(|| Self {
             stored,
@@ -116,6 +119,7 @@ impl Bitmap {
             &height.to_be_bytes(),
             &depth_and_colour_type,
         ];
+
         let zero = if self.is_zero_black { 0 } else { u8::MAX };
         let mut png = b"\x89PNG\r\n\x1a\n".to_vec();
         for (name, contents) in [
@@ -132,6 +136,7 @@ impl Bitmap {
             png.extend(contents);
             png.extend(checksum.sum().to_be_bytes());
         }
+
         Ok(png)
     }
 }

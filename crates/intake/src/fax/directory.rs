@@ -95,11 +95,13 @@ impl Directory<'_> {
             5 => (4, 8),
             _ => return None,
         };
+
         let length = (tiff.integer(&entry[4..8]) as usize).checked_mul(value_bytes)?;
         let start = match length {
             0..=4 => &entry[8..],
             _ => tiff.file.get(tiff.integer(&entry[8..]) as usize..)?,
         };
+
         let integers = start.get(..length)?.chunks(integer_bytes);
         Some(integers.map(move |bytes| tiff.integer(bytes)))
     }

@@ -66,6 +66,7 @@ impl Fax {
         let Some(tiff) = Tiff::new(file) else {
             return fax;
         };
+
         let mut room = Self::MAX_BYTES;
         let mut visited = BTreeSet::new();
         let mut next = tiff.first_directory();
@@ -74,16 +75,19 @@ impl Fax {
                 fax.has_more = true;
                 break;
             }
+
             let unvisited = next.filter(|offset| visited.insert(*offset));
             let Some(directory) = unvisited.and_then(|offset| tiff.directory(offset)) else {
                 fax.pages.push(FaxPage::Unreadable);
                 break;
             };
             next = directory.next;
+
             let is_thumbnail = directory.number(Tag::NewSubfileType).unwrap_or(0) & 1 == 1;
             if is_thumbnail {
                 continue;
             }
+
             let page = draw_page(file, &directory).unwrap_or(FaxPage::Unreadable);
             let Some(left) = room.checked_sub(page.picture().map_or(0, <[u8]>::len)) else {
                 fax.has_more = true;
@@ -92,6 +96,7 @@ impl Fax {
             room = left;
             fax.pages.push(page);
         }
+
         fax
     }
 }
@@ -107,23 +112,27 @@ fn draw_page(file: &[u8], directory: &Directory<'_>) -> Option<FaxPage> {
         4 => Some(EncodingMode::Group4),
         _ => return None,
     };
+
     let rows_per_strip = number(Tag::RowsPerStrip, u32::MAX);
     let has_one_bit = number(Tag::BitsPerSample, 1) == 1 && number(Tag::SamplesPerPixel, 1) == 1;
     if !has_one_bit || rows_per_strip == 0 {
         return None;
     }
+
     let is_reversed = number(Tag::FillOrder, 1) == 2;
     let mut bitmap = Bitmap::for_page(directory)?;
     let (columns, height) = bitmap.stored_size();
     let mut strips = directory
         .numbers(Tag::StripOffsets)?
         .zip(directory.numbers(Tag::StripByteCounts)?);
+
     // Strips that overlap would make a small file cost any amount of time.
     let mut unread = file.len();
     let mut is_whole = true;
     for top in (0..height).step_by(rows_per_strip as usize) {
         let (offset, length) = strips.next().unwrap_or((u32::MAX, 0));
         let rest = file.get(offset as usize..).unwrap_or_default();
+
         // Some scanners write zero as the length of a page's only strip.
         let strip_bytes = rest.get(..length as usize).filter(|_| length > 0);
         let mut bytes = strip_bytes.unwrap_or(rest).to_vec();
@@ -133,6 +142,7 @@ fn draw_page(file: &[u8], directory: &Directory<'_>) -> Option<FaxPage> {
                 *byte = byte.reverse_bits();
             }
         }
+
         let rows = rows_per_strip.min(height - top);
         let mut strip = Strip {
             bitmap: &mut bitmap,
@@ -158,6 +168,7 @@ fn draw_page(file: &[u8], directory: &Directory<'_>) -> Option<FaxPage> {
             ),
         };
     }
+
     let picture = bitmap.to_png().ok()?;
     Some(if is_whole {
         FaxPage::Whole(picture)

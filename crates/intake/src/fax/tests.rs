@@ -38,6 +38,7 @@ fn write(pages: &[Page<'_>], is_big_endian: bool) -> Vec<u8> {
         }
         bytes
     };
+
     let mut file = if is_big_endian { b"MM\0*" } else { b"II*\0" }.to_vec();
     for (strips, changes) in pages {
         let link = file.len();
@@ -47,6 +48,7 @@ fn write(pages: &[Page<'_>], is_big_endian: bool) -> Vec<u8> {
             offsets.push(file.len());
             file.extend(strip);
         }
+
         let usual = [
             (Tag::ImageWidth, 8),
             (Tag::ImageLength, 2),
@@ -60,6 +62,7 @@ fn write(pages: &[Page<'_>], is_big_endian: bool) -> Vec<u8> {
                 (Tag::StripOffsets, offsets),
                 (Tag::StripByteCounts, strips.iter().map(Vec::len).collect()),
             ]);
+
         let mut entries = Vec::new();
         for (tag, values) in fields {
             let (kind, mut bytes) = match tag {
@@ -69,19 +72,23 @@ fn write(pages: &[Page<'_>], is_big_endian: bool) -> Vec<u8> {
                 Tag::ImageWidth => (4, integer(values[0], 4)),
                 _ => (3, values.iter().flat_map(|it| integer(*it, 2)).collect()),
             };
+
             if bytes.len() > 4 {
                 let offset = integer(file.len(), 4);
                 file.extend(std::mem::replace(&mut bytes, offset));
             }
+
             bytes.resize(4, 0);
             let count = integer(values.len(), 4);
             entries.push([integer(tag as usize, 2), integer(kind, 2), count, bytes].concat());
         }
+
         let offset = integer(file.len(), 4);
         file[link..link + 4].copy_from_slice(&offset);
         file.extend(integer(entries.len(), 2));
         file.extend(entries.concat());
     }
+
     file.extend([0; 4]);
     file
 }
@@ -107,17 +114,20 @@ fn describe(page: &FaxPage) -> String {
     let Some(png) = page.picture() else {
         return "unreadable".to_owned();
     };
+
     let width = usize::from(png[19]);
     let zero = png[41];
     let mut bytes = Vec::new();
     let mut decoder = ZlibDecoder::new(&png[59..]);
     decoder.read_to_end(&mut bytes).expect("compressed rows");
+
     let rows = bytes.chunks(1 + width.div_ceil(8)).map(|row| {
         let is_black = |x: usize| (row[1 + x / 8] & (0x80 >> (x % 8)) == 0) == (zero == 0);
         String::from_iter((0..width).map(|x| if is_black(x) { '#' } else { '.' }))
     });
     assert_eq!(rows.len(), usize::from(png[23]));
     assert!(png.ends_with(b"IEND\xae\x42\x60\x82"));
+
     let mark = matches!(page, FaxPage::Damaged(_)).then(|| "damaged".to_owned());
     Vec::from_iter(mark.into_iter().chain(rows)).join(" ")
 }

@@ -32,6 +32,7 @@ impl Answers {
                 answers.read_own(section)?;
                 continue;
             }
+
             let (_, known) = form
                 .sections
                 .iter()
@@ -41,6 +42,7 @@ impl Answers {
                 let field = known.fields.iter().find(|field| field.key == line.name);
                 answers.read_line(line, field.ok_or_else(|| unknown(line))?)?;
             }
+
             if !text.is_empty() {
                 return Err(ReadError::field(
                     &section.path,
@@ -48,6 +50,7 @@ impl Answers {
                 ));
             }
         }
+
         Ok(answers)
     }
 
@@ -56,6 +59,7 @@ impl Answers {
         if let Some(within) = line.children().first() {
             return Err(unknown(within));
         }
+
         let text = line.read();
         if text.is_empty() {
             return Ok(());
@@ -65,12 +69,14 @@ impl Answers {
             line.read_elsewhere();
             return Ok(());
         };
+
         // Strip the index that the path has if the field is a list with several values.
         let path = line.path.split('[').next().unwrap_or(&line.path);
         let values = self.lines.entry(path.to_owned()).or_default();
         if !values.is_empty() && !field.shape.is_list() {
             return Err(wrong("expected one value, found a list".to_owned()));
         }
+
         values.push(value);
         Ok(())
     }
@@ -123,10 +129,12 @@ impl Answers {
                 .and_then(|name| name.parse().ok());
             order.legal_basis = self.text("instrument.legal_basis");
         }
+
         order.forum = self
             .text("authority.state")
             .and_then(|state| state.parse().ok());
         order.issuing = self.authority("issuing");
+
         let validated = self
             .lines
             .keys()
@@ -137,6 +145,7 @@ impl Answers {
         if self.lines.keys().any(|path| path.starts_with("enforcing.")) {
             order.enforcing = Some(self.authority("enforcing"));
         }
+
         order.reference = order.issuing.reference.clone();
         order.issued_at = order.issuing.signed_at;
         order.issued_offset = order.issuing.signed_offset;
@@ -145,6 +154,7 @@ impl Answers {
         order.secret =
             self.is_ticked("informing.delayed") || self.is_ticked("instrument.secret_until");
         order.offence = self.text("case.offence");
+
         let three_years = "three-years".to_owned();
         order.offence_years = self
             .list("case.threshold")
@@ -153,12 +163,14 @@ impl Answers {
         self.read_urgency(&mut order);
         order.parts = self.parts();
         self.find_doubts(&mut order);
+
         if form.european.is_some() {
             order.check_competence("issuing.kind");
         }
         if let Some(until) = self.time("instrument.secret_until") {
             order.given.state("gag_until", Some(until));
         }
+
         order.given = order.given.with(&self.own);
         Ok(order)
     }
@@ -175,6 +187,7 @@ impl Answers {
             address: line(&format!("{prefix}address")),
             languages: self.list(&format!("{section}.{prefix}languages")).to_vec(),
         };
+
         let contacts = [
             contact("", line("representative")),
             contact("contact_", line("contact_name")),
@@ -182,6 +195,7 @@ impl Answers {
         let stated = contacts
             .into_iter()
             .filter(|contact| *contact != Contact::default());
+
         Authority {
             name: line("name").or_else(|| of_section_a("")),
             kind: line("kind").and_then(|kind| IssuerKind::from_word(&kind)),
@@ -218,12 +232,14 @@ impl Answers {
         let own_from = self.time("data.identification_from");
         let own_to = self.time("data.identification_to");
         let of_own_time = own_from.is_some() || own_to.is_some();
+
         let ticked = |data: &[(Data, &str)]| -> BTreeSet<Data> {
             data.iter()
                 .filter(|(_, path)| self.is_ticked(path))
                 .map(|(data, _)| *data)
                 .collect()
         };
+
         let subscriber = (Data::Subscriber, "data.subscriber");
         let identification = (Data::Identification, "data.identification");
         let mut groups = if of_own_time {
@@ -236,11 +252,13 @@ impl Answers {
         };
         groups.push((ticked(&[(Data::Traffic, "data.traffic")]), from, to));
         groups.push((ticked(&[(Data::Content, "data.content")]), from, to));
+
         if groups.iter().all(|(data, ..)| data.is_empty()) {
             groups.truncate(1);
         } else {
             groups.retain(|(data, ..)| !data.is_empty());
         }
+
         let identifiers = self.identifiers();
         let part = |(data, from, to): (BTreeSet<Data>, _, _)| Part {
             details: self.details(&data),
@@ -265,6 +283,7 @@ impl Answers {
             ),
             (Data::Content, &["content"]),
         ];
+
         sections
             .iter()
             .filter(|(kind, _)| data.contains(kind))
@@ -282,6 +301,7 @@ impl Answers {
                 value,
             }
         };
+
         let addresses = list("ip_addresses").filter_map(|text| address(&text).ok());
         list("users")
             .map(Identifier::Account)
@@ -366,6 +386,7 @@ impl Shape {
                 );
             }
         };
+
         Ok(Some(value))
     }
 }

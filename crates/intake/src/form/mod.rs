@@ -107,6 +107,7 @@ fn grow(
     count
         .add(name)
         .map_err(|much| ReadError::Unreadable(much.to_string()))?;
+
     let text = match value {
         Value::Array(list) => {
             return list
@@ -120,6 +121,7 @@ fn grow(
                 grow(&key, value, count, &mut children)?;
                 children.into_iter().for_each(|child| element.push(child));
             }
+
             elements.push(element);
             return Ok(());
         }
@@ -129,6 +131,7 @@ fn grow(
         Value::Boolean(tick) => tick.to_string(),
         Value::Datetime(at) => at.to_string(),
     };
+
     elements.push(Element::new(name, text));
     Ok(())
 }

@@ -47,6 +47,7 @@ pub fn template(kind: Template<'_>) -> Option<String> {
         Template::Preservation => "epoc-pr",
         Template::National { .. } => "national",
     };
+
     let form = FORMS.iter().find(|form| form.name == name)?;
     let mut text = format!(
         "# {}\n#\n# Type what the document says, line by line; leave empty what it leaves empty. Days are written 2026-12-21,\n\
@@ -54,11 +55,13 @@ pub fn template(kind: Template<'_>) -> Option<String> {
          \nform = \"{name}\"\n",
         form.title
     );
+
     if let Template::National { policy, instrument } = kind {
         let known = policy.law()?.instruments.get(instrument)?;
         let bases: Vec<_> = known.legal_bases.iter().map(String::as_str).collect();
         let note = format!("# {}: it rests on {}\n", known.label, bases.join(" or "));
         text.push_str(&note);
+
         let state = policy.jurisdiction();
         push_sections(
             form,
@@ -71,6 +74,7 @@ pub fn template(kind: Template<'_>) -> Option<String> {
     } else {
         push_sections(form, &[], &mut text);
     }
+
     push_own(&mut text);
     Some(text)
 }
@@ -82,6 +86,7 @@ fn push_sections(form: &Form, filled: &[(&str, &str)], text: &mut String) {
         } else {
             format!("Section {letter}: ")
         };
+
         let _ = write!(text, "\n# {letter}{}\n", section.title);
         if section
             .fields
@@ -90,6 +95,7 @@ fn push_sections(form: &Form, filled: &[(&str, &str)], text: &mut String) {
         {
             continue;
         }
+
         let _ = writeln!(text, "[{}]", section.key);
         for field in section.fields {
             let path = format!("{}.{}", section.key, field.key);
@@ -114,6 +120,7 @@ fn push_line(field: &Field, value: &str, text: &mut String) {
             let _ = writeln!(text, "#   \"{word}\": {meaning}");
         }
     }
+
     let empty = match field.shape {
         Shape::Tick => "false".to_owned(),
         shape if shape.is_list() => "[]".to_owned(),

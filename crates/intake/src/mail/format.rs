@@ -73,6 +73,7 @@ impl UnreadFormat {
                 (name, false)
             }
         };
+
         Some(Self { name, is_encrypted })
     }
 }

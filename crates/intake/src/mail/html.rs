@@ -35,6 +35,7 @@ pub(super) fn to_text(html: &str) -> String {
             let mut words =
                 tag.split(|character: char| character.is_ascii_whitespace() || character == '/');
             let name = words.find(|word| !word.is_empty()).unwrap_or_default();
+
             let opens = !tag.starts_with('/');
             if opens && HIDDEN.contains(&name) && !tag.ends_with('/') {
                 after(inside, &format!("</{name}"))
@@ -54,6 +55,7 @@ pub(super) fn to_text(html: &str) -> String {
             break;
         };
     }
+
     writer.write(&html[at..]);
     writer.end_link();
     writer.text
@@ -67,6 +69,7 @@ fn link_address(tag: &str) -> Option<&str> {
         let name_end = rest.find(|letter| is_gap(letter) || letter == '=');
         let (name, after) = rest.split_at(name_end.unwrap_or(rest.len()));
         rest = after;
+
         if let Some(value) = after.trim_ascii_start().strip_prefix('=') {
             let value = value.trim_ascii_start();
             let (value, after) = match value.chars().next() {
@@ -75,14 +78,18 @@ fn link_address(tag: &str) -> Option<&str> {
                     .split_once(|letter: char| letter.is_ascii_whitespace())
                     .unwrap_or((value, "")),
             };
+
             if name.eq_ignore_ascii_case("href") {
                 let address = value.trim();
                 return (!address.is_empty() && !address.starts_with('#')).then_some(address);
             }
+
             rest = after;
         }
+
         rest = rest.trim_start_matches(is_gap);
     }
+
     None
 }
 
@@ -151,6 +158,7 @@ impl Writer {
             "span" => is_box = self.spans.pop().unwrap_or_default(),
             _ => {}
         }
+
         match name {
             "td" | "th" if opens => {
                 if self.row_has_cell {

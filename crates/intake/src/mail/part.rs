@@ -32,6 +32,7 @@ impl<'a> Part<'a> {
                 .0
                 .into_owned();
         }
+
         let body = if let Some(start) = body_start {
             bytes.get(start..).unwrap_or_default()
         } else if headers.content_type().is_none() && headers.from().is_none() {
@@ -40,10 +41,12 @@ impl<'a> Part<'a> {
         } else {
             &[]
         };
+
         let media_type = match headers.content_type() {
             Some(kind) => format!("{}/{}", kind.ctype(), kind.subtype().unwrap_or_default()),
             None => "text/plain".to_owned(),
         };
+
         Self {
             headers,
             media_type,
@@ -198,6 +201,7 @@ fn unquote(body: &[u8]) -> Vec<u8> {
             Some(continued) => (continued, &[][..]),
             None => (text, &line[without_line_break(line).len()..]),
         };
+
         while let [first, after @ ..] = rest {
             if let [b'=', high, low, after @ ..] = rest
                 && let Some(byte) = quoted_printable_decode_char(*high, *low)
@@ -209,8 +213,10 @@ fn unquote(body: &[u8]) -> Vec<u8> {
                 rest = after;
             }
         }
+
         bytes.extend_from_slice(line_break);
     }
+
     bytes
 }
 
@@ -221,28 +227,33 @@ fn uudecode(body: &[u8]) -> Option<Vec<u8>> {
         .split(|byte| *byte == b'\n')
         .map(<[u8]>::trim_ascii_end)
         .skip_while(|line| !line.starts_with(b"begin "));
+
     let mut bytes = Vec::new();
     for line in lines.skip(1) {
         if line == b"end" {
             return Some(bytes);
         }
+
         let digit = |at: usize| {
             line.get(at)
                 .map_or(0, |sign| sign.wrapping_sub(b' ') & 0x3f)
         };
         let length = usize::from(digit(0));
+
         // Without this limit, short lines could make the file many times as large as the e-mail.
         if bytes.len() + length > 2 * body.len()
             || !line.iter().all(|sign| (b' '..=b'`').contains(sign))
         {
             return None;
         }
+
         bytes.extend((0..length).map(|index| {
             let at = 1 + index / 3 * 4 + index % 3;
             let shift = 2 + index % 3 * 2;
             (digit(at) << shift) | (digit(at + 1) >> (6 - shift))
         }));
     }
+
     None
 }
 

@@ -30,15 +30,18 @@ pub(super) fn signed_contents(file: &[u8]) -> Option<Vec<u8>> {
     ber.take(SET)?;
     ber.content_type().filter(|kind| *kind == DATA)?;
     ber.enter(CONTEXT_0)?;
+
     if ber.0.first() == Some(&OCTET_STRING) {
         return ber.take(OCTET_STRING).map(<[u8]>::to_vec);
     }
+
     let is_indefinite = ber.0.starts_with(&[PIECES, 0x80]);
     ber.enter(PIECES)?;
     let mut contents = Vec::new();
     while !(ber.0.starts_with(&[0, 0]) || (ber.0.is_empty() && !is_indefinite)) {
         contents.extend_from_slice(ber.take(OCTET_STRING)?);
     }
+
     Some(contents)
 }
 

@@ -65,10 +65,12 @@ pub(super) fn read(file: &[u8]) -> Option<Winmail<'_>> {
             _ => {}
         }
     }
+
     winmail.add(current);
     if !rest.trim_ascii().is_empty() {
         winmail.left_out = winmail.left_out.max(1);
     }
+
     Some(winmail)
 }
 
@@ -148,6 +150,7 @@ pub(super) mod tests {
             .flat_map(u16::to_le_bytes)
             .collect();
         let properties = [b"\x01\0\0\0", WIDE_NAME, &counted(&name)].concat();
+
         let binary = [BINARY_DATA, &counted(b"a;b")].concat();
         let item = [OBJECT_DATA, &counted(&binary)].concat();
         let mut file = [SIGNATURE, b"\x01\0"].concat();
@@ -174,6 +177,7 @@ pub(super) mod tests {
                 .concat(),
             );
         }
+
         file
     }
 

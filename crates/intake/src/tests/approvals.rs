@@ -17,6 +17,7 @@ fn contacts_are_read_from_old_and_new_elements() {
         text("common:ApproverAlternateName", "Max Muster"),
         text("common:ApproverPhoneNumber", "4930901820"),
     ];
+
     let second = vec![text("common:ApproverEmailAddress", "desk@court.example")];
     let contacts = [first, second].map(|contact| group("common:ApproverContactDetails", contact));
     let approval = vec![
@@ -29,6 +30,7 @@ fn contacts_are_read_from_old_and_new_elements() {
         authorisation(vec![approval]),
         disclosure(window(), whom),
     ]));
+
     let named = |name: &str| Contact {
         name: Some(name.to_owned()),
         ..Contact::default()
@@ -59,11 +61,13 @@ fn a_task_that_was_approved_twice() {
         text("common:ApprovalTimestamp", "2026-12-21"),
         text("common:ApprovalIsEmergency", "1"),
     ];
+
     let seen = vec![text("common:ApprovalDescription", "Seen by the registry")];
     let more = [issued, seen].map(|approval| group("task:ApprovalDetails", approval));
     let whom = identifier("ServiceAccessIdentifier", "account-1");
     let task = disclosure_with(window(), whom, more.into());
     let received = order(&message(vec![task]));
+
     let issuing = Authority {
         name: Some("Amtsgericht Kiel".to_owned()),
         reference: Some("43 Gs 9/26".to_owned()),
@@ -73,11 +77,13 @@ fn a_task_that_was_approved_twice() {
     assert_eq!(received.reference, issuing.reference);
     assert_eq!(received.issued_at, issuing.signed_at);
     assert_eq!(received.issuing, issuing);
+
     let doubts: Vec<_> = received
         .doubts
         .iter()
         .map(|warning| &*warning.reason)
         .collect();
+
     let expected = [
         "it belongs to an object of another message: find that one first",
         "it was issued in an emergency, before anybody validated it",
@@ -117,6 +123,7 @@ fn notes_deadlines_and_new_objects_are_pointed_out() {
         group("task:Deadlines", vec![group("task:LDDeadline", deadline)]),
         text("task:ManualInformation", note),
     ];
+
     let whom = identifier("ServiceAccessIdentifier", "account-1");
     let new = create(
         "new:StatementObject",
@@ -129,6 +136,7 @@ fn notes_deadlines_and_new_objects_are_pointed_out() {
         new,
     ];
     let received = both(&message(actions)).unwrap();
+
     let expected = [
         doubt(
             2,
@@ -147,6 +155,7 @@ fn notes_deadlines_and_new_objects_are_pointed_out() {
         ),
     ];
     assert_eq!(received.doubts, expected);
+
     let unread: Vec<_> = received.unread.iter().map(|value| &*value.value).collect();
     assert_eq!(unread, ["Fraud"]);
 }

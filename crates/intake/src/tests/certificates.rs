@@ -27,17 +27,20 @@ fn a_european_production_order() {
         text("common:ApproverRole", "JudgeCourtOrInvestigatingJudge"),
         group("common:ApproverContactDetails", contact),
     ];
+
     let approval = vec![
         text("common:ApprovalType", "IssuingAuthority"),
         text("common:ApprovalReference", "2026/4711"),
         group("common:ApproverDetails", approver),
         text("common:ApprovalTimestamp", "2026-12-21T00:00:00Z"),
     ];
+
     let flag = entry(
         "auth:AuthorisationFlag",
         "EPOCAuthorisationFlag",
         "DelayInformingUser",
     );
+
     let legal = entry("auth:AuthorisationLegalType", "EPOCLegalType", "EPOC");
     let authorisation = authorisation(vec![
         legal,
@@ -59,11 +62,13 @@ fn a_european_production_order() {
             "OtherFinancialCrimeOrFraud",
         ),
     ]);
+
     let task = |account| {
         let mut details = vec![entry("task:Type", "RequestType", "TrafficData")];
         details.extend(window());
         disclosure(details, identifier("ServiceAccessIdentifier", account))
     };
+
     let body = vec![
         text("doc:Contents", "JVBERi0xLjcK"),
         text("doc:ContentType", "application/pdf"),
@@ -75,12 +80,14 @@ fn a_european_production_order() {
             text("doc:DocumentName", "EPOC.pdf"),
             group("doc:DocumentBody", body),
         ];
+
         create(
             "doc:DocumentObject",
             "5d3c7c53-b2c5-4f4e-8a59-9f1e4e1c7703",
             children,
         )
     };
+
     let actions = vec![
         authorisation,
         task("account-1"),
@@ -129,6 +136,7 @@ fn a_european_production_order() {
     ] {
         draft.set(key, value).unwrap();
     }
+
     let (order, _) = draft.order().unwrap();
     assert_eq!(order.authority.as_str(), "amtsgericht-berlin");
     assert_eq!(order.scope.subjects, ["account-1", "account-2"]);
@@ -138,6 +146,7 @@ fn a_european_production_order() {
     changed[0] = text("doc:Contents", "JVBERi0xLjgK");
     let mut actions = actions;
     actions[3] = document(changed);
+
     let refused = both(&message(actions)).unwrap_err().to_string();
     assert!(refused.ends_with("were changed on the way"), "{refused}");
 }
@@ -167,6 +176,7 @@ fn a_certificate_that_was_converted_from_its_form() {
         ];
         group("auth:AuthorisationApprovalDetails", approval)
     };
+
     let office = "Staatsanwaltschaft Kiel";
     let court = "Amtsgericht Kiel";
     let judge = "JudgeCourtOrInvestigatingJudge";
@@ -189,16 +199,19 @@ fn a_certificate_that_was_converted_from_its_form() {
         group("auth:AuthorisationFlags", vec![]),
         text("auth:AuthorisationLegalEntity", "Messenger SAS"),
     ];
+
     let mut details = window();
     let categories = "SubscriberDataAndUserIdentifyingData";
     details.push(entry("auth:Type", categories, "SubscriberData"));
     details.push(group("task:Subtype", vec![]));
+
     let whom = identifier("InternationalE164", "+49 (0)30 901820-123");
     let status = entry(
         "task:DesiredStatus",
         "LDTaskDesiredStatus",
         "AwaitingDisclosure",
     );
+
     let form = vec![
         text("doc:DocumentName", "Certificate"),
         entry("doc:DocumentType", "EPOCDocumentType", "Form1"),
@@ -229,6 +242,7 @@ fn a_certificate_that_was_converted_from_its_form() {
             ..Contact::default()
         }],
     };
+
     let document = Document {
         name: Some("Certificate".to_owned()),
         kind: Some("Form1".to_owned()),
@@ -236,6 +250,7 @@ fn a_certificate_that_was_converted_from_its_form() {
         digest: sha256(b"Form 1"),
         contents: b"Form 1".to_vec(),
     };
+
     let data = [Data::Subscriber, Data::Identification];
     let expected = Received {
         has_priority: true,

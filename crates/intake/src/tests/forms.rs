@@ -50,6 +50,7 @@ fn a_certificate_is_read_line_by_line() {
         refused.starts_with("issuing.phone: not an international phone number"),
         "{refused}"
     );
+
     let filled = FILLED.replace("0221 / 477-0", "+49 (0)221 / 477-0");
     let received = read(filled.as_bytes()).unwrap();
 
@@ -75,6 +76,7 @@ fn a_certificate_is_read_line_by_line() {
             .iter()
             .any(|said| said.field == "identifiers.services")
     );
+
     let asked: Vec<Vec<_>> = received
         .parts
         .iter()
@@ -92,6 +94,7 @@ fn a_certificate_is_read_line_by_line() {
         received.parts[0].identifiers[1].to_string(),
         "address 203.0.113.7:40123 at 2026-12-21T07:03Z"
     );
+
     let doubts: Vec<_> = received
         .doubts
         .iter()
@@ -110,6 +113,7 @@ fn a_certificate_is_read_line_by_line() {
         .map(|missing| missing.field)
         .collect();
     assert_eq!(missing, ["terms_violation", "scope.subjects"]);
+
     for (key, value) in [
         ("offence.maximum_years", "10"),
         ("terms_violation", "true"),
@@ -117,6 +121,7 @@ fn a_certificate_is_read_line_by_line() {
     ] {
         draft.set(key, value).unwrap();
     }
+
     let (order, _) = draft.order().unwrap();
     assert_eq!(order.authority.as_str(), "staatsanwaltschaft-koeln");
     assert_eq!(
@@ -216,6 +221,7 @@ fn every_template_is_a_form_with_nothing_in_it() {
         );
         assert_eq!((received.unread, received.doubts), (vec![], vec![]));
     }
+
     let policies = [
         include_str!("../../../../config/policies/AE.toml"),
         include_str!("../../../../config/policies/BR.toml"),
@@ -225,6 +231,7 @@ fn every_template_is_a_form_with_nothing_in_it() {
         include_str!("../../../../config/policies/IN.toml"),
         include_str!("../../../../config/policies/US.toml"),
     ];
+
     for policy in policies.map(|text| Policy::parse(text).unwrap()) {
         for instrument in policy.law().unwrap().instruments.keys() {
             let form = template(Template::National {
@@ -236,6 +243,7 @@ fn every_template_is_a_form_with_nothing_in_it() {
             assert_eq!(received.instrument.as_ref(), Some(instrument));
             assert_eq!(received.forum, Some(policy.jurisdiction()));
         }
+
         let instrument = &"no-such-order".parse().unwrap();
         assert_eq!(
             template(Template::National {

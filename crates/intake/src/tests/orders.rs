@@ -17,6 +17,7 @@ fn subscriber_data_by_phone_number() {
     let received = order(&message(vec![authorisation(vec![]), task]));
     let expected = part(&[Data::Subscriber], phone("+4930901820123"));
     assert_reads(&received, expected, &[]);
+
     // The clerk must still identify the number's account. Fields that the message provides are not
     // listed as missing.
     let draft = received.draft(0, &[sha256(b"file")]).unwrap();
@@ -25,6 +26,7 @@ fn subscriber_data_by_phone_number() {
         .iter()
         .map(|missing| missing.field)
         .collect();
+
     let expected = [
         "instrument",
         "legal_basis",
@@ -55,6 +57,7 @@ fn the_start_of_the_validity_is_only_an_assumed_date_of_issue() {
         );
         let received = order(&message(vec![authorisation(more), task]));
         assert_eq!(received.issued_at, stated.and_then(at));
+
         let draft = received.draft(0, &[]).unwrap();
         assert_eq!(draft.stated("issued_at"), stated);
         assert_eq!(
@@ -74,13 +77,16 @@ fn a_summer_period_keeps_its_offset_in_a_winter_order() {
     let task = disclosure(details, identifier("ServiceAccessIdentifier", "ada"));
     let received = order(&message(vec![authorisation(vec![]), task]));
     let mut draft = received.draft(0, &[sha256(b"file")]).unwrap();
+
     for key in ["instrument", "legal_basis", "authority"] {
         draft.set(key, "any").unwrap();
     }
+
     draft.set("issuer", "court").unwrap();
     let (order, json) = draft.with_stand_ins().unwrap().order().unwrap();
     let period = r#""from": "2026-07-01T00:00:00+02:00", "to": "2026-11-30T23:00:00Z""#;
     assert!(json.contains(period), "{json}");
+
     let offsets = [order.offsets.from, order.offsets.to].map(|offset| offset.to_string());
     assert_eq!(offsets, ["+02:00", "+01:00"]);
 }
@@ -144,6 +150,7 @@ fn address_with_three_instants_gets_no_window() {
     let whom = identifier("IPv6Address", "2001:0db8:0000:0000:0000:0000:0000:0023");
     let task = disclosure(details.collect(), whom);
     let received = order(&message(vec![authorisation(vec![]), task]));
+
     let seen = crate::Address {
         address: "2001:db8::23".parse().unwrap(),
         port: None,
@@ -157,6 +164,7 @@ fn address_with_three_instants_gets_no_window() {
         ..part(&[], Identifier::Address(seen))
     };
     assert_reads(&received, expected, &[]);
+
     let missing = received.draft(0, &[]).unwrap().missing();
     let window = missing
         .iter()
@@ -193,11 +201,13 @@ fn port_is_attached_to_the_preceding_address() {
         TASK,
         vec![group("task:RequestDetails", details)],
     );
+
     let received = order(&message(vec![object]));
     assert_eq!(
         received.parts[0].identifiers[0].to_string(),
         "address 203.0.113.7:40123"
     );
+
     let draft = received.draft(0, &[]).unwrap();
     assert!(
         draft
@@ -215,6 +225,7 @@ fn a_destination_that_tasks_refer_to() {
         group("dest:DeliveryAddress", address),
         text("dest:FriendlyName", "Registry"),
     ];
+
     let reference = vec![text("task:DestinationReference", OTHER)];
     let destinations = vec![group("task:LDDeliveryDestination", reference)];
     let more = vec![group("task:DeliveryDetails", destinations)];
@@ -233,6 +244,7 @@ fn a_preservation_until_a_day() {
     let mut details = window();
     let whom = identifier("InternationalE164", "4930901820123");
     details.push(group("task:RequestValues", vec![whom]));
+
     for (dictionary, status) in [
         ("LPTaskDesiredStatus", "Preserved"),
         // The converter for the European forms uses this dictionary and status.
@@ -300,8 +312,10 @@ fn what_a_message_leaves_out_is_assumed_and_gives_way_to_the_offence() {
         let received = order(&message(vec![authorisation(more), task]));
         let mut draft = received.draft(0, &[]).unwrap();
         draft.set("offence.code", offence).unwrap();
+
         draft.with_case_type()
     };
+
     for (stated, offence, kind) in [
         (None, "hate-speech", "hate-speech"),
         (None, "terrorist-offence", "terrorism"),
@@ -322,6 +336,7 @@ fn what_a_message_leaves_out_is_assumed_and_gives_way_to_the_offence() {
         assert_eq!(draft.value("priority"), Some("routine"));
         assert_eq!(draft.stated("priority"), None);
     }
+
     let priority = entry(
         "auth:AuthorisationPriority",
         "AuthorisationPriority",

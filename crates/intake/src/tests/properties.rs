@@ -27,12 +27,14 @@ fn asked() -> impl Strategy<Value = SampleTask> {
         let number = Identifier::Phone(format!("+{}", without_mobile_mark(digits.clone())));
         (number, ("InternationalE164", digits))
     });
+
     let other = "[a-z]{1,9}@example[.]org".prop_map(|value| {
         let kind = "EmailAddress".to_owned();
         let written = ("EmailAddress", value.clone());
         (Identifier::Other { kind, value }, written)
     });
     let identifier = prop_oneof![account, phone, other];
+
     (identifier, 0..30_000_000u32, 1..600_000u32).prop_map(
         |((identifier, written), from, minutes)| SampleTask {
             identifier,
@@ -76,6 +78,7 @@ fn filled(template: &str, fill: &[bool]) -> (String, Vec<String>) {
         {
             words.push(word);
         }
+
         let Some((key, empty)) = line
             .split_once(" = ")
             .filter(|(key, _)| !key.starts_with('#'))
@@ -83,6 +86,7 @@ fn filled(template: &str, fill: &[bool]) -> (String, Vec<String>) {
             lines.push(line.to_owned());
             continue;
         };
+
         let value = match key {
             _ if !fill.next().copied().unwrap_or_default() => None,
             "form" | "produce" => None,
@@ -117,6 +121,7 @@ fn filled(template: &str, fill: &[bool]) -> (String, Vec<String>) {
             }
             _ => Some(format!("a text, number {}", values.len())),
         };
+
         words.clear();
         lines.push(match &value {
             None => line.to_owned(),
@@ -126,6 +131,7 @@ fn filled(template: &str, fill: &[bool]) -> (String, Vec<String>) {
         });
         values.extend(value);
     }
+
     (lines.join("\n"), values)
 }
 

@@ -79,6 +79,7 @@ fn messages_of_other_kinds_are_refused_by_name() {
             other => panic!("{kind}: {other:?}"),
         }
     }
+
     let answer = group(
         "Payload",
         vec![group("ResponsePayload", vec![text("a", "b")])],
@@ -105,6 +106,7 @@ fn a_withdrawal_is_recognised() {
         let object = ("HI1Object".to_owned(), Node::Group(Some(kind), fields));
         action("UPDATE", vec![object])
     };
+
     let order = |status| {
         update(
             "auth:AuthorisationObject",
@@ -112,6 +114,7 @@ fn a_withdrawal_is_recognised() {
             status,
         )
     };
+
     let task = |kind| update(kind, "task:DesiredStatus", "Cancelled");
     let letter = create("doc:DocumentObject", TASK, vec![]);
     let new_task = create("task:LDTaskObject", TASK, vec![]);
@@ -150,6 +153,7 @@ fn wrong_values_are_refused_by_field_and_new_ones_are_listed() {
         time.contains("task:StartTime: the time has no UTC offset"),
         "{time}"
     );
+
     let number = refused(vec![], identifier("InternationalE164", "0301234567"));
     assert!(
         number.contains("task:Value: not an international phone number"),
@@ -169,6 +173,7 @@ fn wrong_values_are_refused_by_field_and_new_ones_are_listed() {
         .map(|value| value.value.as_str())
         .collect();
     assert_eq!(unread, ["RequestType", "ETSI", "LocationData", "very"]);
+
     let path = "Payload/RequestPayload/ActionRequests/ActionRequest[2]/CREATE/HI1Object/task:RequestDetails/task:Urgency";
     assert_eq!(received.unread[3].field, path);
 }
@@ -182,12 +187,14 @@ fn a_second_value_is_refused_where_it_would_be_lost() {
         let value = identifier("ServiceAccessIdentifier", account);
         group("task:RequestValues", vec![value])
     };
+
     let object = |children| {
         let task = Node::Group(Some("task:LDTaskObject"), children);
         ("HI1Object".to_owned(), task)
     };
     let first = || whom("account-1");
     let second = || whom("account-2");
+
     let start = || text("task:StartTime", "2026-11-01T00:00:00Z");
     for (objects, field) in [
         (
@@ -250,6 +257,7 @@ fn files_that_are_no_order_say_what_they_are() {
         let refused = read(file).unwrap_err().to_string();
         assert!(refused.contains(reason), "{refused}");
     }
+
     assert_eq!(
         read(&vec![b' '; crate::FILE_BYTES + 1]),
         Err(ReadError::TooLong(crate::FILE_BYTES + 1))

@@ -81,6 +81,7 @@ pub(super) fn message(actions: Vec<(String, Node)>) -> Node {
         ),
         text("Timestamp", "2026-12-21T09:30:00.000000+01:00"),
     ];
+
     let requests = group("RequestPayload", vec![group("ActionRequests", actions)]);
     Node::Group(
         None,
@@ -170,6 +171,7 @@ fn to_json(node: &Node) -> Value {
         Node::Text(value) => return json!(value),
         Node::Group(kind, children) => (kind, children),
     };
+
     let mut object = Map::new();
     if let Some(kind) = kind {
         let (prefix, local) = kind.split_once(':').unwrap_or(("", kind));
@@ -182,6 +184,7 @@ fn to_json(node: &Node) -> Value {
             json!(format!("{{{namespace}}}{local}")),
         );
     }
+
     for (name, child) in children {
         let value = to_json(child);
         match object.get_mut(name) {
@@ -190,5 +193,6 @@ fn to_json(node: &Node) -> Value {
             Some(single) => *single = json!([single.clone(), value]),
         }
     }
+
     Value::Object(object)
 }

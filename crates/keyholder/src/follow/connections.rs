@@ -153,6 +153,7 @@ impl VaultConnections {
             .clone();
         let mut pool = pool.lock().await;
         pool.connections.retain(|open| !open.connection.is_closed());
+
         if let Some(link) = pool
             .connections
             .iter()
@@ -160,11 +161,13 @@ impl VaultConnections {
         {
             return Ok(link);
         }
+
         if let Some((failed_at, error)) = &pool.failed
             && *failed_at >= asked_at
         {
             return Err(error.clone());
         }
+
         let expect = ExpectedPeer::role(PeerRole::Vault);
         let options = ConnectOptions {
             connect_timeout: CONNECT,
@@ -200,11 +203,13 @@ impl VaultConnections {
         if let Some(address) = hint {
             return Ok(address);
         }
+
         let seeds = self.seeds.load_full();
         let mut replies: FuturesUnordered<_> = seeds
             .iter()
             .map(|seed| self.ask_seed_for_leader(seed, shard))
             .collect();
+
         let mut voter = None;
         while let Some(suggestion) = replies.next().await {
             match suggestion {
@@ -213,6 +218,7 @@ impl VaultConnections {
                 None => {}
             }
         }
+
         voter.ok_or(LinkError::NoLeader(shard))
     }
 
@@ -262,6 +268,7 @@ impl VaultConnections {
             .iter()
             .map(|seed| self.cached_cluster_description(seed, shard))
             .collect();
+
         let mut places = VoterAddresses::new();
         let mut until = None;
         loop {
@@ -272,19 +279,23 @@ impl VaultConnections {
                     .ok()
                     .flatten(),
             };
+
             let Some(described) = described else {
                 return places;
             };
+
             let group_entry = described.as_ref().and_then(|d| Some((d, d.group(shard)?)));
             let Some((directory, group)) = group_entry else {
                 continue;
             };
+
             for node in group.voters.iter().filter_map(|id| directory.node(*id)) {
                 places
                     .entry(node.name.clone())
                     .or_default()
                     .insert(node.address.clone());
             }
+
             until = until.or(Some(Instant::now() + OTHER_SEEDS_WAIT));
         }
     }
@@ -308,6 +319,7 @@ impl VaultConnections {
                 return directory.clone();
             }
         }
+
         let directory = self
             .fetch_cluster_description(&seed.address)
             .await

@@ -35,8 +35,10 @@ pub(crate) fn load_followed_log(
     if began && follower.origin() == trust.origin() {
         return Ok((persisted, None));
     }
+
     let accepted = AcceptedContinuation::verify(trust, follower)?;
     tracing::warn!(jurisdiction = %jurisdiction, continuation = %accepted.continuation(), "agreed by the trust file");
+
     // The new follower need not be stored, because it can be derived from the state on disk at
     // every start.
     let follower = PersistedFollower::load(|| Ok::<_, KeystoreError>(accepted.follower().clone()))?;
@@ -57,9 +59,11 @@ impl LeaderConnection<'_> {
             *continues = None;
             return Ok(());
         }
+
         let keys = self.member.approver.keys.lock().await;
         let signed = keys.sign_continuation(&self.member.trust, accepted);
         drop(keys);
+
         // The approver's slot was checked when the follower was created, so signing should not
         // fail.
         let Ok(signature) = signed else { return Ok(()) };
@@ -73,6 +77,7 @@ impl LeaderConnection<'_> {
             .call(calls::SIGN_CONTINUATION, &message)
             .await
             .map(|Accepted| ());
+
         // Vaults that have just started need a few seconds to announce which commands they can
         // apply. Returning the error makes the follower try again.
         let too_early = matches!(
@@ -83,6 +88,7 @@ impl LeaderConnection<'_> {
         if too_early {
             return Ok(posted?);
         }
+
         tolerate_refusal(self.member.shard, "the signature of a continuation", posted)
     }
 }

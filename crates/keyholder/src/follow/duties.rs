@@ -89,6 +89,7 @@ impl Duties {
             resupply,
             responders,
         } = self;
+
         let replaced = connection.member.approver.replaced.clone();
         loop {
             let is_unsupplied = releases.any(Release::is_unsupplied);
@@ -153,15 +154,18 @@ impl Duties {
                     continue;
                 }
             };
+
             let bytes = match received {
                 Ok(Some(bytes)) => bytes,
                 Ok(None) => return Err(FollowerError::Ended),
                 Err(error) => return Err(faults.stream_error(error)),
             };
+
             let event: Event =
                 codec::decode(&bytes).map_err(|_| faults.undecodable_event_error(&bytes))?;
             let attending = &connection.member.approver.metrics.attending;
             attending.set(connection.member.shard.jurisdiction, true);
+
             match event {
                 Event::Checkpoint { note, leaves } => {
                     connection
@@ -173,6 +177,7 @@ impl Duties {
                     responders
                         .serve_partitions(connection, certificates)
                         .await?;
+
                     releases
                         .check_ahead(connection, certificates, orders)
                         .await?;
@@ -189,6 +194,7 @@ impl Duties {
                         resupply.start_resupply(connection, certificates).await?;
                         orders.assess_orders(connection, certificates).await?;
                     }
+
                     certificates.note_certificates(connection).await?;
                     resupply.start_resupply(connection, certificates).await?;
                     releases

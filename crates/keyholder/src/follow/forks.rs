@@ -33,6 +33,7 @@ impl JurisdictionFollower {
         let folded = evidence.folded.as_ref();
         let folded = folded.map(|folded| folded.to_text());
         tracing::error!(shard = %self.member.shard, offered, folded, "alarm: this log is forked");
+
         let evidence = self.member.with_notes_of_others(evidence).await;
         if let Err(error) = self
             .member
@@ -43,6 +44,7 @@ impl JurisdictionFollower {
             // Both checkpoints are in the log message above. Without the evidence file, an operator
             // can only unblock the jurisdiction by restarting the approver.
             tracing::error!(shard = %self.member.shard, %error, "cannot save the evidence of a fork");
+
             let path = self.member.approver.keystore.fork_path(jurisdiction);
             self.member
                 .approver
@@ -50,6 +52,7 @@ impl JurisdictionFollower {
                 .mark_forked(jurisdiction, Some(path));
             return stop.cancelled().await;
         }
+
         self.wait_for_operator(stop).await;
     }
 
@@ -77,11 +80,13 @@ impl JurisdictionFollower {
             } else {
                 break;
             }
+
             tokio::select! {
                 () = tokio::time::sleep(FORK_REMINDER) => {}
                 () = stop.cancelled() => return,
             }
         }
+
         approver.metrics.mark_forked(jurisdiction, None);
     }
 
@@ -120,6 +125,7 @@ impl Member {
                 request: None,
                 size,
             };
+
             let own_name = &self.approver.config.name;
             let replies = self
                 .voters
@@ -130,6 +136,7 @@ impl Member {
                 .filter_map(|replies| self.own_checkpoint(replies))
                 .for_each(|note| evidence.add(note));
         }
+
         evidence
     }
 
@@ -154,11 +161,13 @@ impl Member {
                     .is_some_and(|root| root != own_checkpoint.root)
             })
         };
+
         for voter in replies {
             // Verify the signature only if the root differs, which is rare.
             if !voter.1.checkpoint.as_ref().is_some_and(differs) {
                 continue;
             }
+
             if let Some(signed) = self.own_checkpoint(voter) {
                 let offered = signed.to_text();
                 let folded = follower.last_checkpoint().map(SignedCheckpoint::to_text);

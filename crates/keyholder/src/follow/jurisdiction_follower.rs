@@ -92,11 +92,13 @@ impl JurisdictionFollower {
              [[jurisdictions.voters]]",
             shard.jurisdiction,
         );
+
         let data = &approver.config.data;
         let ledger = Arc::new(
             LedgerFile::open(data, shard.jurisdiction, trust.origin(), seat)
                 .context("cannot read the ledger of what this member has released")?,
         );
+
         let (log, continues) = load_followed_log(&approver.keystore, resting.identity(), &trust)?;
         let seen = approver.keystore.seen_updates(shard.jurisdiction)?;
         let member = Arc::new(Member {
@@ -107,6 +109,7 @@ impl JurisdictionFollower {
             policies,
             voters: Arc::default(),
         });
+
         Ok(Self {
             duties: Duties::new(&member, ledger, resting, seen),
             faults: StreamFaults::new(shard),
@@ -127,6 +130,7 @@ impl JurisdictionFollower {
                 ended = self.follow_leader() => ended,
                 () = stop.cancelled() => return,
             };
+
             let attending = &self.member.approver.metrics.attending;
             attending.set(self.member.shard.jurisdiction, false);
             match ended {
@@ -156,6 +160,7 @@ impl JurisdictionFollower {
                     tracing::debug!(shard = %self.member.shard, %error, "no leader to follow; trying again")
                 }
             }
+
             if self.log.follower().size() > before {
                 retry = RETRY;
             }
@@ -164,6 +169,7 @@ impl JurisdictionFollower {
                 tokio::time::sleep(REDIRECT).await;
                 continue;
             }
+
             tokio::select! {
                 () = tokio::time::sleep(retry) => {}
                 () = stop.cancelled() => return,
@@ -179,6 +185,7 @@ impl JurisdictionFollower {
             slot: self.member.seat.slot,
             log_size: self.log.follower().size(),
         };
+
         let approver = self.member.approver.clone();
         let (link, sender, receiver) = approver
             .vaults
@@ -188,10 +195,12 @@ impl JurisdictionFollower {
         self.duties.hand_over(connection.log());
         connection.name_voters();
         connection.sign_continuation(&mut self.continues).await?;
+
         let ended = self
             .duties
             .serve(&mut connection, &mut self.faults, sender, receiver)
             .await;
+
         // Record the latest cosigned tree now, so that a fork or the next leader's log is checked
         // against it.
         connection.record_agreed_tree();

@@ -146,6 +146,7 @@ impl<'a> LeaderConnection<'a> {
                 None => FollowerError::Follow(Box::new(error)),
             })?;
         let approved = releases.newly_approved_requests(certificates, &advanced, &leaves);
+
         // Ask now, so that the vaults prepare their answers while the disk writes.
         releases.request_inputs(self, approved);
         let keystore = &self.member.approver.keystore;
@@ -156,23 +157,28 @@ impl<'a> LeaderConnection<'a> {
         releases.note_taken_back(&leaves);
         orders.forget_ended(self.log());
         orders.note_refusals(self.log(), &leaves);
+
         self.member
             .approver
             .publish_followed_log(jurisdiction, self.log());
+
         let keys = self.member.approver.keys.lock().await;
         let signature = self.member.trust.cosign(self.log, &keys, clock::now());
         drop(keys);
+
         let size = self.log().size();
         self.member
             .approver
             .metrics
             .followed
             .set(jurisdiction, size);
+
         let line = match signature {
             Ok(signature) => signature.to_line(),
             Err(CosignError::FoldedAnew { .. }) => return Ok(()),
             Err(CosignError::Sign(_)) => return Err(LinkError::Malformed.into()),
         };
+
         let answer =
             codec::encode(&Answer::Cosignature { size, line }).map_err(|_| LinkError::Malformed)?;
         sender
@@ -180,6 +186,7 @@ impl<'a> LeaderConnection<'a> {
             .await
             .map_err(|_| FollowerError::Ended)?;
         self.member.approver.metrics.cosigned.inc();
+
         Ok(())
     }
 
@@ -283,6 +290,7 @@ impl<'a> LeaderConnection<'a> {
         if !certificates.are_keys_active() {
             return Ok(());
         }
+
         for header in std::mem::take(&mut self.waiting) {
             match certificates
                 .certificate_for_period(self, &header.body.kid)
@@ -304,6 +312,7 @@ impl<'a> LeaderConnection<'a> {
                 None => self.waiting.push(header),
             }
         }
+
         Ok(())
     }
 

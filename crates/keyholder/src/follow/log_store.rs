@@ -196,11 +196,13 @@ impl Keystore {
         let (Some(mut steps), Some(checkpoint)) = (step_file, follower.last_checkpoint()) else {
             return self.save_follower(jurisdiction, follower);
         };
+
         let appended =
             encode_step(checkpoint, leaves, follower.agreed()).and_then(|step| steps.append(&step));
         if appended.is_ok() {
             steps.leaves = follower.size();
         }
+
         self.steps.lock().insert(jurisdiction, steps);
         appended.map_err(io_error_for(
             &self.data.join(jurisdiction.as_str()).join(STEPS),
@@ -216,6 +218,7 @@ impl Keystore {
 pub fn read_followed(folder: &Path) -> Result<Option<LogFollower>, KeystoreError> {
     let state_path = folder.join(WHOLE);
     let steps = folder.join(STEPS);
+
     // Read the steps first. If the whole state is replaced between the two reads, the new state
     // contains them.
     let since = read(&steps)?.unwrap_or_default();
@@ -223,6 +226,7 @@ pub fn read_followed(folder: &Path) -> Result<Option<LogFollower>, KeystoreError
                   the approver was running; delete neither file, check the disk, and replace the \
                   member";
     let mismatch_error = damaged_file_error(&steps, reason);
+
     let Some(state) = read(&state_path)? else {
         // The whole state is written before the first step and is never deleted, so steps without
         // it are damage.
@@ -232,6 +236,7 @@ pub fn read_followed(folder: &Path) -> Result<Option<LogFollower>, KeystoreError
             Err(mismatch_error)
         };
     };
+
     let reason = "it contains no followed log; if a newer version of this program wrote it, \
                   install that version; otherwise check the disk, and replace the member";
     let follower = decode(&state).ok_or_else(|| damaged_file_error(&state_path, reason))?;
@@ -296,6 +301,7 @@ fn encode_without_growths(follower: &LogFollower) -> Result<Vec<u8>, codec::Code
         lifecycle,
         lifecycle.capsules(),
     );
+
     let agreed = follower.agreed();
     let indexes = follower.indexes();
     let looks = follower.second_looks();
@@ -304,6 +310,7 @@ fn encode_without_growths(follower: &LogFollower) -> Result<Vec<u8>, codec::Code
         let state = codec::encode_file(&(state, agreed, indexes, looks, ended))?;
         return Ok([FORM_WITH_ENDED, &state].concat());
     }
+
     let state = match (indexes.is_empty(), looks.is_empty()) {
         (true, true) => codec::encode_file(&(state, agreed))?,
         (false, true) => codec::encode_file(&(state, agreed, indexes))?,
@@ -345,6 +352,7 @@ fn decode_without_growths(bytes: &[u8]) -> Option<LogFollower> {
         let follower = decode_without_ended(bytes)?;
         return Some(follower.with_ended(EndedRequests::default()));
     };
+
     type StateWithEndedRequests = (
         State,
         Option<AgreedTree>,
@@ -352,6 +360,7 @@ fn decode_without_growths(bytes: &[u8]) -> Option<LogFollower> {
         SecondLooks,
         EndedRequests,
     );
+
     let (state, agreed, indexes, looks, ended): StateWithEndedRequests =
         codec::decode_file(bytes).ok()?;
     Some(
@@ -368,6 +377,7 @@ fn decode_without_ended(bytes: &[u8]) -> Option<LogFollower> {
     let Some(bytes) = bytes.strip_prefix(FORM) else {
         return decode_former(bytes);
     };
+
     type StateWithSecondLooks = (State, Option<AgreedTree>, LoggedIndexes, SecondLooks);
     if let Ok((state, agreed, indexes, looks)) = codec::decode_file::<StateWithSecondLooks>(bytes) {
         return Some(
@@ -377,6 +387,7 @@ fn decode_without_ended(bytes: &[u8]) -> Option<LogFollower> {
                 .with_second_looks(looks),
         );
     }
+
     type StateWithIndexes = (State, Option<AgreedTree>, LoggedIndexes);
     if let Ok((state, agreed, indexes)) = codec::decode_file::<StateWithIndexes>(bytes) {
         return Some(
@@ -385,6 +396,7 @@ fn decode_without_ended(bytes: &[u8]) -> Option<LogFollower> {
                 .with_indexes(indexes),
         );
     }
+
     let (state, agreed): (State, Option<AgreedTree>) = codec::decode_file(bytes).ok()?;
     Some(follower_from_state(state).with_agreed(agreed))
 }
@@ -407,6 +419,7 @@ pub(super) fn decode_former(bytes: &[u8]) -> Option<LogFollower> {
     if let Ok((follower, partitions)) = codec::decode_file::<(LogFollower, PartitionFacts)>(bytes) {
         return Some(follower.with_partitions(partitions));
     }
+
     let before_lives = codec::decode_file::<(LogFollower, PartitionFacts, OrderHistory)>(bytes);
     if let Ok((follower, partitions, order_history)) = before_lives {
         return Some(
@@ -415,6 +428,7 @@ pub(super) fn decode_former(bytes: &[u8]) -> Option<LogFollower> {
                 .with_order_history(order_history),
         );
     }
+
     type StateWithKeyLifecycle = (LogFollower, PartitionFacts, OrderHistory, KeyLifecycle);
     if let Ok((follower, partitions, order_history, lifecycle)) =
         codec::decode_file::<StateWithKeyLifecycle>(bytes)
@@ -426,6 +440,7 @@ pub(super) fn decode_former(bytes: &[u8]) -> Option<LogFollower> {
                 .with_key_lifecycle(lifecycle),
         );
     }
+
     codec::decode_file(bytes).ok().map(follower_from_state)
 }
 
@@ -474,11 +489,13 @@ fn apply_step(follower: LogFollower, step: &[u8]) -> Option<LogFollower> {
         // even belong to a new log that continues the checkpoint's log.
         return Some(follower);
     }
+
     let fresh = usize::try_from(tree.size - follower.size()).ok()?;
     let Some(already_folded) = leaves.len().checked_sub(fresh) else {
         // A follower that was reset after a fork skips the steps from before the reset.
         return follower.is_restarted().then_some(follower);
     };
+
     let follower = follower
         .replay(&leaves[already_folded..], &checkpoint, clock::now())
         .ok()?;
@@ -530,16 +547,20 @@ fn has_step(bytes: &[u8]) -> bool {
         let Some((head, rest)) = bytes[offset..].split_first_chunk::<HEAD>() else {
             break;
         };
+
         let fits = |length: &usize| length + CHECK <= rest.len();
         let Some(length) = entry_length(*head).filter(fits) else {
             continue;
         };
+
         let parsed = parse_step(&bytes[offset..]);
         if length > left || matches!(parsed, ParsedEntry::Step(step) if read_step(step).is_some()) {
             return true;
         }
+
         left -= length;
     }
+
     false
 }
 

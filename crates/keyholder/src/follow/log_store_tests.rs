@@ -70,6 +70,7 @@ pub(crate) fn leaves(count: u32, reason: &str) -> Vec<OpenedLeaf> {
             by: "clerk".parse().expect("a name"),
         },
     };
+
     let leaf = |number| {
         let at = Timestamp(u64::from(number));
         OpenedLeaf::new(at, content(number), &[7; 32], number)
@@ -156,16 +157,20 @@ fn steps_go_on_from_a_whole_state() {
     let log = leaves(1501, &"r".repeat(1000));
     let store = member.start();
     let mut follower = LogFollower::new(ORIGIN);
+
     let mut replaced = 0;
     for end in (1..=log.len()).step_by(100) {
         follower = fold_and_store_step(&store, &follower, &log, end);
         assert_eq!(member.load_follower().expect("whole"), follower);
         replaced += usize::from(read(&member.steps_path()).is_empty());
     }
+
     assert_eq!(replaced, 2, "by the first step, and in between");
+
     // A new checkpoint without new leaves is also a step.
     follower = fold_and_store_step(&store, &follower, &log, log.len());
     assert_eq!(member.load_follower().expect("whole"), follower);
+
     let reopened = member
         .start()
         .load_follower(france(), ORIGIN)
@@ -196,6 +201,7 @@ fn torn_last_step_is_ignored() {
     let steps = read(&member.steps_path());
     let last = member.load_follower().expect("whole");
     assert_eq!((before.size(), last.size()), (6, 8));
+
     for length in begin..steps.len() {
         write(&member.state_path(), &whole);
         write(&member.steps_path(), &steps[..length]);
@@ -209,6 +215,7 @@ fn torn_last_step_is_ignored() {
             "{length} bytes"
         );
     }
+
     // An unwritten sector reads as zeros, even if later sectors were written.
     write(&member.state_path(), &whole);
     for sector in (0..steps.len()).step_by(SECTOR_BYTES) {
@@ -238,6 +245,7 @@ fn a_flipped_bit_is_damage() {
         write(&member.steps_path(), &rotten);
         assert!(member.is_damaged(), "byte {offset}");
     }
+
     write(&member.steps_path(), &[]);
     let state = read(&member.state_path());
     for offset in 0..state.len() {
@@ -286,6 +294,7 @@ fn steps_that_the_whole_state_has_are_passed_over() {
         read(&member.steps_path()).is_empty(),
         "a process begins anew"
     );
+
     write(&member.steps_path(), &steps);
     assert_eq!(member.load_follower().expect("whole"), next);
     let store = member.start();
@@ -303,6 +312,7 @@ fn steps_that_the_whole_state_has_are_passed_over() {
     // state.
     fold_and_store_step(&member.start(), &before, &log, 7);
     write(&member.steps_path(), &steps);
+
     let loaded = member.load_follower().expect("whole");
     assert_eq!((loaded.size(), loaded.root()), (8, last.root()));
 
@@ -324,6 +334,7 @@ fn concurrent_reader_never_sees_an_older_state() {
     let log = leaves(200, "");
     let store = member.start();
     let first = fold_and_store_step(&store, &LogFollower::new(ORIGIN), &log, 1);
+
     let persisted = AtomicU64::new(1);
     let follow = || {
         let mut follower = first;
@@ -335,6 +346,7 @@ fn concurrent_reader_never_sees_an_older_state() {
             persisted.store(follower.size(), Ordering::SeqCst);
         }
     };
+
     std::thread::scope(|scope| {
         let approver = scope.spawn(follow);
         while !approver.is_finished() {
@@ -378,6 +390,7 @@ fn a_forked_log_is_folded_anew() {
     let agreed = Some((2, two.root()));
     let four = fold_and_store_step(&store, &two.with_agreed(agreed), &log, 4);
     assert_eq!(member.load_follower().expect("whole"), four);
+
     let steps = read(&member.steps_path());
     assert!(!steps.is_empty());
 
@@ -388,16 +401,19 @@ fn a_forked_log_is_folded_anew() {
     };
     store.keep_fork(france(), &evidence).expect("kept");
     assert!(member.start().has_forked(france()));
+
     let empty_follower = four.restarted();
     store
         .save_reset_follower(france(), &empty_follower)
         .expect("persisted");
     assert!(!store.has_forked(france()));
+
     for left in [&[][..], &steps[..]] {
         write(&member.steps_path(), left);
         let loaded = member.load_follower().expect("whole");
         assert_eq!((loaded.agreed(), &loaded), (agreed, &empty_follower));
     }
+
     let loaded = member
         .start()
         .load_follower(france(), ORIGIN)
@@ -429,6 +445,7 @@ fn earlier_forms_are_read_and_earlier_builds_refuse_this_one() {
     let mut lifecycle =
         KeyLifecycle::for_member(IdentityKey::of(&SigningKey::from_bytes(&[1; 32])));
     lifecycle.fold(&log[5]);
+
     let statements: BTreeMap<KeyId, Vec<CapsuleStatement>> = BTreeMap::new();
     let own_capsules = BTreeSet::from([(KeyId([5; 32]), HoldId([2; 32]))]);
     let capsules: LoggedCapsules = from_serialised(&(statements, own_capsules));
@@ -440,6 +457,7 @@ fn earlier_forms_are_read_and_earlier_builds_refuse_this_one() {
     let of_keys = of_orders.clone().with_key_lifecycle(lifecycle.clone());
     let with_capsules = lifecycle.clone().with_capsules(capsules.clone());
     let of_capsules = of_orders.clone().with_key_lifecycle(with_capsules);
+
     let forms = [
         codec::encode_file(&plain),
         codec::encode_file(&(&plain, &partitions)),
@@ -447,6 +465,7 @@ fn earlier_forms_are_read_and_earlier_builds_refuse_this_one() {
         codec::encode_file(&(&plain, &partitions, &order_history, &lifecycle)),
         codec::encode_file(&(&plain, &partitions, &order_history, &lifecycle, &capsules)),
     ];
+
     let followers = [plain, of_partitions, of_orders, of_keys, of_capsules];
     for (form, follower) in forms.into_iter().zip(followers) {
         write(&member.state_path(), &form.expect("encoded"));
@@ -483,6 +502,7 @@ fn a_state_that_forgot_nothing_opens_as_one_that_did() {
         (0, LeafContent::Request { request }),
         (900, LeafContent::Delivery { request, count: 1 }),
     ];
+
     let leaf = |(number, (day, content)): (u32, (u32, LeafContent))| {
         OpenedLeaf::new(Timestamp(0).plus(DAY * day), content, &[7; 32], number)
     };
@@ -504,9 +524,11 @@ fn a_state_that_forgot_nothing_opens_as_one_that_did() {
         (nothing, nothing),
         Some((1_u32, place(2))),
     );
+
     let requests = BTreeMap::from([(request, history)]);
     let mut fields: Fields = from_serialised(&follower);
     fields.4 = from_serialised(&(requests, &none, nothing));
+
     let earlier: LogFollower = from_serialised(&fields);
     assert!(earlier.facts().request(request).is_some());
     let lifecycle = follower.key_lifecycle();

@@ -65,11 +65,13 @@ impl PartitionResponders {
         if count == 1 || !certificates.are_keys_active() {
             return Ok(());
         }
+
         certificates.fetch_logged_certificates(connection).await?;
         if self.shared_certificates.borrow().len() < certificates.verified().len() {
             self.shared_certificates
                 .send_replace(Arc::new(certificates.verified().clone()));
         }
+
         for partition in self.served_partitions..count {
             let responder = PartitionResponder {
                 approver: self.member.approver.clone(),
@@ -80,6 +82,7 @@ impl PartitionResponders {
             };
             tokio::spawn(responder.run());
         }
+
         self.served_partitions = count;
         Ok(())
     }
@@ -105,6 +108,7 @@ impl PartitionResponder {
             if let Err(error) = ended {
                 tracing::debug!(shard = %self.shard, %error, "no leader to answer; trying again");
             }
+
             // A vault has named the leader, so connect there almost at once.
             let pause = if hint.is_some() && !has_hint {
                 REDIRECT
@@ -123,6 +127,7 @@ impl PartitionResponder {
             slot: self.seat.slot,
             log_size: 0,
         };
+
         let approver = self.approver.clone();
         let (link, _sender, receiver) = approver.vaults.open_stream(attend, hint.take()).await?;
         let ended = self.serve(&link, receiver).await;
@@ -132,6 +137,7 @@ impl PartitionResponder {
         {
             *hint = Some(address.clone());
         }
+
         ended
     }
 
@@ -154,7 +160,9 @@ impl PartitionResponder {
                     Err(_) => return Ok(()),
                 },
             };
+
             let event: Event = codec::decode(&bytes).map_err(|_| LinkError::Malformed)?;
+
             // Only the home group may send requests, drafts and checkpoints. They are ignored if
             // they come from this partition.
             if let Event::Sessions(headers) = event {
@@ -187,6 +195,7 @@ impl PartitionResponder {
                 None => waiting.push(header),
             }
         }
+
         Ok(())
     }
 }
@@ -233,6 +242,7 @@ impl PartitionLinks {
                 Some(link) => link,
                 None => approver.vaults.to_leader(shard, hint.take()).await?,
             };
+
             match link.call(call, message).await {
                 Ok(reply) => {
                     self.links.insert(shard, link);
@@ -247,6 +257,7 @@ impl PartitionLinks {
                 Err(LinkError::Malformed) => return Err(LinkError::Malformed),
                 Err(error) => tracing::debug!(%shard, %error, "no answer from a partition"),
             }
+
             tokio::time::sleep(REDIRECT).await;
         }
     }

@@ -55,13 +55,16 @@ impl LeaderConnection<'_> {
             certificates: self.logged_certificate_count(),
             retry_at: None,
         };
+
         let keys = member.approver.keys.lock().await;
         let pseudonyms = member.approver.pseudonyms.get(&member.shard.jurisdiction);
         let signed = keys.sign_roster_with_keys(&member.trust, pseudonyms, clock::now());
+
         // The approver's slot was checked when the follower was created.
         let Ok(roster) = signed else { return };
         let extended = keys.extend_roster(&roster, pseudonyms);
         drop(keys);
+
         let pause = match publish(&self.link, member.shard, roster, extended).await {
             Ok(Accepted) => return,
             Err(LinkError::Refused(Refusal::Rejected { code, message }))
@@ -75,6 +78,7 @@ impl LeaderConnection<'_> {
                 RETRY
             }
         };
+
         self.roster_attempt.retry_at = Some(Instant::now() + pause);
     }
 }

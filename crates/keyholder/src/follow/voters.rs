@@ -70,6 +70,7 @@ impl Voters {
                 (voter, tokio::time::timeout(PATIENCE, answer).await)
             })
             .collect();
+
         // The approver follows only the home group's log, so for any other partition two voters
         // must agree.
         let least = if query.shard.partition == 0 { 1 } else { 2 };
@@ -80,14 +81,17 @@ impl Voters {
             };
             awaited.remove(voter);
             self.note_silence(voter, answer.is_err());
+
             match answer {
                 Ok(Some(replica)) => answers.push((voter.clone(), replica)),
                 _ => tracing::debug!(shard = %query.shard, %voter, "no answer from a voter"),
             }
         }
+
         if answers.len() < least {
             self.lock_cache().places.remove(&query.shard);
         }
+
         answers
     }
 
@@ -108,6 +112,7 @@ impl Voters {
             .await;
         let mut places: Vec<_> = places.iter().collect();
         bailiwick_random::shuffle(&mut places);
+
         let wanted = if shard.partition == 0 { 1 } else { 2 };
         let mut answers = Vec::new();
         for (voter, addresses) in places {
@@ -120,6 +125,7 @@ impl Voters {
                 Ok(Some(closing)) => closing,
                 _ => continue,
             };
+
             if let Some(closed) = closing.closed {
                 let voter = voter.clone();
                 let intents = closing.intents;
@@ -129,10 +135,12 @@ impl Voters {
                     intents,
                 });
             }
+
             if answers.len() == wanted {
                 return answers;
             }
         }
+
         tracing::debug!(%shard, "too few voters confirmed what they found in a period");
         self.lock_cache().places.remove(&shard);
         answers
@@ -163,6 +171,7 @@ impl Voters {
                 }
                 None => None,
             };
+
             let page = evidence.map(evidence_page);
             match listed.compare(page.as_ref(), started_at.elapsed()) {
                 ListComparison::Omitted(record) => return Some(record),
@@ -209,6 +218,7 @@ impl Voters {
                 places
             }
         };
+
         let is_trusted = |name: &Name| trust.voters().iter().any(|v| v.name() == name.as_str());
         places.retain(|name, _| name != except && is_trusted(name));
         places
@@ -262,10 +272,12 @@ async fn ask_voter<Message: Serialize, Reply: DeserializeOwned>(
             link.call(call, message).await.ok()
         })
         .collect();
+
     while let Some(answer) = calls.next().await {
         if answer.is_some() {
             return answer;
         }
     }
+
     None
 }

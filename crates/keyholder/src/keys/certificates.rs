@@ -146,12 +146,14 @@ impl Certificates {
                 .link
                 .fetch_certificate_page(self.member.shard, after)
                 .await?;
+
             let mut is_folded = true;
             for entry in page.valid {
                 is_folded &= self
                     .add_certificate(connection.log(), entry.certificate)
                     .await?;
             }
+
             // Do not advance past a certificate that is not in the folded log yet, so that the next
             // call fetches it again.
             if is_folded && connection.certificates_read == after {
@@ -160,6 +162,7 @@ impl Certificates {
             if !page.more || page.last <= after {
                 return Ok(());
             }
+
             after = page.last;
         }
     }
@@ -176,6 +179,7 @@ impl Certificates {
         if !logged || self.verified.contains_key(&id) {
             return Ok(logged);
         }
+
         match self.member.trust.verify_certificate(unverified) {
             Ok(certificate) => {
                 // An approver that took over a slot has no keys for certificates issued before it
@@ -195,6 +199,7 @@ impl Certificates {
                 );
             }
         }
+
         Ok(true)
     }
 
@@ -228,6 +233,7 @@ impl Certificates {
         let shard = self.member.shard;
         let digest = draft.draft;
         let periods = draft.call.periods.len();
+
         // All jurisdictions ask for keys at the same time. Write their files in the background, so
         // that the syncs run in parallel and block nothing else.
         let approver = self.member.approver.clone();
@@ -237,6 +243,7 @@ impl Certificates {
         let Some(draft_keys) = draft_keys else {
             return Ok(());
         };
+
         let keys = self.member.approver.keys.lock().await;
         let posted: Result<Accepted, LinkError> = match &draft.body {
             None => {
@@ -247,6 +254,7 @@ impl Certificates {
                     .approver
                     .reasons
                     .note_keys(shard.jurisdiction, refusal);
+
                 let Ok(offer) = offered else { return Ok(()) };
                 let message = OfferKeys {
                     shard: self.member.shard,
@@ -276,12 +284,14 @@ impl Certificates {
                     }
                     Err(error) => Err(error),
                 };
+
                 drop(keys);
                 let refusal = signed.as_ref().err().map(|error| chain(error));
                 self.member
                     .approver
                     .reasons
                     .note_keys(shard.jurisdiction, refusal);
+
                 let signature = match signed {
                     Ok(signature) => signature,
                     Err(error) => {
@@ -289,6 +299,7 @@ impl Certificates {
                         return Ok(());
                     }
                 };
+
                 let approver = self.member.approver.clone();
                 let certificate = body.id();
                 let is_claimed = run_blocking_in_background(move || {
@@ -296,6 +307,7 @@ impl Certificates {
                     keystore.claim_draft(shard.jurisdiction, digest, certificate)
                 })
                 .await??;
+
                 if !is_claimed {
                     let reason = "the draft's keys are already signed for another certificate";
                     self.member
@@ -305,17 +317,20 @@ impl Certificates {
                     tracing::error!(%shard, reason, "alarm: refusing to sign a key certificate");
                     return Ok(());
                 }
+
                 let message = SignCertificate {
                     shard: self.member.shard,
                     certificate,
                     signature,
                 };
+
                 connection
                     .link
                     .call(calls::SIGN_CERTIFICATE, &message)
                     .await
             }
         };
+
         tolerate_refusal(
             self.member.shard,
             "a key offer or signature",
@@ -336,6 +351,7 @@ impl Certificates {
         let Some(cosigned) = connection.fresh_checkpoint()? else {
             return Ok(());
         };
+
         let mut seen = self.seen_updates.clone();
         seen.note_certificates(facts, cosigned.size(), clock::now());
         if seen != self.seen_updates {
@@ -347,6 +363,7 @@ impl Certificates {
             })
             .await??;
         }
+
         Ok(())
     }
 
@@ -383,6 +400,7 @@ impl Approver {
         if let Some(draft_keys) = keystore.read_draft_keys(jurisdiction, digest)? {
             return Ok(Some(draft_keys));
         }
+
         // The draft comes from a vault, which is not trusted. Limit the periods and the drafts, so
         // that it cannot fill this disk.
         let draft_count = keystore.unfinished_drafts(jurisdiction)?.len();
@@ -390,6 +408,7 @@ impl Approver {
             tracing::warn!(%shard, %digest, periods, kept = draft_count, "refusing to offer keys: too many periods, or too many unfinished drafts");
             return Ok(None);
         }
+
         let fresh = DraftKeys::generate(&mut bailiwick_random::rng(), periods);
         keystore.keep_draft(jurisdiction, digest, &fresh)?;
         Ok(Some(fresh))

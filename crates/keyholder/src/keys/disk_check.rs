@@ -120,6 +120,7 @@ impl Approver {
         let expected = state.expected.clone();
         let collected = state.collected.clone();
         drop(state);
+
         let found = expected
             .into_iter()
             .map(|(jurisdiction, (places, log))| {
@@ -132,6 +133,7 @@ impl Approver {
                     lifecycle: log.key_lifecycle(),
                     log_time: log.log_time(),
                 };
+
                 let check = |&(id, periods, place): &(CertificateId, u16, Place)| {
                     let keys = disk.check_certificate(id, periods, place);
                     let was_collected = |index| {
@@ -143,9 +145,11 @@ impl Approver {
                         is_starting && place == Place::Successor && (0..periods).any(was_collected);
                     (!is_unknown).then_some(keys)
                 };
+
                 (jurisdiction, places.iter().filter_map(check).collect())
             })
             .collect();
+
         let mut state = self.disk_check.lock();
         (state.found, state.is_locked) = (found, is_locked);
         state.next_check = Some(Instant::now() + CHECK_PERIOD.max(begun.elapsed() * PAUSE_FACTOR));
@@ -178,11 +182,14 @@ impl Disk<'_> {
                 .join(jurisdiction.as_str())
                 .join(format!("{id}.keys")),
         );
+
         let folder = KeyFolder::new(&keystore.data, jurisdiction);
+
         // A start fails on a damaged certificate, and on a damaged key for its orders.
         let reads_orders_key = |wrapping| folder.read(wrapping, Digest(id.0)).is_ok();
         let is_loadable = matches!(keystore.read_certificate(jurisdiction, id), Ok(Some(_)))
             && keystore.wrapping.as_ref().is_none_or(reads_orders_key);
+
         let has_key = |index: u16, kid: KeyId| match (&plain, &keystore.wrapping) {
             // The first seed belongs to the key that decrypts orders.
             (Ok(Some(seeds)), _) => {
@@ -194,6 +201,7 @@ impl Disk<'_> {
             }
             _ => false,
         };
+
         let check = |index| {
             let kid = kid(&id, index);
             self.holding(
@@ -224,6 +232,7 @@ impl Disk<'_> {
                 jurisdiction: self.jurisdiction,
                 partition,
             };
+
             // Nobody is asked for the parts of a due period again, so its file must speak for itself.
             let last = self
                 .collected
@@ -232,6 +241,7 @@ impl Disk<'_> {
                 .or(self.lifecycle.closing(kid).map(|_| 0));
             last.is_some_and(|last| self.keystore.has_parts(shard, kid, last))
         };
+
         if has_key {
             let is_whole = place != Place::Successor || (0..self.partitions).all(has_parts);
             return if is_whole {
@@ -240,7 +250,9 @@ impl Disk<'_> {
                 Holding::NotReceived
             };
         }
+
         let mut is_expected = place != Place::None && self.lifecycle.erased_at(kid).is_none();
+
         // A due period's key may be gone, if capsules keep the records of all that still needs it.
         if let Some((_, closed)) = self.lifecycle.closing(kid) {
             let mut needing = closed.holds.iter().filter(|held| {
@@ -250,9 +262,11 @@ impl Disk<'_> {
             if closed.others == 0 && needing.clone().all(|held| self.has_capsules(kid, held)) {
                 return Holding::Held;
             }
+
             is_expected = (is_expected && place == Place::Original)
                 || needing.any(|held| self.lifecycle.keeps_capsules(kid, held));
         }
+
         if is_expected {
             Holding::Lost
         } else {

@@ -69,11 +69,13 @@ fn the_check_finds_the_keys_that_a_restart_would_load() {
         let member = Member::new(is_wrapped);
         let store = &member.store;
         assert_eq!(member.check(Place::Original), [Held, Held]);
+
         store
             .destroy_period_key(france(), period(0))
             .expect("destroyed");
         assert_eq!(member.check(Place::Original), [Lost, Held]);
         assert_eq!(held_periods(store).expect("loaded"), [1]);
+
         let id = certificate().body.id();
         std::fs::remove_file(store.data.join(format!("FR/{id}.certificate"))).expect("removed");
         assert_eq!(member.check(Place::Original), [Lost, Lost]);
@@ -94,6 +96,7 @@ fn a_damaged_key_and_a_missing_wrapping_key_count_as_lost() {
     *bytes.last_mut().expect("a byte") ^= 1;
     std::fs::write(&wrap, bytes).expect("written");
     assert_eq!(member.check(Place::Original), [Held, Lost]);
+
     member.is_locked = true;
     assert_eq!(member.check(Place::Original), [Lost, Lost]);
     let id = certificate().body.id();
@@ -113,20 +116,24 @@ fn a_successor_holds_a_period_only_while_it_has_all_its_parts() {
     let mut member = Member::new(true);
     let shard = ShardId::home(france());
     assert_eq!(member.check(Place::Successor), [NotReceived, NotReceived]);
+
     let mut file = member.store.open_parts(shard, period(0)).expect("opened");
     file.append(&[sample_supplied_part(1)]).expect("appended");
     member.store.open_parts(shard, period(1)).expect("opened");
     member.collected = [((shard, period(0)), 1), ((shard, period(1)), 0)].into();
     assert_eq!(member.check(Place::Successor), [Held, Held]);
+
     let mut unsupplied = sample_supplied_part(2);
     unsupplied.part = None;
     file.append(&[unsupplied]).expect("appended");
     assert_eq!(member.check(Place::Successor), [NotReceived, Held]);
+
     let path = member.store.data.join(format!("FR/parts/{}-0", period(0)));
     let mut bytes = std::fs::read(&path).expect("read");
     bytes[100] ^= 1;
     std::fs::write(&path, bytes).expect("written");
     assert_eq!(member.check(Place::Successor), [NotReceived, Held]);
+
     let reopened = member.store.open_parts(shard, period(0)).expect("opened");
     assert_eq!(reopened.last(), 0, "the damaged parts are asked for again");
 }
@@ -144,6 +151,7 @@ fn only_capsules_that_open_stand_in_for_the_key_of_a_due_period() {
         },
         sealed: vec![5; 40],
     };
+
     for (count, capsules, has_hold_key, holding) in [
         (0, vec![], true, Held),
         (0, vec![], false, Lost),
@@ -164,6 +172,7 @@ fn only_capsules_that_open_stand_in_for_the_key_of_a_due_period() {
         member
             .lifecycle
             .fold(&OpenedLeaf::new(Timestamp(0), closed, &[7; 32], 0));
+
         let store = &member.store;
         store
             .destroy_period_key(france(), period(0))
@@ -174,6 +183,7 @@ fn only_capsules_that_open_stand_in_for_the_key_of_a_due_period() {
         if has_hold_key {
             store.new_hold_key(france(), hold).expect("drawn");
         }
+
         assert_eq!(member.check(Place::Original), [holding, Held]);
     }
 }

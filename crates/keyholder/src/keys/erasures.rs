@@ -190,6 +190,7 @@ impl Erasures {
             .due_periods()
             .find(|closed| Some(closed.kid) == next)
             .cloned();
+
         if let Some(closed) = closed
             && follower.facts().freeze().is_none()
             && self.member.approver.accepts_decisions()
@@ -200,6 +201,7 @@ impl Erasures {
         {
             self.advance_erasure(connection, releases, &checkpoint, &certificate, &closed)
                 .await?;
+
             // A lasting period that was closed too early stays unconfirmed for years, and must not
             // hold up the periods behind it.
             if certificate.body().is_lasting() {
@@ -207,10 +209,12 @@ impl Erasures {
                 progress.postponed = progress.unconfirmed.take().or(progress.postponed);
             }
         }
+
         let progress = &mut self.progress;
         if progress.queue.is_empty() {
             progress.unconfirmed = progress.unconfirmed.or(progress.postponed.take());
         }
+
         Ok(())
     }
 
@@ -225,15 +229,18 @@ impl Erasures {
         if !certificates.are_keys_active() {
             return Ok(());
         }
+
         // Update the metrics here too, because certificates also expire through the passing of time
         // alone.
         certificates.report_thresholds(connection.log());
+
         let follower = connection.log();
         let frozen = follower.facts().freeze().is_some();
         let due: Vec<PeriodClosed> = follower.key_lifecycle().due_periods().cloned().collect();
         if !frozen {
             self.erase_document_keys(connection.log()).await?;
         }
+
         let is_recent = |time: Instant| time.elapsed() < CONFIRM_AGAIN;
         let is_too_soon = self.progress.unconfirmed.is_some_and(is_recent);
         let capsules = self
@@ -242,6 +249,7 @@ impl Erasures {
             .keystore
             .list_stored_capsules(self.member.shard.jurisdiction)?;
         let has_work = !due.is_empty() || !capsules.is_empty();
+
         if has_work
             && !frozen
             && !is_too_soon
@@ -255,15 +263,18 @@ impl Erasures {
                     self.progress.queue.push_back(closed.kid);
                 }
             }
+
             self.destroy_ended(connection, releases, &checkpoint, &capsules)
                 .await?;
         }
+
         let keys = self.member.approver.keys.lock().await;
         let with_keys = due
             .iter()
             .filter(|closed| keys.has_period_key(self.member.shard.jurisdiction, closed.kid))
             .count();
         drop(keys);
+
         let keys_due = &self.member.approver.metrics.keys_due;
         keys_due.set(self.member.shard.jurisdiction, with_keys);
         Ok(())
@@ -276,6 +287,7 @@ impl Erasures {
         if now < self.progress.documents {
             return Ok(());
         }
+
         let approver = self.member.approver.clone();
         let shard = self.member.shard;
         self.progress.documents = run_blocking_in_background(move || {
@@ -288,6 +300,7 @@ impl Erasures {
             })
         })
         .await??;
+
         Ok(())
     }
 
@@ -306,14 +319,17 @@ impl Erasures {
         {
             return Ok(Some(certificate.clone()));
         }
+
         let is_recent = |time: &Instant| time.elapsed() < LOOK_AGAIN;
         if self.progress.foreign.get(&kid).is_some_and(is_recent) {
             return Ok(None);
         }
+
         let approver = self.member.approver.clone();
         let keystore = &approver.keystore;
         let jurisdiction = self.member.shard.jurisdiction;
         let mut stored = keystore.certificate_for_period(jurisdiction, kid)?;
+
         // A restored backup may still have the keys as a draft. Fetching the certificate adopts
         // them.
         if stored.is_none()
@@ -324,6 +340,7 @@ impl Erasures {
         {
             stored = keystore.certificate_for_period(jurisdiction, kid)?;
         }
+
         // If the vaults withhold the certificate, its keys must still not outlive its periods.
         if stored.is_none() {
             let lifecycle = connection.log().key_lifecycle();
@@ -332,6 +349,7 @@ impl Erasures {
                 closing.is_some_and(|(_, closed)| closed.holds.is_empty() && closed.others == 0)
             })?;
         }
+
         let checked = stored.map(|stored| self.member.trust.verify_certificate(stored));
         let verified = checked.transpose().unwrap_or_else(|error| {
             tracing::error!(
@@ -341,8 +359,10 @@ impl Erasures {
                 "alarm: keys are due for destruction, but the trust file does not accept their \
                  certificate"
             );
+
             None
         });
+
         match &verified {
             Some(certificate) => drop(
                 self.progress
@@ -351,6 +371,7 @@ impl Erasures {
             ),
             None => drop(self.progress.foreign.insert(kid, Instant::now())),
         }
+
         Ok(verified)
     }
 
@@ -374,11 +395,13 @@ impl Erasures {
         {
             return Ok(());
         }
+
         let follower = connection.log();
         let grace = DAY * u32::from(approver.config.grace_days);
         let lifecycle = follower.key_lifecycle();
         let log_time = follower.log_time();
         let decision = lifecycle.decide_erasure(certificate, closed, grace, log_time);
+
         let is_begun = lifecycle.erased_at(kid).is_some();
         if let Some(decision) = decision.filter(|decision| !decision.erases() && !is_begun) {
             if self.progress.reported.insert(kid, decision) != Some(decision) {
@@ -390,10 +413,12 @@ impl Erasures {
                      needs them"
                 );
             }
+
             return self
                 .keep_capsules(connection, checkpoint, certificate, closed)
                 .await;
         }
+
         if !is_begun && self.lacks_capsules(connection.log(), closed) {
             if let Some(decision) = decision
                 && self.progress.reported.insert(kid, decision) != Some(decision)
@@ -405,10 +430,12 @@ impl Erasures {
                      are kept until the capsules are made again"
                 );
             }
+
             return self
                 .keep_capsules(connection, checkpoint, certificate, closed)
                 .await;
         }
+
         // The grace time is over, and only a bare quorum has capsules. If this approver can still
         // make its own, it does so before it destroys the keys.
         let thin = matches!(decision, Some(EraseDecision::EraseWithAlarm(_)));
@@ -421,9 +448,11 @@ impl Erasures {
                 .keep_capsules(connection, checkpoint, certificate, closed)
                 .await;
         }
+
         let Some(confirmed) = self.confirm_closing(connection, checkpoint, kid).await else {
             return Ok(());
         };
+
         if certificate.body().is_lasting()
             && !self
                 .is_empty_in_partitions(connection.log(), &confirmed)
@@ -431,6 +460,7 @@ impl Erasures {
         {
             return Ok(());
         }
+
         loop {
             let mut keys = approver.keys.lock().await;
             let lifecycle = connection.log().key_lifecycle();
@@ -445,6 +475,7 @@ impl Erasures {
                     releases.drop_opened_parts(DestroyedSecret::Period(kid));
                     approver.destroy_period_key(&mut keys, jurisdiction, kid)?;
                     tracing::info!(shard = %self.member.shard, period = %kid, "destroyed the period's private key");
+
                     if thin {
                         approver.metrics.capsules_thin.inc();
                         tracing::warn!(
@@ -466,6 +497,7 @@ impl Erasures {
                     // Destroy again, because an interrupted destruction may have left part of the
                     // key on disk, although it is no longer loaded.
                     approver.destroy_period_key(&mut keys, jurisdiction, kid)?;
+
                     // The attestation would be false while another certificate has the same key.
                     let twins = self.twin_periods(certificate, kid)?;
                     if let Some(twin) = twins
@@ -475,6 +507,7 @@ impl Erasures {
                         self.progress.kept_by_twin.insert(kid, twin);
                         return Ok(());
                     }
+
                     drop(keys);
                     return self
                         .post_erasure_step(&connection.link, ErasureStep::Erased(attestation))
@@ -496,6 +529,7 @@ impl Erasures {
         if self.progress.unconfirmed.is_some() {
             return None;
         }
+
         let approver = self.member.approver.clone();
         let leader = connection.link.node_name();
         let query = ConfirmClosing {
@@ -508,6 +542,7 @@ impl Erasures {
             .voters
             .ask_closing(&approver, &self.member.trust, leader, query)
             .await;
+
         let lifecycle = connection.log().key_lifecycle();
         let about = (kid, self.member.seat);
         match ConfirmedClosing::verify(
@@ -531,6 +566,7 @@ impl Erasures {
                      nothing needs them"
                 );
                 self.progress.unconfirmed = Some(Instant::now());
+
                 None
             }
         }
@@ -551,6 +587,7 @@ impl Erasures {
                 kid,
                 size: 0,
             };
+
             let approver = &self.member.approver;
             let answers = self
                 .member
@@ -569,6 +606,7 @@ impl Erasures {
                 return false;
             }
         }
+
         true
     }
 

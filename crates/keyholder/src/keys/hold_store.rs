@@ -81,9 +81,11 @@ impl Keystore {
             }
             None => {}
         }
+
         let Some(bytes) = read(&path)? else {
             return Ok(None);
         };
+
         let key_bytes: Option<&[u8; HoldKey::LENGTH]> = bytes.as_slice().try_into().ok();
         let key = key_bytes.ok_or_else(|| damaged_file_error(&path, "it contains no hold key"))?;
         Ok(Some(HoldKey::from_bytes(key)))
@@ -112,6 +114,7 @@ impl Keystore {
                 replace_seed_file(&self.hold_key_path(jurisdiction, hold), bytes.as_slice())?;
             }
         }
+
         Ok(())
     }
 
@@ -214,6 +217,7 @@ impl Keystore {
                 Some((stem, end)) if UNFINISHED.contains(&end) => stem,
                 _ => &*name,
             };
+
             let place = stem.split_once('.').and_then(|(hold, kid)| {
                 let hold: Digest = hold.parse().ok()?;
                 let kid: Digest = kid.parse().ok()?;
@@ -221,6 +225,7 @@ impl Keystore {
             });
             stored.extend(place);
         }
+
         Ok(stored)
     }
 

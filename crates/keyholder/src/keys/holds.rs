@@ -78,16 +78,19 @@ impl Erasures {
         let Some(signed) = connection.cosigned() else {
             return Ok(());
         };
+
         let checkpoint = match connection.verify_cosigned_checkpoint(signed) {
             Ok(checkpoint) => checkpoint,
             Err(StepError::Follower(error)) => return Err(error),
             Err(_) => return Ok(()),
         };
+
         let kid = closed.kid;
         let mut is_confirmed = false;
         for held in &closed.holds {
             let lifecycle = connection.log().key_lifecycle();
             let place = (held.hold, kid);
+
             // No capsules are made for an open request, or for records that the home group cannot
             // list.
             let is_listed = lifecycle.hold(held.hold).is_some() && held.root != Digest::default();
@@ -97,6 +100,7 @@ impl Erasures {
             {
                 continue;
             }
+
             if !is_confirmed {
                 let confirmed = self.confirm_closing(connection, committees, kid).await;
                 if confirmed.is_none_or(|confirmed| confirmed.closed() != closed) {
@@ -104,12 +108,15 @@ impl Erasures {
                 }
                 is_confirmed = true;
             }
+
             // Record the attempt first, so that unreadable records do not end every new stream
             // again.
             self.progress.note_try(place);
+
             let Some(pages) = self.held_evidence(&connection.link, kid, held).await? else {
                 continue;
             };
+
             let thefts = match connection
                 .link
                 .call(calls::READ_THEFTS, &self.member.shard)
@@ -119,6 +126,7 @@ impl Erasures {
                 Err(LinkError::Refused(_) | LinkError::NotServed) => Vec::new(),
                 thefts => thefts?,
             };
+
             let retractions = connection.read_retractions().await?;
             let result = self
                 .make_and_store_capsules(
@@ -134,6 +142,7 @@ impl Erasures {
                     },
                 )
                 .await;
+
             match result {
                 Ok(statement) => {
                     self.post_erasure_step(&connection.link, ErasureStep::Kept(statement))
@@ -144,6 +153,7 @@ impl Erasures {
                 }
             }
         }
+
         Ok(())
     }
 
@@ -210,11 +220,13 @@ impl Erasures {
                 limit: PAGE_RECORDS,
             };
             let page: Result<Evidence, LinkError> = link.call(calls::READ_HELD, &read).await;
+
             let refused = match &page {
                 Err(LinkError::Refused(refusal)) => !refusal.is_transient(),
                 Err(error) => matches!(error, LinkError::NotServed),
                 Ok(_) => false,
             };
+
             let page = match page {
                 Err(error) if refused => {
                     tracing::warn!(shard = %self.member.shard, hold = %held.hold, %error, "the leader refuses to show held records");
@@ -222,15 +234,18 @@ impl Erasures {
                 }
                 page => page?,
             };
+
             // If the leader shows fewer records than the log names, verification detects that
             // later.
             let page_records = page.records.len() as u32;
             if page_records == 0 {
                 break;
             }
+
             from = from.saturating_add(page_records);
             pages.push(evidence_page(page));
         }
+
         Ok(Some(pages))
     }
 
@@ -255,8 +270,10 @@ impl Erasures {
             .and_then(|policy| policy.statement().terms.preservation)
             .and_then(|terms| HoldQuorum::persons(terms.quorum))
             .ok_or(CapsulesError::NoTerms)?;
+
         let lifecycle = follower.key_lifecycle();
         let trust = &self.member.trust;
+
         // The people who approve a hold sign its scope, not its list of records.
         let decided = (held.hold, Digest::default());
         let logged = LoggedHold::verify(checkpoint, lifecycle, trust, quorum, decided, now)?;
@@ -270,6 +287,7 @@ impl Erasures {
             evidence.thefts,
             evidence.retractions,
         )?;
+
         let approver = self.member.approver.clone();
         let trust = self.member.trust.clone();
         tokio::task::spawn_blocking(move || {
@@ -282,6 +300,7 @@ impl Erasures {
                 .into_iter()
                 .find(|period_capsules| period_capsules.kid == kid)
                 .ok_or(HeldRefusal::Keys(KeysError::NoKey(kid)))?;
+
             let place = (held.hold, kid);
             let statement = capsules.store_and_attest(&keys, |capsules| {
                 keystore.keep_capsules(jurisdiction, place, capsules)
@@ -309,12 +328,14 @@ impl Erasures {
                 self.destroy_capsules(releases, (hold, kid))?;
                 continue;
             }
+
             if lifecycle
                 .closing(kid)
                 .is_none_or(|(_, closed)| needs(closed))
             {
                 continue;
             }
+
             if let Some(confirmed) = self.confirm_closing(connection, checkpoint, kid).await
                 && !needs(confirmed.closed())
             {
@@ -322,6 +343,7 @@ impl Erasures {
                 tracing::info!(shard = %self.member.shard, %hold, period = %kid, "a hold has ended; its capsules were destroyed");
             }
         }
+
         Ok(())
     }
 
@@ -356,6 +378,7 @@ impl Member {
         let keys = self.approver.keys.lock().await;
         kids.retain(|kid| !keys.has_period_key(jurisdiction, *kid));
         drop(keys);
+
         let mut kept_capsules = KeptCapsules::default();
         for kid in kids {
             let active_holds = lifecycle
@@ -371,6 +394,7 @@ impl Member {
                 }
             }
         }
+
         Ok(kept_capsules)
     }
 }

@@ -151,6 +151,7 @@ impl Keystore {
         if bytes.is_empty() {
             return Ok(None);
         }
+
         // The length of a plain list of seeds is a multiple of 32 bytes, and that of a wrapped list
         // never is.
         let seeds = match (&self.wrapping, bytes.len() % SEED) {
@@ -158,6 +159,7 @@ impl Keystore {
             (Some(wrapping), _) => wrapping.unseal(&draft_name(jurisdiction, draft), &bytes),
             (None, _) => None,
         };
+
         let reason = "it contains neither a list of seeds nor one that was wrapped with this \
                       approver's master key";
         seeds
@@ -281,6 +283,7 @@ impl Keystore {
             } else {
                 continue;
             };
+
             // A damaged draft must not stop the erasure of other keys.
             let Ok(Some(keys)) = keys else { continue };
             let periods = keys.to_bytes().len() / SEED - 1;
@@ -291,6 +294,7 @@ impl Keystore {
                 self.forget_draft(jurisdiction, id)?;
             }
         }
+
         Ok(())
     }
 
@@ -396,6 +400,7 @@ impl Keystore {
         match &self.wrapping {
             None => {
                 let path = self.ensure_folder(jurisdiction)?.join(format!("{id}.keys"));
+
                 // Wipe any seeds from an interrupted attempt, because replacing the file would
                 // leave them on the disk. The draft still has a copy.
                 if !self.has_certificate(jurisdiction, id) {
@@ -403,6 +408,7 @@ impl Keystore {
                         wipe(&left).map_err(io_error_for(&left))?;
                     }
                 }
+
                 replace_seed_file(&path, seeds)?;
             }
             Some(wrapping) => {
@@ -410,6 +416,7 @@ impl Keystore {
                 folder.keep_all(wrapping, &id, seeds, &mut bailiwick_random::rng())?;
             }
         }
+
         replace_checked_file(
             &self
                 .ensure_folder(jurisdiction)?
@@ -417,6 +424,7 @@ impl Keystore {
             &certificate.to_bytes(),
         )?;
         self.forget_reserve(&certificate.body)?;
+
         self.forget_draft(jurisdiction, id)
     }
 
@@ -602,6 +610,7 @@ impl Keystore {
         forget: impl FnMut(CertificateId),
     ) -> Result<Timestamp, KeystoreError> {
         let path = self.ensure_folder(jurisdiction)?.join("orders.time");
+
         // A damaged file is simply rewritten, which only delays the destruction by a day.
         let noted_at = read_encoded::<Timestamp>(&path, "no time").ok().flatten();
         match noted_at {
@@ -616,6 +625,7 @@ impl Keystore {
             // another log or a wrong clock.
             _ => {}
         }
+
         replace_encoded(&path, &log_time)?;
         Ok(log_time.plus(DAY))
     }
@@ -630,6 +640,7 @@ impl Keystore {
         self.wrap_hold_keys(jurisdiction)?;
         self.wrap_reserve(jurisdiction)?;
         self.load_documents(jurisdiction, keys)?;
+
         for (path, certificate) in self.read_certificates(jurisdiction)? {
             let path = path.with_extension("keys");
             let id = certificate.body.id();
@@ -644,9 +655,11 @@ impl Keystore {
             } else {
                 self.load_wrapped(&certificate, keys)?;
             }
+
             self.forget_reserve(&certificate.body)?;
             self.forget_draft(jurisdiction, id)?;
         }
+
         Ok(())
     }
 
@@ -701,6 +714,7 @@ impl Keystore {
                 None => {}
             }
         }
+
         Ok(())
     }
 

@@ -33,10 +33,12 @@ pub(crate) fn certificate() -> KeyCertificate {
         not_after: Timestamp(day + 1),
         erase_by: Timestamp(day + 2),
     };
+
     let committee = || Committee {
         threshold: Threshold::new(2, 3).expect("2 of 3"),
         members: Vec::new(),
     };
+
     KeyCertificate {
         body: CertificateBody {
             suite: SUITE,
@@ -118,6 +120,7 @@ fn keys_rest_wrapped_from_draft_to_erasure() {
     let folder = tempfile::tempdir().expect("a folder");
     let master = folder.path().join("master.key");
     files::write_secret(&master, &[2; 32]).expect("written");
+
     let source = MasterSource::KeyFile(master);
     let data = folder.path().join("data");
     let open = |source: Option<&MasterSource>| Keystore::open(&data, source).expect("opens");
@@ -127,6 +130,7 @@ fn keys_rest_wrapped_from_draft_to_erasure() {
         .keep_draft(france(), Digest([7; 32]), &keys)
         .expect("kept");
     assert!(!has_unencrypted_seed(&data, &keys), "a draft's seeds");
+
     let (keys, id) = adopt_draft(&store);
     assert!(!has_unencrypted_seed(&data, &keys), "a certificate's seeds");
     assert!(opens_documents(&open(Some(&source)), &keys.to_bytes()));
@@ -143,14 +147,17 @@ fn keys_rest_wrapped_from_draft_to_erasure() {
             .is_spent(france(), Digest([7; 32]))
             .expect("looked at")
     );
+
     let unfinished = store.unfinished_drafts(france()).expect("listed");
     assert_eq!(unfinished, [Digest([7; 32])]);
     assert_eq!(held_periods(&open(Some(&source))).expect("loads"), [0, 1]);
+
     let without = held_periods(&open(None));
     assert!(
         matches!(without, Err(KeystoreError::Damaged { .. })),
         "{without:?}"
     );
+
     let wrapped = KeyFolder::new(&data, france());
     let first = Digest(kid(&id, 0).0);
     assert!(wrapped.destroy(first).expect("destroyed"));
@@ -190,11 +197,13 @@ fn a_changed_plain_seed_is_named_and_can_still_be_destroyed() {
         matches!(held_periods(&store), Err(KeystoreError::Io { path: named, .. }) if named == path)
     };
     assert!(is_named(&keys.to_bytes()[..64]), "the last seed is missing");
+
     for offset in [0, 40, 95] {
         let mut changed = keys.to_bytes();
         changed[offset] ^= 1;
         assert!(is_named(&changed), "byte {offset}");
     }
+
     store
         .destroy_period_key(france(), kid(&id, 1))
         .expect("destroyed");
@@ -208,6 +217,7 @@ fn capsules_go_with_their_hold() {
     let folder = tempfile::tempdir().expect("a folder");
     let master = folder.path().join("master.key");
     files::write_secret(&master, &[2; 32]).expect("written");
+
     let data = folder.path().join("data");
     let hold = HoldId([1; 32]);
     let places = [2, 3].map(|period| (hold, KeyId([period; 32])));
@@ -218,10 +228,12 @@ fn capsules_go_with_their_hold() {
             .expect("listed")
             .is_empty()
     );
+
     let key = *store
         .new_hold_key(france(), hold)
         .expect("drawn")
         .to_bytes();
+
     for place in places {
         let capsule = Capsule {
             place: CapsulePlace {
@@ -237,9 +249,11 @@ fn capsules_go_with_their_hold() {
         store
             .keep_capsules(france(), place, &capsules)
             .expect("kept");
+
         let read = store.read_capsules(france(), place).expect("read");
         assert_eq!(read.as_deref(), Some(&capsules[..]));
     }
+
     assert_eq!(
         store.list_stored_capsules(france()).expect("listed").len(),
         places.len()
@@ -251,11 +265,13 @@ fn capsules_go_with_their_hold() {
     let store = Keystore::open(&data, Some(&source)).expect("opens");
     store.wrap_hold_keys(france()).expect("wrapped");
     assert!(!plain.exists());
+
     let read_hold_key = || store.hold_key(france(), hold).expect("read");
     assert_eq!(
         read_hold_key().map(|read_hold_key| *read_hold_key.to_bytes()),
         Some(key)
     );
+
     let blind = Keystore::open(&data, None).expect("opens");
     assert!(blind.new_hold_key(france(), hold).is_err(), "no second key");
 
@@ -266,6 +282,7 @@ fn capsules_go_with_their_hold() {
         [places[1]]
     );
     assert!(read_hold_key().is_some(), "the other period needs it");
+
     destroy(places[1]);
     assert!(
         store
@@ -283,6 +300,7 @@ fn a_plain_folder_is_wrapped_and_audited() {
     let folder = tempfile::tempdir().expect("a folder");
     let master = folder.path().join("master.key");
     files::write_secret(&master, &[2; 32]).expect("written");
+
     let source = MasterSource::KeyFile(master);
     let data = folder.path().join("data");
     let (keys, id) = adopt_draft(&Keystore::open(&data, None).expect("opens"));
@@ -293,10 +311,12 @@ fn a_plain_folder_is_wrapped_and_audited() {
         audit.periods.iter().map(state).collect::<Vec<_>>()
     };
     assert_eq!(states(1), [(KeyState::Plain, false); 2]);
+
     let plain = keys_at_rest::plain_files(&data).expect("found");
     let [file] = &plain[..] else {
         panic!("{plain:?}");
     };
+
     let mut rng = bailiwick_random::rng();
     let wrapping = Wrapping::open(&data, &source, &mut rng).expect("opens");
     assert_eq!(
@@ -305,12 +325,14 @@ fn a_plain_folder_is_wrapped_and_audited() {
     );
     assert!(!has_unencrypted_seed(&data, &keys));
     assert_eq!(keys_at_rest::plain_files(&data).expect("found"), []);
+
     let store = Keystore::open(&data, Some(&source)).expect("opens");
     assert_eq!(held_periods(&store).expect("loads"), [0, 1]);
     assert_eq!(
         states(2),
         [(KeyState::Wrapped, true), (KeyState::Wrapped, false)]
     );
+
     KeyFolder::new(&data, france())
         .destroy(Digest(kid(&id, 0).0))
         .expect("destroyed");
@@ -332,16 +354,20 @@ fn one_key_is_destroyed_in_all_its_copies() {
         let copy = file(&format!("copy.{kind}"));
         std::fs::copy(file(&format!("{id}.{kind}")), copy).expect("copied");
     }
+
     let audit = keys_at_rest::audit(folder.path(), Timestamp(1)).expect("looked at");
     let first = audit.periods.iter().find(|rest| rest.kid == kid(&id, 0));
     keys_at_rest::destroy(folder.path(), first.expect("listed")).expect("destroyed");
+
     let mut left = keys.to_bytes().to_vec();
+
     // The documents key's seed comes first.
     left[32..64].fill(0);
     for name in [format!("{id}.keys"), "copy.keys".to_owned()] {
         let seeds = std::fs::read(file(&name)).expect("read");
         assert!(seeds == left, "{name}");
     }
+
     assert_eq!(held_periods(&store).expect("loads"), [1]);
 }
 
@@ -355,21 +381,25 @@ fn keys_of_an_unnamed_draft_are_found() {
     let certificate = certificate();
     let own_keys = DraftKeys::generate(&mut bailiwick_random::rng(), 2);
     let id = certificate.body.id();
+
     let other = DraftKeys::generate(&mut bailiwick_random::rng(), 2);
     for (draft, keys) in [(Digest([5; 32]), &other), (DRAFT, &own_keys)] {
         store.keep_draft(france(), draft, keys).expect("kept");
     }
+
     assert!(
         store
             .draft_keys_for_certificate(france(), id)
             .expect("read")
             .is_none()
     );
+
     let period = kid(&id, 1);
     let blank = store
         .certificate_for_period(france(), period)
         .expect("read");
     assert!(blank.is_none());
+
     let seeds = own_keys.to_bytes();
     let is_own = |keys: &DraftKeys| *keys.to_bytes() == *seeds;
     let recognised = store
@@ -380,14 +410,17 @@ fn keys_of_an_unnamed_draft_are_found() {
         .keep_certificate(&certificate, &recognised)
         .expect("kept");
     assert!(store.is_spent(france(), DRAFT).expect("looked at"));
+
     let stored = store
         .certificate_for_period(france(), period)
         .expect("read");
     assert_eq!(stored, Some(certificate));
+
     store
         .destroy_period_key(france(), period)
         .expect("destroyed");
     assert_eq!(held_periods(&store).expect("loads"), [0]);
+
     let strange = store
         .certificate_for_period(france(), KeyId([1; 32]))
         .expect("read");
@@ -402,15 +435,18 @@ fn old_drafts_make_room() {
     let folder = tempfile::tempdir().expect("a folder");
     let store = Keystore::open(folder.path(), None).expect("opens");
     adopt_draft(&store);
+
     let [invented, signed, young] = [3, 4, 5].map(|draft| Digest([draft; 32]));
     for draft in [invented, signed, young] {
         let keys = DraftKeys::generate(&mut bailiwick_random::rng(), 1);
         store.keep_draft(france(), draft, &keys).expect("kept");
     }
+
     let certificate = CertificateId([1; 32]);
     store
         .name_draft(france(), signed, certificate)
         .expect("named");
+
     for draft in [invented, signed] {
         let path = folder.path().join(format!("FR/draft-{draft}.keys"));
         std::fs::File::options()
@@ -419,9 +455,11 @@ fn old_drafts_make_room() {
             .and_then(|file| file.set_modified(std::time::UNIX_EPOCH))
             .expect("an old file");
     }
+
     store
         .forget_drafts(france(), Timestamp::from_seconds(1))
         .expect("wiped");
+
     let draft_exists = |draft| {
         store
             .read_draft_keys(france(), draft)
@@ -432,6 +470,7 @@ fn old_drafts_make_room() {
         [invented, signed, young].map(draft_exists),
         [false, true, true]
     );
+
     let unfinished = store.unfinished_drafts(france()).expect("listed");
     assert_eq!(unfinished, [young]);
     assert_eq!(held_periods(&store).expect("loads"), [0, 1]);
@@ -475,6 +514,7 @@ fn keys_that_were_never_adopted_are_destroyed_with_their_last_period() {
     let keys = [(); 2].map(|()| DraftKeys::generate(&mut bailiwick_random::rng(), 2));
     store.keep_draft(france(), DRAFT, &keys[0]).expect("kept");
     store.name_draft(france(), DRAFT, signed).expect("named");
+
     let offer = super::keystore::OfferPurpose::BySuccessor(joined);
     store.keep_draft(france(), offer, &keys[1]).expect("kept");
     let mut erased = Vec::new();
@@ -517,6 +557,7 @@ fn reserved_keys_leave_no_copy_and_a_twin_gets_only_those_that_still_exist() {
         let folder = tempfile::tempdir().expect("a folder");
         let master = folder.path().join("master.key");
         files::write_secret(&master, &[2; 32]).expect("written");
+
         let source = is_wrapped.then_some(MasterSource::KeyFile(master));
         let data = folder.path().join("data");
         let periods = certificate().body.periods;
@@ -527,6 +568,7 @@ fn reserved_keys_leave_no_copy_and_a_twin_gets_only_those_that_still_exist() {
         let store = Keystore::open(&data, source.as_ref()).expect("opens");
         held_periods(&store).expect("loaded");
         assert_eq!(has_unencrypted_seed(&data, &keys), !is_wrapped);
+
         let reserved = || {
             store
                 .reserve_for(france(), &periods)
@@ -544,6 +586,7 @@ fn reserved_keys_leave_no_copy_and_a_twin_gets_only_those_that_still_exist() {
             store.keep_seeds(&certificate, &seeds).expect("kept");
             (certificate.body, seeds)
         };
+
         let (first, seeds) = adopt("first");
         assert_eq!(*seeds, *keys.to_bytes());
         assert_ne!(*reserved(), *keys.to_bytes(), "the reserve has new keys");
@@ -551,10 +594,12 @@ fn reserved_keys_leave_no_copy_and_a_twin_gets_only_those_that_still_exist() {
         store
             .destroy_period_key(france(), kid(&first.id(), 0))
             .expect("destroyed");
+
         let (second, seeds) = adopt("second");
         let mut remaining = keys.to_bytes();
         remaining[32..64].fill(0);
         assert_eq!(*seeds, *remaining);
+
         let twins = store.twins(&second, keys.documents_key()).expect("read");
         assert_eq!(twins, [first.id()]);
 
@@ -564,6 +609,7 @@ fn reserved_keys_leave_no_copy_and_a_twin_gets_only_those_that_still_exist() {
             .destroy_due_reserve(france(), Timestamp(2))
             .expect("nothing is due");
         assert_eq!(*reserved(), *unused);
+
         store
             .destroy_due_reserve(france(), Timestamp(3))
             .expect("destroyed");

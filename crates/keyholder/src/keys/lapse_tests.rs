@@ -75,6 +75,7 @@ impl Member {
         let genesis = LeafContent::Genesis {
             origin: ORIGIN.to_owned(),
         };
+
         Self {
             store: Keystore::open(folder.path(), None).expect("opens"),
             ledger: LedgerFile::open(folder.path(), france(), ORIGIN, seat()).expect("opens"),
@@ -97,11 +98,13 @@ impl Member {
             not_after: day(number + 1),
             erase_by: day(number + 1 + KEPT),
         };
+
         let mut certificate = certificate();
         let body = &mut certificate.body;
         body.periods = (today..today + CERTIFIED).map(period).collect();
         (body.not_before, body.not_after) = (day(today), day(today + CERTIFIED));
         self.ends.push(body.not_after);
+
         let id = certificate.body.id();
         let draft = Digest(id_for_day(today));
         let seeds = vec![9_u8; SEED * (1 + CERTIFIED as usize)];
@@ -125,6 +128,7 @@ impl Member {
                 self.kids[number as usize],
             ))
         };
+
         if let Some((number, hold, kid)) = past(KEPT) {
             if number.is_multiple_of(HELD_EVERY) {
                 let place = CapsulePlace {
@@ -134,14 +138,17 @@ impl Member {
                     slot: seat().slot,
                     x: Digest([1; 32]),
                 };
+
                 let sealed = vec![1; 1000];
                 store.new_hold_key(france(), hold).expect("a key");
                 store
                     .keep_capsules(france(), (hold, kid), &[Capsule { place, sealed }])
                     .expect("kept");
             }
+
             store.destroy_period_key(france(), kid).expect("destroyed");
         }
+
         if let Some((number, hold, kid)) = past(KEPT + HELD)
             && number.is_multiple_of(HELD_EVERY)
         {
@@ -149,6 +156,7 @@ impl Member {
                 .destroy_capsules(france(), (hold, kid))
                 .expect("destroyed");
         }
+
         store
             .destroy_documents(france(), day(today), |_| {})
             .expect("destroyed");
@@ -225,6 +233,7 @@ fn three_years_leave_no_due_keys_and_grow_linearly() {
         if today.is_multiple_of(CERTIFIED) {
             member.certify(today);
         }
+
         member.destroy_expired_keys(today);
         member.record_answered_request(today);
         if (today + 1).is_multiple_of(YEAR) {
@@ -232,12 +241,15 @@ fn three_years_leave_no_due_keys_and_grow_linearly() {
             years.push(member.compacted_size());
         }
     }
+
     let grown: Vec<u64> = years.windows(2).map(|pair| pair[1] - pair[0]).collect();
+
     // This fails if the whole history is written again and again, or if data that is no longer read
     // is kept.
     let most = u64::from(YEAR) * DAY_BYTES;
     assert!(grown.iter().all(|bytes| *bytes <= most), "{grown:?}");
     assert!(grown[1] <= grown[0] + grown[0] / 20, "{grown:?}");
+
     // This fails if the followed log keeps requests that ended long ago.
     let requests = member.follower.facts().requests().count();
     assert!(requests <= REMEMBERED, "{requests} are remembered");

@@ -56,6 +56,7 @@ impl Keystore {
                 return Ok(keys);
             }
         }
+
         let keys = DraftKeys::generate(&mut bailiwick_random::rng(), periods.len());
         self.write_reserve(
             jurisdiction,
@@ -77,6 +78,7 @@ impl Keystore {
                 .and_then(|()| folder.ancestors().take(2).try_for_each(files::sync_parent))
                 .map_err(io_error_for(&folder))?;
         }
+
         let path = folder.join(stem);
         let seeds = keys.to_bytes();
         match &self.wrapping {
@@ -98,6 +100,7 @@ impl Keystore {
         let Some(bytes) = read(path)? else {
             return Ok(None);
         };
+
         let seeds = match path.extension().and_then(|kind| kind.to_str()) {
             Some(PLAIN) => Some(bytes),
             Some(SEALED) => self.wrapping.as_ref().and_then(|wrapping| {
@@ -105,6 +108,7 @@ impl Keystore {
             }),
             _ => return Ok(None),
         };
+
         seeds
             .and_then(|seeds| DraftKeys::from_bytes(&seeds))
             .map(Some)
@@ -158,10 +162,12 @@ impl Keystore {
                 return Ok(Some(keys.to_bytes()));
             }
         }
+
         let twins = self.twins(body, documents)?;
         if twins.is_empty() {
             return Ok(None);
         }
+
         let mut seeds = Zeroizing::new(vec![0; SEED * (1 + body.periods.len())]);
         for twin in twins {
             // Each twin has either the same seed or zeros.
@@ -170,6 +176,7 @@ impl Keystore {
                 *byte |= stored;
             }
         }
+
         Ok(Some(seeds))
     }
 

@@ -72,12 +72,14 @@ impl Reserve {
         if !certificates.are_keys_active() || (is_early && seen == self.progress.seen) {
             return;
         }
+
         let mut outcome = self
             .sign_missed_certificates(&connection.link, certificates)
             .await;
         if outcome.is_ok() {
             outcome = self.renew_reserve(connection, certificates, now).await;
         }
+
         let pause = match outcome {
             Ok(()) => COMPARE_AGAIN,
             Err(FollowerError::Link(error)) => {
@@ -89,6 +91,7 @@ impl Reserve {
                 TRY_AGAIN
             }
         };
+
         self.progress.seen = seen;
         self.progress.next_attempt = Some(Instant::now() + pause);
     }
@@ -114,12 +117,14 @@ impl Reserve {
                 })
             })
             .collect();
+
         drop(keys);
         for message in messages {
             let posted = link.call(calls::SIGN_CERTIFICATE, &message).await;
             tolerate_refusal(shard, "a late signature", posted.map(|_| ()))?;
             self.progress.signed.insert(message.certificate);
         }
+
         Ok(())
     }
 
@@ -131,6 +136,7 @@ impl Reserve {
     ) -> Result<(), FollowerError> {
         let shard = self.member.shard;
         let identity = self.member.approver.keys.lock().await.identity();
+
         // Vaults accept a reserve only from a member of the newest certificate.
         let is_member = self
             .newest_certificate(connection.log(), certificates, |_| true)
@@ -140,10 +146,12 @@ impl Reserve {
                     .members()
                     .any(|(_, member)| member.identity == identity)
             });
+
         let kinds = self.period_kinds(connection.log(), certificates)?;
         if !is_member || kinds.is_empty() {
             return Ok(());
         }
+
         let known = connection.link.call(calls::READ_RESERVES, &shard).await?;
         let approver = self.member.approver.clone();
         let runs = run_blocking_in_background(move || {
@@ -157,6 +165,7 @@ impl Reserve {
                 .collect::<Result<Vec<_>, KeystoreError>>()
         })
         .await??;
+
         let signed = self
             .member
             .approver
@@ -165,12 +174,14 @@ impl Reserve {
             .await
             .reserve(&self.member.trust, &runs);
         let reserve = signed.map_err(|error| FollowerError::Erasure(error.into()))?;
+
         if !known.contains(&reserve.summary()) {
             connection
                 .link
                 .call(calls::RESERVE_KEYS, &(shard, reserve))
                 .await?;
         }
+
         Ok(())
     }
 
@@ -195,6 +206,7 @@ impl Reserve {
                 .into_iter()
                 .collect());
         };
+
         let mut kinds = vec![if retention.period() == DAY {
             PeriodKind::Daily(retention.maximum())
         } else {
@@ -205,6 +217,7 @@ impl Reserve {
                 .has_lasting_periods()
                 .then_some(PeriodKind::Lasting),
         );
+
         Ok(kinds)
     }
 

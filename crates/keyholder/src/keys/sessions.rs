@@ -34,6 +34,7 @@ pub(crate) async fn acknowledge_session(
         tracing::warn!(%shard, %sid, "ignoring a session for a member that has left the committee");
         return Ok(());
     }
+
     let body = certificate.body();
     let thresholds = (body.workflow.threshold, body.legal_review.threshold);
     let header = match header.verify(&edge, thresholds.0, thresholds.1) {
@@ -43,9 +44,11 @@ pub(crate) async fn acknowledge_session(
             return Ok(());
         }
     };
+
     let keys = approver.keys.lock().await;
     let answered = keys.acknowledge(&header, certificate, trust);
     drop(keys);
+
     let acknowledgement = match answered {
         Ok(acknowledgement) => acknowledgement,
         Err(error) => {
@@ -53,6 +56,7 @@ pub(crate) async fn acknowledge_session(
             return Ok(());
         }
     };
+
     match acknowledgement.verdict {
         Verdict::Ok => approver.metrics.acknowledged.inc(),
         Verdict::Complaint => {
@@ -60,6 +64,7 @@ pub(crate) async fn acknowledge_session(
             approver.metrics.complaints.inc()
         }
     };
+
     let message = AcknowledgeSession {
         shard,
         acknowledgement,

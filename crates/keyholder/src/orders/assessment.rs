@@ -123,6 +123,7 @@ impl Orders {
         if !certificates.are_keys_active() {
             return Ok(());
         }
+
         for request in &self.pending | &self.overtaken {
             match self.assess_order(connection, certificates, request).await {
                 Ok(true) => {}
@@ -134,9 +135,11 @@ impl Orders {
                 }
                 Err(error) => return Err(error),
             }
+
             self.pending.remove(&request);
             self.overtaken.remove(&request);
         }
+
         Ok(())
     }
 
@@ -155,6 +158,7 @@ impl Orders {
                 return Ok(true);
             }
         }
+
         let read = ReadOrder {
             shard: self.member.shard,
             request,
@@ -166,6 +170,7 @@ impl Orders {
         if !self.has_folded_statements(connection, request).await? {
             return Ok(false);
         }
+
         let frozen = connection
             .log()
             .facts()
@@ -174,6 +179,7 @@ impl Orders {
         let Some((selection, _)) = frozen else {
             return Ok(false);
         };
+
         let selection = selection.id();
         let judgement = match self
             .known_case(connection, certificates, &order_copy, selection)
@@ -190,13 +196,16 @@ impl Orders {
             Err(StepError::Follower(error)) => return Err(error),
             Err(StepError::Refused(_) | StepError::Behind) => None,
         };
+
         let Some(judgement) = judgement else {
             return Ok(false);
         };
+
         let rule = RuleId::R25 as u8;
         if !is_asked && judgement.disposition() != (AssessedDisposition::Escalate { rule }) {
             return Ok(true);
         }
+
         let disposition = judgement.disposition().as_str();
         tracing::info!(shard = %self.member.shard, %request, disposition, "assessed an order");
         self.member.approver.metrics.count_assessment(disposition);
@@ -244,6 +253,7 @@ impl Orders {
             }
             _ => judgement,
         };
+
         let mut posted = self.sign_and_post(link, &judgement, order_copy.turn).await;
         if let Err(LinkError::Refused(Refusal::Rejected { code, .. })) = &posted
             && *code == RejectionCode::UpgradeFirst
@@ -251,6 +261,7 @@ impl Orders {
             let readable = judgement.without_notice();
             posted = self.sign_and_post(link, &readable, order_copy.turn).await;
         }
+
         tolerate_refusal(self.member.shard, "an assessment", posted)
     }
 
@@ -353,6 +364,7 @@ impl Orders {
             // without it.
             return Err(StepError::Behind);
         };
+
         // The order is sealed under the newest certificate, which may not have been fetched if all
         // the records are under older ones.
         if !certificates
@@ -361,6 +373,7 @@ impl Orders {
         {
             certificates.fetch_certificates(connection).await?;
         }
+
         let keys = approver.keys.lock().await;
         let opened = SubjectsConfirmed::verify(
             &keys,
@@ -369,6 +382,7 @@ impl Orders {
             request,
             &order_copy.sealed,
         );
+
         drop(keys);
         let opened = match opened {
             Err(SubjectRefusal::NotFound) => {
@@ -380,6 +394,7 @@ impl Orders {
                     &self.member.policies,
                     follower,
                 );
+
                 run_blocking_in_place(|| {
                     approver.confirm_search_results(order_copy, &files, own_sources)
                 })?
@@ -387,6 +402,7 @@ impl Orders {
             }
             opened => opened,
         };
+
         let subjects = opened.map_err(refusal_error)?;
         let unread = if subjects.has_order() {
             self.earlier_requests_to_fetch(connection.log(), request)
@@ -397,8 +413,10 @@ impl Orders {
             earlier.unread_releases(follower, seat, request.id())
         };
         self.read_earlier(connection, unread).await?;
+
         // Cache this request, so that it counts towards today's budget without being fetched again.
         self.earlier.add(request);
+
         // People edit the register while the approver runs, so it is read afresh for each order. A
         // request without an order does not need it.
         let register = if subjects.has_order() {
@@ -406,8 +424,10 @@ impl Orders {
         } else {
             Arc::default()
         };
+
         let files = self.fetch_attachments(&connection.link, &subjects).await?;
         let sources = self.case_sources(connection.log(), &register);
+
         // Do not wait for the verifier, because the log must be cosigned in the meantime.
         let find_seal: SealFinder = |files, signers, at| {
             bailiwick_sandbox_client::find_seal(files, signers, at, Duration::ZERO)
@@ -419,10 +439,12 @@ impl Orders {
             // Decrypting large files is slow.
             false => run_blocking_in_place(assemble)?,
         };
+
         if matches!(case, Err(CaseRefusal::Seal(SealFailure::Pending))) {
             self.is_waiting_for_verifier = true;
             return Err(StepError::Behind);
         }
+
         Ok((subjects, case.map_err(refusal_error)?))
     }
 
@@ -511,6 +533,7 @@ impl Orders {
                 Err(error) => return Err(error.into()),
             }
         }
+
         Ok(())
     }
 

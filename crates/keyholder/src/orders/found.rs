@@ -43,6 +43,7 @@ impl Approver {
             .into_iter()
             .filter_map(|(_, certificate)| trust.verify_certificate(certificate).ok())
             .collect();
+
         let keys = self.keys.blocking_lock();
         let request = &order.request;
         let sealed = &order.sealed;
@@ -52,6 +53,7 @@ impl Approver {
             Ok(search_results) => search_results,
             Err(refusal) => return Ok(Err(refusal)),
         };
+
         let sessions = search_results.records.iter().map(|(_, record)| {
             let body = &record.header.body;
             (body.shard, body.kid, record.header.id())
@@ -67,6 +69,7 @@ impl Approver {
             supplied: &supplied,
             now: clock::now(),
         };
+
         Ok(SubjectsConfirmed::verify_search_results(
             opened,
             &search_results,

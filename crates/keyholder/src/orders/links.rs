@@ -44,20 +44,25 @@ impl OrderEvaluator<'_> {
         let Some(case) = document.case.as_ref().filter(|_| follows_search) else {
             return Ok(Vec::new());
         };
+
         // The approver refuses a request whose order cannot be parsed.
         let Ok(order) = Order::parse(&String::from_utf8_lossy(&case.order)) else {
             return Ok(Vec::new());
         };
+
         let mut found = files
             .iter()
             .find(|file| file.number == FOUND_FILE)
             .and_then(|file| open_search_results(document, file).ok())
             .unwrap_or_default();
+
         let home = ShardId::home(self.trust.jurisdiction());
+
         // The file is not verified here, so it must not direct calls to other jurisdictions.
         found
             .records
             .retain(|(_, record)| record.header.body.shard.jurisdiction == home.jurisdiction);
+
         let mut declared = Vec::new();
         let shards = found
             .records
@@ -69,11 +74,13 @@ impl OrderEvaluator<'_> {
                 reply => declared.extend(reply.context("cannot read the declared thefts")?),
             }
         }
+
         let has_hidden_theft = self.follower.has_hidden_theft(&declared);
         let covered = self.covered_records(&found, order.issued_at).await;
         let is_covered = |record: &FoundRecord| covered.contains(&record);
         let checks = check_links(&order, &found, self.trust, &declared, is_covered);
         let findings = IntakeFindings::from_bytes(&case.findings).unwrap_or_default();
+
         let ended_late = self.carry_rules(request).await?.ended_late;
         let report = |target: &String| {
             let check = checks.get(target);
@@ -94,6 +101,7 @@ impl OrderEvaluator<'_> {
                 has_missing_search: findings.has_missing_search,
             }
         };
+
         Ok(targets.into_iter().map(report).collect())
     }
 
@@ -122,17 +130,21 @@ impl OrderEvaluator<'_> {
             let shard = record.header.body.shard;
             by_partition.entry(shard).or_default().push(record);
         }
+
         let mut covered = Vec::new();
         for (shard, records) in by_partition {
             let Some(blocks) = self.earlier_blocks(shard, until).await else {
                 continue;
             };
+
             let mut proofs = Vec::new();
             for record in records {
                 proofs.push(self.if_covered(record, blocks));
             }
+
             covered.extend(join_all(proofs).await.into_iter().flatten());
         }
+
         covered
     }
 

@@ -79,6 +79,7 @@ pub fn read_own_copy<'a>(
             .iter()
             .copied()
             .filter(|served| jurisdiction.is_none_or(|wanted| wanted == *served));
+
         for jurisdiction in jurisdictions {
             if let Some(order_copy) = own_copy(cluster, jurisdiction, request).await? {
                 let read = files.read(cluster, jurisdiction, &order_copy).await?;
@@ -91,6 +92,7 @@ pub fn read_own_copy<'a>(
                 return Ok((read, order_copy.request));
             }
         }
+
         anyhow::bail!(
             "no vault has a copy of request {request}'s order for {}",
             config.name
@@ -121,6 +123,7 @@ pub(crate) async fn own_copy(
         reply => reply
             .with_context(|| format!("cannot ask the vaults of {jurisdiction} for the order"))?,
     };
+
     ensure!(
         order_copy.request.id() == request,
         "a vault of {jurisdiction} showed another request: raise an alarm"
@@ -146,12 +149,14 @@ impl<'a> MemberFiles<'a> {
             "{} is not an approver's data folder",
             data.display()
         );
+
         // Do not set up wrapping in a folder whose keys were never wrapped, because that would
         // change the folder.
         let wrapping = config
             .wrapping
             .as_ref()
             .filter(|_| data.join("wrapping").exists());
+
         Ok(Self {
             config,
             trust: own_trust::read_trust_file(config)?,
@@ -170,6 +175,7 @@ impl<'a> MemberFiles<'a> {
             .jurisdiction(jurisdiction)
             .with_context(|| format!("the trust file has no jurisdiction {jurisdiction}"))?;
         let (opened, subjects) = self.open_copy(trust, order_copy)?;
+
         let reader = OrderEvaluator {
             config: self.config,
             trust,
@@ -178,6 +184,7 @@ impl<'a> MemberFiles<'a> {
             earlier: &Mutex::default(),
             cluster,
         };
+
         let document = opened.document();
         let mut read = reader
             .read(
@@ -187,6 +194,7 @@ impl<'a> MemberFiles<'a> {
                 &order_copy.request,
             )
             .await?;
+
         for number in (0..=u8::MAX).take(document.attachments.len()) {
             let place = usize::from(number);
             if read
@@ -199,6 +207,7 @@ impl<'a> MemberFiles<'a> {
                 read.contents.push((place, contents));
             }
         }
+
         let own_keys = pseudonym_keys(self.config)?;
         let keys: BTreeMap<_, _> = own_keys.iter().map(|(place, key)| (*place, key)).collect();
         let request = &order_copy.request;
@@ -210,6 +219,7 @@ impl<'a> MemberFiles<'a> {
             &request.reference,
         )
         .await;
+
         Ok(read)
     }
 
@@ -228,6 +238,7 @@ impl<'a> MemberFiles<'a> {
         self.keystore
             .load_documents(jurisdiction, &mut keys)
             .context("cannot load the keys that orders are sealed to")?;
+
         let pseudonyms = config
             .pseudonym_keys
             .get(&jurisdiction)
@@ -236,6 +247,7 @@ impl<'a> MemberFiles<'a> {
         let request = &order_copy.request;
         let sealed = &order_copy.sealed;
         let mismatch = "the order and the request do not belong together";
+
         let opened = OpenedOrder::open(&keys, trust, &pseudonyms, request, sealed);
         let subjects = SubjectsConfirmed::verify(&keys, trust, &pseudonyms, request, sealed);
         let subjects = match subjects {

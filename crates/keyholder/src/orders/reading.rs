@@ -92,9 +92,11 @@ impl OrderEvaluator<'_> {
             "the approver has not read the request in the log yet: make sure that it is \
              running, then try again"
         );
+
         if document.case.is_some() {
             self.read_earlier(request).await?;
         }
+
         let mut files = self.fetch_attachments(request.id()).await?;
         let (refusal, policies) = match (frozen, subjects) {
             (None, _) => (Some(ENDED.to_owned()), Vec::new()),
@@ -110,6 +112,7 @@ impl OrderEvaluator<'_> {
                     }
                     tokio::time::sleep(SEAL_POLL).await;
                 };
+
                 match evaluated {
                     Ok(evaluations) => (
                         None,
@@ -122,6 +125,7 @@ impl OrderEvaluator<'_> {
                 }
             }
         };
+
         let links = self.link_reports(document, request, &files).await?;
         files.retain(|file| file.number != FOUND_FILE);
         let text = document
@@ -131,11 +135,13 @@ impl OrderEvaluator<'_> {
         let order = text
             .clone()
             .map(|text| serde_json::from_str(&text).unwrap_or_else(|_| text.into()));
+
         let open = |file: &SealedFile| {
             let opened = open_file(document, file)
                 .with_context(|| format!("cannot open file {}", file.number + 1))?;
             Ok((usize::from(file.number), opened))
         };
+
         Ok(CheckedOrder {
             request: request.id(),
             jurisdiction: self.trust.jurisdiction(),
@@ -205,6 +211,7 @@ impl OrderEvaluator<'_> {
         else {
             return Ok(());
         };
+
         self.lock_earlier_requests().forget_ended(self.follower);
         let jurisdiction = self.trust.jurisdiction();
         let unread = self
@@ -230,6 +237,7 @@ impl OrderEvaluator<'_> {
                 }
             }
         }
+
         Ok(())
     }
 

@@ -48,6 +48,7 @@ impl Releases {
         if !certificates.are_keys_active() {
             return Ok(());
         }
+
         let is_ready = |(request, release): &(&RequestId, &Release)| match release {
             Release::Due(due) => {
                 matches!(due.fetched.inputs, InputProgress::Here(_))
@@ -57,6 +58,7 @@ impl Releases {
             }
             _ => false,
         };
+
         let due: Vec<RequestId> = self
             .states
             .iter()
@@ -67,6 +69,7 @@ impl Releases {
             self.advance_release(connection, certificates, orders, request)
                 .await?;
         }
+
         Ok(())
     }
 
@@ -88,11 +91,13 @@ impl Releases {
         let Some(signed) = connection.cosigned() else {
             return Ok(None);
         };
+
         let follower = connection.log();
         let size = signed.checkpoint().size;
         let Some(approved) = self.own_approval(certificates, follower, request, size) else {
             return Ok(None);
         };
+
         let cosigned = connection.verify_cosigned_checkpoint(signed)?;
         Ok(Some(ReleaseBasis {
             checkpoint: FoldedCheckpoint::from(&cosigned),
@@ -115,15 +120,18 @@ impl Releases {
         {
             return None;
         }
+
         let follower = connection.log();
         let last = follower.facts().request(request)?.decisions().last()?;
         if last.place.index < due.checked_ahead {
             return None;
         }
+
         let checkpoint =
             FoldedCheckpoint::from_persisted(connection.persisted_log(), &self.member.trust)
                 .ok()?;
         let approved = self.own_approval(certificates, follower, request, checkpoint.size())?;
+
         self.is_being_cosigned(connection).then_some(ReleaseBasis {
             checkpoint,
             approved,

@@ -74,6 +74,7 @@ impl Releases {
         if !self.member.approver.accepts_decisions() {
             return Ok(ReleaseEvent::Unanswered);
         }
+
         let is_awaited = match &due.fetched.comparison {
             Some(comparison) => !comparison.is_finished(),
             None => due.is_disputed() && !has_room(&self.states),
@@ -81,16 +82,19 @@ impl Releases {
         if is_awaited {
             return Ok(ReleaseEvent::Unanswered);
         }
+
         // The answers will wake this release when they arrive. Until then, the approver keeps
         // cosigning.
         if due.fetched.inputs.are_awaited() {
             return Ok(ReleaseEvent::NotYet);
         }
+
         let basis = match self.find_release_basis(connection, certificates, request, due) {
             Ok(Some(basis)) => basis,
             Ok(None) => return Ok(ReleaseEvent::NotYet),
             Err(error) => return self.event_for_error(connection, request, error),
         };
+
         let is_cosigned = basis.is_cosigned;
         match self
             .check_against_basis(connection, certificates, orders, request, due, basis)
@@ -155,6 +159,7 @@ impl Releases {
         if inputs.order.request.id() != request {
             return Err(LinkError::Malformed.into());
         }
+
         let extensions = self
             .read_known_extensions(&connection.link, &inputs.order.request)
             .await?;
@@ -163,8 +168,10 @@ impl Releases {
         if !rosters.iter().all(is_loaded) {
             certificates.fetch_certificates(connection).await?;
         }
+
         // Later certificates name the reviewers who have joined since the records were stored.
         certificates.fetch_logged_certificates(connection).await?;
+
         // Cache the request, so that it is not fetched again once it has lapsed.
         orders.remember(&inputs.order.request);
         let now = clock::now();
@@ -172,6 +179,7 @@ impl Releases {
         let bytes = inputs.order.request.to_bytes();
         let logged = LoggedRequest::verify(&bytes, &checkpoint, follower, &self.member.trust, now)
             .map_err(refusal_error)?;
+
         let named: Vec<VerifiedCertificate> = rosters
             .iter()
             .filter_map(|roster| certificates.verified().get(&roster.certificate).cloned())
@@ -186,15 +194,18 @@ impl Releases {
             now,
         )
         .map_err(refusal_error)?;
+
         let not_frozen = NotFrozen::verify(&checkpoint, follower).map_err(refusal_error)?;
         let own_reviewer =
             OwnReviewerApproved::verify(&quorum, self.member.seat).map_err(refusal_error)?;
+
         // Take the register's digest before the case is looked up in it. If the file changes in
         // between, all the checks are then repeated.
         let register = register_digest(&self.member.approver.config, &self.member.trust);
         let (subjects, case) = orders
             .known_case(connection, certificates, &inputs.order, selection)
             .await?;
+
         let follower = connection.log();
         let policy = PolicyPassed::verify(
             &self.member.policies,
@@ -206,6 +217,7 @@ impl Releases {
             now,
         )
         .map_err(refusal_error)?;
+
         // Include this approver's other pending releases, whose intents have been sent to the
         // leader but are not counted in any budget yet.
         let posted = self.states.values().filter_map(Release::approvable);
@@ -213,6 +225,7 @@ impl Releases {
             .check_budget_with_posted(posted, &self.member.trust, follower, &quorum, now)
             .map_err(refusal_error)?;
         due.note_room();
+
         let touched =
             TouchedPartitions::verify(&checkpoint, follower, &logged).map_err(refusal_error)?;
         let mut doubtful =
@@ -220,6 +233,7 @@ impl Releases {
                 .map_err(refusal_error)?;
         self.ensure_thefts_are_declared(connection, &touched)
             .await?;
+
         let first = &inputs.evidence;
         let mut labels = self
             .fetch_verified_labels(
@@ -231,6 +245,7 @@ impl Releases {
                 doubtful.clone(),
             )
             .await;
+
         // Thefts are rare, so they are read only for a selection that needs them.
         if let Err(StepError::Refused(ReleaseRefusal::Labels(LabelRefusal::OutOfScope {
             ..
@@ -243,11 +258,13 @@ impl Releases {
                 .fetch_verified_labels(connection, &logged, &quorum, &touched, first, doubtful)
                 .await;
         }
+
         let labels = labels?;
         let labels = labels.with_retractions(connection.read_retractions().await?);
         let confirmed = self
             .confirm_selection(connection, &inputs.voter_answers, &logged, &labels, due)
             .await?;
+
         let indexed = self
             .check_against_indexes(connection, &checkpoint, &logged, &labels, due)
             .await?;
@@ -267,6 +284,7 @@ impl Releases {
             policy,
             labels,
         };
+
         let capsules = self
             .member
             .load_release_capsules(connection.log(), &checks.labels, now)
@@ -277,6 +295,7 @@ impl Releases {
         else {
             return Ok(ReleaseEvent::Unsupplied);
         };
+
         Ok(ReleaseEvent::Passed {
             approvable: Box::new(approvable),
             register,
@@ -317,9 +336,11 @@ impl Releases {
                 return Err(StepError::Behind);
             }
         }
+
         if self.member.trust.undeclared_theft(&[]).is_none() {
             return Ok(());
         }
+
         for partition in touched.partitions() {
             let declared = self.read_thefts(&connection.link, partition).await?;
             if let Some(theft) = self.member.trust.undeclared_theft(&declared) {
@@ -328,6 +349,7 @@ impl Releases {
                 return Err(StepError::Behind);
             }
         }
+
         Ok(())
     }
 
@@ -371,6 +393,7 @@ impl Releases {
             .map_err(refusal_error)?
             .for_seat(self.member.seat)
             .with_doubtful(doubtful);
+
         for partition in touched.partitions() {
             while !verifier.is_complete(partition) {
                 let from = verifier.next_index(partition);
@@ -384,6 +407,7 @@ impl Releases {
                         .map_err(refusal_error)?;
                     continue;
                 }
+
                 // The home group's part may be empty, in which case the verifier still needs one
                 // empty page.
                 let page: Evidence = match from {
@@ -399,6 +423,7 @@ impl Releases {
                     .map_err(refusal_error)?;
             }
         }
+
         verifier.finish().map_err(refusal_error)
     }
 
@@ -418,6 +443,7 @@ impl Releases {
             limit: PAGE_RECORDS,
             size: touched.size_of(partition),
         };
+
         let approver = self.member.approver.clone();
         self.partitions
             .read(&approver, shard, calls::READ_PART, &read)

@@ -83,6 +83,7 @@ impl Releases {
                     .await?
             }
         };
+
         let confirmed = ConfirmedSelection::verify(
             labels,
             &answers,
@@ -95,6 +96,7 @@ impl Releases {
             self.is_waiting_for_peers = true;
             due.fetched.inputs = InputProgress::Unasked;
         }
+
         confirmed.map_err(refusal_error)
     }
 
@@ -121,6 +123,7 @@ impl Releases {
                     };
                     self.ask_fixed_selections(follower, &self.member.approver.config.name, query)
                 });
+
         let other_partitions = join_all(other_partitions).await.into_iter().flatten();
         let answers: Vec<VoterAnswer> = home.iter().cloned().chain(other_partitions).collect();
         let Some(other) = answers
@@ -129,15 +132,18 @@ impl Releases {
         else {
             return Ok(answers);
         };
+
         if due.note_dispute() {
             let voter = &other.voter;
             let partition = other.partition;
             tracing::error!(shard = %self.member.shard, request = %request.id(), partition, %voter, "alarm: voters have frozen different lists of records");
             self.member.approver.metrics.contradicted.inc();
         }
+
         if has_room(&self.states) {
             due.fetched.comparison = Some(self.compare_lists(follower, answers, request, labels));
         }
+
         Err(StepError::Behind)
     }
 
@@ -158,13 +164,16 @@ impl Releases {
             } else {
                 None
             };
+
             let first = first_page(self.member.partition_shard(answer.partition), request.id());
             (answer, first, listed)
         };
+
         let answers: Vec<_> = answers.into_iter().map(with_logged_list).collect();
         let approver = self.member.approver.clone();
         let voters = self.member.voters.clone();
         let trust = self.member.trust.clone();
+
         AbortOnDropHandle::new(tokio::spawn(async move {
             let voters = &*voters;
             let approver = &*approver;
@@ -227,17 +236,20 @@ mod tests {
             };
             (RequestId([number; 32]), Release::Foreseen(fetched))
         };
+
         let is_finished = |release: &Release| {
             release
                 .fetched()
                 .and_then(|fetched| fetched.comparison.as_ref())
                 .is_some_and(|comparison| comparison.is_finished())
         };
+
         let all = 0..COMPARISONS as u8;
         let mut releases: BTreeMap<_, _> = all.clone().map(|index| compare(index, true)).collect();
         while !releases.values().all(is_finished) {
             tokio::task::yield_now().await;
         }
+
         assert!(has_room(&releases));
         releases.extend(all.map(|index| compare(index, false)));
         assert!(!has_room(&releases));

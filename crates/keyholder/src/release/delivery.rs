@@ -40,6 +40,7 @@ impl Releases {
         approvable: &ApprovableRelease,
     ) -> Result<ReleaseEvent, FollowerError> {
         let request = approvable.request().id();
+
         // Look for the leaf first, which is cheaper than verifying the cosignatures.
         let Some(signed) = connection
             .cosigned()
@@ -48,12 +49,14 @@ impl Releases {
         else {
             return Ok(ReleaseEvent::NotYet);
         };
+
         let now = clock::now();
         let checkpoint = match connection.verify_cosigned_checkpoint(&signed) {
             Ok(checkpoint) => checkpoint,
             Err(error) => return self.event_for_error(connection, request, error),
         };
         connection.agree(&checkpoint);
+
         let follower = connection.log();
         match ReleaseLogged::verify(approvable, &checkpoint, follower, &self.member.trust, now) {
             Ok(logged) => Ok(ReleaseEvent::Logged {
@@ -85,16 +88,19 @@ impl Releases {
             keystore.persist_step(jurisdiction, &follower, &[])?;
             ledger.record_release(request, count, &its_keys)
         });
+
         let sealed =
             run_blocking_in_place(|| order.seal(&keys, &mut bailiwick_random::rng(), clock::now()));
         entered
             .await
             .map_err(|_| FollowerError::Ended)?
             .map_err(FollowerError::from)?;
+
         let sealed = match sealed? {
             Ok(sealed) => sealed,
             Err(error) => return self.event_for_error(connection, request, refusal_error(error)),
         };
+
         self.member
             .approver
             .metrics
@@ -116,6 +122,7 @@ impl Releases {
             Ok(partials) => partials,
             Err(refusal) => return Ok(ReleaseEvent::HeldBack(refusal.into())),
         };
+
         let shard = self.member.shard;
         let intent = outbox.sealed.intent();
         let taken = outbox.taken;
@@ -123,6 +130,7 @@ impl Releases {
             let refused_at = None;
             return Ok(ReleaseEvent::Sent { taken, refused_at });
         };
+
         let partial = self.partial_to_send(intent, partial.clone());
         let message = PutPartial { shard, partial };
         let put: Result<Accepted, LinkError> =

@@ -41,6 +41,7 @@ pub fn read_disputed_header<'a>(
                 from: 0,
                 limit: PAGE_RECORDS,
             };
+
             while read.from <= dispute.index {
                 let page: Evidence = cluster.send(shard, calls::READ_FROZEN, &read).await?;
                 if let Some(header) = page
@@ -50,12 +51,15 @@ pub fn read_disputed_header<'a>(
                 {
                     return Ok(header);
                 }
+
                 if page.records.is_empty() {
                     break;
                 }
+
                 read.from = read.from.saturating_add(page.records.len() as u32);
             }
         }
+
         anyhow::bail!("the request's selection has no record of the disputed session")
     })
 }
@@ -77,6 +81,7 @@ pub fn reveal_disputed_key(
     let trust = trust_file
         .jurisdiction(jurisdiction)
         .with_context(|| format!("the trust file has no jurisdiction {jurisdiction}"))?;
+
     let _lock =
         DataLock::take(&config.data).context("cannot lock the data folder: stop the approver")?;
     let keystore = Keystore::open(&config.data, config.wrapping.as_ref())
@@ -84,6 +89,7 @@ pub fn reveal_disputed_key(
     let identity = files::read_signing_key(&config.identity_key)?;
     let mut keys = MemberKeys::new(config.name.clone(), identity);
     keystore.load(jurisdiction, &mut keys)?;
+
     let sid = header.id();
     let session = DisputedSession {
         certificate: keystore
@@ -94,6 +100,7 @@ pub fn reveal_disputed_key(
             .remove(&sid),
         header,
     };
+
     let follower = keystore.load_follower(jurisdiction, trust.origin())?;
     let trust_and_log = (trust, &follower);
     let revelation = keys.reveal(
@@ -103,6 +110,7 @@ pub fn reveal_disputed_key(
         trust_and_log,
         auditor,
     )?;
+
     let request = dispute.selection.request;
     let object = format!("{jurisdiction}/{request} to {}", auditor.recipient_hash());
     AccessLog::new(config.data.join(ACCESS_LOG))

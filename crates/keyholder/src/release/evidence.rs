@@ -16,6 +16,7 @@ pub(super) fn partition_page(page: Evidence, leaves: Vec<ProvenLeaf>) -> Evidenc
         .into_iter()
         .map(Some)
         .chain(std::iter::repeat_with(|| None));
+
     EvidencePage {
         sessions: page.sessions,
         blocks: page

@@ -38,12 +38,14 @@ impl Releases {
         let own_sources = (&self.member.trust, &self.member.policies);
         let mut verifier = IndexVerifier::new(log, request, labels, own_sources, clock::now())
             .map_err(refusal_error)?;
+
         let request = request.id();
         loop {
             let subjects = verifier.next_subjects();
             let Some(first) = subjects.first().copied() else {
                 break;
             };
+
             let read = ReadPeriodIndex {
                 shard: self.member.shard,
                 request,
@@ -52,6 +54,7 @@ impl Releases {
             };
             let page: Result<IndexPage, LinkError> =
                 connection.link.call(calls::READ_PERIOD_INDEX, &read).await;
+
             let compared = match page {
                 Ok(page) => verifier.verify_page(&page.shown),
                 Err(LinkError::Refused(refusal @ Refusal::Rejected { .. })) => {
@@ -64,13 +67,16 @@ impl Releases {
                 }
                 Err(error) => return Err(error.into()),
             };
+
             self.or_alarm(request, compared)?;
         }
+
         loop {
             let read = (self.member.shard, verifier.next_retracted());
             if read.1.is_empty() {
                 return self.or_alarm(request, verifier.finish());
             }
+
             let page = connection
                 .link
                 .call(calls::READ_RECORD_BLOCKS, &read)

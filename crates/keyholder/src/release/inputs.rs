@@ -140,6 +140,7 @@ impl Releases {
                 .request(*request)
                 .is_some_and(|history| !history.selections().is_empty())
         };
+
         let is_unasked = |request: &RequestId| match self.states.get(request) {
             Some(release) => release
                 .fetched()
@@ -151,6 +152,7 @@ impl Releases {
             .filter(|request| is_unasked(request) && is_listed(request))
             .take(KEPT_INPUTS.saturating_sub(self.kept_inputs()))
             .collect();
+
         for request in unasked {
             let inputs = InputProgress::Asked(self.spawn_input_fetch(connection, request));
             let foreseen = || Release::Foreseen(FetchedData::default());
@@ -182,11 +184,13 @@ impl Releases {
         let approver = self.member.approver.clone();
         let voters = self.member.voters.clone();
         let trust = self.member.trust.clone();
+
         let compared = CompareReplica {
             shard,
             request: Some(request),
             size: self.comparable_size(connection.log(), request),
         };
+
         AbortOnDropHandle::new(tokio::spawn(async move {
             let order = ReadOrder { shard, request };
             let page = first_page(shard, request);
@@ -217,6 +221,7 @@ impl Releases {
             InputProgress::Asked(fetch) => fetch,
             InputProgress::Unasked => self.spawn_input_fetch(connection, request),
         };
+
         let answers = fetch
             .await
             .map_err(|error| LinkError::Connection(error.to_string()))?;
@@ -224,6 +229,7 @@ impl Releases {
         if self.kept_inputs() < KEPT_INPUTS {
             due.fetched.inputs = InputProgress::Here(inputs.clone());
         }
+
         Ok(inputs)
     }
 
@@ -243,17 +249,20 @@ impl Releases {
                 InputProgress::Unasked
             }
         };
+
         let Some(release) = self.states.get_mut(&request) else {
             return Ok(());
         };
         if let Some(fetched) = release.fetched_mut() {
             fetched.inputs = inputs;
         }
+
         let is_due = matches!(release, Release::Due(_));
         if is_due && certificates.are_keys_active() {
             self.advance_release(connection, certificates, orders, request)
                 .await?;
         }
+
         Ok(())
     }
 
@@ -284,6 +293,7 @@ impl Releases {
                 _ => None,
             })
             .collect();
+
         let is_due = |request: &RequestId| {
             // An approver that catches up after an absence folds many requests that are already
             // finished.
@@ -291,12 +301,14 @@ impl Releases {
                 .facts()
                 .request(*request)
                 .is_some_and(|history| history.releases().is_empty());
+
             let size = follower.size();
             is_new
                 && self
                     .own_approval(certificates, follower, *request, size)
                     .is_some()
         };
+
         decided.into_iter().filter(is_due).collect()
     }
 
@@ -322,10 +334,12 @@ impl Releases {
             .map(|decision| &decision.approval.statement)
             .filter(|statement| statement.decision == Decision::Approve)
             .collect();
+
         let seat = (self.member.seat.role, self.member.seat.slot);
         let own_approval = approvals
             .iter()
             .find(|approval| (approval.role, approval.slot) == seat)?;
+
         // Old certificates may have a lower threshold than the trust file has now.
         let needed = |role: Role| {
             own_approval
@@ -337,6 +351,7 @@ impl Releases {
                 .unwrap_or(0)
                 .max(2)
         };
+
         let has_quorum = |role: Role| {
             let slots: BTreeSet<_> = approvals
                 .iter()
@@ -345,6 +360,7 @@ impl Releases {
                 .collect();
             slots.len() >= usize::from(needed(role))
         };
+
         let is_approved = Role::ALL.into_iter().all(has_quorum);
         is_approved.then(|| (own_approval.selection, own_approval.rosters.clone()))
     }
@@ -377,11 +393,13 @@ mod tests {
                 tokio::time::sleep(patience).await;
                 Err(LinkError::Malformed)
             });
+
             Release::Foreseen(FetchedData {
                 inputs: InputProgress::Asked(AbortOnDropHandle::new(fetch)),
                 ..FetchedData::default()
             })
         };
+
         let [silent, quick] = [1, 2].map(|number| RequestId([number; 32]));
         let mut releases = BTreeMap::from([
             (silent, ask(Duration::from_secs(600))),
@@ -390,6 +408,7 @@ mod tests {
         let (request, answers) = next_inputs(&mut releases).await;
         assert_eq!(request, quick);
         assert!(matches!(answers, Ok(Err(LinkError::Malformed))));
+
         releases.remove(&quick);
         let moment = Duration::from_millis(10);
         let later = tokio::time::timeout(moment, next_inputs(&mut releases)).await;

@@ -60,6 +60,7 @@ impl LedgerFile {
             file.set_len(complete_entries as u64)?;
             file.sync_all()?;
         }
+
         let mut ledger = Ledger::new(origin, seat);
         let entries =
             parse_ledger(&text[..complete_entries]).with_context(|| path.display().to_string())?;
@@ -70,6 +71,7 @@ impl LedgerFile {
                     .with_context(|| path.display().to_string())?;
             }
         }
+
         let end = complete_entries as u64;
         Ok(Self {
             path,
@@ -105,6 +107,7 @@ impl LedgerFile {
             .next_entry(request, parts, keys, clock::now());
         let Some(entry) = next else { return Ok(()) };
         let existed = self.path.exists();
+
         let mut file = OpenOptions::new()
             .create(true)
             .append(true)
@@ -122,12 +125,14 @@ impl LedgerFile {
                 file.sync_data()?;
             }
         }
+
         let line = format!("{}\n", hex::encode(entry.to_bytes()));
         file.write_all(line.as_bytes())?;
         file.sync_data()?;
         if !existed {
             files::sync_parent(&self.path)?;
         }
+
         written.ledger.add_entry(&entry).map_err(io::Error::other)?;
         written.end += line.len() as u64;
         Ok(())
@@ -195,6 +200,7 @@ mod tests {
             file.record_release(RequestId([request; 32]), parts, &keys)
                 .expect("entered");
         }
+
         assert_eq!(
             total_parts(&open().expect("opens")),
             15,
@@ -204,6 +210,7 @@ mod tests {
         let path = folder.path().join("FR").join(ISSUED);
         let text = std::fs::read_to_string(&path).expect("read");
         std::fs::write(&path, &text[..text.len() - 9]).expect("torn");
+
         let file = open().expect("opens");
         assert_eq!(total_parts(&file), 10);
         file.record_release(RequestId([2; 32]), 5, &keys)

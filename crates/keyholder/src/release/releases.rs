@@ -187,6 +187,7 @@ impl Releases {
             .into_iter()
             .filter_map(|(request, release)| {
                 let end = RequestEnd::from_history(follower.facts().request(request));
+
                 // Each leader announces the pending requests again. A request that an earlier
                 // leader announced, but that the log does not show as approved, may be invented and
                 // would occupy the queue forever. The exception is a log that is being folded again
@@ -203,6 +204,7 @@ impl Releases {
                 Some((request, release.apply_event(event).0?))
             })
             .collect();
+
         // Queue this approver's logged releases whose partials are no longer in memory, because the
         // process restarted or they expired.
         let lost = follower.facts().requests().filter(|(request, history)| {
@@ -225,11 +227,13 @@ impl Releases {
         if !certificates.are_keys_active() {
             return Ok(());
         }
+
         let requests: Vec<RequestId> = self.states.keys().copied().collect();
         for request in requests {
             self.advance_release(connection, certificates, orders, request)
                 .await?;
         }
+
         let metrics = &self.member.approver.metrics;
         let jurisdiction = self.member.shard.jurisdiction;
         let waiting = |is_waiting: fn(&Release) -> bool| {
@@ -238,6 +242,7 @@ impl Releases {
                 .filter(|release| is_waiting(release))
                 .count()
         };
+
         let unsupplied = &metrics.unsupplied;
         let over_budget = &metrics.over_budget;
         unsupplied.set(jurisdiction, waiting(Release::is_unsupplied));
@@ -250,6 +255,7 @@ impl Releases {
                 release.is_some_and(Release::has_reported_delay)
                     || self.waiting_for_clock.contains(request)
             });
+
         Ok(())
     }
 
@@ -284,12 +290,14 @@ impl Releases {
         let Some(release) = self.states.remove(&request) else {
             return Ok(());
         };
+
         let woken = ReleaseEvent::Woken {
             end: RequestEnd::from_history(connection.log().facts().request(request)),
             at: Instant::now().into_std(),
             now: clock::now(),
         };
         let (mut release, mut action) = release.apply_event(woken);
+
         let mut result = Ok(());
         while let Some(next) = action.take() {
             let event = match self
@@ -310,10 +318,12 @@ impl Releases {
                     ReleaseEvent::Interrupted
                 }
             };
+
             if let Some(before) = release.take() {
                 (release, action) = before.apply_event(event);
             }
         }
+
         self.states
             .extend(release.map(|release| (request, release)));
         result
@@ -371,6 +381,7 @@ impl Releases {
                 _,
             ) => return Ok(None),
         };
+
         Ok(Some(event))
     }
 
@@ -382,6 +393,7 @@ impl Releases {
                 .reasons
                 .note_waiting(shard.jurisdiction, request, reason)
         };
+
         match news {
             ReleaseNews::OverBudget(refusal) => {
                 // Report a generic reason, because the refusal counts other requests, which a

@@ -27,6 +27,7 @@ impl Releases {
         let is_misdated = connection.cosigned().is_some_and(|signed| {
             CommitteesCheckpoint::is_misdated(signed, &member.trust, clock::now())
         });
+
         let mut waiting = BTreeSet::new();
         for (&request, release) in self.states.iter().filter(|_| is_misdated) {
             let approval = || self.own_approval(certificates, log, request, log.size());
@@ -34,6 +35,7 @@ impl Releases {
             if !is_pending || release.has_reported_delay() || approval().is_none() {
                 continue;
             }
+
             waiting.insert(request);
             if !self.waiting_for_clock.contains(&request) {
                 tracing::warn!(shard = %member.shard, %request, "the request waits: {REASON}");
@@ -41,6 +43,7 @@ impl Releases {
                 reasons.note_waiting(member.shard.jurisdiction, request, REASON.to_owned());
             }
         }
+
         self.is_waiting_for_peers |= !waiting.is_empty();
         self.waiting_for_clock = waiting;
     }

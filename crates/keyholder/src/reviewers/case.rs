@@ -53,6 +53,7 @@ impl ReviewService {
             self.fetch_request_with_days(trust.jurisdiction(), request)
         );
         let (view, days) = context?;
+
         let matches = order
             .iter()
             .flat_map(|read| &read.searches)
@@ -64,6 +65,7 @@ impl ReviewService {
                 matched
             })
             .collect();
+
         let links = order.iter().flat_map(|read| read.links.clone()).collect();
         let order = order.map(order_sheet).map_err(|error| format!("{error:#}"));
         let records = match &order {
@@ -82,6 +84,7 @@ impl ReviewService {
             }
             _ => Vec::new(),
         };
+
         let log = self.followed_log(trust.jurisdiction());
         let log = log.as_deref();
         let reconsidered = second_look_effect(log, trust, request);
@@ -115,6 +118,7 @@ impl ReviewService {
             let order_copy = own_copy(&self.cluster, jurisdiction, request)
                 .await?
                 .context("no vault has this member's copy of the order for this request")?;
+
             let pseudonyms = approver
                 .pseudonyms
                 .get(&jurisdiction)
@@ -124,6 +128,7 @@ impl ReviewService {
             let keys = approver.keys.lock().await;
             let opened =
                 SubjectsConfirmed::verify(&keys, trust, pseudonyms, disclosure_request, sealed);
+
             drop(keys);
             let opened = match opened {
                 Err(SubjectRefusal::Sealed(error)) => {
@@ -133,6 +138,7 @@ impl ReviewService {
                 }
                 opened => opened,
             };
+
             let log = self
                 .followed_log(jurisdiction)
                 .context("this approver does not follow the log yet; try again in a minute")?;
@@ -144,6 +150,7 @@ impl ReviewService {
                 earlier: &custody.earlier,
                 cluster: &self.cluster,
             };
+
             let opened = match opened {
                 Err(SubjectRefusal::NotFound) => {
                     let files = reader.fetch_attachments(disclosure_request.id()).await?;
@@ -154,6 +161,7 @@ impl ReviewService {
                 }
                 opened => opened,
             };
+
             let subjects = opened.context("the order and the request do not belong together")?;
             reader
                 .read(
@@ -184,11 +192,13 @@ impl ReviewService {
         if view.request.purpose == Purpose::Search {
             return Vec::new();
         }
+
         let log = self.followed_log(view.request.jurisdiction);
         let count = view.selection.count;
         let mut days = BTreeMap::new();
         let mut selected_records = 0;
         let mut pages = 0;
+
         let begun = Instant::now();
         for (partition, size) in touched_partitions(view, log.as_deref()) {
             let mut from = 0;
@@ -196,6 +206,7 @@ impl ReviewService {
                 if selected_records > PAGE_RECORDS && begun.elapsed() > COUNTING_TIME {
                     return Vec::new();
                 }
+
                 pages += 1;
                 let Ok(records) = self.fetch_record_page(view, partition, size, from).await else {
                     return Vec::new();
@@ -203,6 +214,7 @@ impl ReviewService {
                 if records.is_empty() {
                     break;
                 }
+
                 let read = records.len() as u32;
                 (from, selected_records) = (from + read, selected_records + read);
                 for record in records {
@@ -210,6 +222,7 @@ impl ReviewService {
                 }
             }
         }
+
         if selected_records == count {
             days.into_values().collect()
         } else {
@@ -244,6 +257,7 @@ impl ReviewService {
                 .await?;
             return Ok(page.records);
         }
+
         let read = ReadPart {
             shard,
             request,
@@ -267,10 +281,12 @@ fn touched_partitions(view: &RequestView, log: Option<&LogFollower>) -> BTreeMap
         log.partitions()
             .layout_at(logged.map_or(u64::MAX, |place| place.index))
     });
+
     let size = |partition: u16| {
         log.and_then(|log| log.partitions().root_at(partition, log.size()))
             .map_or(0, |root| root.size)
     };
+
     layout
         .of_request(&view.request)
         .into_iter()
@@ -299,10 +315,12 @@ fn objection_details(view: &RequestView, trust: &JurisdictionTrust) -> Vec<Objec
         let Decision::Refuse(code) = statement.decision else {
             return None;
         };
+
         let person = trust
             .roster()
             .reviewer(role, slot, &approval.reviewer)
             .cloned();
+
         Some(ObjectionDetail {
             role,
             slot,
@@ -311,6 +329,7 @@ fn objection_details(view: &RequestView, trust: &JurisdictionTrust) -> Vec<Objec
             at: statement.decided_at.into(),
         })
     };
+
     view.decisions.iter().filter_map(objection).collect()
 }
 

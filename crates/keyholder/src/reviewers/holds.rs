@@ -38,9 +38,11 @@ impl ReviewService {
         let Some(view) = page.holds.last().filter(|view| view.order.id() == hold) else {
             return Err(Fault::Refused(Refusal::NotFound(format!("hold {hold}"))));
         };
+
         let scope = &view.order.scope;
         let keys = view.order.pseudonym_keys();
         let key = self.approver.pseudonyms.get(&jurisdiction);
+
         // The page divides the hold's pseudonyms by its number of keys, so that number must be true.
         if keys > 1 && !key.is_some_and(|key| is_whole(key, keys, scope)) {
             let reason = "it does not name each account under each pseudonym key, or this approver \
@@ -50,6 +52,7 @@ impl ReviewService {
         if view.phase != PreservationPhase::Received {
             return Ok(None);
         }
+
         let aliases = key.map(|key| key.aliases_in(scope)).unwrap_or_default();
         let case = logged_basis(key, &view.order.basis, reviewer.person.as_str());
         let lines = accounts_with_records(&self.cluster, jurisdiction, scope, &case).await;

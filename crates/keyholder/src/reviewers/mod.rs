@@ -112,12 +112,14 @@ pub(crate) fn start(
         )
         .and_then(|()| approver.console.listen(section, &config.data, stop))
         .with_context(|| format!("cannot listen on {}", section.socket.display()))?;
+
         Ok(questions)
     });
     if let Err(error) = &served {
         let fault = format!("cannot answer its reviewers' console: {error:#}");
         approver.console.fail(fault);
     }
+
     served.ok()
 }
 
@@ -131,6 +133,7 @@ impl ReviewService {
             deadline: DEADLINE,
         });
         approver.limit_to_voters(&cluster);
+
         let mut custodies = BTreeMap::new();
         for jurisdiction in &config.jurisdictions {
             let trust = approver.jurisdiction_trust(*jurisdiction)?;
@@ -140,6 +143,7 @@ impl ReviewService {
             };
             custodies.insert(*jurisdiction, custody);
         }
+
         Ok(Self {
             cluster,
             custodies,
@@ -156,12 +160,14 @@ impl ReviewService {
             Denial::new(StatusCode::BAD_GATEWAY, "service", "version", reason)
         })?;
         let places = self.reviewer_jurisdictions(person)?;
+
         // With an unsigned trust file, a person can sign in and enrol a passkey before being listed.
         let may_be_unlisted =
             matches!(question, Question::Seat) && !self.approver.source.is_signed();
         if places.is_empty() && !may_be_unlisted {
             return Err(forbidden(person, "the trust file does not list this reviewer").into());
         }
+
         let reviewer_in = |jurisdiction| self.admit(person, &places, jurisdiction);
         Ok(match question {
             Question::Seat => encode(Ok(Json(self.seat_facts(&places)))),

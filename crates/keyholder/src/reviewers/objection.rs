@@ -23,6 +23,7 @@ impl ReviewService {
         if answers.len() > ANSWERS_BYTES {
             return Err(Denial::input("answers", "length", "more than 128 KiB").into());
         }
+
         let trust = reviewer.trust;
         let view = read_request(&self.cluster, trust.jurisdiction(), request).await?;
         let refusal =
@@ -35,6 +36,7 @@ impl ReviewService {
             self.seat(),
             reviewer.person,
         )?;
+
         // The reason is worth sending even if this approver cannot open the order at the moment.
         let opened = self.fetch_order_document(trust, request).await.ok();
         let case = opened.as_ref().and_then(|(_, order)| order.case.as_ref());

@@ -44,6 +44,7 @@ impl ReviewService {
             .pseudonyms
             .get(&jurisdiction)
             .with_context(|| format!("`pseudonym_keys` has no entry for {jurisdiction}"))?;
+
         let keys = self.approver.keys.lock().await;
         let opened = OpenedOrder::open(
             &keys,

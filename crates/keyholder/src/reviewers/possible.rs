@@ -75,11 +75,14 @@ impl ReviewService {
         if passkeys.is_empty() {
             return PasskeyStatus::Missing;
         }
+
         let jurisdiction = trust.jurisdiction();
+
         // Without a log to consult, the check is left to the vaults.
         let Some(log) = self.followed_log(jurisdiction) else {
             return PasskeyStatus::Enrolled;
         };
+
         let day_old = day_old_certificate(log.facts(), view.logged_at);
         let is_named = |key: &IdentityKey| {
             let names_key = |certificate| self.is_certified(jurisdiction, certificate, key);
@@ -88,6 +91,7 @@ impl ReviewService {
                 .all(|roster| names_key(roster.certificate))
                 || day_old.is_some_and(names_key)
         };
+
         if passkeys.into_iter().any(is_named) {
             PasskeyStatus::Enrolled
         } else {
@@ -120,6 +124,7 @@ impl ReviewService {
                 certified.insert(id, own_member.reviewers.clone());
             }
         }
+
         certified.get(&id).is_none_or(|keys| keys.contains(key))
     }
 }
@@ -138,7 +143,9 @@ pub(super) fn possible_decisions(
             .map(|approval| &approval.statement)
             .any(|statement| (statement.role, statement.slot) == (seat.role, slot))
     };
+
     let is_open = view.state == RequestState::InReview;
+
     // An approver releases only if its own reviewer has approved, so an approval is still useful
     // after a quorum has been reached.
     let takes_approvals =
@@ -156,6 +163,7 @@ pub(super) fn possible_decisions(
             PasskeyStatus::Enrolled => None,
         }
     };
+
     let needed = view.awaited.iter().find_map(|awaited| match awaited {
         Awaited::Approvals(role, more) if *role == seat.role => Some(*more),
         _ => None,
@@ -166,11 +174,13 @@ pub(super) fn possible_decisions(
         .members
         .iter()
         .filter(|member| member.slot != seat.slot && !has_decided(member.slot));
+
     // A decision that was taken back cannot be signed again with a passkey.
     let approve = obstacle.is_none() && !reconsidered.is_taken_back(person, true);
     let refuse = obstacle.is_none() && is_open && !reconsidered.is_taken_back(person, false);
     let is_stuck = !approve && !refuse;
     let obstacle = obstacle.or(is_stuck.then_some("taken-back"));
+
     Possible {
         approve,
         refuse,

@@ -29,6 +29,7 @@ impl ReviewService {
                 });
             }
         }
+
         SeatFacts {
             detail: SeatDetail {
                 name: config.name.clone(),
@@ -53,6 +54,7 @@ impl ReviewService {
             .policies()
             .iter()
             .filter_map(|reference| policies.get(reference.jurisdiction));
+
         Some(Place {
             jurisdiction,
             origin: trust.origin().to_owned(),

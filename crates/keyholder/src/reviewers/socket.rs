@@ -43,17 +43,20 @@ async fn answer(questions: Arc<Questions>, call: Call) -> Reply {
             return text_reply(StatusCode::PAYLOAD_TOO_LARGE, "more than 1 MiB\n");
         }
     }
+
     if head.uri.path() != QUESTION_PATH {
         let reason =
             "a key holder has no routes: upgrade the console, or run `bailiwick approver`\n";
         return text_reply(StatusCode::MISDIRECTED_REQUEST, reason);
     }
+
     let Some(person) = person_from_headers(&head.headers) else {
         return text_reply(
             StatusCode::BAD_REQUEST,
             "name the person who signed in, exactly once\n",
         );
     };
+
     let answer = questions.answer(person, question).await;
     reply(StatusCode::OK, "application/octet-stream", answer)
 }

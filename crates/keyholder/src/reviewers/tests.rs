@@ -90,6 +90,7 @@ fn page_offers_only_possible_decisions() {
     let now = |view: &RequestView, passkey| {
         possible_decisions(view, &trust, seat(1), &anna, passkey, &looks)
     };
+
     let mut view = view(Vec::new());
     let open = now(&view, PasskeyStatus::Enrolled);
     assert!(open.approve && open.refuse && !open.panel);
@@ -111,6 +112,7 @@ fn page_offers_only_possible_decisions() {
     // A quorum has approved, but this approver releases only once its own reviewer has approved
     // too.
     view.state = RequestState::Approved;
+
     let late = now(&view, PasskeyStatus::Enrolled);
     assert!(late.approve && !late.refuse);
 
@@ -118,6 +120,7 @@ fn page_offers_only_possible_decisions() {
     view.state = RequestState::InReview;
     view.decisions = vec![ben];
     assert_eq!(now(&view, PasskeyStatus::Enrolled).left, 1);
+
     view.decisions
         .push(signed_decision(1, Decision::Approve, &key()));
     obstacle(&view, PasskeyStatus::Enrolled, "decided");
@@ -132,6 +135,7 @@ fn passkey_decision_can_be_taken_back() {
     let read = signed_decision(1, Decision::Approve, &key());
     let mut statement = read.statement.clone();
     statement.decided_at = now;
+
     let assertion =
         Assertion::new(passkey(), vec![0; 37], Vec::new(), Signature([0; 64])).expect("its parts");
     let approval = Approval::by_passkey(statement, assertion);
@@ -143,6 +147,7 @@ fn passkey_decision_can_be_taken_back() {
     assert_eq!(decision.decision, "approve");
     assert_eq!(decision.counts_from, Some(until.into()));
     assert_eq!(own_decision_of(&view, "ben"), None);
+
     view.state = RequestState::Disclosed;
     assert_eq!(own_decision_of(&view, "anna"), None);
     view.state = RequestState::InReview;

@@ -85,6 +85,7 @@ fn access_entry(call: &ProxiedCall) -> Result<Option<(&'static str, String)>, co
     let Some((procedure, shard)) = Procedure::from_code(call.procedure).zip(call.shard) else {
         return Ok(None);
     };
+
     let place = shard.jurisdiction;
     Ok(Some(match procedure {
         Procedure::Decide => {
@@ -147,6 +148,7 @@ mod tests {
             assert!(!passes(call(procedure, german, &german)), "{procedure}");
             assert!(!passes(call(procedure, french, &german)), "{procedure}");
         }
+
         for procedure in [
             Procedure::LookUpAccounts,
             Procedure::ReadEvidence,
@@ -155,6 +157,7 @@ mod tests {
         ] {
             assert!(!passes(call(procedure, french, &french)), "{procedure}");
         }
+
         for (shard, part, is_passed) in [
             (french, 255, true),
             (french, 0, false),
@@ -167,12 +170,14 @@ mod tests {
                 is_passed
             );
         }
+
         let mut find = FindRequests {
             shard: german,
             subjects: Vec::new(),
             order: Some(Digest([1; 32])),
         };
         assert!(passes(call(Procedure::FindRequests, german, &find)));
+
         find.subjects.push(SubjectPseudonym(Default::default()));
         assert!(!passes(call(Procedure::FindRequests, german, &find)));
     }
@@ -191,6 +196,7 @@ mod tests {
             let read = call(Procedure::ReadHolds, shard, &ReadHolds { shard, which });
             assert_eq!(access_entry(&read).expect("a request"), Some(expected));
         }
+
         let open = access_entry(&call(Procedure::ReadOpenHolds, shard, &shard));
         assert_eq!(open.expect("a request"), Some(("list-holds", "FR".into())));
         for procedure in [

@@ -59,12 +59,14 @@ pub(super) fn collect_page(
             .or_default()
             .push(message);
     }
+
     map_in_parallel(sessions, |(number, header)| {
         let sid = header.id();
         let messages = by_session.get(&sid).map_or(&[][..], Vec::as_slice);
         let collected = OldSession::verify(header, update, trust).and_then(|session| {
             keys.collect(&mut bailiwick_random::rng(), &session, messages, trust)
         });
+
         CollectedSession {
             number,
             sid,

@@ -88,11 +88,13 @@ impl PartsFolder {
         if let Some(folder) = path.parent() {
             files::create_private_folder(folder)?;
         }
+
         let file = OpenOptions::new()
             .read(true)
             .append(true)
             .create(true)
             .open(path)?;
+
         let mut indexes = self.lock_indexes();
         let index = indexes.entry(path.to_owned()).or_default();
         index.index_new_entries(&file)?;
@@ -101,11 +103,13 @@ impl PartsFolder {
             file.sync_all()?;
             index.index_new_entries(&file)?;
         }
+
         index.is_asked_again = true;
         if index.end < file.metadata()?.len() {
             file.set_len(index.end)?;
             file.sync_all()?;
         }
+
         let last = index.last;
         Ok(PartsFile { file, last })
     }
@@ -136,6 +140,7 @@ impl PartsFolder {
             indexes.remove(path);
             return Ok(BTreeMap::new());
         };
+
         let index = indexes.entry(path.to_owned()).or_default();
         index.index_new_entries(&file)?;
         let mut parts = BTreeMap::new();
@@ -143,12 +148,14 @@ impl PartsFolder {
             let Some((offset, length)) = index.places.get(sid) else {
                 continue;
             };
+
             let mut bytes = vec![0; *length];
             file.read_exact_at(&mut bytes, *offset)?;
             let (entry, _) = read_next_entry(&mut bytes.as_slice())?
                 .ok_or_else(|| io::Error::from(io::ErrorKind::InvalidData))?;
             parts.insert(*sid, entry.part);
         }
+
         Ok(parts)
     }
 }
@@ -164,6 +171,7 @@ impl Index {
         if length == self.end {
             return Ok(());
         }
+
         let mut reader = BufReader::new(file);
         reader.seek(SeekFrom::Start(self.end))?;
         while let Some((entry, length)) = read_next_entry(&mut reader)? {
@@ -174,6 +182,7 @@ impl Index {
             self.last = entry.number;
             self.end += length as u64;
         }
+
         Ok(())
     }
 }
@@ -236,20 +245,24 @@ fn read_next_entry(reader: &mut impl Read) -> io::Result<Option<(SuppliedPart, u
     let Ok(length) = <[u8; 4]>::try_from(bytes.as_slice()) else {
         return Ok(None);
     };
+
     let length = u64::from(u32::from_be_bytes(length));
     if length > ENTRY_BYTES {
         return Ok(None);
     }
+
     bytes.clear();
     let wanted = length + CHECK as u64;
     reader.by_ref().take(wanted).read_to_end(&mut bytes)?;
     if (bytes.len() as u64) < wanted {
         return Ok(None);
     }
+
     let (entry, check) = bytes.split_at(bytes.len() - CHECK);
     if sha256(entry).0[..CHECK] != *check {
         return Ok(None);
     }
+
     Ok(SuppliedPart::from_bytes(entry)
         .ok()
         .map(|part| (part, 4 + bytes.len())))
@@ -297,9 +310,11 @@ pub(crate) mod tests {
         let path = folder.path().join("parts/kid-0");
         let mut file = open(&path);
         assert_eq!(file.last(), 0);
+
         file.append(&[part(1), part(2)]).expect("the first page");
         let first_page = std::fs::metadata(&path).expect("a file").len();
         file.append(&[part(5)]).expect("the second page");
+
         let original = std::fs::read(&path).expect("a file");
         for length in (first_page..original.len() as u64).step_by(97) {
             std::fs::write(&path, &original[..length as usize]).expect("a cut");
@@ -308,6 +323,7 @@ pub(crate) mod tests {
             torn.append(&[part(5)]).expect("once more");
             assert_eq!(std::fs::read(&path).expect("a file"), original);
         }
+
         // Zeros that the file system left at the end are not an entry either.
         let zeros = [&original[..], &[0; 64]].concat();
         std::fs::write(&path, zeros).expect("a cut");

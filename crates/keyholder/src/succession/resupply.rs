@@ -116,11 +116,13 @@ impl Resupplier {
             slot: self.seat.slot,
             step,
         };
+
         let vaults = &self.approver.vaults;
         let leader_link = match link.take() {
             Some(existing) => existing,
             None => vaults.to_leader(self.shard, None).await?,
         };
+
         match leader_link.call(calls::RESUPPLY, &call).await {
             Err(LinkError::Refused(Refusal::NotLeader {
                 leader: Some((_, address)),
@@ -149,6 +151,7 @@ impl Resupplier {
                 update.role() == self.seat.role && !update.is_for(&identity)
             };
             let has_others = rosters.successors().any(|update| is_other(&update));
+
             let is_due = |update: UpdateInForce<'_>| is_other(&update) && rosters.is_due(&update);
             if !rosters.successors().any(is_due) {
                 let news = changed.changed();
@@ -162,8 +165,10 @@ impl Resupplier {
                 if news.is_err() {
                     return;
                 }
+
                 continue;
             }
+
             match self.serve_next_task(&mut link, rosters).await {
                 Ok(true) => {}
                 Ok(false) => tokio::time::sleep(RETRY).await,
@@ -172,6 +177,7 @@ impl Resupplier {
                     tokio::time::sleep(RETRY).await;
                 }
             }
+
             if changed.has_changed().is_err() {
                 return;
             }
@@ -191,6 +197,7 @@ impl Resupplier {
         let Some(task) = task else {
             return Ok(true);
         };
+
         let this = self.clone();
         let number = task.task;
         let Some(messages) =
@@ -198,6 +205,7 @@ impl Resupplier {
         else {
             return Ok(false);
         };
+
         let step = ResupplyStep::Give {
             task: number,
             messages,
@@ -221,14 +229,17 @@ impl Resupplier {
         let Some(kid) = task.sessions.first().map(|header| header.body.kid) else {
             return Ok(Some(Vec::new()));
         };
+
         let sessions: Vec<_> = task.sessions.iter().map(SessionHeader::id).collect();
         let supplied = self
             .approver
             .keystore
             .find_supplied_parts(self.shard, kid, &sessions)?;
+
         let keys = self.approver.keys.blocking_lock();
         let holder_messages = give_page(&keys, &self.trust, update, task.sessions, &supplied);
         drop(keys);
+
         let count = holder_messages.len();
         let mut messages = Vec::with_capacity(count);
         let mut refused = None;
@@ -238,10 +249,12 @@ impl Resupplier {
                 Err(error) => refused = Some(error),
             }
         }
+
         if let Some(error) = refused {
             let given_count = messages.len();
             tracing::warn!(shard = %self.shard, asked = count, given = given_count, %error, "old sessions are not re-supplied");
         }
+
         Ok(Some(messages))
     }
 
@@ -256,6 +269,7 @@ impl Resupplier {
                 .successors()
                 .filter(|update| update.is_for(&identity))
                 .collect();
+
             // An approver that is not a successor has nothing to poll for.
             let follows = !updates.is_empty();
             let mut pause = LOOK_AGAIN;
@@ -278,6 +292,7 @@ impl Resupplier {
                     }
                 }
             }
+
             let news = if follows {
                 tokio::time::timeout(pause, changed.changed())
                     .await
@@ -329,6 +344,7 @@ impl Resupplier {
         {
             return Ok(true);
         }
+
         let this = self.clone();
         let mut file =
             run_blocking_in_background(move || this.approver.keystore.open_parts(this.shard, kid))
@@ -343,9 +359,11 @@ impl Resupplier {
             .filter(|slot| *slot != update.slot())
             .filter(|slot| update.holder(*slot).is_some())
             .collect();
+
         let quorum_size = usize::from(threshold.needed()).min(holders.len());
         let mut page_size = quorum_size;
         let last_stored = file.last();
+
         loop {
             let wanted = Wanted {
                 update: update.id(),
@@ -360,12 +378,14 @@ impl Resupplier {
             if page.sessions.is_empty() {
                 break;
             }
+
             let taking = PageContext {
                 rosters: rosters.clone(),
                 update: update.id(),
                 kid,
                 have_all_answered: holders.iter().all(|holder| page.answered.contains(holder)),
             };
+
             // From now on, first ask the members that sent the most messages, because an absent
             // member costs a full timeout on every page of sessions.
             holders.sort_by_cached_key(|holder| {
@@ -375,6 +395,7 @@ impl Resupplier {
                     .filter(|message| message.place.holder == *holder);
                 Reverse(messages.count())
             });
+
             let this = self.clone();
             let (stored, is_complete) = run_blocking_in_background(move || {
                 let is_complete = this.store_page(&taking, &mut file, page)?;
@@ -382,6 +403,7 @@ impl Resupplier {
             })
             .await??;
             file = stored;
+
             if is_complete {
                 page_size = quorum_size;
             } else if page_size < holders.len() {
@@ -390,12 +412,14 @@ impl Resupplier {
                 return Ok(false);
             }
         }
+
         let check = &self.approver.disk_check;
         check.note_collected(self.shard, kid, file.last());
         if file.last() > last_stored {
             tracing::info!(shard = %self.shard, period = %kid, "received this member's parts of the period's older sessions");
             self.period_collected.notify_one();
         }
+
         Ok(true)
     }
 
@@ -410,12 +434,14 @@ impl Resupplier {
         let Some(update) = taking.rosters.update(&taking.update) else {
             return Ok(false);
         };
+
         // Require ascending session numbers. Otherwise a leader could repeat sessions, and the work
         // would never end.
         let numbers = page.sessions.iter().map(|(number, _)| *number);
         let goes_on = iter::once(file.last())
             .chain(numbers)
             .is_sorted_by(|a, b| a < b);
+
         let is_asked = |(_, header): &(u32, SessionHeader)| {
             (header.body.kid, header.body.shard) == (taking.kid, self.shard)
         };
@@ -423,24 +449,29 @@ impl Resupplier {
             tracing::error!(shard = %self.shard, "alarm: a leader shows different sessions than it was asked for");
             return Ok(false);
         }
+
         let keys = self.approver.keys.blocking_lock();
         let collected = collect_page(&keys, &self.trust, update, page.sessions, &page.messages);
         drop(keys);
+
         let count = collected.len();
         let parts: Vec<SuppliedPart> = collected
             .into_iter()
             .map_while(|session| self.entry_to_store(session, taking.have_all_answered))
             .collect();
+
         let approver = &self.approver;
         approver
             .keystore
             .append_parts(self.shard, taking.kid, file, &parts)?;
+
         let before = approver.metrics.resupplied.get();
         let part_count = parts.len() as u64;
         approver.metrics.resupplied.inc_by(part_count);
         if before / PROGRESS_LOG_INTERVAL != (before + part_count) / PROGRESS_LOG_INTERVAL {
             tracing::info!(shard = %self.shard, period = %taking.kid, sessions = before + part_count, "receiving this member's parts of older sessions");
         }
+
         Ok(parts.len() == count)
     }
 
@@ -454,11 +485,13 @@ impl Resupplier {
         let shard = self.shard;
         let sid = session.sid;
         let number = session.number;
+
         let part = match session.collected {
             Ok(CollectedPart { part, refused }) => {
                 if let Some(refusal) = refused.first() {
                     tracing::error!(%shard, %sid, %refusal, "alarm: refusing the keys that another member sent for a session");
                 }
+
                 match part {
                     Ok(part) => Some(part),
                     Err(_) if !have_all_answered => return None,
@@ -470,6 +503,7 @@ impl Resupplier {
                             "no member can supply this member's part of a session; it will be \
                              left out"
                         );
+
                         None
                     }
                 }
@@ -479,6 +513,7 @@ impl Resupplier {
                 None
             }
         };
+
         Some(SuppliedPart { number, sid, part })
     }
 }

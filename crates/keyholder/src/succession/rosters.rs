@@ -69,6 +69,7 @@ pub fn offer_keys(
         DataLock::take(&config.data).context("cannot lock the data folder: stop the approver")?;
     let keystore = Keystore::open(&config.data, config.wrapping.as_ref())
         .context("cannot open the key store")?;
+
     let mut offers = Vec::new();
     for certificate in certificates {
         let body = certificate.body();
@@ -80,9 +81,11 @@ pub fn offer_keys(
         if is_member || keystore.has_certificate(jurisdiction, id) {
             continue;
         }
+
         let trust = trust
             .jurisdiction(jurisdiction)
             .with_context(|| format!("the trust file has no jurisdiction {jurisdiction}"))?;
+
         let draft_keys = match keystore
             .read_draft_keys(jurisdiction, OfferPurpose::BySuccessor(id))?
         {
@@ -95,6 +98,7 @@ pub fn offer_keys(
         };
         offers.push(keys.offer(Digest(id.0), trust, &draft_keys)?);
     }
+
     Ok(offers)
 }
 
@@ -114,6 +118,7 @@ pub fn sign_update(config: &ApproverConfig, proposed: &mut ProposedUpdate) -> an
         .jurisdiction(jurisdiction)
         .with_context(|| format!("the trust file has no jurisdiction {jurisdiction}"))?;
     let certificate = trust.verify_certificate(certificate)?;
+
     let follower = keystore.load_follower(jurisdiction, trust.origin())?;
     let (roster, _) = follower.key_lifecycle().roster(&certificate);
     let signature = keys.sign_update(&roster, proposed, trust)?;
@@ -122,6 +127,7 @@ pub fn sign_update(config: &ApproverConfig, proposed: &mut ProposedUpdate) -> an
     signatures.retain(|existing| (existing.role, existing.slot) != place);
     signatures.push(signature);
     signatures.sort_by_key(|existing| (existing.role, existing.slot));
+
     Ok(())
 }
 
@@ -181,6 +187,7 @@ impl ResupplyTasks {
             .certificates_with_updates()
             .collect();
         certificates.fetch_unknown(connection, changed).await?;
+
         let follower = connection.log();
         let lifecycle = follower.key_lifecycle();
         let now = follower.log_time();
@@ -192,6 +199,7 @@ impl ResupplyTasks {
         {
             return Ok(());
         }
+
         // Wait for a cosigned checkpoint, because a single voter could show an update that no
         // quorum has committed.
         let size = follower.size();
@@ -199,6 +207,7 @@ impl ResupplyTasks {
         if cosigned.is_none_or(|cosigned| cosigned.size() != size) {
             return Ok(());
         }
+
         let seen = certificates.note_updates(lifecycle)?;
         let rosters = lifecycle
             .certificates_with_updates()
@@ -212,12 +221,14 @@ impl ResupplyTasks {
             })
             .map(|certificate| lifecycle.roster(certificate).0)
             .collect();
+
         let changed = ChangedRosters {
             rosters,
             now,
             seen_updates: seen,
         };
         self.changed.send_replace(Arc::new(changed));
+
         let count = follower.partitions().count();
         for partition in self.resupplied_partitions..count {
             let resupplier = Resupplier {
@@ -230,6 +241,7 @@ impl ResupplyTasks {
             };
             tokio::spawn(resupplier.run());
         }
+
         (self.announced, self.resupplied_partitions) = (mark, count);
         Ok(())
     }
@@ -252,11 +264,13 @@ impl Approver {
             .keystore
             .supplied_parts(sessions)
             .map_err(FollowerError::from)?;
+
         // Only the leader claims that a session cannot be re-supplied, so the approver keeps
         // waiting instead of refusing.
         if parts.len() < dealt.len() {
             return Ok(None);
         }
+
         let keys = self.keys.blocking_lock();
         let material = StoredMaterial { parts, capsules };
         let approvable = ApprovableRelease::with_stored_material(checks, material, &keys)

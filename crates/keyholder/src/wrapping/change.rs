@@ -70,6 +70,7 @@ pub fn finish(
     for path in &listing.leftovers {
         remove_leftover(path).map_err(io_error_for(path))?;
     }
+
     let mut count = 0;
     for file in &listing.sealed {
         if let Some(secret) = file.read_outdated(wrapping)? {
@@ -78,9 +79,11 @@ pub fn finish(
             count += 1;
         }
     }
+
     for folder in &listing.folders {
         files::optional(files::sync_folder(folder)).map_err(io_error_for(folder))?;
     }
+
     let path = data.join(HEADER_FILE);
     let mut header = WrappingHeader::read(&path)?;
     header.former = None;
@@ -108,6 +111,7 @@ impl Listing {
                     let Some(rest) = name.and_then(|name| name.strip_prefix(start)) else {
                         continue;
                     };
+
                     if let Some(id) = rest.strip_suffix(end) {
                         let name = format!("{jurisdiction}/{kind}/{id}");
                         listing.sealed.push(SealedFile { path, name });
@@ -115,9 +119,11 @@ impl Listing {
                         listing.leftovers.push(path);
                     }
                 }
+
                 listing.folders.push(folder);
             }
         }
+
         Ok(listing)
     }
 }

@@ -42,6 +42,7 @@ impl Approver {
             let path = source.secret_file().expect("a file");
             files::write_secret(path, &bailiwick_random::bytes()).expect("written");
         }
+
         let store = Keystore::open(&self.data, Some(&self.old)).expect("opens");
         let keys = || DraftKeys::generate(&mut rng(), 2);
         store
@@ -49,7 +50,9 @@ impl Approver {
             .expect("kept");
         store.keep_draft(france(), DRAFT, &keys()).expect("kept");
         store.new_hold_key(france(), HOLD).expect("kept");
+
         let secrets = self.secrets(&self.old).expect("opens");
+
         // An interrupted destruction and an interrupted write have left copies.
         let wrap = KeyFolder::new(&self.data, france()).wrap_path(Digest(HOLD.0));
         std::fs::copy(&wrap, wrap.with_extension("gone")).expect("copied");
@@ -67,6 +70,7 @@ impl Approver {
             Err(KeystoreError::OtherMaster(_)) => return None,
             opened => opened.expect("opens"),
         };
+
         let wrapping = store.wrapping.as_ref().expect("a master key");
         let body = certificate().body;
         let folder = KeyFolder::new(&self.data, france());
@@ -77,6 +81,7 @@ impl Approver {
                 .expect("a seed")
                 .to_vec()
         };
+
         let mut secrets: Secrets = key_ids(&body.id()).take(3).map(seed).collect();
         let draft = store.read_draft_keys(france(), DRAFT).expect("read");
         let reserve = store.reserve_for(france(), &body.periods).expect("read");
@@ -84,6 +89,7 @@ impl Approver {
         secrets.push(draft.expect("a draft").to_bytes().to_vec());
         secrets.push(reserve.to_bytes().to_vec());
         secrets.push(hold.expect("a hold's key").to_bytes().to_vec());
+
         Some(secrets)
     }
 
@@ -101,17 +107,20 @@ impl Approver {
         assert_eq!(self.secrets(&self.new).as_ref(), Some(before));
         let header = std::fs::read(self.data.join(HEADER_FILE)).expect("read");
         assert_eq!(header[..5], [0, 0, 0, 1, 1], "the version that 1.5.0 reads");
+
         let mut paths = vec![self.data.clone()];
         while let Some(path) = paths.pop() {
             if path.is_dir() {
                 paths.extend(files::entries(&path).expect("listed"));
                 continue;
             }
+
             assert!(path.extension().is_none_or(|end| end != "new"), "{path:?}");
             let id = path
                 .file_prefix()
                 .and_then(|name| name.to_str())
                 .expect("a name");
+
             let bytes = std::fs::read(&path).expect("read");
             for kind in ["wrap", "draft", "reserve"] {
                 let name = format!("FR/{kind}/{}", id.trim_start_matches("draft-"));
@@ -138,11 +147,13 @@ fn a_change_overwrites_the_old_files_and_keeps_a_drafts_age() {
     approver.change_key();
     approver.assert_changed(&before, &old_master);
     assert_eq!(approver.secrets(&approver.old), None);
+
     for mut file in old_files {
         let mut bytes = Vec::new();
         file.read_to_end(&mut bytes).expect("read");
         assert_eq!(bytes.iter().max(), Some(&0));
     }
+
     let modified = approver.draft().metadata().and_then(|file| file.modified());
     assert_eq!(modified.expect("a time"), made);
 }
@@ -185,6 +196,7 @@ fn a_rescue_saves_the_keys_and_those_that_are_made_after_it() {
     let store = Keystore::open(&approver.data, Some(&approver.old)).expect("opens");
     let opens = |source| rescue::reopen(&approver.data, &running, source).is_ok();
     assert!(opens(&approver.old));
+
     std::fs::remove_file(folder.path().join("old.key")).expect("lost");
     let rescue = |configured| {
         approver
@@ -207,6 +219,7 @@ fn a_rescue_saves_the_keys_and_those_that_are_made_after_it() {
     // Without the file `wrapping`, a command makes a new master key, which opens nothing.
     std::fs::remove_file(approver.data.join(HEADER_FILE)).expect("lost");
     assert!(!opens(&approver.new));
+
     Wrapping::open(&approver.data, &approver.new, &mut rng()).expect("opens");
     assert!(!opens(&approver.new));
     rescue(&approver.new).expect("rescued");
@@ -221,6 +234,7 @@ fn a_request_counts_only_if_it_is_recent_and_only_its_owner_can_have_written_it(
     let path = folder.path().join("request");
     let file = File::create(&path).expect("made");
     serde_json::to_writer(&file, &request).expect("written");
+
     let owner = file.metadata().expect("a file").uid();
     for (mode, counts) in [(0o664, false), (0o646, false), (0o644, true)] {
         file.set_permissions(Permissions::from_mode(mode))
@@ -231,6 +245,7 @@ fn a_request_counts_only_if_it_is_recent_and_only_its_owner_can_have_written_it(
             "{mode:o}"
         );
     }
+
     assert_eq!(RescueRequest::read(&path, owner), Some(request));
     assert_eq!(RescueRequest::read(&path, owner + 1), None);
     let now = SystemTime::now();

@@ -77,6 +77,7 @@ impl KeyFolder {
         for folder in &folders {
             files::create_private_folder(folder).map_err(io_error_for(folder))?;
         }
+
         let mut wraps = Vec::new();
         for (id, seed) in seeds {
             let mut key = Zeroizing::new([0; 32]);
@@ -89,12 +90,14 @@ impl KeyFolder {
                 wrapping.seal(&self.name("wrap", id), key.as_slice(), rng),
             ));
         }
+
         let [keys, wrapped] = &folders;
         files::sync_folder(keys).map_err(io_error_for(keys))?;
         for (id, wrap) in wraps {
             let path = self.wrap_path(id);
             files::place(&path, &wrap).map_err(io_error_for(&path))?;
         }
+
         files::sync_folder(wrapped).map_err(io_error_for(wrapped))
     }
 

@@ -99,6 +99,7 @@ pub fn audit(data: &Path, now: Timestamp) -> Result<KeyAudit, KeystoreError> {
             }
         }
     }
+
     let order = |rest: &PeriodKeyStatus| (rest.jurisdiction, rest.not_before, rest.kid);
     audit.periods.sort_by_key(order);
     audit.drafts.sort();
@@ -114,6 +115,7 @@ fn period_key_states(
     now: Timestamp,
 ) -> Vec<PeriodKeyStatus> {
     let id = certificate.body.id();
+
     // The seeds are read only to see which are erased, and are zeroed afterwards.
     let seeds = std::fs::read(path.with_extension("keys")).map(Zeroizing::new);
     let plain = |index: u16| {
@@ -125,6 +127,7 @@ fn period_key_states(
             KeyState::Plain
         })
     };
+
     let folder = KeyFolder::new(data, jurisdiction);
     let periods = (0u16..).zip(&certificate.body.periods);
     let rest = |(index, period): (u16, &bailiwick_envelope::certificate::Period)| {
@@ -141,6 +144,7 @@ fn period_key_states(
             overdue: is_present && period.erase_by <= now,
         }
     };
+
     periods.map(rest).collect()
 }
 
@@ -174,6 +178,7 @@ pub fn plain_files(data: &Path) -> Result<Vec<PlainFile>, KeystoreError> {
             }
         }
     }
+
     files.sort_by(|a, b| a.path.cmp(&b.path));
     Ok(files)
 }
@@ -198,6 +203,7 @@ pub fn wrap(
             "it does not contain a list of seeds",
         ));
     };
+
     let folder = KeyFolder::new(data, file.jurisdiction);
     folder.keep_all(wrapping, &file.certificate, &bytes, rng)?;
     let is_present = |(_, seed): &(Digest, &[u8; SEED])| !is_erased(seed);
@@ -210,6 +216,7 @@ pub fn wrap(
             ));
         }
     }
+
     wipe(path).map_err(io_error_for(path))?;
     Ok(seeds.len())
 }

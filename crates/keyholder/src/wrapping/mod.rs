@@ -223,11 +223,13 @@ impl Wrapping {
         if header.method != source.method_code() {
             return Err(KeystoreError::OtherMaster(path));
         }
+
         let secret = read_master_secret(source, &header.salt, false, data)?;
         let master = header.derive_master_key(&secret, &path)?;
         if header.check != *derive_key(&master, &header.salt, "check") {
             return Err(KeystoreError::OtherMaster(path));
         }
+
         let former = match &header.former {
             Some(sealed) => unseal(&master, FORMER, sealed)
                 .ok_or_else(|| damaged_file_error(&path, "its former master keys do not open"))?,
@@ -342,6 +344,7 @@ impl WrappingHeader {
                 _ => return None,
             },
         };
+
         decoder.finish().ok()?;
         let bounded = memory <= COST_CEILING.0 && passes <= COST_CEILING.1 && lanes == COST.2;
         bounded.then_some(note)
@@ -395,6 +398,7 @@ fn read_master_secret(
                 });
         }
     };
+
     Ok(Zeroizing::new(files::read_secret(&path)?.to_vec()))
 }
 

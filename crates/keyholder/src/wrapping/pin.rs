@@ -50,12 +50,14 @@ impl<'a> PinFile<'a> {
         let state = file_fingerprint(&file.metadata().map_err(failed)?);
         let content = io::read_to_string(io::Read::take(file, PIN_LIMIT)).map_err(failed)?;
         let content = Zeroizing::new(content);
+
         let note = data.join(REFUSED);
         if refused_in_this_process().contains(&state)
             || fs::read_to_string(&note).is_ok_and(|refused| refused == state)
         {
             return Err(TokenError::PinRefusedBefore(path.to_owned()));
         }
+
         let line = content.lines().next().unwrap_or_default();
         Ok((Self { path, state, note }, AuthPin::new(line.into())))
     }

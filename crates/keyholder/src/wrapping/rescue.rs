@@ -145,14 +145,17 @@ impl Approver {
                 .context("the approver was started without `wrapping`")?;
             request.execute(data, running, &configured)?;
             self.disk_check.repeat();
+
             self.reopen_wrapping()
         });
+
         let error = outcome.err().map(|error| format!("{error:#}"));
         tracing::warn!(key = ?request.wrapping, error, "root has asked to wrap the keys under this key");
         let reply = format!("{} {}", request.id, error.unwrap_or_default());
         if let Err(error) = files::replace(&data.join(REPLY_FILE), reply.as_bytes()) {
             tracing::error!(%error, "cannot reply to `bailiwick key rescue`");
         }
+
         Some(request.id)
     }
 }

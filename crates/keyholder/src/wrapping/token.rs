@@ -149,17 +149,20 @@ impl TokenKey {
                 place.insert(Pkcs11::new(&self.module).map_err(token_error_for("load"))?)
             }
         };
+
         match library.initialize(CInitializeArgs::new(CInitializeFlags::OS_LOCKING_OK)) {
             // The previous use may have failed to finalise it.
             Ok(()) | Err(Error::Pkcs11(RvError::CryptokiAlreadyInitialized, _)) => {}
             Err(source) => return Err(token_error_for("start")(source)),
         }
+
         let secret = self
             .open_session(library, data)
             .and_then(|session| self.sign(&session, salt, make));
         if let Err(error) = library.clone().finalize() {
             tracing::warn!(%error, "cannot finalise the token's library");
         }
+
         secret
     }
 
@@ -177,6 +180,7 @@ impl TokenKey {
             (None, false) => return Err(self.key_lookup_error(0)),
         };
         self.check_not_extractable(session, key)?;
+
         let mac = session
             .sign(&Mechanism::Sha256Hmac, key, salt)
             .map_err(token_error_for("compute with the key"))?;
@@ -198,6 +202,7 @@ impl TokenKey {
                 matching_slots.push((slot, info));
             }
         }
+
         let [(slot, info)] = &matching_slots[..] else {
             let label = self.token.clone();
             let count = matching_slots.len();
@@ -206,10 +211,12 @@ impl TokenKey {
                 found: count,
             });
         };
+
         let session = library
             .open_rw_session(*slot)
             .map_err(token_error_for("open a session"))?;
         check_attempts(info)?;
+
         let (file, pin) = PinFile::read(&self.pin_file, data)?;
         match session.login(UserType::User, Some(&pin)) {
             Ok(()) => file.clear_refusal(),
@@ -223,6 +230,7 @@ impl TokenKey {
             )) => return Err(file.record_refusal()),
             Err(source) => return Err(token_error_for("accept the PIN")(source)),
         }
+
         Ok(session)
     }
 
@@ -267,6 +275,7 @@ impl TokenKey {
             self.label_attribute(),
         ];
         let mut generate_as = |kind: &[Attribute]| generate(&[&common[..], kind].concat());
+
         let generic = Attribute::KeyType(KeyType::GENERIC_SECRET);
         match generate_as(&[generic, Attribute::ValueLen(32.into())]) {
             // After any other error the key may exist, and a second one would share its label.

@@ -56,14 +56,17 @@ fn keys_move_between_tokens_and_no_use_leaves_anything_open() {
     } else {
         "/usr".into()
     };
+
     let module = root.join("lib/softhsm/libsofthsm2.so");
     let Some(folder) = std::env::var_os(CHILD).map(PathBuf::from) else {
         let folder = tempfile::tempdir().expect("a folder");
         let [tokens, config] = ["tokens", "softhsm2.conf"].map(|name| folder.path().join(name));
         std::fs::create_dir(&tokens).expect("made");
+
         let setting = format!("directories.tokendir = {}\n", tokens.display());
         std::fs::write(&config, setting).expect("written");
         std::fs::write(folder.path().join("pin"), "4321\n").expect("written");
+
         let run = |command: &mut Command| {
             let output = command
                 .env("SOFTHSM2_CONF", &config)
@@ -72,18 +75,21 @@ fn keys_move_between_tokens_and_no_use_leaves_anything_open() {
             assert!(output.status.success(), "{output:?}");
             String::from_utf8_lossy(&output.stdout).into_owned()
         };
+
         for label in ["first", "second"] {
             run(Command::new(root.join("bin/softhsm2-util"))
                 .args(["--init-token", "--free", "--label", label])
                 .args(["--so-pin", "8765", "--pin", "4321", "--module"])
                 .arg(&module));
         }
+
         let printed = run(Command::new(std::env::current_exe().expect("this program"))
             .arg("keys_move_between_tokens")
             .env(CHILD, folder.path()));
         assert!(printed.contains("1 passed"), "{printed}");
         return;
     };
+
     let token = |label| MasterSource::Token(token_key(&folder, &module, label));
     let mut approver = Approver::at(&folder);
     let (before, mut master) = approver.fill();
@@ -107,9 +113,11 @@ fn keys_move_between_tokens_and_no_use_leaves_anything_open() {
             .len()
     };
     let at_first = open_files();
+
     for _ in 0..50 {
         reopen().expect("opens");
     }
+
     assert_eq!(open_files(), at_first);
     let maps = std::fs::read_to_string("/proc/self/maps").expect("read");
     assert!(maps.contains("libsofthsm2"), "the library was unloaded");
@@ -119,6 +127,7 @@ fn keys_move_between_tokens_and_no_use_leaves_anything_open() {
     std::fs::rename(&tokens, &away).expect("moved");
     std::fs::create_dir(&tokens).expect("made");
     assert!(reopen().is_err());
+
     std::fs::rename(&away, &tokens).expect("moved");
     reopen().expect("opens");
 }

@@ -20,6 +20,7 @@ impl Measurement {
             .split([' ', ','])
             .filter_map(|word| word.parse().ok())
             .collect();
+
         let candidates = match (&instants[..], &numbers[..]) {
             (&[from, until], []) => vec![
                 Self::Validity { from, until },
@@ -52,6 +53,7 @@ impl Measurement {
             }],
             _ => return None,
         };
+
         // Comparing the texts keeps the wording in one place.
         candidates
             .into_iter()
@@ -113,6 +115,7 @@ mod tests {
             max_records: 1000,
             selected,
         };
+
         for (measurement, text) in [
             (
                 Measurement::Validity {
@@ -156,6 +159,7 @@ mod tests {
             assert_eq!(measurement.to_string(), text);
             assert_eq!(Measurement::parse(text), Some(measurement));
         }
+
         for text in [
             "",
             "3 scope lines",

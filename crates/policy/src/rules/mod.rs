@@ -46,6 +46,7 @@ impl<'a> Context<'a> {
         let order = facts.case.map(|case| &case.order);
         let named = order.map(|order| &order.instrument);
         let instruments = policy.law().map(|law| &law.instruments);
+
         Self {
             policy,
             facts,
@@ -142,12 +143,14 @@ impl<'a> Context<'a> {
         let Some(needed) = self.policy.quorum().rights_panel else {
             return false;
         };
+
         let panel: BTreeSet<&Name> = self
             .facts
             .case
             .map_or(&[][..], |case| &case.panel)
             .iter()
             .collect();
+
         let decided: BTreeSet<&Name> = self
             .facts
             .decisions
@@ -246,6 +249,7 @@ pub(crate) fn apply(rule: RuleId, context: &Context<'_>) -> Finding {
         RuleId::R29 => request::logged_and_included(facts),
         RuleId::R30 => request::recipient_belongs(facts),
     };
+
     // A rule that exits early, because it is inapplicable or lacks its facts, still has an ordinary
     // outcome.
     found.unwrap_or_else(|early| early)

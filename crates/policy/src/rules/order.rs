@@ -30,14 +30,17 @@ pub(super) fn authority_known(context: &Context<'_>) -> Ruling {
     {
         return fail(code, reason);
     }
+
     let Some(case) = context.facts.case else {
         if asked.as_str() == DRILL {
             return fail(invalid, Reason::NotADrill);
         }
+
         // The order is not available. A policy without instruments needs only its list of allowed
         // authorities. In a policy with instruments, rule R02 fails for the missing order.
         return passed(evidence);
     };
+
     match &case.authority {
         _ if case.order.authority != *asked => {
             fail(Code::ManifestErrors, Reason::OtherAuthorityNamed)
@@ -117,6 +120,7 @@ fn admission_fault(context: &Context<'_>) -> Option<(Code, Reason)> {
         None if reach.registered.contains_key(&request.forum) => Reason::AuthorityNotRegistered,
         _ => Reason::AuthorityNotListed,
     };
+
     Some((Code::InvalidIssuingAuthority, reason))
 }
 
@@ -186,6 +190,7 @@ pub(super) fn sender_is_officer(context: &Context<'_>) -> Ruling {
     let Some(document) = &case.document else {
         return fail(Reason::OrderUnsigned);
     };
+
     let key = match document.signed_by {
         SignedBy::Officer(key) => key,
         SignedBy::Seal {
@@ -197,6 +202,7 @@ pub(super) fn sender_is_officer(context: &Context<'_>) -> Ruling {
             return confirmed_by_call(context, case, is_signed);
         }
     };
+
     match &case.officer {
         None => fail(Reason::OfficerNotRegistered),
         Some(officer) if officer.name != case.order.officer => fail(Reason::OtherOfficerRegistered),
@@ -230,12 +236,14 @@ fn sealed_by_authority(
     if !context.is_forum {
         return not_applicable("the forum's own policy says");
     }
+
     if !context
         .instrument
         .is_some_and(|instrument| instrument.accepts_seals)
     {
         return failed(Code::Authenticity, Reason::SealNotAccepted, evidence);
     }
+
     let reason = if not_revoked {
         Reason::SealedFilesToCompare
     } else {
@@ -250,6 +258,7 @@ fn sealed_by_authority(
 /// is refused unless both policies accept it. R21 then requires the rights panel.
 fn confirmed_by_call(context: &Context<'_>, case: &CaseFacts, is_signed: bool) -> Ruling {
     let evidence = "transcription and call-back looked at";
+
     // The custody jurisdiction's policy does not list another forum's instruments, so at least one
     // of its own instruments must accept a call-back in place of a signature.
     let is_accepted = if context.is_forum {
@@ -262,9 +271,11 @@ fn confirmed_by_call(context: &Context<'_>, case: &CaseFacts, is_signed: bool) -
     if !is_accepted {
         return failed(Code::Authenticity, Reason::CallBackNotAccepted, evidence);
     }
+
     if Context::is_emergency(case) && !emergency_evidence(context, case).by_call_back {
         return failed(Code::Authenticity, Reason::EmergencyUnsigned, evidence);
     }
+
     match call_back_fault(context, case) {
         // If the authority denied the order in the call-back, refuse the request, whether or not
         // the clerk has signed the transcription.
@@ -351,9 +362,11 @@ pub(super) fn issuer_allowed(context: &Context<'_>) -> Ruling {
         }
         Some(_) => {}
     }
+
     if forum.terms.issuers.contains(&issuer) || forum.terms.validated_others {
         return passed(evidence);
     }
+
     fail(Reason::IssuerNotAllowed)
 }
 
@@ -365,6 +378,7 @@ pub(super) fn validator_present(context: &Context<'_>) -> Ruling {
     if forum.terms.issuers.contains(&order.issuer) {
         return not_applicable("the issuer may issue alone");
     }
+
     let evidence = format!("issued by {}", order.issuer);
     let fail = |code, reason| failed(code, reason, evidence.clone());
     let Some(validator) = &order.validator else {
@@ -376,9 +390,11 @@ pub(super) fn validator_present(context: &Context<'_>) -> Ruling {
             fail(Code::InvalidIssuingAuthority, Reason::ValidatorMissing)
         };
     };
+
     if !forum.terms.issuers.contains(&validator.kind) {
         return fail(Code::InvalidIssuingAuthority, Reason::ValidatorNotAllowed);
     }
+
     let signed = forum
         .case
         .document
@@ -409,11 +425,13 @@ pub(super) fn document_valid(context: &Context<'_>) -> Ruling {
     let Some(document) = &case.document else {
         return fail(Code::Incomplete, Reason::DocumentsMissing);
     };
+
     // The request has the digest of the encrypted order document, and the order has the digest of
     // its files.
     if document.digest != request.documents || document.attachments != order.documents {
         return fail(Code::Authenticity, Reason::DocumentsDiffer);
     }
+
     let certified = document.certificate_from <= document.signed_at
         && document.signed_at < document.certificate_until;
     if !certified {
@@ -422,6 +440,7 @@ pub(super) fn document_valid(context: &Context<'_>) -> Ruling {
     if document.signed_at < order.issued_at {
         return fail(Code::ManifestErrors, Reason::SignedBeforeIssue);
     }
+
     let received = context.facts.received_at.unwrap_or(now);
     if received < order.valid_from || received < order.issued_at {
         return fail(Code::ManifestErrors, Reason::OrderNotValidYet);
@@ -429,6 +448,7 @@ pub(super) fn document_valid(context: &Context<'_>) -> Ruling {
     if now >= order.valid_until {
         return fail(Code::Expired, Reason::OrderExpired);
     }
+
     passed(evidence)
 }
 
@@ -446,10 +466,12 @@ pub(super) fn legal_basis_cited(context: &Context<'_>) -> Ruling {
     if !context.is_forum {
         return not_applicable("the forum's own policy says");
     }
+
     let case = context.case()?;
     if case.order.legal_basis.trim() != cited {
         return failed(Code::ManifestErrors, Reason::OtherLegalBasis, evidence);
     }
+
     let known = context.instrument.is_some_and(|instrument| {
         instrument
             .legal_bases
@@ -459,6 +481,7 @@ pub(super) fn legal_basis_cited(context: &Context<'_>) -> Ruling {
                 None => cited.contains(basis.as_str()),
             })
     });
+
     if known {
         passed(evidence)
     } else {
@@ -475,10 +498,12 @@ pub(super) fn reference_and_offence(context: &Context<'_>) -> Ruling {
     if request.reference.trim().is_empty() {
         return failed(Code::Incomplete, Reason::ReferenceMissing, evidence);
     }
+
     let case = context.case()?;
     if case.order.reference != request.reference {
         return failed(Code::ManifestErrors, Reason::OtherReference, evidence);
     }
+
     match &case.order.offence {
         None if context.is_subject_access() => passed(evidence),
         None => context.failed_unless_victim(Code::Incomplete, Reason::OffenceMissing, evidence),

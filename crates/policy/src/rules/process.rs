@@ -27,6 +27,7 @@ pub(super) fn not_answered_before(context: &Context<'_>) -> Ruling {
     let Some(earlier) = &case.earlier else {
         return Err(unknown(Reason::EarlierNotLookedUp, "none"));
     };
+
     let evidence = format!("{} earlier requests", earlier.len());
     let known: Vec<&ScopeLine> = earlier
         .iter()
@@ -40,6 +41,7 @@ pub(super) fn not_answered_before(context: &Context<'_>) -> Ruling {
     if !known.is_empty() && request.scope.iter().all(|line| is_covered(line, &known)) {
         return failed(Code::Duplicate, Reason::AnsweredBefore, evidence);
     }
+
     let shares_subject = |previous: &EarlierFact| {
         let is_asked =
             |line: &ScopeLine| request.scope.iter().any(|own| own.subject == line.subject);
@@ -49,6 +51,7 @@ pub(super) fn not_answered_before(context: &Context<'_>) -> Ruling {
         .iter()
         .filter(|previous| previous.is_for_last_address && shares_subject(previous))
         .count();
+
     let shopped = earlier
         .iter()
         .any(|previous| previous.documents == request.documents || shares_subject(previous));
@@ -91,6 +94,7 @@ fn is_covered(asked: &ScopeLine, known: &[&ScopeLine]) -> bool {
             .map(|line| (line.from, line.to))
             .collect();
         windows.sort();
+
         let covered = windows.into_iter().fold(asked.from, |covered, (from, to)| {
             if from <= covered {
                 covered.max(to)
@@ -113,6 +117,7 @@ pub(super) fn emergency_stated(context: &Context<'_>) -> Ruling {
     if !Context::is_emergency(case) {
         return not_applicable("no emergency");
     }
+
     let forum = context.forum()?;
     let evidence = "threat, call-back and cap looked at";
     let fail = |code, reason| failed(code, reason, evidence);
@@ -122,6 +127,7 @@ pub(super) fn emergency_stated(context: &Context<'_>) -> Ruling {
     if case.order.threat.is_none() {
         return fail(Code::InsufficientInformation, Reason::ThreatMissing);
     }
+
     let is_unsigned = is_sealed(case) || is_transcribed(case);
     if case.authority.is_none() || (case.officer.is_none() && !is_unsigned) {
         return fail(Code::Authenticity, Reason::EmergencyOfficerUnknown);
@@ -129,6 +135,7 @@ pub(super) fn emergency_stated(context: &Context<'_>) -> Ruling {
     if let Some((code, reason)) = call_back_fault(context, case) {
         return fail(code, reason);
     }
+
     let limit = forum.law.intake.emergencies_per_officer_day;
     match case.officer.as_ref().filter(|_| !is_unsigned) {
         Some(officer) if officer.emergencies_today >= limit => {
@@ -181,6 +188,7 @@ pub(super) fn validation_timed(context: &Context<'_>) -> Ruling {
         .document
         .as_ref()
         .and_then(|document| document.validated_by.as_ref());
+
     let competent = |kind| forum.terms.issuers.contains(&kind);
     let alone = competent(order.issuer)
         || order.validator.is_some()
@@ -191,6 +199,7 @@ pub(super) fn validation_timed(context: &Context<'_>) -> Ruling {
     let Some(within) = forum.terms.validate_within_hours else {
         return not_applicable("no later validation; R06 asks for a validator");
     };
+
     let evidence = Measurement::ValidationPeriod { hours: within }.to_string();
     let received = context.facts.received_at.unwrap_or(context.facts.now);
     match forum.case.validate_by {
@@ -219,18 +228,22 @@ pub(super) fn enforcing_authority_notified(context: &Context<'_>) -> Ruling {
     let Some(notify) = forum.terms.notify else {
         return not_applicable("no notification for this category of data");
     };
+
     let evidence = format!("window of {} hours", notify.window_hours);
     let code = Code::EnforcingAuthority;
     let now = context.facts.now;
     let notification = forum.case.notification;
     let by_authority = notify.by == Party::IssuingAuthority;
+
     let notified_at = match notify.by {
         Party::Provider => notification.map(|notification| notification.notified_at),
         Party::IssuingAuthority => Some(context.facts.received_at.unwrap_or(now)),
     };
+
     let Some(notified_at) = notified_at else {
         return needs_human(Reason::EnforcingNotNotified, evidence);
     };
+
     let delay = EntryDelay::of(forum.case, context.facts.received_at.unwrap_or(now));
     let over = notified_at.plus(delay.wait(notify)) <= now;
     let answer = notification.map_or(EnforcingAnswer::None, |notification| notification.answer);
@@ -255,6 +268,7 @@ pub(super) fn notice_recorded(context: &Context<'_>) -> Ruling {
         days: notice.gag_max_days,
     }
     .to_string();
+
     let most = Duration::from_secs(u64::from(notice.gag_max_days) * 86_400);
     let fail = |code, reason| failed(code, reason, evidence.clone());
     match forum.case.notice {

@@ -38,6 +38,7 @@ pub(super) fn identifiers_unique(facts: &RequestFacts<'_>) -> Ruling {
     } else {
         return passed(evidence);
     };
+
     failed(Code::ManifestErrors, reason, evidence)
 }
 
@@ -80,14 +81,17 @@ pub(super) fn window_bounded(context: &Context<'_>) -> Ruling {
         .map(length)
         .max()
         .unwrap_or(0);
+
     let allowed = match policy.search().filter(|_| is_search) {
         Some(search) => search.max_minutes,
         None => limits.max_window_minutes,
     };
+
     let evidence = format!("{longest} of {allowed} minutes");
     if request.scope.iter().any(|line| line.from >= line.to) {
         return failed(Code::ManifestErrors, Reason::WindowReversed, evidence);
     }
+
     // Windows are rounded outward to whole minutes, so a request's window may end up to one minute
     // in the future.
     if request
@@ -97,6 +101,7 @@ pub(super) fn window_bounded(context: &Context<'_>) -> Ruling {
     {
         return failed(Code::ManifestErrors, Reason::WindowInFuture, evidence);
     }
+
     let most = context
         .terms()?
         .map_or(u32::MAX, |terms| terms.max_window_minutes);
@@ -109,16 +114,19 @@ pub(super) fn window_bounded(context: &Context<'_>) -> Ruling {
         .to_string();
         return failed(Code::Overbroad, Reason::WindowTooLong, evidence);
     }
+
     if let Some(case) = facts.case
         && let Some(ruling) = points_exact(case, context, &evidence)
     {
         return ruling;
     }
+
     // Without the earlier requests, the approver cannot tell whether the order has opened another
     // minute. R20 says so too, but a policy need not enable it.
     if is_last && facts.case.is_some_and(|case| case.earlier.is_none()) {
         return Err(unknown(Reason::EarlierNotLookedUp, &evidence));
     }
+
     let history = |line: &ScopeLine| {
         let bound = limits
             .max_identify_minutes
@@ -128,6 +136,7 @@ pub(super) fn window_bounded(context: &Context<'_>) -> Ruling {
     if request.purpose == Purpose::Identify && request.scope.iter().any(history) {
         return context.reviewed(Reason::IdentificationOverHistory, evidence);
     }
+
     passed(evidence)
 }
 
@@ -152,9 +161,11 @@ fn points_exact(case: &CaseFacts, context: &Context<'_>, evidence: &str) -> Opti
             None
         }
     };
+
     if let Some((code, reason)) = case.points.iter().find_map(wrong) {
         return Some(failed(code, reason, evidence));
     }
+
     let unsure = |point: &AttributionPoint| {
         point.address.is_ipv4() && point.shared.is_none() && point.port.is_none()
     };
@@ -196,6 +207,7 @@ pub(super) fn subjects_and_records(context: &Context<'_>) -> Ruling {
     if let Some(several) = several_people(policy, facts) {
         return several;
     }
+
     let limits = policy.limits();
     let request = facts.request;
     let named = facts
@@ -206,15 +218,18 @@ pub(super) fn subjects_and_records(context: &Context<'_>) -> Ruling {
         .subject_count()
         .saturating_sub(facts.repeated_subjects)
         .min(named);
+
     let most = context
         .terms()?
         .map_or(u32::MAX, |terms| terms.max_subjects);
     let max_subjects = limits.max_subjects.min(most);
+
     let max_records = match request.purpose {
         Purpose::Identify | Purpose::History => limits.max_records,
         // A search selects sessions rather than records, and does not disclose them.
         Purpose::Search => SELECTION_RECORDS,
     };
+
     let evidence = Measurement::RequestSize {
         subjects: u32::try_from(count).unwrap_or(u32::MAX),
         max_subjects,
@@ -223,6 +238,7 @@ pub(super) fn subjects_and_records(context: &Context<'_>) -> Ruling {
         selected: facts.selected,
     }
     .to_string();
+
     let reason = if request.scope.is_empty() {
         Reason::SubjectsMissing
     } else if count > max_subjects as usize {
@@ -237,6 +253,7 @@ pub(super) fn subjects_and_records(context: &Context<'_>) -> Ruling {
     } else {
         return passed(evidence);
     };
+
     failed(Code::Overbroad, reason, evidence)
 }
 
@@ -287,6 +304,7 @@ pub(super) fn kinds_allowed(context: &Context<'_>) -> Ruling {
         .iter()
         .flat_map(|line| line.categories.iter().copied())
         .collect();
+
     let is_search = request.purpose == Purpose::Search;
     let order = facts.case.map(|case| &case.order);
     let (asked, purpose) =
@@ -294,6 +312,7 @@ pub(super) fn kinds_allowed(context: &Context<'_>) -> Ruling {
             Some(order) => (&order.scope.kinds, order.scope.purpose),
             None => (&named, request.purpose),
         };
+
     let evidence = format!(
         "{} kinds asked, {} allowed",
         asked.len(),
@@ -306,6 +325,7 @@ pub(super) fn kinds_allowed(context: &Context<'_>) -> Ruling {
         if is_search && !named.iter().all(is_allowed) {
             return failed(Code::ServiceNotCovered, Reason::SearchNotAllowed, evidence);
         }
+
         if let Some(kind) = order.and_then(|order| order.not_searched(policy)) {
             let reason = match kind {
                 Category::Phone => Reason::NumberForAccount,
@@ -314,6 +334,7 @@ pub(super) fn kinds_allowed(context: &Context<'_>) -> Ruling {
             return failed(Code::ServiceNotCovered, reason, evidence);
         }
     }
+
     let terms = context.terms()?;
     let kinds = terms.map_or(policy.kinds(), |terms| &terms.kinds);
     let is_for_last_address = asked.contains(&Category::Ip)
@@ -330,6 +351,7 @@ pub(super) fn kinds_allowed(context: &Context<'_>) -> Ruling {
     } else {
         return passed(evidence);
     };
+
     failed(Code::ServiceNotCovered, reason, evidence)
 }
 
@@ -343,6 +365,7 @@ pub(super) fn forum_reaches(context: &Context<'_>) -> Ruling {
     let forums = &policy.reach().forums;
     let evidence = format!("{} forums allowed", forums.len());
     let of_custody = policy.jurisdiction() == request.jurisdiction;
+
     let of_forum = policy.jurisdiction() == request.forum;
     let reason = if !of_custody && !of_forum {
         Reason::PolicyOfOtherState
@@ -369,6 +392,7 @@ pub(super) fn forum_reaches(context: &Context<'_>) -> Ruling {
             Some(_) => return passed(evidence),
         }
     };
+
     failed(Code::NotReachableUseMla, reason, evidence)
 }
 
@@ -379,6 +403,7 @@ pub(super) fn separate_persons(policy: &Policy, facts: &RequestFacts<'_>) -> Rul
     if facts.stage == Stage::Intake {
         return not_applicable("nobody has decided yet");
     }
+
     let evidence = format!("{} decisions", facts.decisions.len());
     let fail = |reason| failed(Code::Authenticity, reason, evidence.clone());
     let mut persons: BTreeSet<&Name> = BTreeSet::new();
@@ -399,6 +424,7 @@ pub(super) fn separate_persons(policy: &Policy, facts: &RequestFacts<'_>) -> Rul
             return fail(Reason::SlotDecidedTwice);
         }
     }
+
     let met = Role::ALL.into_iter().all(|role| {
         let decided = slots.iter().filter(|(decided, _)| *decided == role).count();
         let needed = policy.quorum().of(role);
@@ -423,6 +449,7 @@ pub(super) fn policies_pinned(policy: &Policy, facts: &RequestFacts<'_>) -> Ruli
         let at_hand = if is_custody { own.custody } else { own.forum };
         (equal && same).then_some(at_hand)
     });
+
     let reason = if own != Some(policy.digest()) {
         Reason::OtherPolicies
     } else if policy.in_force() > facts.now {
@@ -463,6 +490,7 @@ pub(super) fn recipient_belongs(facts: &RequestFacts<'_>) -> Ruling {
         .recipients
         .iter()
         .find(|known| known.name == asked.name && known.key == key);
+
     let reason = match known {
         None => Reason::OtherRecipientKey,
         Some(known) if known.certificate != asked.certificate => Reason::OtherRecipientCertificate,
@@ -474,5 +502,6 @@ pub(super) fn recipient_belongs(facts: &RequestFacts<'_>) -> Ruling {
         }
         Some(_) => return passed(evidence),
     };
+
     failed(Code::Authenticity, reason, evidence)
 }

@@ -17,6 +17,7 @@ pub(super) fn offence_threshold(context: &Context<'_>) -> Ruling {
     let Some(minimum) = forum.terms.minimum_offence_years else {
         return passed("any offence");
     };
+
     let evidence = Measurement::OffenceThreshold { years: minimum }.to_string();
     match &forum.case.order.offence {
         None => failed(Code::Incomplete, Reason::OffenceMissing, evidence),
@@ -40,6 +41,7 @@ pub(super) fn dual_criminality(context: &Context<'_>) -> Ruling {
     if !context.law()?.safeguards.dual_criminality {
         return not_applicable("the policy does not ask for it");
     }
+
     let listed = context
         .instrument
         .and_then(|instrument| instrument.terms(context.category));
@@ -49,6 +51,7 @@ pub(super) fn dual_criminality(context: &Context<'_>) -> Ruling {
     {
         return not_applicable("a listed offence");
     }
+
     let evidence = "custody and establishment";
     match case.dual_criminality {
         None => Err(unknown(Reason::DualCriminalityNotLookedUp, evidence)),
@@ -66,6 +69,7 @@ pub(super) fn speech_or_political(context: &Context<'_>) -> Ruling {
     let safeguards = &context.law()?.safeguards;
     let evidence = format!("case type {}", case.order.case_type);
     let offence = case.order.offence.as_ref().map(|offence| &offence.code);
+
     // With the exception, R09 sends an order without an offence to the rights panel.
     if offence.is_none() && !context.has_victim_exception {
         return failed(Code::Incomplete, Reason::OffenceMissing, evidence);
@@ -73,6 +77,7 @@ pub(super) fn speech_or_political(context: &Context<'_>) -> Ruling {
     if let Some(code) = offence.and_then(|offence| safeguards.refused_offences.get(offence)) {
         return failed(*code, Reason::OffenceNeverAnswered, evidence);
     }
+
     let elsewhere = case.needs_panel_elsewhere.then_some(Reason::PanelElsewhere);
     match reason_for_panel(safeguards, &case.order).or(elsewhere) {
         Some(reason) => context.escalated(reason, evidence),
@@ -94,9 +99,11 @@ pub(super) fn subject_is_suspect(context: &Context<'_>) -> Ruling {
             &evidence,
         );
     }
+
     if !safeguards.require_suspect {
         return not_applicable("the policy does not ask for it");
     }
+
     match role {
         SubjectRole::Suspect | SubjectRole::Accused => passed(evidence),
         SubjectRole::Convicted => context.reviewed(Reason::SubjectConvicted, evidence),
@@ -140,6 +147,7 @@ pub(super) fn protected_subject(context: &Context<'_>) -> Ruling {
         Some(PanelRefusal::AfterApproval) => context.facts.stage == Stage::Intake,
         None => false,
     };
+
     match &case.protected {
         None => Err(unknown(Reason::ProtectionNotLookedUp, "no markers")),
         Some(_) if was_refused && !context.is_subject_access() => {

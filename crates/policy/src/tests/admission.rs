@@ -23,6 +23,7 @@ fn an_unlisted_authority_needs_its_state_its_kind_and_a_logged_entry() {
         let mut world = World::new();
         world.policy = european(SETTING, setting);
         let lawful = world.case.authority.clone().unwrap();
+
         // The order always claims to be a court's.
         world.case.order.issuer = IssuerKind::Court;
         for id in [
@@ -36,6 +37,7 @@ fn an_unlisted_authority_needs_its_state_its_kind_and_a_logged_entry() {
                 world.case.order.instrument = name(DRILL);
                 world.case.order.scope.subjects = vec![INVENTED.to_owned()];
             }
+
             for bits in 0..32 {
                 let [is_court, is_active, is_logged, is_registered, is_handed] =
                     [1, 2, 4, 8, 16].map(|bit| bits & bit != 0);
@@ -46,18 +48,22 @@ fn an_unlisted_authority_needs_its_state_its_kind_and_a_logged_entry() {
                 } else {
                     IssuerKind::Police
                 };
+
                 entry.is_logged = is_logged;
                 if !is_active {
                     entry.status = AuthorityStatus::Suspended;
                 }
+
                 let is_admitted = admitted == Some(entry.kind) && is_logged && id != DRILL;
                 world.case.authority = is_registered.then_some(entry);
                 world.handed = is_handed;
+
                 let expected = if id == "amtsgericht-berlin" {
                     !is_handed || (is_registered && is_active)
                 } else {
                     is_handed && is_registered && is_active && is_admitted
                 };
+
                 let passes = world.outcome(RuleId::R01) == Outcome::Pass;
                 assert_eq!(passes, expected, "{setting} {id} {bits:05b}");
             }
@@ -72,6 +78,7 @@ fn a_drill_cannot_ask_about_a_real_user() {
     let court = "amtsgericht-berlin";
     let usual = world.case.order.instrument.clone();
     let longer = format!("{INVENTED}0");
+
     let [upper, word] = ["F", "g"].map(|letter| INVENTED.replace('f', letter));
     for (authority, instrument, subjects, passes) in [
         (DRILL, DRILL, &[INVENTED][..], true),
@@ -94,6 +101,7 @@ fn a_drill_cannot_ask_about_a_real_user() {
         let order = &mut world.case.order;
         (order.authority, order.instrument) = (name(authority), name(instrument));
         order.scope.subjects = subjects.iter().copied().map(String::from).collect();
+
         let outcome = world.outcome(RuleId::R01);
         assert_eq!(
             outcome == Outcome::Pass,
@@ -101,6 +109,7 @@ fn a_drill_cannot_ask_about_a_real_user() {
             "{authority} {instrument} {subjects:?}"
         );
     }
+
     (world.request.authority, world.handed) = (name(DRILL), false);
     assert_ne!(
         world.outcome(RuleId::R01),

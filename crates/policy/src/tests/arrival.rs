@@ -50,6 +50,7 @@ fn the_decision_and_the_wait_count_from_arrival() {
         assert_eq!(overdue_at_entry(&terms), overdue, "{days}");
         assert_eq!(overdue.is_none().then_some(terms.decide_within_s), left_s);
         assert_eq!(terms.window_s, wait_days * DAY_S, "{days}");
+
         let to_object_s = terms.objection_s.max(terms.window_s);
         assert_eq!(to_object_s, 10 * DAY_S, "an objection still counts: {days}");
         let shortened_s = wait_shortened_by(&terms).map(|by| by.as_secs());
@@ -59,6 +60,7 @@ fn the_decision_and_the_wait_count_from_arrival() {
         );
         assert_eq!(is_wait_prolonged(&terms), is_prolonged, "{days}");
     }
+
     let mut future = arrived(0);
     future.case.arrived_at = Some(Timestamp(NOON.0 + DAY));
     assert_eq!(terms(&future), terms(&arrived(0)));

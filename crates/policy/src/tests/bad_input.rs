@@ -282,6 +282,7 @@ fn json_and_system() -> Vec<(&'static str, String)> {
         let text = text.replacen("\"protected\": []", &points, 1);
         parse_past_requests(&text).unwrap_err().to_string()
     };
+
     let place = |text: String| text.split(" at line").next().unwrap_or_default().to_owned();
     vec![
         ("address 010.0.0.1", place(past("010.0.0.1"))),
@@ -348,6 +349,7 @@ fn the_table_of_refusals_is_what_the_code_says() {
         assert!(!refusal.is_empty(), "{input}");
         table.push_str(&format!("| {input} | {refusal} |\n"));
     }
+
     let begin = "<!-- bad input -->\n";
     let stated = REFUSALS
         .split_once(begin)
@@ -373,9 +375,11 @@ fn the_document_names_every_code_and_state_and_only_known_rules() {
         .filter(is_rule)
         .collect();
     assert!(!rules.is_empty());
+
     for rule in rules {
         assert!(rule.parse::<R>().is_ok(), "there is no rule {rule}");
     }
+
     let (_, section) = DOCUMENT.split_once("## Refusal codes").unwrap();
     let (section, _) = section.split_once("\n## ").unwrap();
     let mut codes: Vec<&str> = section
@@ -385,9 +389,11 @@ fn the_document_names_every_code_and_state_and_only_known_rules() {
         .filter(|code| !code.contains(char::is_whitespace))
         .collect();
     codes.sort_unstable();
+
     let mut known = RefusalCode::ALL.map(RefusalCode::as_str);
     known.sort_unstable();
     assert_eq!(codes, known);
+
     for state in RequestState::ALL {
         assert!(DOCUMENT.contains(&format!("`{state}`")), "{state}");
     }
@@ -401,6 +407,7 @@ fn tests_elsewhere_that_the_table_names_exist() {
     let (_, rest) = REFUSALS.split_once(begin).unwrap();
     let (rows, _) = rest.split_once("<!-- end -->").unwrap();
     let root = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("../..");
+
     let mut count = 0;
     for row in rows.lines().filter(|row| row.contains('`')) {
         let mut quoted = row.split('`').skip(1).step_by(2);
@@ -413,6 +420,7 @@ fn tests_elsewhere_that_the_table_names_exist() {
         );
         count += 1;
     }
+
     assert!(count >= 5, "{count} rows");
 }
 
@@ -441,6 +449,7 @@ fn only_an_order_for_the_phone_number_needs_no_period() {
         order.scope.window_at(Timestamp(u64::MAX)).1,
         order.valid_until
     );
+
     let bounded = Order::parse(ORDER).unwrap().scope;
     assert_eq!(bounded.window_at(entered), (bounded.from, bounded.to));
 }

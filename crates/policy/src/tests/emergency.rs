@@ -37,6 +37,7 @@ fn each_policy_must_accept_that_very_evidence() {
             world.request.forum = jurisdiction(forum);
             world.case.order.priority = Priority::Emergency;
             world.case.document.as_mut().unwrap().signed_by = signed_by;
+
             match (is_accepted, signed_by) {
                 (false, _) => world.fails(RuleId::R02, Code::Authenticity, "an emergency"),
                 (true, TYPED) => world.fails(RuleId::R02, Code::Authenticity, "callback"),

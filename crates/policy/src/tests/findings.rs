@@ -27,8 +27,10 @@ fn findings_survive_encoding() {
             .unwrap()
             .contains(&ProtectedSubject::Lawyer)
     );
+
     let nothing = IntakeFindings::parse("{}").unwrap();
     assert_eq!(nothing, IntakeFindings::default());
+
     // "The subject has no protection" must differ from "not checked".
     let nobody = IntakeFindings {
         protected: Some(BTreeSet::new()),
@@ -40,6 +42,7 @@ fn findings_survive_encoding() {
             *findings
         );
     }
+
     assert_ne!(nobody.to_bytes(), nothing.to_bytes());
     for rule in RuleId::ALL {
         assert_eq!(found.answers(rule), rule.finding().is_some(), "{rule}");

@@ -72,6 +72,7 @@ fn a_search_is_led_where_it_is_allowed_and_is_recognised_without_its_order() {
     let mut search = world.request.clone();
     search.purpose = Purpose::Search;
     search.scope[0].categories = vec![Category::Phone];
+
     let [de, fr] = ["DE", "FR"].map(jurisdiction);
     for (at_home, abroad, expected) in [
         (&[SEARCH][..], &[SEARCH][..], de),
@@ -96,6 +97,7 @@ fn only_an_accepting_jurisdiction_sends_the_lead_to_the_panel() {
         "escalate_case_types = [",
         "escalate_case_types = [\"fraud\", ",
     );
+
     let is_demanded = |at_home: &[Change], abroad: &[Change], findings: &IntakeFindings| {
         let policies = [
             &policy("DE", at_home),
@@ -106,6 +108,7 @@ fn only_an_accepting_jurisdiction_sends_the_lead_to_the_panel() {
         assert!(!found.contains(&jurisdiction("AE")));
         !found.is_empty()
     };
+
     let plain = IntakeFindings::default();
     let changes = [
         [FRAUD_IS_SPEECH, REFUSES],
@@ -116,9 +119,11 @@ fn only_an_accepting_jurisdiction_sends_the_lead_to_the_panel() {
         let stricter = &changes[..1];
         assert!(is_demanded(&[], stricter, &plain), "{stricter:?}");
         assert!(!is_demanded(&[], changes, &plain), "{changes:?}");
+
         // A request that goes to the panel anyway keeps the id that earlier releases gave it.
         assert!(!is_demanded(stricter, stricter, &plain), "{stricter:?}");
     }
+
     assert!(!is_demanded(&[], &[], &plain));
     let conflict = IntakeFindings {
         conflict: Some(Conflict::Possible),

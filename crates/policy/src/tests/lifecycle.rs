@@ -53,14 +53,17 @@ fn each_event_leads_where_the_table_says() {
             let event = *event.unwrap_or_else(|| panic!("{word} is no event"));
             let cells: Vec<&str> = cells.split_whitespace().collect();
             assert_eq!(cells.len(), states.len(), "{word}");
+
             for (from, cell) in states.iter().zip(cells) {
                 let expected = (cell != ".").then(|| state(cell));
                 assert_eq!(next_state(*from, event), expected, "{event} while {from}");
             }
+
             word
         })
         .collect();
     assert!(Event::ALL.iter().map(|event| event.as_str()).eq(events));
+
     // States that are not in the table are final.
     for ended in State::ALL
         .into_iter()

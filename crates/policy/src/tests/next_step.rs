@@ -79,6 +79,7 @@ fn a_call_back_is_ours_to_make() {
     let next = next_step(&view).unwrap();
     assert_eq!(next.due, Some(SOON));
     assert!(next.is_emergency);
+
     let asked = format!("somebody other than {} to call", view.request.entered_by);
     assert!(next.awaited.starts_with(&asked), "{}", next.awaited);
     assert!(waits_for(&view)[0].starts_with(&asked));
@@ -97,6 +98,7 @@ fn a_call_back_is_ours_to_make() {
     let called = CaseStatement::sign(view.id, what, name("anna"), NOON, &key);
     let case = view.case.as_mut().unwrap();
     case.statements.push(called);
+
     let next = next_step(&view).unwrap();
     assert!(next.awaited.starts_with("the authority to correct it, or"));
 
@@ -119,12 +121,14 @@ fn missing_findings_are_ours_to_add() {
         let command = "run `bailiwick order enter` again with --findings";
         assert!(next.awaited.contains(finding) && next.awaited.ends_with(command));
     }
+
     view.case = Some(emergency(9));
     assert_eq!(
         missing_finding(&view),
         None,
         "the authority names the offence"
     );
+
     view.case = Some(emergency(11));
     view.state = RequestState::Triage;
     assert_eq!(missing_finding(&view), None, "they are being looked at");
@@ -149,9 +153,11 @@ fn one_line_names_who_is_next_and_until_when() {
     ];
     let mut open = view(RequestState::InReview, &asked);
     let next = next_step(&open).unwrap();
+
     let words = "1 workflow reviewer and 2 legal-review reviewers to approve";
     assert_eq!(next.awaited, words);
     assert_eq!(next.due, Some(open.request.not_after));
+
     open.case = Some(emergency(9));
     assert_eq!(next_step(&open).unwrap().due, Some(SOON));
 
@@ -190,6 +196,7 @@ fn a_typed_order_waits_for_its_clerk_and_then_for_a_second_person() {
     let clerk = view.request.entered_by.clone();
     let mut case = emergency(2);
     view.case = Some(case.clone());
+
     let words = waits_for(&view).concat();
     assert!(
         words.starts_with(&format!("{clerk} to sign the transcription")),
@@ -200,6 +207,7 @@ fn a_typed_order_waits_for_its_clerk_and_then_for_a_second_person() {
     let signed = CaseStatement::sign(view.id, Stated::Transcribed, clerk.clone(), NOON, &key);
     case.statements.push(signed);
     view.case = Some(case);
+
     let words = waits_for(&view).concat();
     assert!(
         words.starts_with(&format!("somebody other than {clerk} to call")),

@@ -73,9 +73,11 @@ fn a_number_is_the_same_however_it_is_typed() {
     ] {
         assert!(is_contact(typed), "{typed}");
     }
+
     for typed in ["+33 1 99 00 12 35", "1 99 00 12 34", "+331990012340", ""] {
         assert!(!is_contact(typed), "{typed}");
     }
+
     // Earlier releases stated this digest, which ignores only whitespace.
     assert!(entry.is_contact(&contact_digest("+33 1 99 00 12 34")));
     let mut mailbox = entry.clone();
@@ -172,6 +174,7 @@ fn invalid_register_is_rejected_by_field() {
         field(refused("2026-01-01T00:00:00Z", "2026-01-01")),
         "officers.valid_from"
     );
+
     let twice = RegisterError::Twice(name("police-lyon"));
     assert_eq!(refused("tribunal-paris", "police-lyon"), twice);
     for (from, to, said) in [
@@ -204,10 +207,12 @@ fn an_authority_has_at_most_256_officers() {
         })
         .collect();
     assert_eq!(entry.check(), Ok(()));
+
     entry.officers.push(OfficerEntry {
         name: name("officer-one-more"),
         ..officer
     });
+
     let refused = entry.check().unwrap_err().to_string();
     assert!(refused.contains("officers: more than 256"), "{refused}");
 }
@@ -223,10 +228,12 @@ fn an_entry_has_one_digest() {
             .unwrap()
             .digest()
     };
+
     for entry in register.authorities() {
         let read = crate::AuthorityEntry::from_bytes(&entry.to_bytes()).unwrap();
         assert_eq!((read.digest(), &read), (entry.digest(), entry));
     }
+
     for (from, to) in [
         ("suspended", "active"),
         ("\"FR\"", "\"DE\""),
@@ -237,6 +244,7 @@ fn an_entry_has_one_digest() {
         let other = Register::parse(&filled(&FILE.replacen(from, to, 1))).unwrap();
         assert_ne!(digest(&other), digest(&register), "{from}");
     }
+
     // A seal also changes the digest, and may belong to only one authority.
     let seal = format!("seals = [\"{}\"]\ncallback_contact", IdentityKey([7; 32]));
     let text = filled(FILE);
@@ -246,6 +254,7 @@ fn an_entry_has_one_digest() {
     assert_eq!((&read, read.seals.len()), (entry, 1));
     assert_ne!(digest(&sealed), digest(&register));
     assert!(Register::parse(&text.replace("callback_contact", &seal)).is_err());
+
     // The digest depends neither on the order of lists in the file nor on other entries.
     let swapped = FILE.replace(
         "\"traffic\", \"identification\"",
@@ -272,6 +281,7 @@ fn a_large_register_is_read_as_a_whole() {
         last.unwrap().callback_contact.clone()
     };
     assert_eq!(contact(&text), "1499");
+
     let with_headings = text
         .replace("contact = \"", "contact = \"\"\"x\n[[authorities]]\n")
         .replace("\"\n[[authorities]]\nname", "\"\"\"\n[[authorities]]\nname")

@@ -30,6 +30,7 @@ fn the_shipped_policies_do_what_the_shipped_requests_expect() {
             );
             count += 1;
         }
+
         assert!(count >= 8, "{name} has {count} requests");
     }
 }
@@ -43,6 +44,7 @@ fn replay_shows_where_a_draft_decides_differently() {
         .replace("\"insult\", ", "")
         .replace("\"other\", ", "")
         .replace("max_subjects = 50", "max_subjects = 60");
+
     let current = shipped("EU");
     let draft = Policy::parse(&draft).unwrap();
     let past = parse_past_requests(PAST).unwrap();
@@ -75,6 +77,7 @@ fn files_that_cannot_be_replayed_name_request_and_field() {
         let error = parse_past_requests(&text).unwrap_err().to_string();
         assert!(error.contains(expected), "{error}");
     }
+
     let long = " ".repeat(crate::replay::REPLAY_BYTES + 1);
     assert!(matches!(
         parse_past_requests(&long),

@@ -93,6 +93,7 @@ impl Story {
             any_authority: false,
             searches: false,
         }];
+
         let mut story = Self {
             request: DisclosureRequest {
                 jurisdiction: jurisdiction("FR"),
@@ -128,6 +129,7 @@ impl Story {
             policy,
         };
         story.include();
+
         story
     }
 
@@ -236,13 +238,16 @@ fn r14_identifiers_well_formed_and_unique() {
     fails(vec![], "no line");
     fails(vec![line(0, -5, 0)], "nil");
     fails(vec![line(1, -9, -4), line(1, -5, 0)], "asked twice");
+
     let mut none = line(1, -5, 0);
     none.categories.clear();
     fails(vec![none], "categories");
+
     // Adjacent windows do not count as duplicates, and neither does one window for two subjects or
     // kinds.
     let mut phone = line(2, -9, 0);
     phone.categories = vec![Category::Phone];
+
     let mut ip = line(2, -9, 0);
     ip.categories = vec![Category::Ip];
     let scope = vec![line(1, -9, -5), line(1, -5, 0), phone, ip];
@@ -257,9 +262,11 @@ fn r15_window_bounded_and_not_in_the_future() {
     story(-5, 2).fails(RuleId::R15, RefusalCode::ManifestErrors, "future");
     story(-1441, 0).fails(RuleId::R15, RefusalCode::Overbroad, "longer");
     assert_eq!(story(-5, 1).outcome(RuleId::R15), Outcome::Pass);
+
     // Identification over a window as long as a history needs a human decision. It passes only once
     // both quorums have approved.
     assert_eq!(story(-181, 0).outcome(RuleId::R15), Outcome::Pass);
+
     let mut long = story(-181, 0);
     long.decisions.pop();
     assert!(matches!(
@@ -268,11 +275,13 @@ fn r15_window_bounded_and_not_in_the_future() {
     ));
     assert!(!long.evaluate().permits());
     assert!(long.evaluate().objection().unwrap().1.contains("R15"));
+
     let history = Story::changed(|s| {
         s.request.scope = vec![line(1, -1440, 0)];
         s.request.purpose = Purpose::History;
     });
     assert_eq!(history.outcome(RuleId::R15), Outcome::Pass);
+
     let mut phone = line(1, -1440, 0);
     phone.categories = vec![Category::Phone];
     let phone = Story::changed(|s| s.request.scope = vec![phone]);
@@ -331,6 +340,7 @@ fn r26_three_persons_and_both_quorums() {
         |s| s.decisions = decisions(&[1, 1, 2], &[1, 2]),
         "decided twice",
     );
+
     fails(
         |s| s.request.entered_by = name("person-workflow-2"),
         "entered the request",
@@ -339,6 +349,7 @@ fn r26_three_persons_and_both_quorums() {
         |s| s.roster.legal_review.members[0].reviewers[0].person = name("person-workflow-1"),
         "one person decided twice",
     );
+
     // Neither an unknown key nor the key of another slot's reviewer counts.
     fails(
         |s| s.decisions[0].key = IdentityKey([99; 32]),
@@ -348,6 +359,7 @@ fn r26_three_persons_and_both_quorums() {
         |s| s.decisions[0].key = key(Role::Workflow, 3),
         "no reviewer's",
     );
+
     // Two reviewers of the same slot count only once.
     fails(
         |s| {
@@ -363,6 +375,7 @@ fn r26_three_persons_and_both_quorums() {
         },
         "one slot decided twice",
     );
+
     let intake = Story::changed(|s| {
         s.stage = Stage::Intake;
         s.decisions.clear();
@@ -380,6 +393,7 @@ fn r28_policy_version_pinned() {
     fails(|s| s.request.custody_policy = Digest([1; 32]));
     fails(|s| s.request.forum_policy = Digest([1; 32]));
     fails(|s| s.pins = None);
+
     fails(|s| {
         // The request and the pins agree with each other, but not with the policy being evaluated.
         let other = Digest([1; 32]);
@@ -389,6 +403,7 @@ fn r28_policy_version_pinned() {
             custody: other,
         });
     });
+
     fails(|s| {
         let later = TEXT.replace("2026-01-01", "2027-01-01");
         s.policy = Policy::parse(&later).unwrap();
@@ -452,6 +467,7 @@ fn a_quorum_of_zero_one_or_none_is_refused() {
             "{error}"
         );
     }
+
     for quorum in [(0, 0), (0, 2), (2, 0), (1, 2), (2, 1)] {
         let (workflow, legal_review) = quorum;
         let quorum = Quorum {
@@ -459,9 +475,11 @@ fn a_quorum_of_zero_one_or_none_is_refused() {
             legal_review,
             rights_panel: None,
         };
+
         let rules: Vec<RuleId> = Story::new().policy.rules().iter().copied().collect();
         let mut story = Story::changed(|s| s.policy = s.policy.with(quorum, &rules));
         assert!(!story.evaluate().permits());
+
         story.decisions.clear();
         assert!(!story.evaluate().permits());
     }
@@ -532,6 +550,7 @@ fn policy_files_are_refused_with_field_and_reason() {
         let error = Policy::parse(&text).unwrap_err().to_string();
         assert!(error.contains(expected), "{from} -> {to}: {error}");
     }
+
     let long = format!("{TEXT}# {}", "x".repeat(64 * 1024));
     assert!(matches!(Policy::parse(&long), Err(PolicyError::TooLong(_))));
 }

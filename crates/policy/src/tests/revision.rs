@@ -18,6 +18,7 @@ fn narrowing_must_ask_for_less() {
     assert_eq!(narrow(|later| later.scope = vec![line(1, 10)]), Ok(()));
     assert_eq!(narrow(|later| later.cap = 10), Ok(()));
     assert_eq!(narrow(|_| {}), Err(RevisionError::Unchanged));
+
     let skipped = narrow(|later| later.generation = 3);
     assert_eq!(skipped, Err(RevisionError::Generation));
 

@@ -165,9 +165,11 @@ fn r02_seal_where_the_policy_accepts_it() {
         signed_by(w, seal(true));
     };
     World::changed(sealed).needs_reviewers(R::R02, "sealed");
+
     let mut unlisted = World::changed(sealed);
     signed_by(&mut unlisted, seal(false));
     unlisted.needs_reviewers(R::R02, "revoked");
+
     let mut world = World::changed(sealed);
     world.case.order.priority = Priority::Emergency;
     world.fails(R::R02, Code::Authenticity, "emergency");
@@ -216,6 +218,7 @@ fn r04_instrument_for_the_derived_category() {
             "unknown",
         )],
     );
+
     // An emergency disclosure may ask for identification, but not for a history.
     let us = || {
         World::under(
@@ -227,10 +230,12 @@ fn r04_instrument_for_the_derived_category() {
         )
     };
     us().passes(R::R04);
+
     let mut history = us();
     history.request.purpose = Purpose::History;
     history.fails(R::R04, Code::ServiceNotCovered, "category");
     history.is_not_about(R::R05);
+
     // The rule applies only under the forum's own policy, not under another state's custody policy.
     let mut abroad = World::new();
     abroad.request.forum = jurisdiction("FR");
@@ -247,6 +252,7 @@ fn the_category_is_derived_from_purpose_and_scope() {
         DataCategory::of(purpose, &[asked], 60)
     };
     use Category::{Ip, Phone};
+
     assert_eq!(
         of(Purpose::Identify, 500_000, &[Phone]),
         DataCategory::Subscriber
@@ -266,15 +272,18 @@ fn the_category_is_derived_from_purpose_and_scope() {
 #[test]
 fn r05_issuer_for_the_category() {
     World::new().passes(R::R05);
+
     // A prosecutor may identify but not order traffic data, unless a judge validated it (R06).
     let mut traffic = World::traffic();
     traffic.set_issuer(IssuerKind::Prosecutor);
     traffic.passes(R::R05);
     traffic.fails(R::R06, Code::InvalidIssuingAuthority, "validator");
+
     let us = shipped("US");
     let basis = "18 USC 2703(c)(2)";
     let police = World::under(us, "subpoena", basis, "fbi", IssuerKind::Police);
     police.fails(R::R05, Code::InvalidIssuingAuthority, "issuer");
+
     let invalid = Code::InvalidIssuingAuthority;
     each_fails(
         R::R05,
@@ -304,11 +313,13 @@ fn r06_validator_where_the_issuer_may_not_alone() {
                 kind: IssuerKind::Prosecutor,
                 authority: name("staatsanwaltschaft-berlin"),
             });
+
             let document = w.case.document.as_mut().unwrap();
             document.validated_by = w.case.order.validator.clone();
             change(w);
         })
     };
+
     police(|_| {}).passes(R::R06);
     let invalid = Code::InvalidIssuingAuthority;
     police(|w| w.case.order.validator = None).fails(R::R06, invalid, "missing");
@@ -317,17 +328,20 @@ fn r06_validator_where_the_issuer_may_not_alone() {
         invalid,
         "validator",
     );
+
     police(|w| w.case.document.as_mut().unwrap().validated_by = None).fails(
         R::R06,
         Code::Authenticity,
         "signature",
     );
+
     // The named authority signed, but the register lists it in a different role.
     police(|w| {
         let document = w.case.document.as_mut().unwrap();
         document.validated_by.as_mut().unwrap().kind = IssuerKind::Police;
     })
     .fails(R::R06, Code::Authenticity, "signature");
+
     // An emergency may be validated later, where the policy says so.
     let mut emergency = World::emergency();
     emergency.set_issuer(IssuerKind::Police);
@@ -496,6 +510,7 @@ fn r11_dual_criminality() {
             ),
         ],
     );
+
     let mut listed = World::traffic();
     listed.offence().code = name("terrorist-offence");
     listed.case.dual_criminality = None;
@@ -511,6 +526,7 @@ fn r12_speech_and_politics_go_to_the_panel_or_are_refused() {
         speech().evaluate().disposition(),
         Disposition::Escalate { rule: R::R12 }
     ));
+
     // The offence code is harmless, but the case type is about speech.
     World::changed(|w| w.case.order.case_type = CaseType::Defamation)
         .needs_human(R::R12, "case_type");
@@ -530,6 +546,7 @@ fn r12_speech_and_politics_go_to_the_panel_or_are_refused() {
             (|w| w.case.order.offence = None, Code::Incomplete, "offence"),
         ],
     );
+
     // A quorum of the panel clears the request. One person is not a quorum, and a reviewer or the
     // clerk must not be on the panel.
     let cleared = |panel: &[&str]| {
@@ -538,6 +555,7 @@ fn r12_speech_and_politics_go_to_the_panel_or_are_refused() {
         world
     };
     cleared(&["rita", "rosa"]).passes(R::R12);
+
     for panel in [
         vec!["rita"],
         vec!["rita", "rita"],
@@ -546,6 +564,7 @@ fn r12_speech_and_politics_go_to_the_panel_or_are_refused() {
     ] {
         cleared(&panel).needs_human(R::R12, "speech");
     }
+
     // Under the sample policy for the Emirates, every case goes to the rights panel.
     let ae = World::under(
         shipped("AE"),
@@ -592,11 +611,13 @@ fn a_policy_without_instruments_accepts_no_call_back() {
         limits = { max_subjects = 5, max_window_minutes = 60, max_records = 100 }
         reach = { forums = ["DE"], authorities = ["staatsanwaltschaft-berlin"] }
     "#;
+
     let mut world = World::new();
     world.policy = Policy::parse(custody).unwrap();
     world.request.jurisdiction = jurisdiction("FR");
     world.passes(R::R01);
     world.case.document.as_mut().unwrap().signed_by = SignedBy::Transcription { is_signed: true };
+
     for key_pinned in [true, false] {
         world.case.authority.as_mut().unwrap().key_pinned = key_pinned;
         world.fails(R::R01, Code::Authenticity, "does not accept a call-back");

@@ -20,6 +20,7 @@ fn r15_windows_and_attributions() {
     let mut long = World::traffic();
     long.request.scope = vec![line(1, 266_401)];
     long.fails(R::R15, Code::Overbroad, "window");
+
     let point = |address: &str, port, at, shared| {
         let address = address.parse().unwrap();
         World::changed(|w| {
@@ -31,6 +32,7 @@ fn r15_windows_and_attributions() {
             }]
         })
     };
+
     point("192.0.2.1", Some(443), Some(NOON), None).fails(R::R15, Code::ManifestErrors, "address");
     for private in [
         "10.1.2.3",
@@ -44,6 +46,7 @@ fn r15_windows_and_attributions() {
     ] {
         point(private, Some(443), Some(NOON), None).fails(R::R15, Code::ManifestErrors, "address");
     }
+
     point("8.8.8.8", Some(443), Some(NOON), Some(true)).passes(R::R15);
     point("2a00::1", None, Some(NOON), None).passes(R::R15);
     point("8.8.8.8", None, Some(NOON), Some(false)).passes(R::R15);
@@ -53,6 +56,7 @@ fn r15_windows_and_attributions() {
         Code::InsufficientInformation,
         "port",
     );
+
     point("8.8.8.8", Some(0), Some(NOON), None).fails(R::R15, Code::ManifestErrors, "port");
     point("8.8.8.8", Some(1), Some(Timestamp(NOON.0 + 1)), None).fails(
         R::R15,
@@ -69,11 +73,13 @@ fn r16_and_r17_go_by_the_instrument_too() {
     many.fails(R::R16, Code::Overbroad, "subjects");
     many.request.scope.pop();
     many.passes(R::R16);
+
     let text = super::world::SHIPPED[0].1.replacen(
         "purposes = [\"identify\"]\nissuers",
         "purposes = [\"history\"]\nissuers",
         2,
     );
+
     let world = World::new();
     let other = crate::Policy::parse(&text).unwrap();
     let found = world.evaluate_under(&other).findings()[&R::R17]
@@ -99,6 +105,7 @@ fn r18_reach_of_custody_and_instrument() {
         let policy = crate::Policy::parse(&changed).unwrap();
         World::changed(|w| w.policy = policy)
     };
+
     let mla = Code::NotReachableUseMla;
     under("reach = [\"DE\", \"FR\"]", "reach = [\"FR\"]").fails(R::R18, mla, "instrument");
     under("route = \"direct\"", "route = \"mutual-legal-assistance\"").fails(R::R18, mla, "mutual");
@@ -142,10 +149,13 @@ fn r20_not_answered_before() {
             w.case.earlier = Some(vec![fact]);
         })
     };
+
     earlier(|_| {}).fails(R::R20, Code::Duplicate, "same authority");
+
     // If the earlier request was refused, withdrawn or lapsed, the authority may ask again, and the
     // reviewers are told.
     earlier(|e| e.answered = false).needs_reviewers(R::R20, "elsewhere");
+
     // Order shopping: another authority or case asks with the same documents or about the same
     // subject.
     earlier(|e| e.authority = name("polizei-berlin")).needs_reviewers(R::R20, "elsewhere");
@@ -155,6 +165,7 @@ fn r20_not_answered_before() {
         (e.documents, e.reference, e.scope) = (Digest([1; 32]), "x".to_owned(), vec![line(9, 5)]);
     })
     .passes(R::R20);
+
     // If earlier requests were not looked up, the rule fails despite the approvals.
     let vague = Code::InsufficientInformation;
     World::changed(|w| w.case.earlier = None).fails(R::R20, vague, "nobody looked");
@@ -178,11 +189,13 @@ fn r20_finds_an_order_that_is_entered_in_another_way() {
             change(world);
         })
     };
+
     let repeated = |change| again(change).fails(R::R20, Code::Duplicate, "same authority");
     repeated(|_| {});
     repeated(|world| world.request.recipient.name = name("another-desk"));
     repeated(|world| world.request.scope[0].from.0 += 1);
     repeated(|world| world.request.scope[0].categories.truncate(1));
+
     let split = |world: &mut World, gap: u32| {
         let mut first = line(7, 60);
         let mut second = line(7, 60);
@@ -191,9 +204,11 @@ fn r20_finds_an_order_that_is_entered_in_another_way() {
         second.from.0 += gap;
         world.request.scope = vec![first, second];
     };
+
     let mut halves = again(|_| {});
     split(&mut halves, 0);
     halves.fails(R::R20, Code::Duplicate, "same authority");
+
     // Conversely, two answered windows together cover a single new one, unless there is a gap
     // between them.
     for (gap, is_repeated) in [(0, true), (1, false)] {
@@ -201,6 +216,7 @@ fn r20_finds_an_order_that_is_entered_in_another_way() {
         split(&mut whole, gap);
         let asked = std::mem::replace(&mut whole.request.scope, vec![line(7, 60)]);
         whole.case.earlier.as_mut().unwrap()[0].scope = asked;
+
         if is_repeated {
             whole.fails(R::R20, Code::Duplicate, "same authority")
         } else {
@@ -223,6 +239,7 @@ fn r21_emergencies() {
         change(&mut world);
         world.fails(R::R21, code, field);
     };
+
     let forged = Code::Authenticity;
     fails(
         |w| w.case.order.threat = None,
@@ -235,6 +252,7 @@ fn r21_emergencies() {
         forged,
         "entered",
     );
+
     fails(
         |w| w.case.callback.as_mut().unwrap().contact = Digest([1; 32]),
         forged,
@@ -245,6 +263,7 @@ fn r21_emergencies() {
         forged,
         "confirm",
     );
+
     fails(
         |w| w.case.officer.as_mut().unwrap().emergencies_today = 2,
         forged,
@@ -259,6 +278,7 @@ fn r21_emergencies() {
         Code::ManifestErrors,
         "no emergency",
     );
+
     // At intake there is still time to make a correct call-back, so the request is incomplete
     // rather than refused.
     let early = |change: fn(&mut World), code, field| {
@@ -272,6 +292,7 @@ fn r21_emergencies() {
         Code::Incomplete,
         "none was made yet",
     );
+
     early(
         |w| w.case.callback.as_mut().unwrap().contact = Digest([1; 32]),
         Code::Incomplete,
@@ -282,11 +303,13 @@ fn r21_emergencies() {
         Code::Incomplete,
         "entered",
     );
+
     early(
         |w| w.case.callback.as_mut().unwrap().confirmed = false,
         forged,
         "confirm",
     );
+
     let mut new = World::emergency();
     new.case.officer.as_mut().unwrap().earlier_orders = 0;
     new.needs_human(R::R21, "first order");
@@ -294,6 +317,7 @@ fn r21_emergencies() {
         new.evaluate().disposition(),
         Disposition::Escalate { rule: R::R21 }
     ));
+
     // An emergency never lowers the policy's quorums.
     let mut hasty = World::emergency();
     hasty.decisions.truncate(2);
@@ -310,12 +334,15 @@ fn r22_validation_is_timed() {
         world.case.validate_by = due;
         world
     };
+
     let received = NOON.0 - HOUR;
     police(Some(Timestamp(received + 48 * HOUR))).passes(R::R22);
     police(None).fails(R::R22, Code::InsufficientInformation, "timer");
     police(Some(Timestamp(received + 48 * HOUR + 1))).fails(R::R22, Code::ManifestErrors, "later");
+
     let mut overdue = police(Some(NOON));
     overdue.fails(R::R22, Code::InvalidIssuingAuthority, "passed");
+
     // A later validation counts only if it comes from an authority that could have issued the
     // order, and not from another police force.
     let mut validated_by = |kind| {
@@ -342,18 +369,22 @@ fn r23_notified_with_the_order() {
         });
         world
     };
+
     for silent in [None, Some(EnforcingAnswer::None)] {
         let mut open = with(9, silent);
         open.needs_human(R::R23, "open");
         assert_eq!(open.evaluate().disposition(), Disposition::HoldForAuthority);
+
         open.stage = crate::Stage::Intake;
         open.is_not_about(R::R23);
         assert_eq!(open.evaluate().disposition(), Disposition::Review);
+
         with(10, silent).passes(R::R23);
         let mut urgent = with(0, silent);
         urgent.case.order.priority = Priority::Emergency;
         urgent.passes(R::R23);
     }
+
     with(1, Some(EnforcingAnswer::Cleared)).passes(R::R23);
     let mut objected = with(11, Some(EnforcingAnswer::Objected));
     objected.fails(R::R23, Code::EnforcingAuthority, "objects");
@@ -380,12 +411,14 @@ fn r23_notified_by_the_provider() {
             .disposition(),
         Disposition::HoldForAuthority
     );
+
     with(Some((240 * HOUR, EnforcingAnswer::None))).passes(R::R23);
     with(Some((HOUR, EnforcingAnswer::Objected))).fails(
         R::R23,
         Code::EnforcingAuthority,
         "objects",
     );
+
     // An emergency does not wait.
     let mut urgent = with(Some((HOUR, EnforcingAnswer::None)));
     urgent.case.order.priority = Priority::Emergency;
@@ -407,11 +440,13 @@ fn r24_notice_or_gag() {
     gag(90, None).fails(R::R24, Code::ManifestErrors, "gag");
     gag(400, Some(400)).fails(R::R24, Code::ManifestErrors, "longer");
     World::changed(|w| w.case.notice = None).fails(R::R24, Code::Incomplete, "notice");
+
     World::changed(|w| w.case.notice = Some(NoticeFact::ProviderInforms)).fails(
         R::R24,
         Code::ManifestErrors,
         "provider",
     );
+
     let mut us = World::under(
         shipped("US"),
         "subpoena",
@@ -453,10 +488,12 @@ fn r25_the_panel_decides_again_and_the_reviewers_read_that_it_refused() {
             assert_eq!(world.outcome(R::R25), Outcome::NeedsHuman { reason });
             assert_eq!(world.evaluate().disposition(), escalated);
         }
+
         world.case.panel = vec![name("rita"), name("rosa")];
         assert_eq!(world.evaluate().disposition(), Disposition::Review);
         world.needs_reviewers(R::R25, "the rights panel refused");
     }
+
     let mut world = World::changed(|w| w.case.panel_refusal = Some(PanelRefusal::AfterApproval));
     world.passes(R::R25);
     world.stage = Stage::Intake;
@@ -487,6 +524,7 @@ fn findings_name_nobody() {
         w.case.protected = Some([ProtectedSubject::Journalist].into());
     });
     world.case.order.subject_role = SubjectRole::Witness;
+
     let text = format!("{:?}", world.evaluate());
     for secret in [
         "weber",

@@ -68,6 +68,7 @@ fn search_is_allowed_only_for_listed_kinds() {
             }
         }
     }
+
     // The request that follows a search also fails if the policy does not allow the search.
     let mut found = World::new();
     found.case.order.scope.subjects = vec!["+49301234567".to_owned()];
@@ -146,15 +147,18 @@ fn an_order_names_numbers_and_addresses_in_one_form() {
         let text = ORDER.replace("account-4711", written);
         let order = Order::parse(&text).unwrap();
         assert_eq!(order.scope.subjects, [expected]);
+
         let refused = policies
             .each_ref()
             .map(|policy| order.check_subjects(policy));
         let is_account = written == expected;
         assert_eq!(refused.map(|result| result.is_ok()), [is_account, true]);
     }
+
     // An order cannot have the purpose `search`.
     let ordered = ORDER.replace("\"history\"", "\"search\"");
     assert_ne!(ordered, ORDER);
+
     let refused = Order::parse(&ordered).unwrap_err();
     assert_eq!(refused.field, "scope.purpose");
 }
@@ -171,10 +175,12 @@ fn invalid_search_sections_are_rejected() {
         let error = policy(&SEARCH.replace(from, to)).unwrap_err();
         assert!(error.contains(expected), "{error}");
     }
+
     for people in [0, 17] {
         let error = policy(&format!("{SEARCH}max_people = {people}\n")).unwrap_err();
         assert!(error.contains("search.max_people"), "{error}");
     }
+
     let purposes = SHIPPED[0].1.replacen("[\"identify\"]", "[\"search\"]", 1);
     let error = Policy::parse(&purposes).unwrap_err().to_string();
     assert!(error.contains("purposes"), "{error}");

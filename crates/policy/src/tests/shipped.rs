@@ -21,11 +21,13 @@ fn the_samples_are_illustrative_complete_and_marked() {
         assert!(policy.quorum().rights_panel.is_some(), "{name}");
         assert!(!policy.unverified().is_empty(), "{name}");
         assert!(!policy.sources().is_empty(), "{name}");
+
         let law = policy.law().unwrap();
         assert!(
             law.preservation.quorum < policy.quorum().workflow,
             "{name}: preservation is lighter"
         );
+
         for category in DataCategory::ALL {
             let reached = law
                 .instruments
@@ -34,6 +36,7 @@ fn the_samples_are_illustrative_complete_and_marked() {
             assert!(reached, "{name} {category}");
         }
     }
+
     assert_eq!(shipped("EU").jurisdiction().as_str(), "DE");
     assert_eq!(shipped("EU").family(), Some("EU"));
     assert_eq!(shipped("GB").jurisdiction().as_str(), "GB");
@@ -77,6 +80,7 @@ fn the_samples_admit_any_period_of_whole_calendar_months() {
             .flat_map(|it| DataCategory::ALL.iter().filter_map(|kind| it.terms(*kind)))
             .map(|terms| terms.max_window_minutes)
             .chain([policy.limits().max_window_minutes]);
+
         for limit in limits.filter(|limit| *limit > 24 * 60) {
             let count = (limit / (30 * 24 * 60)) as usize;
             for first in 0..12 {
@@ -102,6 +106,7 @@ fn every_sample_stops_the_offences_that_are_used_against_dissidents() {
                 .outcome
                 .clone()
         };
+
         for offence in [
             "insulting-the-state",
             "criticism-of-the-government",
@@ -111,6 +116,7 @@ fn every_sample_stops_the_offences_that_are_used_against_dissidents() {
             let is_refused = matches!(outcome(offence, Fraud), Outcome::Fail { .. });
             assert!(is_refused, "{sample}: {offence}");
         }
+
         let offences = [
             "defamation",
             "insult",
@@ -119,12 +125,14 @@ fn every_sample_stops_the_offences_that_are_used_against_dissidents() {
             "terrorism",
             "terrorist-offence",
         ];
+
         let kinds = [Defamation, HateSpeech, Terrorism, Other, NotSpecified];
         let cases = offences.map(|offence| (offence, Fraud)).into_iter();
         for (offence, kind) in cases.chain(kinds.map(|kind| ("fraud", kind))) {
             let is_for_panel = matches!(outcome(offence, kind), Outcome::NeedsHuman { .. });
             assert!(is_for_panel, "{sample}: {offence}, {kind}");
         }
+
         for offence in ["fraud", "other"] {
             assert_eq!(
                 outcome(offence, Fraud) == Outcome::Pass,
@@ -200,6 +208,7 @@ fn the_european_figures() {
     assert!(identification.issuers.contains(&IssuerKind::Prosecutor));
     assert!(!traffic.issuers.contains(&IssuerKind::Prosecutor));
     assert_eq!(traffic.minimum_offence_years, Some(3));
+
     let notify = traffic.notify.unwrap();
     assert_eq!((notify.window_hours, notify.objection_hours), (240, 96));
     assert_eq!(
@@ -209,6 +218,7 @@ fn the_european_figures() {
     assert_eq!(traffic.emergency_hours, Some(8));
     assert_eq!(traffic.validate_within_hours, None);
     assert!(identification.notify.is_none());
+
     let name = "european-production-order".parse().unwrap();
     assert_eq!(law.informs(&name), Party::IssuingAuthority);
     assert_eq!(
@@ -219,6 +229,7 @@ fn the_european_figures() {
         (60, 30)
     );
     assert_eq!(policy.in_force().to_string(), "2026-08-18T00:00:00Z");
+
     let kept = shipped("FR").law().unwrap().retention;
     assert_eq!((kept.ip.min_days, kept.phone.min_days), (365, 5 * 365));
     assert!(shipped("AE").law().unwrap().safeguards.escalate_every_case);
@@ -309,6 +320,7 @@ fn spoilt_sections_are_refused_with_field_and_reason() {
         let error = Policy::parse(&spoilt).unwrap_err().to_string();
         assert!(error.contains(expected), "{from} -> {to}: {error}");
     }
+
     let minimal = include_str!("../../../../config/policies/minimal.toml");
     assert!(Policy::parse(minimal).unwrap().law().is_none());
     let alone = format!("{minimal}\n[report]\nband = 1\nsuppress_below = 0\n");
@@ -345,6 +357,7 @@ fn older_policy_files_keep_their_meaning() {
 #[test]
 fn empty_lists_deny() {
     use super::world::World;
+
     let text = SHIPPED[0].1;
     for (from, to) in [
         (
@@ -373,6 +386,7 @@ fn empty_lists_deny() {
         let evaluation = World::new().evaluate_under(&policy);
         assert!(!evaluation.permits(), "{to}");
     }
+
     let issuers = text.replace("issuers = [\"judge\", \"court\", \"investigating-judge\", \"prosecutor\"]\nvalidated_others = true", "issuers = []\nvalidated_others = true");
     let policy = Policy::parse(&issuers).unwrap();
     assert!(!World::new().evaluate_under(&policy).permits());

@@ -47,6 +47,7 @@ fn only_a_cleared_emergency_that_both_policies_allow_does_without_an_offence() {
     let mut world = missing_child();
     let offence = World::new().case.order.offence;
     let panel = world.case.panel.clone();
+
     let decisions = world.decisions.clone();
     for (role, bits) in SubjectRole::ALL
         .iter()
@@ -62,6 +63,7 @@ fn only_a_cleared_emergency_that_both_policies_allow_does_without_an_offence() {
             is_on,
         ]: [bool; 7] = std::array::from_fn(|at| (bits >> at) & 1 == 1);
         let forum = &german[usize::from(!is_on)];
+
         let abroad = bits >> 7;
         let custody = french.get(abroad).unwrap_or(forum);
 
@@ -74,6 +76,7 @@ fn only_a_cleared_emergency_that_both_policies_allow_does_without_an_offence() {
         } else {
             Priority::High
         };
+
         case.order.offence = offence.clone().filter(|_| has_offence);
         case.order.terms_violation = breaks_terms;
         case.dual_criminality = Some(DualCriminalityFact {
@@ -97,12 +100,14 @@ fn only_a_cleared_emergency_that_both_policies_allow_does_without_an_offence() {
                 world.evaluate_beside(custody, forum),
             ]
         };
+
         let is_released = is_approved && (is_ordinary || (is_exception && is_cleared));
         assert_eq!(
             both(&world).iter().all(|it| it.permits()),
             is_released,
             "{role} {bits:09b}"
         );
+
         world.stage = Stage::Intake;
         let next = both(&world).map(|it| it.disposition());
         let is_for_panel = next
@@ -113,6 +118,7 @@ fn only_a_cleared_emergency_that_both_policies_allow_does_without_an_offence() {
             is_exception && !is_cleared,
             "{role} {bits:09b}"
         );
+
         let is_in_review = is_ordinary || (is_exception && is_cleared);
         assert_eq!(
             next == [Disposition::Review; 2],
@@ -152,6 +158,7 @@ fn every_other_check_stays() {
     };
     changed(|w| w.case.callback = None).fails(R::R21, Code::Authenticity, "callback");
     changed(|w| w.case.order.threat = None).fails(R::R21, Code::InsufficientInformation, "threat");
+
     changed(|w| w.case.officer.as_mut().unwrap().emergencies_today = 2).fails(
         R::R21,
         Code::Authenticity,
@@ -162,6 +169,7 @@ fn every_other_check_stays() {
         Code::InsufficientInformation,
         "nobody looked",
     );
+
     changed(|w| w.case.conflict = Some(Conflict::Confirmed)).fails(
         R::R19,
         Code::ConflictOfLaw,
@@ -174,6 +182,7 @@ fn every_other_check_stays() {
         Code::ServiceNotCovered,
         "looked for",
     );
+
     changed(|w| w.request.scope = (1..=51).map(|at| line(at, 30)).collect()).fails(
         R::R16,
         Code::Overbroad,

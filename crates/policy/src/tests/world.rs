@@ -172,6 +172,7 @@ impl World {
             policy,
         };
         world.case.order.documents = world.request.documents;
+
         world
     }
 
@@ -231,6 +232,7 @@ impl World {
         let digest = policy.digest();
         let mut request = self.request.clone();
         (request.forum_policy, request.custody_policy) = (digest, digest);
+
         let recipients = [RecipientFact {
             name: request.recipient.name.clone(),
             key: request.recipient.key.recipient_hash(),
@@ -393,6 +395,7 @@ fn case(
             to: NOON,
         },
     };
+
     CaseFacts {
         arrived_at: None,
         authority: Some(AuthorityFact {

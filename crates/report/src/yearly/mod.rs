@@ -80,6 +80,7 @@ impl YearlySheet {
         } else {
             format!("{year}-01-01/{year}-12-31")
         };
+
         let states: BTreeSet<&str> = self.orders.iter().map(|order| order.scope).collect();
         let mut context = self.context(reservations);
         let mut text = line(COLUMNS);
@@ -92,17 +93,20 @@ impl YearlySheet {
                     .filter(|order| category.is_none_or(|code| code == order.placement.category))
                     .filter(|order| keyword.is_none_or(|code| code == order.placement.keyword))
                     .collect();
+
                 let code = match (category, keyword) {
                     (_, Some(keyword)) => format!("{KEYWORD_PREFIX}{keyword}"),
                     (Some(category), None) => format!("{CATEGORY_PREFIX}{category}"),
                     (None, None) => TOTAL.to_owned(),
                 };
+
                 let description = keyword.map_or_else(String::new, |_| describe(&orders));
                 let figures = [
                     orders.len().to_string(),
                     median(orders.iter().filter_map(|order| order.time_to_inform)).to_string(),
                     median(orders.iter().filter_map(|order| order.time_to_answer)).to_string(),
                 ];
+
                 // The explanations are needed only once, in the first row.
                 let context = std::mem::take(&mut context);
                 let keys = ["All", service, &period, &code, &description, scope];
@@ -116,6 +120,7 @@ impl YearlySheet {
                 text.push_str(&line(cells));
             }
         }
+
         text
     }
 
@@ -127,12 +132,14 @@ impl YearlySheet {
              Each order counts once. Orders only to preserve data are not included."
                 .to_owned(),
         ];
+
         let unknown = self.orders_without_case_type();
         if unknown > 0 {
             number.push(format!(
                 "Orders that count as not specified because their category was not recorded: {unknown}."
             ));
         }
+
         number.extend_from_slice(reservations);
         [
             number.join(" "),

@@ -85,6 +85,7 @@ impl RequestFacts {
         if let Some(ticket) = ticket {
             facts.set_instrument(&ticket.instrument);
         }
+
         facts.set_state(view.state, request.not_after <= now);
         facts
     }
@@ -143,11 +144,13 @@ impl Order<'_> {
                     time
                 }
             });
+
         let by_clerks = [
             self.earliest(|facts| facts.written_at),
             self.earliest(|facts| facts.replied_at),
         ];
         let by_clerks = by_clerks.into_iter().flatten();
+
         by_clerks
             .map(|at| at.since(arrived_at))
             .chain(automatic)
@@ -184,6 +187,7 @@ impl Order<'_> {
 pub(super) fn group<'a>(requests: impl IntoIterator<Item = &'a RequestFacts>) -> Vec<Order<'a>> {
     let mut requests: Vec<&RequestFacts> = requests.into_iter().collect();
     requests.sort_by_key(|facts| facts.logged_at);
+
     // Each request points to an earlier one of its order, and the order's first to itself.
     let mut parents: Vec<usize> = (0..requests.len()).collect();
     let mut first_with_id: BTreeMap<Digest, usize> = BTreeMap::new();
@@ -195,15 +199,18 @@ pub(super) fn group<'a>(requests: impl IntoIterator<Item = &'a RequestFacts>) ->
             .map(|id| *first_with_id.entry(*id).or_insert(index))
             .filter(|earlier| *earlier != index)
             .collect();
+
         let latest = latest_of_case.insert(facts.case, index);
         if related.is_empty() {
             related.extend(latest.filter(|latest| continues(requests[*latest], facts)));
         }
+
         for earlier in related {
             let [theirs, own] = [earlier, index].map(|request| root(&mut parents, request));
             parents[theirs.max(own)] = theirs.min(own);
         }
     }
+
     let mut orders: BTreeMap<usize, Vec<&RequestFacts>> = BTreeMap::new();
     for (index, facts) in requests.into_iter().enumerate() {
         orders
@@ -211,6 +218,7 @@ pub(super) fn group<'a>(requests: impl IntoIterator<Item = &'a RequestFacts>) ->
             .or_default()
             .push(facts);
     }
+
     orders.into_values().map(Order).collect()
 }
 

@@ -219,6 +219,7 @@ impl Placement {
             "violence" => other("VIOLENCE", "Violence or crime against a person"),
             _ => (NOT_SPECIFIED, "", ""),
         };
+
         Self {
             category,
             keyword,

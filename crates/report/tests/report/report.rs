@@ -54,6 +54,7 @@ fn tally(case: u64, forum: &str, events: &[Event], minutes: u32, users: &[u8]) -
             &SubjectPseudonym([*number; 16]),
         )
     };
+
     let mut users: Vec<UserTag> = users.iter().map(tag).collect();
     users.sort();
     let refused = events.contains(&Event::Refused);
@@ -163,9 +164,11 @@ fn is_reported_apart(name: &str, note: &str) {
             )
         })
         .collect();
+
     let tables = Tables::of(quarter(), &[part], &Rules::new());
     let french = row(&tables, "FR");
     assert_eq!((&*french["instrument"], &*french["received"]), (name, "2"));
+
     let short = "country,period,fulfilled_requests,affected_users\nFrance,2026-Q4,0,0\nGermany,2026-Q4,0,0\n";
     assert_eq!(tables.short.csv(), short);
     let page = &files(&tables)["index.html"];
@@ -208,9 +211,11 @@ fn every_column_counts_what_it_says() {
         ("p95_hours_decide", "1.5"),
         ("value_kind", "exact"),
     ];
+
     for (column, cell) in expected {
         assert_eq!(france[column], cell, "{column}");
     }
+
     let germany = row(&tables, "DE");
     let seen = ["received", "pending_end", "refused", "refused_by_code"].map(|name| &germany[name]);
     assert_eq!(
@@ -218,6 +223,7 @@ fn every_column_counts_what_it_says() {
         ["1", "1", "1", "overbroad:1"],
         "one was open when the quarter began"
     );
+
     let short = "country,period,fulfilled_requests,affected_users\nFrance,2026-Q4,2,2\nGermany,2026-Q4,0,0\n";
     assert_eq!(tables.short.csv(), short);
 }
@@ -231,6 +237,7 @@ fn openings_have_one_spelling_and_one_place_in_the_log() {
     let text = openings.to_text();
     assert_eq!(Openings::parse(&text).unwrap(), openings);
     assert_eq!((openings.heading.first, openings.heading.count), (2, 10));
+
     let line = |text: &str| Openings::parse(text).unwrap_err();
     assert_eq!(
         line(&text.replacen("\"leaf\":3", "\"leaf\": 3", 1)),
@@ -238,6 +245,7 @@ fn openings_have_one_spelling_and_one_place_in_the_log() {
     );
     assert_eq!(line(text.trim_end()), OpeningsError::Line(11));
     assert_eq!(line(""), OpeningsError::Empty);
+
     // Removing, altering or moving a single leaf makes verification fail.
     let size = log.len() as u64;
     let root = root(&log);
@@ -248,6 +256,7 @@ fn openings_have_one_spelling_and_one_place_in_the_log() {
         &|o| o.leaves[5].private = Digest([0; 32]),
         &|o| o.heading.first = 3,
     ];
+
     for change in changes {
         let mut changed = openings.clone();
         change(&mut changed);
@@ -256,6 +265,7 @@ fn openings_have_one_spelling_and_one_place_in_the_log() {
             Err(OpeningsError::OtherLog { .. })
         ));
     }
+
     let mut changed = openings.clone();
     changed.leaves[5].private = Digest([0; 32]);
     assert_eq!(changed.compare(&log), Err(OpeningsError::OtherLeaf(7)));
@@ -277,12 +287,15 @@ fn a_report_does_not_depend_on_when_it_is_made() {
         };
         Tables::of(quarter(), &[part], &Rules::new())
     };
+
     let early = openings_for(12);
     let late = openings_for(13);
     assert_eq!(early.files(), late.files());
+
     let france = row(&late, "FR");
     assert_eq!(france["log_size"], "12");
     assert_eq!(france["log_root"], root(&log()[..12]).to_string());
+
     // The report for an unfinished quarter cites the checkpoint's tree.
     assert_eq!(row(&openings_for(9), "FR")["log_size"], "9");
 }
@@ -301,12 +314,14 @@ fn a_quarter_that_is_not_over_says_so() {
     let tables = Tables::of(quarter(), &[part], &Rules::new());
     assert!(!tables.closed && tables.main.csv().contains("2026-Q4-unfinished"));
     assert!(tables.files()["index.html"].contains("the quarter is not over"));
+
     let mut claims = opened;
     claims.heading.closed = true;
     assert!(
         claims.counts().is_err(),
         "nobody closes a quarter but the log"
     );
+
     let next = Openings::of_log((jurisdiction("FR"), quarter().next()), ("", ""), log);
     assert_eq!(next, Err(OpeningsError::NotCounted(quarter().next())));
 }
@@ -343,11 +358,13 @@ fn a_changed_cell_is_named() {
     let right = files(&tables);
     let checked = check(&right, std::slice::from_ref(&part)).unwrap();
     assert_eq!(checked.cells, 2 * COLUMNS.len() + 2 * 4);
+
     for (index, column) in COLUMNS.iter().enumerate().skip(6) {
         let mut changed = tables.clone();
         changed.main.rows[1][index] = bailiwick_report::Cell::text("77");
         let mut files = right.clone();
         files.insert("report.csv".to_owned(), changed.main.csv());
+
         let difference = check(&files, std::slice::from_ref(&part)).unwrap_err();
         assert_eq!(difference.column.as_deref(), Some(*column));
         assert_eq!(
@@ -355,6 +372,7 @@ fn a_changed_cell_is_named() {
             ("77", true)
         );
     }
+
     let changes = [
         (
             "short.csv",
@@ -369,16 +387,19 @@ fn a_changed_cell_is_named() {
             "received",
         ),
     ];
+
     for (name, from, to, column) in changes {
         let mut files = right.clone();
         let text = files[name].replacen(from, to, 1);
         files.insert(name.to_owned(), text);
+
         let difference = check(&files, std::slice::from_ref(&part)).unwrap_err();
         assert_eq!(
             (difference.file.as_str(), difference.column.as_deref()),
             (name, Some(column))
         );
     }
+
     let mut files = right.clone();
     let page = files["index.html"].replacen("<b>2</b>answered", "<b>1</b>answered", 1);
     files.insert("index.html".to_owned(), page);
@@ -407,6 +428,7 @@ fn small_numbers_stay_with_the_auditors() {
         ),
         ("suppressed", "")
     );
+
     let mut published = openings();
     published.withhold(&hidden(&whole.counts, &rules));
     let published = Openings::parse(&published.to_text()).unwrap();
@@ -422,6 +444,7 @@ fn small_numbers_stay_with_the_auditors() {
             .keys()
             .any(|class| class.forum == jurisdiction("DE"))
     );
+
     let files = files(&tables);
     let checked = check(&files, std::slice::from_ref(&published_part)).unwrap();
     assert_eq!(
@@ -436,6 +459,7 @@ fn small_numbers_stay_with_the_auditors() {
         check(&files, &[whole]).unwrap().auditors_only,
         Vec::<String>::new()
     );
+
     // The report cannot hide the numbers of another forum by claiming that they are small.
     let mut files = files;
     let row = files["report.csv"].replacen(
@@ -466,6 +490,7 @@ fn omitted_country_is_listed_as_unchecked_leaves() {
     let whole = part(&openings());
     let mut published = openings();
     published.withhold(&hidden(&whole.counts, &rules));
+
     let published_part = part(&published);
     let mut tables = Tables::of(quarter(), &[whole], &rules);
     let forum = tables.main.column("forum").unwrap();
@@ -477,6 +502,7 @@ fn omitted_country_is_listed_as_unchecked_leaves() {
         .short
         .rows
         .retain(|row| row[0].to_string() != "Germany");
+
     let checked = check(&files(&tables), &[published_part]).unwrap();
     assert_eq!(checked.auditors_only, ["FR: 4 closed leaves"]);
 }
@@ -521,6 +547,7 @@ fn approval(request: u8, certificates: &[u8]) -> LeafContent {
         checklist: Digest([4; 32]),
         decided_at: quarter().begin(),
     };
+
     LeafContent::Decision(Box::new(Approval {
         statement,
         reviewer: IdentityKey([5; 32]),
@@ -589,17 +616,21 @@ fn a_disclosure_that_no_tally_counts_is_named() {
             release(2, other, 3),
         ];
         contents.extend(tallied);
+
         check_disclosures_counted(contents, leaves)
     };
+
     let disclosed = |users: &[u8]| tally(2, "FR", &[Event::Disclosed], 9, users);
     assert_eq!(check_with(vec![disclosed(&[1])], 1..20), Ok(()));
     let next = LeafContent::ReportPeriod(quarter().next());
     assert_eq!(check_with(vec![next, disclosed(&[1])], 1..20), Ok(()));
+
     let uncounted = DisclosuresError::Uncounted {
         request: RequestId([2; 32]),
         leaf: 8,
         records: 2,
     };
+
     let approved = tally(2, "FR", &[Event::Approved], 9, &[]);
     for tallied in [
         vec![],
@@ -610,6 +641,7 @@ fn a_disclosure_that_no_tally_counts_is_named() {
     ] {
         assert_eq!(check_with(tallied, 1..20), Err(uncounted.clone()));
     }
+
     assert_eq!(check_with(vec![], 1..8), Ok(()), "another quarter's");
 }
 
@@ -709,6 +741,7 @@ fn releases_that_no_member_signed_count_for_nothing() {
         release(2, workflow, 1),
         release(2, other, 1),
     ];
+
     let uncounted = DisclosuresError::Uncounted {
         request: RequestId([2; 32]),
         leaf: 7,
@@ -737,6 +770,7 @@ fn certificate_sets_the_quorum_of_releases() {
             release(2, other, 2),
         ]
     };
+
     let uncounted = |leaf: u64| {
         Err(DisclosuresError::Uncounted {
             request: RequestId([2; 32]),
@@ -744,20 +778,25 @@ fn certificate_sets_the_quorum_of_releases() {
             records: 2,
         })
     };
+
     assert_eq!(
         check_disclosures_counted(log_start(&[2]), 0..20),
         uncounted(7)
     );
+
     // Records under two certificates need the higher of the two quorums.
     for certificates in [&[3][..], &[2, 3]] {
         assert_eq!(
             check_disclosures_counted(log_start(certificates), 0..20),
             Ok(())
         );
+
         let mut log = log_start(certificates);
         log.extend([release(2, other, 5), release(2, workflow, 2)]);
         assert_eq!(check_disclosures_counted(log.clone(), 0..20), uncounted(9));
+
         let disclosed = tally(1, "FR", &[Event::Disclosed], 9, &[1]);
+
         // A further release after the tally needs no second tally.
         log.extend([disclosed, release(2, workflow, 3)]);
         assert_eq!(check_disclosures_counted(log, 0..20), Ok(()));
@@ -767,6 +806,7 @@ fn certificate_sets_the_quorum_of_releases() {
     let mut forged = log_start(&[2]);
     forged.push(approval(2, &[5]));
     assert_eq!(check_disclosures_counted(forged, 0..20), uncounted(7));
+
     let hidden = DisclosuresError::UnknownCertificate {
         request: RequestId([2; 32]),
         certificate: CertificateId([9; 32]),

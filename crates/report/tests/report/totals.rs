@@ -81,6 +81,7 @@ fn contents() -> Vec<LeafContent> {
     let answered = || counted_step("FR", &[Event::Approved, Event::Disclosed], 95);
     let refused = || counted_step("DE", &[Event::Received, Event::Refused], 600);
     let steps = |step, times| total_leaf(QuarterTotal::Steps { step, times });
+
     vec![
         LeafContent::ReportPeriod(quarter()),
         step_leaf(1, received()),
@@ -134,9 +135,11 @@ fn totals_are_all_that_is_published_and_make_the_same_report() {
     let whole = open_leaves(contents());
     let mut published = whole.clone();
     published.withhold(&BTreeSet::new());
+
     let published = Openings::parse(&published.to_text()).unwrap();
     let closed = published.to_text().matches("\"report\":").count();
     assert_eq!(closed, 5, "every step");
+
     let tables = Tables::of(quarter(), &[part(&whole)], &Rules::new());
     let checked = check(&files(&tables), &[part(&published)]).unwrap();
     assert_eq!(checked.tables, tables);
@@ -152,6 +155,7 @@ fn totals_are_all_that_is_published_and_make_the_same_report() {
     ]
     .map(cell);
     assert_eq!(seen, ["2", "2", "2", "1.5"]);
+
     let unsaid = [
         "affected_users_sum",
         "affected_users_distinct",
@@ -160,6 +164,7 @@ fn totals_are_all_that_is_published_and_make_the_same_report() {
     .map(cell);
     assert_eq!(unsaid, ["", "", ""], "of two cases one tells the other's");
     assert!(tables.short.csv().contains("France,2026-Q4,2,2\n"));
+
     let page = &files(&tables)["index.html"];
     assert!(
         page.contains("IP addresses of 2 users") && page.contains("counts twice"),
@@ -174,14 +179,17 @@ fn totals_that_differ_from_the_cases_are_reported() {
         changed[position] = content;
         open_leaves(changed).counts().unwrap_err()
     };
+
     let received = counted_step("FR", &[Event::Received], 0);
     let steps = |times| {
         let step = received.clone();
         total_leaf(QuarterTotal::Steps { step, times })
     };
+
     let other = OpeningsError::Count(CountError::OtherTotals(13));
     assert_eq!(error(8, steps(3)), other);
     assert_eq!(error(11, row_leaf("FR", 1, None)), other);
+
     let missing = |leaf| OpeningsError::Count(CountError::NoTotal(leaf));
     let begin = |leaves| total_leaf(QuarterTotal::Begin { leaves });
     assert_eq!(error(6, begin(5)), missing(12));
@@ -202,14 +210,17 @@ fn no_total_is_closed_where_exact_numbers_are_shown() {
     let whole = part(&open_leaves(contents()));
     let mut published = open_leaves(contents());
     published.withhold(&hidden(&whole.counts, &rules));
+
     let published_part = part(&published);
     assert_eq!(
         published_part.counts.withheld, 2,
         "the German row and its only step"
     );
+
     let tables = Tables::of(quarter(), std::slice::from_ref(&whole), &rules);
     let checked = check(&files(&tables), std::slice::from_ref(&published_part)).unwrap();
     assert_eq!(checked.auditors_only.last().unwrap(), "FR: 2 closed leaves");
+
     let exact = Tables::of(quarter(), &[whole], &Rules::new());
     assert_eq!(
         check(&files(&exact), &[published_part]).unwrap_err().file,
@@ -230,6 +241,7 @@ fn before_its_end_a_quarter_has_no_users_yet() {
                 .csv()
                 .contains("France,2026-Q4-unfinished,2,\n")
     );
+
     let page = &files(&tables)["index.html"];
     assert!(
         page.contains("How many users are affected is counted when it is over"),
@@ -248,6 +260,7 @@ fn auditors_compare_users_and_records_with_the_cases() {
         changed[position] = content;
         check(changed)
     };
+
     let forum = jurisdiction("FR");
     let most = 2;
     for stated in [0, 1, 3] {
@@ -258,6 +271,7 @@ fn auditors_compare_users_and_records_with_the_cases() {
         };
         assert_eq!(with(12, country_leaf(stated)), Err(wrong));
     }
+
     let few = Disclosed {
         users: 2,
         records: 6,
@@ -278,6 +292,7 @@ fn auditors_compare_users_and_records_with_the_cases() {
         contents.extend([row_leaf("FR", 11, stated), country_leaf(users)]);
         check(contents)
     };
+
     let sum = |records| Disclosed { users: 11, records };
     assert_eq!(crowd(Some(sum(33)), 10), Ok(()));
     assert_eq!(crowd(Some(sum(33)), 11), Ok(()));

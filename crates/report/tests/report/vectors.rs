@@ -80,12 +80,14 @@ fn log() -> Vec<OpenedLeaf> {
     let drill = class("FR", DRILL);
     let mut steps = vec![(step(&germany, &[Event::Received, Event::Refused], 600), 1)];
     steps.push((step(&france, &[Event::Received], 0), CROWD + 2));
+
     for (minutes, times) in [(5, 1), (95, CROWD)] {
         steps.push((
             step(&france, &[Event::Authenticated, Event::Approved], minutes),
             times,
         ));
     }
+
     steps.push((step(&france, &[Event::Disclosed], 0), CROWD + 1));
     steps.push((
         step(
@@ -114,6 +116,7 @@ fn log() -> Vec<OpenedLeaf> {
         let each = vec![LeafContent::CaseStep(Box::new(step)); *times as usize];
         contents.extend(each);
     }
+
     let row = |class: &CaseClass, (pending, untold), disclosed| QuarterTotal::Class {
         class: class.clone(),
         open: OpenCases {
@@ -123,6 +126,7 @@ fn log() -> Vec<OpenedLeaf> {
         },
         disclosed,
     };
+
     let disclosed = Disclosed {
         users: u64::from(CROWD) + 1,
         records: 3 * (u64::from(CROWD) + 1),
@@ -140,6 +144,7 @@ fn log() -> Vec<OpenedLeaf> {
             users: CROWD,
         },
     ]);
+
     let leaves = totals.len() as u32;
     totals.insert(0, QuarterTotal::Begin { leaves });
     contents.extend(
@@ -148,6 +153,7 @@ fn log() -> Vec<OpenedLeaf> {
             .map(|total| LeafContent::QuarterTotal(Box::new(total))),
     );
     contents.push(LeafContent::ReportPeriod(quarter().next()));
+
     let leaf = |(number, content)| OpenedLeaf::new(quarter().begin(), content, &[9; 32], number);
     (0..).zip(contents).map(leaf).collect()
 }
@@ -222,6 +228,7 @@ fn committed_vectors_are_what_the_code_makes() {
             std::fs::create_dir_all(path.parent().unwrap()).unwrap();
             std::fs::write(&path, &text).unwrap();
         }
+
         let committed = std::fs::read_to_string(&path).unwrap_or_default();
         assert_eq!(
             committed,
@@ -230,6 +237,7 @@ fn committed_vectors_are_what_the_code_makes() {
             path.display()
         );
     }
+
     let (openings, checked) = check_published_report(&folder);
     assert!(!openings.has_tags() && checked.auditors_only.is_empty());
 }

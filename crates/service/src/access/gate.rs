@@ -85,9 +85,11 @@ async fn admit<S: Service>(
     let role = check(&*service, &caller, rule, &parameters).inspect_err(|_| {
         tracing::warn!(person = %caller.id, action = rule.action, "access was refused");
     })?;
+
     let Some(action) = rule.logged else {
         return Ok(next.run(call).await);
     };
+
     let access = Access::new(
         caller.id.as_str(),
         role.as_str(),
@@ -100,11 +102,13 @@ async fn admit<S: Service>(
         service.record_access(access).await?;
         return Ok(next.run(call).await);
     }
+
     // Write a read to the access log only if it succeeded, but before the caller gets the data.
     let response = next.run(call).await;
     if response.status().is_success() {
         service.record_access(access).await?;
     }
+
     Ok(response)
 }
 
@@ -120,11 +124,13 @@ fn check<S: Service>(
         .iter()
         .find(|(name, _)| *name == "jurisdiction" && rule.condition != Condition::Always)
         .and_then(|(_, jurisdiction)| jurisdiction.parse().ok());
+
     rule.admits(&service.roles(caller, place)?).ok_or_else(|| {
         let roles: Vec<&str> = rule.roles.iter().map(|role| role.as_str()).collect();
         let place = place
             .map(|jurisdiction| format!(" in {jurisdiction}"))
             .unwrap_or_default();
+
         forbidden(&format!(
             "this needs the role {}{place}, which {} does not have: check the trust file",
             roles.join(" or "),

@@ -104,6 +104,7 @@ impl BackupSection {
         if self.keep_days == 0 {
             return Err(refuse(path, "backup.keep_days", "must be at least 1"));
         }
+
         let longest = self.longest_base_period_seconds();
         if !(1..=longest).contains(&self.base_every_seconds) {
             let reason = format!("must be between 1 and {longest}, which is half of keep_days");
@@ -112,6 +113,7 @@ impl BackupSection {
         if self.large_group_gib == Some(0) {
             return Err(refuse(path, "backup.large_group_gib", "must be at least 1"));
         }
+
         self.bucket.iter().try_for_each(|bucket| bucket.check(path))
     }
 }
@@ -144,6 +146,7 @@ impl BucketSection {
                     .chars()
                     .all(|it| it.is_ascii_alphanumeric() || marks.contains(it))
         };
+
         let host = self
             .endpoint
             .strip_prefix("https://")
@@ -152,6 +155,7 @@ impl BucketSection {
             let reason = "must be https://HOST[:PORT], or the same with http:// to do without TLS";
             return Err(refuse(path, "backup.bucket.endpoint", reason));
         }
+
         for (key, value) in [
             ("backup.bucket.name", &self.name),
             ("backup.bucket.signing_region", &self.signing_region),
@@ -161,6 +165,7 @@ impl BucketSection {
                 return Err(refuse(path, key, reason));
             }
         }
+
         Ok(())
     }
 }

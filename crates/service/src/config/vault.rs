@@ -77,6 +77,7 @@ impl VaultConfig {
         let (mut config, base): (Self, _) = parse(path)?;
         config.data = base.join(&config.data);
         config.tls.rebase(&base);
+
         let Some(own_seed) = config.seeds.iter().find(|seed| seed.id == config.node) else {
             return Err(refuse(path, "seeds", "this node is missing"));
         };
@@ -87,16 +88,19 @@ impl VaultConfig {
         if config.max_group_records == Some(0) {
             return Err(refuse(path, "max_group_records", "must be at least 1"));
         }
+
         if config.group_records_limit() > MAX_GROUP_RECORDS {
             let reason = format!(
                 "must be at most {MAX_GROUP_RECORDS}: a larger group could not replace a lost replica"
             );
             return Err(refuse(path, "max_group_records", &reason));
         }
+
         if let Some(backup) = &mut config.backup {
             backup.check(path)?;
             backup.rebase(&base);
         }
+
         if let Some(snapshots) = &mut config.snapshots {
             snapshots.folder = base.join(&snapshots.folder);
             if snapshots.every_seconds == 0 || snapshots.keep == 0 {
@@ -104,13 +108,16 @@ impl VaultConfig {
                 return Err(refuse(path, "snapshots", reason));
             }
         }
+
         if let Some(public) = &config.public {
             public.check(path)?;
         }
+
         let cosigns = |witness: &WitnessSection| witness.key.key_type() == KeyType::CosignatureV1;
         if !config.witnesses.iter().all(cosigns) {
             return Err(refuse(path, "witnesses.key", "not the key of a cosigner"));
         }
+
         let raft = config.raft;
         if raft.heartbeat_ms == 0
             || raft.election_min_ms < 2 * raft.heartbeat_ms
@@ -119,6 +126,7 @@ impl VaultConfig {
             let reason = "needs 2 x heartbeat_ms <= election_min_ms < election_max_ms";
             return Err(refuse(path, "raft", reason));
         }
+
         Ok(config)
     }
 
@@ -228,16 +236,19 @@ impl PublicSection {
             let reason = format!("must be at most {MAX_SIZE_STEP} leaves");
             return Err(refuse(path, "public.size_step", &reason));
         }
+
         let addresses = [
             ("public.url", &self.url),
             ("public.policy_url", &self.policy_url),
         ];
+
         let is_web = |url: &String| url.starts_with("http://") || url.starts_with("https://");
         for (key, url) in addresses {
             if !url.as_ref().is_none_or(is_web) {
                 return Err(refuse(path, key, "must be an http:// or https:// address"));
             }
         }
+
         Ok(())
     }
 

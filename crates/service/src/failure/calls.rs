@@ -110,6 +110,7 @@ impl ToFailure for FindError {
                 "run it again later, or name another jurisdiction with --jurisdiction",
             ),
         };
+
         Failure::new(kind, what, self.to_string(), remedy)
     }
 }

@@ -63,12 +63,14 @@ pub(super) fn with_error_details(mut schemas: Value) -> Value {
             "minimum": 0,
             "description": "The line of an uploaded file at which the error was found.",
         });
+
         properties["matched"] = json!({
             "type": "integer",
             "minimum": 0,
             "description": "The number of records that a request matches at least, if that is more than its cap.",
         });
     }
+
     schemas
 }
 
@@ -88,6 +90,7 @@ mod tests {
         error.cause = Some(ErrorCause::NoAccountColumn);
         error.line = Some(3);
         error.matched = Some(140);
+
         let mut body = json!(ApiErrorBody { error });
         assert_eq!(body["error"]["cause"], "no_account_column");
         let released = ErrorBody::deserialize(&body).expect("the released type");

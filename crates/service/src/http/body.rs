@@ -66,6 +66,7 @@ pub(super) async fn buffer_body(
     next: Next,
 ) -> Response {
     let limits = &reader.limits;
+
     // The share lasts until the handler has answered.
     let mut share = reader.budget.share();
     let path_limit = limits
@@ -79,6 +80,7 @@ pub(super) async fn buffer_body(
             // The client waits for permission to send the body, so there is nothing to discard.
             return Err(too_long(limit));
         }
+
         let coding = content_coding(&head.headers);
         let body = tokio::time::timeout(BODY_TIMEOUT, collect(body, limit, &mut share))
             .await
@@ -92,6 +94,7 @@ pub(super) async fn buffer_body(
         let Some(coding) = coding? else {
             return Ok(body);
         };
+
         let _turn = reader.unpacking.acquire().await;
         let body = unpack(body, coding, limit).await?;
         share
@@ -99,14 +102,18 @@ pub(super) async fn buffer_body(
             .then_some(body)
             .ok_or_else(overloaded)
     };
+
     let body = match read.await {
         Ok(body) => body,
         Err(problem) => return problem.into_response(),
     };
+
     // These headers described the body as it was received, and no longer apply.
     head.headers.remove(CONTENT_ENCODING);
     head.headers.remove(CONTENT_LENGTH);
+
     let mut call = Request::from_parts(head, Body::from(body));
+
     // The size has been checked, so axum's own limit must not apply.
     DefaultBodyLimit::disable().apply(&mut call);
     next.run(call).await
@@ -157,6 +164,7 @@ async fn collect(mut body: Body, limit: usize, share: &mut Share<'_>) -> Result<
         };
         count += data.len();
         buffer = buffer.filter(|_| count <= limit && share.resize(count));
+
         match &mut buffer {
             Some(buffer) => buffer.extend_from_slice(data),
             None if count > DISCARDED_BYTES.max(limit) => break,
@@ -165,6 +173,7 @@ async fn collect(mut body: Body, limit: usize, share: &mut Share<'_>) -> Result<
             }
         }
     }
+
     if count <= limit {
         buffer.map(Bytes::from).ok_or_else(overloaded)
     } else {
@@ -208,10 +217,12 @@ fn unpack_zstd(mut packed: &[u8], limit: usize, unpacked: &mut Vec<u8>) -> io::R
             packed = rest.get(length..).ok_or_else(damaged)?;
             continue;
         }
+
         let mut frame = StreamingDecoder::new_with_max_window_size(&mut packed, ZSTD_WINDOW_BYTES)
             .map_err(|_| damaged())?;
         let room = (limit + 1 - unpacked.len()) as u64;
         frame.by_ref().take(room).read_to_end(unpacked)?;
+
         let stated_checksum = frame.decoder.get_checksum_from_data();
         if unpacked.len() <= limit
             && stated_checksum.is_some()
@@ -220,6 +231,7 @@ fn unpack_zstd(mut packed: &[u8], limit: usize, unpacked: &mut Vec<u8>) -> io::R
             return Err(damaged());
         }
     }
+
     Ok(())
 }
 
@@ -233,9 +245,11 @@ async fn unpack(packed: Bytes, coding: ContentCoding, limit: usize) -> Result<By
             }
             ContentCoding::Zstd => unpack_zstd(&packed, limit, &mut unpacked)?,
         }
+
         io::Result::Ok(unpacked)
     })
     .await;
+
     match unpacked {
         Ok(Ok(body)) if body.len() <= limit => Ok(body.into()),
         Ok(Ok(_)) => Err(too_long(limit)),

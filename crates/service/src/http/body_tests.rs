@@ -64,6 +64,7 @@ async fn call(
     if let Some(coding) = coding {
         request = request.header(CONTENT_ENCODING, coding);
     }
+
     let request = request.body(Full::new(Bytes::from(body))).expect("a call");
     let stream = TokioIo::new(TcpStream::connect(address).await.expect("connects"));
     let answer = match version {
@@ -80,6 +81,7 @@ async fn call(
             sender.send_request(request).await
         }
     };
+
     let (head, body) = answer.expect("an answer").into_parts();
     let body = body.collect().await.expect("a whole answer").to_bytes();
     let text = String::from_utf8(body.to_vec()).expect("text");
@@ -98,12 +100,14 @@ async fn large_calls_beyond_the_budget_are_refused_and_small_ones_go_on() {
             released.cancelled().await;
         }
     };
+
     let limits = super::body::BodyLimits {
         default_bytes: 16 << 20,
         of_paths: Vec::new(),
     };
     let router = with_limits(Router::new().route("/", post(hold_large)), limits);
     let (address, _stop) = serve(router).await;
+
     let mut held = Vec::new();
     for _ in 0..3 {
         let address = address.clone();
@@ -123,6 +127,7 @@ async fn large_calls_beyond_the_budget_are_refused_and_small_ones_go_on() {
         );
         assert!(headers.contains_key("retry-after"));
     }
+
     assert_eq!(
         call(&address, Version::One, None, vec![0; LIMIT]).await.0,
         200
@@ -132,6 +137,7 @@ async fn large_calls_beyond_the_budget_are_refused_and_small_ones_go_on() {
     for call in held {
         assert_eq!(call.await.expect("no panic"), 200);
     }
+
     assert_eq!(
         call(&address, Version::One, None, vec![0; LARGE]).await.0,
         200
@@ -173,6 +179,7 @@ async fn a_packed_body_is_bounded_as_it_unpacks() {
     let frames = [&zstd(LIMIT / 2)[..], &skipped, &zstd(LIMIT / 2)].concat();
     let mut wrong_sum = zstd(LIMIT);
     *wrong_sum.last_mut().expect("a checksum") ^= 1;
+
     // A frame with this window, and 10,000 blocks that each repeat one byte 128 Ki times.
     let bomb = |window: u8| {
         [
@@ -181,6 +188,7 @@ async fn a_packed_body_is_bounded_as_it_unpacks() {
         ]
         .concat()
     };
+
     for (coding, body, status, answer) in [
         ("zstd", zstd(LIMIT), 200, ""),
         ("zstd", frames, 200, ""),

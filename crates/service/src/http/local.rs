@@ -128,6 +128,7 @@ mod tests {
         let [own_socket, other] = ["own.sock", "other.sock"].map(|name| folder.path().join(name));
         let user = rustix::process::geteuid().as_raw();
         assert!(serve(&own_socket, Some(65_534), &stop).is_err());
+
         serve(&own_socket, Some(user), &stop).expect("it listens");
         serve(&other, Some(user + 1), &stop).expect("it listens");
         let ada = "bailiwick-person: ada\r\n";
@@ -137,6 +138,7 @@ mod tests {
             "{answer}"
         );
         assert_eq!(send_request(&other, ada).await, "");
+
         let mode = fs::metadata(&own_socket)
             .expect("a socket")
             .permissions()

@@ -126,6 +126,7 @@ mod tests {
                 "   1: {from} {to} {state} 00000000:00000000 00:00000000 00000000  {user}  0 7 1"
             )
         };
+
         let list = [
             "  sl  local_address rem_address   st tx_queue rx_queue".to_owned(),
             line(page, browser, "01", 1000),

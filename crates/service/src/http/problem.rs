@@ -141,6 +141,7 @@ impl Problem {
             }
             Refusal::Rejected { code, message } => {
                 let field = field_for_rejection(code);
+
                 // Many messages begin with the field's name, which need not be shown twice.
                 let reason = message
                     .strip_prefix(&format!("{field}: "))
@@ -149,6 +150,7 @@ impl Problem {
                 if let VaultRefusal::OverCap { found, .. } = refusal.into() {
                     conflict.error.matched = Some(found);
                 }
+
                 conflict
             }
             Refusal::Malformed(_) => problem(StatusCode::BAD_GATEWAY, "service", "version"),
@@ -160,6 +162,7 @@ impl Problem {
 /// Returns the field of a call that a vault's rejection is about.
 fn field_for_rejection(code: &RejectionCode) -> &'static str {
     use RejectionCode as Code;
+
     match code {
         Code::CaseTurn => "turn",
         Code::CaseValidation | Code::CaseValidator => "validation",

@@ -136,6 +136,7 @@ where
             act(Call { service, caller }, params).await.map(Json)
         }
     };
+
     Route {
         method: "get",
         path,
@@ -179,6 +180,7 @@ where
             act(Call { service, caller }, params, body).await.map(Json)
         }
     };
+
     let handler = on(MethodFilter::POST, handler);
     Route {
         parameters: Some(Asked::schema),
@@ -199,6 +201,7 @@ fn parse_parameters<Asked: Described + DeserializeOwned>(
         let value: String = value.bytes().map(|byte| format!("%{byte:02x}")).collect();
         fields.push(format!("{name}={value}"));
     }
+
     fields.extend(uri.query().map(str::to_owned));
     let bad = |reason: &str| {
         let status = StatusCode::BAD_REQUEST;
@@ -221,6 +224,7 @@ fn parameter_fault<Asked: Described>(uri: &Uri) -> String {
         .as_object()
         .cloned()
         .unwrap_or_default();
+
     let pairs = Query::<Vec<(String, String)>>::try_from_uri(uri);
     let mut fields = Map::new();
     for (name, text) in pairs.map(|Query(pairs)| pairs).unwrap_or_default() {
@@ -231,6 +235,7 @@ fn parameter_fault<Asked: Described>(uri: &Uri) -> String {
                 names.join(", ")
             );
         };
+
         let kind = property.pointer("/anyOf/0").unwrap_or(property)["type"].as_str();
         let is_literal = matches!(kind, Some("integer" | "boolean"));
         let literal = serde_json::from_str(&text).ok().filter(|_| is_literal);
@@ -241,6 +246,7 @@ fn parameter_fault<Asked: Described>(uri: &Uri) -> String {
             return format!("{name}: given twice");
         }
     }
+
     Schemas::fault::<Asked>(&fields.into()).map_or_else(
         || "a parameter has an invalid value".to_owned(),
         |fault| format!("{}: {}", fault.field, fault.reason),
@@ -321,6 +327,7 @@ pub fn document<S>(title: &str, description: &str, routes: &[Route<S>]) -> Value
         let path = paths.entry(route.path).or_insert_with(|| json!({}));
         path[route.method] = operation;
     }
+
     json!({
         "openapi": "3.1.0",
         "info": {
@@ -386,15 +393,18 @@ fn openapi_operation<S>(route: &Route<S>, schemas: &mut Schemas) -> Value {
         let answer = json!({ "description": description, "content": content(reply) });
         responses.insert(status.to_string(), answer);
     }
+
     for (status, description) in REFUSALS {
         let answer = json!({ "description": description, "content": content(refusal.clone()) });
         responses.entry(status).or_insert(answer);
     }
+
     responses["503"]["headers"] = json!({ "Retry-After": {
         "description": "How many seconds to wait before sending the same call again.",
         "required": true,
         "schema": { "type": "integer", "minimum": 1 },
     } });
+
     let mut operation = json!({
         "operationId": route.id,
         "summary": route.summary,
@@ -420,9 +430,11 @@ fn openapi_operation<S>(route: &Route<S>, schemas: &mut Schemas) -> Value {
             })
             .collect();
     }
+
     if let Some(body) = route.body {
         operation["requestBody"] = json!({ "required": true, "content": content(body(schemas)) });
     }
+
     operation
 }
 
@@ -500,6 +512,7 @@ mod tests {
             get(path, "readThing", "Read a thing.", read),
             post(path, "changeThing", "Change a thing.", echo_body),
         ];
+
         let folder = tempfile::tempdir().expect("a folder");
         let log = AccessLog::new(folder.path().join("log"));
         let router = router(routes, 8, Arc::new(GuardedService(log)));
@@ -525,6 +538,7 @@ mod tests {
                     .extension(Arc::new(caller))
                     .body(Body::from(body))
                     .expect("a call");
+
                 let actual_status = router
                     .clone()
                     .oneshot(call)

@@ -95,6 +95,7 @@ async fn serve_connection(
     let Some(stream) = accepted else { return };
     let certificates = stream.get_ref().1.peer_certificates().unwrap_or_default();
     let validity = pending.accepted(certificates);
+
     let (peer, router) = match peer_identity(certificates) {
         Ok(peer) if allowed(peer.role, gate) => (Arc::new(peer), router),
         Ok(peer) => {
@@ -107,6 +108,7 @@ async fn serve_connection(
             return;
         }
     };
+
     tls.note_caller(&peer, certificates);
     let peer_copy = peer.clone();
     let service = hyper::service::service_fn(move |mut request: hyper::Request<Incoming>| {
@@ -115,6 +117,7 @@ async fn serve_connection(
             .insert::<Arc<Identity>>(peer.clone());
         router.clone().oneshot(request)
     });
+
     let ends = async {
         tokio::select! {
             () = tokio::time::sleep(MAX_CONNECTION_AGE) => CloseMode::Graceful,

@@ -46,15 +46,18 @@ impl Authority {
         let uri = format!("spiffe://bailiwick.example/{role}/one");
         let mut params = CertificateParams::default();
         params.subject_alt_names = vec![SanType::URI(uri.try_into().expect("ascii"))];
+
         let now = SystemTime::now()
             .duration_since(UNIX_EPOCH)
             .expect("after 1970");
         params.not_after = date_time_ymd(1970, 1, 1) + now + lasts;
+
         let key = KeyPair::generate().expect("a key");
         let certificate = params.signed_by(&key, &self.issuer).expect("signed");
         let file_path = |end: &str| self.folder.path().join(format!("{role}.{end}"));
         fs::write(file_path("pem"), certificate.pem()).expect("written");
         fs::write(file_path("key"), key.serialize_pem()).expect("written");
+
         let files = TlsFiles {
             certificate: file_path("pem"),
             key: file_path("key"),
@@ -79,12 +82,15 @@ async fn connect_client(lasts: Duration, stop: &CancellationToken) -> TlsStream<
     let router = Router::new()
         .route("/quick", get(|| async { "quick" }))
         .route("/slow", get(slow));
+
     let edge = authority.issue("edge", YEAR);
     let gate = Operation::PutRecords;
     tokio::spawn(serve(listener, edge, gate, router, stop.clone()));
+
     let client = authority.issue("backend", lasts);
     let mut config = (*client.client_config_http_for(&ExpectedPeer::edge())).clone();
     config.alpn_protocols = vec![b"http/1.1".to_vec()];
+
     let socket = TcpStream::connect(address).await.expect("connects");
     let name = ServerName::try_from("edge.invalid").expect("a name");
     let mut stream = TlsConnector::from(Arc::new(config))
@@ -92,6 +98,7 @@ async fn connect_client(lasts: Duration, stop: &CancellationToken) -> TlsStream<
         .await
         .expect("let in");
     send_request(&mut stream, "quick").await;
+
     let mut answer = [0; 1024];
     let read = stream.read(&mut answer).await.expect("answers");
     assert!(answer[..read].ends_with(b"quick"));
@@ -118,6 +125,7 @@ async fn a_connection_ends_with_its_clients_certificate() {
     let short = Duration::from_secs(4);
     let long = LAST_ANSWERS + Duration::from_secs(2);
     let idle = async { read_until_closed(connect_client(short, &stop).await).await };
+
     // The server starts to close before the certificate expires, so the response in progress is
     // complete and no new request is accepted.
     let busy = async {

@@ -109,14 +109,17 @@ pub(crate) fn check(machine: &Machine<'_>, statement: &AuthorityStatement) -> Re
             return Ok(true);
         }
     }
+
     if entry.status == AuthorityStatus::Active {
         check_callback(machine.stamp, statement.callback.as_ref(), &entry)?;
     }
+
     let fault = if machine.has(Feature::LargeRegisters)? {
         conflict(machine.reader(), entry)?
     } else {
         small_register_fault(machine.reader(), entry)?
     };
+
     match fault.map(|error| error.to_string()) {
         Some(reason) => Err(ChangeRejection::Entry { reason }.into()),
         None => Ok(false),
@@ -137,6 +140,7 @@ fn conflict(
         if name[..] == *entry.name.as_str().as_bytes() {
             continue;
         }
+
         count += 1;
         if can_conflict {
             let other = parse::<AuthorityRow>(AUTHORITIES, &row)?.entry;
@@ -147,10 +151,12 @@ fn conflict(
             }
         }
     }
+
     // Additions that waited at the same time can overfill the register, whose entries must still change.
     if count > MOST && find(store, &entry.name)?.is_none() {
         return Ok(Some(RegisterError::TooLarge(count, "authorities")));
     }
+
     Ok(Register::new(vec![entry]).err())
 }
 
@@ -202,6 +208,7 @@ pub(crate) fn enter(
         authority: entry.name.clone(),
         digest: entry.digest(),
     };
+
     let key = statement.name.as_str().as_bytes();
     let before = find(machine.reader(), &statement.name)?;
     let row = AuthorityRow {
@@ -215,5 +222,6 @@ pub(crate) fn enter(
     };
     write(machine.store, AUTHORITIES, key, &row)?;
     machine.log(LeafContent::AuthorityChange(change))?;
+
     Ok(())
 }

@@ -146,9 +146,11 @@ pub(crate) fn propose(machine: &mut Machine<'_>, change: Change) -> Result<Outco
             Err(ChangeRejection::Proposed(row.proposed_by).into())
         };
     }
+
     if !check(machine, &change)? {
         machine.check_not_frozen()?;
     }
+
     let pending = pending_changes(machine.reader())?;
     let changes = pending.iter().map(|(_, row)| &row.change).chain([&change]);
     let bytes: usize = changes.map(|change| change.to_bytes().len()).sum();
@@ -160,6 +162,7 @@ pub(crate) fn propose(machine: &mut Machine<'_>, change: Change) -> Result<Outco
     if pending.len() >= limit {
         return Err(ChangeRejection::TooMany { limit }.into());
     }
+
     let row = ChangeRow {
         change,
         proposed_by: by,
@@ -167,6 +170,7 @@ pub(crate) fn propose(machine: &mut Machine<'_>, change: Change) -> Result<Outco
         confirmed: None,
     };
     write(machine.store, CHANGES, &id.0, &row)?;
+
     Ok(proposal_outcome(id, &row))
 }
 
@@ -190,16 +194,19 @@ pub(crate) fn confirm(machine: &mut Machine<'_>, id: Digest) -> Result<Outcome, 
             Err(ChangeRejection::Confirmed(confirmation.by).into())
         };
     }
+
     if row.proposed_by == by {
         return Err(ChangeRejection::SamePerson(by).into());
     }
     if machine.stamp >= row.due_at() {
         return Err(ChangeRejection::Expired { at: row.due_at() }.into());
     }
+
     let restricts = check(machine, &row.change)?;
     if !restricts {
         machine.check_not_frozen()?;
     }
+
     let at_once = restricts || machine.state.certificates == 0;
     let takes_effect_at = if at_once {
         machine.stamp
@@ -209,6 +216,7 @@ pub(crate) fn confirm(machine: &mut Machine<'_>, id: Digest) -> Result<Outcome, 
     if let Change::Policy(statement) = &row.change {
         log_policy(machine, statement, takes_effect_at)?;
     }
+
     let proposed_by = row.proposed_by.clone();
     if at_once {
         machine.store.delete(CHANGES, &id.0)?;
@@ -220,6 +228,7 @@ pub(crate) fn confirm(machine: &mut Machine<'_>, id: Digest) -> Result<Outcome, 
         });
         write(machine.store, CHANGES, &id.0, &row)?;
     }
+
     Ok(Outcome::ChangeConfirmed { takes_effect_at })
 }
 
@@ -308,10 +317,12 @@ pub(crate) fn state_policy(
     if machine.state.certificates > 0 {
         return Err(ChangeRejection::TwoPersons.into());
     }
+
     machine.check_not_frozen()?;
     if machine.state.policy != known {
         check_follows(machine, &Change::Policy(statement))?;
     }
+
     log_policy(machine, &statement, machine.stamp)?;
     machine.state.policy = known;
     write(machine.store, POLICY_TERMS, &[], &TermsRow { statement })?;
@@ -325,11 +336,13 @@ pub(crate) fn settle(machine: &mut Machine<'_>) -> Result<(), Stop> {
     let mut due = pending_changes(machine.reader())?;
     due.retain(|(_, row)| row.due_at() <= machine.stamp);
     due.sort_by_key(|(_, row)| row.due_at());
+
     for (id, row) in due {
         machine.store.delete(CHANGES, &id.0)?;
         let Some(confirmation) = row.confirmed else {
             continue;
         };
+
         match check_follows(machine, &row.change) {
             Ok(()) => take_effect(machine, row.change, row.proposed_by, confirmation.by)?,
             // Another change, such as a suspension, replaced the entry in the meantime, so this one
@@ -338,6 +351,7 @@ pub(crate) fn settle(machine: &mut Machine<'_>) -> Result<(), Stop> {
             Err(stop) => return Err(stop),
         }
     }
+
     Ok(())
 }
 

@@ -154,6 +154,7 @@ pub(crate) fn enrol(
     if let Enrolled::Panel { seat, .. } = enrolled {
         check_seat(machine, kind, name, seat)?;
     }
+
     match find(machine.reader(), kind, name)? {
         Some(known) if known == enrolled => return Ok(Outcome::Accepted),
         Some(_) => {}
@@ -167,11 +168,13 @@ pub(crate) fn enrol(
             }
         }
     }
+
     machine.check_not_frozen()?;
     write(machine.store, ENROLMENTS, &key(kind, name), &enrolled)?;
     if read::<Enrolled>(machine.reader(), REVOKED, &key(kind, name))?.is_some() {
         machine.store.delete(REVOKED, &key(kind, name))?;
     }
+
     let digest = enrolment_digest("enrol", |e| encode_enrolment(e, &enrolled));
     machine.log(LeafContent::Enrolment { digest })?;
     Ok(Outcome::Accepted)
@@ -214,9 +217,11 @@ pub(crate) fn set_policy(
         }
         _ => {}
     }
+
     if machine.state.certificates > 0 && machine.has(Feature::SignedCommands)? {
         return Err(ChangeRejection::TwoPersons.into());
     }
+
     machine.check_not_frozen()?;
     machine.state.policy = Some((digest, version));
     let digest = policy_digest(digest, version);

@@ -16,10 +16,12 @@ pub(crate) fn first_state(
 ) -> Result<ShardState, Rejection> {
     let field = TextField::Origin;
     check_text(field, origin)?;
+
     // The origin is a line of every checkpoint.
     if origin.len() > bailiwick_tlog::MAX_ORIGIN_BYTES || origin.chars().any(char::is_control) {
         return Err(Rejection::Text { field });
     }
+
     Ok(ShardState {
         cluster,
         shard,

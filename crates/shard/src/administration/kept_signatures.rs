@@ -33,6 +33,7 @@ pub(crate) fn remember(
     if !has_feature(store, Feature::HomeProofs)? || count(store)? == 1 {
         return Ok(());
     }
+
     let is_policy = |id: &Digest| -> Result<bool, StoreError> {
         let row: Option<ChangeRow> = read(store, CHANGES, &id.0)?;
         Ok(row.is_some_and(|row| matches!(row.change, Change::Policy(_))))
@@ -43,9 +44,11 @@ pub(crate) fn remember(
         Action::Confirm(id) if is_policy(id)? => [CONFIRMED, &id.0].concat(),
         _ => return Ok(()),
     };
+
     // Partitions count the cool-down from the confirmation, so a repeated one must not restart it.
     if key.starts_with(CONFIRMED) && store.get(HOME_PROOFS, &key)?.is_some() {
         return Ok(());
     }
+
     write(machine.store, HOME_PROOFS, &key, proof)
 }

@@ -34,26 +34,31 @@ pub(crate) fn apply(
         }
         _ => false,
     };
+
     let is_valid = is_for_it
         && consent.jurisdiction == machine.state.shard.jurisdiction
         && consent.verify_in(&machine.state.origin).is_ok();
     if !is_valid {
         return Err(SignerRejection::Invalid.into());
     }
+
     // Anyone can turn an ECDSA signature into a second valid one, so the signed content identifies
     // a consent.
     let unique = [consent.challenge().0, consent.key.0].concat();
     let used = check_unused(machine, consent.at, CONFIRM_WITHIN, &unique)?;
+
     let person = match root(machine.reader())? {
         Some(root) => find_key_owner(machine, &root, &[Right::Panel], &consent.key)?,
         None => None,
     };
+
     let signer = "a member of the rights panel".to_owned();
     machine.by = person.ok_or(SignerRejection::Unknown { signer })?;
     let outcome = match change {
         Some(change) => changes::propose(machine, change)?,
         None => changes::confirm(machine, consent.change)?,
     };
+
     mark_used(machine, &used)?;
     Ok(outcome)
 }

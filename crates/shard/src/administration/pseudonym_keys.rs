@@ -31,18 +31,22 @@ pub(crate) fn follow_root(machine: &mut Machine<'_>) -> Result<(), StoreError> {
     if machine.state.shard.partition != 0 || !machine.has(Feature::PseudonymKeys)? {
         return Ok(());
     }
+
     let mut agreed = agreed_later_keys(machine)?;
     agreed.sort();
     let mut keys = schedule(machine.reader())?;
     let known = keys.len();
+
     for key in agreed {
         if usize::from(key.number) == keys.len() + 2 && key.number <= KEYS {
             keys.push(ScheduledKey::new(key, Minute(u32::MAX)));
         }
     }
+
     if keys.len() == known {
         return Ok(());
     }
+
     write(machine.store, PSEUDONYM_KEYS, &[], &keys)?;
     bring_forward(machine)
 }
@@ -55,6 +59,7 @@ pub(crate) fn bring_forward(machine: &mut Machine<'_>) -> Result<(), StoreError>
     if !keys.iter().any(may_move) {
         return Ok(());
     }
+
     let mut covered = Vec::new();
     for id in hold_rows::open(machine.reader())? {
         if let Some(hold) = hold_rows::load(machine.reader(), id)? {
@@ -62,6 +67,7 @@ pub(crate) fn bring_forward(machine: &mut Machine<'_>) -> Result<(), StoreError>
             covered.push((hold.order.pseudonym_keys(), end));
         }
     }
+
     for entry in &mut keys {
         let allowed = covered
             .iter()
@@ -71,6 +77,7 @@ pub(crate) fn bring_forward(machine: &mut Machine<'_>) -> Result<(), StoreError>
         entry.starts = entry.starts.min(allowed);
         earliest = earliest.max(entry.starts);
     }
+
     write(machine.store, PSEUDONYM_KEYS, &[], &keys)
 }
 

@@ -157,6 +157,7 @@ pub(crate) fn apply(machine: &mut Machine<'_>, step: ResidencyStep) -> Result<Ou
             row
         }
     };
+
     write(machine.store, RESIDENCY, RULES, &row)?;
     Ok(Outcome::Accepted)
 }
@@ -174,10 +175,12 @@ fn adopt(
     if leaving.len() > REGION_LIMIT {
         return Err(refuse("leaving: too many regions"));
     }
+
     // The leaf names every region that the group admits.
     let admitted = [&rules.regions[..], &leaving[..]].concat();
     let logged = Residency::new(admitted, rules.replicas, rules.is_retired);
     log(machine, ResidencyAct::Adopts, &logged)?;
+
     let mut row = known.unwrap_or_else(|| ResidencyRow {
         rules: logged,
         leaving: Vec::new(),
@@ -187,6 +190,7 @@ fn adopt(
     });
     row.waiting = None;
     row.replace(rules, leaving);
+
     Ok(row)
 }
 
@@ -238,6 +242,7 @@ fn consent(
             });
         }
     }
+
     Ok(row)
 }
 

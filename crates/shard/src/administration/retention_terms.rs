@@ -30,6 +30,7 @@ pub(crate) fn retention_terms(
     now: Timestamp,
 ) -> Result<Result<RetentionTerms, RetentionRejection>, StoreError> {
     let layout = layout(store)?;
+
     // A group that was alone goes on by its own policy and holds, so that a growth interrupts nothing.
     let is_independent = layout.count() == 1
         || (layout.first() == 1
@@ -44,5 +45,6 @@ pub(crate) fn retention_terms(
         };
         row.policy.terms.retention
     };
+
     Ok(stated.ok_or(RetentionRejection::NoTerms))
 }

@@ -89,21 +89,25 @@ pub(crate) fn publish(
     let member = occupant_key(machine, role, slot)?
         .filter(|member| is_valid && extended.verify(member).is_ok())
         .ok_or(SignerRejection::Roster { role, slot })?;
+
     let known = current_signer_roster(machine, role, slot)?;
     if known.is_some_and(|known| known != *roster && known.issued_at >= roster.issued_at)
         || roster.issued_at > machine.stamp.plus(VALID_FOR)
     {
         return Err(SignerRejection::RosterTime.into());
     }
+
     // The root relies on the rules of this feature's version, which a leader could otherwise leave
     // unadopted.
     adopt(machine, Feature::SignedCommands.version())?;
+
     let key = member_key(&[], role, slot, &[]);
     if !extended.extensions.is_empty() {
         write(machine.store, ROSTER_EXTENSIONS, &key, &extended.extensions)?;
     } else if machine.reader().get(ROSTER_EXTENSIONS, &key)?.is_some() {
         machine.store.delete(ROSTER_EXTENSIONS, &key)?;
     }
+
     let roster = extended.roster;
     write(
         machine.store,
@@ -111,6 +115,7 @@ pub(crate) fn publish(
         &key,
         &RosterRow { member, roster },
     )?;
+
     let before = root(machine.reader())?;
     let committees = [
         committee_signers(machine, Role::Workflow)?,
@@ -123,6 +128,7 @@ pub(crate) fn publish(
         let digest = agreed.digest();
         machine.log(LeafContent::Enrolment { digest })?;
     }
+
     super::pseudonym_keys::follow_root(machine)?;
     Ok(Outcome::Accepted)
 }

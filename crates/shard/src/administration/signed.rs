@@ -46,6 +46,7 @@ impl CommandBody {
         const INTAKE: &[Right] = &[Right::Intake];
         const EDGE: &[Right] = &[Right::Edge];
         const PERSON: &[Right] = &[Right::Operator, Right::Panel];
+
         let enrol = |who| (Action::Enrol(who), OPERATOR);
         Some(match self {
             Self::RecallRequest { request, reason } => (
@@ -170,19 +171,23 @@ pub(crate) fn check(
         }
         body => (body, None),
     };
+
     let Some((action, rights)) = body.action() else {
         return match proof {
             Some(_) => Err(Rejection::Malformed.into()),
             None => Ok((body, None)),
         };
     };
+
     let Some(root) = root(machine.reader())?.filter(|root| root.requires_signatures) else {
         return Ok((body, None));
     };
+
     let signer = describe_signers(rights);
     let Some(proof) = proof else {
         return Err(SignerRejection::Unsigned { signer }.into());
     };
+
     let key = verify(machine, &proof, &action)?;
     let owner = find_key_owner(machine, &root, rights, &proof.key())?;
     machine.by = owner.ok_or(SignerRejection::Unknown { signer })?;
@@ -248,6 +253,7 @@ pub(super) fn find_key_owner(
         let Some(name) = root.signers.owner(*right, key) else {
             continue;
         };
+
         let is_enrolled = match right {
             Right::Intake => find(store, Kind::Intake, name)?.is_some(),
             Right::Edge => edge_key(store, name)? == Some(*key),
@@ -258,5 +264,6 @@ pub(super) fn find_key_owner(
             return Ok(Some(name.clone()));
         }
     }
+
     Ok(None)
 }

@@ -31,11 +31,13 @@ pub fn preview(
             preview.known_names.insert(earlier.theft.name);
         }
     }
+
     for enrolled in all_enrolments(store)? {
         if let (Enrolled::Edge { name, .. }, true) = (enrolled, is_edge) {
             preview.known_names.insert(name);
         }
     }
+
     let planned = DeclaredTheft::new(theft.clone(), now);
     let mut blocks_left = COUNTED_BLOCKS;
     for (period, _) in live_periods::all(store)? {
@@ -49,13 +51,16 @@ pub fn preview(
                     let count = u64::from(block.manifest.count);
                     preview.records += count.saturating_sub(block.dropped.len() as u64);
                 }
+
                 blocks_left = blocks_left.saturating_sub(blocks.len());
             }
+
             // A stolen edge has often been removed already.
             if is_edge {
                 preview.known_names.insert(session.edge);
             }
         }
     }
+
     Ok(preview)
 }

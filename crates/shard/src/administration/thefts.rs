@@ -53,10 +53,12 @@ pub(crate) fn declare(machine: &mut Machine<'_>, theft: Theft) -> Result<Outcome
     if theft.since > at {
         return Err(Rejection::Malformed.into());
     }
+
     let mut thefts = declared(machine.reader())?;
     let mut proposals: Vec<Proposal> =
         read(machine.reader(), THEFTS, PROPOSED)?.unwrap_or_default();
     proposals.retain(|proposal| at < proposal.at.plus(CONFIRM_WITHIN));
+
     let own = || proposals.iter().filter(|proposal| proposal.by == by);
     if thefts.iter().any(|known| known.theft == theft)
         || own().any(|proposal| proposal.theft == theft)
@@ -64,14 +66,17 @@ pub(crate) fn declare(machine: &mut Machine<'_>, theft: Theft) -> Result<Outcome
         log_markers(machine)?;
         return Ok(Outcome::Accepted);
     }
+
     let first = proposals.iter().position(|first| first.theft == theft);
     if first.is_none() && own().count() >= PROPOSALS_PER_OPERATOR {
         let limit = PROPOSALS_PER_OPERATOR;
         return Err(ChangeRejection::TooMany { limit }.into());
     }
+
     let declaration = callers_declaration(machine, theft.clone());
     machine.log(declaration.leaf())?;
     keep_declaration(machine, &declaration)?;
+
     if let Some(first) = first {
         proposals.remove(first);
         thefts.push(DeclaredTheft::new(theft, at));
@@ -79,6 +84,7 @@ pub(crate) fn declare(machine: &mut Machine<'_>, theft: Theft) -> Result<Outcome
     } else {
         proposals.push(Proposal { theft, by, at });
     }
+
     write(machine.store, THEFTS, PROPOSED, &proposals)?;
     log_markers(machine)?;
     Ok(Outcome::Accepted)

@@ -188,6 +188,7 @@ impl CaseRow {
         if said.is_empty() {
             return Ok(None);
         }
+
         let committees = first_period(store, self.certificate)?;
         let are_enough = |until: &Timestamp| {
             Role::ALL.into_iter().all(|role| {
@@ -198,6 +199,7 @@ impl CaseRow {
                 alike >= usize::from(committees.threshold(role).needed())
             })
         };
+
         Ok(said
             .iter()
             .map(|(_, until)| *until)
@@ -348,12 +350,14 @@ impl CaseRow {
         if !state.is_open() {
             return None;
         }
+
         let correct_by = self
             .correct_by()
             .filter(|_| state == RequestState::Incomplete);
         let window = self
             .window_until()
             .filter(|_| state == RequestState::HeldForAuthority);
+
         [Some(row.request.not_after), validate_by, correct_by, window]
             .into_iter()
             .flatten()

@@ -38,11 +38,13 @@ pub(crate) fn note_requests(machine: &mut Machine<'_>, noted: u32) -> Result<u32
             return tail_u32(REQUEST_NUMBERS, &from);
         };
         from = last.clone();
+
         for (_, rd) in rows {
             let row: RequestRow = read_required(machine.reader(), REQUESTS, &rd)?;
             if !request_holds(&row, machine.deletion_time()) {
                 continue;
             }
+
             for line in &row.request.scope {
                 let key = held_key(&line.subject, BY_REQUEST, &row.request.id().0);
                 machine.store.put(HELD, &key, &[])?;

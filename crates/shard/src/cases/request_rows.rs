@@ -85,6 +85,7 @@ pub fn kept_by_requests(
         .last()
         .filter(|_| rows.len() == limit)
         .map(|(key, _)| tail_u32(REQUEST_NUMBERS, key));
+
     let mut kept = Vec::new();
     for (_, rd) in &rows {
         let row: RequestRow = read_required(store, REQUESTS, rd)?;
@@ -94,5 +95,6 @@ pub fn kept_by_requests(
             kept.push(KeptScope { id, scope });
         }
     }
+
     Ok((kept, last.transpose()?))
 }

@@ -58,10 +58,12 @@ impl DirectoryState {
         if self.view.jurisdiction(jurisdiction).is_some() {
             return Err(DirectoryRejection::JurisdictionExists(jurisdiction));
         }
+
         check_replicas(plan.replicas)?;
         if !(1..=PARTITION_LIMIT).contains(&plan.partitions) {
             return Err(DirectoryRejection::Partitions(plan.partitions));
         }
+
         let allowed_regions = sort_and_check_regions(plan.allowed_regions)?;
         let groups = self.place_groups(
             jurisdiction,
@@ -79,6 +81,7 @@ impl DirectoryState {
             state: JurisdictionState::Serving,
             version: self.view.version + 1,
         });
+
         let jurisdictions = &mut self.view.jurisdictions;
         jurisdictions.sort_by_key(|entry| entry.jurisdiction);
         Ok(groups)
@@ -139,6 +142,7 @@ impl DirectoryState {
             .ok_or(DirectoryRejection::UnknownJurisdiction(jurisdiction))?;
         let found = entry.version;
         let state = entry.state;
+
         if found != expected {
             return Err(DirectoryRejection::Version {
                 jurisdiction,
@@ -146,6 +150,7 @@ impl DirectoryState {
                 found,
             });
         }
+
         if state != begins {
             let rejection = DirectoryRejection::JurisdictionState {
                 jurisdiction,
@@ -153,6 +158,7 @@ impl DirectoryState {
             };
             return Err(rejection);
         }
+
         entry.version = self.view.version + 1;
         Ok(entry)
     }
@@ -166,14 +172,17 @@ impl DirectoryState {
         if let Some(regions) = change.allowed_regions {
             let new = sort_and_check_regions(regions)?;
             let old = std::mem::replace(&mut entry.allowed_regions, new);
+
             // Replicas in the old regions keep running until they have moved. The directory then
             // drops those regions itself.
             entry.leaving_regions.extend(old);
+
             let allowed = &entry.allowed_regions;
             entry.leaving_regions.retain(|left| !allowed.contains(left));
             entry.leaving_regions.sort();
             entry.leaving_regions.dedup();
         }
+
         if let Some(replicas) = change.replicas {
             check_replicas(replicas)?;
             entry.replicas = replicas;
@@ -181,12 +190,14 @@ impl DirectoryState {
         if let Some(policy) = change.policy {
             entry.policy = policy;
         }
+
         let regions = entry.allowed_regions.clone();
         let needed = entry.replicas;
         let eligible = self.view.eligible(&regions);
         if eligible < usize::from(needed) {
             return Err(DirectoryRejection::TooFewNodes { eligible, needed });
         }
+
         Ok(())
     }
 
@@ -223,9 +234,11 @@ impl DirectoryState {
             Some(node) => node.region.clone(),
             None => return Err(DirectoryRejection::UnknownNode(add)),
         };
+
         if !self.view.standing(add).is_sound() {
             return Err(DirectoryRejection::Voters(id));
         }
+
         if id != GroupId::DIRECTORY {
             let jurisdiction = self.group_mut(id)?.shard.jurisdiction;
             let Some(rules) = self.view.jurisdiction(jurisdiction) else {
@@ -235,6 +248,7 @@ impl DirectoryState {
                 return Err(DirectoryRejection::RegionNotAllowed { node: add, region });
             }
         }
+
         let voters = match id {
             GroupId::DIRECTORY => &mut self.view.directory_voters,
             id => &mut self.group_mut(id)?.voters,
@@ -242,6 +256,7 @@ impl DirectoryState {
         if !voters.contains(&remove) || voters.contains(&add) {
             return Err(DirectoryRejection::Voters(id));
         }
+
         voters.retain(|voter| *voter != remove);
         voters.push(add);
         voters.sort();

@@ -69,12 +69,14 @@ pub fn relocate_within(
             .or_default()
             .insert(region.clone());
     }
+
     for entry in &mut state.view.jurisdictions {
         if let Some(regions) = replacements.remove(&entry.jurisdiction) {
             entry.allowed_regions = regions.into_iter().collect();
             entry.leaving_regions.clear();
         }
     }
+
     if let Some((jurisdiction, _)) = replacements.pop_first() {
         let reason = DirectoryRejection::UnknownJurisdiction(jurisdiction);
         return Err(RelocateError::Placement {
@@ -82,14 +84,17 @@ pub fn relocate_within(
             reason,
         });
     }
+
     state.view.nodes.clear();
     state.view.standings.clear();
     state.view.directory_voters.clear();
     state.view.directory_members.clear();
     nodes.sort_by_key(|node| node.id);
+
     for node in nodes {
         state.add_node(node)?;
     }
+
     // Place the groups one at a time, so that each placement counts the load of the earlier ones.
     for group in std::mem::take(&mut state.view.groups) {
         let jurisdiction = group.shard.jurisdiction;
@@ -102,6 +107,7 @@ pub fn relocate_within(
                 jurisdiction,
                 reason,
             })?;
+
         // The group is restored from a snapshot that has its members, so no node may create it
         // again.
         let mut moved = GroupEntry::new(group.id, group.shard, voters.clone());
@@ -109,6 +115,7 @@ pub fn relocate_within(
         moved.begun = true;
         state.view.groups.push(moved);
     }
+
     state.view.version += 1;
     state.view.directory_voters = directory_voters(&state.view);
     write(store, DIRECTORY, &[], &state)?;

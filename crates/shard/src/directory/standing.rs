@@ -15,6 +15,7 @@ fn check_autopilot(autopilot: &Autopilot) -> Result<(), DirectoryRejection> {
         let reason = reason.to_owned();
         Err(DirectoryRejection::Autopilot { field, reason })
     };
+
     let dead = autopilot.dead_server_last_contact_threshold_ms;
     if autopilot.last_contact_threshold_ms < 500 {
         return refuse("last_contact_threshold", "less than half a second");
@@ -26,6 +27,7 @@ fn check_autopilot(autopilot: &Autopilot) -> Result<(), DirectoryRejection> {
     if autopilot.server_stabilization_time_ms > SETTING_CEILING_MS {
         return refuse("server_stabilization_time", "more than a year");
     }
+
     Ok(())
 }
 
@@ -62,15 +64,18 @@ impl DirectoryState {
         if !draining {
             return Ok(());
         }
+
         // Every group in which the node votes must be able to find enough voters elsewhere.
         for group in &self.view.groups {
             if !group.voters.contains(&node) {
                 continue;
             }
+
             let jurisdiction = group.shard.jurisdiction;
             let Some(rules) = self.view.jurisdiction(jurisdiction) else {
                 continue;
             };
+
             let eligible = self.view.eligible(&rules.allowed_regions);
             let needed = rules.replicas;
             if eligible < usize::from(needed) {
@@ -82,6 +87,7 @@ impl DirectoryState {
                 });
             }
         }
+
         Ok(())
     }
 

@@ -67,6 +67,7 @@ pub fn apply(
         )?;
         return Ok(DirectoryOutcome::Rejected(DirectoryRejection::Malformed).to_bytes());
     };
+
     match recall(store, &command.key, &digest)? {
         KeyStatus::New => {}
         KeyStatus::Same(outcome) => return Ok(outcome),
@@ -74,6 +75,7 @@ pub fn apply(
             return Ok(DirectoryOutcome::Rejected(DirectoryRejection::KeyReused).to_bytes());
         }
     }
+
     let state: Option<DirectoryState> = read(store, DIRECTORY, &[])?;
     let before = command_versions(store)?;
     let mut versions = before.clone();
@@ -82,9 +84,11 @@ pub fn apply(
         Err(rejection) => return Ok(DirectoryOutcome::Rejected(rejection).to_bytes()),
     };
     versions.settle(&state.view);
+
     if versions != before {
         versions.save(store)?;
     }
+
     let outcome = outcome.to_bytes();
     remember(store, &mut state.remembered, &command.key, digest, &outcome)?;
     write(store, DIRECTORY, &[], &state)?;
@@ -97,6 +101,7 @@ fn change(
     body: DirectoryCommandBody,
 ) -> Result<(DirectoryState, DirectoryOutcome), DirectoryRejection> {
     use DirectoryCommandBody as Body;
+
     let mut state = match (state, &body) {
         (Some(state), Body::Initialise { .. }) => {
             let cluster = state.view.cluster;
@@ -106,6 +111,7 @@ fn change(
         (None, Body::Initialise { .. }) => DirectoryState::blank(),
         (None, _) => return Err(DirectoryRejection::NotInitialised),
     };
+
     let mut created = None;
     match body {
         Body::Initialise {
@@ -146,6 +152,7 @@ fn change(
         } => state.add_groups(jurisdiction, expected, count)?,
         Body::PlaceAnew { group } => state.place_anew(group)?,
     }
+
     state.view.version += 1;
     state.settle();
     let version = state.view.version;
@@ -199,10 +206,12 @@ impl DirectoryState {
         if self.view.nodes.len() >= limit {
             return Err(DirectoryRejection::NodeCount { limit });
         }
+
         // Never reuse a node id: a wiped voter under its old id could vote twice.
         if node.id <= self.last_node {
             return Err(DirectoryRejection::NodeId(node.id));
         }
+
         let view = &self.view;
         let taken = view
             .nodes
@@ -213,6 +222,7 @@ impl DirectoryState {
         if taken || !is_address(&node.address) {
             return Err(DirectoryRejection::NodeTaken(node.id));
         }
+
         self.last_node = node.id;
         self.view.standings.push(NodeStanding::new(node.id));
         self.view.nodes.push(node);
@@ -227,11 +237,13 @@ impl DirectoryState {
             let Some(rules) = self.view.jurisdiction(group.shard.jurisdiction) else {
                 continue;
             };
+
             let allowed = &rules.allowed_regions;
             let replicas = rules.replicas;
             let voters = desired_voters(&self.view, &group.voters, allowed, replicas);
             self.view.groups[at].voters = voters;
         }
+
         self.view.directory_voters = directory_voters(&self.view);
         let mut jurisdictions = std::mem::take(&mut self.view.jurisdictions);
         for entry in &mut jurisdictions {
@@ -240,6 +252,7 @@ impl DirectoryState {
                 .leaving_regions
                 .retain(|region| self.is_in(jurisdiction, region));
         }
+
         self.view.jurisdictions = jurisdictions;
     }
 
@@ -254,6 +267,7 @@ impl DirectoryState {
         if !self.view.is_stuck(group) {
             return Err(DirectoryRejection::GroupStands(id));
         }
+
         let shard = group.shard;
         let rules = self
             .view
@@ -262,6 +276,7 @@ impl DirectoryState {
         let voters = place(&self.view, &rules.allowed_regions, rules.replicas)?;
         self.last_group.0 += 1;
         self.view.groups.remove(at);
+
         let group = GroupEntry::new(self.last_group, shard, voters);
         self.view.groups.push(group);
         Ok(())
@@ -304,11 +319,14 @@ impl DirectoryState {
         if self.view.node(id).is_none() {
             return Err(DirectoryRejection::UnknownNode(id));
         }
+
         let limit = REMOVED_LIMIT;
         if self.view.removed.len() >= limit {
             return Err(DirectoryRejection::NodeCount { limit });
         }
+
         let is_used = self.view.groups.iter().any(|group| group.belongs_on(id));
+
         // A voter of the directory may be removed once it has been replaced, or if it is being
         // drained or is lost and has no replacement.
         let is_kept =
@@ -317,6 +335,7 @@ impl DirectoryState {
         if is_used || votes || self.view.nodes.len() == 1 {
             return Err(DirectoryRejection::NodeInUse(id));
         }
+
         let gone = self.view.nodes.extract_if(.., |node| node.id == id);
         self.view.removed.extend(gone);
         self.view.standings.retain(|standing| standing.node != id);

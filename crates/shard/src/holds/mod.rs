@@ -100,6 +100,7 @@ fn save(
         let key = ends_key(row.until, id);
         machine.store.put(HOLD_ENDS, &key, &[])?;
     }
+
     let indexed = before.is_some_and(|before| before.phase.holds());
     if indexed != row.phase.holds() {
         for line in &row.order.scope {
@@ -111,6 +112,7 @@ fn save(
             }
         }
     }
+
     write(machine.store, HOLDS, &id.0, row)?;
     if indexed && !row.phase.holds() {
         period_end::holder_ends(machine, &id.0)?;
@@ -119,6 +121,7 @@ fn save(
         deletions::hold_ended(machine, id)?;
         pseudonym_keys::bring_forward(machine)?;
     }
+
     tally::follow_hold(machine, id, row)
 }
 
@@ -154,15 +157,19 @@ pub(crate) fn store_new_hold(
     check_order(machine, &order, &terms)?;
     pseudonym_keys::check_scope(machine, &order.scope, order.pseudonym_keys())?;
     check_origin(machine, &order, &origin)?;
+
     let open = machine.reader().scan_prefix(HOLD_ENDS, &[], HOLDS_LIMIT)?;
     if open.len() >= HOLDS_LIMIT {
         return Err(HoldRejection::TooMany { limit: HOLDS_LIMIT }.into());
     }
+
     let is_available = is_available(machine, &order.scope, &origin)?;
+
     // A hold that ends at once does not use up its order.
     if let (HoldOrigin::Authority(ticket), true) = (&origin, is_available) {
         machine.store.put(HOLD_OF_ORDER, &ticket.order.0, &id.0)?;
     }
+
     let leaf_index = machine.log(LeafContent::Hold(Box::new(order.clone())))?;
     tally::receive_hold(machine, &id, leaf_index, &origin)?;
     let mut row = HoldRow {
@@ -180,6 +187,7 @@ pub(crate) fn store_new_hold(
         (row.phase, row.until) = (Phase::NotAvailable, machine.stamp);
         log_phase(machine, id, &row)?;
     }
+
     save(machine, &id, None, &row)?;
     Ok(hold_outcome(&row))
 }
@@ -200,11 +208,13 @@ fn is_available(
     if matches!(origin, HoldOrigin::Authority(_)) && machine.has(Feature::EmptyHolds)? {
         return Ok(true);
     }
+
     let store = machine.reader();
     let now = machine.stamp;
     if !tally::is_open(store)? || partitioning::count(store)? > 1 {
         return Ok(true);
     }
+
     let scope = with_carried(store, scope)?;
     for (period, _) in statistics(store)? {
         for line in &scope {
@@ -218,6 +228,7 @@ fn is_available(
             }
         }
     }
+
     Ok(false)
 }
 
@@ -229,12 +240,14 @@ fn check_order(
     if order.jurisdiction != machine.state.shard.jurisdiction {
         return Err(HoldRejection::OtherJurisdiction.into());
     }
+
     // After a clock jump, the true time may be anywhere between the deletion time and the log time.
     let earliest = if machine.has(Feature::HoldsAfterClockJump)? {
         machine.deletion_time()
     } else {
         machine.stamp
     };
+
     let latest = machine.stamp.plus(HEADER_CLOCK_SKEW);
     let days = terms.initial_days;
     if order.placed_at > latest || order.placed_at.plus(DAY) < earliest {
@@ -243,6 +256,7 @@ fn check_order(
     if order.expires_at <= earliest || order.expires_at > latest.plus(DAY * days) {
         return Err(HoldRejection::Period { days }.into());
     }
+
     Ok(())
 }
 
@@ -273,11 +287,13 @@ fn check_ticket(
     if ticket.authority != order.authority {
         return Err(wrong("another one than the ticket's").into());
     }
+
     let signature = match ticket.verify() {
         Ok(signature) => Some(signature),
         Err(TicketError::Unsigned) if machine.has(Feature::UnsignedHoldOrders)? => None,
         Err(error) => return Err(wrong(&error.to_string()).into()),
     };
+
     let entry = authorities::find(machine.reader(), &ticket.authority)?
         .ok_or_else(|| wrong("not enrolled"))?
         .entry;
@@ -287,6 +303,7 @@ fn check_ticket(
     if let Some(signature) = signature {
         check_officer(machine, &entry, ticket, signature)?;
     }
+
     match machine.reader().get(HOLD_OF_ORDER, &ticket.order.0)? {
         None => Ok(()),
         Some(_) => Err(HoldRejection::Replayed.into()),
@@ -312,11 +329,13 @@ fn check_officer(
     if !speaks || signature.signed_at > machine.stamp.plus(HEADER_CLOCK_SKEW) {
         return Err(wrong("the officer's key is not pinned, or not valid").into());
     }
+
     // Used orders are remembered for only this long, so an older order could be a replay.
     let oldest = machine.stamp.plus(HEADER_CLOCK_SKEW).minus(CASES_KEPT);
     if signature.signed_at < oldest && machine.has(Feature::CaseDeletion)? {
         return Err(wrong("the officer signed more than 400 days ago").into());
     }
+
     Ok(())
 }
 
@@ -337,6 +356,7 @@ pub(crate) fn decide(
     {
         return Ok(hold_outcome(&before));
     }
+
     check_step(&before, machine.deletion_time(), &statement)?;
     signers::check_person(machine, &before, &signed)?;
     if signed.is_by_passkey() {
@@ -345,9 +365,11 @@ pub(crate) fn decide(
     } else {
         machine.log(LeafContent::HoldDecision(decision))?;
     }
+
     let mut row = before.clone();
     let by = machine.by.clone();
     row.decisions.push(LoggedHoldDecision { decision, by });
+
     if row.is_agreed(&statement) {
         // The records that existed when the hold was entered may have been lost since.
         let is_late = statement.action == HoldAction::Place
@@ -361,6 +383,7 @@ pub(crate) fn decide(
             HoldAction::Release => Phase::Released,
             HoldAction::Refuse => Phase::Rejected,
         };
+
         row.extensions += u32::from(statement.action == HoldAction::Extend);
         row.until = match statement.action {
             HoldAction::Release | HoldAction::Refuse => machine.stamp,
@@ -369,10 +392,12 @@ pub(crate) fn decide(
         };
         log_phase(machine, id, &row)?;
     }
+
     save(machine, &id, Some(&before), &row)?;
     if row.phase.holds() && !before.phase.holds() {
         period_end::hold_begins(machine, &id)?;
     }
+
     Ok(hold_outcome(&row))
 }
 
@@ -391,6 +416,7 @@ fn check_step(
     if !possible {
         return Err(HoldRejection::Phase { phase });
     }
+
     match statement.action {
         HoldAction::Place | HoldAction::Refuse if statement.until != row.until => {
             Err(HoldRejection::Until)
@@ -422,11 +448,13 @@ pub(crate) fn link(
     if before.request == Some(request) {
         return Ok(hold_outcome(&before));
     }
+
     check_sender(machine, &machine.by)?;
     let phase = before.phase_at(machine.deletion_time());
     if !matches!(phase, Phase::Active | Phase::Extended) {
         return Err(HoldRejection::Phase { phase }.into());
     }
+
     let unknown = RequestRejection::Unknown(request);
     let asked = request_rows::load(machine.reader(), &request)?.ok_or(unknown)?;
     let shares = |line: &ScopeLine| {
@@ -436,9 +464,11 @@ pub(crate) fn link(
     if !before.order.scope.iter().any(shares) {
         return Err(HoldRejection::OtherSubjects.into());
     }
+
     let mut row = before.clone();
     row.phase = Phase::Linked;
     row.request = Some(request);
+
     // Limiting the hold's duration does not endanger the linked request, which protects its own
     // records while it is open.
     let asked_until = request_rows::request_until(&asked).min(row.latest_possible_end());
@@ -455,6 +485,7 @@ pub(crate) fn cancel(machine: &mut Machine<'_>, id: HoldId) -> Result<Outcome, S
     if before.phase == Phase::Cancelled {
         return Ok(hold_outcome(&before));
     }
+
     if !has_entered(
         machine.reader(),
         &id.0,
@@ -463,10 +494,12 @@ pub(crate) fn cancel(machine: &mut Machine<'_>, id: HoldId) -> Result<Outcome, S
     )? {
         check_sender(machine, &before.order.entered_by)?;
     }
+
     let phase = before.phase_at(machine.deletion_time());
     if phase != Phase::Received {
         return Err(HoldRejection::Phase { phase }.into());
     }
+
     let mut row = before.clone();
     (row.phase, row.until) = (Phase::Cancelled, machine.stamp);
     log_phase(machine, id, &row)?;

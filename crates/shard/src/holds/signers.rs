@@ -74,16 +74,20 @@ pub(super) fn check_person(
     if !member.is_some_and(|member| member.reviewers.contains(&decision.reviewer)) {
         return Err(HoldRejection::NotReviewer { role, slot }.into());
     }
+
     decision
         .verify_in(&machine.state.origin)
         .map_err(|_| HoldRejection::Signature)?;
+
     let by = machine.by.clone();
+
     // A reviewer may have both a key file and a passkey.
     let root = if machine.has(Feature::OfficePasskeys)? {
         root(machine.reader())?
     } else {
         None
     };
+
     let person = |key: &IdentityKey| root.as_ref()?.signers.owner(Right::Reviewer, key);
     let signer = person(&decision.reviewer);
     let same = |known: &LoggedHoldDecision| {
@@ -93,15 +97,18 @@ pub(super) fn check_person(
             || signer.is_some_and(|signer| *signer == known.by || Some(signer) == person(earlier));
         let before = known.decision.statement;
         let now = decision.statement;
+
         // A reviewer cannot both agree to a hold and refuse it.
         let contradicts = begins_or_refuses(before.action, now.action);
         twice && (before == now || contradicts)
     };
+
     let id = row.order.id().0;
     let entered = has_entered(machine.reader(), &id, &row.order.entered_by, &by)?;
     if entered || row.decisions.iter().any(same) {
         return Err(HoldRejection::SamePerson(by).into());
     }
+
     if row.decisions.len() < DECISION_LIMIT {
         Ok(())
     } else {

@@ -88,10 +88,12 @@ pub(crate) fn single_block(body: &CommandBody) -> Option<IncomingBlock<'_>> {
         } => (block, Some(contents), numbers, ranks),
         _ => return None,
     };
+
     let predates_tokens = matches!(
         body,
         CommandBody::AppendBlock { .. } | CommandBody::AppendRecords { .. }
     );
+
     Some(IncomingBlock {
         wire,
         contents: contents.map(|contents| &contents[..]),

@@ -55,6 +55,7 @@ fn check_content(machine: &Machine<'_>, body: &CommandBody) -> Result<(), Stop> 
     if body.has_newer_passkey() && !machine.has(Feature::NewerPasskeys)? {
         return Err(Rejection::Malformed.into());
     }
+
     let is_malformed = match body {
         CommandBody::Decide { approval } if approval.is_by_passkey() => {
             return Err(Rejection::Malformed.into());
@@ -66,17 +67,20 @@ fn check_content(machine: &Machine<'_>, body: &CommandBody) -> Result<(), Stop> 
         CommandBody::ChangeByPasskey { .. } => !machine.has(Feature::OfficePasskeys)?,
         _ => false,
     };
+
     if is_malformed {
         // Only the home group looks into these three commands. Other partitions answer `NotHome`.
         machine.check_home()?;
         return Err(Rejection::Malformed.into());
     }
+
     Ok(())
 }
 
 /// Checks a command's content and returns its job. The command's signature must have been removed.
 pub(crate) fn into_job(machine: &Machine<'_>, body: CommandBody) -> Result<Job, Stop> {
     use CommandBody as Wire;
+
     check_content(machine, &body)?;
     Ok(match body {
         Wire::Unused14(none)

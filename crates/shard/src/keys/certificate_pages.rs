@@ -86,11 +86,13 @@ fn newest_among(
         if row.certificate.body.is_lasting() != is_lasting {
             continue;
         }
+
         bytes += length;
         let fits = bytes <= PAGE_BYTES;
         let body = &row.certificate.body;
         let is_over = body.not_after <= now;
         let is_current = body.not_before <= now && !is_over;
+
         // Certificates that are older than an expired one cannot cover `now`.
         if !fits && (has_current || is_over) {
             break;
@@ -98,8 +100,10 @@ fn newest_among(
         if fits || is_current {
             found.push(certificate_view(store, row)?);
         }
+
         has_current |= is_current;
     }
+
     found.reverse();
     Ok(found)
 }
@@ -178,6 +182,7 @@ mod tests {
         let leaf = OpenedLeaf::new(Timestamp(0), LeafContent::Genesis { origin }, &[0; 32], 0);
         let put = store.put(LEAVES, &0u64.to_be_bytes(), &leaf.to_bytes());
         put.expect("memory");
+
         let period = Period {
             not_before: Timestamp(0),
             not_after: Timestamp(1),
@@ -199,6 +204,7 @@ mod tests {
             leaf_index: 0,
             first_period: 1,
         };
+
         for number in 1..=64u32 {
             let end = u64::from(number);
             row.certificate.body.not_before = Timestamp(end - 1);
@@ -206,6 +212,7 @@ mod tests {
             let key = number.to_be_bytes();
             write(&mut store, CERTIFICATES, &key, &row).expect("memory");
         }
+
         store
     }
 
@@ -228,6 +235,7 @@ mod tests {
         let mut after = 0;
         let mut more = true;
         let mut read = Vec::new();
+
         let mut pages = 0;
         while more {
             let (page, left) = certificate_page(&store, after).expect("memory");
@@ -237,6 +245,7 @@ mod tests {
             assert_eq!(read.last(), Some(&u64::from(after)));
             (more, pages) = (left, pages + 1);
         }
+
         assert_eq!(read, (1..=64).collect::<Vec<u64>>());
         assert!(pages > 10, "{pages}");
         let end = certificate_page(&store, 64).expect("memory");

@@ -57,8 +57,10 @@ pub(crate) fn call_for_keys(
     if !Period::are_consecutive(&plan.periods, plan.not_before..plan.not_after) {
         return Err(CertificateRejection::PlanPeriods.into());
     }
+
     check_live(machine, &plan.periods)?;
     let stamp = machine.stamp;
+
     // A draft that waits for an absent member would otherwise come back to life when it returns.
     let is_replaced = |row: &DraftRow| {
         let has_signed = |member: &AbsentMember| {
@@ -68,6 +70,7 @@ pub(crate) fn call_for_keys(
         };
         !absent.iter().all(has_signed)
     };
+
     let (stale, fresh): (Vec<_>, Vec<_>) = drafts(machine.reader())?
         .into_iter()
         .partition(|(_, row)| stamp.since(row.called_at) > DRAFT_LIFETIME || is_replaced(row));
@@ -75,6 +78,7 @@ pub(crate) fn call_for_keys(
         let limit = DRAFTS_UNDER_WAY;
         return Err(CertificateRejection::TooManyDrafts { limit }.into());
     }
+
     let draft = draft_id(&key, &plan);
     let mut row = DraftRow {
         plan,
@@ -84,9 +88,11 @@ pub(crate) fn call_for_keys(
         signatures: Vec::new(),
     };
     reserves::fill_draft(machine, &mut row, absent)?;
+
     for (draft, row) in &stale {
         remove_draft(machine, draft, row)?;
     }
+
     write(machine.store, DRAFTS, &draft.0, &row)?;
     Ok(Outcome::Drafted { draft })
 }
@@ -153,6 +159,7 @@ fn check_members(plan: &CertificatePlan) -> Result<(), CertificateRejection> {
             return Err(CertificateRejection::PlanMembers { role });
         }
     }
+
     let organisations = |committee: &CommitteePlan| -> BTreeSet<_> {
         committee
             .members
@@ -160,6 +167,7 @@ fn check_members(plan: &CertificatePlan) -> Result<(), CertificateRejection> {
             .map(|member| member.organisation.clone())
             .collect()
     };
+
     let shared = !organisations(&plan.workflow).is_disjoint(&organisations(&plan.legal_review));
     let role = Role::LegalReview;
     if shared {
@@ -176,12 +184,14 @@ fn draft_id(key: &CommandKey, plan: &CertificatePlan) -> Digest {
             e.u64(time.0);
         }
     };
+
     let member = |e: &mut Encoder, member: &PlannedMember| {
         e.u8(member.slot.number())
             .text(member.organisation.as_str())
             .text(member.name.as_str())
             .bytes(&member.identity.0);
     };
+
     hash(HashTag::CommandKey, |e| {
         e.text("draft").bytes(&key.0);
         times(e, &[plan.not_before, plan.not_after]);
@@ -190,6 +200,7 @@ fn draft_id(key: &CommandKey, plan: &CertificatePlan) -> Digest {
                 times(e, &[period.not_before, period.not_after, period.erase_by]);
             }
         });
+
         for role in Role::ALL {
             let committee = plan.committee(role);
             e.u8(committee.threshold.needed());
@@ -203,6 +214,7 @@ pub(crate) fn offer_keys(machine: &mut Machine<'_>, offer: KeyOffer) -> Result<O
     let unknown = CertificateRejection::UnknownDraft(draft);
     let mut row: DraftRow = read(machine.reader(), DRAFTS, &draft.0)?.ok_or(unknown)?;
     check_offer(&row, &offer)?;
+
     let role = offer.role;
     let slot = offer.member.slot;
     let place = |(r, s, _): &(Role, Slot, Member)| (*r, *s) == (role, slot);
@@ -210,6 +222,7 @@ pub(crate) fn offer_keys(machine: &mut Machine<'_>, offer: KeyOffer) -> Result<O
     if known.is_some_and(|(_, _, member)| *member == offer.member) {
         return Ok(Outcome::Accepted);
     }
+
     let is_reserved = row
         .signatures
         .iter()
@@ -217,20 +230,24 @@ pub(crate) fn offer_keys(machine: &mut Machine<'_>, offer: KeyOffer) -> Result<O
     if row.certificate.is_some() || is_reserved {
         return Err(CertificateRejection::OfferedBefore { role, slot }.into());
     }
+
     row.offers.retain(|entry| !place(entry));
     row.offers.push((role, slot, offer.member));
     row.offers.sort_by_key(|(role, slot, _)| (*role, *slot));
+
     let mut outcome = Outcome::Accepted;
     if let Some(body) = assemble_body(&row, machine.state.shard.jurisdiction) {
         let reason = |error: &dyn std::fmt::Display| error.to_string();
         body.check().map_err(|error| CertificateRejection::Body {
             reason: reason(&error),
         })?;
+
         let certificate = body.id();
         row.certificate = Some(certificate);
         machine.store.put(DRAFT_OF, &certificate.0, &draft.0)?;
         outcome = Outcome::BodyBuilt { certificate };
     }
+
     write(machine.store, DRAFTS, &draft.0, &row)?;
     Ok(outcome)
 }
@@ -253,9 +270,11 @@ fn check_offer(row: &DraftRow, offer: &KeyOffer) -> Result<(), CertificateReject
                 && planned.identity == member.identity
         })
         .ok_or(CertificateRejection::NotPlanned { role, slot })?;
+
     if member.periods.len() != row.plan.periods.len() || member.reviewers.is_empty() {
         return Err(CertificateRejection::OfferKeys { role, slot });
     }
+
     offer
         .verify(&planned.identity)
         .map_err(|_| CertificateRejection::Signature { role, slot })
@@ -274,6 +293,7 @@ pub(crate) fn assemble_body(row: &DraftRow, jurisdiction: Jurisdiction) -> Optio
         let whole = members.len() == usize::from(threshold.members());
         whole.then_some(Committee { threshold, members })
     };
+
     Some(CertificateBody {
         suite: SUITE,
         jurisdiction,
@@ -301,9 +321,11 @@ pub(crate) fn sign_certificate(
             leaf_index,
         });
     };
+
     let mut row: DraftRow = read_required(machine.reader(), DRAFTS, &draft.0)?;
     let body = assemble_body(&row, machine.state.shard.jurisdiction).ok_or(unknown)?;
     check_signature(&body, &id, &signed)?;
+
     let role = signed.role;
     let slot = signed.slot;
     if row
@@ -313,12 +335,14 @@ pub(crate) fn sign_certificate(
     {
         return Ok(Outcome::Accepted);
     }
+
     row.signatures.push((role, slot, signed.signature));
     row.signatures.sort_by_key(|(role, slot, _)| (*role, *slot));
     if row.signatures.len() < body.members().count() {
         write(machine.store, DRAFTS, &draft.0, &row)?;
         return Ok(Outcome::Accepted);
     }
+
     let signature = |(role, slot, signature): &(Role, Slot, _)| MemberSignature {
         role: *role,
         slot: *slot,
@@ -331,9 +355,11 @@ pub(crate) fn sign_certificate(
         .map_err(|error| CertificateRejection::Body {
             reason: error.to_string(),
         })?;
+
     check_live(machine, &certificate.body.periods)?;
     succession::check_certificate(machine, &certificate.body, &absent)?;
     remove_draft(machine, &draft, &row)?;
+
     let leaf_index = install(machine, id, certificate)?;
     Ok(Outcome::CertificateValid {
         certificate: id,
@@ -357,11 +383,13 @@ fn add_late_signature(
     {
         return Ok(());
     }
+
     for signature in &mut row.certificate.signatures {
         if (signature.role, signature.slot) == seat {
             *signature = signed;
         }
     }
+
     let number =
         certificate_number(machine.reader(), id)?.ok_or_else(|| corrupt(CERTIFICATE_OF))?;
     write(machine.store, CERTIFICATES, &number.to_be_bytes(), &row)
@@ -396,11 +424,13 @@ pub(crate) fn install(
     let number = machine.state.certificates;
     let first_period = machine.state.periods + 1;
     let has_live_periods = machine.has(Feature::LivePeriods)?;
+
     let body = &certificate.body;
     for (index, period) in body.periods.iter().enumerate() {
         // A certificate has at most 40 periods.
         let index = index as u16;
         machine.state.periods += 1;
+
         let key = machine.state.periods.to_be_bytes();
         let row = PeriodRow {
             certificate_number: number,
@@ -415,10 +445,12 @@ pub(crate) fn install(
         };
         machine.store.put(PERIOD_OF, &row.kid.0, &key)?;
         write(machine.store, PERIODS, &key, &row)?;
+
         if has_live_periods {
             live_periods::open(machine, machine.state.periods, &row)?;
         }
     }
+
     for (role, member) in body.members() {
         let key = member_key(&number.to_be_bytes(), role, member.slot, &[]);
         let row = MemberRow {
@@ -428,9 +460,11 @@ pub(crate) fn install(
         };
         write(machine.store, MEMBERS, &key, &row)?;
     }
+
     machine
         .store
         .put(CERTIFICATE_OF, &id.0, &number.to_be_bytes())?;
+
     let row = CertificateRow {
         certificate,
         leaf_index,

@@ -27,6 +27,7 @@ pub(crate) fn replace(machine: &mut Machine<'_>, reserve: &KeyReserve) -> Result
     if !reserve.is_valid(machine.state.shard.jurisdiction) {
         return Err(CertificateRejection::Signature { role, slot }.into());
     }
+
     write(
         machine.store,
         RESERVES,
@@ -54,6 +55,7 @@ pub(super) fn fill_draft(
             return Err(CertificateRejection::Body { reason }.into());
         }
     }
+
     for AbsentMember {
         role,
         slot,
@@ -76,14 +78,17 @@ pub(super) fn fill_draft(
             .ok_or_else(|| CertificateRejection::Body {
                 reason: format!("{} has no keys in reserve for these periods", planned.name),
             })?;
+
         // A longer list could be stored, but not read back.
         if !(1..=Member::REVIEWERS).contains(&reviewers.len()) {
             return Err(CertificateRejection::OfferKeys { role, slot }.into());
         }
+
         let entry = run.entry(planned, reviewers);
         draft.offers.push((role, slot, entry));
         draft.signatures.push((role, slot, run.signature));
     }
+
     Ok(())
 }
 

@@ -104,6 +104,7 @@ pub(crate) fn change(
         let takes_effect_at = row.in_force_at();
         return Ok(Outcome::RosterChanged { takes_effect_at });
     }
+
     compat::check_roster_room(machine, known.len())?;
     let mut roster = replay(machine.reader(), number, known)?;
     roster
@@ -111,6 +112,7 @@ pub(crate) fn change(
         .map_err(|error| CertificateRejection::Roster {
             reason: error.to_string(),
         })?;
+
     let row = LoggedUpdate {
         signed: signed.clone(),
         logged_at: machine.stamp,
@@ -118,6 +120,7 @@ pub(crate) fn change(
     let place = key(number, signed.update.number);
     write(machine.store, ROSTERS, &place, &row)?;
     machine.log(LeafContent::Roster(Box::new(signed)))?;
+
     let takes_effect_at = row.in_force_at();
     Ok(Outcome::RosterChanged { takes_effect_at })
 }
@@ -198,6 +201,7 @@ pub(crate) fn copy(machine: &mut Machine<'_>, logged: LoggedUpdate) -> Result<Ou
         let reason = "the update's log time is in the future".to_owned();
         return Err(CertificateRejection::Roster { reason }.into());
     }
+
     let id = logged.signed.update.certificate;
     let unknown = CertificateRejection::UnknownCertificate(id);
     let number = certificate_number(machine.reader(), &id)?.ok_or(unknown)?;
@@ -208,6 +212,7 @@ pub(crate) fn copy(machine: &mut Machine<'_>, logged: LoggedUpdate) -> Result<Ou
         .map_err(|error| CertificateRejection::Roster {
             reason: error.to_string(),
         })?;
+
     let place = key(number, logged.signed.update.number);
     write(machine.store, COPIED_ROSTERS, &place, &logged)?;
     Ok(Outcome::Accepted)

@@ -59,6 +59,7 @@ fn check(
     if newest == 0 || !machine.has(Feature::CommitteeSuccession)? {
         return Ok(());
     }
+
     let previous = first_period(machine.reader(), newest)?;
     for role in Role::ALL {
         let threshold = previous.threshold(role);
@@ -79,9 +80,11 @@ fn check(
             kept += u8::from(!slots.is_empty());
             signers += u8::from(slots.iter().any(|slot| !absent.contains(&(role, *slot))));
         }
+
         if kept < needed {
             return Err(SignerRejection::Succession { role, kept, needed }.into());
         }
+
         if signers < needed {
             let reason = format!(
                 "{needed} {role} approvers of the previous key certificate must sign, but only \
@@ -90,5 +93,6 @@ fn check(
             return Err(CertificateRejection::Body { reason }.into());
         }
     }
+
     Ok(())
 }

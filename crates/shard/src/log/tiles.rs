@@ -19,12 +19,14 @@ pub fn log_tile(store: &dyn ReadStore, tile: Tile) -> Result<Option<Vec<u8>>, St
         let hashes = tile_hashes(&log_nodes(store), tile).map_err(store_error)?;
         return Ok(Some(hashes_to_bytes(&hashes)));
     }
+
     // A whole tile fits in one page of leaves.
     let width = tile.width().min(TILE_WIDTH) as usize;
     let leaves = leaves(store, tile.begin(), width)?;
     if leaves.len() != width {
         return Err(StoreError(format!("log: leaves of {tile} are missing")));
     }
+
     let data: Vec<_> = leaves.iter().map(|leaf| leaf.data()).collect();
     bundle_to_bytes(data.iter().map(Vec::as_slice))
         .map(Some)

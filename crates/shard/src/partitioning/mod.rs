@@ -101,6 +101,7 @@ pub(crate) fn check_subjects(
     if history.latest().count() == 1 {
         return Ok(());
     }
+
     let stray = |record: &BorrowedRecord<'_>| {
         !history
             .at_minute(record.minute)

@@ -57,13 +57,16 @@ pub(crate) fn check_roots(machine: &Machine<'_>, roots: &[PartitionRoot]) -> Res
         if !(1..count).contains(&partition) || !seen.insert(partition) {
             return Err(refused.into());
         }
+
         let before = load_root(machine.reader(), partition)?;
         if before.is_some_and(|before| root.size <= before.size) {
             continue;
         }
+
         let before = before.map(|before| (before.size, before.root));
         root.follows(before).map_err(|_| refused)?;
     }
+
     Ok(())
 }
 

@@ -57,11 +57,13 @@ pub(crate) fn grow(
     if history.growths.iter().any(|growth| growth.count == count) {
         return Ok(Outcome::Accepted);
     }
+
     machine.check_not_frozen()?;
     let present = history.latest().count();
     if history.latest().grown_to(count).is_none() {
         return Err(PartitionRejection::Growth { present, count }.into());
     }
+
     // A single group has not kept the signatures that other partitions would demand for the policy.
     let has_pending_policy = pending_changes(machine.reader())?
         .iter()
@@ -69,17 +71,20 @@ pub(crate) fn grow(
     if present == 1 && has_pending_policy {
         return Err(PartitionRejection::PendingPolicy.into());
     }
+
     adopt(machine, Feature::Growth.version())?;
     let now = machine.stamp;
     let previous = history.growths.last().map(|growth| growth.at);
     let at = first_at.map_or(now, |at| at.max(previous.unwrap_or(at)).min(now));
     history.growths.push(Growth::new(count, at, now));
     save(machine, &history)?;
+
     let budget = Removal::Deletion.limit(machine)? / u32::from(count) * u32::from(history.first);
     write(machine.store, PARTITIONING, BUDGET, &budget)?;
     if present == 1 {
         machine.log(LeafContent::Partitions { count: 1 })?;
     }
+
     machine.log(LeafContent::Partitions { count })?;
     Ok(Outcome::Accepted)
 }
@@ -91,11 +96,13 @@ pub(crate) fn copy(machine: &mut Machine<'_>, copied: CopiedLayout) -> Result<Ou
     if here == 0 {
         return Err(PartitionRejection::NotFurther.into());
     }
+
     let mut known = layout_history(machine.reader())?;
     let given = copied.history;
     let is_new = here >= known.latest().count();
     let own = known.growth_of(here).map_or(0, |growth| growth.count);
     known.growths.retain(|growth| growth.count <= own);
+
     let fits = if is_new {
         // A growth in the far future would make this partition refuse its addresses for good.
         let latest = machine.stamp.plus(HEADER_CLOCK_SKEW);
@@ -111,6 +118,7 @@ pub(crate) fn copy(machine: &mut Machine<'_>, copied: CopiedLayout) -> Result<Ou
             .collect();
         LayoutHistory::new(given.first, start).latest() == known.latest()
     };
+
     let is_ascending = given
         .growths
         .iter()
@@ -122,6 +130,7 @@ pub(crate) fn copy(machine: &mut Machine<'_>, copied: CopiedLayout) -> Result<Ou
         let count = given.latest().count();
         return Err(PartitionRejection::Count { count }.into());
     }
+
     adopt(machine, Feature::Growth.version())?;
     if is_new {
         known.first = given.first;
@@ -129,6 +138,7 @@ pub(crate) fn copy(machine: &mut Machine<'_>, copied: CopiedLayout) -> Result<Ou
         let budget = copied.erasures_a_day.min(LARGEST_BUDGET);
         write(machine.store, PARTITIONING, BUDGET, &budget)?;
     }
+
     let later = given.growths.into_iter().skip(known.growths.len());
     known.growths.extend(later);
     save(machine, &known)?;

@@ -41,6 +41,7 @@ pub(crate) fn set_count(machine: &mut Machine<'_>, count: u16) -> Result<Outcome
             && shard.partition < count => {}
         _ => return Err(PartitionRejection::Count { count }.into()),
     }
+
     let row = PartitioningRow {
         count,
         home_leaves: 0,
@@ -61,6 +62,7 @@ pub(crate) fn mirror(machine: &mut Machine<'_>, home: HomeState) -> Result<Outco
     if let Some((reason, _)) = &home.frozen {
         check_text(TextField::Reason, reason)?;
     }
+
     let mut is_outdated = home.leaves < row.home_leaves;
     if machine.has(Feature::ExpiringHomeMessages)? {
         let copied_at: Option<Timestamp> = read(machine.reader(), MIRRORED_AT, &[])?;
@@ -68,18 +70,22 @@ pub(crate) fn mirror(machine: &mut Machine<'_>, home: HomeState) -> Result<Outco
         if !is_outdated && home.frozen.is_none() {
             proofs::spend_unfreeze(machine)?;
         }
+
         // A copy from before this feature has no time, so its ten minutes start now.
         if !is_outdated || copied_at.is_none() {
             write(machine.store, MIRRORED_AT, &[], &machine.stamp)?;
         }
     }
+
     if is_outdated {
         return Ok(Outcome::Accepted);
     }
+
     row.home_leaves = home.leaves;
     write(machine.store, PARTITIONING, &[], &row)?;
     let edges: BTreeSet<_> = home.edges.iter().map(|(name, _)| name.clone()).collect();
     let intakes: BTreeSet<_> = home.intakes.iter().cloned().collect();
+
     // Revoke first, so that the number of enrolments never exceeds the limit.
     for enrolled in enrolment::all_enrolments(machine.reader())? {
         match enrolled {
@@ -92,14 +98,17 @@ pub(crate) fn mirror(machine: &mut Machine<'_>, home: HomeState) -> Result<Outco
             _ => {}
         }
     }
+
     // These were enrolled before the home group froze, so a freeze here must not block them.
     let frozen = machine.state.frozen.take();
     for (name, key) in home.edges {
         enrolment::enrol(machine, Kind::Edge, Enrolled::Edge { name, key })?;
     }
+
     for name in home.intakes {
         enrolment::enrol(machine, Kind::Intake, Enrolled::Intake { name })?;
     }
+
     machine.state.frozen = frozen;
     match home.frozen {
         Some((reason, by)) => {
@@ -124,14 +133,17 @@ pub(crate) fn install(
             leaf_index: known.leaf_index,
         });
     }
+
     let body = |reason: String| CertificateRejection::Body { reason };
     if certificate.body.jurisdiction != machine.state.shard.jurisdiction {
         return Err(body("certificate.jurisdiction: another one".to_owned()).into());
     }
+
     certificate
         .body
         .check()
         .map_err(|error| body(error.to_string()))?;
+
     let absent = certificate
         .absent_members()
         .map_err(|error| body(error.to_string()))?;
@@ -140,16 +152,20 @@ pub(crate) fn install(
     {
         return Err(body(format!("{role} slot {slot} did not sign this certificate")).into());
     }
+
     let added_at = partitioning::added_at(machine)?;
+
     // An added partition starts with the whole history, which may be older than the rule of succession.
     if added_at.is_none() || root::root(machine.reader())?.is_some() {
         succession::check_certificate(machine, &certificate.body, &absent)?;
     }
+
     // The home group has already checked the limit. Earlier builds check it here too, and have
     // no rows about a period's end.
     if machine.store.last(ERASURES)?.is_none() {
         certificates::check_live(machine, &certificate.body.periods)?;
     }
+
     let first = machine.state.periods + 1;
     let leaf_index = certificates::install(machine, id, certificate)?;
     if let Some(added_at) = added_at {
@@ -159,6 +175,7 @@ pub(crate) fn install(
             }
         }
     }
+
     Ok(Outcome::CertificateValid {
         certificate: id,
         leaf_index,

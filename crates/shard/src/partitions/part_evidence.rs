@@ -64,11 +64,13 @@ pub fn partition_root(
     if size <= known {
         return Ok(None);
     }
+
     let nodes = log_nodes(store);
     let proof = match known {
         0 => Vec::new(),
         known => tlog::prove_consistency(&nodes, known, size).map_err(store_error)?,
     };
+
     Ok(Some(PartitionRoot {
         partition: state.shard.partition,
         size,
@@ -120,10 +122,12 @@ pub fn part_page(
     let Some(row) = load_part(store, &request)?.filter(|_| size <= state.leaves) else {
         return Ok(None);
     };
+
     let evidence = pages::evidence(store, state.shard, &request, from, limit.min(PAGE))?;
     let Some(leaf) = prove(store, row.leaf_index, size)? else {
         return Ok(None);
     };
+
     let indices = leaf_indices(
         store,
         state.shard,
@@ -131,6 +135,7 @@ pub fn part_page(
         from,
         evidence.records.len() as u32,
     )?;
+
     let mut blocks = Vec::with_capacity(evidence.blocks.len());
     for block in &evidence.blocks {
         let place = (block.manifest.sid, block.manifest.block);
@@ -140,6 +145,7 @@ pub fn part_page(
             None => return Ok(None),
         }
     }
+
     Ok(Some(PartPage {
         part: leaf,
         evidence,

@@ -116,12 +116,14 @@ fn accept_unfreeze(machine: &mut Machine<'_>, root: &Root, proofs: &[Proof]) -> 
     if proofs.len() > UNFREEZE_PROOFS {
         return Err(Rejection::Malformed.into());
     }
+
     for proof in proofs {
         // The home group also keeps the signatures of operators who have left.
         let Some(name) = find_signer(machine, root, &[Right::Operator], &Action::Unfreeze, proof)?
         else {
             continue;
         };
+
         let key = [UNFREEZE, name.as_str().as_bytes()].concat();
         let known: Option<UnfreezeRow> = read(machine.reader(), HOME_PROOFS, &key)?;
         let signed_at = proof.signed_at();
@@ -133,6 +135,7 @@ fn accept_unfreeze(machine: &mut Machine<'_>, root: &Root, proofs: &[Proof]) -> 
             write(machine.store, HOME_PROOFS, &key, &row)?;
         }
     }
+
     Ok(())
 }
 
@@ -168,6 +171,7 @@ pub(super) fn spend_unfreeze(machine: &mut Machine<'_>) -> Result<(), Stop> {
     let Some(root) = demanding_root(store)?.filter(|_| machine.state.frozen.is_some()) else {
         return Ok(());
     };
+
     let frozen_at: Timestamp = read(store, HOME_PROOFS, FROZEN_AT)?.unwrap_or_default();
     let mut unspent = BTreeMap::new();
     for (key, row) in store.scan_prefix(HOME_PROOFS, UNFREEZE, usize::MAX)? {
@@ -176,6 +180,7 @@ pub(super) fn spend_unfreeze(machine: &mut Machine<'_>) -> Result<(), Stop> {
             unspent.insert(key, row.signed_at);
         }
     }
+
     // Only the last signature must follow the freeze, because this partition may have heard of the
     // freeze after the first operator had signed.
     let last = unspent.values().copied().max().unwrap_or_default();
@@ -184,6 +189,7 @@ pub(super) fn spend_unfreeze(machine: &mut Machine<'_>) -> Result<(), Stop> {
     if last.plus(VALID_FOR) < frozen_at || unspent.values().filter(is_recent).count() < needed {
         return Err(SignerRejection::UnprovenUnfreeze.into());
     }
+
     for (key, signed_at) in unspent {
         let row = UnfreezeRow {
             signed_at,
@@ -191,5 +197,6 @@ pub(super) fn spend_unfreeze(machine: &mut Machine<'_>) -> Result<(), Stop> {
         };
         write(machine.store, HOME_PROOFS, &key, &row)?;
     }
+
     Ok(())
 }

@@ -97,6 +97,7 @@ pub(super) fn accept(machine: &mut Machine<'_>, holds: Vec<SignedHold>) -> Resul
     if holds.len() > PAGE || holds.iter().any(|hold| hold.decisions.len() > DECISIONS) {
         return Err(Rejection::Malformed.into());
     }
+
     for SignedHold { order, decisions } in holds {
         let id = order.id();
         let known = known_end(machine.reader(), &id.0)?;
@@ -105,6 +106,7 @@ pub(super) fn accept(machine: &mut Machine<'_>, holds: Vec<SignedHold>) -> Resul
         for decision in decisions {
             let end = signed_end(&decision);
             let is_release = decision.statement.action == HoldAction::Release;
+
             // Signatures are the costly part, and most holds are repeated without a change.
             let is_news = end.is_some_and(|end| end > until) || (is_release && known.0 > 0);
             if is_news && is_genuine(machine, id, &decision)? {
@@ -112,12 +114,14 @@ pub(super) fn accept(machine: &mut Machine<'_>, holds: Vec<SignedHold>) -> Resul
                 released_by.extend(is_release.then_some(decision.role));
             }
         }
+
         if Role::ALL.iter().all(|role| released_by.contains(role)) {
             partitioned::release(machine, &id.0)?;
         } else if until > known && partitioned::protect(machine, id.0, order.scope, until)? {
             write(machine.store, SIGNED_HOLDS, &id.0, &until)?;
         }
     }
+
     Ok(())
 }
 

@@ -98,6 +98,7 @@ pub(crate) fn record_capsules(
         count: statement.count,
         root: statement.root,
     };
+
     // An all-zero root is a placeholder for records that were never listed, so no capsules can
     // match it.
     let named = closed.filter(|closed| {
@@ -107,11 +108,14 @@ pub(crate) fn record_capsules(
     let Some(closed) = named else {
         return Err(ErasureRejection::OtherRecords(held.hold).into());
     };
+
     let mut row = load(machine.reader(), period)?.unwrap_or_default();
     if row.kept.contains(&(held, by)) {
         return Ok(Outcome::Accepted);
     }
+
     machine.log(LeafContent::Capsules(statement))?;
+
     // Drop statements about sets of records that are no longer the held ones, because those
     // capsules do not count.
     row.kept.retain(|(known, _)| closed.holds.contains(known));

@@ -64,6 +64,7 @@ pub(crate) fn close(
     if !row.must_close(machine.reader(), machine.stamp)? {
         return Ok(step_outcome(0, false));
     }
+
     let mut closing = row.closing.take().unwrap_or_else(|| HolderScan::new(kid));
     let mut more = false;
     if closing.requests.is_none() {
@@ -73,6 +74,7 @@ pub(crate) fn close(
     if !more {
         more = scan_requests(machine, number, period, &mut closing, &mut row.looked)?;
     }
+
     if more {
         row.closing = Some(closing);
     } else {
@@ -84,6 +86,7 @@ pub(crate) fn close(
         }
         row.closed = Some((machine.stamp, found));
     }
+
     save(machine, number, &row)?;
     Ok(step_outcome(0, more))
 }
@@ -102,6 +105,7 @@ fn scan_holds(
         if !hold.holds_at(machine.stamp) {
             continue;
         }
+
         let scope = &hold.order.scope;
         if count(store)? > 1 {
             if starts_before(scope, period.not_after) {
@@ -109,6 +113,7 @@ fn scan_holds(
             }
             continue;
         }
+
         let (count, root) = records_in_period(store, machine.state.shard, number, scope)?;
         if count > 0 {
             closing.add(HeldInPeriod {
@@ -118,6 +123,7 @@ fn scan_holds(
             });
         }
     }
+
     Ok(more)
 }
 
@@ -138,11 +144,13 @@ fn scan_requests(
         let row: RequestRow = read_required(store, REQUESTS, rd)?;
         let at = tail_u32(REQUEST_NUMBERS, key)?;
         let before = closing.requests.replace(at);
+
         let there = if partitioned {
             starts_before(&row.request.scope, period.not_after)
         } else {
             row.periods.contains(&number)
         };
+
         if there && request_holds(&row, machine.stamp) {
             let hold = HoldId(row.request.id().0);
             closing.add(match partitioned {
@@ -159,6 +167,7 @@ fn scan_requests(
             *looked = at;
         }
     }
+
     Ok(rows.len() == REQUESTS_PER_STEP)
 }
 
@@ -226,10 +235,12 @@ pub(crate) fn is_needed(
                 return Ok((true, false));
             }
         }
+
         if closed.others > 0 {
             return Ok((true, false));
         }
     }
+
     let looked = row.looked.to_be_bytes();
     let rows = rows_after(store, REQUEST_NUMBERS, &looked, REQUESTS_PER_STEP)?;
     for (key, rd) in &rows {
@@ -239,6 +250,7 @@ pub(crate) fn is_needed(
         }
         row.looked = tail_u32(REQUEST_NUMBERS, key)?;
     }
+
     Ok((false, rows.len() == REQUESTS_PER_STEP))
 }
 
@@ -256,11 +268,13 @@ pub(crate) fn next_command(
         if now < period.erase_by {
             continue;
         }
+
         let row = load(store, number)?;
         let kid = period.kid;
         if is_home && row.must_close(store, now)? {
             return Ok(Some(CommandBody::ClosePeriod { kid }));
         }
+
         let is_over = match is_home {
             true => row.is_unreadable(&period),
             // Another partition only continues a deletion that the home group has started.
@@ -272,6 +286,7 @@ pub(crate) fn next_command(
         if whole {
             return Ok(Some(CommandBody::ShredPeriod { kid }));
         }
+
         // A home group's last step for a period may wait for a partition that does not answer.
         // Closing later periods and deleting their records must not wait for that, so they take
         // priority.
@@ -281,5 +296,6 @@ pub(crate) fn next_command(
         };
         next.get_or_insert(CommandBody::EndPeriod { kid });
     }
+
     Ok(ending.or(dropped))
 }

@@ -271,6 +271,7 @@ pub(super) fn close(
     let Some(mut live) = live_periods::load(machine.reader(), number)? else {
         return Ok(step_outcome(0, false));
     };
+
     // Requests that are older than the index must be indexed before a period can be closed.
     let is_whole = deletions::is_backlog_scheduled(machine.reader())?;
     if !is_whole || !must_close(machine.reader(), number, &live, now)? {
@@ -279,6 +280,7 @@ pub(super) fn close(
     if live.stage == Stage::Open || live.again <= now {
         note_ended_by_time(machine, number, now)?;
     }
+
     if live.stage == Stage::Open {
         for hold in hold_rows::open(machine.reader())? {
             queue_for_review(machine, number, &hold.0)?;
@@ -286,6 +288,7 @@ pub(super) fn close(
         live.stage = Stage::Closing;
         live_periods::save(machine, number, &live)?;
     }
+
     if row.dropped.is_some() {
         // The records are already gone, so no hold or request needs their keys.
         for table in [HOLDERS, UNSEEN] {
@@ -299,6 +302,7 @@ pub(super) fn close(
     } else if examine_unseen(machine, number, period)? {
         return Ok(step_outcome(0, true));
     }
+
     finish(machine, number, period, row, live)?;
     Ok(step_outcome(0, false))
 }
@@ -333,6 +337,7 @@ fn examine_unseen(
         if records >= RECORDS_PER_STEP {
             return Ok(true);
         }
+
         let id = array(UNSEEN, &key[4..])?;
         match find_holder(machine, number, period, id)? {
             Some(holder) => {
@@ -341,8 +346,10 @@ fn examine_unseen(
             }
             None => machine.store.delete(HOLDERS, key)?,
         }
+
         machine.store.delete(UNSEEN, key)?;
     }
+
     Ok(unseen.len() == HOLDERS_PER_STEP)
 }
 
@@ -363,11 +370,13 @@ fn find_holder(
             Ok(None)
         };
     }
+
     let Some(row) =
         request_rows::load(store, &RequestId(id))?.filter(|row| request_holds(row, now))
     else {
         return Ok(None);
     };
+
     let is_there = request_needs(store, &row, number, period.not_after)?;
     is_there.then(|| holder_of_request(store, &row)).transpose()
 }
@@ -409,6 +418,7 @@ fn finish(
         holds: Vec::new(),
         others: holders.len().saturating_sub(HOLDS_OF_A_PERIOD) as u32,
     };
+
     live.again = Timestamp(u64::MAX);
     for (key, value) in &holders {
         let holder: Holder = parse(HOLDERS, value)?;
@@ -421,15 +431,18 @@ fn finish(
             });
         }
     }
+
     let known = row.closed.as_ref().map(|(_, closed)| closed);
     if known != Some(&found) {
         machine.log(LeafContent::PeriodClosed(found.clone()))?;
     }
+
     (row.closing, row.closed) = (None, Some((machine.stamp, found)));
     save(machine, number, &row)?;
     if row.shredded.is_some() {
         return live_periods::end(machine, number);
     }
+
     live.held = holders.len() as u32;
     live.stage = match row.dropped {
         Some(_) => Stage::Dropped,

@@ -208,6 +208,7 @@ pub(crate) fn record(machine: &mut Machine<'_>, said: ErasureStep) -> Result<Out
     if occupants.is_empty() {
         return Err(no_member.into());
     }
+
     // Every approver that ever occupied the slot may hold its keys, and signs its own statements.
     let signer = occupants
         .iter()
@@ -215,16 +216,19 @@ pub(crate) fn record(machine: &mut Machine<'_>, said: ErasureStep) -> Result<Out
         .find(|identity| said.verify(identity).is_ok())
         .ok_or(ErasureRejection::Signature { role, slot })?;
     let intended = row.intents.contains(&(role, slot, signer));
+
     match said {
         ErasureStep::Intent(_) if intended => return Ok(Outcome::Accepted),
         ErasureStep::Intent(intent) => {
             machine.check_not_frozen()?;
+
             // While the list of holds that need the key period is being updated, the approver may
             // have decided on an outdated list.
             let is_closed = row.last_closed(machine.reader(), number)?.is_some();
             if !is_closed || intent.erase_by != period.erase_by {
                 return Err(ErasureRejection::NotClosed.into());
             }
+
             // A leader may have delayed the approver's announcement that it will destroy its keys
             // until a new hold or request needs them.
             let capsules = capsules::load(machine.reader(), number)?;
@@ -234,10 +238,12 @@ pub(crate) fn record(machine: &mut Machine<'_>, said: ErasureStep) -> Result<Out
                 capsules.as_ref(),
                 machine.deletion_time(),
             )?;
+
             let is_gone = capsules.is_some_and(|row| row.had_intent(&(role, slot, signer)));
             if let Some(hold) = needs.filter(|_| !is_gone) {
                 return Err(ErasureRejection::Held(hold).into());
             }
+
             machine.log(LeafContent::EraseIntent(intent))?;
             row.intents.push((role, slot, signer));
         }
@@ -263,6 +269,7 @@ pub(crate) fn record(machine: &mut Machine<'_>, said: ErasureStep) -> Result<Out
             );
         }
     }
+
     save(machine, number, &row)?;
     Ok(Outcome::Accepted)
 }
@@ -295,6 +302,7 @@ pub fn next_erasure(
     if !has_feature(store, Feature::LivePeriods)? {
         return compat::next_command(store, now, is_home, whole);
     }
+
     let is_whole = deletions::is_backlog_scheduled(store)?;
     let mut ending = None;
     let mut dropped = None;
@@ -306,21 +314,25 @@ pub fn next_erasure(
         if is_home && is_whole && holders::must_close(store, number, &live, now)? {
             return Ok(Some(CommandBody::ClosePeriod { kid }));
         }
+
         let next = match live.stage {
             Stage::Unreadable if live.held == 0 => &mut ending,
             Stage::Dropped => &mut dropped,
             _ => continue,
         };
+
         // After the log has continued under a new origin, the approvers must attest again.
         if is_home && !load(store, number)?.is_unreadable(&certificates::period(store, number)?) {
             continue;
         }
+
         next.get_or_insert(if whole {
             CommandBody::ShredPeriod { kid }
         } else {
             CommandBody::EndPeriod { kid }
         });
     }
+
     Ok(ending.or(dropped))
 }
 
@@ -351,8 +363,10 @@ pub(crate) fn begin_anew(machine: &mut Machine<'_>) -> Result<(), StoreError> {
         if row.closed.is_none() && row.closing.is_none() {
             continue;
         }
+
         (row.closing, row.looked) = (None, 0);
         let capsules = capsules::load(machine.reader(), number)?;
+
         // Approvers that keep capsules wait for a leaf that says they are no longer needed. With
         // `Feature::SpentPeriods`, the row can also exist without any capsules.
         let is_awaited = capsules
@@ -369,18 +383,23 @@ pub(crate) fn begin_anew(machine: &mut Machine<'_>) -> Result<(), StoreError> {
             if let Some(capsules) = capsules {
                 capsules::begin_anew(machine, number, capsules, &row.intents)?;
             }
+
             row.closed = None;
             row.intents.clear();
             row.attested.clear();
         }
+
         if has_live_periods && row.closed.is_none() {
             live_periods::open(machine, number, &period)?;
         }
+
         save(machine, number, &row)?;
     }
+
     if has_live_periods {
         holders::begin_anew(machine)?;
     }
+
     Ok(())
 }
 

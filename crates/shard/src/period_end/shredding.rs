@@ -45,6 +45,7 @@ pub(crate) fn shred(
     if row.shredded.is_some() {
         return Ok(step_outcome(0, false));
     }
+
     // Approvers attest in the home group's log. Other partitions rely on the home group for this,
     // and check only that the period is due and that no signed hold has records in it.
     let is_home = machine.state.shard.partition == 0;
@@ -57,6 +58,7 @@ pub(crate) fn shred(
     if row.dropped.is_some() {
         return forget_sessions(machine, number, &period, row);
     }
+
     partitioned::check_period(machine, number)?;
     let (needed, more) = if machine.has(Feature::LivePeriods)? {
         (is_home && is_held(machine.reader(), number)?, false)
@@ -66,6 +68,7 @@ pub(crate) fn shred(
     if needed {
         row.again = machine.stamp.plus(RECHECK_AFTER);
     }
+
     let mut gone = 0;
     if !needed && !more {
         if let Some(deleted) = retention::numbers::clear(machine, number)? {
@@ -76,6 +79,7 @@ pub(crate) fn shred(
             }
             return Ok(step_outcome(u64::from(deleted), true));
         }
+
         gone = drop_records(machine, number)?;
         machine.log(LeafContent::Shredded { kid, records: gone })?;
         row.dropped = Some(machine.stamp);
@@ -84,6 +88,7 @@ pub(crate) fn shred(
             live_periods::save(machine, number, &live)?;
         }
     }
+
     save(machine, number, &row)?;
     Ok(step_outcome(gone, !needed))
 }
@@ -96,15 +101,19 @@ fn drop_records(machine: &mut Machine<'_>, number: u32) -> Result<u64, StoreErro
         read(machine.reader(), STATISTICS, &key)?.unwrap_or_default();
     numbers::endings::before_dropping(machine, number)?;
     late_records::forget(machine, number)?;
+
     let state = &mut machine.state;
     state.records = state.records.saturating_sub(statistics.records);
     state.phones = state.phones.saturating_sub(statistics.phones);
+
     for table in [STATISTICS, SWEPT] {
         machine.store.delete(table, &key)?;
     }
+
     for table in [records, subjects, record_ids, manifests, block_leaves] {
         machine.store.drop_table(table(number))?;
     }
+
     tokens::forget(machine, number)?;
     sweep_queue::forget(machine, number)?;
     numbers::forget(machine, number)?;
@@ -126,6 +135,7 @@ fn forget_sessions(
         .reader()
         .scan_prefix(table, &[], SESSIONS_PER_STEP)?;
     let more = rows.len() == SESSIONS_PER_STEP;
+
     for (key, value) in rows {
         let session: SessionRow = parse(table, &value)?;
         for role in Role::ALL {
@@ -134,13 +144,16 @@ fn forget_sessions(
                 machine.store.delete(UNANSWERED, &unanswered)?;
             }
         }
+
         machine.store.delete(SESSION_OF, &session.sid.0)?;
         machine.store.delete(table, &key)?;
     }
+
     if !more {
         for table in [sessions, headers, answers] {
             machine.store.drop_table(table(number))?;
         }
+
         row.shredded = Some(machine.stamp);
         save(machine, number, &row)?;
         if machine.has(Feature::LivePeriods)? {
@@ -149,5 +162,6 @@ fn forget_sessions(
             live_periods::end(machine, number)?;
         }
     }
+
     Ok(step_outcome(0, more))
 }

@@ -127,15 +127,18 @@ fn still_openable(
     if now < period.erase_by {
         return Ok(None);
     }
+
     let row = load(store, number)?;
     if row.dropped.is_some() {
         return Ok(Some(Vec::new()));
     }
+
     let capsules = capsules::load(store, number)?.unwrap_or_default();
     let is_gone = |sits: &SeatedApprover| row.intents.contains(sits) || capsules.had_intent(sits);
     let mut opening = seated_approvers(store, period, now)?;
     let mut with_keys = opening.clone();
     with_keys.retain(|sits| !is_gone(sits));
+
     // The period also stays readable if all holds and requests that the log lists for it have
     // ended. The next list will include this request, and no approver can announce the destruction
     // of its keys before then.
@@ -146,7 +149,9 @@ fn still_openable(
     if is_named && are_enough(period, &with_keys) {
         return Ok(None);
     }
+
     let deletion_time = clock_jump::deletion_time(store, now)?;
+
     // An approver without keys can open only the records that it keeps capsules of. It releases
     // either the whole selection or nothing, so the same approvers must have the capsules of every
     // hold.
@@ -157,6 +162,7 @@ fn still_openable(
         else {
             continue;
         };
+
         let mut kept = hold.order.scope;
         kept.retain(|line| scope.iter().any(|asked| asked.subject == line.subject));
         let lines = intersection(scope, &with_carried(store, &kept)?);
@@ -167,6 +173,7 @@ fn still_openable(
             opening = able;
         }
     }
+
     left.sort();
     left.dedup();
     Ok(Some(left))
@@ -206,6 +213,7 @@ fn intersection(scope: &[ScopeLine], held: &[ScopeLine]) -> Vec<ScopeLine> {
             let to = line.to.min(other.to);
             let mut categories = line.categories.clone();
             categories.retain(|category| other.categories.contains(category));
+
             if from < to && !categories.is_empty() {
                 intersection.push(ScopeLine {
                     subject: line.subject,
@@ -216,5 +224,6 @@ fn intersection(scope: &[ScopeLine], held: &[ScopeLine]) -> Vec<ScopeLine> {
             }
         }
     }
+
     intersection
 }

@@ -48,6 +48,7 @@ pub fn page(
         if bytes > PAGE_BYTES && last.is_some() {
             return Ok((views, last));
         }
+
         let end = end.map(|end| parse(ERASURES, &end)).transpose()?;
         views.push(period_end_view(
             parse(PERIODS, value)?,
@@ -55,6 +56,7 @@ pub fn page(
         ));
         last = Some(number);
     }
+
     Ok((views, last.filter(|_| rows.len() == SHORT_PAGE)))
 }
 
@@ -84,6 +86,7 @@ pub fn closing(store: &dyn ReadStore, kid: &KeyId) -> Result<Option<ClosedPeriod
     let Some((number, period)) = find_period(store, kid)? else {
         return Ok(None);
     };
+
     let state: ShardState = read_required(store, STATE, &[])?;
     if state.shard.partition > 0 {
         let is_empty =
@@ -97,10 +100,12 @@ pub fn closing(store: &dyn ReadStore, kid: &KeyId) -> Result<Option<ClosedPeriod
             intents: Vec::new(),
         }));
     }
+
     let row = load(store, number)?;
     let Some(closed) = row.last_closed(store, number)?.cloned() else {
         return Ok(None);
     };
+
     Ok(Some(ClosedPeriod {
         closed: Some(closed),
         intents: row.intents.iter().map(|(r, s, _)| (*r, *s)).collect(),
@@ -174,12 +179,14 @@ mod tests {
             others: 0,
         };
         assert_eq!(found.holds.len(), HOLDS_OF_A_PERIOD);
+
         let attestation = ErasureAttestation {
             kid,
             role: Role::Workflow,
             slot: Slot::new(1).expect("a slot"),
             signature: Signature([0; 64]),
         };
+
         ErasureRow {
             closed: Some((Timestamp(0), found)),
             attested: vec![attestation; 14 + ROSTER_UPDATES],
@@ -205,10 +212,12 @@ mod tests {
                 workflow: two,
                 legal_review: two,
             };
+
             let key = number.to_be_bytes();
             write(&mut store, PERIODS, &key, &period).expect("memory");
             write(&mut store, ERASURES, &key, &longest(*kid)).expect("memory");
         }
+
         let mut after = Some(0);
         let mut read = Vec::new();
         let mut pages = 0;
@@ -219,9 +228,11 @@ mod tests {
                 end.expect("encodes").len()
             });
             assert!(bytes.sum::<usize>() <= PAGE_BYTES);
+
             read.extend(views.iter().map(|view| view.kid));
             (after, pages) = (next, pages + 1);
         }
+
         assert_eq!(read, kids);
         assert!(pages > 1, "{pages}");
     }

@@ -75,6 +75,7 @@ fn all_match(
     if words.is_empty() {
         return Ok(true);
     }
+
     let names = [
         request.reference.as_str(),
         request.authority.as_str(),
@@ -93,6 +94,7 @@ fn all_match(
             return Ok(false);
         }
     }
+
     Ok(true)
 }
 
@@ -117,6 +119,7 @@ pub fn search_cases(
                 .map(u32::to_be_bytes),
         })
         .collect();
+
     let limit = query.limit.clamp(1, PAGE);
     let mut totals: BTreeMap<&'static str, u32> = BTreeMap::new();
     let mut nearest = BTreeMap::new();
@@ -126,17 +129,20 @@ pub fn search_cases(
         if !all_match(store, &words, &id, &row.request)? {
             continue;
         }
+
         let state = row.state_at(now);
         *totals.entry(state.as_str()).or_default() += 1;
         if !query.states.is_empty() && !query.states.contains(&state) {
             continue;
         }
+
         let place = (row.logged_at, id);
         let is_passed = |from| place == from || (place > from) != query.newer;
         if query.from.is_some_and(is_passed) {
             passed += 1;
             continue;
         }
+
         nearest.insert(place, row);
         if nearest.len() > limit && query.newer {
             nearest.pop_last();
@@ -144,6 +150,7 @@ pub fn search_cases(
             nearest.pop_first();
         }
     }
+
     Ok(CasePage {
         requests: nearest
             .into_iter()

@@ -36,11 +36,14 @@ pub fn confirmations(
             let proven = minute[choose_confirmation(store, all)?];
             places.push((proven.period, proven.position));
         }
+
         if places.len() >= PAGE {
             break;
         }
     }
+
     let mut evidence = page(store, shard, (0..).zip(places).take(PAGE))?;
+
     // The signed manifests are proof enough, and the headers are many times their size.
     evidence.sessions.clear();
     Ok(evidence)
@@ -61,6 +64,7 @@ pub fn record_blocks(
         let Some((period, session)) = locate_session(store, &record.sid)? else {
             continue;
         };
+
         let position = Position {
             session,
             block: record.block,
@@ -70,6 +74,7 @@ pub fn record_blocks(
             places.push((period, position));
         }
     }
+
     let mut evidence = page(store, shard, (0..).zip(places))?;
     evidence.records.clear();
     Ok(evidence)

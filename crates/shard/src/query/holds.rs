@@ -41,6 +41,7 @@ pub fn urgent_holds(
         let Some(row) = hold_rows::load(store, *id)? else {
             continue;
         };
+
         let list = if row.awaits_decision() {
             &mut waiting
         } else {
@@ -50,6 +51,7 @@ pub fn urgent_holds(
             list.push((*id, row));
         }
     }
+
     waiting.append(&mut others);
     waiting.truncate(limit);
     Ok((waiting, open.len() > limit))
@@ -71,6 +73,7 @@ pub fn kept_by_holds(
     let mut open = hold_rows::open(store)?;
     open.retain(|id| after.is_none_or(|after| *id > after));
     open.sort_unstable();
+
     let last = open.get(limit - 1).copied().filter(|_| open.len() > limit);
     open.truncate(limit);
     let mut kept = Vec::new();
@@ -81,6 +84,7 @@ pub fn kept_by_holds(
             scope: row.order.scope,
         }));
     }
+
     Ok((kept, last))
 }
 

@@ -55,6 +55,7 @@ pub fn labels(
             days += 1;
         }
     }
+
     let more = false;
     Ok(LabelList { labels, more })
 }
@@ -86,6 +87,7 @@ pub fn lines_with_records(
             }
         }
     }
+
     Ok(found)
 }
 
@@ -187,6 +189,7 @@ impl<'a> Search<'a> {
                 if retracted.has_record(self.store, &self.subject, category, minute, place)? {
                     continue;
                 }
+
                 let row = self
                     .store
                     .get(records(period), &position.key())?
@@ -195,6 +198,7 @@ impl<'a> Search<'a> {
                 found.push((category, day, record.record));
             }
         }
+
         found.sort_unstable_by_key(|(_, _, record)| *record);
         Ok(found)
     }

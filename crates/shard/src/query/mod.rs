@@ -181,6 +181,7 @@ pub fn unanswered_sessions(
     let Some(info) = shard_info(store)? else {
         return Ok(Vec::new());
     };
+
     let first = info.sessions.saturating_sub(MAX_UNANSWERED_SCANNED as u32);
     let from = member_key(&[], role, slot, &first.to_be_bytes());
     let end = prefix_end(&prefix);
@@ -188,6 +189,7 @@ pub fn unanswered_sessions(
     let keys = (Bound::Included(&from[..]), to);
     let rows = store.scan(UNANSWERED, keys, MAX_UNANSWERED_SCANNED + 1)?;
     let mut headers = Vec::new();
+
     let mut expired = 0;
     for (key, value) in rows.iter().rev() {
         // Sessions expire roughly in the order of their numbers, so after many expired ones, all
@@ -195,6 +197,7 @@ pub fn unanswered_sessions(
         if headers.len() == limit || expired == EXPIRED_IN_A_ROW {
             break;
         }
+
         let period = tail_u32(UNANSWERED, value)?;
         let number = tail_u32(UNANSWERED, key)?;
         let header = sessions::load_header(store, period, number)?;
@@ -204,6 +207,7 @@ pub fn unanswered_sessions(
             expired += 1;
         }
     }
+
     Ok(headers)
 }
 
@@ -233,6 +237,7 @@ pub fn drafts(store: &dyn ReadStore) -> Result<Vec<DraftView>, StoreError> {
     let Some(state) = state(store)? else {
         return Ok(Vec::new());
     };
+
     let view = |(draft, row): (_, DraftRow)| DraftView {
         draft,
         called_at: row.called_at,
@@ -253,6 +258,7 @@ pub fn home_state(store: &dyn ReadStore) -> Result<Option<HomeState>, StoreError
     let Some(state) = state(store)? else {
         return Ok(None);
     };
+
     let mut home = HomeState {
         leaves: continuation::state_age(store, &state)?,
         edges: Vec::new(),
@@ -269,6 +275,7 @@ pub fn home_state(store: &dyn ReadStore) -> Result<Option<HomeState>, StoreError
             }
         }
     }
+
     Ok(Some(home))
 }
 

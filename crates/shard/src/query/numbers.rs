@@ -37,6 +37,7 @@ pub fn number_spans(
                 .iter()
                 .any(|line| line.asks_for_numbers_of(subject))
     };
+
     let last = request.not_after.minute();
     let search = (request.purpose == Purpose::Search)
         .then(|| ExaminedSessions::read(store, request))
@@ -44,9 +45,11 @@ pub fn number_spans(
     let span_use = search.as_ref().map_or(SpanUse::Answer, SpanUse::Search);
     let asked = &records[..records.len().min(PAGE)];
     let mut found = spans(store, asked, allowed, last, span_use)?;
+
     for span in found.iter_mut().flatten() {
         hide_end_after(span, last);
     }
+
     Ok(found)
 }
 
@@ -64,6 +67,7 @@ pub fn number_links(
     if request.purpose == Purpose::Search {
         return Ok(found);
     }
+
     let asked = &records[..records.len().min(PAGE)];
     let periods = number_periods(store)?;
     let last = request.not_after.minute();
@@ -73,17 +77,21 @@ pub fn number_links(
         .filter(|line| line.categories.contains(&Category::Phone))
         .map(|line| line.subject)
         .collect();
+
     for subject in &subjects {
         found.extend(links(store, &periods, subject, asked, last)?);
     }
+
     // A number that had certainly ended before the request's period is not the recipient's concern.
     let start = request.scope.iter().map(|line| line.from).min();
     found.retain(|link| {
         link.earlier.is_some() || !matches!(link.span.end, NumberEnd::At(end) if Some(end) < start)
     });
+
     for link in &mut found {
         hide_end_after(&mut link.span, last);
     }
+
     Ok(found)
 }
 

@@ -42,6 +42,7 @@ pub fn overview(store: &dyn ReadStore, now: Timestamp) -> Result<ShardOverview, 
         let row: RequestRow = read_required(store, REQUESTS, &rd)?;
         *overview.pending.entry(row.state_at(now)).or_default() += 1;
     }
+
     let mut periods = Vec::new();
     for (_, row) in period_end::periods(store)? {
         if row.not_after > now && !row.is_lasting() {
@@ -52,6 +53,7 @@ pub fn overview(store: &dyn ReadStore, now: Timestamp) -> Result<ShardOverview, 
             periods.push((row.not_before, row.not_after));
         }
     }
+
     periods.sort_unstable();
     overview.extend_coverage(&periods);
     Ok(overview)

@@ -111,8 +111,10 @@ pub(super) fn request_view(
     if let Some(case) = &mut case {
         triage_row::pass_time(&mut row, case, now);
     }
+
     row.state = row.state_at(now);
     let certificates = decisions::involved_certificates(store, &row)?;
+
     // The policy requires an order and this request came without one, so show it as waiting for a
     // correction and not for reviewers.
     let lacks_order =
@@ -122,10 +124,12 @@ pub(super) fn request_view(
     } else {
         awaited::awaited_parties(&row, case.as_ref(), &certificates, now)
     };
+
     let mut awaited = match &case {
         Some(case) if row.state == RequestState::Incomplete => looked_at_again(case, awaited),
         _ => awaited,
     };
+
     if !row.state.is_open()
         && let Some(until) = request_rows::intake_notes::extended_until(store, &row.request, now)?
     {
@@ -140,6 +144,7 @@ pub(super) fn request_view(
         });
         awaited.push(Awaited::Secrecy(until));
     }
+
     Ok(RequestView {
         id,
         state: row.state,
@@ -217,15 +222,18 @@ pub fn order_for(
     ) else {
         return Ok(None);
     };
+
     for (_, slot) in case.members.iter().filter(|(of, _)| *of == role) {
         let found = certificate_rows::member(store, case.certificate, role, *slot, row.logged_at)?;
         if found.is_none_or(|found| found.name != *member) {
             continue;
         }
+
         // The copies are deleted a month after the request's end.
         let Some(copy) = store.get(DOCUMENTS, &copy_key(&id, role, *slot))? else {
             return Ok(None);
         };
+
         return Ok(Some(OrderForMember {
             generation: row.request.generation,
             sealed: SealedDocument::from_bytes(&copy).map_err(|_| corrupt(DOCUMENTS))?,
@@ -235,6 +243,7 @@ pub fn order_for(
             turn: case.turn,
         }));
     }
+
     Ok(None)
 }
 
@@ -298,11 +307,13 @@ pub fn requests(
         Some(id) => cases::request_rows::load(store, &id)?.map_or(0, |row| row.number),
         None => 0,
     };
+
     let table = if open_only {
         OPEN_REQUESTS
     } else {
         REQUEST_NUMBERS
     };
+
     let limit = limit.clamp(1, PAGE);
     let mut page = Vec::new();
     let after = after.to_be_bytes().to_vec();
@@ -316,8 +327,10 @@ pub fn requests(
         if page.len() == limit {
             return Ok((page, true));
         }
+
         page.push(request_view(store, id, row, now)?);
     }
+
     Ok((page, false))
 }
 
@@ -435,6 +448,7 @@ fn latest_views(
             more = true;
         }
     }
+
     let views = found
         .into_values()
         .map(|row| request_view(store, row.request.id(), row, now))
@@ -519,10 +533,12 @@ pub fn page_of_tokens(
     let Some(state) = state(store)? else {
         return Ok(None);
     };
+
     let request = match state.shard.partition {
         0 => load_released(store, id)?.map(|(_, row)| row.request),
         _ => searches::load_part_search(store, &id)?,
     };
+
     request
         .filter(|request| request.purpose == Purpose::Search)
         .map(|request| {
@@ -611,6 +627,7 @@ pub fn indexed(
     let Some(row) = cases::request_rows::load(store, &id)? else {
         return Ok(None);
     };
+
     let mut shown = Vec::new();
     let mut bytes = 0;
     let mut looked = 0;
@@ -620,6 +637,7 @@ pub fn indexed(
         else {
             break;
         };
+
         let erased: usize = subject
             .erasures
             .iter()
@@ -629,9 +647,11 @@ pub fn indexed(
         bytes += PROOF_BYTES * (1 + subject.erasures.len()) + RECORD_BYTES * hashes;
         looked += rows;
         shown.push(subject);
+
         if bytes > MESSAGE_BYTES / 2 || looked > MAX_INDEX_ROWS_READ {
             break;
         }
     }
+
     Ok((!shown.is_empty()).then_some(shown))
 }

@@ -29,22 +29,26 @@ pub fn stored_periods(
         .filter(|(_, statistics)| statistics.records > 0)
         .map(|(number, _)| number)
         .collect();
+
     let mut stored = Vec::new();
     for (number, period) in period_end::periods(store)? {
         if !(with_records.contains(&number) || is_partitioned && period.not_before <= now) {
             continue;
         }
+
         let end = erasures::load(store, number)?;
         let must_open = match &end.closed {
             Some((_, closed)) => !closed.holds.is_empty() || closed.others > 0,
             // Until a due period is closed, any hold may have records in it.
             None => now < period.erase_by || hold_rows::open_count(store)? > 0,
         };
+
         if must_open && end.shredded.is_none() && end.dropped.is_none() {
             let thresholds = Role::ALL.map(|role| period.threshold(role));
             stored.push((period.certificate, period.index, thresholds));
         }
     }
+
     Ok(stored)
 }
 
@@ -74,16 +78,19 @@ pub fn seat_successors(
         if now < logged.in_force_at() {
             continue;
         }
+
         let update = logged.signed.update;
         let members = match update.role {
             Role::Workflow => &mut committees.workflow.members,
             Role::LegalReview => &mut committees.legal_review.members,
         };
+
         if let Some(successor) = update.successor
             && let Some(seat) = members.iter_mut().find(|seat| seat.slot == update.slot)
         {
             (seat.name, seat.identity) = (successor.name, successor.identity);
         }
     }
+
     Ok(())
 }

@@ -103,6 +103,7 @@ impl Tree {
                 Some((key, _)) => Some((period, key.clone())),
                 None => (period < machine.state.periods).then(|| (period + 1, Vec::new())),
             };
+
             for (key, value) in rows {
                 if machine.reader().get(block_leaves(period), &key)?.is_none() {
                     let row: ManifestRow = parse(table, &value)?;
@@ -110,6 +111,7 @@ impl Tree {
                 }
             }
         }
+
         Ok(())
     }
 
@@ -195,6 +197,7 @@ pub fn blocks_root(
     if size > log_size(store)? {
         return Ok(None);
     }
+
     let mut end = 0;
     let mut later = size;
     while end < later {
@@ -206,10 +209,12 @@ pub fn blocks_root(
             later = middle;
         }
     }
+
     for _ in 0..PAGES_SEARCHED {
         if end == 0 {
             break;
         }
+
         let start = end.saturating_sub(PAGE as u64);
         let root = leaves(store, start, (end - start) as usize)?
             .iter()
@@ -217,8 +222,10 @@ pub fn blocks_root(
         if let Some(position) = root {
             return prove(store, start + position as u64, size);
         }
+
         end = start;
     }
+
     Ok(None)
 }
 
@@ -236,6 +243,7 @@ pub fn prove_block(
     let Some(place) = place_of_blocks(store, sid)? else {
         return Ok(None);
     };
+
     let key = block_key(place.number, block);
     let index = read_array(store, block_leaves(place.period), &key)?.map(u64::from_be_bytes);
     let state: ShardState = read_required(store, STATE, &[])?;
@@ -245,6 +253,7 @@ pub fn prove_block(
     } else {
         state.leaves
     };
+
     let Some(index) = index.filter(|index| *index < size && size <= most) else {
         return Ok(None);
     };
@@ -252,6 +261,7 @@ pub fn prove_block(
         let proven = prove(store, index, size)?;
         return Ok(proven.map(|proven| BlockProof::new(index, Some(proven.leaf), proven.proof)));
     }
+
     let nodes = TreeNodes(store, BLOCK_NODES);
     let path = tlog::prove_inclusion(&nodes, index, size)
         .map_err(store_error)?

@@ -75,10 +75,12 @@ pub(crate) fn append(
         let reason = "expected one number tag for each record".to_owned();
         return Err(BlockRejection::Malformed { reason }.into());
     }
+
     if !incoming.ranks.is_empty() && incoming.ranks.len() != block.records.len() {
         let reason = "expected one rank for each record".to_owned();
         return Err(BlockRejection::Malformed { reason }.into());
     }
+
     check_and_store(machine, block, incoming, choose_late)
 }
 
@@ -108,16 +110,19 @@ fn check_and_store(
         let by = machine.by.clone();
         return Err(BlockRejection::OtherEdge { edge, by }.into());
     }
+
     let manifest_hash = block.manifest.hash();
     let last = session.next_block.checked_sub(1);
     if last == Some(block.manifest.block) && manifest_hash == session.previous {
         return Ok(session.last_outcome);
     }
+
     machine.check_not_frozen()?;
     check(machine, &session, &block)?;
     let place = block.place(machine.state.shard.jurisdiction, &session.edge);
     let (leaves, chunks) = check_root(&place, &block)?;
     check_subjects(machine, &block.records)?;
+
     let is_lasting = period_row(machine.reader(), period)?.is_lasting();
     if is_lasting
         && block
@@ -128,12 +133,14 @@ fn check_and_store(
         let reason = "a lasting key period takes only phone numbers".to_owned();
         return Err(BlockRejection::Malformed { reason }.into());
     }
+
     let known = match incoming.contents {
         Some(tags) => {
             KnownIds::with_content_tags(machine.reader(), period, before, &block.records, tags)?
         }
         None => KnownIds::new(period, before),
     };
+
     sweep_queue::store(machine, period, number, &block, is_lasting)?;
     let ranks = &incoming.ranks;
     let (duplicates, late) = store_records(machine, &known, number, &block, ranks, choose_late)?;
@@ -145,6 +152,7 @@ fn check_and_store(
     if is_lasting {
         numbers::checks::begin(machine)?;
     }
+
     numbers::store(machine, period, number, &block, &dropped, &incoming.numbers)?;
     let manifest = ManifestRow {
         dropped: dropped
@@ -157,6 +165,7 @@ fn check_and_store(
         pseudonym_version: block.pseudonym_version,
         chunks,
     };
+
     let block_number = manifest.manifest.block;
     write(
         machine.store,
@@ -164,6 +173,7 @@ fn check_and_store(
         &block_key(number, block_number),
         &manifest,
     )?;
+
     match machine.state.shard.partition {
         0 => {
             let key = block_key(number, block_number);
@@ -171,6 +181,7 @@ fn check_and_store(
         }
         _ => log_block(machine, period, number, block_number, manifest_hash)?,
     }
+
     let outcome = BlockStored { duplicates };
     session.next_block += 1;
     session.previous = manifest_hash;
@@ -209,6 +220,7 @@ fn check(
     if stamp > expires_at.plus(SESSION_GRACE) {
         return Err(BlockRejection::Expired { expires_at }.into());
     }
+
     let expected = session.next_block;
     let got = manifest.block;
     if got != expected || got >= session.max_block {
@@ -217,6 +229,7 @@ fn check(
     if manifest.previous != session.previous {
         return Err(BlockRejection::Chain.into());
     }
+
     check_edge_time(stamp, session, manifest.edge_time)?;
     let latest = stamp.plus(MINUTE_LEAD).minute();
     if let Some(index) = block.records.iter().position(|r| r.minute > latest) {
@@ -227,6 +240,7 @@ fn check(
     if edge_key(machine.reader(), &session.edge)? != Some(session.edge_key) {
         return Err(BlockRejection::NotEnrolled(session.edge.clone()).into());
     }
+
     manifest
         .verify(&session.edge_key, &block.signature)
         .map_err(|_| BlockRejection::Signature)?;
@@ -290,10 +304,12 @@ fn store_records(
             time: EventTime::new(record.minute, rank_of(index)),
         })
         .collect();
+
     let late = choose_late(machine, &late)?;
     let mut new_records = 0;
     let mut new_phones = 0;
     let mut duplicates = Vec::new();
+
     let mut lookups = known.look_up(machine.reader(), &block.records)?;
     for (index, record) in (0_u16..).zip(&block.records) {
         // Check this first, because reporting a held record as a duplicate would reveal the hold.
@@ -310,6 +326,7 @@ fn store_records(
             });
             continue;
         }
+
         let position = Position {
             session,
             block: block.manifest.block,
@@ -318,6 +335,7 @@ fn store_records(
         let place = known.encode_place(position);
         let rank = rank_of(index);
         let subject_key = subject_key(&record.subject, record.minute, record.category, position);
+
         // The order of the rows must not change, because replicas of different releases compare a
         // checksum of their writes.
         let rows = [
@@ -325,6 +343,7 @@ fn store_records(
             (subjects(period), &subject_key[..], rank.as_bytes()),
             (record_ids(period), &record.record.0[..], place.as_bytes()),
         ];
+
         let phones = u64::from(record.category == Category::Phone);
         if is_erased {
             machine.store.put_many(&rows[..2])?;
@@ -334,11 +353,13 @@ fn store_records(
             new_records += 1;
             new_phones += phones;
         }
+
         statistics.records += 1;
         statistics.phones += phones;
         statistics.first_minute = statistics.first_minute.min(record.minute);
         statistics.last_minute = statistics.last_minute.max(record.minute);
     }
+
     removal_budget::note_size(machine)?;
     machine.state.records += new_records;
     machine.state.phones += new_phones;
@@ -348,5 +369,6 @@ fn store_records(
         &period.to_be_bytes(),
         &statistics,
     )?;
+
     Ok((duplicates, late))
 }

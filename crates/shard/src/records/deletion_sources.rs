@@ -78,8 +78,10 @@ fn reports(
     let thefts = thefts::declared(store)?;
     let mut deletions = read(store, DELETION_SOURCES, key)?.unwrap_or_default();
     take_back(&mut deletions, &thefts);
+
     let mut reports: Vec<Report> =
         read(store, DELETION_SOURCES, &covered_key(key))?.unwrap_or_default();
+
     // Each deletion remembers the time of the one before it.
     let mut time = Some(in_force);
     for deletion in deletions.into_iter().rev() {
@@ -91,6 +93,7 @@ fn reports(
         }));
         time = deletion.previous;
     }
+
     reports.retain(|report| {
         !thefts::is_void(
             &thefts,
@@ -99,6 +102,7 @@ fn reports(
             report.stored_at,
         )
     });
+
     reports.sort_by_key(|report| report.at.minute);
     reports.dedup_by_key(|report| report.at);
     Ok(reports)
@@ -160,12 +164,14 @@ pub(crate) fn note(
     if !machine.has(Feature::DeclaredThefts)? {
         return Ok(());
     }
+
     let store = machine.reader();
     let mut deletions = read(store, DELETION_SOURCES, key)?.unwrap_or_default();
     take_back(&mut deletions, &thefts::declared(store)?);
     if deletions.len() >= DELETIONS_PER_SUBJECT {
         previous = deletions.pop().and_then(|last| last.previous);
     }
+
     deletions.push(Deletion {
         previous,
         edge: machine.by.clone(),

@@ -105,10 +105,12 @@ impl<'a> KnownIds<'a> {
             let reason = "not one tag of a content for each record".to_owned();
             return Err(BlockRejection::Malformed { reason }.into());
         }
+
         // A record observed after the period began cannot be in an earlier period.
         let row = period_row(store, period)?;
         let begin = row.not_before.plus(MINUTE_LEAD).minute();
         let mut others = Vec::new();
+
         // Lasting periods overlap after a change of members.
         if row.is_lasting() || block.iter().any(|record| record.minute <= begin) {
             for other in other_periods(store, period, before)? {
@@ -117,6 +119,7 @@ impl<'a> KnownIds<'a> {
                 }
             }
         }
+
         Ok(Self {
             period,
             before,
@@ -138,15 +141,18 @@ impl<'a> KnownIds<'a> {
     ) -> Result<Lookups, StoreError> {
         let record = |index: u16| &block[usize::from(index)];
         let id = |index: &u16| u128::from_be_bytes(record(*index).record.0);
+
         // A block has at most 4,096 records.
         let mut order: Vec<u16> = (0..block.len() as u16).collect();
         order.sort_unstable_by_key(id);
+
         let mut lookups = Lookups::default();
         for same in order.chunk_by(|index, next| id(index) == id(next)) {
             if same.len() > 1 {
                 lookups.repeated.extend(same);
             }
         }
+
         let periods = [self.period]
             .into_iter()
             .chain(self.before)
@@ -167,6 +173,7 @@ impl<'a> KnownIds<'a> {
             if places.iter().any(Option::is_some) {
                 lookups.retracted = Retracted::read(store)?;
             }
+
             for (index, place) in asked.iter().zip(places) {
                 if let Some(place) = place
                     && !lookups.retracted.has_id(store, period, &place)?
@@ -175,6 +182,7 @@ impl<'a> KnownIds<'a> {
                 }
             }
         }
+
         Ok(lookups)
     }
 
@@ -232,11 +240,13 @@ impl<'a> KnownIds<'a> {
                 StoredId::Other
             }
         };
+
         // An edge that sends no content tags cannot handle the answer that an id belongs to a
         // different record.
         if self.tags.is_none() {
             return Ok(StoredId::Same);
         }
+
         let table = record_ids(period);
         let (position, stored) = place
             .split_at_checked(POSITION_BYTES)
@@ -244,11 +254,13 @@ impl<'a> KnownIds<'a> {
         if let (Some(tag), Ok(stored)) = (self.tag(index), Tag::try_from(stored)) {
             return Ok(same(tag == stored));
         }
+
         let table = records(period);
         let Some(row) = store.get(table, position)? else {
             // The period is being dropped, and its records are deleted before its ids.
             return Ok(StoredId::Same);
         };
+
         let stored = BorrowedRecord::from_row(&row).map_err(|_| corrupt(table))?;
         let label = |record: &BorrowedRecord<'_>| (record.subject, record.category, record.minute);
         Ok(same(label(&stored) == label(record)))

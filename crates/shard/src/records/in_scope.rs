@@ -119,12 +119,15 @@ pub(crate) fn positions_in_period(
             present.push(line.clone());
         }
     }
+
     let mut search = Search::new(store, shard)?;
+
     // A hold keeps retracted records too, because their retraction may be undone.
     search.retracted = Retracted::default();
     for line in &with_preserved(store, &present)? {
         search.select_line(period, line)?;
     }
+
     Ok(search.positions.into_values().collect())
 }
 
@@ -179,6 +182,7 @@ impl<'a> Search<'a> {
         if !line.categories.contains(&category) {
             return Ok(());
         }
+
         let position = Position::from_key_tail(key).ok_or_else(|| corrupt(table))?;
         let at = (period, position);
         if self.withheld.contains(&at)
@@ -188,6 +192,7 @@ impl<'a> Search<'a> {
         {
             return Ok(());
         }
+
         let session = (period, position.session);
         let sid = match self.sids.get(&session) {
             Some(sid) => *sid,
@@ -198,6 +203,7 @@ impl<'a> Search<'a> {
                 row.sid
             }
         };
+
         let place = RecordPosition {
             partition: self.shard.partition,
             sid,
@@ -205,6 +211,7 @@ impl<'a> Search<'a> {
             index: position.index,
         };
         self.positions.insert(place, (period, position));
+
         Ok(())
     }
 }

@@ -16,12 +16,14 @@ use crate::state::tables::{Position, subject_bound, subject_key_parts, subjects}
 pub fn last_address(store: &dyn ReadStore, line: &ScopeLine) -> Result<Option<Minute>, StoreError> {
     let retracted = Retracted::read(store)?;
     let mut last = None;
+
     // A late record can be in any period, but once one is found, this skips nearly all older periods.
     for (period, statistics) in statistics(store)?.into_iter().rev() {
         let from = last.unwrap_or(line.from);
         if statistics.last_minute < from || line.to <= statistics.first_minute.max(from) {
             continue;
         }
+
         let table = subjects(period);
         let [low, high] =
             [from, line.to].map(|minute| subject_bound(&line.subject, minute).to_vec());
@@ -36,5 +38,6 @@ pub fn last_address(store: &dyn ReadStore, line: &ScopeLine) -> Result<Option<Mi
             }
         }
     }
+
     Ok(last)
 }

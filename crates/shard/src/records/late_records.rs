@@ -89,6 +89,7 @@ pub(crate) fn unmark(
     if late.records == 0 {
         return Ok(positions);
     }
+
     for (position, record) in gone {
         if is_late(machine.reader(), period, *position)? {
             machine.store.delete(late_marks(period), &position.key())?;
@@ -100,6 +101,7 @@ pub(crate) fn unmark(
             machine.state.phones += phones;
         }
     }
+
     add_deleted(machine, positions.len() as u64)?;
     write(machine.store, late_marks(period), &[], &late)?;
     Ok(positions)

@@ -55,6 +55,7 @@ impl<'a> RecordReader<'a> {
             .previous
             .replace((period, last))
             .is_some_and(|(known, previous)| known == period && self.may_follow(previous, first));
+
         let session_end = Position {
             session: first.session,
             block: u16::MAX,
@@ -116,6 +117,7 @@ impl<'a> RecordReader<'a> {
         if record.is_none() && is_dropped(self.store, period)? {
             return Ok(None);
         }
+
         let (manifest, place) = self.block(period, position)?;
         let Some(record) = record else {
             let mut dropped = manifest.dropped.iter();
@@ -125,6 +127,7 @@ impl<'a> RecordReader<'a> {
                 Err(corrupt(table))
             };
         };
+
         let record = record.map_err(|_| corrupt(table))?;
         Ok(Some((record, place)))
     }
@@ -152,6 +155,7 @@ impl<'a> RecordReader<'a> {
                     (session.sid, session.edge)
                 }
             };
+
             let place = BlockPlace {
                 sid,
                 block: position.block,
@@ -161,6 +165,7 @@ impl<'a> RecordReader<'a> {
             };
             self.last = Some((period, position.session, row, place));
         }
+
         let last = self.last.as_ref().expect("set above when it was not there");
         Ok((&last.2, &last.3))
     }

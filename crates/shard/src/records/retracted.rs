@@ -155,6 +155,7 @@ pub(crate) fn set(
         filter: retraction.filter.clone(),
         has_accounts: !retraction.accounts.is_empty(),
     }));
+
     for account in &retraction.accounts {
         if is_in_effect {
             store.put(RETRACTED, &account_key(&id, *account), &[])?;
@@ -162,6 +163,7 @@ pub(crate) fn set(
             store.delete(RETRACTED, &account_key(&id, *account))?;
         }
     }
+
     write(store, RETRACTED, &[], &list)
 }
 

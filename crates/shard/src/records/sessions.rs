@@ -37,6 +37,7 @@ pub(crate) fn open(machine: &mut Machine<'_>, header: SessionHeader) -> Result<O
     let store = machine.reader();
     let body = &header.body;
     check_place(machine, body)?;
+
     let edge = body.edge.clone();
     let not_enrolled = SessionRejection::NotEnrolled(edge.clone());
     let key = edge_key(store, &edge)?.ok_or(not_enrolled)?;
@@ -44,6 +45,7 @@ pub(crate) fn open(machine: &mut Machine<'_>, header: SessionHeader) -> Result<O
     let (number, period) = find_period(store, &body.kid)?.ok_or(unknown)?;
     let names_time = has_feature(store, Feature::LogTimeForEdges)?;
     check_times(machine.stamp, body, &period, names_time)?;
+
     let verified = header
         .verify(&key, period.workflow, period.legal_review)
         .map_err(|error| SessionRejection::Header {
@@ -54,7 +56,9 @@ pub(crate) fn open(machine: &mut Machine<'_>, header: SessionHeader) -> Result<O
     if store.get(SESSION_OF, &sid.0)?.is_some() {
         return Err(SessionRejection::Duplicate(sid).into());
     }
+
     let nonce = [edge.as_str().as_bytes(), &body.nonce.0].concat();
+
     // A nonce is stored with its period's sessions, so that it is dropped with them.
     let table = if has_feature(store, Feature::LivePeriods)? {
         nonces(number)
@@ -64,9 +68,11 @@ pub(crate) fn open(machine: &mut Machine<'_>, header: SessionHeader) -> Result<O
     if store.get(OLD_NONCES, &nonce)?.is_some() || store.get(table, &nonce)?.is_some() {
         return Err(SessionRejection::NonceUsed.into());
     }
+
     let rate = check_rate(machine, &edge)?;
     machine.store.put(table, &nonce, &[])?;
     write(machine.store, RATES, edge.as_str().as_bytes(), &rate)?;
+
     let row = SessionRow {
         sid,
         edge,
@@ -87,6 +93,7 @@ pub(crate) fn open(machine: &mut Machine<'_>, header: SessionHeader) -> Result<O
         &row,
         &verified.header().to_bytes(),
     )?;
+
     Ok(Outcome::SessionOpened { sid })
 }
 
@@ -157,9 +164,11 @@ fn store_session(
     if let Some(before) = just_ended(machine, period_number, period.is_lasting())? {
         place.extend(before.to_be_bytes());
     }
+
     machine.store.put(SESSION_OF, &row.sid.0, &place)?;
     write(machine.store, sessions(period_number), &number, row)?;
     machine.store.put(headers(period_number), &number, header)?;
+
     for role in Role::ALL {
         for slot in period.threshold(role).slots() {
             let key = member_key(&[], role, slot, &number);
@@ -168,6 +177,7 @@ fn store_session(
                 .put(UNANSWERED, &key, &period_number.to_be_bytes())?;
         }
     }
+
     Ok(())
 }
 
@@ -186,11 +196,13 @@ fn just_ended(
         if before == 0 {
             return Ok(None);
         }
+
         let row = period(machine.reader(), before)?;
         if row.is_lasting() == is_lasting {
             break row.not_after;
         }
     };
+
     let now = machine.stamp;
     let is_recent = ended <= now && now.since(ended) < RETRY_WINDOW;
     Ok((is_recent && machine.has(Feature::LateRetries)?).then_some(before))
@@ -210,7 +222,9 @@ pub(crate) fn acknowledge(
     answer
         .verify(&member.identity)
         .map_err(|_| SessionRejection::Signature { role, slot })?;
+
     let number = number.to_be_bytes();
+
     // Keep separate rows for an approver's acceptance of a session and its complaint about it, so
     // that both signed answers are kept if it contradicts itself.
     let key = member_key(&number, role, slot, &[answer.verdict as u8]);
@@ -220,6 +234,7 @@ pub(crate) fn acknowledge(
     machine
         .store
         .delete(UNANSWERED, &member_key(&[], role, slot, &number))?;
+
     Ok(Outcome::Accepted)
 }
 
@@ -247,14 +262,17 @@ pub(crate) fn place_of_blocks(
     let Some(row) = store.get(SESSION_OF, &sid.0)? else {
         return Ok(None);
     };
+
     let (place, before) = row
         .split_first_chunk::<8>()
         .ok_or_else(|| corrupt(SESSION_OF))?;
     let place = u64::from_be_bytes(*place);
+
     let before = match before {
         [] => None,
         before => Some(u32::from_be_bytes(array(SESSION_OF, before)?)),
     };
+
     Ok(Some(SessionPlace {
         period: (place >> 32) as u32,
         number: place as u32,
@@ -274,11 +292,13 @@ pub fn view(
     let Some((period_number, number)) = locate_session(store, &sid)? else {
         return Ok(None);
     };
+
     let row: SessionRow = read_required(store, sessions(period_number), &number.to_be_bytes())?;
     let period = period(store, period_number)?;
     let answers = read_answers(store, period_number, number)?;
     let mut oks = Vec::new();
     let mut complaints = Vec::new();
+
     let mut contradictions = Vec::new();
     for role in Role::ALL {
         let (ok, complained) = &answers[usize::from(role.code()) - 1];
@@ -294,6 +314,7 @@ pub fn view(
             }
         }
     }
+
     let state = session_state(&period, &oks, now.since(row.committed_at));
     Ok(Some(SessionView {
         sid,
@@ -342,6 +363,7 @@ fn session_state(period: &PeriodRow, oks: &[(Role, Slot)], age: Duration) -> Ses
             count(role) >= (threshold.needed() + spare).min(threshold.members())
         })
     };
+
     if reach(1) {
         SessionState::Confirmed
     } else if reach(0) && age >= DEGRADED_AFTER {

@@ -97,11 +97,13 @@ pub(crate) fn list(
             position.index,
         );
     }
+
     for ((category, block), runs) in rows {
         if let Some(key) = key(category, block, &runs) {
             write(machine.store, sweep_queue(period), &key, &runs)?;
         }
     }
+
     Ok(())
 }
 
@@ -117,6 +119,7 @@ pub(crate) fn store(
     if !machine.has(Feature::SweepQueues)? {
         return Ok(());
     }
+
     let mut state = match load(machine.reader(), period)? {
         Some(state) => state,
         None if is_lasting || has_records(machine, period)? => return Ok(()),
@@ -131,6 +134,7 @@ pub(crate) fn store(
     if !state.is_complete {
         return Ok(());
     }
+
     let position = |index| Position {
         session,
         block: block.manifest.block,

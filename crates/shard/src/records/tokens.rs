@@ -78,11 +78,13 @@ pub(crate) fn store(
         known.is_err()
     };
     let opened = session.opened_at.minute();
+
     let mut added = BTreeMap::<SessionKey, u32>::new();
     for (index, record) in (0..).zip(&block.records) {
         let Some(token) = record.search_token().filter(|_| is_stored(&index)) else {
             continue;
         };
+
         let position = Position {
             session: number,
             block: block.manifest.block,
@@ -90,15 +92,18 @@ pub(crate) fn store(
         };
         let key = token_key(&token, position);
         machine.store.put(tokens(period), &key, &[])?;
+
         let key = session_key(record.category.code(), opened, number);
         let late = late_key(record.category, record.minute, opened, number);
         for key in std::iter::once(key).chain(late) {
             *added.entry(key).or_default() += 1;
         }
     }
+
     if !added.is_empty() && !machine.has(Feature::LateAddresses)? {
         added.retain(|key, _| key[0] != LATE);
     }
+
     for (key, added) in added {
         // A session has at most 16 million records.
         let count = count(machine.reader(), period, &key)? + added;
@@ -106,6 +111,7 @@ pub(crate) fn store(
             .store
             .put(token_sessions(period), &key, &count.to_be_bytes())?;
     }
+
     Ok(())
 }
 
@@ -124,6 +130,7 @@ pub(crate) fn erase(
         machine
             .store
             .delete(tokens(period), &token_key(&token, *position))?;
+
         let number = position.session;
         let opened = match opened.entry(number) {
             Entry::Occupied(known) => *known.get(),
@@ -133,19 +140,23 @@ pub(crate) fn erase(
                 *unknown.insert(row.opened_at.minute())
             }
         };
+
         let key = session_key(record.category.code(), opened, number);
         let late = late_key(record.category, record.minute, opened, number);
         for key in std::iter::once(key).chain(late) {
             *fewer.entry(key).or_default() += 1;
         }
     }
+
     for (key, fewer) in fewer {
         let before = count(machine.reader(), period, &key)?;
+
         // Earlier versions store no rows for late addresses. Write nothing in that case, to match
         // replicas of earlier builds.
         if key[0] == LATE && before == 0 {
             continue;
         }
+
         let left = before.saturating_sub(fewer);
         let table = token_sessions(period);
         match left {
@@ -153,6 +164,7 @@ pub(crate) fn erase(
             left => machine.store.put(table, &key, &left.to_be_bytes())?,
         }
     }
+
     Ok(())
 }
 

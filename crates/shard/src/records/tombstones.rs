@@ -111,6 +111,7 @@ pub(crate) fn place(
     {
         return deletion_sources::note_covered(machine, &key(subject), last, backend, at);
     }
+
     let is_made_final =
         matches!(source, Source::Clerk) && deletion_sources::forget(machine, &key(subject), known)?;
     if known == Some(last) && !is_made_final {
@@ -119,12 +120,14 @@ pub(crate) fn place(
     if let Source::Edge(backend) = source {
         deletion_sources::note(machine, &key(subject), backend, known)?;
     }
+
     let mut row = codec::encode(&last.minute).map_err(|_| corrupt(TOMBSTONES))?;
     row.extend(last.rank.as_bytes());
     machine.store.put(TOMBSTONES, &key(subject), &row)?;
     if latest_erased_minute(machine.reader())? < Some(last.minute) {
         write(machine.store, TOMBSTONES, &[], &last.minute)?;
     }
+
     purge_queue::schedule(machine, subject, delay)
 }
 

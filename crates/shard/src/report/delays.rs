@@ -18,10 +18,12 @@ pub(super) fn is_returned(order: &CaseRow) -> bool {
     if !order.counts_from_arrival {
         return true;
     }
+
     let is_called_back = order
         .statements
         .iter()
         .any(|(statement, _)| matches!(statement.what, Stated::CalledBack { .. }));
+
     order
         .assessments
         .iter()

@@ -98,6 +98,7 @@ pub(super) fn begin(
     if !machine.has(Feature::SearchesCountedOnce)? {
         return Ok(case);
     }
+
     if request.purpose == Purpose::Search {
         let row = SearchRow::First(UncountedSearch {
             case: case.clone(),
@@ -107,12 +108,14 @@ pub(super) fn begin(
         write(machine.store, UNCOUNTED, &key(request, &case), &row)?;
         return Ok(case);
     }
+
     let searches = released_searches(machine, &order_digest(request))?;
     let Some((key, search)) = searches.into_iter().next() else {
         return Ok(case);
     };
     machine.store.delete(UNCOUNTED, &key)?;
     case.received_at = search.case.received_at;
+
     let period = tally::period(machine)?;
     for mut step in search.steps {
         let dropped = step.events.without(CaseEvents::of(&INHERITED));
@@ -122,6 +125,7 @@ pub(super) fn begin(
             tally::log(machine, &period, &case, &step)?;
         }
     }
+
     Ok(case)
 }
 
@@ -137,6 +141,7 @@ pub(super) fn hold_back(
     if request.purpose != Purpose::Search {
         return Ok(false);
     }
+
     let key = key(request, case);
     let row: Option<SearchRow> = read(machine.reader(), UNCOUNTED, &key)?;
     let Some(SearchRow::First(mut search)) = row else {
@@ -145,6 +150,7 @@ pub(super) fn hold_back(
     search.case = case.clone();
     search.not_after = request.not_after;
     search.steps.push(step);
+
     let ends = [
         CaseEvent::Refused,
         CaseEvent::Withdrawn,
@@ -158,6 +164,7 @@ pub(super) fn hold_back(
     } else {
         write(machine.store, UNCOUNTED, &key, &SearchRow::First(search))?;
     }
+
     Ok(true)
 }
 

@@ -155,14 +155,17 @@ pub(super) fn period(machine: &mut Machine<'_>) -> Result<PeriodRow, StoreError>
         Some(PeriodRow::Second { .. }) => totals::close(machine)?,
         Some(PeriodRow::First { .. }) | None => {}
     }
+
     machine.log(LeafContent::ReportPeriod(now))?;
     for (class, open) in open_cases(machine.reader())? {
         machine.log(LeafContent::Carried(CarriedCases { class, open }))?;
     }
+
     let digest = hash(HashTag::Salt, |e| {
         e.bytes(&machine.salt).text("users");
     });
     let quarter = now;
+
     let key = digest.0;
     let row = if machine.has(Feature::AnonymousTotals)? {
         PeriodRow::Second { quarter, key }
@@ -170,6 +173,7 @@ pub(super) fn period(machine: &mut Machine<'_>) -> Result<PeriodRow, StoreError>
         PeriodRow::First { quarter, key }
     };
     write(machine.store, REPORT_PERIOD, &[], &row)?;
+
     Ok(row)
 }
 
@@ -204,6 +208,7 @@ pub(crate) fn receive(
     if quarter(machine.reader())?.is_none() {
         return Ok(());
     }
+
     let request = &row.request;
     let id = row.request.id().0;
     let class = CaseClass {
@@ -212,6 +217,7 @@ pub(crate) fn receive(
         category: Some(asked_category(request)),
         priority: ticket.map(|ticket| ticket.priority),
     };
+
     let users = subjects_with_records(machine.reader(), row, rules, empty)?;
     let case = match load(machine.reader(), &id)? {
         // A correction keeps the original's class, because the report lists the case as pending in
@@ -229,6 +235,7 @@ pub(crate) fn receive(
             searches::begin(machine, request, case)?
         }
     };
+
     save(machine, &id, case)
 }
 
@@ -290,6 +297,7 @@ fn subjects_with_records(
         {
             continue;
         }
+
         let mut found = !is_whole
             && layout
                 .of_kinds(&line.subject, &line.categories)
@@ -297,10 +305,12 @@ fn subjects_with_records(
         for period in row.periods.iter().filter(|_| is_whole) {
             found = found || has_record(store, *period, line)?;
         }
+
         if found {
             users.insert(line.subject);
         }
     }
+
     Ok(users.into_iter().collect())
 }
 
@@ -342,6 +352,7 @@ pub(crate) fn has_record(
             return Ok(true);
         }
     }
+
     Ok(false)
 }
 
@@ -361,6 +372,7 @@ pub(crate) fn count_retraction(
         narrowed: false,
         users: Vec::new(),
     };
+
     let minutes = machine.stamp.since(entered_at).as_secs() / 60;
     let step = Step {
         events: CaseEvents::of(&[event]),
@@ -381,6 +393,7 @@ pub(crate) fn count_new_events(
     let Some(mut case) = load(machine.reader(), &rd.0)? else {
         return Ok(());
     };
+
     let mut events = implied_events(row, &case, order);
     let order = order.filter(|order| order.ticket.is_some());
     if let Some(order) = order
@@ -395,11 +408,13 @@ pub(crate) fn count_new_events(
             events = events.and(CaseEvents::of(&[CaseEvent::Authenticated]));
         }
     }
+
     let decided = [CaseEvent::Approved, CaseEvent::Refused, CaseEvent::Lapsed];
     let new = events.without(case.happened);
     if new.contains(CaseEvent::Disclosed) {
         case.users = by_first_pseudonyms(machine.reader(), &row.request, &case.users)?;
     }
+
     let mut due = order.and_then(|order| order.late_after(row));
     if due.is_none()
         && new.contains(CaseEvent::Refused)
@@ -407,6 +422,7 @@ pub(crate) fn count_new_events(
     {
         due = order.and_then(|order| delays::latest_stated_deadline(order, row.logged_at));
     }
+
     let is_denied = row.state == RequestState::NoData && new.contains(CaseEvent::NoData);
     let is_late = (is_denied || decided.into_iter().any(|event| new.contains(event)))
         && due.is_some_and(|due| machine.stamp > due);
@@ -419,6 +435,7 @@ pub(crate) fn count_new_events(
     if is_late || was_overdue {
         events = events.and(CaseEvents::of(&[CaseEvent::DeadlineMissed]));
     }
+
     let step = Step {
         events,
         refusal: row.refusal,
@@ -436,8 +453,10 @@ fn implied_events(
 ) -> CaseEvents {
     use CaseEvent as Event;
     use RequestState as State;
+
     let state = row.state;
     let was = |event| case.happened.contains(event);
+
     // A search only tells the intake desk which subject to ask about. It discloses nothing to an
     // authority.
     let is_search = row.request.purpose == Purpose::Search;
@@ -446,16 +465,19 @@ fn implied_events(
     let mut events = vec![Event::Received];
     let approved = state.may_release() || state.is_disclosed();
     let believed = [State::HeldForAuthority, State::Escalated, State::InReview];
+
     let mut if_so = |holds: bool, event: Event| {
         if holds {
             events.push(event);
         }
     };
+
     let is_ordered = order.is_some_and(|order| order.ticket.is_some());
     if_so(
         is_ordered && (approved || believed.contains(&state)),
         Event::Authenticated,
     );
+
     let is_returned = state == State::Incomplete && order.is_none_or(delays::is_returned);
     if_so(is_returned, Event::ReturnedIncomplete);
     if_so(state == State::Escalated, Event::Escalated);
@@ -463,13 +485,16 @@ fn implied_events(
     if_so(approved && case.narrowed, Event::ApprovedNarrowed);
     if_so(is_disclosed, Event::Disclosed);
     if_so(is_disclosed && case.narrowed, Event::DisclosedPartial);
+
     let settled = order.is_some_and(case_row::CaseRow::is_notice_settled);
     let disclosed = is_disclosed || was(Event::Disclosed);
     if_so(settled && disclosed, Event::NoticeSent);
     if_so(state == State::NoData || has_searched, Event::NoData);
+
     let refused = state == State::Refused && row.refusal.is_some();
     if_so(refused, Event::Refused);
     if_so(refused && was(Event::Escalated), Event::EscalatedRefused);
+
     let taken_back = state == State::Recalled;
     if_so(taken_back && was(Event::Disclosed), Event::Recalled);
     let before = taken_back && !was(Event::Disclosed) && !has_searched;
@@ -506,6 +531,7 @@ fn is_found_genuine(store: &dyn ReadStore, order: &case_row::CaseRow) -> Result<
     if genuine.is_empty() {
         return Ok(false);
     }
+
     let committees = first_period(store, order.certificate)?;
     Ok(Role::ALL.into_iter().all(|role| {
         let count = genuine.iter().filter(|said| **said == role).count();
@@ -537,6 +563,7 @@ pub(crate) fn receive_hold(
     if quarter(machine.reader())?.is_none() {
         return Ok(());
     }
+
     let class = match origin {
         HoldOrigin::Authority(ticket) => CaseClass {
             forum: ticket.forum,
@@ -551,6 +578,7 @@ pub(crate) fn receive_hold(
             priority: None,
         },
     };
+
     let case = CountedCase {
         case: leaf_index,
         class,
@@ -599,17 +627,21 @@ fn count(
     if step.events.is_empty() {
         return Ok(());
     }
+
     case.happened = case.happened.and(step.events);
     let minutes = machine.stamp.since(case.received_at).as_secs() / 60;
     step.minutes = u32::try_from(minutes).unwrap_or(u32::MAX);
+
     let is_held_back = match request {
         Some(request) => searches::hold_back(machine, request, &case, step)?,
         None => false,
     };
+
     if !is_held_back {
         let period = period(machine)?;
         log(machine, &period, &case, &step)?;
     }
+
     save(machine, id, case)
 }
 
@@ -627,6 +659,7 @@ pub(super) fn log(
         none if none == OpenCases::default() => machine.store.delete(OPEN_CASES, &class)?,
         open => write(machine.store, OPEN_CASES, &class, &open)?,
     }
+
     let disclosed = new.contains(CaseEvent::Disclosed);
     let users = case.users.iter().filter(|_| disclosed);
     let records = if disclosed { said.records } else { 0 };
@@ -634,6 +667,7 @@ pub(super) fn log(
     let minutes = said.minutes;
     let forum = case.class.forum;
     let class = case.class.clone();
+
     let tags =
         |key| -> BTreeSet<UserTag> { users.map(|user| UserTag::of(key, forum, user)).collect() };
     let content = match period {
@@ -656,9 +690,11 @@ pub(super) fn log(
                 users: users.len() as u32,
             };
             totals::add(machine, &step, &users)?;
+
             LeafContent::CaseStep(Box::new(step))
         }
     };
+
     machine.log(content)?;
     Ok(())
 }

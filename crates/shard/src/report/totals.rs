@@ -93,6 +93,7 @@ fn totals(store: &dyn ReadStore) -> Result<Vec<QuarterTotal>, StoreError> {
     for (class, open) in tally::open_cases(store)? {
         classes.entry(class).or_default().open = open;
     }
+
     for (key, value) in store.scan_prefix(REPORT_STEPS, &[], usize::MAX)? {
         let step = CountedStep::from_bytes(&key).map_err(|_| corrupt(REPORT_STEPS))?;
         let row: StepRow = parse(REPORT_STEPS, &value)?;
@@ -102,14 +103,17 @@ fn totals(store: &dyn ReadStore) -> Result<Vec<QuarterTotal>, StoreError> {
             class.users += row.users;
             class.records += row.records;
         }
+
         let times = row.times;
         totals.push(QuarterTotal::Steps { step, times });
     }
+
     let mut countries: BTreeMap<Jurisdiction, u64> = BTreeMap::new();
     for (class, row) in classes {
         if row.disclosures > 0 && counts_users(store, &class)? {
             *countries.entry(class.forum).or_default() += row.users;
         }
+
         let users = row.users;
         let records = row.records;
         totals.push(QuarterTotal::Class {
@@ -118,11 +122,13 @@ fn totals(store: &dyn ReadStore) -> Result<Vec<QuarterTotal>, StoreError> {
             disclosed: (row.disclosures >= CROWD).then_some(Disclosed { users, records }),
         });
     }
+
     for (forum, sum) in countries {
         let sum = u32::try_from(sum).unwrap_or(u32::MAX);
         let users = QuarterTotal::users_said(different_users(store, forum)?, sum);
         totals.push(QuarterTotal::Country { forum, users });
     }
+
     Ok(totals)
 }
 

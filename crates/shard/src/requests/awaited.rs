@@ -19,6 +19,7 @@ pub(crate) fn awaited_parties(
     now: Timestamp,
 ) -> Vec<Awaited> {
     use RequestState as State;
+
     // A committee has at most 7 slots.
     let few = |asked: usize, done: usize| asked.saturating_sub(done).min(7) as u8;
     let missing = |role, done| few(highest_threshold(certificates, role), done);
@@ -26,6 +27,7 @@ pub(crate) fn awaited_parties(
         Some(case) => approvals_asked(case, certificates, role),
         None => highest_threshold(certificates, role),
     };
+
     let is_search = row.request.purpose == Purpose::Search;
     let mut awaited = match (row.state, case) {
         (State::Triage, Some(case)) => {
@@ -67,6 +69,7 @@ pub(crate) fn awaited_parties(
         }],
         _ => Vec::new(),
     };
+
     let is_told_later = matches!(row.state, State::Disclosed | State::Delivered) && !is_search;
     if let Some(case) = case.filter(|case| is_told_later && case.notice.is_secret(now)) {
         awaited.push(Awaited::Secrecy(case.notice.secret_until));
@@ -75,6 +78,7 @@ pub(crate) fn awaited_parties(
         let validation = case.and_then(|case| case.validate_by(row));
         awaited.extend(validation.map(Awaited::Validation));
     }
+
     awaited
 }
 

@@ -29,6 +29,7 @@ pub(crate) fn decide(machine: &mut Machine<'_>, approval: Approval) -> Result<Ou
     let (mut row, case) = load_at(machine.reader(), &rd, machine.stamp)?.ok_or(unknown)?;
     let case = case.filter(|case| case.ticket.is_some());
     let role = statement.role;
+
     let slot = statement.slot;
     if let Some(known) = row
         .decisions
@@ -44,12 +45,15 @@ pub(crate) fn decide(machine: &mut Machine<'_>, approval: Approval) -> Result<Ou
             Err(DecisionRejection::SlotDecided { role, slot }.into())
         };
     }
+
     if second_looks::is_taken_back(machine.reader(), &approval)? {
         return Err(DecisionRejection::TakenBack.into());
     }
+
     check_open(machine, &row, case.as_ref(), statement.decision)?;
     check_order(machine, case.is_some(), statement.decision)?;
     check_statement(&row, statement)?;
+
     let certificates = involved_certificates(machine.reader(), &row)?;
     let key = &approval.reviewer;
     check_reviewer(machine, &certificates, role, slot, key, &row)?;
@@ -57,6 +61,7 @@ pub(crate) fn decide(machine: &mut Machine<'_>, approval: Approval) -> Result<Ou
         .verify_in(&machine.state.origin)
         .map_err(|_| DecisionRejection::Signature)?;
     check_person(machine, &row)?;
+
     let sits = |case: &CaseRow| case.panel.iter().any(|(_, by, _)| *by == machine.by);
     if case.as_ref().is_some_and(sits) {
         return Err(DecisionRejection::PanelPerson(machine.by.clone()).into());
@@ -64,6 +69,7 @@ pub(crate) fn decide(machine: &mut Machine<'_>, approval: Approval) -> Result<Ou
     if row.is_empty() && approval.statement.decision == Decision::Approve {
         empty::check_approval(machine.reader(), &row, case.as_ref(), &approval)?;
     }
+
     let content = LeafContent::Decision(Box::new(approval.clone()));
     let leaf_index = machine.log(content)?;
     let by = machine.by.clone();
@@ -73,6 +79,7 @@ pub(crate) fn decide(machine: &mut Machine<'_>, approval: Approval) -> Result<Ou
         by,
         leaf_index,
     });
+
     match case {
         Some(mut case) => {
             advance(machine, &mut row, &mut case)?;
@@ -85,6 +92,7 @@ pub(crate) fn decide(machine: &mut Machine<'_>, approval: Approval) -> Result<Ou
             save(machine, &row)?;
         }
     }
+
     let state = row.state;
     Ok(Outcome::Decided { leaf_index, state })
 }
@@ -179,6 +187,7 @@ pub(super) fn check_reviewer(
 ) -> Result<(), Stop> {
     let seated = |number| member(machine.reader(), number, role, slot, row.logged_at);
     let not_reviewer = DecisionRejection::NotReviewer { role, slot };
+
     // The members of the certificates that do not list the key, and whether those are lasting.
     let mut older = Vec::new();
     for certificate in certificates {
@@ -187,9 +196,11 @@ pub(super) fn check_reviewer(
             older.push((member.identity, certificate.is_lasting()));
         }
     }
+
     if older.is_empty() {
         return Ok(());
     }
+
     // Returns the slot's member in a later certificate, if that lists the key.
     let listed_for = |number: Option<u32>| -> Result<Option<IdentityKey>, StoreError> {
         let member = number.map(seated).transpose()?.flatten();
@@ -198,11 +209,13 @@ pub(super) fn check_reviewer(
             .map(|member| member.identity))
     };
     let newest = listed_for(newest_before(machine, row.leaf_index)?)?;
+
     let day_old = if machine.has(Feature::LaterReviewers)? {
         listed_for(day_old_at(machine, row.logged_at)?)?
     } else {
         None
     };
+
     let has_joined = |(member, is_lasting): (IdentityKey, bool)| {
         newest == Some(member) && (is_lasting || day_old == Some(member))
     };
@@ -256,6 +269,7 @@ pub(super) fn count(
         }
         _ => {}
     }
+
     Ok(())
 }
 

@@ -50,10 +50,12 @@ pub(crate) fn log_answer(
         let state = row.state_at(machine.stamp);
         return Err(RequestRejection::State { state }.into());
     }
+
     let limit = ANSWERS_A_DAY;
     if !spend(machine, ANSWERED, 1, limit)? {
         return Err(RequestRejection::Answers { limit }.into());
     }
+
     let by = machine.by.clone();
     machine.log(LeafContent::Answer {
         request,

@@ -41,6 +41,7 @@ pub(super) fn begin(
         }
         return Ok(());
     }
+
     let certificate = first_period(machine.reader(), case.certificate)?.certificate;
     let roster = rosters::number_at(machine.reader(), case.certificate, machine.stamp)?;
     row.state = first_state(1, has_ticket);
@@ -48,6 +49,7 @@ pub(super) fn begin(
     if is_unsearchable {
         machine.store.put(UNSEARCHABLE, &row.request.id().0, &[])?;
     }
+
     Ok(())
 }
 
@@ -74,11 +76,13 @@ pub(super) fn check_approval(
     let Some(root) = root(store)? else {
         return Ok(());
     };
+
     let role = approval.statement.role;
     let slot = approval.statement.slot;
     let reviewer = |known: &Approval| root.signers.owner(Right::Reviewer, &known.reviewer);
     let by = reviewer(approval).ok_or(DecisionRejection::NotReviewer { role, slot })?;
     let mut votes = case.iter().flat_map(|case| &case.panel);
+
     let mut earlier = row.decisions.iter().map(|known| &known.approval);
     if *by == row.request.entered_by {
         Err(DecisionRejection::OwnRequest(by.clone()).into())

@@ -58,11 +58,13 @@ pub(crate) fn enter_order(
     if let Some(row) = request_rows::load(machine.reader(), &id)? {
         return Ok(submission::request_outcome(id, &row));
     }
+
     check_person(machine, &person)?;
     let latest = machine.stamp.plus(REQUEST_LIFETIME);
     if request.not_after > latest {
         return Err(RequestRejection::Lifetime { latest }.into());
     }
+
     submission::check_files(files, file_limit)?;
     let rules = extensions::check(machine, request, list)?;
     let outcome = submission::take_order(machine, order, &rules)?;

@@ -80,12 +80,14 @@ pub(crate) fn page(
     let mut blocks = BTreeMap::new();
     let mut page = Vec::new();
     let mut headers = Vec::new();
+
     let mut bytes = 0;
     for (index, (period, at)) in places {
         reader.load_chunk(period, at)?;
         let Some((record, place)) = reader.find(period, at)? else {
             continue;
         };
+
         let label = record.label(place, at.index);
         let (manifest, place) = reader.block(period, at)?;
         blocks
@@ -94,11 +96,13 @@ pub(crate) fn page(
                 manifest: manifest.manifest.clone(),
                 signature: manifest.signature,
             });
+
         if sessions.insert(place.sid, ()).is_none() {
             let header = load_header(store, period, at.session)?;
             bytes += header.to_bytes().len();
             headers.push(header);
         }
+
         bytes += RECORD_BYTES;
         let proof = prover.prove(&mut reader, period, at)?;
         page.push(EvidenceRecord {
@@ -108,10 +112,12 @@ pub(crate) fn page(
             ciphertext_hash: sha256(&record.ciphertext),
             proof,
         });
+
         if bytes >= PAGE_BYTES {
             break;
         }
     }
+
     Ok(Evidence {
         sessions: headers,
         blocks: blocks.into_values().collect(),
@@ -165,6 +171,7 @@ impl Prover {
                 }
             }
         };
+
         let chunk = self.chunk.insert(chunk);
         let within = chunk
             .tree
@@ -204,6 +211,7 @@ fn chunk_leaves(
     if position.index >= manifest.manifest.count {
         return Err(corrupt(table));
     }
+
     let first = position.index - position.index % CHUNK;
     let last = (first + (CHUNK - 1)).min(manifest.manifest.count - 1);
     let mut leaves = [None; CHUNK as usize];
@@ -212,6 +220,7 @@ fn chunk_leaves(
             leaves[usize::from(index % CHUNK)] = Some(leaf.0);
         }
     }
+
     let mut hasher = LeafHasher::new(place);
     let start = Position {
         index: first,
@@ -224,6 +233,7 @@ fn chunk_leaves(
             .index;
         leaves[usize::from(index % CHUNK)].get_or_insert_with(|| hasher.leaf(index, &record));
     }
+
     leaves[..=usize::from(last - first)]
         .iter()
         .map(|leaf| leaf.ok_or_else(|| corrupt(table)))

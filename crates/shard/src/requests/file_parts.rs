@@ -54,16 +54,19 @@ pub(crate) fn store_part(
     )? {
         return Err(CaseRejection::Person(machine.by.clone()).into());
     }
+
     let state = row.state_at(machine.stamp);
     if !state.is_open() {
         return Err(illegal_event(state, "keep a file").into());
     }
+
     let key = part_key(&id, part.number, part.part);
     let total_key = [&id.0[..], &[PARTS_MARK]].concat();
     let replaced = machine
         .reader()
         .get(FILES, &key)?
         .map_or(0, |old| old.len());
+
     let before: u64 = read(machine.reader(), FILES, &total_key)?.unwrap_or(0);
     let total = before.saturating_sub(replaced as u64) + part.bytes.len() as u64;
     let fits =
@@ -72,6 +75,7 @@ pub(crate) fn store_part(
     if !fits || !is_known {
         return Err(RequestRejection::Files.into());
     }
+
     machine.store.put(FILES, &key, &part.bytes)?;
     write(machine.store, FILES, &total_key, &total)?;
     Ok(Outcome::Accepted)

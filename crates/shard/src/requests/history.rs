@@ -28,6 +28,7 @@ pub fn history(
     let Some(row) = request_rows::load(store, &id)? else {
         return Ok(None);
     };
+
     let mut indexes = BTreeSet::from([row.leaf_index]);
     indexes.extend(row.decisions.iter().map(|logged| logged.leaf_index));
     indexes.extend(row.releases.iter().map(|(_, _, index)| *index));
@@ -36,12 +37,15 @@ pub fn history(
         indexes.extend(case.statements.iter().map(|(_, index)| *index));
         indexes.extend(case.panel.iter().map(|(_, _, index)| *index));
     }
+
     for (_, index) in store.scan_prefix(CASE_LEAVES, &id.0, PAGE)? {
         indexes.insert(u64::from_be_bytes(array(CASE_LEAVES, &index)?));
     }
+
     let mut leaves = Vec::new();
     for index in indexes {
         leaves.extend(leaf(store, index)?.filter(|leaf| leaf.content.request() == Some(id)));
     }
+
     Ok(Some(leaves))
 }

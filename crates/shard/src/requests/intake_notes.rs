@@ -35,6 +35,7 @@ pub(crate) fn store_note(
             if !has_entered(machine.reader(), &id.0, &request.entered_by, &machine.by)? {
                 return Err(CaseRejection::Person(machine.by.clone()).into());
             }
+
             let state = row.state_at(machine.stamp);
             if !state.is_open() {
                 return Err(illegal_event(state, "keep a file").into());
@@ -42,6 +43,7 @@ pub(crate) fn store_note(
             if !fits_scope(request, &aliases) {
                 return Err(RequestRejection::Files.into());
             }
+
             write(
                 machine.store,
                 FILES,
@@ -57,6 +59,7 @@ pub(crate) fn store_note(
             write(machine.store, NOTICES, &key, &until)?;
         }
     }
+
     Ok(Outcome::Accepted)
 }
 

@@ -110,9 +110,11 @@ fn save_row(machine: &mut Machine<'_>, rd: &RequestId, row: &RequestRow) -> Resu
         }
         _ => {}
     }
+
     if !row.state.is_open() && row.state != RequestState::Disclosed {
         period_end::holder_ends(machine, &rd.0)?;
     }
+
     let asks_again = tally::is_open(machine.reader())?;
     for (role, slot, waits) in members_asked(row, asks_again) {
         let key = member_key(&[], role, slot, &number);
@@ -122,6 +124,7 @@ fn save_row(machine: &mut Machine<'_>, rd: &RequestId, row: &RequestRow) -> Resu
             machine.store.delete(AWAITING, &key)?
         }
     }
+
     Ok(())
 }
 

@@ -54,6 +54,7 @@ pub(crate) fn store_objection(
     if !has_objected {
         return Err(CaseRejection::Person(machine.by.clone()).into());
     }
+
     let state = row.state_at(machine.stamp);
     if !state.is_open() {
         return Err(illegal_event(state, "keep an objection").into());
@@ -61,6 +62,7 @@ pub(crate) fn store_objection(
     if !(1..=FILE_PART_BYTES).contains(&sealed.len()) {
         return Err(RequestRejection::Files.into());
     }
+
     machine.store.put(FILES, &key(&id, role, slot), sealed)?;
     Ok(Outcome::Accepted)
 }

@@ -91,12 +91,15 @@ pub fn office_queue(
                 kind.consider(due, &entry, query.limit);
             }
         }
+
         if query.entered.contains(&entry.id) {
             entered.consider(entry.lapses, &entry, query.limit);
             waiting.push(entry.id);
         }
+
         ControlFlow::Continue(())
     })?;
+
     let more = desk.more;
     let more_panel = panel.more;
     let entries: BTreeMap<QueuePlace, QueueEntry> = [desk, panel, entered]
@@ -104,6 +107,7 @@ pub fn office_queue(
         .flat_map(|kind| kind.entries.into_values())
         .map(|entry| (entry.place, entry))
         .collect();
+
     Ok(OfficePage {
         entries: entries.into_values().collect(),
         more,

@@ -59,16 +59,19 @@ pub(crate) fn freeze(
     if let Some(row) = load_part(machine.reader(), &rd)? {
         return Ok(part_outcome(row));
     }
+
     machine.check_not_frozen()?;
     check_part_request(machine, request)?;
     let rules = match list {
         Some(_) => extensions::check(machine, request, list)?,
         None => CarryRules::default(),
     };
+
     let spent = match machine.state.shard.partition {
         0 => period_end::find_spent_periods(machine, &request.scope)?,
         _ => period_end::spent_by_home(machine, spent)?,
     };
+
     let mut found = find_records(machine, &rd, request, &rules, &spent)?;
     if request.purpose == Purpose::Search && machine.has(Feature::PartitionedSearches)? {
         // A search's entries have no labels, so they can be read only together with its scope.
@@ -77,7 +80,9 @@ pub(crate) fn freeze(
             found.periods = skipped_periods(machine.reader(), request)?;
         }
     }
+
     store_entries(machine, &rd, &found)?;
+
     // The home group's lists of protected scopes have no carry rules, and retention needs them.
     extensions::keep(machine, &rd, list)?;
     let leaf_index = machine.log(LeafContent::Part(found.selection.clone()))?;
@@ -88,6 +93,7 @@ pub(crate) fn freeze(
     };
     write(machine.store, PARTS, &rd.0, &row)?;
     deletions::part_frozen(machine, request)?;
+
     Ok(part_outcome(row))
 }
 
@@ -103,20 +109,24 @@ fn check_part_request(machine: &Machine<'_>, request: &DisclosureRequest) -> Res
     if request.jurisdiction != shard.jurisdiction {
         return Err(RequestRejection::OtherJurisdiction.into());
     }
+
     let cap = request.cap;
     let limit = SELECTION_RECORDS;
     if cap == 0 || cap > limit {
         return Err(RequestRejection::Cap { cap, limit }.into());
     }
+
     let not_after = request.not_after;
     if not_after <= machine.stamp {
         return Err(RequestRejection::Lapsed { not_after }.into());
     }
+
     let layout = layout(machine.reader())?;
     if layout.count() == 1 || !layout.of_request(request).contains(&shard.partition) {
         let partition = shard.partition;
         return Err(PartitionRejection::Part { partition }.into());
     }
+
     Ok(())
 }
 
@@ -152,6 +162,7 @@ pub(crate) fn join(
         .parts
         .iter()
         .partition(|part| request.purpose == Purpose::Search && part.selection.count == 0);
+
     Ok(SelectedRecords {
         selection: parts.selection.clone(),
         entries: Vec::new(),
@@ -173,21 +184,25 @@ fn check_parts(
     parted: &FrozenParts,
 ) -> Result<(), Stop> {
     let history = layout_history(machine.reader())?;
+
     // Readers tell by a request's log time whether it follows a growth. The leader tries again.
     if history.at_time(machine.stamp) != history.latest() {
         return Err(PartitionRejection::Root { partition: 0 }.into());
     }
+
     let expected = history.latest().of_request(request);
     let got = parted.parts.iter().map(|part| part.partition);
     if !got.eq(expected) {
         return Err(PartitionRejection::Touched.into());
     }
+
     let whole = &parted.selection;
     let found = whole.count;
     let cap = request.cap;
     if found > cap {
         return Err(RequestRejection::OverCap { found, cap }.into());
     }
+
     let sum = |of: fn(&Selection) -> u32| -> u64 {
         parted
             .parts
@@ -195,6 +210,7 @@ fn check_parts(
             .map(|part| u64::from(of(&part.selection)))
             .sum()
     };
+
     let adds_up = sum(|part| part.count) == u64::from(whole.count)
         && sum(|part| part.phones) == u64::from(whole.phones);
     let is_only = match &parted.parts[..] {
@@ -204,9 +220,11 @@ fn check_parts(
     if whole.request != *rd || !adds_up || !is_only {
         return Err(PartitionRejection::Whole.into());
     }
+
     for claim in &parted.parts {
         check_claim(machine, rd, claim, &parted.roots)?;
     }
+
     Ok(())
 }
 
@@ -224,6 +242,7 @@ fn check_claim(
     if claim.selection.request != *rd {
         return Err(refused.into());
     }
+
     if partition == 0 {
         let own = load_part(machine.reader(), rd)?;
         return if own.is_some_and(|own| own.selection == claim.selection) {
@@ -232,6 +251,7 @@ fn check_claim(
             Err(refused.into())
         };
     }
+
     let logged = load_root(machine.reader(), partition)?.map_or(0, |row| row.size);
     let size = roots
         .iter()
@@ -257,6 +277,7 @@ fn period_numbers(
         for kid in &claim.kids {
             let (number, period) = find_period(machine.reader(), kid)?
                 .ok_or(PartitionRejection::Part { partition })?;
+
             // The partition may have selected its records long ago, when enough approvers could
             // still open this key period's records.
             if period_end::is_spent(machine, number, &period)? {
@@ -269,8 +290,10 @@ fn period_numbers(
                     return Err(PartitionRejection::Spent { partition }.into());
                 }
             }
+
             numbers.insert(number);
         }
     }
+
     Ok(numbers.into_iter().collect())
 }

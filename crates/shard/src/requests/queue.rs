@@ -132,11 +132,13 @@ pub(crate) fn update_index(
     if !row.state.is_open() {
         return machine.store.delete(QUEUED, &number);
     }
+
     let entry = build_entry(machine.reader(), rd, row, case, machine.stamp)?;
     let due = entry.as_ref().map_or(NEVER, |entry| entry.place.due.0);
     let lapses = row.request.not_after.0;
     let place = [due.to_be_bytes(), lapses.to_be_bytes()].concat();
     machine.store.put(QUEUED, &number, &place)?;
+
     match entry {
         Some(entry) => {
             let key = entry.place.key();
@@ -164,6 +166,7 @@ fn build_entry(
     if !row.state.is_pending() {
         return Ok(None);
     }
+
     let request = &row.request;
     let ip_minutes = request
         .scope
@@ -174,10 +177,12 @@ fn build_entry(
             false => line.to.0.saturating_sub(line.from.0),
         })
         .max();
+
     let case = case.filter(|case| case.ticket.is_some());
     let certificates = involved_certificates(store, row)?;
     let due = case.and_then(|case| case.decide_by(row));
     let ticket = case.and_then(|case| case.ticket.as_ref());
+
     Ok(Some(QueueEntry {
         id: *rd,
         place: QueuePlace {
@@ -213,12 +218,14 @@ fn undecided_slots(row: &RequestRow, certificates: &[PeriodRow]) -> Vec<(Role, S
             .flat_map(|threshold| threshold.slots())
             .map(move |slot| (role, slot))
     };
+
     let decided = |seat: &(Role, Slot)| {
         row.decisions
             .iter()
             .map(|known| &known.approval.statement)
             .any(|known| (known.role, known.slot) == *seat)
     };
+
     Role::ALL
         .into_iter()
         .flat_map(of_role)
@@ -242,12 +249,14 @@ pub fn review_queue(
         if query.seat.is_none_or(is_asked) {
             entries.push(entry);
         }
+
         if entries.len() > limit {
             ControlFlow::Break(())
         } else {
             ControlFlow::Continue(())
         }
     })?;
+
     let more = entries.len() > limit;
     entries.truncate(limit);
     let mut open = 0;
@@ -261,6 +270,7 @@ pub fn review_queue(
             overdue += u32::from(due <= now);
         }
     }
+
     Ok(QueuePage {
         entries,
         more,

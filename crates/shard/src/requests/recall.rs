@@ -23,15 +23,18 @@ pub(crate) fn recall(
     let unknown = RequestRejection::Unknown(rd);
     let mut row = load_now(machine, &rd)?.ok_or(unknown)?;
     row.state = row.state_at(machine.stamp);
+
     let event = if is_withdrawn(machine, row.state)? {
         Event::Withdrawn
     } else {
         Event::Recalled
     };
+
     if !row.apply_event(event) {
         let state = row.state;
         return Err(RequestRejection::State { state }.into());
     }
+
     let leaf_index = log(machine, rd, &reason)?;
     save(machine, &row)?;
     Ok(case_outcome(leaf_index, &row))

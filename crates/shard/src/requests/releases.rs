@@ -26,6 +26,7 @@ pub(crate) fn record(machine: &mut Machine<'_>, intent: ReleaseIntent) -> Result
     machine.check_not_frozen()?;
     check_state(machine, &row)?;
     check_intent(&row, &intent)?;
+
     let certificates = involved_certificates(machine.reader(), &row)?;
     let role = intent.role;
     let slot = intent.slot;
@@ -34,6 +35,7 @@ pub(crate) fn record(machine: &mut Machine<'_>, intent: ReleaseIntent) -> Result
             .verify(&member.identity)
             .map_err(|_| ReleaseRejection::Signature { role, slot })?;
     }
+
     let known = row
         .releases
         .iter()
@@ -44,10 +46,12 @@ pub(crate) fn record(machine: &mut Machine<'_>, intent: ReleaseIntent) -> Result
             state: row.state,
         });
     }
+
     let leaf_index = machine.log(LeafContent::Release(intent))?;
     row.releases.push((role, slot, leaf_index));
     follow_answers(&mut row, &certificates, tally::is_open(machine.reader())?);
     save(machine, &row)?;
+
     let state = row.state;
     Ok(Outcome::ReleaseLogged { leaf_index, state })
 }
@@ -63,11 +67,13 @@ pub(super) fn follow_answers(row: &mut RequestRow, certificates: &[PeriodRow], m
                 .iter()
                 .any(|(r, s, _)| (*r, *s) == (known.role, known.slot))
         };
+
         row.member_refusals
             .iter()
             .filter(|known| known.role == role && !has_released(known))
             .count()
     };
+
     let mut roles = Role::ALL.into_iter();
     let event = if roles
         .clone()
@@ -81,6 +87,7 @@ pub(super) fn follow_answers(row: &mut RequestRow, certificates: &[PeriodRow], m
     } else {
         return;
     };
+
     row.apply_event(event);
 }
 
@@ -199,6 +206,7 @@ fn check_refusal(
     if !state.may_release() {
         return Err(ReleaseRejection::NotApproved { state }.into());
     }
+
     let certificates = involved_certificates(machine.reader(), &row)?;
     if !members_in_slot(machine, &certificates, role, slot, row.logged_at)?
         .iter()
@@ -206,6 +214,7 @@ fn check_refusal(
     {
         return Err(ReleaseRejection::Signature { role, slot }.into());
     }
+
     let place = |known: &MemberRefusal| (known.role, known.slot) == (role, slot);
     let is_known = row.member_refusals.iter().any(place);
     Ok((!is_known).then_some((row, certificates)))

@@ -109,6 +109,7 @@ fn find_gap(
 ) -> Result<Option<SearchGap>, StoreError> {
     let first = stored.first_minute;
     let end = Minute(stored.last_minute.0.saturating_add(1));
+
     // A number may still be in use however long ago it was confirmed.
     let (records, from, to) = match category {
         Category::Phone => (stored.phones, first, end.min(window_end)),
@@ -120,12 +121,14 @@ fn find_gap(
     if records == 0 || from >= to {
         return Ok(None);
     }
+
     let with_tokens =
         |from, to| tokens::count_between(store, period, tokens::session_bounds(category, from, to));
     let is_out_of_reach = match category {
         Category::Phone => with_tokens(window_start, Minute(u32::MAX))? < records,
         Category::Ip => misses_late_addresses(store, period, window_start, to)?,
     };
+
     let cause = if certificates::period(store, period)?.erase_by < request.kept_until() {
         GapCause::KeysDue
     } else if with_tokens(Minute(0), Minute(u32::MAX))? < records {

@@ -85,6 +85,7 @@ pub(super) fn find_sessions(
             search.search_period(period)?;
         }
     }
+
     check_cap(request, search.found.len())?;
     Ok(SelectedRecords::from_entries(
         *rd,
@@ -121,6 +122,7 @@ impl Search<'_> {
                 self.search_window(period, TokenFilter::Stored(category), bounds)?;
             }
         }
+
         let hours: BTreeSet<Minute> = self
             .scope
             .iter()
@@ -130,6 +132,7 @@ impl Search<'_> {
         for hour in hours {
             self.search_window(period, TokenFilter::Late(hour), tokens::late_bounds(hour))?;
         }
+
         Ok(())
     }
 
@@ -171,6 +174,7 @@ impl Search<'_> {
                     .collect()
             }
         };
+
         for SearchEntry {
             index,
             input,
@@ -187,6 +191,7 @@ impl Search<'_> {
                 block,
                 index,
             };
+
             let position = Position {
                 session,
                 block,
@@ -199,6 +204,7 @@ impl Search<'_> {
             };
             self.found.insert(place, (entry, category));
         }
+
         Ok(())
     }
 }
@@ -261,6 +267,7 @@ fn label_entries(
         if is_dropped(store, period)? {
             continue;
         }
+
         let row: SessionRow = read_required(store, sessions(period), &session.to_be_bytes())?;
         let searched = session_entries(scope, &row);
         for (index, entry) in of_session {
@@ -276,6 +283,7 @@ fn label_entries(
             });
         }
     }
+
     Ok(shown)
 }
 
@@ -322,6 +330,7 @@ pub(super) fn evidence(
             bytes += header.to_bytes().len();
             sessions.push(header);
         }
+
         bytes += RECORD_BYTES;
         records.push(EvidenceRecord {
             index: entry.index,
@@ -330,10 +339,12 @@ pub(super) fn evidence(
             ciphertext_hash: Digest::default(),
             proof: Vec::new(),
         });
+
         if bytes >= PAGE_BYTES {
             break;
         }
     }
+
     Ok(Evidence {
         sessions,
         blocks: Vec::new(),
@@ -418,17 +429,21 @@ pub(crate) fn records_of_tokens(
 ) -> Result<FoundRecords, StoreError> {
     let rd = request.id();
     let mut reader = RecordReader::new(store, shard);
+
     // Voters of release 1.1.0 confirm a result only if it has the first match of each minute.
     let is_upgraded = has_feature(store, Feature::DoubtfulRecords)?;
+
     // The matches, grouped by the searched number or address, by the subject found, and by their event.
     let mut people = BTreeMap::<_, BTreeMap<Event, Vec<Match>>>::new();
     let mut withheld = BTreeMap::new();
     let retracted = Retracted::read(store)?;
+
     let mut room = MAX_TOKEN_RECORDS_READ;
     for (index, token) in wanted {
         let Some(row) = store.get(SELECTIONS, &selection_key(&rd, *index))? else {
             continue;
         };
+
         let entry = SelectionEntry::from_row(&row)?;
         let positions =
             tokens::positions(store, entry.period, entry.position.session, token, room)?;
@@ -436,6 +451,7 @@ pub(crate) fn records_of_tokens(
         if positions.is_empty() {
             continue;
         }
+
         for searched in label_entries(store, shard, &request.scope, &[(*index, entry)])? {
             for position in &positions {
                 let (record, _) = reader.read(entry.period, *position)?;
@@ -444,6 +460,7 @@ pub(crate) fn records_of_tokens(
                 if retracted.has_record(store, &record.subject, kind, record.minute, place)? {
                     continue;
                 }
+
                 if record.category == Category::Phone {
                     let places = match withheld.entry(record.subject) {
                         Entry::Occupied(known) => known.into_mut(),
@@ -457,6 +474,7 @@ pub(crate) fn records_of_tokens(
                         continue;
                     }
                 }
+
                 if is_asked(&request.scope, &searched.label, &record) {
                     let event = Event::read(store, &record, entry.period, *position, is_upgraded)?;
                     let person = (searched.label.subject, record.subject);
@@ -468,6 +486,7 @@ pub(crate) fn records_of_tokens(
             }
         }
     }
+
     // List every subject once before any subject twice, so that a very active one cannot hide the
     // others.
     let mut found: Vec<(usize, &Vec<Match>)> = people
@@ -475,12 +494,14 @@ pub(crate) fn records_of_tokens(
         .flat_map(|events| events.values().enumerate())
         .collect();
     found.sort_by_key(|(turn, _)| *turn);
+
     let mut records = Vec::new();
     let mut bytes = 0;
     for (_, copies) in found.iter().skip(skip) {
         if records.len() == FOUND_RECORDS || bytes >= PAGE_BYTES {
             break;
         }
+
         let places = copies
             .iter()
             .map(|(_, period, position)| (*period, *position));
@@ -489,6 +510,7 @@ pub(crate) fn records_of_tokens(
         bytes += RECORD_BYTES + record.header.to_bytes().len();
         records.push(record);
     }
+
     let more = room == 0 || records.len() < found.len().saturating_sub(skip);
     Ok(FoundRecords { records, more })
 }

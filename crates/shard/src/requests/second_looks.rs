@@ -74,6 +74,7 @@ pub(crate) fn look_again(machine: &mut Machine<'_>, look: SecondLook) -> Result<
     if let Some(known) = find_same(&row, &looks, &look) {
         return Ok(case_outcome(known.leaf_index, &row));
     }
+
     let certificates = involved_certificates(machine.reader(), &row)?;
     let at = find_decision(machine, &row, &certificates, &look)?;
     let leaf_index = machine.log(LeafContent::SecondLook(Box::new(look.clone())))?;
@@ -85,6 +86,7 @@ pub(crate) fn look_again(machine: &mut Machine<'_>, look: SecondLook) -> Result<
         approved: decided.statement.decision == Decision::Approve,
         leaf_index,
     });
+
     write(machine.store, SECOND_LOOKS, &rd.0, &looks)?;
     if takes_back {
         let LoggedDecision { approval, .. } = row.decisions.remove(at);
@@ -94,6 +96,7 @@ pub(crate) fn look_again(machine: &mut Machine<'_>, look: SecondLook) -> Result<
         machine.store.delete(AWAITING, &key)?;
         count_again(machine, &mut row, case, &certificates)?;
     }
+
     Ok(case_outcome(leaf_index, &row))
 }
 
@@ -130,6 +133,7 @@ fn find_decision(
     if !state.is_open() {
         return Err(DecisionRejection::NotInReview { state }.into());
     }
+
     let is_about = |known: &LoggedDecision| look.is_about(&known.approval);
     let at = row
         .decisions
@@ -139,6 +143,7 @@ fn find_decision(
     if !look.is_allowed_for(&row.decisions[at].approval) {
         return Err(DecisionRejection::Confirmation.into());
     }
+
     let role = look.statement.role;
     let slot = look.statement.slot;
     let key = &look.reviewer;
@@ -146,6 +151,7 @@ fn find_decision(
     look.verify_in(&machine.state.origin)
         .map_err(|_| DecisionRejection::Signature)?;
     check_same_person(machine.reader(), &row.decisions[at].approval.reviewer, key)?;
+
     Ok(at)
 }
 

@@ -112,6 +112,7 @@ fn find_positions(
             search.withheld.extend(withheld);
         }
     }
+
     let scope = with_carried_under(store, &request.scope, rules)?;
     for (period, statistics) in statistics(store)? {
         for line in spent.get(&period).unwrap_or(&scope) {
@@ -124,6 +125,7 @@ fn find_positions(
             }
         }
     }
+
     Ok(search.positions)
 }
 

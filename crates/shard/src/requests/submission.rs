@@ -64,6 +64,7 @@ pub(crate) fn take_order(
     } = order;
     let rd = request.id();
     machine.check_not_frozen()?;
+
     let partitions = count(machine.reader())?;
     if partitions > 1
         && request.purpose == Purpose::Search
@@ -71,17 +72,21 @@ pub(crate) fn take_order(
     {
         return Err(PartitionRejection::Search.into());
     }
+
     if (partitions > 1) != parts.is_some() {
         return Err(PartitionRejection::Missing.into());
     }
+
     check_request(machine, &request)?;
     check_policies(machine, &request)?;
     let case = check_order(machine, &request, ticket, &documents)?;
     check_recipient(machine, &request)?;
+
     let joined = match &parts {
         Some(parts) => Some(join(machine, &rd, &request, parts)?),
         None => None,
     };
+
     check_room(machine)?;
     check_reference(machine, &request)?;
     let found = match (joined, parts) {
@@ -96,6 +101,7 @@ pub(crate) fn take_order(
             found
         }
     };
+
     supersede(machine, &request)?;
     let row = store_request(machine, *request, rules, found, case, documents)?;
     Ok(request_outcome(rd, &row))
@@ -154,6 +160,7 @@ fn check_order(
     let body = &row.certificate.body;
     let members: Vec<_> = body.members().map(|(role, m)| (role, m.slot)).collect();
     let copies = documents.iter().map(|copy| (copy.role, copy.slot));
+
     let same = |copy: &SealedDocument| {
         copy.certificate == first.certificate && copy.digest == request.documents
     };
@@ -167,6 +174,7 @@ fn check_order(
     {
         return Err(RequestRejection::Ticket.into());
     }
+
     Ok(CaseRow::new(number, members, ticket))
 }
 
@@ -186,19 +194,23 @@ fn check_request(machine: &Machine<'_>, request: &DisclosureRequest) -> Result<(
     if request.generation == 0 {
         return Err(RequestRejection::Generation.into());
     }
+
     let not_after = request.not_after;
     if not_after <= machine.stamp {
         return Err(RequestRejection::Lapsed { not_after }.into());
     }
+
     let cap = request.cap;
     let limit = SELECTION_RECORDS;
     if cap == 0 || cap > limit {
         return Err(RequestRejection::Cap { cap, limit }.into());
     }
+
     // A search names numbers and addresses under the first key, whichever key their records have.
     if request.purpose != Purpose::Search {
         pseudonym_keys::check_scope(machine, &request.scope, request.pseudonym_keys())?;
     }
+
     Ok(())
 }
 
@@ -244,11 +256,13 @@ fn supersede(machine: &mut Machine<'_>, request: &DisclosureRequest) -> Result<(
     if request.generation == 1 {
         return Ok(());
     }
+
     let order = order_digest(request);
     let subjects: BTreeSet<_> = request.scope.iter().map(|line| line.subject).collect();
     let rows = machine
         .reader()
         .scan_prefix(ORDERS, &order, CASE_REQUESTS)?;
+
     let mut earlier = Vec::new();
     for (_, rd) in rows {
         let rd = RequestId(array(ORDERS, &rd)?);
@@ -256,20 +270,24 @@ fn supersede(machine: &mut Machine<'_>, request: &DisclosureRequest) -> Result<(
         // replaced.
         earlier.push(load_now(machine, &rd)?.ok_or_else(|| corrupt(REQUESTS))?);
     }
+
     // A search and the follow-up request about the subject that it found never replace each other.
     let is_search = |request: &DisclosureRequest| request.purpose == Purpose::Search;
     earlier.retain(|row| is_search(&row.request) == is_search(request));
+
     let shares_subject = |row: &RequestRow| {
         row.request
             .scope
             .iter()
             .any(|line| subjects.contains(&line.subject))
     };
+
     // If no earlier request shares a subject, the correction changed the subject. It is then
     // unknown which request it corrects, so all are replaced.
     if earlier.iter().any(shares_subject) {
         earlier.retain(shares_subject);
     }
+
     for mut row in earlier {
         if row.request.generation < request.generation && row.apply_event(Event::Superseded) {
             tally::hand_over(machine, &row.request, request)?;
@@ -278,6 +296,7 @@ fn supersede(machine: &mut Machine<'_>, request: &DisclosureRequest) -> Result<(
             recall::log(machine, row.request.id(), &reason)?;
         }
     }
+
     Ok(())
 }
 
@@ -292,6 +311,7 @@ fn store_request(
     let rd = request.id();
     stored_blocks::log(machine)?;
     let leaf_index = machine.log(LeafContent::Request { request: rd })?;
+
     if let Some(ticket) = &case.ticket {
         machine.log(LeafContent::Order(Box::new(LoggedOrder {
             request: rd,
@@ -300,6 +320,7 @@ fn store_request(
             ticket: ticket.clone(),
         })))?;
     }
+
     machine.log(LeafContent::Selection(found.selection.clone()))?;
     machine.state.requests += 1;
     let number = machine.state.requests;
@@ -310,9 +331,11 @@ fn store_request(
         let roster = rosters::number_at(machine.reader(), certificate, machine.stamp)?;
         rosters.push((period.certificate, roster));
     }
+
     rosters.sort();
     rosters.dedup();
     period_end::compat::rescan_for_request(machine, &found.periods)?;
+
     let order = order_digest(&request);
     let mut row = RequestRow {
         number,
@@ -334,16 +357,20 @@ fn store_request(
             found.has_unsearchable_part || is_unsearchable(machine.reader(), &row.request)?;
         empty::begin(machine, &mut row, &case, has_skipped)?;
     }
+
     machine
         .store
         .put(REQUEST_NUMBERS, &number.to_be_bytes(), &rd.0)?;
+
     let order = [&order[..], &number.to_be_bytes()].concat();
     machine.store.put(ORDERS, &order, &rd.0)?;
     tally::receive(machine, &row, case.ticket.as_ref(), rules, &found.empty)?;
+
     for copy in copies {
         let key = copy_key(&rd, copy.role, copy.slot);
         machine.store.put(DOCUMENTS, &key, &copy.to_bytes())?;
     }
+
     save_with(machine, &row, case)?;
     period_end::request_begins(machine, &row)?;
     deletions::request_logged(machine, &row)?;

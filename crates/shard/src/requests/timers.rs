@@ -40,8 +40,10 @@ pub(crate) fn fire_due_timers(machine: &mut Machine<'_>) -> Result<Outcome, Stop
             }
             None => advance(machine, &mut row, &mut case)?,
         }
+
         requests::save_with(machine, &row, case)?;
     }
+
     Ok(Outcome::Accepted)
 }
 

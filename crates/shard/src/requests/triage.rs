@@ -43,6 +43,7 @@ pub(crate) fn assess(
     {
         return Ok(case_outcome(known.leaf_index, &row));
     }
+
     // After the approval, an approver may still say why it does not release. After the request's
     // end, it may say whether the order is secret. Such a late assessment is logged, but changes no
     // state.
@@ -56,9 +57,11 @@ pub(crate) fn assess(
         let asked = case.turn;
         return Err(CaseRejection::Turn { asked, got: turn }.into());
     }
+
     let role = assessment.role;
     let slot = assessment.slot;
     check_member(machine, &case, &assessment)?;
+
     let leaf_index = machine.log(LeafContent::Assessment(assessment))?;
     let other = |said: &LoggedAssessment| (said.assessment.role, said.assessment.slot);
     case.assessments.retain(|said| other(said) != (role, slot));
@@ -67,6 +70,7 @@ pub(crate) fn assess(
         turn,
         leaf_index,
     });
+
     advance(machine, &mut row, &mut case)?;
     requests::save_with(machine, &row, case)?;
     Ok(case_outcome(leaf_index, &row))
@@ -81,6 +85,7 @@ pub(crate) fn refuse(machine: &mut Machine<'_>, assessment: Assessment) -> Resul
     let mut case = case
         .filter(|case| case.ticket.is_none())
         .ok_or(CaseRejection::Order)?;
+
     let role = assessment.role;
     let slot = assessment.slot;
     let place =
@@ -88,11 +93,13 @@ pub(crate) fn refuse(machine: &mut Machine<'_>, assessment: Assessment) -> Resul
     if let Some(known) = case.assessments.iter().find(place) {
         return Ok(case_outcome(known.leaf_index, &row));
     }
+
     let refuses = matches!(assessment.disposition, Says::Refuse { .. });
     let state = row.state_at(machine.stamp);
     if !refuses || !state.may_release() {
         return Err(illegal_event(state, "refuse").into());
     }
+
     check_member(machine, &case, &assessment)?;
     let leaf_index = machine.log(LeafContent::Assessment(assessment))?;
     case.assessments.push(LoggedAssessment {
@@ -101,6 +108,7 @@ pub(crate) fn refuse(machine: &mut Machine<'_>, assessment: Assessment) -> Resul
         leaf_index,
     });
     requests::save_with(machine, &row, case)?;
+
     Ok(case_outcome(leaf_index, &row))
 }
 
@@ -171,6 +179,7 @@ pub(crate) fn advance(
     if !row.state.is_pending() {
         return Ok(());
     }
+
     let certificates = involved_certificates(machine.reader(), row)?;
     case.terms = agreed_terms(case, &certificates).or(case.terms);
     if let Some(notice) = agreed_notice(case, &certificates)
@@ -181,6 +190,7 @@ pub(crate) fn advance(
     if case.authority_cleared && machine.has(Feature::RepeatedStatements)? {
         wait_on(machine, case, &certificates)?;
     }
+
     let (event, refusal) = review_event(row, case, &certificates, machine.stamp);
     if event == Event::NothingFound {
         return empty::end(machine.reader(), row);
@@ -193,6 +203,7 @@ pub(crate) fn advance(
         machine.log(LeafContent::Refusal { request, code })?;
         row.refusal = Some(code);
     }
+
     row.apply_event(event);
     Ok(())
 }
@@ -307,6 +318,7 @@ fn review_event(
     if any_role_is_blocked(case, certificates, &refuses) {
         return (Event::Refused, members_code(case));
     }
+
     let refused = |role| {
         let asked = approvals_asked(case, certificates, role);
         is_out_of_reach(certificates, role, asked, slots_that(row, role, false))
@@ -320,6 +332,7 @@ fn review_event(
     let Some(terms) = case.terms else {
         return (Event::AssessmentsMissing, None);
     };
+
     let waits = |a: &Assessment| a.disposition == Says::HoldForAuthority;
     let counted = |a: &Assessment| {
         let stopped = refuses(a) || misses(a) || (waits(a) && case.authority_cleared);
@@ -328,6 +341,7 @@ fn review_event(
     if !every_role_has_quorum(case, certificates, &counted) {
         return (Event::AssessmentsMissing, None);
     }
+
     let any = |says: &dyn Fn(&Assessment) -> bool| {
         case.valid_assessments()
             .map(|said| &said.assessment)
@@ -336,15 +350,19 @@ fn review_event(
     if any(&waits) {
         return (Event::AuthorityAwaited, None);
     }
+
     let asks = any(&|a| matches!(a.disposition, Says::Escalate { .. }));
     let objects = terms.panel > 0 && reviewers_code(row).is_some();
     if (asks || objects) && !case.panel_cleared {
         return (Event::PanelAwaited, None);
     }
+
     let approved = |role| slots_that(row, role, true) >= approvals_asked(case, certificates, role);
+
     // Without reviewers, a denial would tell the panel's cases apart: only those with records could
     // still be refused.
     let needs_reviewers = !row.is_empty() || case.panel_cleared;
+
     // Approvers check a release once more, but not a denial. A quorum must therefore have read the
     // latest statements and the panel's votes, see no obstacle, and demand no more than was done.
     let behind = case.pending_assessors(row.state);
@@ -355,6 +373,7 @@ fn review_event(
             && !behind.contains(&(a.role, a.slot, case.turn))
             && Role::ALL.into_iter().all(is_met)
     };
+
     // The time for validation may have run out before the approvers agreed on it.
     let has_lapsed = case.validate_by(row).is_some_and(|by| by <= now);
     let event = if needs_reviewers && !Role::ALL.into_iter().all(approved) {
@@ -368,6 +387,7 @@ fn review_event(
     } else {
         Event::AssessmentsMissing
     };
+
     (event, None)
 }
 

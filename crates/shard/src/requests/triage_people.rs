@@ -64,10 +64,12 @@ pub(crate) fn record_statement(
         Stated::NoticeSettled => load_any(machine, &statement.request)?,
         _ => load(machine, &statement.request)?,
     };
+
     let is_known = |(known, _): &&(CaseStatement, u64)| statement.repeats(known);
     if let Some((_, leaf)) = case.statements.iter().find(is_known) {
         return Ok(case_outcome(*leaf, &row));
     }
+
     check_speaker(machine, &case, &statement, service.as_ref())?;
     check_allowed(machine.reader(), &case, &statement)?;
     if statement.what == Stated::NoticeSettled
@@ -77,12 +79,14 @@ pub(crate) fn record_statement(
         let until = until.max(case.notice.secret_until);
         return Err(CaseRejection::Secret { until }.into());
     }
+
     if statement.what == Stated::NoticeSettled && unanswered::is_unanswered(machine, &row)? {
         return unanswered::settle(machine, row, case, statement);
     }
     if statement.what == Stated::Transcribed && is_comparison(machine, &row, &statement.by)? {
         return record_comparison(machine, &row, case, statement);
     }
+
     if let Stated::Validated(validation) = &statement.what
         && called_contact(validation).is_some()
         && machine.has(Feature::PaperValidations)?
@@ -90,6 +94,7 @@ pub(crate) fn record_statement(
         let validation = OrderValidation::clone(validation);
         return record_paper_validation(machine, row, case, statement, &validation);
     }
+
     match &statement.what {
         Stated::Validated(validation) => check_validator(machine, &row, validation, rules)?,
         Stated::CalledBack { .. } => check_other(machine.reader(), &row, &statement.by)?,
@@ -113,10 +118,12 @@ pub(crate) fn record_statement(
         }
         _ => {}
     }
+
     let effect = apply_statement(&row, &mut case, &statement, rules, machine.stamp)?;
     let what = statement.what.as_str();
     let leaf_index = machine.log(LeafContent::Statement(Box::new(statement.clone())))?;
     case.statements.push((statement, leaf_index));
+
     let request = row.request.id();
     match effect {
         Effect::Fact => advance(machine, &mut row, &mut case)?,
@@ -131,6 +138,7 @@ pub(crate) fn record_statement(
             row.state = ended;
         }
     }
+
     requests::save_with(machine, &row, case)?;
     Ok(case_outcome(leaf_index, &row))
 }
@@ -179,6 +187,7 @@ fn record_paper_validation(
         .ticket
         .as_ref()
         .is_some_and(|ticket| ticket.order == validation.order && is_unsigned_emergency(ticket));
+
     let is_confirmed = |entry: &AuthorityEntry| {
         entry.forum == row.request.forum
             && entry.status == AuthorityStatus::Active
@@ -188,10 +197,12 @@ fn record_paper_validation(
         .map(|known| known.entry)
         .filter(|entry| is_of_order && is_confirmed(entry))
         .ok_or(CaseRejection::Validation)?;
+
     let issuer = authorities::find(machine.reader(), &row.request.authority)?;
     if !may_validate(validator.kind, issuer.map(|issuer| issuer.entry.kind)) {
         return Err(CaseRejection::Validator(authority.clone()).into());
     }
+
     let people: BTreeSet<&Name> = case.validations_by(authority).map(|(by, _)| by).collect();
     let is_known = people.contains(&statement.by) || case.is_validated_by(authority);
     let is_awaited = row.state.is_pending() || case.validate_by(&row).is_some();
@@ -202,6 +213,7 @@ fn record_paper_validation(
         case.validated = true;
         case.ask_again();
     }
+
     let leaf_index = machine.log(LeafContent::Statement(Box::new(statement.clone())))?;
     case.statements.push((statement, leaf_index));
     advance(machine, &mut row, &mut case)?;
@@ -222,6 +234,7 @@ fn check_speaker(
     if statement.by != *by || statement.verify_in(&machine.state.origin).is_err() {
         return Err(CaseRejection::Signature(by.clone()).into());
     }
+
     let mut known = find(machine.reader(), Kind::Intake, service.unwrap_or(by))?.is_some();
     known |= panel_seat(machine.reader(), by, &statement.key)?.is_some();
     for (role, slot) in &case.members {
@@ -233,6 +246,7 @@ fn check_speaker(
         let found = member(machine.reader(), certificate, *role, *slot, at)?;
         known = found.is_some_and(|member| member.reviewers.contains(&statement.key));
     }
+
     if known {
         Ok(())
     } else {
@@ -261,17 +275,20 @@ fn check_allowed(
         root.as_ref()
             .is_none_or(|root| root.signers.grants.contains(&grant))
     };
+
     if !is_allowed(statement) {
         let by = statement.by.clone();
         let what = statement.what.as_str().to_owned();
         return Err(SignerRejection::Statement { by, what }.into());
     }
+
     let counted: Vec<&CaseStatement> = case
         .statements
         .iter()
         .map(|(known, _)| known)
         .filter(|known| is_allowed(known))
         .collect();
+
     let too_many = |limit: usize| CaseRejection::TooMany {
         limit: limit as u32,
     };
@@ -285,13 +302,16 @@ fn check_allowed(
         ) {
             return Ok(());
         }
+
         if counted.iter().filter(|it| it.by == statement.by).count() >= STATEMENTS_PER_PERSON {
             return Err(too_many(STATEMENTS_PER_PERSON).into());
         }
     }
+
     if counted.len() >= STATEMENTS {
         return Err(too_many(STATEMENTS).into());
     }
+
     Ok(())
 }
 
@@ -371,6 +391,7 @@ pub fn refused_clearance(
     let Some((row, Some(case))) = requests::load_at(store, &statement.request, now)? else {
         return Ok(None);
     };
+
     let is_known = case
         .statements
         .iter()
@@ -378,6 +399,7 @@ pub fn refused_clearance(
     if statement.what != Stated::EnforcingCleared || case.ticket.is_none() || is_known {
         return Ok(None);
     }
+
     let checked = check_clearer(store, &row, &case, &statement.by).and_then(|()| {
         check_notified(&row, &case, StatementRules::for_proposer()).map_err(Stop::from)
     });
@@ -421,6 +443,7 @@ fn check_validator(
     let Some(entry) = known.filter(|entry| speaks(entry) && *by != asked.authority) else {
         return Err(CaseRejection::Validation.into());
     };
+
     let issuer =
         authorities::find(machine.reader(), &asked.authority)?.map(|issuer| issuer.entry.kind);
     if !rules.restricts_speakers || may_validate(entry.kind, issuer) {
@@ -455,6 +478,7 @@ fn apply_statement(
             .map(Effect::Moves)
             .ok_or_else(|| illegal_event(state, word))
     };
+
     match &statement.what {
         Stated::CalledBack { .. } => {
             check_pending(row, word)?;
@@ -469,6 +493,7 @@ fn apply_statement(
             {
                 return Err(illegal_event(state, word));
             }
+
             case.ask_again();
         }
         Stated::Notified => {
@@ -477,6 +502,7 @@ fn apply_statement(
             if state.is_end() || (case.notified_at.is_some() && !may_repeat) {
                 return Err(illegal_event(state, word));
             }
+
             // The time to object runs from the first notification, until the approvers show that
             // they trust only a later one.
             case.notified_at.get_or_insert(now);
@@ -486,6 +512,7 @@ fn apply_statement(
             if !may_be_cleared(state, rules) {
                 return Err(illegal_event(state, word));
             }
+
             // If the approvers keep waiting, they distrusted the first person who stated the
             // enforcing authority's consent. Except under the oldest command versions, another
             // person may then state it.
@@ -507,6 +534,7 @@ fn apply_statement(
             if state.is_end() || is_known || !awaited {
                 return Err(illegal_event(state, word));
             }
+
             let of_order = case
                 .ticket
                 .as_ref()
@@ -514,6 +542,7 @@ fn apply_statement(
             if !of_order || validation.verify().is_err() {
                 return Err(CaseRejection::Validation);
             }
+
             case.validated = true;
             case.ask_again();
         }
@@ -524,6 +553,7 @@ fn apply_statement(
         Stated::NoticeSettled if awaits_notice(row, case) => {}
         Stated::NoticeSettled => return moves(Event::NoticeSettled),
     }
+
     Ok(Effect::Fact)
 }
 
@@ -585,13 +615,16 @@ pub(crate) fn decide(machine: &mut Machine<'_>, decision: PanelDecision) -> Resu
             Err(CaseRejection::SeatDecided { seat }.into())
         };
     }
+
     if row.state != RequestState::Escalated {
         return Err(illegal_event(row.state, "panel decision").into());
     }
+
     check_panel_person(machine, &row, &decision)?;
     let leaf_index = machine.log(LeafContent::Panel(Box::new(decision.clone())))?;
     let verdict = decision.decision;
     case.panel.push((decision, machine.by.clone(), leaf_index));
+
     let refused = |d: &PanelDecision| matches!(d.decision, Decision::Refuse(_));
     let against = case.panel.iter().filter(|known| refused(&known.0)).count();
     let needed = usize::from(case.terms.map_or(u8::MAX, |terms| terms.panel).max(2));
@@ -613,6 +646,7 @@ pub(crate) fn decide(machine: &mut Machine<'_>, decision: PanelDecision) -> Resu
         }
         _ => {}
     }
+
     requests::save_with(machine, &row, case)?;
     Ok(case_outcome(leaf_index, &row))
 }

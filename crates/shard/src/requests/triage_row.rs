@@ -35,15 +35,18 @@ pub(crate) fn pass_time(
             "not corrected in time",
         ),
     ];
+
     let is_past = |at: Option<Timestamp>| at.is_some_and(|at| now >= at);
     for (at, event, reason) in ends {
         if is_past(at) && row.apply_event(event) {
             return Some(reason);
         }
     }
+
     if is_past(case.window_until()) && row.apply_event(Event::AuthorityWindowEnded) {
         case.clear_authority();
     }
+
     None
 }
 
@@ -101,17 +104,20 @@ pub(crate) fn save(
     {
         case.assessments.retain(|said| !said.is_past());
     }
+
     let number = row.number.to_be_bytes();
     let wanted = case.wanted_assessors(machine.reader(), reading_state(row))?;
     for (role, slot, _) in case.asked.iter().filter(|asked| !wanted.contains(asked)) {
         let key = member_key(&[], *role, *slot, &number);
         machine.store.delete(TRIAGE, &key)?;
     }
+
     for (role, slot, turn) in wanted.iter().filter(|asked| !case.asked.contains(asked)) {
         let key = member_key(&[], *role, *slot, &number);
         let value = [&rd.0[..], &turn.to_be_bytes()].concat();
         machine.store.put(TRIAGE, &key, &value)?;
     }
+
     case.asked = wanted;
     let timer = case.next_timer(row);
     if timer != case.timer {
@@ -123,8 +129,10 @@ pub(crate) fn save(
                 .store
                 .put(TIMERS, &timer_key(at, row.number), &rd.0)?;
         }
+
         case.timer = timer;
     }
+
     write(machine.store, CASES, &rd.0, &case)?;
     Ok(case)
 }

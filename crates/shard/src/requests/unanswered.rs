@@ -67,6 +67,7 @@ pub(crate) fn settle(
     if case.is_notice_settled() {
         return Err(illegal_event(row.state, statement.what.as_str()).into());
     }
+
     let until = case.secret_until(machine.reader(), reading_state(&row))?;
     if machine.stamp < until {
         return Err(CaseRejection::Secret { until }.into());
@@ -74,6 +75,7 @@ pub(crate) fn settle(
     if case.is_unread(machine.reader(), reading_state(&row))? {
         return Err(CaseRejection::Unread.into());
     }
+
     check_case(machine, &row)?;
     let leaf_index = machine.log(LeafContent::Statement(Box::new(statement.clone())))?;
     case.statements.push((statement, leaf_index));

@@ -42,10 +42,12 @@ pub fn account_deletions(
             found.push((None, None));
             continue;
         };
+
         let deletions = match known.entry(subject) {
             Entry::Occupied(entry) => entry.into_mut(),
             Entry::Vacant(entry) => entry.insert(tombstones::deletions(store, &subject)?),
         };
+
         let is_later = |deletion: &&EventTime| tombstones::covers(Some(**deletion), time);
         let earlier = deletions.iter().rfind(|deletion| !is_later(deletion));
         let later = deletions.iter().find(is_later);
@@ -55,6 +57,7 @@ pub fn account_deletions(
             later.filter(|minute| *minute <= request.not_after.minute()),
         ));
     }
+
     Ok(found)
 }
 

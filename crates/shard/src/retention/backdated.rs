@@ -117,16 +117,19 @@ pub(crate) fn withheld_numbers(
     if !has_feature(store, Feature::DelayedNumberDeletion)? {
         return Ok(places);
     }
+
     let terms = retention_terms(store, stamp)?.ok();
     let Some(terms) = terms.filter(|terms| terms.keeps_numbers_in_use) else {
         return Ok(places);
     };
+
     let now = deletion_time(store, stamp)?;
     let is_due = |end: Minute| terms.due_at(Category::Phone, end) <= now;
     let mut guard = Guard::new(store, now);
     let history = number_records(store, &number_periods(store)?, subject)?;
     let ends = trusted_ends(store, &history)?;
     let counts_from_arrival = has_feature(store, Feature::DoubtfulRecords)?;
+
     // One earlier record counts for its whole span, or a repeated confirmation could hide the holder.
     let mut ended_separately = BTreeSet::new();
     for phone in history.iter().filter(|_| counts_from_arrival) {
@@ -134,6 +137,7 @@ pub(crate) fn withheld_numbers(
             ended_separately.insert(phone.span.from);
         }
     }
+
     for phone in &history {
         let place = (phone.period, phone.position);
         let Some(mut start) = ends.get(&place).copied().filter(|end| is_due(*end)) else {
@@ -142,6 +146,7 @@ pub(crate) fn withheld_numbers(
         if ended_separately.contains(&phone.span.from) {
             start = retention_start(store, &terms, phone, start)?;
         }
+
         if is_due(start)
             && let Some(record) = record_at(store, place)?
             && !guard.keeps(&record)?
@@ -149,5 +154,6 @@ pub(crate) fn withheld_numbers(
             places.insert(place);
         }
     }
+
     Ok(places)
 }

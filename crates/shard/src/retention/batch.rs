@@ -35,12 +35,14 @@ pub(super) fn examine(
         pass,
         gone: Vec::new(),
     };
+
     let mut changes = Vec::new();
     let mut staying = Vec::new();
     let finished = match &mut state {
         Some(state) if state.is_complete => batch.read_queue(&mut state.after, &mut changes)?,
         _ => batch.read_period(&mut staying)?,
     };
+
     let mut gone = batch.gone;
     gone.sort_unstable_by_key(|(position, _)| *position);
     if let Some(mut state) = state {
@@ -50,11 +52,14 @@ pub(super) fn examine(
                 None => machine.store.delete(sweep_queue(period), &key)?,
             }
         }
+
         queue::list(machine, period, staying)?;
+
         // The pass may have missed a block that arrived between its steps.
         state.is_complete |= finished && !state.has_grown;
         queue::save(machine, period, &state)?;
     }
+
     Ok((gone, finished))
 }
 
@@ -100,10 +105,12 @@ impl Batch<'_> {
                 if !self.is_due(category, Minute(u32::from_be_bytes(hour))) {
                     break;
                 }
+
                 let block = Position::from_key_tail(&key).ok_or_else(|| corrupt(table))?;
                 let runs: Vec<Run> = parse(table, &value)?;
                 let (due, mut later): (Vec<Run>, Vec<Run>) =
                     runs.iter().partition(|run| self.is_due(category, run.hour));
+
                 // Deleting even one record of a large block rewrites the block's manifest.
                 let chunks = runs.iter().map(|run| run.last / CHUNK + 1).max();
                 let count: u16 = due.iter().map(|run| run.last - run.first + 1).sum();
@@ -111,7 +118,9 @@ impl Batch<'_> {
                     return Ok(false);
                 };
                 room = left;
+
                 let mut staying = self.read_runs(block, &due)?;
+
                 // A row with records in a due hour keeps its key, so that this pass does not meet it again.
                 if staying.is_empty() {
                     changes.push((key.clone(), None));
@@ -121,9 +130,11 @@ impl Batch<'_> {
                     staying.append(&mut later);
                     changes.push((key.clone(), Some(staying)));
                 }
+
                 *after = key;
             }
         }
+
         Ok(true)
     }
 
@@ -144,6 +155,7 @@ impl Batch<'_> {
                 }
             }
         }
+
         Ok(staying)
     }
 
@@ -154,6 +166,7 @@ impl Batch<'_> {
         let position = Position::from_key_tail(&row.0).ok_or_else(|| corrupt(table))?;
         let record = SealedRecord::from_row(&row.1).map_err(|_| corrupt(table))?;
         let category = record.category;
+
         let minute = record.minute;
         if self.is_due(category, minute) {
             if self.guard.keeps(&record)? {
@@ -166,6 +179,7 @@ impl Batch<'_> {
                 }
             }
         }
+
         Ok(Some((position, category, minute)))
     }
 

@@ -69,15 +69,18 @@ impl<'a> Guard<'a> {
         {
             return Ok(false);
         }
+
         self.lookups += 1;
         if self.lookups == LOOKUPS_BEFORE_READING {
             self.named = all_named(self.store)?;
         }
+
         let lines = self.lines_about(&record.subject)?;
         let is_kept = lines.iter().any(covers);
         if !lines.is_empty() {
             self.about.insert(record.subject, lines);
         }
+
         Ok(is_kept)
     }
 
@@ -98,6 +101,7 @@ impl<'a> Guard<'a> {
                 .cloned()
                 .collect();
             lines.extend(with_preserved(store, &about)?);
+
             // A request can also select a number that was replaced only after its order.
             if place.0 != BY_HOLD
                 && let Some(list) = request_extensions(store, RequestId(place.1))?
@@ -105,6 +109,7 @@ impl<'a> Guard<'a> {
                 lines.extend(with_carried_under(store, &about, &list.carry_rules())?);
             }
         }
+
         Ok(lines)
     }
 

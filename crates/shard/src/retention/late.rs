@@ -35,7 +35,9 @@ pub(crate) fn choose(
     if late.is_empty() || !machine.has(Feature::LateRecords)? {
         return Ok(chosen);
     }
+
     note_open_requests(machine)?;
+
     // One pass an hour serves all of a subject's late records of that hour.
     let now = machine.deletion_time();
     let into_hour = now.0 % Timestamp(0).plus(RECHECK_HELD).0;
@@ -46,6 +48,7 @@ pub(crate) fn choose(
             chosen.insert(record.index);
         }
     }
+
     Ok(chosen)
 }
 
@@ -62,11 +65,13 @@ fn find_kept<'a>(
     let with_numbers = number_periods(store)?;
     let mut guard = Guard::new(store, now);
     let mut known_ids = BTreeMap::new();
+
     let mut kept = Vec::new();
     for record in late {
         let subject = record.subject;
         let category = record.category;
         let minute = record.time.minute;
+
         // The minute by which a number has ended. An ending can only make that earlier.
         let mut end = None;
         let mut ends_number = false;
@@ -79,6 +84,7 @@ fn find_kept<'a>(
             end = next.map(|phone| phone.minute);
             ends_number = phones.first().is_some_and(|first| first.minute <= minute);
         }
+
         let scope = guard.scope_about(&subject)?;
         let is_covered = scope
             .iter()
@@ -87,6 +93,7 @@ fn find_kept<'a>(
             && scope.iter().any(|line| {
                 has_numbers(line) && minute < line.from && end.is_none_or(|end| line.from <= end)
             });
+
         let is_owed = match terms {
             Ok(Some(terms)) if category == Category::Phone && terms.keeps_numbers_in_use => {
                 let erased = late_records::awaited_until(store, &subject)?.map(|at| at.minute);
@@ -96,17 +103,20 @@ fn find_kept<'a>(
             Ok(terms) => now < owed_until(terms, category, minute),
             Err(_) => true,
         };
+
         if is_covered || is_carried || is_owed {
             let ids = match known_ids.entry((subject, minute)) {
                 Entry::Occupied(entry) => entry.into_mut(),
                 Entry::Vacant(entry) => entry.insert(stored_ids(store, &periods, subject, minute)?),
             };
+
             if ids.insert(record.id) {
                 // A hold that covers a number keeps the one before it too.
                 kept.push((record, ends_number && !is_covered));
             }
         }
     }
+
     Ok(kept)
 }
 

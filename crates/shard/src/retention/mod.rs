@@ -179,12 +179,15 @@ pub fn view(store: &dyn ReadStore, now: Timestamp) -> Result<RetentionView, Stor
         shredded: erasures::count_shredded(store)?,
         ..RetentionView::default()
     };
+
     for (_, swept) in read_numbered::<SweptRow>(store, SWEPT)? {
         view.held += swept.held;
     }
+
     let Some(terms) = view.terms else {
         return Ok(view);
     };
+
     let now = deletion_time(store, now)?;
     view.due_since = checks::due_since(store, &terms, now)?;
     for (turn, period, statistics) in sweep_schedule(store, &terms)? {
@@ -194,6 +197,7 @@ pub fn view(store: &dyn ReadStore, now: Timestamp) -> Result<RetentionView, Stor
             view.due_since = Some(view.due_since.map_or(turn, |since| since.min(turn)));
         }
     }
+
     Ok(view)
 }
 
@@ -209,25 +213,30 @@ pub(crate) fn sweep(machine: &mut Machine<'_>) -> Result<Outcome, Stop> {
     let terms = check_terms(machine)?;
     let mut row: SweepRow = read(machine.reader(), SWEEP, &[])?.unwrap_or_default();
     row.requests = note_requests(machine, row.requests)?;
+
     let checked = numbers::check(machine, &terms)?;
     let numbers_deleted = checked.unwrap_or(0);
     row.deleted += u64::from(numbers_deleted);
     if machine.store.get(UNLOGGED, &[])?.is_none() {
         write(machine.store, UNLOGGED, &[], &0u64)?;
     }
+
     let pass = match row.pass.take() {
         Some(pass) if pass.terms == terms => Some(pass),
         given_up => {
             if let Some(pass) = given_up {
                 log_swept(machine, pass.period)?;
             }
+
             let pass = next_pass(machine, terms)?;
             if let Some(pass) = &pass {
                 sweep_queue::begin_pass(machine, pass.period)?;
             }
+
             pass
         }
     };
+
     let Some(mut pass) = pass else {
         write(machine.store, SWEEP, &[], &row)?;
         return Ok(Outcome::Swept {
@@ -235,18 +244,22 @@ pub(crate) fn sweep(machine: &mut Machine<'_>) -> Result<Outcome, Stop> {
             more: checked.is_some(),
         });
     };
+
     let (mut gone, finished) = batch::examine(machine, &mut pass)?;
     if terms.keeps_numbers_in_use {
         leave_numbers_to_checks(machine, pass.period, &mut gone)?;
     }
+
     let mut numbers = endings::DeletedMinutes::new();
     endings::note_deleted(machine.reader(), &mut numbers, pass.period, &gone)?;
     erase(machine, pass.period, &gone)?;
     end_older_numbers(machine, &terms, &numbers)?;
     indexes::drop_after_sweep(machine, pass.period, &gone)?;
+
     // The count is at most `RECORDS_PER_STEP`, so it fits.
     let deleted = gone.len() as u32;
     row.deleted += u64::from(deleted);
+
     let unlogged = unlogged_deletions(machine)? + u64::from(deleted);
     write(machine.store, UNLOGGED, &[], &unlogged)?;
     if finished {
@@ -258,6 +271,7 @@ pub(crate) fn sweep(machine: &mut Machine<'_>) -> Result<Outcome, Stop> {
     } else {
         row.pass = Some(pass);
     }
+
     write(machine.store, SWEEP, &[], &row)?;
     Ok(Outcome::Swept {
         deleted: deleted.saturating_add(numbers_deleted),
@@ -370,16 +384,20 @@ fn erase(machine: &mut Machine<'_>, period: u32, gone: &[PlacedRecord]) -> Resul
     if gone.is_empty() {
         return Ok(());
     }
+
     let same =
         |(a, _): &PlacedRecord, (b, _): &PlacedRecord| (a.session, a.block) == (b.session, b.block);
     let late = late_records::unmark(machine, period, gone)?;
     let reused = reused_ids(machine.reader(), period, gone)?;
+
     for block in gone.chunk_by(same) {
         erase_in_block(machine, period, block, &late)?;
     }
+
     for (id, row) in reused {
         machine.store.put(record_ids(period), &id.0, &row)?;
     }
+
     tokens::erase(machine, period, gone)?;
     crate::records::numbers::erase(machine, period, gone)?;
     let count = gone.len() as u64;
@@ -392,6 +410,7 @@ fn erase(machine: &mut Machine<'_>, period: u32, gone: &[PlacedRecord]) -> Resul
     statistics.phones = statistics.phones.saturating_sub(phones);
     machine.state.records = machine.state.records.saturating_sub(count);
     machine.state.phones = machine.state.phones.saturating_sub(phones);
+
     write(machine.store, STATISTICS, &key, &statistics)
 }
 
@@ -406,10 +425,12 @@ fn erase_in_block(
     let Some((first, _)) = gone.first() else {
         return Ok(());
     };
+
     let mut reader = RecordReader::new(machine.reader(), machine.state.shard);
     let (manifest, place) = reader.block(period, *first)?;
     let mut manifest = manifest.clone();
     let mut hasher = LeafHasher::new(place);
+
     let mut row = Vec::new();
     for (position, record) in gone {
         row.clear();
@@ -417,6 +438,7 @@ fn erase_in_block(
         let borrowed = BorrowedRecord::from_row(&row).map_err(|_| corrupt(records(period)))?;
         let leaf = hasher.leaf(position.index, &borrowed);
         manifest.dropped.push((position.index, leaf.into()));
+
         let minute = record.minute;
         let category = record.category;
         let subject = subject_key(&record.subject, minute, category, *position);
@@ -426,6 +448,7 @@ fn erase_in_block(
             machine.store.delete(record_ids(period), &record.record.0)?;
         }
     }
+
     manifest.dropped.sort_unstable_by_key(|(index, _)| *index);
     let key = block_key(first.session, first.block);
     write(machine.store, manifests(period), &key, &manifest)

@@ -133,24 +133,29 @@ pub(super) fn check(
     if places.is_empty() {
         return Ok(None);
     }
+
     let mut allowance = Allowance::read(machine, Removal::FormerNumber)?;
     let findings = examine(machine, terms, places, &mut allowance)?;
     allowance.save(machine)?;
+
     if machine.has(Feature::UnconfirmedEndings)? {
         let periods = number_periods(machine.reader())?;
         for (subject, places) in &findings.starts {
             reports::keep_starts(machine, &periods, subject, places)?;
         }
     }
+
     let mut deleted = 0;
     for (period, mut gone) in findings.gone {
         gone.sort_unstable_by_key(|(position, _)| *position);
         deleted += delete(machine, period, &gone)?;
     }
+
     endings::after_deletion(machine, &findings.ended, |_| true)?;
     for (minute, place) in findings.again {
         checks::schedule(machine, minute, place)?;
     }
+
     Ok(Some(deleted))
 }
 
@@ -165,16 +170,20 @@ fn examine(
     for place in places {
         subjects.extend(record_at(store, place)?.map(|record| record.subject));
     }
+
     let now = machine.deletion_time();
     let is_due = |minute: Minute| terms.due_at(Category::Phone, minute) <= now;
+
     // A check that is scheduled under this minute is due after `RECHECK_HELD`.
     let tomorrow = now.plus(RECHECK_HELD).minus(DAY * terms.phone.max).minute();
     let periods = number_periods(store)?;
     let mut guard = Guard::new(store, now);
     let has_order = machine.has(Feature::OrderedEvents)?;
+
     let mut findings = Findings::default();
     for subject in subjects {
         let history = number_records(store, &periods, &subject)?;
+
         // Records of ordinary key periods are lost when their keys are destroyed. So always keep a
         // phone number's first and last record in lasting periods, even if ordinary periods have
         // earlier or later ones.
@@ -185,11 +194,14 @@ fn examine(
                 outermost.entry(phone.span.from).or_insert([place; 2])[1] = place;
             }
         }
+
         let ends = backdated::trusted_ends(store, &history)?;
+
         // Once a record waits for the budget, the later ones wait too. Its replacement would
         // otherwise be deleted first, and it would then look as if it had never been replaced.
         let mut is_over_budget = false;
         let mut is_paid = false;
+
         // The minute of the last record whose deletion is delayed, and the start of its retention.
         // Later records of that minute wait with it, because only they show that it has ended.
         let mut delayed: Option<(Minute, Minute)> = None;
@@ -201,6 +213,7 @@ fn examine(
                 .get(&phone.span.from)
                 .is_some_and(|places| places.contains(&place));
             let is_spare = !is_outermost && phone.repeated_at.is_some_and(is_due);
+
             if !has_ended && !is_spare {
                 // The phone number's end may have been recorded before this group began to schedule
                 // checks for former numbers, so schedule one now.
@@ -209,6 +222,7 @@ fn examine(
                 }
                 continue;
             }
+
             let mut is_charged = false;
             if let Some(end) = end.filter(|_| has_ended) {
                 let mut start = backdated::retention_start(store, terms, phone, end)?;
@@ -220,8 +234,10 @@ fn examine(
                     findings.again.push((start, place));
                     continue;
                 }
+
                 is_charged = backdated::needs_budget(store, phone)?;
             }
+
             let record = record_at(store, place)?.ok_or_else(|| corrupt(records(phone.period)))?;
             let is_kept = guard.keeps(&record)?;
             if is_charged && !is_kept && !is_paid && !is_over_budget {
@@ -232,6 +248,7 @@ fn examine(
                 findings.again.push((tomorrow, place));
                 continue;
             }
+
             let placed = [(phone.position, record)];
             if has_ended {
                 endings::note_deleted(store, &mut findings.ended, phone.period, &placed)?;
@@ -239,6 +256,7 @@ fn examine(
                     findings.starts.entry(subject).or_default().insert(place);
                 }
             }
+
             findings
                 .gone
                 .entry(phone.period)
@@ -246,6 +264,7 @@ fn examine(
                 .extend(placed);
         }
     }
+
     Ok(findings)
 }
 
@@ -283,6 +302,7 @@ pub(crate) fn clear(machine: &mut Machine<'_>, period: u32) -> Result<Option<u32
     if !checks::are_used(store)? || statistics.is_none_or(|statistics| statistics.phones == 0) {
         return Ok(None);
     }
+
     let table = records(period);
     let gone = rows_after(store, table, &[], ACCOUNTS_PER_STEP)?
         .iter()
@@ -292,9 +312,11 @@ pub(crate) fn clear(machine: &mut Machine<'_>, period: u32) -> Result<Option<u32
                 .ok_or_else(|| corrupt(table))
         })
         .collect::<Result<Vec<PlacedRecord>, StoreError>>()?;
+
     let periods = number_periods(store)?;
     let mut ended = DeletedMinutes::new();
     endings::note_deleted(store, &mut ended, period, &gone)?;
+
     for (subject, minutes) in &mut ended {
         for phone in number_records(store, &periods, subject)? {
             // Losing a record changes no other number's end if it only repeats a number in use, or
@@ -305,6 +327,7 @@ pub(crate) fn clear(machine: &mut Machine<'_>, period: u32) -> Result<Option<u32
             }
         }
     }
+
     let deleted = delete(machine, period, &gone)?;
     count_deleted(machine, u64::from(deleted))?;
     endings::after_deletion(machine, &ended, |_| true)?;

@@ -145,6 +145,7 @@ pub(crate) fn allow(
     if known.is_some_and(outranks) {
         return Ok(Outcome::Accepted);
     }
+
     let policy = proven_policy(machine, known, policy)?;
     let until = machine.stamp.plus(MAY_DELETE_FOR);
     let row = DeletionRow {
@@ -154,6 +155,7 @@ pub(crate) fn allow(
     };
     write(machine.store, DELETION, &[], &row)?;
     forget(machine)?;
+
     Ok(Outcome::Accepted)
 }
 

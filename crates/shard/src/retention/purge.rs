@@ -63,6 +63,7 @@ pub(crate) fn step(machine: &mut Machine<'_>) -> Result<Outcome, Stop> {
     machine.check_not_frozen()?;
     let terms = known_terms(machine.reader(), machine.stamp)??;
     note_open_requests(machine)?;
+
     let now = machine.deletion_time();
     let mut room = RECORDS_PER_STEP;
     let mut deleted = 0;
@@ -71,12 +72,14 @@ pub(crate) fn step(machine: &mut Machine<'_>) -> Result<Outcome, Stop> {
         if due > now {
             break;
         }
+
         let mut pass: PassRow = parse(PURGES, &value)?;
         let awaited = late::review(machine, terms, &subject)?;
         let (found, staying) = examine(machine, terms, subject, &mut pass, &mut room)?;
         for (period, id) in staying {
             machine.store.delete(record_ids(period), &id.0)?;
         }
+
         if found.gone.iter().any(|(_, gone)| !gone.is_empty()) {
             deleted += carry_out(machine, subject, &found)?.erased;
         }
@@ -84,6 +87,7 @@ pub(crate) fn step(machine: &mut Machine<'_>) -> Result<Outcome, Stop> {
             write(machine.store, PURGES, &old_key, &pass)?;
             break;
         }
+
         machine.store.delete(PURGES, &old_key)?;
         if let Some(next) = pass.next_at(now).into_iter().chain(awaited).min() {
             purge_queue::repeat(machine, &subject, next)?;
@@ -91,6 +95,7 @@ pub(crate) fn step(machine: &mut Machine<'_>) -> Result<Outcome, Stop> {
             reports::forget(machine, &subject)?;
         }
     }
+
     let more = is_due(machine.reader(), machine.stamp)?;
     Ok(Outcome::Swept { deleted, more })
 }
@@ -110,10 +115,12 @@ fn examine(
     let store = machine.reader();
     let now = machine.deletion_time();
     let lifetimes = Lifetimes::read(store, terms, &subject)?;
+
     // The deletion has been taken back if its sender was declared stolen.
     let Some(last) = lifetimes.erased else {
         return Ok(Default::default());
     };
+
     let standing = Guard::new(store, now).lines_about(&subject)?;
     let mut found = ErasurePlan::default();
     let mut staying = KeptRecords::new();
@@ -124,6 +131,7 @@ fn examine(
         if period > pass.after.0 {
             pass.after = (period, Vec::new());
         }
+
         let mut gone = Vec::new();
         for record in list_records(
             store,
@@ -137,12 +145,14 @@ fn examine(
                 found.more = true;
                 break;
             }
+
             *room -= 1;
             pass.after.1 =
                 subject_key(&subject, record.minute, record.category, record.position).to_vec();
             if record.time().is_after(last) {
                 continue;
             }
+
             let owed_until = lifetimes.owed_until(&record);
             let covers = |line: &ScopeLine| line.covers(&subject, record.category, record.minute);
             if now < owed_until {
@@ -155,13 +165,16 @@ fn examine(
                 gone.push(record.read(store)?);
                 continue;
             }
+
             // A late record's id is in no index, and another record may have it there.
             if !pass.is_repeat && !is_late(store, period, record.position)? {
                 staying.push((period, record.read(store)?.1.record));
             }
         }
+
         gone.sort_unstable_by_key(|(position, _)| *position);
         found.gone.push((period, gone));
     }
+
     Ok((found, staying))
 }

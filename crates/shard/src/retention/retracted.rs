@@ -62,14 +62,17 @@ fn next_batch(
         if period < after.0 || is_dropped(store, period)? {
             continue;
         }
+
         let table = records(period);
         let mut last = if period == after.0 {
             after.1.clone()
         } else {
             Vec::new()
         };
+
         let mut covered = Vec::new();
         let mut room = RECORDS_PER_STEP;
+
         // This key is shorter than a session's, so the scan starts just before the cursor's session.
         let first_session = last.get(..3).unwrap_or_default().to_vec();
         for row in rows_between(store, sessions(period), first_session, None, PAGE) {
@@ -79,10 +82,12 @@ fn next_batch(
             if end <= last || session.expires_at.plus(HEADER_CLOCK_SKEW) < filter.stored_from {
                 continue;
             }
+
             // Sessions are numbered by log time, from which a header's and a block's time may differ.
             if filter.stored_until.plus(HEADER_CLOCK_SKEW * 3) < session.opened_at || room == 0 {
                 break;
             }
+
             let from = number.max(last.clone());
             for row in rows_between(store, table, from, Some(end), PAGE).take(room) {
                 let (key, row) = row?;
@@ -93,13 +98,16 @@ fn next_batch(
                 {
                     covered.push((position, record));
                 }
+
                 (last, room) = (key, room - 1);
             }
         }
+
         if room < RECORDS_PER_STEP {
             return Ok(Some((covered, (period, last))));
         }
     }
+
     Ok(None)
 }
 
@@ -160,6 +168,7 @@ pub(crate) fn step(machine: &mut Machine<'_>, state: &RetractionState) -> Result
     let retraction = &state.retraction;
     let terms = known_terms(machine.reader(), machine.stamp)??;
     note_open_requests(machine)?;
+
     let id = retraction.id();
     let now = machine.deletion_time();
     let mut pass: PassRow = read_required(machine.reader(), RETRACTION_PASSES, &id.0)?;
@@ -173,12 +182,15 @@ pub(crate) fn step(machine: &mut Machine<'_>, state: &RetractionState) -> Result
         } else {
             machine.store.delete(RETRACTION_PASSES, &id.0)?;
         }
+
         return Ok(0);
     };
+
     let mut guard = Guard::new(machine.reader(), now);
     let mut gone = Vec::new();
     for (position, record) in covered {
         let days = terms.map_or(0, |terms| terms.of(record.category).min);
+
         // Where the minimum counts from a number's end, the retraction stands for that end.
         let counts_from_end = record.category == Category::Phone
             && terms.is_some_and(|terms| terms.keeps_numbers_in_use);
@@ -190,6 +202,7 @@ pub(crate) fn step(machine: &mut Machine<'_>, state: &RetractionState) -> Result
             gone.push((position, record));
         }
     }
+
     let period = next.0;
     let room = Removal::Retraction.remaining(machine)? as usize;
     if gone.len() > room {
@@ -198,12 +211,14 @@ pub(crate) fn step(machine: &mut Machine<'_>, state: &RetractionState) -> Result
     } else {
         pass.after = next;
     }
+
     // The count is at most `RECORDS_PER_STEP`, so it fits.
     let deleted = gone.len() as u32;
     if deleted > 0 {
         Removal::Retraction.charge(machine, deleted)?;
         delete(machine, period, &gone)?;
     }
+
     write(machine.store, RETRACTION_PASSES, &id.0, &pass)?;
     Ok(deleted)
 }
@@ -217,6 +232,7 @@ fn delete(machine: &mut Machine<'_>, period: u32, gone: &[PlacedRecord]) -> Resu
             .or_default()
             .push(placed.clone());
     }
+
     let mut indexed = Vec::new();
     for (subject, own) in &by_subject {
         indexed.push(indexes::capture_entries(
@@ -226,14 +242,17 @@ fn delete(machine: &mut Machine<'_>, period: u32, gone: &[PlacedRecord]) -> Resu
             own,
         )?);
     }
+
     erase(machine, period, gone)?;
     let records = gone.len() as u64;
     count_deleted(machine, records)?;
+
     let kid = certificates::period(machine.reader(), period)?.kid;
     machine.log(LeafContent::Swept { kid, records })?;
     for (subject, entries) in by_subject.keys().zip(indexed) {
         indexes::log_tombstones(machine, subject, entries)?;
     }
+
     // A check for former numbers names one record of its account, which may be among the deleted ones.
     if checks::are_used(machine.reader())? {
         let periods = number_periods(machine.reader())?;
@@ -243,5 +262,6 @@ fn delete(machine: &mut Machine<'_>, period: u32, gone: &[PlacedRecord]) -> Resu
             }
         }
     }
+
     Ok(())
 }

@@ -68,6 +68,7 @@ pub(crate) fn erase_subject(
             subject,
             whole(LAST_MINUTE),
         )?;
+
         let previous = tombstones::read(machine.reader(), &subject)?;
         tombstones::place(
             machine,
@@ -77,12 +78,15 @@ pub(crate) fn erase_subject(
             Source::Clerk,
         )?;
         late_records::await_numbers(machine, &subject, previous)?;
+
         terms
     };
+
     note_open_requests(machine)?;
     late::review(machine, terms, &subject)?;
     let found = plan_erasure(machine, terms, subject)?;
     let receipt = carry_out(machine, subject, &found)?;
+
     // The outcome omits the subject, because remembered outcomes outlive the erased records.
     Ok(Outcome::SubjectErased {
         at: receipt.at,
@@ -124,24 +128,30 @@ pub(crate) fn delete_account(
         DeletedAt::Minute(minute) => whole(minute),
         DeletedAt::Stated(at) | DeletedAt::Call(at) => at,
     };
+
     let last = at.minute;
     if edge_key(machine.reader(), &machine.by)?.is_none() {
         return Err(BlockRejection::NotEnrolled(machine.by.clone()).into());
     }
+
     check_place(machine, shard, &subject)?;
     thefts::check_backend(machine, backend)?;
+
     // Records dated up to the account's deletion are refused from now on, so a deletion time in the
     // future would keep new records out of the vault.
     if last > machine.stamp.plus(MINUTE_LEAD).minute() {
         return Err(Rejection::Malformed.into());
     }
+
     let terms = known_terms(machine.reader(), machine.stamp)??;
     if matches!(deleted_at, DeletedAt::Call(_)) {
         at = latest_time(machine, subject, at)?;
     }
+
     charge(machine, Removal::Deletion, terms, subject, at)?;
     let previous = tombstones::read(machine.reader(), &subject)?;
     tombstones::place(machine, &subject, at, Duration::ZERO, Source::Edge(backend))?;
+
     // The minimum retention of a number may count from its end.
     if matches!(deleted_at, DeletedAt::Minute(_)) {
         endings::end_erased(machine, &subject, Minute(last.0.saturating_add(1)))?;
@@ -149,6 +159,7 @@ pub(crate) fn delete_account(
         late_records::await_numbers(machine, &subject, previous)?;
         reports::record_deletion(machine, backend, &subject, at)?;
     }
+
     let kept_until = terms
         .map(|terms| terms.ip.min.max(terms.phone.min))
         .filter(|days| *days > 0)
@@ -245,11 +256,13 @@ fn find_live_record(
     if lifetimes.erased == Some(tombstones::extend(lifetimes.erased, last)) {
         return Ok(None);
     }
+
     let last = if !has_feature(store, Feature::FirmBudgets)? {
         last.minute
     } else {
         LAST_MINUTE
     };
+
     let after = lifetimes.erased.map_or_else(Vec::new, |erased| {
         subject_bound(&subject, erased.minute).to_vec()
     });
@@ -263,6 +276,7 @@ fn find_live_record(
             }
         }
     }
+
     Ok(None)
 }
 
@@ -301,6 +315,7 @@ pub(super) fn carry_out(
         erase(machine, *period, gone)?;
         erased += gone.len() as u32;
     }
+
     endings::after_deletion(machine, &deleted, |_| true)?;
     super::count_deleted(machine, u64::from(erased))?;
     let salt = hash(HashTag::Salt, |e| {
@@ -321,6 +336,7 @@ pub(super) fn carry_out(
         refused: receipt.refused(),
     }))?;
     indexes::log_tombstones(machine, &subject, indexed)?;
+
     Ok(receipt)
 }
 
@@ -331,17 +347,20 @@ fn plan_erasure(
 ) -> Result<ErasurePlan, StoreError> {
     let store = machine.reader();
     let now = machine.deletion_time();
+
     // Stop once the batch is full, and leave the full counts of kept records to the last step.
     // Counting a million records in every step would take longer than erasing them.
     let stops_when_full = has_feature(store, Feature::BoundedErasureSteps)?;
     let standing = Guard::new(store, now).lines_about(&subject)?;
     let lifetimes = Lifetimes::read(store, terms, &subject)?;
     let mut found = ErasurePlan::default();
+
     let mut room = ERASED_PER_STEP;
     for (period, _) in statistics(store)? {
         if found.more && stops_when_full {
             break;
         }
+
         let mut gone = Vec::new();
         for record in list_records(store, subject, period, Vec::new(), LAST_MINUTE) {
             let record = record?;
@@ -360,8 +379,10 @@ fn plan_erasure(
                 gone.push(record.read(store)?);
             }
         }
+
         gone.sort_unstable_by_key(|(position, _)| *position);
         found.gone.push((period, gone));
     }
+
     Ok(found)
 }

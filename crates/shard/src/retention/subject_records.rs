@@ -176,6 +176,7 @@ pub(super) fn find_listed(
     let Some((period, session)) = sessions::locate_session(store, &place.sid)? else {
         return Ok(None);
     };
+
     let position = Position {
         session,
         block: place.block,
@@ -184,6 +185,7 @@ pub(super) fn find_listed(
     let Some(record) = record_at(store, (period, position))? else {
         return Ok(None);
     };
+
     let key = subject_key(&record.subject, record.minute, record.category, position);
     let listed = ListedRecord {
         rank: Rank::from_bytes(&store.get(subjects(period), &key)?.unwrap_or_default()),
@@ -210,10 +212,12 @@ pub fn kept_by_policy(
     let Ok(terms) = known_terms(store, now)? else {
         return Ok(None);
     };
+
     let mut lifetimes = Vec::new();
     for line in &request.scope {
         lifetimes.push((line.subject, Lifetimes::read(store, terms, &line.subject)?));
     }
+
     let is_kept = |place: &RecordPosition| -> Result<bool, StoreError> {
         let Some((owner, listed)) = find_listed(store, place)? else {
             return Ok(false);
@@ -223,6 +227,7 @@ pub fn kept_by_policy(
             .find(|(subject, _)| *subject == owner)
             .map_or(Ok(false), |(_, of)| of.keeps(store, &listed, now))
     };
+
     places
         .iter()
         .take(PAGE)

@@ -65,6 +65,7 @@ pub(crate) fn remember(
     )?;
     store.put(REMEMBERED_ORDER, &range.1.to_be_bytes(), &key.0)?;
     range.1 += 1;
+
     while range.1 - range.0 > REMEMBERED_COMMANDS {
         let sequence = range.0.to_be_bytes();
         if let Some(oldest) = read_array::<16>(store, REMEMBERED_ORDER, &sequence)? {
@@ -73,6 +74,7 @@ pub(crate) fn remember(
         store.delete(REMEMBERED_ORDER, &sequence)?;
         range.0 += 1;
     }
+
     Ok(())
 }
 
@@ -91,14 +93,17 @@ mod tests {
             key[8..].copy_from_slice(&number.to_be_bytes());
             CommandKey(key)
         };
+
         let digest = Digest([1; 32]);
         for number in 0..REMEMBERED_COMMANDS + 2 {
             remember(&mut store, &mut range, &key(number), digest, b"done").expect("memory");
         }
+
         let known = |number: u64, command| recall(&store, &key(number), &command).expect("memory");
         assert!(matches!(known(1, digest), KeyStatus::New));
         assert!(matches!(known(2, digest), KeyStatus::Same(outcome) if outcome == b"done"));
         assert!(matches!(known(2, Digest([2; 32])), KeyStatus::Other));
+
         let rows = |table| {
             store
                 .scan_prefix(table, &[], usize::MAX)

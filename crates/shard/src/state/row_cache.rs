@@ -75,6 +75,7 @@ impl<'a, const N: usize> RowCache<'a, N> {
             let keys = (Bound::Included(&first[..]), Bound::Included(&until[..]));
             self.store.scan(table, keys, limit)?
         };
+
         let last = match rows.last() {
             Some((key, _)) if rows.len() == limit => array(table, key)?,
             _ => until,
@@ -101,10 +102,12 @@ mod tests {
                 store.put(table, &[key], &[gap, key]).expect("in memory");
             }
         }
+
         let ahead = ReadAhead {
             until: [45],
             rows: 5,
         };
+
         let mut cache = RowCache::new(&store);
         for ahead in [None, Some(ahead)] {
             for (width, step) in [(0, 1), (0, 41), (3, 1), (3, 4), (2, 11)] {

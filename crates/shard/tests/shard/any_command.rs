@@ -47,9 +47,11 @@ fn a_case() -> World {
     world.assess_all(id, Says::Escalate { rule: 12 });
     world.say(id, "intake-2", Stated::Notified);
     world.vouch(id, "intake-3", Stated::EnforcingCleared);
+
     for number in 1..=2 {
         world.panel(id, number, Decision::Approve);
     }
+
     world.assess_all(id, Says::Review);
     world.approve(id);
     let reason = "a doubt".to_owned();
@@ -66,6 +68,7 @@ fn a_case() -> World {
         refusal,
     };
     world.by("member", body);
+
     let refusal = SignedRefusal {
         request: id,
         role: Role::LegalReview,
@@ -78,11 +81,13 @@ fn a_case() -> World {
     let refusal = Box::new(refusal.sign(&identity(Role::LegalReview, at)));
     world.by("member", CommandBody::RecordRefusal { refusal });
     world.disclose(id);
+
     let request = id;
     let count = 1;
     let manifest = Digest([1; 32]);
     world.by("desk", CommandBody::LogAnswer { request, manifest });
     world.by("desk", CommandBody::RecordDelivery { request, count });
+
     let reason = "annulled".to_owned();
     world.by("operator", CommandBody::RecallRequest { request, reason });
 
@@ -93,15 +98,18 @@ fn a_case() -> World {
     };
     let assessment = world.assessment(plain, Role::Workflow, 1, refuses);
     world.by("member", CommandBody::RefuseRequest { assessment });
+
     let mut next = world.order(1, Some(ticket(TicketPriority::Routine)), 1);
     next.request.generation = 2;
     let with_files = Box::new(OrderWithFiles {
         order: next.clone(),
         files: Vec::new(),
     });
+
     let next = Entry::Correction(Box::new(next));
     world.by("intake-1", CommandBody::Enter(next));
     world.by("intake-1", CommandBody::EnterWithFiles(with_files));
+
     let scan = SealedFile {
         number: 0,
         sealed: vec![7; 40].into(),
@@ -110,6 +118,7 @@ fn a_case() -> World {
         let request = plain;
         world.by("intake-1", CommandBody::KeepFilePart { request, part });
     }
+
     world.by("person-3", crate::decisions::reason(plain, 1, &[7; 40]));
     let statement = world.statement(id, Role::Workflow, 3);
     let approval = Approval::sign(statement, &reviewer(Role::Workflow, slot(3)));
@@ -124,9 +133,11 @@ fn an_ended_period(adopted: bool) -> World {
     if adopted {
         world.adopt();
     }
+
     let (kid, erase_by) = first_period(&world);
     world.by("vault-1", CommandBody::CountBlocks);
     write(&mut world, &[1, 2, 3], 1);
+
     let session = world.open("edge-1", 2);
     let records = world.records_of(3, 5);
     let block = session.block(world.now, records).to_wire().into();
@@ -135,26 +146,32 @@ fn an_ended_period(adopted: bool) -> World {
     crate::numbers::confirm(&mut world, &[(1, 2)]);
     crate::numbers::end(&mut world, &[START.minute()]);
     crate::number_order::store(&mut world, Some(2), START.minus(DAY));
+
     let elsewhere = EndingKind::ConfirmedElsewhere(NumberTag::NONE);
     crate::number_order::report(&mut world, elsewhere, START);
     crate::number_order::delete(&mut world, Timestamp(0), false);
+
     let stolen = (bailiwick_envelope::theft::Sender::Backend, "backend-1");
     crate::thefts::propose_and_confirm(&mut world, stolen);
     world.answer(session.sid, Role::Workflow, 1, Verdict::Ok);
+
     let mut hold = order(&world, 2, 1);
     hold.scope[0].from = Minute(0);
     place(&mut world, &hold);
     agree(&mut world, hold.id(), HoldAction::Place, hold.expires_at);
+
     let request = world.submitted(2, 1);
     let link = CommandBody::LinkHold {
         hold: hold.id(),
         request,
     };
     world.by("intake-1", link);
+
     let mut other = order(&world, 3, 2);
     place(&mut world, &other);
     world.by("intake-1", CommandBody::CancelHold { hold: other.id() });
     other.salt = [3; 32];
+
     let origin = HoldOrigin::Moderation("case 4712".to_owned());
     let order = Box::new(other);
     world.by(
@@ -162,10 +179,12 @@ fn an_ended_period(adopted: bool) -> World {
         CommandBody::Enter(Entry::Hold { order, origin }),
     );
     world.now = START.plus(DAY * 2);
+
     while matches!(
         world.by("vault-1", CommandBody::IndexPeriods),
         Outcome::Swept { more: true, .. }
     ) {}
+
     world.now = erase_by;
     settle(&mut world);
     let closed = crate::erasures::closings(&world);
@@ -179,9 +198,11 @@ fn an_ended_period(adopted: bool) -> World {
             world.by("member", keep(kid, held, role, number));
         }
     }
+
     for number in 1..=3 {
         erase(&mut world, (kid, erase_by), Role::Workflow, number);
     }
+
     settle(&mut world);
     let shard = world.shard;
     let subject = subject(1);
@@ -189,6 +210,7 @@ fn an_ended_period(adopted: bool) -> World {
     world.by("vault-1", CommandBody::SweepAndLog);
     crate::deletions::delete(&mut world, 2);
     crate::deletions::purge(&mut world);
+
     world
 }
 
@@ -198,10 +220,12 @@ fn changes_of_people() -> World {
     let mut world = World::governed();
     let court = enrolment(&world, &entry("tribunal-paris", "martin"));
     change(&mut world, &court);
+
     let next = bailiwick_envelope::proposal::Change::Policy(policy(2, 400));
     propose(&mut world, "operator-1", &next);
     let update = rosters::update(&world);
     world.by("operator", rosters::signed(&update, &rosters::ENOUGH));
+
     let on = continuation::ended(&mut world, "a fire");
     for (role, number) in [
         (Role::Workflow, 1),
@@ -211,6 +235,7 @@ fn changes_of_people() -> World {
     ] {
         continuation::sign(&mut world, &on, role, number);
     }
+
     world.by("operator", CommandBody::Unfreeze);
     let seals = CommandBody::ProposeSeals(Box::new(court));
     world.by("operator-1", seals);
@@ -224,15 +249,18 @@ fn partitions() -> Vec<World> {
     let request = trio.request(&partitions);
     let parted = trio.parted(&request, &partitions);
     trio.submit(&parted);
+
     let [home, further, _] = &mut trio.groups;
     let roots = parted.frozen.roots.clone();
     home.by("vault-1", CommandBody::RecordRoots { roots });
+
     let shard = further.shard;
     let kept = vec![KeptScope {
         id: Digest([7; 32]),
         scope: request.scope.clone(),
     }];
     further.by("vault-1", CommandBody::KeepRecords { shard, kept });
+
     let policy = policy(1, 31);
     let leaves = 9;
     let body = CommandBody::AllowDeletion {
@@ -241,19 +269,23 @@ fn partitions() -> Vec<World> {
         policy,
     };
     further.by("vault-1", body);
+
     let (kid, _) = first_period(home);
     further.now = START.plus(DAY * 40);
     further.by("vault-1", CommandBody::EndPeriod { kid });
+
     let mut late = home.request(subject_in(1), 9);
     late.not_after = START.plus(DAY * 90);
     let request = Box::new(late);
     let spent = vec![kid];
     further.by("vault-1", CommandBody::FreezeLivePart { request, spent });
     further.adopt();
+
     let mut ruled = home.request(subject_in(1), 10);
     ruled.not_after = START.plus(DAY * 90);
     let mut rules = CarryRules::default();
     rules.replaced.push(ruled.scope[0].subject);
+
     let list = RequestProperties::under_keys(1).bind_with_rules(&mut ruled, [1; 32], &rules);
     let body = CommandBody::FreezeExtendedPart {
         request: Box::new(ruled),
@@ -277,6 +309,7 @@ fn simple(world: &World) -> Vec<(&'static str, CommandBody)> {
         erase_by,
         &reviewer(Role::Workflow, slot(1)),
     );
+
     vec![
         ("operator", CommandBody::RevokeEdge { edge }),
         ("operator", CommandBody::RevokeRecipient { name: recipient }),
@@ -349,12 +382,14 @@ fn stories() -> Vec<World> {
     worlds.extend(partitions());
     worlds.extend(crate::growth::histories());
     worlds.extend(crate::office_passkeys::histories());
+
     for world in &mut worlds {
         let before = world.clone();
         for (by, body) in simple(&before) {
             world.by(by, body);
         }
     }
+
     worlds
 }
 
@@ -401,12 +436,14 @@ fn no_command_stops_a_replica_whatever_its_state() {
         .flatten()
         .map(|(_, command)| body_number(command))
         .collect();
+
     let is_variant =
         |number: &u32| !codec::has_unknown_variant::<(), CommandBody>(&number.to_le_bytes());
     let missing: Vec<u32> = (0..)
         .take_while(is_variant)
         .filter(|number| !seen.contains(number))
         .collect();
+
     // These command numbers are reserved, and no value can have them.
     assert_eq!(missing, [14, 27, 28, 39, 43], "no story has the others");
 
@@ -419,9 +456,11 @@ fn no_command_stops_a_replica_whatever_its_state() {
         } else {
             (shape.store.clone(), shape.now)
         };
+
         for _ in 0..12 {
             let history = histories[rng.random_range(0..histories.len())];
             let from = rng.random_range(0..history.len());
+
             // Replay a run of consecutive commands, because that reaches deeper states than a
             // single one.
             for (own, command) in history.iter().skip(from).take(rng.random_range(1..8)) {
@@ -439,6 +478,7 @@ fn no_command_stops_a_replica_whatever_its_state() {
                 }
             }
         }
+
         let size = query::log_size(&store).expect("memory");
         query::leaves(&store, size.saturating_sub(500), 500)
             .unwrap_or_else(|error| panic!("seed {seed}: {error}"));

@@ -57,6 +57,7 @@ fn the_facts_are_those_of_the_store() {
         assert_eq!((facts.cluster, facts.shard), (info.cluster, info.shard));
         assert_eq!((facts.leaves, facts.records), (info.leaves, 4));
         assert_eq!(facts.origin, info.origin);
+
         let approvers = bailiwick_shard::rosters::approver_count(&world.store).unwrap();
         assert_eq!((facts.approvers, approvers), (6, 6));
     }

@@ -81,10 +81,12 @@ pub fn history() -> World {
 fn a_list_writes_the_same_rows_as_its_blocks_one_by_one() {
     let mut world = adopted_world();
     let mut blocks = first_blocks(&mut world, 1, 2);
+
     // The last block repeats a record of the first.
     let mut records = world.records_of(1, 1);
     records.push(blocks[0].records[1].clone());
     blocks.push(world.open("edge-1", 3).block(world.now, records));
+
     let mut singly = world.clone();
     for block in &blocks {
         singly.by("edge-1", alone(block));
@@ -112,6 +114,7 @@ fn a_rejected_block_changes_nothing_and_does_not_fail_its_neighbours() {
     blocks[2].records[0].ciphertext[0] ^= 1;
     let mut sent: Vec<ListedBlock> = blocks.iter().map(listed).collect();
     sent[3].ranks = vec![3; 3 * Rank::BYTES + 1].into();
+
     let mixed = results(&mut world, CommandBody::AppendBlocks(sent));
     assert!(
         matches!(
@@ -189,9 +192,12 @@ fn a_list_reads_the_shards_state_and_version_once() {
             let command = world.command("edge-1", body);
             bailiwick_shard::apply(&mut store, world.now, &command).unwrap();
         }
+
         store.gets.get()
     };
+
     let singly = reads(blocks.iter().map(alone).collect());
+
     // The third row that is read only once is the open loss.
     assert_eq!(reads(vec![list(&blocks)]), singly - 3);
 }

@@ -50,6 +50,7 @@ fn the_log_covers_old_and_new_blocks_within_ten_minutes_and_never_earlier() {
     let mut session = world.open("edge-1", 1);
     let old = store_block(&mut world, &mut session, 1);
     world.adopt();
+
     let new = store_block(&mut world, &mut session, 1);
     maintain(&mut world);
     assert!(!is_covered(&world, &world, new, world.now));
@@ -58,13 +59,16 @@ fn the_log_covers_old_and_new_blocks_within_ten_minutes_and_never_earlier() {
     maintain(&mut world);
     let issued_at = world.now;
     world.wait(1);
+
     let mut session = world.open("edge-1", 2);
     let planted = store_block(&mut world, &mut session, 2);
     world.submitted(2, 1);
+
     for (block, is_earlier) in [(old, true), (new, true), (planted, false)] {
         assert_eq!(is_covered(&world, &world, block, issued_at), is_earlier);
         assert!(is_covered(&world, &world, block, world.now));
     }
+
     let beyond = query::prove_block(&world.store, &new.0, new.1, 4).unwrap();
     assert!(beyond.is_none(), "the tree has each block once");
 }

@@ -64,11 +64,13 @@ fn step(world: &mut World, requests: &mut Vec<RequestId>, (kind, a, b): (u8, u8,
     let id = requests[usize::from(a) % requests.len()];
     let role = Role::ALL[usize::from(b & 1)];
     let number = 1 + (b >> 1) % 3;
+
     let decision = if a > 230 {
         Decision::Refuse(RefusalCode::Overbroad)
     } else {
         Decision::Approve
     };
+
     match kind {
         0..=5 => {
             let assessment = world.assessment(id, role, number, disposition(a ^ b));
@@ -112,6 +114,7 @@ fn step(world: &mut World, requests: &mut Vec<RequestId>, (kind, a, b): (u8, u8,
             let mut request = world.view(id).request;
             request.generation += u32::from(a % 2);
             request.salt = [a; 32];
+
             let order = world.order_of(request, Some(ticket(TicketPriority::Emergency)));
             let order = Box::new(order);
             let entry = if order.request.generation > 1 {
@@ -119,6 +122,7 @@ fn step(world: &mut World, requests: &mut Vec<RequestId>, (kind, a, b): (u8, u8,
             } else {
                 Entry::Order(order)
             };
+
             let outcome = world.by("intake-1", CommandBody::Enter(entry));
             if let Outcome::RequestLogged { request, .. } = outcome
                 && !requests.contains(&request)
@@ -135,6 +139,7 @@ fn go_on(world: &mut World, requests: &[RequestId], role: Role, number: u8) {
     let Some(id) = requests.iter().rev().copied().find(is_open) else {
         return;
     };
+
     match world.view(id).state {
         RequestState::Triage | RequestState::Incomplete | RequestState::HeldForAuthority => {
             let assessment = world.assessment(id, role, number, Says::Review);
@@ -165,6 +170,7 @@ fn check_approval(view: &RequestView) {
             .iter()
             .all(|known| known.statement.selection == selection)
     );
+
     for role in Role::ALL {
         let persons: BTreeSet<_> = view
             .decisions
@@ -176,6 +182,7 @@ fn check_approval(view: &RequestView) {
             .map(|known| known.reviewer)
             .collect();
         assert!(persons.len() >= 2, "{role}: {persons:?}");
+
         let goes_on = case
             .assessments
             .iter()
@@ -188,6 +195,7 @@ fn check_approval(view: &RequestView) {
             });
         assert!(goes_on.count() >= 2, "{role}: {:?}", case.assessments);
     }
+
     let asks = |a: &Says| matches!(a, Says::Escalate { .. });
     if case.assessments.iter().any(|a| asks(&a.disposition)) {
         let agreed = case

@@ -47,9 +47,11 @@ fn a_request_with_a_ticket_is_triaged_and_each_member_reads_its_own_copy() {
     let view = world.view(id);
     assert_eq!(view.state, State::Triage);
     assert_eq!(view.awaited.len(), 6, "all members: {:?}", view.awaited);
+
     let last = kinds(&world).split_off(kinds(&world).len() - 3);
     let logged = [LeafKind::Request, LeafKind::Order, LeafKind::Selection];
     assert_eq!(last, logged);
+
     for (role, slot) in members() {
         let name = member_name(role, slot);
         let order = query::order_for(&world.store, id, role, &name)
@@ -59,6 +61,7 @@ fn a_request_with_a_ticket_is_triaged_and_each_member_reads_its_own_copy() {
         let waiting = query::awaiting_assessment(&world.store, role, slot, 9).unwrap();
         assert_eq!(waiting, [(id, 1)]);
     }
+
     let stranger = query::order_for(&world.store, id, Role::Workflow, &name("vault-1")).unwrap();
     assert_eq!(stranger, None);
 
@@ -69,6 +72,7 @@ fn a_request_with_a_ticket_is_triaged_and_each_member_reads_its_own_copy() {
             State::Triage
         );
     }
+
     assert_eq!(
         world.assess(id, Role::LegalReview, 3, Says::Review),
         State::Triage
@@ -77,11 +81,14 @@ fn a_request_with_a_ticket_is_triaged_and_each_member_reads_its_own_copy() {
         world.assess(id, Role::LegalReview, 1, Says::Review),
         State::InReview
     );
+
     let slot = slot(3);
     let waiting = query::awaiting_assessment(&world.store, Role::LegalReview, slot, 9).unwrap();
     assert!(waiting.is_empty(), "who has assessed is not asked");
+
     world.approve(id);
     assert_eq!(world.view(id).state, State::Approved);
+
     // After the approval, an approver may still log a refusal with a code, but no other assessment.
     let refuse = Says::Refuse {
         rule: 0,
@@ -92,6 +99,7 @@ fn a_request_with_a_ticket_is_triaged_and_each_member_reads_its_own_copy() {
         State::Approved
     );
     assert_eq!(kinds(&world).last(), Some(&LeafKind::Assessment));
+
     let assessment = world.assessment(id, Role::Workflow, 1, Says::Escalate { rule: 12 });
     let turn = 1;
     let body = CommandBody::Assess { assessment, turn };
@@ -134,18 +142,23 @@ fn more_reviewers_are_asked_where_t_members_of_each_role_state_it() {
                 world.by("member", CommandBody::Assess { assessment, turn });
             }
         }
+
         world.approve(id);
         assert_eq!(world.view(id).state, expected, "{stating} members state it");
         if expected == State::Approved {
             continue;
         }
+
         let more = [Role::Workflow, Role::LegalReview].map(|role| Awaited::Approvals(role, 1));
         assert_eq!(world.view(id).awaited, more);
         let mut refused = world.clone();
+
         for role in Role::ALL {
             world.decide(id, role, 3, Decision::Approve);
         }
+
         assert_eq!(world.view(id).state, State::Approved);
+
         // If all three reviewers must approve, a single refusal is enough to refuse the request.
         let overbroad = Decision::Refuse(RefusalCode::Overbroad);
         refused.decide(id, Role::Workflow, 3, overbroad);
@@ -161,21 +174,25 @@ fn a_member_says_in_the_log_why_it_answers_no_request_without_an_order() {
         rule: 0,
         code: RefusalCode::Authenticity,
     };
+
     let said = |world: &World, says| CommandBody::RefuseRequest {
         assessment: world.assessment(id, Role::Workflow, 2, says),
     };
     let early = said(&world, refuse);
     illegal(world.by("member", early), State::InReview);
     world.approve(id);
+
     let praise = said(&world, Says::Review);
     illegal(world.by("member", praise), State::Approved);
     let mut forged = world.assessment(id, Role::Workflow, 2, refuse);
     forged.slot = slot(1);
+
     let body = CommandBody::RefuseRequest { assessment: forged };
     let role = Role::Workflow;
     let slot = slot(1);
     let refused = rejected(world.by("member", body));
     assert_eq!(refused, CaseRejection::Member { role, slot }.into());
+
     let body = said(&world, refuse);
     world.by("member", body);
     assert_eq!(kinds(&world).last(), Some(&LeafKind::Assessment));
@@ -193,20 +210,24 @@ fn copies_that_do_not_reach_every_member_are_refused() {
     let copies = Rejection::from(RequestRejection::Copies);
     let mut missing = order(&world);
     missing.documents.pop();
+
     let mut twice = order(&world);
     twice.documents[1] = twice.documents[0].clone();
     let mut other = order(&world);
     other.documents[5].digest = Digest([1; 32]);
+
     let mut unknown = order(&world);
     for copy in &mut unknown.documents {
         copy.certificate.0[0] ^= 1;
     }
+
     let mut none = order(&world);
     none.documents.clear();
     for order in [missing, twice, other, unknown, none] {
         let body = CommandBody::Enter(Entry::Order(Box::new(order)));
         assert_eq!(rejected(world.by("intake-1", body)), copies);
     }
+
     let mut foreign = order(&world);
     foreign.ticket.as_mut().unwrap().authority = name("another");
     let body = CommandBody::Enter(Entry::Order(Box::new(foreign)));
@@ -229,6 +250,7 @@ fn refusals_end_a_request_when_one_role_cannot_agree_any_more() {
         world.assess(id, Role::LegalReview, 2, refuse),
         State::Refused
     );
+
     let view = world.view(id);
     assert_eq!(view.refusal, Some(RefusalCode::Authenticity));
     assert_eq!(kinds(&world).last(), Some(&LeafKind::Refusal));
@@ -241,12 +263,14 @@ fn an_incomplete_order_is_corrected_by_the_next_generation_or_lapses() {
     let (mut world, id) = triaged(TicketPriority::Routine);
     let misses = Says::Incomplete { rule: 9 };
     world.assess_all(id, misses);
+
     let view = world.view(id);
     assert_eq!(view.state, State::Incomplete);
     let due = world
         .now
         .plus(Duration::from_secs(TERMS.correct_within_s.into()));
     assert_eq!(view.awaited, [Awaited::Correction(due)]);
+
     let mut uncorrected = world.clone();
     let corrected = world.enter(1, Some(ticket(TicketPriority::Routine)), |request| {
         request.generation = 2;
@@ -258,6 +282,7 @@ fn an_incomplete_order_is_corrected_by_the_next_generation_or_lapses() {
     uncorrected.now = due;
     assert_eq!(uncorrected.view(id).state, State::Lapsed, "by time alone");
     assert_eq!(query::next_timer(&uncorrected.store).unwrap(), Some(due));
+
     uncorrected.by("vault-1", CommandBody::PassTime);
     assert_eq!(kinds(&uncorrected).last(), Some(&LeafKind::Recall));
     assert_eq!(query::next_timer(&uncorrected.store).unwrap(), None);
@@ -269,6 +294,7 @@ fn the_enforcing_authority_clears_objects_or_lets_its_window_pass() {
     world.assess_all(id, Says::HoldForAuthority);
     assert_eq!(world.view(id).state, State::HeldForAuthority);
     assert_eq!(world.view(id).awaited, [Awaited::Notification]);
+
     world.stated(id, "intake-2", Stated::Notified);
     let until = world.now.plus(Duration::from_secs(TERMS.window_s.into()));
     let mut objected = world.clone();
@@ -277,6 +303,7 @@ fn the_enforcing_authority_clears_objects_or_lets_its_window_pass() {
     // The approvers must assess again, because a later rule may still require the rights panel.
     let state = world.stated(id, "intake-2", Stated::EnforcingCleared);
     assert_eq!(state, State::Triage);
+
     world.assess_all(id, Says::Review);
     assert_eq!(world.view(id).state, State::InReview);
 
@@ -292,9 +319,11 @@ fn the_enforcing_authority_clears_objects_or_lets_its_window_pass() {
         State::HeldForAuthority,
         "on no clock yet"
     );
+
     passed.wait(10);
     passed.by("vault-1", CommandBody::PassTime);
     assert_eq!(passed.view(id).state, State::Triage);
+
     let waiting = query::awaiting_assessment(&passed.store, Role::Workflow, slot(1), 9).unwrap();
     assert_eq!(waiting, [(id, 3)]);
 }
@@ -308,6 +337,7 @@ fn a_distrusted_clearance_can_be_stated_by_another_person() {
     world.seat_panel();
     world.assess_all(id, Says::HoldForAuthority);
     world.stated(id, "intake-2", Stated::Notified);
+
     let cleared = |world: &mut World, by: &str| world.vouch(id, by, Stated::EnforcingCleared);
     for (by, expected) in [
         ("intake-1", CaseRejection::OwnRequest(name("intake-1"))),
@@ -315,6 +345,7 @@ fn a_distrusted_clearance_can_be_stated_by_another_person() {
     ] {
         assert_eq!(rejected(cleared(&mut world, by)), expected.into());
     }
+
     assert_eq!(world.view(id).state, State::HeldForAuthority);
 
     for (by, believed) in [("intake-3", false), ("panel-1", true)] {
@@ -324,6 +355,7 @@ fn a_distrusted_clearance_can_be_stated_by_another_person() {
             "{outcome:?}"
         );
         assert_eq!(world.view(id).state, State::Triage, "the members look");
+
         let (says, state) = if believed {
             (Says::Review, State::InReview)
         } else {
@@ -340,19 +372,23 @@ fn one_member_asks_for_the_panel_whose_quorum_sends_the_request_back() {
     world.seat_panel();
     world.assess_all(id, Says::Review);
     assert_eq!(world.view(id).state, State::InReview);
+
     let speech = Says::Escalate { rule: 12 };
     assert_eq!(
         world.assess(id, Role::Workflow, 3, speech),
         State::Escalated
     );
+
     let late = rejected(world.decide(id, Role::Workflow, 1, Decision::Approve));
     let state = State::Escalated;
     assert_eq!(late, DecisionRejection::NotInReview { state }.into());
+
     let mut refused = world.clone();
 
     assert_eq!(world.panel(id, 1, Decision::Approve), State::Escalated);
     assert_eq!(world.view(id).awaited, [Awaited::Panel(1)]);
     assert_eq!(world.panel(id, 3, Decision::Approve), State::InReview);
+
     // The panel never approves a request, and a person who decided on the panel cannot also decide
     // as a reviewer.
     let statement = world.statement(id, Role::Workflow, 1);
@@ -363,12 +399,14 @@ fn one_member_asks_for_the_panel_whose_quorum_sends_the_request_back() {
         twice,
         DecisionRejection::PanelPerson(name("panel-1")).into()
     );
+
     world.approve(id);
     assert_eq!(world.view(id).state, State::Approved);
 
     let political = Decision::Refuse(RefusalCode::PoliticalOffence);
     assert_eq!(refused.panel(id, 1, political), State::Escalated);
     assert_eq!(refused.panel(id, 2, political), State::Refused);
+
     let code = Some(RefusalCode::PoliticalOffence);
     assert_eq!(refused.view(id).refusal, code);
 }
@@ -398,12 +436,14 @@ fn a_validation_on_paper_takes_two_people_and_the_registered_contact() {
         Stated::Validated(Box::new(validation))
     };
     let genuine = || on_paper("judge", order, REGISTERED);
+
     let disclosed = |is_signed: bool, is_upgraded: bool| {
         let mut world =
             stocked_among(&[("judge", IssuerKind::Judge), ("police", IssuerKind::Police)]);
         if is_upgraded {
             world.adopt();
         }
+
         let mut ticket = ticket(TicketPriority::Emergency);
         ticket.signature = ticket.signature.filter(|_| is_signed);
         let id = world.enter(1, Some(ticket), |_| {});
@@ -412,6 +452,7 @@ fn a_validation_on_paper_takes_two_people_and_the_registered_contact() {
         world.disclose(id);
         (world, id)
     };
+
     for (is_signed, is_upgraded, stated) in [
         (true, true, genuine()),
         (false, false, genuine()),
@@ -427,13 +468,16 @@ fn a_validation_on_paper_takes_two_people_and_the_registered_contact() {
     let (mut world, id) = disclosed(false, true);
     let refused = rejected(world.vouch(id, "intake-2", on_paper("police", order, REGISTERED)));
     assert_eq!(refused, CaseRejection::Validator(name("police")).into());
+
     world.stated(id, "intake-2", genuine());
     world.wait(1);
     illegal(world.say(id, "intake-2", genuine()), State::Disclosed);
+
     let mut alone = world.clone();
     let mut signed = world.clone();
     signed.stated(id, "intake-2", validated(order, &edge_key("judge")));
     world.stated(id, "intake-3", genuine());
+
     for (world, state) in [
         (&mut alone, State::Recalled),
         (&mut signed, State::Disclosed),
@@ -450,17 +494,21 @@ fn an_emergency_is_validated_afterwards_or_recalled() {
     let order = world.view(id).case.unwrap().ticket.order;
     let own = rejected(world.say(id, "intake-1", called_back()));
     assert_eq!(own, CaseRejection::OwnRequest(name("intake-1")).into());
+
     world.stated(id, "intake-2", called_back());
     world.assess_all(id, Says::Review);
     world.approve(id);
     world.disclose(id);
     assert_eq!(world.view(id).state, State::Disclosed);
+
     let due = START_OF_CASE.plus(Duration::from_secs(URGENT.validate_within_s.into()));
     let awaited = [Awaited::Recipient, Awaited::Validation(due)];
     assert_eq!(world.view(id).awaited, awaited);
+
     let mut missed = world.clone();
 
     let validation = |order| validated(order, &edge_key("judge"));
+
     // One validation is for another order, and the other is signed by an unregistered key.
     let other = validation(Digest([1; 32]));
     let forged = validated(order, &edge_key("mallory"));
@@ -468,9 +516,11 @@ fn an_emergency_is_validated_afterwards_or_recalled() {
         let refused = rejected(world.say(id, "intake-2", wrong));
         assert_eq!(refused, CaseRejection::Validation.into());
     }
+
     world.stated(id, "intake-2", validation(order));
     world.now = due;
     assert_eq!(world.view(id).state, State::Disclosed);
+
     illegal(
         world.say(id, "intake-3", validation(order)),
         State::Disclosed,
@@ -479,6 +529,7 @@ fn an_emergency_is_validated_afterwards_or_recalled() {
     missed.now = due;
     assert_eq!(missed.view(id).state, State::Recalled);
     missed.by("vault-1", CommandBody::PassTime);
+
     let last = query::leaves(&missed.store, 0, 1000)
         .unwrap()
         .pop()
@@ -530,10 +581,12 @@ fn colleagues_and_police_validate_no_emergency() {
     let id = world.enter(1, Some(ticket(TicketPriority::Emergency)), |_| {});
     let order = world.view(id).case.unwrap().ticket.order;
     let by = |authority| validated_by(authority, order, &edge_key(authority));
+
     for colleague in ["parquet-lyon", "police-lyon"] {
         let refused = rejected(world.vouch(id, "intake-2", by(colleague)));
         assert_eq!(refused, CaseRejection::Validator(name(colleague)).into());
     }
+
     let outcome = world.vouch(id, "intake-2", by("judge"));
     assert!(
         matches!(outcome, Outcome::StateChanged { .. }),
@@ -554,6 +607,7 @@ fn several_authorities_can_validate_one_order() {
     let order = world.view(id).case.unwrap().ticket.order;
     let by = |authority| validated_by(authority, order, &edge_key(authority));
     let [first, second] = ["tribunal-paris", "court-paris"].map(by);
+
     world.adopt();
     for validation in [first.clone(), second] {
         let outcome = world.vouch(id, "intake-2", validation);
@@ -562,6 +616,7 @@ fn several_authorities_can_validate_one_order() {
             "{outcome:?}"
         );
     }
+
     illegal(world.vouch(id, "intake-3", first), State::Triage);
 }
 
@@ -587,10 +642,12 @@ fn notice_closes_annulment_recalls_and_withdrawal_ends_before_disclosure() {
         State::Triage,
     );
     illegal(world.say(id, "intake-2", Stated::Annulled), State::Triage);
+
     let mut withdrawn = world.clone();
     let state = withdrawn.stated(id, "intake-2", Stated::Withdrawn);
     assert_eq!(state, State::Withdrawn);
     assert_eq!(kinds(&withdrawn).last(), Some(&LeafKind::Recall));
+
     illegal(
         withdrawn.say(id, "intake-3", Stated::Withdrawn),
         State::Withdrawn,
@@ -603,12 +660,14 @@ fn notice_closes_annulment_recalls_and_withdrawal_ends_before_disclosure() {
         world.say(id, "intake-2", Stated::Withdrawn),
         State::Disclosed,
     );
+
     let body = CommandBody::RecordDelivery {
         request: id,
         count: 1,
     };
     world.by("desk", body);
     assert_eq!(world.view(id).awaited[0], Awaited::Notice);
+
     let state = world.stated(id, "intake-2", Stated::NoticeSettled);
     assert_eq!(state, State::Closed);
     let state = world.stated(id, "intake-3", Stated::Annulled);
@@ -620,6 +679,7 @@ fn outsiders_statements_and_stale_assessments_are_rejected() {
     let (mut world, id) = triaged(TicketPriority::Routine);
     let stranger = rejected(world.say(id, "stranger", Stated::Withdrawn));
     assert_eq!(stranger, CaseRejection::Person(name("stranger")).into());
+
     let statement = world.case_statement(id, "intake-2", Stated::Withdrawn);
     let statement = Box::new(statement);
     let relayed = rejected(world.by("intake-1", CommandBody::StateCase { statement }));
@@ -628,6 +688,7 @@ fn outsiders_statements_and_stale_assessments_are_rejected() {
     let assessment = world.assessment(id, Role::Workflow, 1, Says::Review);
     let mut other = world.assessment(id, Role::Workflow, 2, Says::Review);
     other.slot = slot(3);
+
     let role = Role::Workflow;
     let turn = 1;
     let body = CommandBody::Assess {
@@ -655,12 +716,15 @@ fn a_call_is_judged_before_a_correction_is_asked_for() {
             .iter()
             .any(|party| matches!(party, Awaited::Correction(_)))
     };
+
     world.assess_all(id, lacks_call);
     assert!(asks(&world));
     world.stated(id, "intake-2", called_back());
+
     let view = world.view(id);
     assert!(!asks(&world), "{:?}", view.awaited);
     assert!(matches!(view.awaited[0], Awaited::Assessment(..)));
+
     // The approvers do not accept the call-back.
     world.wait(1);
     world.assess_all(id, lacks_call);
@@ -676,6 +740,7 @@ fn members_that_state_other_terms_do_not_count_together() {
         world.assess(id, role, 1, Says::Review);
         let mut unsigned = world.assessment(id, role, 2, Says::Review);
         unsigned.terms.panel = 0;
+
         let key = identity(role, slot(2));
         let assessment = bailiwick_envelope::assessment::Assessment::sign(unsigned, &key);
         world.by(
@@ -686,6 +751,7 @@ fn members_that_state_other_terms_do_not_count_together() {
             },
         );
     }
+
     assert_eq!(world.view(id).state, State::Triage);
     world.assess(id, Role::Workflow, 3, Says::Review);
     assert_eq!(
@@ -708,6 +774,7 @@ fn repeated_statements_and_assessments_are_logged_once() {
     let first = world.say(id, "intake-2", called_back());
     let leaves = query::log_size(&world.store).unwrap();
     assert_eq!(world.say(id, "intake-2", called_back()), first);
+
     let assessment = world.assessment(id, Role::Workflow, 1, Says::Review);
     let body = CommandBody::Assess {
         assessment,
@@ -716,6 +783,7 @@ fn repeated_statements_and_assessments_are_logged_once() {
     let first = world.by("member", body.clone());
     assert_eq!(world.by("member", body), first);
     assert_eq!(query::log_size(&world.store).unwrap(), leaves + 1);
+
     let unknown = RequestId([7; 32]);
     let assessment = world.assessment(unknown, Role::Workflow, 1, Says::Review);
     let refused = rejected(world.by(
@@ -733,10 +801,12 @@ fn only_its_author_signs_the_transcription_of_an_unsigned_order() {
     let mut world = stocked();
     let mut unsigned = ticket(TicketPriority::Routine);
     unsigned.signature = None;
+
     let id = world.enter(1, Some(unsigned), |_| {});
     let turn = world.turn(id);
     let refused = rejected(world.say(id, "intake-2", Stated::Transcribed));
     assert_eq!(refused, CaseRejection::Person(name("intake-2")).into());
+
     world.say(id, "intake-1", Stated::Transcribed);
     assert_eq!(world.turn(id), turn + 1, "the members look again");
     let statement = Box::new(world.view(id).case.unwrap().statements.remove(0));

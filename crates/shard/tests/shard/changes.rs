@@ -102,26 +102,32 @@ fn a_policy_takes_two_persons_and_a_day() {
         refused(confirm(&mut world, "operator-2", &next)),
         ChangeRejection::Unknown(next.id())
     );
+
     propose(&mut world, "operator-1", &next);
     let same = refused(confirm(&mut world, "operator-1", &next));
     assert_eq!(same, ChangeRejection::SamePerson(name("operator-1")));
+
     let again = refused(propose(&mut world, "operator-2", &next));
     assert_eq!(
         again,
         ChangeRejection::Proposed(name("operator-1")),
         "a proposal is no confirmation"
     );
+
     let takes_effect_at = change(&mut world, &next);
     assert_eq!(takes_effect_at, world.now.plus(COOL_DOWN));
     world.now = Timestamp(takes_effect_at.0 - 1);
     assert!(!query::must_settle(&world.store, world.now).unwrap());
+
     settle(&mut world);
     assert_eq!(version(&world), 1, "not a moment earlier");
     world.now = takes_effect_at;
     assert!(query::must_settle(&world.store, world.now).unwrap());
+
     settle(&mut world);
     assert_eq!(version(&world), 2);
     assert_eq!(query::policy(&world.store).unwrap(), Some(policy(2, 400)));
+
     let older = refused(propose(
         &mut world,
         "operator-1",
@@ -163,6 +169,7 @@ fn an_enrolment_needs_a_call_back_and_a_suspension_is_immediate() {
         panic!("an authority");
     };
     unheard.callback = None;
+
     let nobody_rang = refused(propose(
         &mut world,
         "operator-1",
@@ -172,9 +179,11 @@ fn an_enrolment_needs_a_call_back_and_a_suspension_is_immediate() {
         matches!(nobody_rang, ChangeRejection::CallBack { .. }),
         "{nobody_rang}"
     );
+
     let enrolled = enrolment(&world, &court);
     world.now = change(&mut world, &enrolled);
     settle(&mut world);
+
     let row = query::authority(&world.store, &court.name)
         .unwrap()
         .unwrap();
@@ -187,10 +196,12 @@ fn an_enrolment_needs_a_call_back_and_a_suspension_is_immediate() {
     // effect at once, and the earlier change does not lift it.
     let mut more = court.clone();
     more.officers.push(entry("other", "zoe").officers.remove(0));
+
     let more = enrolment(&world, &more);
     let later = change(&mut world, &more);
     let mut suspended = court.clone();
     suspended.status = AuthorityStatus::Suspended;
+
     let suspension = Change::Authority(AuthorityStatement {
         name: court.name.clone(),
         entry: suspended.to_bytes(),
@@ -198,10 +209,12 @@ fn an_enrolment_needs_a_call_back_and_a_suspension_is_immediate() {
         callback: None,
     });
     assert_eq!(change(&mut world, &suspension), world.now);
+
     let leaf = query::leaves(&world.store, query::log_size(&world.store).unwrap() - 1, 1).unwrap();
     assert_eq!(leaf[0].content.kind(), LeafKind::AuthorityChange);
     world.now = later;
     settle(&mut world);
+
     let row = query::authority(&world.store, &court.name)
         .unwrap()
         .unwrap();

@@ -34,6 +34,7 @@ pub fn ended(world: &mut World, reason: &str) -> Continuation {
         reason: reason.clone(),
     };
     assert_eq!(world.by("operator", body), Outcome::Accepted);
+
     let now = query::shard_info(&world.store).unwrap().unwrap();
     assert_ne!(now.origin, info.origin);
     Continuation {
@@ -74,6 +75,7 @@ fn a_log_goes_on_when_both_committees_have_signed_and_not_before() {
     let mut session = world.open("edge-1", 1);
     let records = world.records_of(1, 4);
     world.append(&mut session, records);
+
     let void = world.submitted(1, 1);
     world.approve(void);
     let continuation = ended(&mut world, "a fire");
@@ -83,6 +85,7 @@ fn a_log_goes_on_when_both_committees_have_signed_and_not_before() {
     let request = world.request(1, 2);
     assert_eq!(world.submit(&request), closed);
     assert_eq!(world.by("operator", CommandBody::Unfreeze), closed);
+
     let reason = "again".to_owned();
     assert_eq!(
         world.by("operator", CommandBody::BeginAnew { reason }),
@@ -97,6 +100,7 @@ fn a_log_goes_on_when_both_committees_have_signed_and_not_before() {
             Outcome::Accepted
         );
     }
+
     let mut other = continuation.clone();
     other.before.cosigned.leaves += 1;
     for (said, number) in [(&continuation, 1), (&continuation, 1), (&other, 2)] {
@@ -106,11 +110,13 @@ fn a_log_goes_on_when_both_committees_have_signed_and_not_before() {
         );
         assert_eq!(world.submit(&request), closed);
     }
+
     other.before.kept.leaves += 1;
     assert_eq!(
         sign(&mut world, &other, Role::LegalReview, 2),
         rejected(ContinuationRejection::Other)
     );
+
     let forged = continuation.sign(
         Role::LegalReview,
         slot(2),
@@ -120,6 +126,7 @@ fn a_log_goes_on_when_both_committees_have_signed_and_not_before() {
         continuation: Box::new(continuation.clone()),
         signature: forged,
     };
+
     let role = Role::LegalReview;
     let at = slot(2);
     assert_eq!(
@@ -131,6 +138,7 @@ fn a_log_goes_on_when_both_committees_have_signed_and_not_before() {
         sign(&mut world, &continuation, Role::LegalReview, 2),
         Outcome::Accepted
     );
+
     let expected = [
         "genesis",
         "continuation",
@@ -142,6 +150,7 @@ fn a_log_goes_on_when_both_committees_have_signed_and_not_before() {
         "freeze",
     ];
     assert_eq!(kinds(&world), expected);
+
     let leaves = query::leaves(&world.store, 0, 2).unwrap();
     let LeafContent::Continuation(signed) = &leaves[1].content else {
         panic!("the second leaf is the continuation");
@@ -149,6 +158,7 @@ fn a_log_goes_on_when_both_committees_have_signed_and_not_before() {
     assert_eq!(signed.continuation, continuation);
     assert_eq!(signed.signatures.len(), 5);
     assert_eq!(world.newest_certificate().leaf_index, 2);
+
     // A signature that arrives after the quorum changes nothing.
     assert_eq!(
         sign(&mut world, &continuation, Role::LegalReview, 3),
@@ -164,6 +174,7 @@ fn a_log_goes_on_when_both_committees_have_signed_and_not_before() {
         Outcome::Accepted
     );
     assert_eq!(query::request(&world.store, void, world.now).unwrap(), None);
+
     let records = world.records_of(1, 2);
     world.append(&mut session, records);
     let again = world.submitted(1, 2);
@@ -181,15 +192,18 @@ fn a_new_log_says_which_blocks_are_stored() {
         if is_adopted {
             world.adopt();
         }
+
         write(&mut world, &[1], 1);
         world.submitted(1, 1);
         assert!(kinds(&world).contains(&"stored"));
+
         let continuation = ended(&mut world, "a fire");
         for role in Role::ALL {
             for number in [1, 2] {
                 sign(&mut world, &continuation, role, number);
             }
         }
+
         world.by("operator", CommandBody::Unfreeze);
         world.submitted(1, 2);
         let kinds = kinds(&world);
@@ -208,15 +222,18 @@ fn destroyed_keys_do_not_come_back_with_a_new_log() {
     write(&mut world, &[1], 1);
     world.now = due.1;
     settle(&mut world);
+
     for number in [1, 2] {
         erase(&mut world, due, Role::Workflow, number);
     }
+
     let continuation = ended(&mut world, "a fire");
     for role in Role::ALL {
         for number in [1, 2] {
             sign(&mut world, &continuation, role, number);
         }
     }
+
     world.by("operator", CommandBody::Unfreeze);
     assert_eq!(found(&mut world, 1, 1), 0);
 }
@@ -232,6 +249,7 @@ fn a_finished_period_stays_finished_in_a_second_new_log() {
     world.now = due.1;
     settle(&mut world);
     erase(&mut world, due, Role::Workflow, 1);
+
     let go_on = |world: &mut World, reason| {
         let continuation = ended(world, reason);
         for role in Role::ALL {
@@ -243,11 +261,13 @@ fn a_finished_period_stays_finished_in_a_second_new_log() {
     };
     go_on(&mut world, "a fire");
     assert!(settle(&mut world) > 0, "its members are told again");
+
     for role in Role::ALL {
         for number in [1, 2, 3] {
             erase(&mut world, due, role, number);
         }
     }
+
     settle(&mut world);
     assert_eq!(kept(&world, 1), 0);
     go_on(&mut world, "another fire");
@@ -280,18 +300,22 @@ fn requests_in_a_new_log_protect_their_records() {
     write(&mut world, &[1], 1);
     world.submitted(1, 1);
     assert_eq!(sweep(&mut world), 0);
+
     let continuation = ended(&mut world, "a fire");
     for role in Role::ALL {
         for number in [1, 2] {
             sign(&mut world, &continuation, role, number);
         }
     }
+
     let unfrozen = world.by("operator", CommandBody::Unfreeze);
     assert_eq!(unfrozen, Outcome::Accepted);
     world.now = START.plus(DAY * 364);
+
     let mut request = world.request(1, 2);
     request.scope[0].from = Minute(0);
     request.not_after = world.now.plus(DAY * 10);
+
     let logged = world.submit(&request);
     assert!(matches!(logged, Outcome::RequestLogged { .. }));
     world.now = START.plus(DAY * 366);
@@ -307,6 +331,7 @@ fn requests_of_an_ended_log_keep_no_keys() {
         let (_, erase_by) = first_period(&trio.groups[0]);
         let mut request = trio.request(&[0, 1]);
         request.not_after = erase_by.plus(DAY / 2);
+
         let parted = trio.parted(&request, &[0, 1]);
         let logged = trio.submit(&parted);
         assert!(
@@ -319,6 +344,7 @@ fn requests_of_an_ended_log_keep_no_keys() {
             settle(&mut home);
             closings(&home).pop().expect("the period is closed").holds
         };
+
         let mut home = trio.groups[0].clone();
         assert_eq!(holds_at_the_end(home.clone()).len(), 1);
         let continuation = ended(&mut home, "a fire");
@@ -327,6 +353,7 @@ fn requests_of_an_ended_log_keep_no_keys() {
                 sign(&mut home, &continuation, role, number);
             }
         }
+
         home.by("operator", CommandBody::Unfreeze);
         assert_eq!(holds_at_the_end(home), []);
     });

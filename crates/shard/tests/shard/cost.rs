@@ -106,6 +106,7 @@ fn a_record_costs_three_puts_and_one_get() {
     let records = world.records_of(1, 4096);
     let block = session.block(world.now, records);
     let command = world.command("edge-1", append(&block));
+
     let mut store = CountingStore {
         inner: world.store.clone(),
         ..CountingStore::default()
@@ -115,11 +116,13 @@ fn a_record_costs_three_puts_and_one_get() {
     let elapsed = begin.elapsed();
     let outcome = Outcome::from_bytes(&outcome).unwrap();
     assert_eq!(outcome, Outcome::BlockStored(BlockStored::default()));
+
     // Each block also writes 4 rows: the state, session, manifest and statistics. It reads 13: the
     // state, the session's place and row, the edge and whether it is stolen, the partitions, the
     // statistics, the digest of earlier blocks, the adopted version, the key period,
     // the latest tombstone, the open loss and the group's size at the start of the day.
     assert_eq!((store.puts, store.gets.get()), (3 * 4096 + 4, 4096 + 13));
+
     let bytes = store.bytes as f64 / 4096.0;
     assert!(bytes < 230.0, "{bytes} bytes of keys and values a record");
     let micros = elapsed.as_secs_f64() * 1e6 / 4096.0;
@@ -129,6 +132,7 @@ fn a_record_costs_three_puts_and_one_get() {
     // another row, and the block updates their count. The day's first block also stores the
     // group's size. The period's queue for the sweep gets a row for each kind of record, and its state.
     world.adopt();
+
     let mut store = CountingStore {
         inner: world.store.clone(),
         ..CountingStore::default()
@@ -148,6 +152,7 @@ fn a_further_partitions_block_costs_a_leaf() {
     let records = world.records_of(number.unwrap(), 4096);
     let block = session.block(world.now, records);
     let command = world.command("edge-1", append(&block));
+
     let mut store = CountingStore {
         inner: world.store.clone(),
         ..CountingStore::default()
@@ -155,6 +160,7 @@ fn a_further_partitions_block_costs_a_leaf() {
     let outcome = bailiwick_shard::apply(&mut store, world.now, &command).unwrap();
     let outcome = Outcome::from_bytes(&outcome).unwrap();
     assert_eq!(outcome, Outcome::BlockStored(BlockStored::default()));
+
     let more = store.puts - (3 * 4096 + 4);
     assert!((3..=8).contains(&more), "{more} more puts");
 }
@@ -200,6 +206,7 @@ fn highest_command_cost(world: &mut World, salt: u8) -> usize {
     let Outcome::RequestLogged { request: id, .. } = outcome else {
         panic!("{outcome:?}");
     };
+
     let assessment = world.assessment(id, Role::Workflow, 3, Says::Review);
     let (assess, _) = cost_of(
         world,
@@ -209,11 +216,13 @@ fn highest_command_cost(world: &mut World, salt: u8) -> usize {
             turn: 1,
         },
     );
+
     world.assess_all(id, Says::Review);
     let statement = world.statement(id, Role::Workflow, 1);
     let approval = Approval::sign(statement, &reviewer(Role::Workflow, slot(1)));
     let (decide, outcome) = cost_of(world, "anna", decide(approval));
     assert!(matches!(outcome, Outcome::Decided { .. }), "{outcome:?}");
+
     let (pass, _) = cost_of(world, "vault-1", CommandBody::PassTime);
     submit.max(assess).max(decide).max(pass)
 }

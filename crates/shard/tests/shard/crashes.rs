@@ -25,22 +25,27 @@ fn ended() -> (World, usize) {
     let mut world = World::governed();
     let due = first_period(&world);
     write(&mut world, &[1, 2], 1);
+
     let mut hold = order(&world, 2, 1);
     hold.scope[0].from = Minute(0);
     place(&mut world, &hold);
     agree(&mut world, hold.id(), HoldAction::Place, hold.expires_at);
+
     let begun = world.history.len();
     world.now = due.1;
     settle(&mut world);
+
     let held = closings(&world)[0].holds[0];
     for role in Role::ALL {
         for number in [1, 2] {
             world.by("member", keep(due.0, &held, role, number));
         }
     }
+
     for number in 1..=3 {
         erase(&mut world, due, Role::Workflow, number);
     }
+
     settle(&mut world);
     assert_eq!(kept(&world, 2), 6, "the hold keeps them");
     world.now = hold.expires_at;
@@ -100,6 +105,7 @@ fn a_crash_at_every_write_of_a_periods_end_loses_nothing() {
     let (before, commands) = world.history.split_at(begun);
     let mut replica = restore(&[]);
     run(&mut replica, before);
+
     let mut states = vec![dump(&replica)];
     for command in commands {
         run(&mut replica, std::slice::from_ref(command));
@@ -109,6 +115,7 @@ fn a_crash_at_every_write_of_a_periods_end_loses_nothing() {
     let (disk, store) = prepared(&states[0]);
     let first = disk.operations();
     assert_eq!(go_on(&store, commands), commands.len());
+
     let writes = disk.operations() - first;
     assert!(writes > commands.len() as u64, "{writes}");
     for cut in 0..writes {
@@ -116,11 +123,13 @@ fn a_crash_at_every_write_of_a_periods_end_loses_nothing() {
         disk.fail_power_after(cut);
         let done = go_on(&store, commands);
         drop(store);
+
         for crash in [SimulatedDisk::kill_process, SimulatedDisk::crash_torn] {
             let disk = disk.fork();
             crash(&disk);
             let store = open(&disk);
             let found = dump(&store.read());
+
             // The interrupted command must be applied either completely or not at all.
             let under_way = states[done..]
                 .iter()
@@ -129,10 +138,12 @@ fn a_crash_at_every_write_of_a_periods_end_loses_nothing() {
             let Some(under_way) = under_way else {
                 panic!("neither {done} commands nor one more, after {cut} of {writes} writes");
             };
+
             // A restarted vault also applies the rest of its log before its next checkpoint.
             for (stamp, command) in &commands[done + under_way..] {
                 store.write(|rows| apply(rows, *stamp, command)).unwrap();
             }
+
             store.checkpoint().unwrap();
             assert_eq!(Some(&dump(&store.read())), states.last());
         }

@@ -34,16 +34,19 @@ fn both_roles_must_reach_their_threshold() {
         world.decide(id, Role::Workflow, number, Decision::Approve);
         assert_eq!(world.view(id).state, RequestState::InReview);
     }
+
     world.decide(id, Role::LegalReview, 2, Decision::Approve);
     assert_eq!(world.view(id).state, RequestState::InReview);
     world.decide(id, Role::LegalReview, 3, Decision::Approve);
     assert_eq!(world.view(id).state, RequestState::Approved);
+
     // A late approval is accepted, so that its approver may release too. A late refusal is
     // rejected, because only a recall stops an approved request.
     let refuse = Decision::Refuse(RefusalCode::Overbroad);
     let state = RequestState::Approved;
     let late = rejected(world.decide(id, Role::LegalReview, 1, refuse));
     assert_eq!(late, DecisionRejection::NotInReview { state }.into());
+
     let late = world.decide(id, Role::LegalReview, 1, Decision::Approve);
     assert!(matches!(late, Outcome::Decided { .. }));
     let role = Role::LegalReview;
@@ -61,18 +64,22 @@ fn a_request_is_refused_for_good_when_approval_is_impossible() {
         Decision::Refuse(RefusalCode::Overbroad),
     );
     assert_eq!(world.view(id).state, RequestState::InReview);
+
     world.decide(
         id,
         Role::LegalReview,
         2,
         Decision::Refuse(RefusalCode::PoliticalOffence),
     );
+
     let view = world.view(id);
     assert_eq!(view.state, RequestState::Refused);
     assert_eq!(view.refusal, Some(RefusalCode::PoliticalOffence));
+
     let state = RequestState::Refused;
     let late = rejected(world.decide(id, Role::Workflow, 1, Decision::Approve));
     assert_eq!(late, DecisionRejection::NotInReview { state }.into());
+
     let last = query::leaves(&world.store, query::log_size(&world.store).unwrap() - 1, 1).unwrap();
     assert_eq!(last[0].content.kind().as_str(), "refusal");
 }
@@ -114,11 +121,13 @@ fn without_an_order_nothing_is_approved_where_the_policy_judges_orders() {
     let records = world.records_of(1, 4);
     world.append(&mut session, records);
     world.by("vault-1", CommandBody::OpenReportPeriod);
+
     let id = world.submitted(1, 1);
     for (role, number) in [(Role::Workflow, 1), (Role::LegalReview, 2)] {
         let refused = rejected(world.decide(id, role, number, Decision::Approve));
         assert_eq!(refused, DecisionRejection::NoOrder.into());
     }
+
     assert!(world.view(id).decisions.is_empty());
     let signed = world.enter(1, Some(ticket(TicketPriority::Routine)), |request| {
         request.reference = "signed".to_owned();
@@ -126,11 +135,13 @@ fn without_an_order_nothing_is_approved_where_the_policy_judges_orders() {
     world.assess_all(signed, AssessedDisposition::Review);
     world.approve(signed);
     assert_eq!(world.view(signed).state, RequestState::Approved);
+
     // The request without a ticket can still be refused, which ends it.
     for number in 1..=2 {
         let refuse = Decision::Refuse(RefusalCode::Authenticity);
         world.decide(id, Role::LegalReview, number, refuse);
     }
+
     assert_eq!(world.view(id).state, RequestState::Refused);
 }
 
@@ -159,23 +170,28 @@ fn approval_for_generation_one_is_void_after_narrowing() {
     narrowed.generation = 2;
     narrowed.scope[0].categories.pop();
     narrowed.salt = [77; 32];
+
     let Outcome::RequestLogged {
         request: second, ..
     } = world.submit(&narrowed)
     else {
         panic!("logged");
     };
+
     assert_eq!(world.view(first).state, RequestState::Recalled);
     assert_eq!(world.view(second).state, RequestState::InReview);
     assert!(world.view(second).decisions.is_empty());
+
     let mut moved = old.clone();
     moved.statement.request = second;
     let by = "person-workflow-1";
     let refused = rejected(world.by(by, decide(moved.clone())));
     assert_eq!(refused, DecisionRejection::Selection.into());
+
     moved.statement.selection = world.view(second).selection.id();
     let refused = rejected(world.by(by, decide(moved)));
     assert_eq!(refused, DecisionRejection::Signature.into());
+
     // The old approval is still valid only for the first request, which can no longer be released.
     world.by(by, decide(old));
     assert!(world.view(second).decisions.is_empty());
@@ -197,14 +213,17 @@ fn same_slot_counted_once() {
         world.decide(id, Role::Workflow, 1, Decision::Approve),
         first
     );
+
     world.wait(1);
     let role = Role::Workflow;
     let slot = slot(1);
     let again = rejected(world.decide(id, role, 1, Decision::Approve));
     assert_eq!(again, DecisionRejection::SlotDecided { role, slot }.into());
+
     for number in 1..=2 {
         world.decide(id, Role::LegalReview, number, Decision::Approve);
     }
+
     let view = world.view(id);
     assert_eq!(
         (view.state, view.decisions.len()),
@@ -247,9 +266,11 @@ fn decision_by_a_key_that_is_no_reviewer_is_refused() {
             .into()
         );
     }
+
     let honest = Approval::sign(world.statement(id, role, 1), &reviewer(role, first_slot));
     let mut forged = honest.clone();
     forged.statement.checklist = Digest([0; 32]);
+
     let refused = rejected(world.by("somebody", decide(forged)));
     assert_eq!(refused, DecisionRejection::Signature.into());
     assert!(matches!(
@@ -297,19 +318,24 @@ fn every_certificate_involved_is_named_and_counted() {
     world.append(&mut session, records);
     world.wait(60);
     world.certificate();
+
     let mut session = world.open("edge-1", 2);
     let records = world.records_of(1, 4);
     world.append(&mut session, records);
+
     let id = world.submitted(1, 1);
     let view = world.view(id);
     assert_eq!((view.rosters.len(), view.selection.count), (2, 8));
+
     let quorum = query::release_quorum(&world.store, id).unwrap().unwrap();
     assert_eq!((quorum.periods, quorum.members), (2, [2, 2]));
     let mut statement = world.statement(id, Role::Workflow, 1);
     statement.rosters.pop();
+
     let key = reviewer(Role::Workflow, slot(1));
     let refused = rejected(world.by("somebody", decide(Approval::sign(statement, &key))));
     assert_eq!(refused, DecisionRejection::Rosters.into());
+
     world.approve(id);
     assert_eq!(world.view(id).state, RequestState::Approved);
 }

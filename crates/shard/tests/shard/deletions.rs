@@ -87,10 +87,12 @@ fn a_backend_cannot_tell_whether_a_deleted_account_is_held() {
         if is_held {
             hold(&mut world, 1);
         }
+
         let first = delete(&mut world, 1);
         assert_eq!(kept(&world, 1), 6, "the call itself deletes nothing");
         purge(&mut world);
         assert_eq!(kept(&world, 1), if is_held { 6 } else { 0 });
+
         let replayed = send(&mut world, records.clone());
         let with_old_id = SealedRecord {
             record: records[0].record,
@@ -101,6 +103,7 @@ fn a_backend_cannot_tell_whether_a_deleted_account_is_held() {
         let ended = end(&mut world, &[yesterday]);
         (first, replayed, reused, ended, delete(&mut world, 1))
     };
+
     let seen = observe(false);
     assert_eq!(observe(true), seen);
     let kept_until = Some(START.minute().end().plus(DAY * 30));
@@ -116,18 +119,22 @@ fn records_of_a_deleted_account_go_when_the_duty_or_the_hold_ends() {
     store(&mut world, 1, 10);
     store(&mut world, 2, 40);
     store(&mut world, 3, 40);
+
     let until = hold(&mut world, 2);
     delete(&mut world, 1);
     delete(&mut world, 2);
+
     let left = |world: &mut World| {
         purge(world);
         [1, 2, 3].map(|number| kept(world, number))
     };
     assert_eq!(left(&mut world), [6, 6, 6]);
+
     world.now = START.plus(DAY * 19);
     assert_eq!(left(&mut world), [6, 6, 6]);
     world.now = START.plus(DAY * 20);
     assert_eq!(left(&mut world), [0, 6, 6]);
+
     world.now = until.minus(DAY / 1440);
     assert_eq!(left(&mut world), [0, 6, 6]);
     world.wait(3600);
@@ -144,6 +151,7 @@ fn erased_records_stay_out_and_a_new_account_gets_in() {
             Outcome::AccountDeleted { kept_until: None }
         );
     };
+
     let by_clerk = |world: &mut World| {
         let body = CommandBody::EraseSubject {
             shard: world.shard,
@@ -155,6 +163,7 @@ fn erased_records_stay_out_and_a_new_account_gets_in() {
             "{outcome:?}"
         );
     };
+
     for erase in [by_backend as fn(&mut World), by_clerk] {
         let mut world = World::ready();
         world.adopt();
@@ -163,12 +172,14 @@ fn erased_records_stay_out_and_a_new_account_gets_in() {
         send(&mut world, many);
         erase(&mut world);
         world.wait(60);
+
         let late = world.record(1, START.minute());
         let new = world.record(1, world.now.minute());
         let of_another = world.record(2, START.minute());
         let duplicates = send(&mut world, vec![old[0].clone(), new, late, of_another]);
         assert_eq!(duplicates, [ERASED, ERASED | 2]);
         assert_eq!(BlockStored { duplicates }.split(), (vec![0, 2], vec![0, 2]));
+
         world.wait(3600);
         purge(&mut world);
         assert_eq!((kept(&world, 1), kept(&world, 2)), (1, 1));
@@ -183,14 +194,17 @@ fn deleting_an_account_ends_its_number() {
         let mut request = world.request(1, 1);
         request.scope[0].from = world.now.minute();
         request.scope[0].categories = vec![Category::Phone];
+
         match world.submit(&request) {
             Outcome::RequestLogged { count, .. } => count,
             other => panic!("{other:?}"),
         }
     };
+
     let mut world = governed();
     confirm(&mut world, &[(1, 10)]);
     assert_eq!(current(&world), 1);
+
     delete(&mut world, 1);
     purge(&mut world);
     assert_eq!((kept(&world, 1), current(&world)), (1, 0));
@@ -204,6 +218,7 @@ fn a_partition_deletes_an_account_but_keeps_what_the_home_group_holds() {
     let free = second_subject_in(1);
     store(&mut world, held, 40);
     store(&mut world, free, 40);
+
     let unaware = Outcome::Rejected(RetentionRejection::Partitioned.into());
     assert_eq!(delete(&mut world, free), unaware);
     let scope = whole(&world, 7, &[held]);
@@ -211,6 +226,7 @@ fn a_partition_deletes_an_account_but_keeps_what_the_home_group_holds() {
     allow(&mut world, 10, 365);
     assert_eq!(delete(&mut world, held), delete(&mut world, free));
     assert_eq!((purge(&mut world), kept(&world, held)), (6, 6));
+
     world.now = START.plus(DAY * 3);
     assert_eq!(purge(&mut world), 0, "the permission to delete has lapsed");
     allow(&mut world, 11, 365);
@@ -225,14 +241,18 @@ fn deletions_of_accounts_with_records_have_a_daily_budget() {
         bytes[..4].copy_from_slice(&number.to_be_bytes());
         SubjectPseudonym(bytes)
     };
+
     let mut records = world.records_of(1, ERASURES_A_DAY as usize + 1);
     for (number, record) in (0..).zip(&mut records) {
         record.subject = account(number);
     }
+
     send(&mut world, records);
+
     // These records are past their retention, so only the hold keeps them.
     store(&mut world, 1, 800);
     hold(&mut world, 1);
+
     let is_accepted =
         |world: &mut World, subject| match world.by("edge-1", deletion(world, subject)) {
             Outcome::AccountDeleted { .. } => true,
@@ -240,11 +260,13 @@ fn deletions_of_accounts_with_records_have_a_daily_budget() {
             other => panic!("{other:?}"),
         };
     assert!((0..ERASURES_A_DAY).all(|number| is_accepted(&mut world, account(number))));
+
     let last = account(ERASURES_A_DAY);
     assert!(!is_accepted(&mut world, last));
     for free in [account(0), subject(1), subject(9)] {
         assert!(is_accepted(&mut world, free));
     }
+
     let shard = world.shard;
     let by_clerk = world.clone().by(
         "intake-1",
@@ -257,6 +279,7 @@ fn deletions_of_accounts_with_records_have_a_daily_budget() {
         matches!(by_clerk, Outcome::SubjectErased { .. }),
         "{by_clerk:?}"
     );
+
     world.now = world.now.plus(DAY);
     assert!(is_accepted(&mut world, last));
 }
@@ -270,6 +293,7 @@ fn require_signatures(world: &mut World) {
     ]
     .map(|(right, who)| Grant::new(right, name(who), IdentityKey::of(&edge_key(who))))
     .into();
+
     for (role, slot) in members() {
         let signers = Signers::new(grants.clone(), 1);
         let key = identity(role, slot);
@@ -290,6 +314,7 @@ fn a_leader_cannot_erase_or_end_a_number_on_its_own_word() {
     let mut start = governed();
     store(&mut start, 1, 40);
     require_signatures(&mut start);
+
     let shard = start.shard;
     let last = start.now.minute();
     let commands = |subject| {
@@ -307,6 +332,7 @@ fn a_leader_cannot_erase_or_end_a_number_on_its_own_word() {
             ("edge-1", CommandBody::EndNumbers { shard, endings }),
         ]
     };
+
     let proof = |origin: &str, body: &CommandBody, key: &SigningKey| {
         let (action, _) = body.action().expect("it needs a signature");
         let signed = Authorisation::sign((origin, shard), &action, START, [1; 16], key);
@@ -331,6 +357,7 @@ fn a_leader_cannot_erase_or_end_a_number_on_its_own_word() {
             );
             assert!(world.store == start.store, "{body:?} changed the store");
         }
+
         world.by("vault-1", CommandBody::PurgeErased);
         assert_eq!(kept(&world, 1), 6);
 
@@ -352,6 +379,7 @@ fn a_users_own_answer_has_no_record_that_only_a_hold_keeps() {
         let mut request = world.request(1, 1);
         request.scope[0].from = Minute(0);
         world.submit(&request);
+
         let page = query::evidence(&world.store, request.id(), 0, 100)
             .unwrap()
             .unwrap();
@@ -361,6 +389,7 @@ fn a_users_own_answer_has_no_record_that_only_a_hold_keeps() {
             .map(|listed| listed.label.position(0))
             .collect();
         assert_eq!(places.len(), 18);
+
         let shown = query::kept_by_policy(&world.store, &request, &places, world.now);
         page.records
             .iter()
@@ -369,10 +398,12 @@ fn a_users_own_answer_has_no_record_that_only_a_hold_keeps() {
             .map(|(listed, _)| (START.minute().0 - listed.label.minute.0) / 1440)
             .collect()
     };
+
     let mut world = governed();
     for days in [800, 40, 10] {
         store(&mut world, 1, days);
     }
+
     hold(&mut world, 1);
     assert_eq!(ages(&world), [10, 40].into());
     delete(&mut world, 1);
@@ -399,9 +430,11 @@ fn a_recipient_learns_between_which_deletions_of_an_id_a_record_lies() {
             world.by("edge-1", body);
         }
     }
+
     let mut request = world.request(1, 1);
     request.scope[0].from = Minute(0);
     world.submit(&request);
+
     let page = query::evidence(&world.store, request.id(), 0, 100);
     let records = page.unwrap().unwrap().records;
     let places = Vec::from_iter(records.iter().map(|listed| listed.label.position(0)));
@@ -410,6 +443,7 @@ fn a_recipient_learns_between_which_deletions_of_an_id_a_record_lies() {
         let minutes = records.iter().map(|listed| listed.label.minute);
         Vec::from_iter(minutes.zip(found).collect::<BTreeSet<_>>())
     };
+
     let [first, second] = [8, 4].map(|days| Some(days_ago(days)));
     let users = [
         (days_ago(10), (None, first)),
@@ -421,6 +455,7 @@ fn a_recipient_learns_between_which_deletions_of_an_id_a_record_lies() {
     let mut recent = request.clone();
     recent.scope[0].from = days_ago(3);
     assert_eq!(around(&recent)[2].1, (None, None), "before the window");
+
     let mut foreign = request.clone();
     foreign.scope[0].subject = subject(2);
     assert!(
@@ -446,6 +481,7 @@ fn a_recipient_learns_between_which_deletions_of_an_id_a_record_lies() {
         query::subject_deletions(&world.store, &[subject, foreign.scope[0].subject]).unwrap(),
         [8, 4, 1].map(|days| (subject, days_ago(days)))
     );
+
     let mut found = query::account_deletions(&world.store, &request, &places).unwrap();
     found.sort();
     found.dedup();

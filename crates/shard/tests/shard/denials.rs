@@ -53,10 +53,12 @@ fn shard(version: CommandVersion, stored: Stored) -> World {
     world.adopt_version(version);
     world.by("vault-1", CommandBody::OpenReportPeriod);
     world.seat_panel();
+
     for intake in ["intake-2", "intake-3"] {
         let name = name(intake);
         world.by("operator", CommandBody::EnrolIntake { name });
     }
+
     let mut session = world.open("edge-1", 1);
     match stored {
         Stored::Records => {
@@ -69,6 +71,7 @@ fn shard(version: CommandVersion, stored: Stored) -> World {
         }
         Stored::Nothing => {}
     }
+
     world
 }
 
@@ -93,6 +96,7 @@ fn enter(world: &mut World, order: Order, generation: u32) -> RequestId {
     request.purpose = order.purpose;
     request.scope[0].categories = vec![Category::Ip];
     request.generation = generation;
+
     let mut ticket = ticket(order.priority);
     ticket.signature = ticket.signature.filter(|_| order.is_signed);
     let order = world.order_of(request, Some(ticket));
@@ -104,6 +108,7 @@ fn enter(world: &mut World, order: Order, generation: u32) -> RequestId {
         (_, 1) => CommandBody::Enter(Entry::Order(Box::new(order))),
         _ => CommandBody::Enter(Entry::Correction(Box::new(order))),
     };
+
     match world.by("intake-1", body) {
         Outcome::RequestLogged { request, .. } => request,
         other => panic!("{other:?}"),
@@ -137,12 +142,14 @@ fn invent_step(rng: &mut StdRng, state: State) -> Step {
         Says::HoldForAuthority,
         Says::Refuse { rule: 10, code },
     ];
+
     let approves = rng.random_ratio(3, 4);
     let decision = if approves {
         Decision::Approve
     } else {
         Decision::Refuse(code)
     };
+
     let denied = Stated::CalledBack {
         contact: Digest([4; 32]),
         confirmed: false,
@@ -161,11 +168,13 @@ fn invent_step(rng: &mut StdRng, state: State) -> Step {
         Step::Wait(pick(rng, &[1, 5, 13, 25])),
         Step::Correct,
     ];
+
     let awaited = match state {
         State::Escalated => 1,
         State::InReview => 2,
         _ => 0,
     };
+
     if rng.random_ratio(2, 3) {
         steps[awaited].clone()
     } else {
@@ -184,11 +193,13 @@ fn take(
     // An assessment with the same time and content would count as a repetition.
     world.wait(1);
     let mut rejected = Vec::new();
+
     let commands = match step {
         Step::Assess(slots, _) => 2 * slots,
         Step::Panel(_) | Step::Review(..) => 2,
         _ => 1,
     };
+
     for turn in 0..commands {
         let outcome = match step {
             Step::Assess(_, says) => {
@@ -217,11 +228,13 @@ fn take(
                 Outcome::Accepted
             }
         };
+
         rejected.push(matches!(outcome, Outcome::Rejected(_)));
         if is_over(world, *id) {
             break;
         }
     }
+
     rejected
 }
 
@@ -244,12 +257,14 @@ fn without_selection(mut view: RequestView) -> impl PartialEq + std::fmt::Debug 
     let case = view.case.expect("an order");
     let reviewers = Vec::from_iter(view.decisions.iter().map(|it| it.statement.decision));
     let panel = Vec::from_iter(case.panel.iter().map(|it| it.decision));
+
     let order = (
         case.terms,
         case.decide_by,
         case.assessments,
         case.statements,
     );
+
     (
         view.state,
         view.refusal,
@@ -271,12 +286,14 @@ fn run_in_both(seed: u64, shards: &[World; 3]) -> Result<State, String> {
         is_notified: rng.random_ratio(1, 4),
     };
     let is_unsearchable = order.purpose == Purpose::Search && rng.random();
+
     let mut full = shards[0].clone();
     let mut empty = shards[1 + usize::from(is_unsearchable)].clone();
     let mut full_id = enter(&mut full, order, 1);
     let mut empty_id = enter(&mut empty, order, 1);
     assert_eq!(full.view(full_id).selection.count, 1);
     assert_eq!(empty.view(empty_id).selection.count, 0);
+
     let mut steps = Vec::new();
     let mut answers = (Vec::new(), Vec::new());
     loop {
@@ -289,16 +306,19 @@ fn run_in_both(seed: u64, shards: &[World; 3]) -> Result<State, String> {
                 true => (State::Refused, Some(RefusalCode::InsufficientInformation)),
                 false => (State::NoData, None),
             };
+
             if left == State::Triage {
                 // The approvers have yet to read a late statement, or the panel's votes.
                 let read = Step::Assess(2, Says::Review);
                 take(&mut empty, &mut empty_id, order, &read, |_, _| false);
             }
+
             let RequestView { state, refusal, .. } = empty.view(empty_id);
             let waits = order.is_notified && state == State::HeldForAuthority;
             assert!(waits || (state, refusal) == denial, "seed {seed}: {state}");
             return Ok(state);
         }
+
         let with = without_selection(with);
         let without = without_selection(without);
         if with != without || answers.0 != answers.1 {
@@ -309,9 +329,11 @@ fn run_in_both(seed: u64, shards: &[World; 3]) -> Result<State, String> {
         if state.is_end() || steps.len() == 12 {
             return Ok(left);
         }
+
         let step = invent_step(rng, state);
         let stops = |world: &World, id| is_cleared(&world.view(id));
         answers.0 = take(&mut full, &mut full_id, order, &step, stops);
+
         let mut commands_left = answers.0.len();
         answers.1 = take(&mut empty, &mut empty_id, order, &step, |_, _| {
             commands_left -= 1;
@@ -366,9 +388,11 @@ fn run_hold(seed: u64, mut world: World) -> Vec<(Outcome, Phase)> {
     let rng = &mut StdRng::seed_from_u64(seed);
     let mut order = holds::order(&world, TARGET, 1);
     order.authority = name("tribunal-paris");
+
     let hold = order.id();
     let mut ticket = ticket(TicketPriority::Routine);
     (ticket.authority, ticket.signature) = (order.authority.clone(), None);
+
     let enter = |world: &mut World, salt: u8| {
         let origin = HoldOrigin::Authority(Box::new(ticket.clone()));
         let mut order = Box::new(order.clone());
@@ -378,6 +402,7 @@ fn run_hold(seed: u64, mut world: World) -> Vec<(Outcome, Phase)> {
             CommandBody::Enter(Entry::Hold { order, origin }),
         )
     };
+
     let mut seen = Vec::new();
     let mut outcome = enter(&mut world, 1);
     for step in 2..10 {
@@ -396,6 +421,7 @@ fn run_hold(seed: u64, mut world: World) -> Vec<(Outcome, Phase)> {
             }
         };
     }
+
     seen
 }
 
@@ -408,6 +434,7 @@ fn an_authoritys_hold_takes_the_same_steps_with_and_without_records() {
         assert_eq!(seen, run_hold(seed, empty.clone()), "seed {seed}");
         phases.extend(seen.into_iter().map(|(_, phase)| phase));
     }
+
     for phase in [
         Phase::Active,
         Phase::Extended,
@@ -480,14 +507,17 @@ fn a_denial_counts_only_distinct_reviewers_whom_the_approvers_still_trust() {
         let key = IdentityKey::of(&reviewer(role, slot(number)));
         grants.insert(Grant::new(Right::Reviewer, name(who), key));
     }
+
     trust(&mut world, grants);
     let first = world.decide(id, workflow, 1, Decision::Approve);
     assert!(matches!(first, Outcome::Decided { .. }), "{first:?}");
+
     let twice = DecisionRejection::SamePerson {
         by: name("anna"),
         role: workflow,
         slot: slot(1),
     };
+
     let removed = DecisionRejection::NotReviewer {
         role: legal,
         slot: slot(2),

@@ -115,15 +115,18 @@ fn groups_go_to_the_least_loaded_nodes_of_allowed_regions() {
     let groups = vec![(GroupId(1), shard)];
     assert_eq!(outcome, DirectoryOutcome::Created { version: 2, groups });
     assert_eq!(directory.voters(1), [1, 3, 4]);
+
     directory.by(create("DE", &["eu"], 3, 1));
     assert_eq!(directory.voters(2), [1, 3, 5]);
     directory.by(create("US", &["us"], 1, 1));
     assert_eq!(directory.voters(3), [2]);
+
     directory.by(create("ES", &["eu"], 1, 3));
     assert_eq!(
         [4, 5, 6].map(|group| directory.voters(group)),
         [[4], [5], [1]]
     );
+
     let view = description(&directory.store).unwrap().unwrap();
     assert_eq!(view.version, 5);
     let voters: Vec<_> = view.directory_voters.iter().map(|node| node.0).collect();
@@ -137,18 +140,22 @@ fn what_breaks_a_rule_is_refused() {
     let needed = 3;
     let few = DirectoryRejection::TooFewNodes { eligible, needed };
     assert_eq!(directory.rejected(create("US", &["us"], 3, 1)), few);
+
     // An empty list of regions allows no node.
     let eligible = 0;
     let needed = 1;
     let none = DirectoryRejection::TooFewNodes { eligible, needed };
     assert_eq!(directory.rejected(create("US", &[], 1, 1)), none);
+
     let even = DirectoryRejection::Replicas(2);
     assert_eq!(directory.rejected(create("FR", &["eu"], 2, 1)), even);
     let zero = DirectoryRejection::Replicas(0);
     assert_eq!(directory.rejected(create("FR", &["eu"], 0, 1)), zero);
+
     let zero = DirectoryRejection::Partitions(0);
     assert_eq!(directory.rejected(create("FR", &["eu"], 3, 0)), zero);
     directory.by(create("FR", &["eu"], 3, 1));
+
     let exists = DirectoryRejection::JurisdictionExists("FR".parse().unwrap());
     assert_eq!(directory.rejected(create("FR", &["eu"], 3, 1)), exists);
     let reused = DirectoryRejection::NodeId(NodeId(2));
@@ -158,15 +165,18 @@ fn what_breaks_a_rule_is_refused() {
         }),
         reused
     );
+
     let mut taken = node(9, "eu");
     taken.address = "10.0.0.1:7000".to_owned();
     let expected = DirectoryRejection::NodeTaken(NodeId(9));
     assert_eq!(directory.rejected(Body::AddNode { node: taken }), expected);
+
     let in_use = DirectoryRejection::NodeInUse(NodeId(1));
     assert_eq!(
         directory.rejected(Body::RemoveNode { node: NodeId(1) }),
         in_use
     );
+
     let group = GroupId(1);
     let remove = NodeId(1);
     let add = NodeId(2);
@@ -177,11 +187,13 @@ fn what_breaks_a_rule_is_refused() {
         directory.rejected(Body::ReplaceVoter { group, remove, add }),
         elsewhere
     );
+
     let again = Body::Initialise {
         cluster: ClusterId([2; 16]),
         trust_domain: name("x"),
         nodes: vec![],
     };
+
     let cluster = ClusterId([1; 16]);
     assert_eq!(
         directory.rejected(again),
@@ -197,6 +209,7 @@ fn a_cluster_ends_at_64_nodes_and_a_jurisdiction_at_64_partitions_of_7_replicas(
         let node = node(id, "eu");
         directory.done(Body::AddNode { node });
     }
+
     let node = node(65, "eu");
     assert_eq!(
         directory.rejected(Body::AddNode { node }),
@@ -223,6 +236,7 @@ fn a_cluster_removes_at_most_512_nodes() {
         directory.done(Body::AddNode { node });
         directory.done(Body::RemoveNode { node: NodeId(id) });
     }
+
     let node = node(1000, "eu");
     directory.done(Body::AddNode { node });
     let refused = directory.rejected(Body::RemoveNode { node: NodeId(1000) });
@@ -231,6 +245,7 @@ fn a_cluster_removes_at_most_512_nodes() {
         refused.to_string(),
         "the cluster has removed 512 nodes and cannot remove more: drain the node and leave it listed"
     );
+
     let too_many = DirectoryRejection::NodeCount { limit: 64 };
     assert_eq!(too_many.to_string(), "a cluster has 1 to 64 nodes");
 }
@@ -244,15 +259,18 @@ fn a_node_is_replaced_and_its_id_never_comes_back() {
     let add = NodeId(5);
     directory.by(Body::ReplaceVoter { group, remove, add });
     assert_eq!(directory.voters(1), [3, 4, 5]);
+
     // An initial voter cannot be removed before the group has started, because one of them creates
     // the group.
     let in_use = DirectoryRejection::NodeInUse(NodeId(1));
     let remove = Body::RemoveNode { node: NodeId(1) };
     assert_eq!(directory.rejected(remove.clone()), in_use);
+
     let members = vec![NodeId(3), NodeId(4), NodeId(5)];
     directory.done(Body::GroupMembers { group, members });
     directory.done(remove);
     directory.by(Body::RemoveNode { node: NodeId(2) });
+
     let voters: Vec<_> = description(&directory.store)
         .unwrap()
         .unwrap()
@@ -261,6 +279,7 @@ fn a_node_is_replaced_and_its_id_never_comes_back() {
         .map(|node| node.0)
         .collect();
     assert_eq!(voters, [3, 4, 5]);
+
     let reused = DirectoryRejection::NodeId(NodeId(1));
     assert_eq!(
         directory.rejected(Body::AddNode {
@@ -268,6 +287,7 @@ fn a_node_is_replaced_and_its_id_never_comes_back() {
         }),
         reused
     );
+
     let added = directory.by(Body::AddNode {
         node: node(6, "eu"),
     });
@@ -300,6 +320,7 @@ fn a_draining_node_is_replaced_where_there_is_another_and_needed_where_not() {
     let mut directory = Directory::started();
     directory.done(create("FR", &["eu"], 3, 1));
     directory.done(create("US", &["us"], 1, 1));
+
     let drain = |id, draining| Body::DrainNode {
         node: NodeId(id),
         draining,
@@ -311,32 +332,39 @@ fn a_draining_node_is_replaced_where_there_is_another_and_needed_where_not() {
         needed: 1,
     };
     assert_eq!(directory.rejected(drain(2, true)), needed);
+
     // A dry run must predict correctly which shards would stay on a drained node.
     let view = description(&directory.store).unwrap().unwrap();
     let us = ShardId::home("US".parse().unwrap());
     assert_eq!(view.stays_when_drained(NodeId(2)), [us]);
     assert_eq!(view.stays_when_drained(NodeId(3)), []);
     assert_eq!(directory.voters(1), [1, 3, 4]);
+
     directory.done(drain(3, true));
     assert_eq!(directory.voters(1), [1, 4, 5]);
+
     // Placement is stable, so groups do not move back when the draining stops.
     directory.done(drain(3, false));
     assert_eq!(directory.voters(1), [1, 4, 5]);
+
     // The group reports that the node is still a member, so it cannot be removed yet.
     let members = vec![NodeId(1), NodeId(3), NodeId(4)];
     directory.done(Body::GroupMembers {
         group: GroupId(1),
         members,
     });
+
     let remove = || Body::RemoveNode { node: NodeId(3) };
     let in_use = DirectoryRejection::NodeInUse(NodeId(3));
     assert_eq!(directory.rejected(remove()), in_use);
+
     let members = vec![NodeId(1), NodeId(4), NodeId(5)];
     directory.done(Body::GroupMembers {
         group: GroupId(1),
         members,
     });
     directory.done(remove());
+
     let mut reused = node(9, "eu");
     reused.name = name("node-3");
     let taken = DirectoryRejection::NodeTaken(NodeId(9));
@@ -348,22 +376,26 @@ fn a_lost_node_is_replaced_and_stays_for_want_of_another() {
     let mut directory = Directory::started();
     directory.done(create("FR", &["eu"], 3, 1));
     directory.done(create("US", &["us"], 1, 1));
+
     let lost = |id| Body::NodeContact {
         node: NodeId(id),
         lost_since: Some(START),
     };
     directory.done(lost(2));
     assert_eq!(directory.voters(2), [2]);
+
     directory.done(lost(1));
     assert_eq!(directory.voters(1), [3, 4, 5]);
     directory.done(lost(4));
     assert_eq!(directory.voters(1), [3, 4, 5]);
+
     // When a lost node comes back, it can replace another lost one.
     directory.done(Body::NodeContact {
         node: NodeId(1),
         lost_since: None,
     });
     assert_eq!(directory.voters(1), [1, 3, 5]);
+
     // With automatic cleanup off, a lost node keeps its groups until an operator moves them.
     let by_hand = Autopilot {
         cleanup_dead_servers: false,
@@ -372,6 +404,7 @@ fn a_lost_node_is_replaced_and_stays_for_want_of_another() {
     directory.done(Body::ConfigureAutopilot(by_hand));
     directory.done(lost(1));
     assert_eq!(directory.voters(1), [1, 3, 5]);
+
     let impossible = Autopilot {
         dead_server_last_contact_threshold_ms: 1,
         ..by_hand
@@ -385,6 +418,7 @@ fn a_jurisdiction_leaves_a_region_step_by_step() {
     let mut directory = Directory::started();
     directory.done(create("FR", &["eu"], 1, 1));
     assert_eq!(directory.voters(1), [1]);
+
     let fr = "FR".parse().unwrap();
     let eu = name("eu");
     let us = name("us");
@@ -397,17 +431,20 @@ fn a_jurisdiction_leaves_a_region_step_by_step() {
         rejection,
         DirectoryRejection::Version { found: 2, .. }
     ));
+
     directory.done(Body::ChangeJurisdiction(change(&directory, "FR", &["us"])));
     assert_eq!(directory.voters(1), [2]);
     let view = directory.view();
     assert!(view.may_hold(fr, &eu) && view.may_hold(fr, &us));
     assert!(view.groups[0].belongs_on(NodeId(1)));
+
     // The old region stays allowed while its node is still a member, and not after that.
     for (members, holds) in [(vec![NodeId(1), NodeId(2)], true), (vec![NodeId(2)], false)] {
         let group = GroupId(1);
         directory.done(Body::GroupMembers { group, members });
         assert_eq!(directory.view().may_hold(fr, &eu), holds);
     }
+
     assert!(!directory.view().groups[0].belongs_on(NodeId(1)));
     let nobody = change(&directory, "FR", &["mars"]);
     let eligible = 0;
@@ -425,19 +462,23 @@ fn a_retired_jurisdiction_is_deleted_and_its_code_never_comes_back() {
         jurisdiction,
         expected,
     };
+
     let serving = DirectoryRejection::JurisdictionState {
         jurisdiction,
         state: JurisdictionState::Serving,
     };
     assert_eq!(directory.rejected(delete(2)), serving);
+
     directory.done(Body::RetireJurisdiction {
         jurisdiction,
         expected: 2,
     });
     assert_eq!(directory.view().groups.len(), 1);
+
     directory.done(delete(3));
     assert!(directory.view().groups.is_empty());
     assert!(!directory.view().may_hold(jurisdiction, &name("eu")));
+
     let exists = DirectoryRejection::JurisdictionExists(jurisdiction);
     assert_eq!(directory.rejected(create("FR", &["eu"], 3, 1)), exists);
 }
@@ -484,6 +525,7 @@ fn a_group_whose_maker_is_lost_is_placed_anew() {
     let again = Body::PlaceAnew { group: GroupId(1) };
     let stands = DirectoryRejection::GroupStands(GroupId(1));
     assert_eq!(directory.rejected(again.clone()), stands);
+
     let first = directory.view().groups[0].first_voters.clone();
     let maker = GroupId(1).maker(&first).unwrap();
     directory.done(Body::NodeContact {
@@ -491,6 +533,7 @@ fn a_group_whose_maker_is_lost_is_placed_anew() {
         lost_since: Some(START),
     });
     directory.done(again.clone());
+
     let view = directory.view();
     let group = &view.groups[0];
     assert_eq!((group.id, group.shard.partition), (GroupId(2), 0));
@@ -499,15 +542,18 @@ fn a_group_whose_maker_is_lost_is_placed_anew() {
         directory.rejected(again),
         DirectoryRejection::UnknownGroup(GroupId(1))
     );
+
     // A group that has had a leader is never placed again, regardless of which nodes are lost.
     let members = group.first_voters.clone();
     let group = GroupId(2);
     directory.done(Body::GroupMembers { group, members });
+
     let maker = group.maker(&view.groups[0].first_voters).unwrap();
     directory.done(Body::NodeContact {
         node: maker,
         lost_since: Some(START),
     });
+
     let stands = DirectoryRejection::GroupStands(group);
     assert_eq!(directory.rejected(Body::PlaceAnew { group }), stands);
 }
@@ -589,15 +635,18 @@ fn a_version_is_in_force_when_the_last_node_applies_it() {
         node: NodeId(node),
         newest,
     };
+
     let in_force = |directory: &Directory| command_versions(&directory.store).unwrap().in_force;
     for node in 1..=4 {
         directory.by(says(node, second));
         assert_eq!(in_force(&directory), first, "node 5 has said nothing");
     }
+
     // The new version is not in force yet, so a node may still go back to its earlier build.
     directory.by(says(4, first));
     directory.by(says(5, second));
     assert_eq!(in_force(&directory), first);
+
     directory.by(says(4, second));
     assert_eq!(in_force(&directory), second);
     let newest = first;
@@ -610,6 +659,7 @@ fn a_version_is_in_force_when_the_last_node_applies_it() {
             in_force: in_force_now
         }
     );
+
     // A new node that has not reported its version does not lower the version in force.
     directory.by(Body::AddNode {
         node: node(6, "eu"),
@@ -632,6 +682,7 @@ fn voters_are_replaced_for_years() {
         let row = directory.store.get(Table::new(60), &[]).unwrap();
         row.unwrap().len()
     };
+
     let group = GroupId(1);
     let before = bytes(&directory);
     for id in 6..42 {
@@ -645,11 +696,13 @@ fn voters_are_replaced_for_years() {
             node: oldest,
             draining: true,
         });
+
         let members = directory.view().groups[0].voters.clone();
         assert!(members.len() == 3 && !members.contains(&oldest));
         directory.done(Body::GroupMembers { group, members });
         directory.done(Body::RemoveNode { node: oldest });
     }
+
     let nodes = directory.view().nodes.len();
     let grown = bytes(&directory) - before;
     assert_eq!(nodes, 5);
@@ -670,11 +723,14 @@ fn a_command_of_a_newer_build_stops_a_replica() {
         },
     };
     let mut bytes = command.to_bytes().unwrap();
+
     let variant = 16 + 8 + "operator".len();
     assert_eq!(bytes[variant..variant + 4], 7u32.to_le_bytes());
     bytes[variant..variant + 4].copy_from_slice(&1000u32.to_le_bytes());
+
     let stopped = apply(&mut directory.store, START, &bytes).unwrap_err();
     assert!(stopped.0.contains("start a newer build"), "{stopped}");
+
     // Garbage is merely rejected, even if it starts with the number of a known variant.
     let mut garbage = vec![b"garbage".to_vec()];
     for known in 0..15u32 {
@@ -682,6 +738,7 @@ fn a_command_of_a_newer_build_stops_a_replica() {
         cut.extend(known.to_le_bytes());
         garbage.push(cut);
     }
+
     for bytes in garbage {
         let outcome = apply(&mut directory.store, START, &bytes).unwrap();
         assert_eq!(
@@ -705,6 +762,7 @@ fn added_groups_follow_the_existing_ones() {
         directory.rejected(add(2, 65)),
         DirectoryRejection::Partitions(65)
     );
+
     directory.done(add(2, 5));
     directory.done(add(3, 4));
     let view = directory.view();

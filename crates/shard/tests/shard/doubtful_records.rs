@@ -75,6 +75,7 @@ fn a_thiefs_number_hides_no_earlier_one() {
     let mut replaced = world.clone();
     confirm(&mut replaced, 4, 9);
     assert_eq!(selected(&replaced, 6, 5), [9, 8]);
+
     let mut ended = world.clone();
     end(&mut ended, 9);
     assert_eq!(selected(&ended, 6, 5), [8]);
@@ -93,6 +94,7 @@ fn a_thiefs_number_hides_no_earlier_one() {
 #[test]
 fn an_ending_that_cannot_be_matched_hides_nobody_from_a_search() {
     let other_key = NumberTag([2, 0, 0, 1]);
+
     // The first ending's tag cannot be compared with the record's, and the second has no rank.
     for (days, kind) in [
         (10, EndingKind::Number(other_key)),
@@ -103,11 +105,13 @@ fn an_ending_that_cannot_be_matched_hides_nobody_from_a_search() {
         let at = EventTime::new(ago(days), Rank::NONE);
         report_all(&mut world, vec![Ending::new(subject(1), at, kind)]);
         assert_eq!(searched(&world), (NumberEnd::Open, Vec::new()));
+
         let (request, _) = enter_scope(&world, window(6, 5));
         assert_eq!(
             query::doubtful_endings(&world.store, &request).unwrap(),
             [DoubtfulEnding::new(subject(1), ago(days), Doubt::Unmatched)]
         );
+
         end(&mut world, 3);
         assert_eq!(searched(&world).0, NumberEnd::At(ago(3)));
     }
@@ -118,12 +122,14 @@ fn the_first_sound_record_stands_for_those_of_its_minute() {
     for category in Category::ALL {
         let mut world = ready();
         let since = world.now;
+
         // A thief sends the first record.
         let ids = [1, 2, 3, 4, 5].map(|nonce| {
             let mut record = searches::record(&mut world, 1, category, 7);
             record.minute = since.minute();
             let mut session = world.open("edge-1", nonce);
             searches::send(&mut world, &mut session, vec![record.clone()]);
+
             if nonce == 1 {
                 declare(
                     &mut world,
@@ -132,14 +138,18 @@ fn the_first_sound_record_stands_for_those_of_its_minute() {
                     since,
                 );
             }
+
             world.wait(900);
             record.record
         });
+
         let (_, found) = searches::find_all(&world, category, 7);
+
         // An address also matches the search's entries for late addresses, which have the same token here.
         let mut found: Vec<_> = found.iter().map(|label| label.record).collect();
         found.dedup();
         assert_eq!(found, [ids[1]], "{category:?}");
+
         if category == Category::Phone {
             let page = query::confirmations(&world.store, world.shard, &[subject(1)], None);
             assert_eq!(page.unwrap().records[0].label.record, ids[1]);
@@ -169,6 +179,7 @@ fn a_request_can_ignore_what_was_stored_after_its_order() {
     let mut world = ready();
     confirm(&mut world, 1, 20);
     end(&mut world, 2);
+
     let issued_at = world.now;
     let rules = |issued_at: Timestamp| {
         let mut rules = CarryRules::default();
@@ -176,12 +187,15 @@ fn a_request_can_ignore_what_was_stored_after_its_order() {
         rules
     };
     world.wait(1);
+
     let mut replaced = world.clone();
     confirm(&mut replaced, 2, 10);
+
     // The policy's minimum retention keeps the deleted account's number.
     let mut deleted = world.clone();
     delete(&mut deleted, ago(10).start(), false);
     assert_eq!(purge(&mut deleted), 0);
+
     end(&mut world, 10);
     for (world, usual) in [(world, 0), (replaced, 1), (deleted, 0)] {
         assert_eq!(count_under(&world, &rules(world.now)), usual);
@@ -203,10 +217,12 @@ fn a_partition_keeps_a_selected_number_that_was_replaced_after_the_order() {
     let mut world = World::further(&home, partition_of(&subject(1), count));
     world.adopt();
     confirm(&mut world, 1, 20);
+
     let mut rules = CarryRules::default();
     (rules.ended_late, rules.issued_at) = (vec![subject(1)], world.now);
     world.wait(1);
     confirm(&mut world, 2, 10);
+
     let mut request = DisclosureRequest {
         scope: window(6, 5),
         not_after: START.plus(DAY * 60),
@@ -221,12 +237,14 @@ fn a_partition_keeps_a_selected_number_that_was_replaced_after_the_order() {
     let Outcome::PartFrozen { selection, .. } = world.by("vault-1", body) else {
         panic!("no part");
     };
+
     assert_eq!(selection.count, 2);
 
     // The policy keeps a number for 60 days, so the older one is due.
     world.now = START.plus(DAY * 41);
     allow(&mut world, 10, 30);
     assert_eq!(sweep(&mut world.clone()), 1);
+
     let id = Digest(request.id().0);
     let scope = request.scope.clone();
     keep(&mut world, KeptScope { id, scope });

@@ -60,12 +60,14 @@ fn neither_who_entered_a_request_nor_the_service_decides_on_it() {
     let LeafContent::EnteredFor(logged) = &leaves.last().unwrap().content else {
         panic!("{leaves:?}");
     };
+
     let said = (
         logged.entry.0,
         logged.person.as_str(),
         logged.service.as_str(),
     );
     assert_eq!(said, (id.0, "person-workflow-1", "intake-1"));
+
     let logged = leaves.len();
     assert_eq!(entered(&mut world, "intake-1", order), id, "sent again");
     assert_eq!(query::log_size(&world.store).unwrap(), logged as u64);
@@ -73,12 +75,14 @@ fn neither_who_entered_a_request_nor_the_service_decides_on_it() {
     let own = rejected(world.decide(id, Role::Workflow, 1, Decision::Approve));
     let person = DecisionRejection::OwnRequest(name("person-workflow-1"));
     assert_eq!(own, person.into());
+
     let statement = world.statement(id, Role::Workflow, 2);
     let key = reviewer(Role::Workflow, slot(2));
     let approval = bailiwick_envelope::approval::Approval::sign(statement, &key);
     let service = rejected(world.by("intake-1", decide(approval)));
     let expected = DecisionRejection::OwnRequest(name("intake-1"));
     assert_eq!(service, expected.into());
+
     // As a control, an uninvolved reviewer can decide.
     let decided = world.decide(id, Role::Workflow, 2, Decision::Approve);
     assert!(matches!(decided, Outcome::Decided { .. }), "{decided:?}");
@@ -115,6 +119,7 @@ fn only_a_desk_enters_for_a_clerk_with_a_card() {
         world.adopt_version(version);
         let clerks = ["intake-2", "intake-3"].map(|clerk| grant(right, clerk));
         trust(&mut world, BTreeSet::from(clerks));
+
         let order = order(&world, person);
         if !is_accepted {
             let entered_by = name(person);
@@ -126,11 +131,13 @@ fn only_a_desk_enters_for_a_clerk_with_a_card() {
             assert_eq!(rejected(enter(&mut world, by, order)), other.into());
             continue;
         }
+
         entered(&mut world, by, order);
         let leaves = query::leaves(&world.store, 0, 1000).unwrap();
         let LeafContent::EnteredFor(logged) = &leaves.last().unwrap().content else {
             panic!("{leaves:?}");
         };
+
         assert_eq!(
             (logged.person.as_str(), logged.service.as_str()),
             (person, by)
@@ -156,6 +163,7 @@ fn who_entered_a_hold_through_a_service_does_not_agree_to_it() {
     let mut world = World::governed();
     let mut order = holds::order(&world, 1, 1);
     order.entered_by = name("person-workflow-1");
+
     let hold = order.id();
     let until = order.expires_at;
     let entry = Entry::Hold {
@@ -164,6 +172,7 @@ fn who_entered_a_hold_through_a_service_does_not_agree_to_it() {
     };
     let placed = world.by("intake-1", CommandBody::Enter(entry));
     assert!(matches!(placed, Outcome::HoldChanged { .. }), "{placed:?}");
+
     let own = holds::decide(
         &mut world,
         hold,
@@ -171,6 +180,7 @@ fn who_entered_a_hold_through_a_service_does_not_agree_to_it() {
         until,
         (Role::Workflow, 1),
     );
+
     let expected = HoldRejection::SamePerson(name("person-workflow-1"));
     assert_eq!(rejected(own), expected.into());
     let other = holds::decide(
@@ -191,6 +201,7 @@ fn a_correction_takes_the_place_of_what_asks_about_the_same_subject() {
     let mut session = world.open("edge-1", 2);
     let records = world.records_of(2, 1);
     world.append(&mut session, records);
+
     let [first, second] = [1, 2].map(|subject| {
         let mut order = world.order(subject, None, subject);
         order.request.reference = "one case".to_owned();
@@ -200,6 +211,7 @@ fn a_correction_takes_the_place_of_what_asks_about_the_same_subject() {
     let other = entered(&mut world, "intake-1", second);
     let mut correction = first;
     correction.request.generation = 2;
+
     let entry = CommandBody::Enter(Entry::Correction(Box::new(correction)));
     assert_eq!(entry.version(), Feature::Corrections.version());
     let outcome = world.by("intake-1", entry);
@@ -219,12 +231,14 @@ fn files_come_and_go_with_the_copies_of_their_order() {
         number,
         sealed: vec![7; length].into(),
     };
+
     let enter = |world: &mut World, files: &[SealedFile]| {
         let order = order(world, "intake-1");
         let files = files.to_vec();
         let entry = Box::new(OrderWithFiles { order, files });
         world.by("intake-1", CommandBody::EnterWithFiles(entry))
     };
+
     let [long, swapped, unknown] = [
         vec![file(0, FILES_BYTES), file(1, 1)],
         vec![file(1, 1), file(0, 1)],
@@ -234,10 +248,12 @@ fn files_come_and_go_with_the_copies_of_their_order() {
         let refused = rejected(enter(&mut world, &files));
         assert_eq!(refused, RequestRejection::Files.into());
     }
+
     let files = [file(0, 10), file(2, FILES_BYTES - 10)];
     let Outcome::RequestLogged { request, .. } = enter(&mut world, &files) else {
         panic!("it was not entered");
     };
+
     let read = |world: &World, by: &Name| {
         query::order_files(&world.store, request, Role::Workflow, by).unwrap()
     };
@@ -250,15 +266,18 @@ fn files_come_and_go_with_the_copies_of_their_order() {
     let send = |world: &mut World, by: &str, part| {
         world.by(by, CommandBody::KeepFilePart { request, part })
     };
+
     let parts: Vec<FilePart> = FilePart::of(&file(1, FILE_PARTS_BYTES + 1)).collect();
     let (beyond, within) = parts.split_last().unwrap();
     rejected(send(&mut world, "intake-2", within[0].clone()));
+
     for part in within.iter().chain(&within[..1]) {
         assert_eq!(
             send(&mut world, "intake-1", part.clone()),
             Outcome::Accepted
         );
     }
+
     let refused = rejected(send(&mut world, "intake-1", beyond.clone()));
     assert_eq!(refused, RequestRejection::Files.into());
     let length = |by: &Name| {
@@ -273,6 +292,7 @@ fn files_come_and_go_with_the_copies_of_their_order() {
         world.now = world.now.plus(DAY * 31);
         world.by("vault-1", CommandBody::Forget);
     }
+
     assert_eq!(read(&world, &member), None);
     let rows = world.store.scan_prefix(Table::new(53), &request.0, 9);
     assert_eq!(rows.unwrap(), []);
@@ -284,6 +304,7 @@ fn an_erasure_does_not_rewrite_an_orders_files_and_they_leave_no_trace() {
     world.adopt();
     let order = order(&world, "intake-1");
     let request = entered(&mut world, "intake-1", order);
+
     // The second copy of the scan replaces the first, as after a restart of the service.
     let scans = [[0xa1; 4096], [0xb2; 4096]];
     for scan in scans {
@@ -293,6 +314,7 @@ fn an_erasure_does_not_rewrite_an_orders_files_and_they_leave_no_trace() {
             assert_eq!(kept, Outcome::Accepted);
         }
     }
+
     let stored = world.history.len();
     for _ in 0..3 {
         world.now = world.now.plus(DAY * 31);
@@ -305,6 +327,7 @@ fn an_erasure_does_not_rewrite_an_orders_files_and_they_leave_no_trace() {
         store.rewrite().unwrap();
         while store.maintain().unwrap() {}
     };
+
     let files_with = |scan: &[u8]| -> Vec<String> {
         let has_scan = |path: &String| {
             let content = disk.content(path).unwrap();
@@ -312,12 +335,14 @@ fn an_erasure_does_not_rewrite_an_orders_files_and_they_leave_no_trace() {
         };
         disk.paths().into_iter().filter(has_scan).collect()
     };
+
     apply_and_erase(&world.history[..stored]);
     let before = files_with(&scans[1]);
     assert!(
         matches!(&before[..], [file] if file.ends_with(".rows")),
         "{before:?}"
     );
+
     apply_and_erase(&[]);
     assert_eq!(files_with(&scans[1]), before);
 

@@ -116,6 +116,7 @@ fn a_period_goes_with_the_keys_of_one_whole_role() {
     let mut world = World::governed();
     let (kid, erase_by) = first_period(&world);
     write(&mut world, &[1, 2], 1);
+
     let asked = world.submitted(1, 1);
     let sid = query::evidence(&world.store, asked, 0, 1)
         .unwrap()
@@ -123,9 +124,11 @@ fn a_period_goes_with_the_keys_of_one_whole_role() {
         .records[0]
         .label
         .sid;
+
     let key = identity(Role::Workflow, slot(1));
     let early = world.by("vault-1", CommandBody::ClosePeriod { kid });
     assert_eq!(refused(early), ErasureRejection::NotDue { erase_by });
+
     let next = query::next_erasure(&world.store, world.now).unwrap();
     assert!(next.is_none(), "{next:?}");
 
@@ -133,6 +136,7 @@ fn a_period_goes_with_the_keys_of_one_whole_role() {
     let early = world.by("member", intent(kid, erase_by, Role::Workflow, 1, &key));
     assert_eq!(refused(early), ErasureRejection::NotClosed);
     assert_eq!(settle(&mut world), 1);
+
     let held = PeriodClosed {
         kid,
         holds: Vec::new(),
@@ -156,14 +160,17 @@ fn a_period_goes_with_the_keys_of_one_whole_role() {
         refused(forged),
         ErasureRejection::Signature { role, slot: number }
     );
+
     let unannounced = world.by("member", attest(kid, role, 1));
     assert_eq!(
         refused(unannounced),
         ErasureRejection::NoIntent { role, slot: number }
     );
+
     erase(&mut world, (kid, erase_by), Role::Workflow, 1);
     erase(&mut world, (kid, erase_by), Role::LegalReview, 1);
     erase(&mut world, (kid, erase_by), Role::LegalReview, 2);
+
     let soon = world.by("vault-1", CommandBody::ShredPeriod { kid });
     assert_eq!(refused(soon), ErasureRejection::KeysRemain);
     assert_eq!((settle(&mut world), kept(&world, 1)), (0, 6));
@@ -173,24 +180,30 @@ fn a_period_goes_with_the_keys_of_one_whole_role() {
     erase(&mut world, (kid, erase_by), Role::LegalReview, 3);
     assert!(settle(&mut world) >= 2);
     assert_eq!((kept(&world, 1), kept(&world, 2)), (0, 0));
+
     let size = query::log_size(&world.store).unwrap();
     let last = query::leaves(&world.store, size - 1, 1).unwrap().remove(0);
     assert_eq!(last.content, LeafContent::Shredded { kid, records: 12 });
+
     let of_period = |table: &Table| table.period == 1;
     let tables = world.store.tables().unwrap();
     assert!(!tables.iter().any(of_period), "{tables:?}");
     assert_eq!(query::session(&world.store, sid, world.now).unwrap(), None);
+
     let page = query::evidence(&world.store, asked, 0, 10)
         .unwrap()
         .unwrap();
     assert!(page.records.is_empty(), "an old selection has nothing left");
+
     let late = world.answer(sid, Role::Workflow, 1, Verdict::Ok);
     let unknown = Rejection::from(SessionRejection::Unknown(sid));
     assert_eq!(late, Outcome::Rejected(unknown));
+
     let info = query::shard_info(&world.store).unwrap().unwrap();
     assert_eq!((info.records, info.phones), (0, 0));
     let view = &query::erasures(&world.store, 0).unwrap().0[0];
     assert_eq!((view.attested.len(), view.shredded), (4, Some(world.now)));
+
     let debt = query::overdue_keys(&world.store, world.now).unwrap();
     assert_eq!(
         debt.keys, 0,
@@ -210,12 +223,14 @@ fn closing_lists_a_hold_until_it_ends() {
     let mut world = World::governed();
     let (kid, erase_by) = first_period(&world);
     write(&mut world, &[1, 2], 1);
+
     let mut hold = order(&world, 2, 1);
     hold.scope[0].from = bailiwick_types::Minute(0);
     place(&mut world, &hold);
     agree(&mut world, hold.id(), HoldAction::Place, hold.expires_at);
     world.now = erase_by;
     assert_eq!(settle(&mut world), 1);
+
     let named = closings(&world).remove(0);
     assert_eq!((named.holds.len(), named.others), (1, 0));
     assert_eq!((named.holds[0].hold, named.holds[0].count), (hold.id(), 6));
@@ -226,11 +241,13 @@ fn closing_lists_a_hold_until_it_ends() {
     let key = identity(Role::Workflow, slot(1));
     let early = world.by("member", intent(kid, erase_by, Role::Workflow, 1, &key));
     assert_eq!(refused(early), ErasureRejection::Held(hold.id()));
+
     let other = HeldInPeriod { count: 5, ..held };
     assert_eq!(
         keep(kid, &other, Role::Workflow, 1).version(),
         Feature::Capsules.version()
     );
+
     let wrong = world.by("member", keep(kid, &other, Role::Workflow, 1));
     assert_eq!(refused(wrong), ErasureRejection::OtherRecords(hold.id()));
     for role in Role::ALL {
@@ -241,6 +258,7 @@ fn closing_lists_a_hold_until_it_ends() {
             assert_eq!(kept, Outcome::Accepted);
         }
     }
+
     let indices = query::held_evidence(&world.store, (hold.id(), kid), 4, 10)
         .unwrap()
         .unwrap()
@@ -250,12 +268,15 @@ fn closing_lists_a_hold_until_it_ends() {
         indices.map(|record| record.index).collect::<Vec<_>>(),
         [4, 5]
     );
+
     for number in 1..=3 {
         erase(&mut world, (kid, erase_by), Role::Workflow, number);
     }
+
     settle(&mut world);
     assert_eq!(kept(&world, 2), 6);
     assert_eq!(settle(&mut world), 0, "looked at again a day later");
+
     world.now = hold.expires_at;
     assert!(settle(&mut world) > 2);
     assert!(closings(&world).last().unwrap().holds.is_empty());
@@ -268,11 +289,13 @@ fn an_open_request_is_named_until_it_is_over() {
     let mut world = World::governed();
     let (_, erase_by) = first_period(&world);
     write(&mut world, &[1, 2], 1);
+
     let mut asked = world.request(1, 1);
     asked.not_after = erase_by.plus(DAY / 2);
     world.submit(&asked);
     world.now = erase_by;
     assert_eq!(settle(&mut world), 1);
+
     let held: Vec<[u8; 32]> = closings(&world)
         .remove(0)
         .holds
@@ -280,6 +303,7 @@ fn an_open_request_is_named_until_it_is_over() {
         .map(|held| held.hold.0)
         .collect();
     assert_eq!(held, [asked.id().0]);
+
     world.now = asked.not_after;
     assert_eq!(settle(&mut world), 1);
     assert!(closings(&world).last().unwrap().holds.is_empty());
@@ -293,6 +317,7 @@ fn a_hold_that_begins_late_is_named_too() {
     let mut world = World::governed();
     let (kid, erase_by) = first_period(&world);
     write(&mut world, &[2], 1);
+
     let mut orders: Vec<HoldOrder> = (1..=70)
         .map(|salt| {
             let mut hold = order(&world, 2, salt);
@@ -301,14 +326,17 @@ fn a_hold_that_begins_late_is_named_too() {
         })
         .collect();
     orders.sort_by_key(HoldOrder::id);
+
     for hold in &orders {
         place(&mut world, hold);
     }
+
     world.now = erase_by;
     let looked = world.by("vault-1", CommandBody::ClosePeriod { kid });
     let deleted = 0;
     let more = true;
     assert_eq!(looked, Outcome::Swept { deleted, more });
+
     let named = |world: &World| {
         let closed = closings(world).pop().unwrap();
         closed
@@ -317,6 +345,7 @@ fn a_hold_that_begins_late_is_named_too() {
             .map(|held| held.hold)
             .collect::<Vec<_>>()
     };
+
     let [first, second, ..] = &orders[..] else {
         panic!("70 holds");
     };
@@ -330,10 +359,12 @@ fn a_hold_that_begins_late_is_named_too() {
         HoldAction::Place,
         second.expires_at,
     );
+
     let key = identity(Role::Workflow, slot(1));
     let said = intent(kid, erase_by, Role::Workflow, 1, &key);
     let early = world.by("member", said);
     assert_eq!(refused(early), ErasureRejection::NotClosed);
+
     settle(&mut world);
     assert_eq!(named(&world), [first.id(), second.id()]);
 }
@@ -361,6 +392,7 @@ fn keys_stay_while_more_than_256_holds_need_them() {
     world.adopt();
     let (kid, erase_by) = first_period(&world);
     write(&mut world, &[2], 1);
+
     let mut hold = order(&world, 2, 1);
     let mut ids = Vec::new();
     for number in 0..257_u16 {
@@ -369,6 +401,7 @@ fn keys_stay_while_more_than_256_holds_need_them() {
         agree(&mut world, hold.id(), HoldAction::Place, hold.expires_at);
         ids.push(hold.id());
     }
+
     ids.sort_unstable();
     let closed = |world: &World| -> PeriodClosed {
         let found = query::closing(&world.store, &kid).unwrap().unwrap();
@@ -376,6 +409,7 @@ fn keys_stay_while_more_than_256_holds_need_them() {
     };
     world.now = erase_by;
     settle(&mut world);
+
     let named = closed(&world);
     assert_eq!((named.holds.len(), named.others), (256, 1));
 
@@ -390,10 +424,12 @@ fn keys_stay_while_more_than_256_holds_need_them() {
     // When another hold ends, the next leaf has room for the last one, which then gets its capsules.
     agree(&mut world, ids[0], HoldAction::Release, erase_by);
     settle(&mut world);
+
     let named = closed(&world);
     assert_eq!((named.holds.len(), named.others), (256, 0));
     let last = ErasureRejection::Held(ids[256]);
     assert_eq!(refused(world.by("member", said())), last);
+
     have_capsules(&mut world, &named.holds);
     erase(&mut world, (kid, erase_by), Role::Workflow, 1);
     assert_eq!(kept(&world, 2), 6);
@@ -429,10 +465,12 @@ fn a_late_request_gets_nothing_that_members_refuse() {
     let (mut world, due) = due_and_new(&[1]);
     let mut older = world.clone();
     world.adopt();
+
     // If the request arrives before the period is closed, the closing leaf lists it and the keys
     // stay.
     let mut early = world.clone();
     assert_eq!(found(&mut early, 1, 1), 12);
+
     settle(&mut early);
     assert_eq!(closings(&early).remove(0).holds.len(), 1);
     assert_eq!(found(&mut early, 1, 2), 12, "as long as that one is open");
@@ -449,6 +487,7 @@ fn a_late_request_gets_nothing_that_members_refuse() {
     // A late hold preserves the remaining keys, which helps only if two of the three approvers
     // still have theirs.
     erase(&mut world, due, Role::Workflow, 1);
+
     let mut gone = world.clone();
     erase(&mut gone, due, Role::Workflow, 2);
     for (world, expected) in [(&mut world, 12), (&mut gone, 6)] {
@@ -470,10 +509,12 @@ fn a_late_request_gets_what_capsules_open() {
     let (mut world, due) = due_and_new(&[2, 3]);
     world.adopt();
     world.by("vault-1", CommandBody::OpenReportPeriod);
+
     let mut hold = order(&world, 2, 1);
     hold.scope[0].from = bailiwick_types::Minute(0);
     place(&mut world, &hold);
     agree(&mut world, hold.id(), HoldAction::Place, hold.expires_at);
+
     // Two more holds cover only the old records. One is entered now, and the other after the keys
     // are destroyed.
     let [early_hold, late_hold] = [2, 3].map(|salt| {
@@ -485,6 +526,7 @@ fn a_late_request_gets_what_capsules_open() {
     let until = early_hold.expires_at;
     let received = stands(Phase::Received, until);
     assert_eq!(place(&mut world, &early_hold), received);
+
     settle(&mut world);
     let held = closings(&world).remove(0).holds[0];
     for role in Role::ALL {
@@ -492,9 +534,11 @@ fn a_late_request_gets_what_capsules_open() {
             world.by("member", keep(due.0, &held, role, number));
         }
     }
+
     let mut early = world.clone();
     assert_eq!(found(&mut early, 3, 1), 12);
     settle(&mut early);
+
     let key = identity(Role::Workflow, slot(1));
     let said = intent(due.0, due.1, Role::Workflow, 1, &key);
     let needed = refused(early.by("member", said));
@@ -503,12 +547,15 @@ fn a_late_request_gets_what_capsules_open() {
     for number in 1..=3 {
         erase(&mut world, due, Role::Workflow, number);
     }
+
     assert_eq!(found(&mut world, 3, 1), 6);
     assert_eq!(found(&mut world, 2, 2), 12);
     let now = world.now;
+
     // Without the keys, approvers can no longer make capsules for these two holds.
     let gone = stands(Phase::NotAvailable, now);
     assert_eq!(place(&mut world, &late_hold), gone);
+
     let agreed = agree(&mut world, early_hold.id(), HoldAction::Place, until);
     assert_eq!(agreed, gone);
     agree(&mut world, hold.id(), HoldAction::Release, now);
@@ -540,20 +587,24 @@ fn a_frozen_shard_destroys_nothing() {
     let mut world = World::governed();
     let (kid, erase_by) = first_period(&world);
     write(&mut world, &[2], 1);
+
     let mut hold = order(&world, 2, 1);
     hold.scope[0].from = bailiwick_types::Minute(0);
     place(&mut world, &hold);
     world.now = erase_by;
     settle(&mut world);
+
     let reason = "an incident".to_owned();
     world.by("operator-1", CommandBody::Freeze { reason });
     let key = identity(Role::Workflow, slot(1));
     let said = intent(kid, erase_by, Role::Workflow, 1, &key);
     let frozen = Outcome::Rejected(Rejection::Frozen);
     assert_eq!(world.by("member", said), frozen);
+
     agree(&mut world, hold.id(), HoldAction::Place, hold.expires_at);
     let looked = world.by("vault-1", CommandBody::ClosePeriod { kid });
     assert_eq!(looked, frozen);
+
     world.by("operator-1", CommandBody::Unfreeze);
     settle(&mut world);
     assert_eq!(closings(&world).pop().unwrap().holds.len(), 1);
@@ -571,13 +622,16 @@ fn a_period_ends_in_every_partition() {
     write(&mut further, &[subject_in(1)], 1);
     (home.now, further.now) = (erase_by, erase_by);
     assert_eq!(settle(&mut home), 1);
+
     let end = || CommandBody::EndPeriod { kid };
     assert_eq!(end().version(), Feature::PartitionedPeriodEnds.version());
     let soon = home.by("vault-1", end());
     assert_eq!(refused(soon), ErasureRejection::KeysRemain);
+
     for number in 1..=3 {
         erase(&mut home, (kid, erase_by), Role::Workflow, number);
     }
+
     // `ShredPeriod` is still rejected in a partitioned jurisdiction, as in earlier builds.
     let older = home.by("vault-1", CommandBody::ShredPeriod { kid });
     let partitioned = Rejection::from(RetentionRejection::Partitioned);
@@ -586,6 +640,7 @@ fn a_period_ends_in_every_partition() {
     assert!(settle(&mut home) >= 2);
     assert!(query::is_dropped(&home.store, &kid).unwrap());
     assert_eq!(kept(&home, subject_in(0)), 0);
+
     let ended = &query::erasures(&home.store, 0).unwrap().0[0];
     assert_eq!(ended.shredded, Some(home.now));
 
@@ -593,14 +648,17 @@ fn a_period_ends_in_every_partition() {
         (settle(&mut further), kept(&further, subject_in(1))),
         (0, 6)
     );
+
     let deleted = 6;
     let more = true;
     let told = further.by("vault-1", end());
     assert_eq!(told, Outcome::Swept { deleted, more });
     assert!(settle(&mut further) >= 1, "it goes on by itself");
+
     let of_period = |table: &Table| table.period == 1;
     let tables = further.store.tables().unwrap();
     assert!(!tables.iter().any(of_period), "{tables:?}");
+
     let again = further.by("vault-1", end());
     let deleted = 0;
     let more = false;
@@ -615,23 +673,28 @@ fn a_partitions_part_has_nothing_that_members_refuse() {
     let mut further = World::further(&home, 1);
     let (kid, erase_by) = first_period(&home);
     write(&mut further, &[subject_in(1)], 1);
+
     let mut frozen = |now: Timestamp, salt: u8, spent: &[KeyId]| {
         further.now = now;
         let mut request = further.request(subject_in(1), salt);
         request.scope[0].from = bailiwick_types::Minute(0);
+
         let request = Box::new(request);
         let spent = spent.to_vec();
         let body = CommandBody::FreezeLivePart { request, spent };
         assert_eq!(body.version(), Feature::SpentPeriods.version());
+
         match further.by("vault-1", body) {
             Outcome::PartFrozen { selection, .. } => selection.count,
             other => panic!("{other:?}"),
         }
     };
+
     assert_eq!(frozen(START, 1, &[kid]), 6);
     let spent = |home: &World| query::spent_periods(&home.store, home.now).unwrap();
     home.now = erase_by;
     assert!(spent(&home).is_empty(), "due, and not closed");
+
     settle(&mut home);
     assert_eq!(spent(&home), [kid]);
     assert_eq!(frozen(erase_by, 2, &[]), 6);
@@ -646,6 +709,7 @@ fn no_period_waits_for_an_earlier_ones_last_step() {
     let mut home = World::partitioned(COUNT);
     home.now = START.plus(DAY * 32);
     settle(&mut home);
+
     let (periods, _) = query::erasures(&home.store, 0).unwrap();
     for period in &periods {
         for number in 1..=3 {
@@ -653,6 +717,7 @@ fn no_period_waits_for_an_earlier_ones_last_step() {
             erase(&mut home, due, Role::LegalReview, number);
         }
     }
+
     let kids: Vec<KeyId> = periods.iter().map(|period| period.kid).collect();
     assert_eq!(kids.len(), 2);
     for (gone, kid) in kids.iter().enumerate() {
@@ -665,6 +730,7 @@ fn no_period_waits_for_an_earlier_ones_last_step() {
         );
         home.by("vault-1", next.unwrap());
     }
+
     assert_eq!(query::dropped_periods(&home.store).unwrap(), kids);
     assert_eq!(settle(&mut home), 2, "the last steps");
     let left = query::dropped_periods(&home.store).unwrap();
@@ -680,10 +746,13 @@ fn ended_certificates_make_room_among_partitions() {
     for _ in 1..LIVE_CERTIFICATES {
         home.certificate();
     }
+
     let call = CommandBody::CallForKeys(plan(home.now));
+
     // The limit on live certificates is the one in docs/reference/limits.md.
     let full = Rejection::from(CertificateRejection::TooManyLive { limit: 64 });
     assert_eq!(home.by("operator", call.clone()), Outcome::Rejected(full));
+
     home.now = START.plus(DAY * 32);
     assert_eq!(settle(&mut home), 2, "only the first one's periods are due");
     let (periods, _) = query::erasures(&home.store, 0).unwrap();
@@ -693,6 +762,7 @@ fn ended_certificates_make_room_among_partitions() {
             erase(&mut home, due, Role::LegalReview, number);
         }
     }
+
     settle(&mut home);
     let called = home.by("operator", call);
     assert!(matches!(called, Outcome::Drafted { .. }), "{called:?}");
@@ -740,6 +810,7 @@ fn a_new_hold_does_not_rescan_the_period() {
     world.adopt();
     let (kid, erase_by) = first_period(&world);
     write(&mut world, &[2, 3], 1);
+
     let hold_of = |world: &mut World, salt: u8, lasts: bool| {
         let mut hold = order(world, 2 + salt % 2, salt);
         hold.scope[0].from = bailiwick_types::Minute(0);
@@ -749,17 +820,21 @@ fn a_new_hold_does_not_rescan_the_period() {
             let now = world.now;
             agree(world, hold.id(), HoldAction::Release, now);
         }
+
         hold.id()
     };
+
     let first = hold_of(&mut world, 0, true);
     for salt in 1..100 {
         hold_of(&mut world, salt, false);
     }
+
     world.now = erase_by;
     world.catch_up();
     let close = || CommandBody::ClosePeriod { kid };
     let whole = rows_read(&mut world, close());
     assert!(whole < 60, "{whole} rows for one hold that stands");
+
     let named = closings(&world).pop().unwrap();
     assert_eq!((named.holds.len(), named.holds[0].hold), (1, first));
 
@@ -767,6 +842,7 @@ fn a_new_hold_does_not_rescan_the_period() {
     let key = identity(Role::Workflow, slot(1));
     let early = world.by("member", intent(kid, erase_by, Role::Workflow, 1, &key));
     assert_eq!(refused(early), ErasureRejection::NotClosed);
+
     let for_one_hold = rows_read(&mut world, close());
     assert!(for_one_hold < 60, "{for_one_hold} rows for one more");
     let named = closings(&world).pop().unwrap();

@@ -94,9 +94,11 @@ fn a_list_of_signers_counts_only_with_the_extensions_that_were_signed() {
     let seat = members()[0];
     let genuine = roster(&world, seat, listed.clone());
     refused(&mut world, "member", publishing(genuine.roster.clone()));
+
     let other = ExtendedRoster::extensions_for(&[KeySuccessor::new(2, Minute(0), [8; 16])]);
     let changed = ExtendedRoster::new(genuine.roster, other);
     refused(&mut world, "member", extending(changed));
+
     let mut unknown = listed.clone();
     unknown.set_critical(ExtensionTag::new(900), Vec::new());
     let unknown = extending(roster(&world, seat, unknown));
@@ -109,11 +111,13 @@ fn a_list_of_signers_counts_only_with_the_extensions_that_were_signed() {
             let body = extending(roster(&world, seat, extensions.clone()));
             assert_eq!(world.by("member", body), Outcome::Accepted);
         }
+
         assert_eq!(
             query::pseudonym_keys(&world.store).unwrap().len(),
             scheduled
         );
     }
+
     assert_eq!(
         query::pseudonym_keys(&world.store).unwrap()[0].key,
         later_key()
@@ -162,6 +166,7 @@ fn a_request_for_the_last_address_selects_one_minute() {
         ..world.record(1, minute)
     });
     world.append(&mut session, records.into());
+
     let (request, list) = for_last_address(&world, last);
     world.adopt_version(CommandVersion(Feature::LastAddress.version().0 - 1));
     let too_early = entering(&world, &request, list.clone());
@@ -174,16 +179,19 @@ fn a_request_for_the_last_address_selects_one_minute() {
         query::last_address(&world.store, &line).unwrap(),
         Some(last)
     );
+
     line.to = last;
     assert_eq!(
         query::last_address(&world.store, &line).unwrap(),
         Some(first)
     );
+
     let outcome = world.by("intake-1", entering(&world, &wider, its_list));
     assert_eq!(
         outcome,
         Outcome::Rejected(RequestRejection::LaterAddress.into())
     );
+
     world.by("intake-1", entering(&world, &request, list));
     assert_eq!(world.view(request.id()).selection.count, 2);
 }

@@ -64,9 +64,11 @@ fn a_case_is_found_by_number_reference_or_authority_after_it_has_ended() {
     };
     let mut part = FilePart::of(&file).next().unwrap();
     part.part = CASE_NUMBER_PART;
+
     let request = german;
     let kept = world.by("intake-1", CommandBody::KeepFilePart { request, part });
     assert_eq!(kept, Outcome::Accepted);
+
     deliver(&mut world, german);
     let number = german.to_string();
     for (text, found) in [
@@ -84,6 +86,7 @@ fn a_case_is_found_by_number_reference_or_authority_after_it_has_ended() {
     ] {
         assert_eq!(ids(&world, &words(text)), found, "{text}");
     }
+
     let mut by_title = words("procureur");
     by_title.words[0].1.push(name("parquet-paris"));
     assert_eq!(ids(&world, &by_title), [greek, german]);
@@ -93,6 +96,7 @@ fn a_case_is_found_by_number_reference_or_authority_after_it_has_ended() {
         ..words("")
     };
     assert_eq!(ids(&world, &closed), [german]);
+
     let totals = [(RequestState::InReview, 1), (RequestState::Delivered, 1)];
     assert_eq!(search(&world, &closed).totals, totals);
 }
@@ -119,12 +123,14 @@ fn a_search_of_twenty_thousand_cases_reads_each_once() {
     let mut world = filled();
     let id = entered(&mut world, 1, "412 Js 3345/26");
     deliver(&mut world, id);
+
     let requests = Table::new(30);
     let row = world.store.get(requests, &id.0).unwrap().unwrap();
     for number in 1..20_000_u64 {
         let key = number.to_be_bytes().repeat(4);
         world.store.put(requests, &key, &row).unwrap();
     }
+
     let store = CountingStore {
         inner: world.store.clone(),
         ..CountingStore::default()
@@ -134,6 +140,7 @@ fn a_search_of_twenty_thousand_cases_reads_each_once() {
         assert_eq!(page.totals, [(RequestState::Delivered, 20_000)]);
         assert_eq!(page.requests.len(), 50);
     });
+
     // Only the cases on the page may cost further rows.
     assert!(rows <= 20_000 + 50 * 20, "{rows} rows");
 }
@@ -145,6 +152,7 @@ fn a_history_has_the_leaves_of_its_own_request_up_to_the_delivery() {
     deliver(&mut world, old);
     world.adopt();
     deliver(&mut world, new);
+
     let kinds = |id| -> Vec<LeafKind> {
         let leaves = history(&world.store, id).unwrap().unwrap();
         leaves.iter().map(|leaf| leaf.content.kind()).collect()
@@ -156,6 +164,7 @@ fn a_history_has_the_leaves_of_its_own_request_up_to_the_delivery() {
     ]
     .concat();
     assert_eq!(kinds(old), expected, "earlier versions list no delivery");
+
     expected.push(LeafKind::Delivery);
     assert_eq!(kinds(new), expected);
     assert_eq!(history(&world.store, RequestId([9; 32])).unwrap(), None);

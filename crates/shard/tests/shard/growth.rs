@@ -73,12 +73,14 @@ impl Groups {
         let Ok([home, group]) = self.0.get_disjoint_mut([0, usize::from(partition)]) else {
             return;
         };
+
         if let Some(copied) = query::layout_to_copy(&home.store).unwrap() {
             assert_eq!(
                 group.by("vault-1", CommandBody::CopyLayout(copied)),
                 Outcome::Accepted
             );
         }
+
         group.mirror(home);
         let known = query::certificates(&group.store).unwrap().len();
         for view in query::certificates(&home.store)
@@ -157,6 +159,7 @@ fn a_growth_needs_an_operators_signature_and_a_higher_number() {
         refused(&mut home, "olga", grow(4)),
         SignerRejection::Unsigned { signer }.into()
     );
+
     let rejected = |why: PartitionRejection| Outcome::Rejected(why.into());
     let mut changing = home.clone();
     let change = Box::new(Change::Policy(policy(2, 31)));
@@ -166,6 +169,7 @@ fn a_growth_needs_an_operators_signature_and_a_higher_number() {
         rejected(PartitionRejection::PendingPolicy)
     );
     assert_eq!(send(&mut home, "olga", grow(4)), Outcome::Accepted);
+
     for count in [0, 3, 65] {
         assert_eq!(
             send(&mut home, "olga", grow(count)),
@@ -193,6 +197,7 @@ fn a_new_partition_takes_only_its_own_addresses_from_the_start_on() {
             PartitionRejection::Subject { index: 0 }.into()
         );
     }
+
     let own = record(added, moves, Category::Ip, start);
     added.append(&mut session, vec![own]);
 
@@ -204,6 +209,7 @@ fn a_new_partition_takes_only_its_own_addresses_from_the_start_on() {
         Outcome::Rejected(PartitionRejection::Touched.into())
     );
     assert_eq!(groups.select(&request), 1);
+
     let mut other = query::layout_to_copy(&groups.0[0].store).unwrap().unwrap();
     other.history.growths[0].count = 3;
     assert_eq!(
@@ -217,18 +223,22 @@ fn a_new_partition_inherits_thefts_and_a_budget_for_deletions() {
     let mut groups = Groups::new(1);
     thefts::propose_and_confirm(&mut groups.0[0], (Sender::Backend, "backend-1"));
     groups.grow(2);
+
     let mut copied = query::layout_to_copy(&groups.0[0].store).unwrap().unwrap();
     assert_eq!(copied.erasures_a_day, ERASURES_A_DAY / 2);
     copied.erasures_a_day = ERASURES_A_DAY + 1;
+
     let mut postdated = copied.clone();
     postdated.history.growths[0].at = groups.0[1].now.plus(DAY);
     assert_eq!(
         refused(&mut groups.0[1], "liar", CommandBody::CopyLayout(postdated)),
         PartitionRejection::Count { count: 2 }.into()
     );
+
     groups.0[1].by("vault-1", CommandBody::CopyLayout(copied));
     groups.tell(1);
     groups.wait(3600);
+
     let layout = groups.history().latest();
     let added = &mut groups.0[1];
     assert_eq!(query::thefts(&added.store).unwrap().len(), 1);
@@ -245,6 +255,7 @@ fn a_new_partition_inherits_thefts_and_a_budget_for_deletions() {
             ..record(added, 0, Category::Ip, last)
         })
         .collect();
+
     let mut session = added.open("edge-1", 1);
     added.append(&mut session, records.clone());
     let first_refused = records.iter().position(|&SealedRecord { subject, .. }| {
@@ -265,9 +276,11 @@ fn capsules_from_before_a_growth_still_open_held_records() {
     let mut groups = Groups::new(1);
     let home = &mut groups.0[0];
     write(home, &[1, 2], 1);
+
     let hold = holds::order(home, 1, 1);
     holds::place(home, &hold);
     holds::agree(home, hold.id(), HoldAction::Place, hold.expires_at);
+
     let due = erasures::first_period(home);
     home.now = due.1;
     home.certificate();
@@ -283,12 +296,15 @@ fn capsules_from_before_a_growth_still_open_held_records() {
             .unwrap()
             .is_some()
     );
+
     for (role, slot) in members() {
         home.by("member", erasures::keep(due.0, &held, role, slot.number()));
     }
+
     for number in 1..=3 {
         erasures::erase(home, due, Role::Workflow, number);
     }
+
     for (number, selected) in [(1, 6), (2, 0)] {
         let mut request = groups.0[0].request(number, number);
         request.scope[0].from = Minute(0);
@@ -311,6 +327,7 @@ fn a_continued_log_repeats_every_number() {
             })
             .collect()
     };
+
     assert_eq!(counts(home), [1, 2, 5]);
     let next = continuation::ended(home, "a fire");
     for role in Role::ALL {
@@ -318,6 +335,7 @@ fn a_continued_log_repeats_every_number() {
             continuation::sign(home, &next, role, number);
         }
     }
+
     assert_eq!(counts(home), [1, 2, 5]);
 }
 
@@ -342,6 +360,7 @@ impl Model {
         let history = self.groups.history();
         let count = history.latest().count();
         let partition = self.rng.random_range(0..count);
+
         let now = self.groups.0[0].now.minute();
         match self.rng.random_range(0..16) {
             0 => self.groups.grow(count + self.rng.random_range(1..4)),
@@ -351,16 +370,19 @@ impl Model {
             5 => {
                 for partition in history.latest().of_subject(&subject(number)) {
                     let group = self.groups.joined(partition);
+
                     // A group that was alone needs no permission.
                     if partition > 0 || history.first > 1 {
                         keep_lists::allow(group, 1, 365);
                     }
+
                     let outcome = deletions::delete(group, number);
                     assert!(
                         matches!(outcome, Outcome::AccountDeleted { .. }),
                         "{outcome:?}"
                     );
                 }
+
                 self.deleted.insert(number, now);
             }
             6 | 7 if !self.sent.is_empty() => {
@@ -374,12 +396,14 @@ impl Model {
                 } else {
                     Category::Ip
                 };
+
                 let minute = Minute(now.0 + 5 - self.rng.random_range(0..40));
                 let new = record(&mut self.groups.0[0], number, kind, minute);
                 self.sent.push(new.clone());
                 self.store(new, step);
             }
         }
+
         self.groups.wait(self.rng.random_range(1..600));
     }
 
@@ -407,8 +431,10 @@ impl Model {
         } else {
             self.groups.history()
         };
+
         let partition = known.route(&record.subject, record.category, record.minute);
         let number = record.subject.0[0];
+
         // The policy also keeps an address that arrives after its account's deletion. The added groups of
         // this test adopt no version, so they still drop it.
         let adopted = query::adopted_version(&self.groups.joined(partition).store).unwrap();
@@ -417,6 +443,7 @@ impl Model {
         if is_kept_late || deleted.is_none_or(|last| *last < record.minute) {
             self.stored.insert((partition, record.record), number);
         }
+
         let group = self.groups.joined(partition);
         let mut session = group.open("edge-1", nonce);
         group.append(&mut session, vec![record]);
@@ -444,6 +471,7 @@ impl Model {
             deletions::purge(group);
             sweep(group);
         }
+
         for number in 0..SUBJECTS {
             let left: usize = self.groups.0.iter().map(|group| kept(group, number)).sum();
             assert_eq!(
@@ -477,6 +505,7 @@ fn no_record_is_missed_while_partitions_are_added_amid_lost_and_repeated_command
             (0..50).for_each(|step| model.step(step));
             (0..SUBJECTS).for_each(|number| model.check_request(number, 100 + number));
             model.check_holds();
+
             model
                 .stored
                 .keys()
@@ -485,5 +514,6 @@ fn no_record_is_missed_while_partitions_are_added_amid_lost_and_repeated_command
         });
         in_added_partitions += run.unwrap_or_else(|_| panic!("with seed {seed}"));
     }
+
     assert!(in_added_partitions > 0);
 }

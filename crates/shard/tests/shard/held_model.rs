@@ -98,10 +98,12 @@ impl HeldRecords {
                 member.identity = IdentityKey::of(&self.available_key(role, member.slot));
             }
         }
+
         let draft = match world.by("operator", CommandBody::CallForKeys(plan)) {
             Outcome::Drafted { draft } => draft,
             refused => return refused,
         };
+
         for (role, slot) in members() {
             let key = self.available_key(role, slot);
             let mut member = world.offer(draft, role, slot).member;
@@ -110,6 +112,7 @@ impl HeldRecords {
             let offer = KeyOffer::sign(draft, role, member, &key);
             world.by("member", CommandBody::OfferKeys { offer });
         }
+
         let draft = query::drafts(&world.store).unwrap().pop().unwrap();
         let body = draft.body.unwrap();
         let mut outcome = Outcome::Accepted;
@@ -125,6 +128,7 @@ impl HeldRecords {
             };
             outcome = world.by("member", command);
         }
+
         outcome
     }
 
@@ -159,6 +163,7 @@ impl HeldRecords {
             Step::Settle => CommandBody::Settle,
             Step::Forget => CommandBody::Forget,
         };
+
         // Intake entered the hold, so its name is the most useful one.
         world.by("intake-1", body)
     }
@@ -214,6 +219,7 @@ impl Model for HeldRecords {
         if !is_repeatable && !matches!(outcome, Outcome::Rejected(_)) {
             next.prepared.insert(*step);
         }
+
         let deleted = kept(&state.world, 1) - kept(&next.world, 1);
         let has_signed = |role| {
             next.prepared
@@ -223,6 +229,7 @@ impl Model for HeldRecords {
         if deleted > 0 && !Role::ALL.into_iter().all(has_signed) {
             return Err(deleted);
         }
+
         self.has_deleted |= deleted > 0;
         Ok(next)
     }
@@ -235,6 +242,7 @@ fn search(version: CommandVersion, liars: [u8; 2]) -> Result<bool, Counterexampl
     world.by("operator", CommandBody::StatePolicy(policy(1, 30)));
     world.furnish();
     world.adopt_version(version);
+
     let period = world.header_body("edge-1", 1).kid;
     write(&mut world, &[1], 1);
     let hold = order(&world, 1, 1);
@@ -243,6 +251,7 @@ fn search(version: CommandVersion, liars: [u8; 2]) -> Result<bool, Counterexampl
     world.now = START.plus(DAY * 35);
     world.catch_up();
     world.history.clear();
+
     let mut model = HeldRecords {
         liars,
         hold: hold.id(),

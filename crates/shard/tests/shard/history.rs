@@ -22,6 +22,7 @@ fn a_fork_shows_in_the_log_or_in_the_blocks() {
     let mut common = World::ready();
     common.adopt();
     common.by("vault-1", CommandBody::CountBlocks);
+
     let session = common.open("edge-1", 1);
     let with_block = |subject| {
         let mut world = common.clone();
@@ -29,6 +30,7 @@ fn a_fork_shows_in_the_log_or_in_the_blocks() {
         world.append(&mut session.clone(), records);
         world
     };
+
     let with_leaf = |number: u8| {
         let mut world = common.clone();
         let case = format!("2026/{number}");
@@ -36,12 +38,14 @@ fn a_fork_shows_in_the_log_or_in_the_blocks() {
         assert_eq!(outcome, Outcome::Accepted);
         world
     };
+
     for (first, second) in [(with_block(1), with_block(2)), (with_leaf(1), with_leaf(2))] {
         assert_eq!(fit(&common, &first), Fit::Continues);
         assert_eq!(fit(&first, &first), Fit::Continues);
         assert_eq!(fit(&first, &common), Fit::Shorter);
         assert_eq!(fit(&first, &second), Fit::Contradicts);
     }
+
     let mut restarted = common.clone();
     let reason = "restored".to_owned();
     let outcome = restarted.by("operator", CommandBody::BeginAnew { reason });

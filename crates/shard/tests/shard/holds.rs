@@ -78,21 +78,25 @@ fn a_hold_stands_with_its_own_quorum_is_extended_once_and_expires() {
     let hold = order.id();
     let until = order.expires_at;
     assert_eq!(place(&mut world, &order), stands(Phase::Received, until));
+
     let first = (Role::Workflow, 1);
     assert_eq!(
         decide(&mut world, hold, HoldAction::Place, until, first),
         stands(Phase::Received, until)
     );
+
     // Repeating the same reviewer's decision does not count twice.
     assert_eq!(
         decide(&mut world, hold, HoldAction::Place, until, first),
         stands(Phase::Received, until)
     );
+
     let second = (Role::Workflow, 2);
     assert_eq!(
         decide(&mut world, hold, HoldAction::Place, until, second),
         stands(Phase::Active, until)
     );
+
     let further = until.plus(DAY * 30);
     let too_far = decide(
         &mut world,
@@ -106,9 +110,11 @@ fn a_hold_stands_with_its_own_quorum_is_extended_once_and_expires() {
         agree(&mut world, hold, HoldAction::Extend, further),
         stands(Phase::Extended, further)
     );
+
     // The query for expiring holds sees the new end time.
     let ending = |end| query::holds_ending(&world.store, end).unwrap();
     assert_eq!((ending(further), ending(further.plus(DAY))), (0, 1));
+
     let again = decide(
         &mut world,
         hold,
@@ -117,6 +123,7 @@ fn a_hold_stands_with_its_own_quorum_is_extended_once_and_expires() {
         first,
     );
     assert_eq!(refused(again), HoldRejection::Extensions { allowed: 1 });
+
     world.now = further;
     let late = decide(&mut world, hold, HoldAction::Release, further, first);
     assert_eq!(
@@ -126,6 +133,7 @@ fn a_hold_stands_with_its_own_quorum_is_extended_once_and_expires() {
         }
     );
     assert!(query::must_settle(&world.store, world.now).unwrap());
+
     world.by("vault-1", CommandBody::Settle);
     assert!(!query::must_settle(&world.store, world.now).unwrap());
     assert_eq!(
@@ -141,10 +149,12 @@ fn a_hold_is_released_by_its_quorum_and_linked_to_a_request() {
     let mut session = world.open("edge-1", 1);
     let records = world.records_of(1, 9);
     world.append(&mut session, records);
+
     let order = order(&world, 1, 1);
     let hold = order.id();
     let until = order.expires_at;
     place(&mut world, &order);
+
     let request = world.submitted(1, 1);
     let link = CommandBody::LinkHold { hold, request };
     let early = refused(world.by("intake-1", link.clone()));
@@ -154,6 +164,7 @@ fn a_hold_is_released_by_its_quorum_and_linked_to_a_request() {
             phase: Phase::Received
         }
     );
+
     agree(&mut world, hold, HoldAction::Place, until);
     assert_eq!(world.by("intake-1", link), stands(Phase::Linked, until));
     let now = world.now;
@@ -167,6 +178,7 @@ fn a_hold_is_released_by_its_quorum_and_linked_to_a_request() {
         );
         assert_eq!(alone, stands(Phase::Linked, until), "one committee alone");
     }
+
     assert_eq!(
         agree(&mut world, hold, HoldAction::Release, now),
         stands(Phase::Released, now)
@@ -183,6 +195,7 @@ fn a_hold_is_refused_by_its_quorum_and_not_available_where_there_is_nothing() {
         place(&mut world, &nothing),
         stands(Phase::NotAvailable, now)
     );
+
     let late = decide(
         &mut world,
         nothing.id(),
@@ -190,22 +203,27 @@ fn a_hold_is_refused_by_its_quorum_and_not_available_where_there_is_nothing() {
         now,
         (Role::Workflow, 1),
     );
+
     let phase = Phase::NotAvailable;
     assert_eq!(refused(late), HoldRejection::Phase { phase });
 
     let mut session = world.open("edge-1", 1);
     let records = world.records_of(1, 2);
     world.append(&mut session, records);
+
     let asked = order(&world, 1, 2);
     let hold = asked.id();
     let until = asked.expires_at;
     assert_eq!(place(&mut world, &asked), stands(Phase::Received, until));
+
     let first = (Role::Workflow, 1);
     let alone = decide(&mut world, hold, HoldAction::Refuse, until, first);
     assert_eq!(alone, stands(Phase::Received, until));
+
     let both = decide(&mut world, hold, HoldAction::Place, until, first);
     let person = name("person-workflow-1");
     assert_eq!(refused(both), HoldRejection::SamePerson(person));
+
     let second = decide(
         &mut world,
         hold,
@@ -242,6 +260,7 @@ fn a_forged_hold_order_is_refused() {
     let enrolled = enrolment(&world, &court);
     world.now = change(&mut world, &enrolled);
     assert_eq!(world.by("vault-1", CommandBody::Settle), Outcome::Accepted);
+
     let mut order = order(&world, 1, 1);
     order.authority = court.name.clone();
     let signed = |officer: &str, world: &World| {
@@ -256,6 +275,7 @@ fn a_forged_hold_order_is_refused() {
         };
         HoldOrigin::Authority(Box::new(ticket.sign(&edge_key(officer), world.now)))
     };
+
     let ask = |world: &mut World, order: &HoldOrder, origin| {
         let order = Box::new(order.clone());
         world.by(
@@ -263,20 +283,24 @@ fn a_forged_hold_order_is_refused() {
             CommandBody::Enter(Entry::Hold { order, origin }),
         )
     };
+
     let forged = signed("somebody", &world);
     let forged = refused(ask(&mut world, &order, forged));
     assert!(
         matches!(forged, HoldRejection::Authority { .. }),
         "{forged}"
     );
+
     let claimed = refused(place(&mut world, &order));
     assert!(
         matches!(claimed, HoldRejection::Authority { .. }),
         "{claimed}"
     );
+
     let true_one = signed("martin", &world);
     let taken = ask(&mut world, &order, true_one.clone());
     assert_eq!(taken, stands(Phase::Received, order.expires_at));
+
     order.salt = [2; 32];
     assert_eq!(
         refused(ask(&mut world, &order, true_one)),
@@ -288,9 +312,11 @@ fn a_forged_hold_order_is_refused() {
         panic!("an authority asks");
     };
     (ticket.order, ticket.signature) = (Digest([9; 32]), None);
+
     let unsigned = HoldOrigin::Authority(ticket);
     let early = refused(ask(&mut world, &order, unsigned.clone()));
     assert!(matches!(early, HoldRejection::Authority { .. }), "{early}");
+
     world.adopt();
     let taken = ask(&mut world, &order, unsigned);
     assert!(!matches!(taken, Outcome::Rejected(_)), "{taken:?}");
@@ -301,6 +327,7 @@ fn nobody_holds_alone_and_a_policy_without_terms_allows_no_hold() {
     let mut world = World::ready();
     let order = order(&world, 1, 1);
     assert_eq!(refused(place(&mut world, &order)), HoldRejection::NoTerms);
+
     let mut world = World::governed();
     place(&mut world, &order);
     let statement = HoldStatement {
@@ -309,10 +336,12 @@ fn nobody_holds_alone_and_a_policy_without_terms_allows_no_hold() {
         until: order.expires_at,
         root: Digest::default(),
     };
+
     let role = Role::Workflow;
     let decision = HoldDecision::sign(statement, role, slot(1), &reviewer(role, slot(1)));
     let own = world.by("intake-1", CommandBody::DecideHold { decision });
     assert_eq!(refused(own), HoldRejection::SamePerson(name("intake-1")));
+
     let stranger = HoldDecision::sign(statement, role, slot(2), &reviewer(role, slot(1)));
     let body = CommandBody::DecideHold { decision: stranger };
     let slot = slot(2);
@@ -320,6 +349,7 @@ fn nobody_holds_alone_and_a_policy_without_terms_allows_no_hold() {
         refused(world.by("anna", body)),
         HoldRejection::NotReviewer { role, slot }
     );
+
     let hold = order.id();
     let taken_back = world.by("intake-1", CommandBody::CancelHold { hold });
     assert_eq!(taken_back, stands(Phase::Cancelled, world.now));

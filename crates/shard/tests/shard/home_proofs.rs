@@ -26,6 +26,7 @@ fn groups(unfreeze_signers: u8) -> (World, World) {
     home.by("system", CommandBody::SetPartitions { count: COUNT });
     home.by("operator", CommandBody::StatePolicy(policy(1, 365)));
     home.furnish();
+
     let mut further = World::further(&home, 1);
     write(&mut further, &[subject_in(1), second_subject_in(1)], 1);
     publish(
@@ -33,9 +34,11 @@ fn groups(unfreeze_signers: u8) -> (World, World) {
         &members(),
         &Signers::new(staff(), unfreeze_signers),
     );
+
     for roster in query::signer_rosters(&home.store).unwrap() {
         assert_eq!(further.by("vault-1", publishing(roster)), Outcome::Accepted);
     }
+
     home.adopt();
     further.adopt();
     allow(&mut further, 1, 365);
@@ -79,9 +82,11 @@ fn a_partition_stays_frozen_until_it_has_seen_the_operators_signatures() {
     freeze(&mut home);
     further.mirror(&home);
     assert_eq!(refused(&mut further, "liar", not_frozen(&home)), unproven);
+
     send(&mut home, "olga", CommandBody::Unfreeze);
     prove(&mut further, query::unfreeze_proof(&home.store).unwrap());
     assert_eq!(refused(&mut further, "liar", not_frozen(&home)), unproven);
+
     send(&mut home, "omar", CommandBody::Unfreeze);
     let both = query::unfreeze_proof(&home.store).unwrap();
     prove(&mut further, both.clone());
@@ -114,15 +119,18 @@ fn a_policy_without_terms_lets_partitions_erase_once_there_are_keys() {
     let mut home = World::blank();
     home.genesis();
     home.by("system", CommandBody::SetPartitions { count: COUNT });
+
     let digest = Digest([5; 32]);
     let version = 1;
     home.by("system", CommandBody::SetPolicy { digest, version });
+
     // An operator can still state the terms, and a partition would keep the first that it is told.
     assert_eq!(query::settled_policy(&home.store).unwrap(), None);
 
     home.furnish();
     publish(&mut home, &members(), &Signers::new(staff(), 1));
     home.adopt();
+
     let policy = query::settled_policy(&home.store).unwrap().unwrap();
     assert_eq!(policy.terms.retention, None);
     let invented = permission(&home, 1, 31);
@@ -130,6 +138,7 @@ fn a_policy_without_terms_lets_partitions_erase_once_there_are_keys() {
         refused(&mut home, "liar", invented),
         Why::UnprovenPolicy.into()
     );
+
     let shard = home.shard;
     let leaves = 1;
     let allowed = CommandBody::AllowDeletion {
@@ -148,16 +157,19 @@ fn a_partitions_retention_changes_only_with_two_signatures_and_a_day() {
         let shorter = permission(group, 2, 31);
         assert_eq!(refused(group, "liar", shorter), unproven);
     }
+
     let change = Change::Policy(policy(2, 31));
     send(
         &mut home,
         "olga",
         CommandBody::propose_change(change.clone()),
     );
+
     let change = change.id();
     send(&mut home, "omar", CommandBody::ConfirmChange { change });
     home.now = home.now.plus(DAY * 2);
     assert_eq!(home.by("vault-1", CommandBody::Settle), Outcome::Accepted);
+
     let proof = query::policy_proof(&home.store).unwrap();
     let early = CommandBody::ProveHome(proof.clone().unwrap());
     assert_eq!(refused(&mut further, "liar", early), unproven);
@@ -166,6 +178,7 @@ fn a_partitions_retention_changes_only_with_two_signatures_and_a_day() {
     let Some(HomeProof::Policy(genuine)) = proof.clone() else {
         panic!("{proof:?}");
     };
+
     let (stated, [proposal, confirmation]) = *genuine;
     for forged in [
         (policy(2, 30), [proposal, confirmation]),
@@ -174,6 +187,7 @@ fn a_partitions_retention_changes_only_with_two_signatures_and_a_day() {
         let forged = CommandBody::ProveHome(HomeProof::Policy(Box::new(forged)));
         assert_eq!(refused(&mut further, "liar", forged), unproven);
     }
+
     assert_eq!(prove(&mut further, proof), Outcome::Accepted);
     let shorter = permission(&further, 2, 31);
     assert_eq!(further.by("vault-1", shorter), Outcome::Accepted);
@@ -205,6 +219,7 @@ fn survivors(further: &mut World) -> usize {
     let (action, _) = body.action().unwrap();
     let origin = query::shard_info(&further.store).unwrap().unwrap().origin;
     let nonce = (further.history.len() as u128).to_be_bytes();
+
     let key = crate::orders::person("intake-1");
     let group = (origin.as_str(), further.shard);
     let signature = Authorisation::sign(group, &action, further.now, nonce, &key);
@@ -229,6 +244,7 @@ fn a_partition_keeps_held_records_until_both_committees_have_signed_the_release(
     // The liar narrows the hold to nothing, and then does not repeat it for a month.
     let mut scope = order.scope.clone();
     scope[0].to = Minute(1);
+
     let id = Digest(order.id().0);
     keep(&mut further, KeptScope { id, scope });
     home.now = START.plus(DAY * 31);
@@ -244,10 +260,12 @@ fn a_partition_keeps_held_records_until_both_committees_have_signed_the_release(
         now,
         (Role::Workflow, 1),
     );
+
     let row = query::hold(&home.store, order.id()).unwrap().unwrap();
     let last_decision = row.decisions.last().unwrap().decision;
     let mut forged = last_decision;
     forged.role = Role::LegalReview;
+
     let half = SignedHold {
         order: order.clone(),
         decisions: vec![last_decision.into(), forged.into()],
@@ -275,6 +293,7 @@ fn a_partition_does_not_drop_a_key_period_with_held_records() {
     let body = home.newest_certificate().certificate.body;
     let period = &body.periods[0];
     home.now = period.erase_by.minus(DAY);
+
     let order = placed(&mut home);
     further.now = home.now;
     prove(
@@ -286,6 +305,7 @@ fn a_partition_does_not_drop_a_key_period_with_held_records() {
         kid: kid(&body.id(), 0),
     };
     further.now = period.erase_by.plus(DAY * 5);
+
     let held = ErasureRejection::Held(order.id()).into();
     assert_eq!(refused(&mut further, "liar", end.clone()), held);
     further.now = order.expires_at;

@@ -63,10 +63,12 @@ fn ask(world: &mut World, number: u8, salt: u8) -> (RequestId, BTreeSet<(Minute,
         .policy
         .unwrap();
     (request.forum_policy, request.custody_policy) = (policy, policy);
+
     let id = match world.submit(&request) {
         Outcome::RequestLogged { request, .. } => request,
         other => panic!("{other:?}"),
     };
+
     let page = query::evidence(&world.store, id, 0, 1000).unwrap();
     let records = page
         .unwrap()
@@ -85,6 +87,7 @@ fn compare(world: &mut World, number: u8, salt: u8) -> (usize, usize) {
     let size = query::log_size(&world.store).unwrap();
     let mut known = 0;
     let mut gone = 0;
+
     let root = query::log_root(&world.store, size).unwrap().unwrap();
     for index in indexes.iter().filter(|index| world.now < index.until) {
         let asked = index.subject(subject(number));
@@ -98,6 +101,7 @@ fn compare(world: &mut World, number: u8, salt: u8) -> (usize, usize) {
                 .iter()
                 .all(|item| item.is_logged((size, &root)))
         );
+
         let erased: BTreeSet<_> = shown
             .erasures
             .iter()
@@ -116,6 +120,7 @@ fn compare(world: &mut World, number: u8, salt: u8) -> (usize, usize) {
             }
         }
     }
+
     (known, gone)
 }
 
@@ -127,6 +132,7 @@ fn an_ended_period_gets_an_index_of_each_kind() {
     let mut world = World::governed();
     write(&mut world, &[1, 2, 3], 1);
     assert_eq!(index(&mut world), 0, "the period lasts");
+
     world.wait(ENDED);
     assert_eq!(index(&mut world), 1);
     let (kid, erase_by) = first_period(&world);
@@ -134,6 +140,7 @@ fn an_ended_period_gets_an_index_of_each_kind() {
     let said = built
         .iter()
         .map(|index| (index.kid, index.category, index.records));
+
     let expected = [(kid, Category::Phone, 6), (kid, Category::Ip, 12)];
     assert_eq!(said.collect::<Vec<_>>(), expected);
     assert!(built.iter().all(|index| index.until == erase_by));
@@ -149,10 +156,12 @@ fn an_ended_period_gets_an_index_of_each_kind() {
         category: Category::Ip,
         subject: subject(number),
     };
+
     let size = query::log_size(&world.store).unwrap();
     let show = |asked| query::indexed(&world.store, id, &[asked], size).unwrap();
     assert!(show(asked(1, kid)).is_some());
     assert_eq!(show(asked(2, kid)), None);
+
     let other = bailiwick_types::KeyId([9; 32]);
     assert_eq!(show(asked(1, other)), None);
 }
@@ -170,6 +179,7 @@ fn records_that_are_erased_while_an_index_is_built_are_explained() {
             .collect();
         world.append(&mut session, records);
     }
+
     world.now = START.plus(DAY * 30).plus(DAY / 2);
     assert!(step(&mut world));
     let shard = world.shard;
@@ -181,15 +191,19 @@ fn records_that_are_erased_while_an_index_is_built_are_explained() {
             other => panic!("{other:?}"),
         }
     }
+
     assert!(erased > 100, "{erased}");
     assert_eq!(index(&mut world), 1);
     assert!(indexes(&world).iter().all(|index| index.depth == 9));
+
     // The count includes the erased records.
     let records: u64 = indexes(&world).iter().map(|index| index.records).sum();
     assert_eq!(records, 7 * 4096);
+
     for number in [3, 250] {
         assert_eq!(compare(&mut world, number, number), (112, 112), "{number}");
     }
+
     for number in [0, 2, 4, 249, 255] {
         assert_eq!(compare(&mut world, number, number), (112, 0), "{number}");
     }
@@ -205,11 +219,13 @@ fn a_crowded_bucket_is_not_shown() {
         let records = (0..4096).map(|_| world.record(number, minute)).collect();
         world.append(&mut session, records);
     }
+
     let few = (0..6).map(|_| world.record(90, minute)).collect();
     world.append(&mut session, few);
     world.wait(ENDED);
     index(&mut world);
     assert_eq!(compare(&mut world, 90, 1), (6, 0));
+
     let indexed: u64 = indexes(&world).iter().map(|index| index.records).sum();
     assert_eq!(indexed, 4096 + 6);
     let built = indexes(&world);
@@ -217,6 +233,7 @@ fn a_crowded_bucket_is_not_shown() {
     request.scope[0].from = Minute(0);
     request.cap = 100_000;
     world.submit(&request);
+
     let size = query::log_size(&world.store).unwrap();
     for index in built {
         let asked = index.subject(subject(7));
@@ -251,6 +268,7 @@ fn an_erasure_that_overfills_its_row_is_applied_and_hides_its_bucket() {
     write(&mut world, &[1], 1);
     world.wait(ENDED);
     assert_eq!(index(&mut world), 1);
+
     let built = indexes(&world);
     let of = |category: Category| {
         built
@@ -259,6 +277,7 @@ fn an_erasure_that_overfills_its_row_is_applied_and_hides_its_bucket() {
             .unwrap()
     };
     let addresses = of(Category::Ip);
+
     let phones = of(Category::Phone);
     let shard = world.shard;
     let subject = subject(1);
@@ -274,6 +293,7 @@ fn an_erasure_that_overfills_its_row_is_applied_and_hides_its_bucket() {
         matches!(outcome, Outcome::SubjectErased { erased: 6, .. }),
         "{outcome:?}"
     );
+
     let row = world.store.get(ERASED_ADDRESSES, &key).unwrap().unwrap();
     assert_eq!(row.len(), 16, "no entries and no erasures");
 
@@ -296,16 +316,19 @@ fn an_index_is_over_when_its_records_are_due() {
     write(&mut world, &[1, 2], 1);
     world.wait(ENDED);
     assert_eq!(index(&mut world), 1);
+
     // From now on IP addresses are kept for 30 days instead of a year, phone numbers for 60.
     let effect = changes::change(&mut world, &Change::Policy(policy(2, 30)));
     world.now = effect;
     world.by("vault-1", CommandBody::Settle);
+
     let due = first_period(&world);
     world.now = START
         .plus(DAY * 30)
         .plus(std::time::Duration::from_secs(120));
     assert!(world.now < due.1);
     assert_eq!(sweep(&mut world), 8);
+
     let (id, _) = ask(&mut world, 1, 1);
     let size = query::log_size(&world.store).unwrap();
     let show = |category| {
@@ -318,6 +341,7 @@ fn an_index_is_over_when_its_records_are_due() {
             .unwrap()
             .is_some()
     };
+
     assert_eq!((show(Category::Ip), show(Category::Phone)), (false, true));
     assert_eq!(index(&mut world), 0);
 
@@ -326,6 +350,7 @@ fn an_index_is_over_when_its_records_are_due() {
     for number in 1..=3 {
         erase(&mut world, due, bailiwick_types::Role::Workflow, number);
     }
+
     settle(&mut world);
     let tables = world.store.tables().unwrap();
     assert!(!tables.iter().any(|table| table.period == 1), "{tables:?}");

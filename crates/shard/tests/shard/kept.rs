@@ -59,28 +59,34 @@ fn a_partition_deletes_only_with_recent_permission() {
     let due = second_subject_in(1);
     write(&mut world, &[asked, due], 1);
     world.now = START.plus(DAY * 366);
+
     let silent = refused(RetentionRejection::Partitioned);
     assert_eq!(world.by("vault-1", CommandBody::SweepAndLog), silent);
     let stands = whole(&world, 7, &[subject_in(0), asked]);
     keep(&mut world, stands.clone());
     assert_eq!(world.by("vault-1", CommandBody::SweepAndLog), silent);
+
     allow(&mut world, 10, 365);
+
     // This outdated permission must be ignored. Under its policy, the phone numbers would be due
     // too.
     allow(&mut world, 9, 100);
     assert_eq!(sweep(&mut world), 4);
     assert_eq!((kept(&world, asked), kept(&world, due)), (6, 2));
+
     let view = query::retention(&world.store, world.now).unwrap();
     assert_eq!((view.deleted, view.held), (4, 4));
 
     world.now = world.now.plus(Duration::from_secs(13 * 3600));
     assert_eq!(world.by("vault-1", CommandBody::SweepAndLog), silent);
+
     // The records stay protected if the instruction is repeated, and lose that protection two days
     // after the last one.
     keep(&mut world, stands);
     world.now = world.now.plus(Duration::from_secs(47 * 3600));
     allow(&mut world, 11, 365);
     assert_eq!((sweep(&mut world), kept(&world, asked)), (0, 6));
+
     world.now = world.now.plus(DAY * 2);
     allow(&mut world, 11, 365);
     assert_eq!((sweep(&mut world), kept(&world, asked)), (4, 2));
@@ -89,6 +95,7 @@ fn a_partition_deletes_only_with_recent_permission() {
     for (stamp, command) in &world.history {
         bailiwick_shard::apply(&mut replica, *stamp, command).unwrap();
     }
+
     assert_eq!(replica, world.store);
 }
 
@@ -98,16 +105,19 @@ fn a_subject_is_answered_by_the_partition_that_has_its_records() {
     let mut world = World::further(&home, 1);
     write(&mut world, &[subject_in(1)], 1);
     world.now = START.plus(DAY * 31);
+
     let shard = world.shard;
     let erase = |number| CommandBody::EraseSubject {
         shard,
         subject: subject(number),
     };
     allow(&mut world, 10, 365);
+
     let elsewhere = world.by("intake-1", erase(subject_in(2)));
     assert_eq!(elsewhere, refused(RetentionRejection::OtherPartition));
     let stands = whole(&world, 7, &[subject_in(1)]);
     keep(&mut world, stands);
+
     let held = world.by("intake-1", erase(subject_in(1)));
     assert!(
         matches!(
@@ -120,6 +130,7 @@ fn a_subject_is_answered_by_the_partition_that_has_its_records() {
         ),
         "{held:?}"
     );
+
     world.now = world.now.plus(DAY * 3);
     allow(&mut world, 10, 365);
     let gone = world.by("intake-1", erase(subject_in(1)));
@@ -134,6 +145,7 @@ fn a_subject_is_answered_by_the_partition_that_has_its_records() {
         ),
         "{gone:?}"
     );
+
     let last = query::log_size(&world.store).unwrap() - 1;
     let leaf = query::leaves(&world.store, last, 1).unwrap().remove(0);
     assert_eq!(leaf.content.kind().as_str(), "subject-erasure");
@@ -149,6 +161,7 @@ fn a_home_group_names_everything_that_keeps_records() {
     holds::place(&mut world, &held);
     holds::place(&mut world, &waiting);
     holds::agree(&mut world, held.id(), HoldAction::Place, held.expires_at);
+
     let requests = [1, 2, 1].map(|number| {
         world.wait(1);
         world.submitted(number, number + world.history.len() as u8)
@@ -167,6 +180,7 @@ fn a_home_group_names_everything_that_keeps_records() {
             None => break,
         }
     }
+
     assert_eq!(named.len(), 1, "nobody agreed to the other one");
     assert_eq!((named[0].id.0, &named[0].scope), (held.id().0, &held.scope));
     let mut after = 0;
@@ -179,5 +193,6 @@ fn a_home_group_names_everything_that_keeps_records() {
             None => break,
         }
     }
+
     assert_eq!(named, [requests[0].0, requests[2].0]);
 }

@@ -144,6 +144,7 @@ impl Lapse {
         world.genesis();
         let body = CommandBody::StatePolicy(policy(1, KEPT));
         assert_eq!(world.by("operator", body), Outcome::Accepted);
+
         world.furnish();
         world.adopt();
         let people = People::begin();
@@ -175,10 +176,12 @@ impl Lapse {
         self.people
             .replace_reviewer(seats[(day / CERTIFIED) as usize % seats.len()]);
         self.believe();
+
         let call = CommandBody::CallForKeys(self.plan());
         let Outcome::Drafted { draft } = self.world.by("operator", call) else {
             panic!("a draft");
         };
+
         for (role, at) in members() {
             let offer = match self.approver_at(role, at) {
                 Some(approver) => {
@@ -192,6 +195,7 @@ impl Lapse {
             };
             self.world.by("member", CommandBody::OfferKeys { offer });
         }
+
         let body = query::drafts(&self.world.store)
             .unwrap()
             .pop()
@@ -200,6 +204,7 @@ impl Lapse {
         let id = body.id();
         let terms = policy(1, KEPT).terms.retention.unwrap();
         let retention = Retention::of_terms(&terms).unwrap();
+
         let mut signatures = Vec::new();
         for (role, at) in members() {
             let signature = match self.approver_at(role, at) {
@@ -210,6 +215,7 @@ impl Lapse {
                     signature: body.sign(self.people.machine(role, at)),
                 },
             };
+
             let signed = CommandBody::SignCertificate {
                 certificate: id,
                 signature,
@@ -217,12 +223,15 @@ impl Lapse {
             self.world.by("member", signed);
             signatures.push(signature);
         }
+
         let periods = (0..).zip(&body.periods);
         self.kids
             .extend(periods.map(|(index, period)| (certificate::kid(&id, index), period.erase_by)));
+
         let (_, last) = self.kids[self.kids.len() - 1];
         self.certificates.push((id, last));
         self.certificate = id;
+
         let certificate = KeyCertificate { body, signatures };
         for approver in &mut self.approvers {
             approver.adopt(certificate.clone());
@@ -243,10 +252,12 @@ impl Lapse {
             periods: (0..CERTIFIED).map(period).collect(),
             ..plan(self.world.now)
         };
+
         for member in &mut plan.workflow.members {
             let machine = self.people.machine(Role::Workflow, member.slot);
             member.identity = IdentityKey::of(machine);
         }
+
         plan
     }
 
@@ -301,10 +312,12 @@ impl Lapse {
             expires_at: opened_at.plus(Duration::from_secs(600)),
             ..self.header.clone()
         };
+
         let header = SessionHeader::sign(body, parts(), &key);
         let sid = header.id();
         let opened = self.world.by(&edge, CommandBody::OpenSession { header });
         assert_eq!(opened, Outcome::SessionOpened { sid });
+
         Session {
             sid,
             edge,
@@ -320,6 +333,7 @@ impl Lapse {
         let mut session = self.session(day);
         let records = self.world.records_of(subject, 6);
         assert!(self.world.append(&mut session, records).is_empty());
+
         let mut held_until = Timestamp(0);
         if day.is_multiple_of(2) {
             let mut hold = order(&self.world, subject, 1);
@@ -327,18 +341,22 @@ impl Lapse {
                 6 => self.hold_by_authority(&mut hold),
                 _ => drop(place(&mut self.world, &hold)),
             }
+
             held_until = hold.expires_at;
             self.agree(hold.id(), HoldAction::Place, held_until);
             self.holds.insert(hold.id(), self.written.len());
         }
+
         self.written.push(DailyRecords {
             subject,
             at: self.world.now,
             held_until,
         });
+
         for number in 0..self.requests {
             self.request(day, subject, number);
         }
+
         self.tell_late(day);
         if day % BUSY_EVERY == 7 {
             for _ in 0..2 {
@@ -346,6 +364,7 @@ impl Lapse {
                 self.world.append(&mut session, records);
             }
         }
+
         if day % BUSY_EVERY == 7 + 31 {
             self.erase_busy();
         }
@@ -357,6 +376,7 @@ impl Lapse {
         if number > 0 {
             request.reference = format!("case-{day}-{number}");
         }
+
         let ticket = Some(ticket(TicketPriority::Routine));
         let order = World::order_under(self.certificate, request, ticket);
         let id = order.request.id();
@@ -368,6 +388,7 @@ impl Lapse {
             matches!(logged, Outcome::RequestLogged { .. }),
             "{logged:?}"
         );
+
         if (day * self.requests + number) % ANSWERED_EVERY == 1 {
             self.answer(day, id);
         } else if day.is_multiple_of(3) {
@@ -406,10 +427,12 @@ impl Lapse {
         let Some(at) = day.checked_sub(50).map(|at| at as usize) else {
             return;
         };
+
         let hold = self.holds.iter().find(|(_, written)| **written == at);
         let Some(hold) = hold.map(|(hold, _)| *hold) else {
             return;
         };
+
         let until = self.written[at].held_until;
         let (action, until) = match day % 3 {
             0 => (HoldAction::Extend, until.plus(DAY * 30)),
@@ -498,10 +521,12 @@ impl Lapse {
             if self.erased.contains(&kid) {
                 continue;
             }
+
             let found = query::closing(&self.world.store, &kid).unwrap();
             let Some(closed) = found.and_then(|found| found.closed) else {
                 continue;
             };
+
             for held in &closed.holds {
                 for (role, number) in Role::ALL
                     .into_iter()
@@ -511,11 +536,14 @@ impl Lapse {
                     assert_eq!(kept, Outcome::Accepted);
                 }
             }
+
             for number in [2, 3] {
                 self.destroy(kid, erase_by, slot(number));
             }
+
             self.erased.insert(kid);
         }
+
         for approver in &mut self.approvers {
             approver.destroy_due(&mut self.world, &self.people);
         }
@@ -550,12 +578,14 @@ impl Lapse {
                 } else {
                     *erase_by <= now
                 };
+
                 assert!(
                     is_right,
                     "the {role} approver has the key that is due at {erase_by}: {is_held}"
                 );
             }
         }
+
         let recent = self.written.iter().rev().take(240);
         for DailyRecords {
             subject,
@@ -567,6 +597,7 @@ impl Lapse {
             if !is_checked(due(KEPT)) && !is_checked(due(2 * KEPT)) {
                 continue;
             }
+
             let there = kept(&self.world, *subject);
             let is_over = |days: u32| due(days).plus(DAY) <= now;
             let is_kept = |days: u32| now < due(days).minus(DAY);
@@ -592,6 +623,7 @@ impl Lapse {
                 .sum();
             *tables.entry(table.kind).or_default() += length;
         }
+
         Measurements {
             tables,
             dearest: self.dearest,
@@ -622,6 +654,7 @@ fn shard_size_and_cost_do_not_grow_over_three_years() {
         if COMPARED.iter().any(|days| days.start == day) {
             (lapse.dearest, lapse.rows) = (0, 0);
         }
+
         // The leader closes the periods whose keys are due, and approvers destroy those keys before
         // the day's holds arrive.
         lapse.lead();
@@ -630,6 +663,7 @@ fn shard_size_and_cost_do_not_grow_over_three_years() {
         lapse.daily(day);
         lapse.change_holds(day);
         lapse.lead();
+
         // Each day, check the data whose day of grace has just ended. Occasionally check all data.
         let now = lapse.world.now;
         let checks_all = day % 60 == 59 || day == DAYS - 1;
@@ -641,18 +675,24 @@ fn shard_size_and_cost_do_not_grow_over_three_years() {
         if day.is_multiple_of(FORGOTTEN_EVERY) {
             lapse.disk.queue(|disk| disk.forget());
         }
+
         lapse.world.now = lapse.world.now.plus(DAY);
     }
+
     lapse.check_answers_forgotten(DAYS - 1);
+
     // This fails if the record store loses a write or restores deleted rows, or if a snapshot is
     // incomplete.
     let disk = lapse.disk.finish();
     let is_same = dump(&disk.view()) == dump(&lapse.world.store);
     assert!(is_same, "the vault's disk has other rows");
+
     let [then, later] = &found[..] else {
         panic!("two times");
     };
+
     let is_like = |then: usize, now: usize| now <= then + then / 20;
+
     // This fails if a row outlives the request, hold or period that it belongs to.
     assert!(
         is_like(then.alive(), later.alive()),
@@ -660,6 +700,7 @@ fn shard_size_and_cost_do_not_grow_over_three_years() {
         then.tables,
         later.tables
     );
+
     // This fails if a step reads data about things that ended long ago.
     assert!(
         is_like(then.dearest, later.dearest) && is_like(then.rows, later.rows),
@@ -669,6 +710,7 @@ fn shard_size_and_cost_do_not_grow_over_three_years() {
         then.dearest,
         later.dearest
     );
+
     // This fails if the write-ahead log is not truncated, or the store's file does not free the
     // space of deleted rows.
     let folders = [then, later].map(Measurements::folder_a_byte);
@@ -676,6 +718,7 @@ fn shard_size_and_cost_do_not_grow_over_three_years() {
         folders[1] <= folders[0] * 1.25,
         "bytes of the folder for a byte of rows: {folders:?}"
     );
+
     // This fails if an approver keeps more of the log than it needs to judge requests and keys.
     let days = (COMPARED[1].end - COMPARED[0].end) as usize;
     let most = REMEMBERED_A_DAY + REMEMBERED_AN_ORDER * lapse.requests as usize;
@@ -685,6 +728,7 @@ fn shard_size_and_cost_do_not_grow_over_three_years() {
             "an approver's {then} bytes became {later} in {days} days"
         );
     }
+
     // This fails if an approver remembers orders forever.
     for approver in &lapse.approvers {
         let requests = approver.requests();

@@ -71,8 +71,10 @@ fn nobody_can_tell_whether_a_late_record_was_kept() {
         if is_held {
             hold(&mut world, 400, 0);
         }
+
         delete(&mut world, time(1, 0), false);
         purge(&mut world);
+
         // The second login passes its retention while the hold lasts.
         let late = [
             (Category::Ip, 40),
@@ -84,6 +86,7 @@ fn nobody_can_tell_whether_a_late_record_was_kept() {
             record: late[0].record,
             ..record(&mut world, 2, Category::Ip, 2)
         };
+
         let mut seen = Vec::new();
         let mut look = |world: &mut World, records: Vec<SealedRecord>| {
             seen.push((send(world, records), counts(world)));
@@ -92,6 +95,7 @@ fn nobody_can_tell_whether_a_late_record_was_kept() {
         look(&mut world, vec![of_another.clone()]);
         look(&mut world, late.to_vec());
         assert_eq!(kept(&world, 1), if is_held { 3 } else { 0 });
+
         // A second deletion and the end of the hold must not free the other account's id.
         delete(&mut world, time(0, 0), false);
         for (days, left) in [(0, 3), (10, 3), (61, 0)] {
@@ -99,14 +103,18 @@ fn nobody_can_tell_whether_a_late_record_was_kept() {
             purge(&mut world);
             sweep(&mut world);
             assert_eq!(kept(&world, 1), if is_held { left } else { 0 });
+
             if days > 0 {
                 world.certificate();
             }
+
             look(&mut world, vec![of_another.clone()]);
         }
+
         assert!(!query::must_purge(&world.store, world.now.plus(DAY * 2)).unwrap());
         seen
     };
+
     let seen = observe(false);
     assert_eq!(observe(true), seen);
     assert_eq!(seen[0].0, [0, 1, 2, 3].map(|index| index | ERASED));
@@ -123,14 +131,17 @@ fn a_late_login_is_kept_for_as_long_as_the_law_demands() {
         world.adopt_version(version);
         delete(&mut world, time(1, 0), false);
         purge(&mut world);
+
         for days in [30, 10] {
             store(&mut world, None, time(days, 0));
         }
+
         for (days, left) in [(19, expected), (20, 0)] {
             world.now = START.plus(DAY * days);
             purge(&mut world);
             assert_eq!(kept(&world, 1), left, "version {version}, day {days}");
         }
+
         assert_eq!(counts(&world)[..3], [0; 3]);
     }
 }
@@ -175,12 +186,14 @@ fn in_every_order(world: &World, waiting: &[Event], check: &dyn Fn(&World)) {
             Event::End(days) => _ = report(&mut world, EndingKind::AnyNumber, time(days, 0)),
             Event::Delete(days) => delete(&mut world, time(days, 0), false),
         }
+
         purge(&mut world);
         if rest.is_empty() {
             world.wait(3600);
             purge(&mut world);
             check(&world);
         }
+
         in_every_order(&world, &rest, check);
     }
 }
@@ -188,6 +201,7 @@ fn in_every_order(world: &World, waiting: &[Event], check: &dyn Fn(&World)) {
 #[test]
 fn a_late_number_ends_when_it_would_have_ended() {
     use Event::{Confirm, Delete, End};
+
     let mut held = ready();
     hold(&mut held, 150, 140);
     for (other, end) in [
@@ -230,6 +244,7 @@ fn late_numbers_end_stored_ones_only_within_a_daily_budget() {
     let victims = accounts(0..1100);
     let mut world = numbers_in_use::ready();
     store_numbers(&mut world, &victims, ago(900));
+
     for victims in victims.chunks(1000) {
         for victim in victims {
             let body = CommandBody::DeleteAccountAt {
@@ -241,8 +256,10 @@ fn late_numbers_end_stored_ones_only_within_a_daily_budget() {
             };
             world.by("edge-1", body);
         }
+
         world.now = world.now.plus(DAY);
     }
+
     assert_eq!(purge(&mut world), 0);
     store_numbers(&mut world, &victims, ago(400));
     world.wait(3600);

@@ -18,11 +18,13 @@ fn left(state: State) -> (World, RequestId) {
     world.seat_panel();
     world.adopt_version(FIRST_RELEASE);
     world.by("vault-1", CommandBody::OpenReportPeriod);
+
     let is_approved = !state.is_pending();
     if is_approved {
         world.assess_all(id, Says::Review);
         world.approve(id);
     }
+
     match state {
         State::Triage => {
             world.assess(id, Role::Workflow, 1, Says::Review);
@@ -53,6 +55,7 @@ fn left(state: State) -> (World, RequestId) {
         }
         _ => {}
     }
+
     assert_eq!(world.view(id).state, state, "as the release leaves it");
     (world, id)
 }

@@ -51,12 +51,14 @@ fn a_jurisdiction_has_at_most_20_000_open_requests() {
     const LIMIT: u32 = 20_000;
     let mut world = World::ready();
     have_open(&mut world, LIMIT - 1);
+
     let last = world.request(1, 1);
     let outcome = world.submit(&last);
     assert!(
         matches!(outcome, Outcome::RequestLogged { .. }),
         "{outcome:?}"
     );
+
     have_open(&mut world, LIMIT);
     let one_more = world.request(1, 2);
     let refused = RequestRejection::TooManyOpen { limit: LIMIT };
@@ -73,23 +75,28 @@ fn at_most_4_096_requests_share_a_reference() {
     let mut world = World::ready();
     let first = world.request(1, 1);
     assert!(is_logged(world.submit(&first)));
+
     let (mut key, id) = world.store.last(ORDERS).unwrap().expect("its case");
     for number in 2..LIMIT as u32 {
         key[32..].copy_from_slice(&(u32::MAX - number).to_be_bytes());
         world.store.put(ORDERS, &key, &id).unwrap();
     }
+
     let mut older = world.clone();
     world.adopt();
     older.adopt_version(version_before(Feature::ReferenceLimit));
+
     let last = world.request(2, 1);
     let one_more = world.request(3, 1);
     assert!(is_logged(world.submit(&last)));
+
     let refused = RequestRejection::TooManyWithReference { limit: LIMIT };
     assert_eq!(
         world.submit(&one_more),
         Outcome::Rejected(Rejection::Request(refused))
     );
     assert!(is_logged(world.submit(&last)), "the same one again");
+
     let of_another_case = world.request(3, 2);
     assert!(is_logged(world.submit(&of_another_case)));
     assert!(is_logged(older.submit(&last)) && is_logged(older.submit(&one_more)));
@@ -105,12 +112,14 @@ fn a_jurisdiction_has_at_most_10_000_open_holds() {
         key[32..].copy_from_slice(&number.to_be_bytes());
         world.store.put(HOLD_ENDS, &key, &[]).unwrap();
     }
+
     let last = order(&world, 1, 1);
     let outcome = place(&mut world, &last);
     assert!(
         matches!(outcome, Outcome::HoldChanged { .. }),
         "{outcome:?}"
     );
+
     let one_more = order(&world, 1, 2);
     let refused = HoldRejection::TooMany { limit: LIMIT };
     assert_eq!(
@@ -137,6 +146,7 @@ fn a_jurisdiction_has_at_most_65_536_authorities() {
             confirmed_by: name("operator-2"),
             since: world.now,
         };
+
         let mut add = |world: &mut World, number: usize| {
             row.entry.name = name(&format!("court-{number}"));
             let key = row.entry.name.as_str().as_bytes();
@@ -145,10 +155,12 @@ fn a_jurisdiction_has_at_most_65_536_authorities() {
             row.entry.keys.clear();
             row.entry.officers.clear();
         };
+
         // The first row has the keys, and is the last by name.
         for number in [9_999_999].into_iter().chain(2..limit) {
             add(&mut world, number);
         }
+
         let refusal = |world: &mut World, authority: &str, officer: &str| {
             let change = enrolment(world, &entry(authority, officer));
             match propose(world, "operator-1", &change) {
@@ -157,10 +169,12 @@ fn a_jurisdiction_has_at_most_65_536_authorities() {
                 other => panic!("{other:?}"),
             }
         };
+
         let start = std::time::Instant::now();
         assert_eq!(refusal(&mut world, "last", "clemens"), "");
         println!("{limit} authorities: {:?}", start.elapsed());
         assert!(refusal(&mut world, "thief", "clara").contains("appears twice"));
+
         add(&mut world, 1);
         assert!(refusal(&mut world, "one-more", "carl").contains("more than a register may have"));
         assert_eq!(refusal(&mut world, "court-7", "carl"), "");
@@ -182,6 +196,7 @@ fn at_most_256_small_changes_wait() {
             officer.key.0[0] = number as u8;
             new.officers.push(officer);
         }
+
         for number in 0..=limit {
             new.name = name(&format!("court-{number}"));
             let change = enrolment(&world, &new);

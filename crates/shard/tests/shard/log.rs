@@ -12,11 +12,13 @@ fn every_leaf_is_proven_and_every_size_extends_the_smaller_ones() {
     let mut session = world.open("edge-1", 1);
     let records = world.records_of(1, 4);
     world.append(&mut session, records);
+
     let id = world.submitted(1, 1);
     world.approve(id);
     let size = query::log_size(&world.store).unwrap();
     let leaves = query::leaves(&world.store, 0, 1000).unwrap();
     assert_eq!(leaves.len() as u64, size);
+
     let kinds: Vec<_> = leaves
         .iter()
         .map(|leaf| leaf.content.kind().as_str())
@@ -36,6 +38,7 @@ fn every_leaf_is_proven_and_every_size_extends_the_smaller_ones() {
         "decision",
     ];
     assert_eq!(kinds, expected);
+
     let root = query::log_root(&world.store, size).unwrap().unwrap();
     for (index, leaf) in (0..).zip(&leaves) {
         let proof = query::prove_inclusion(&world.store, index, size)
@@ -43,6 +46,7 @@ fn every_leaf_is_proven_and_every_size_extends_the_smaller_ones() {
             .unwrap();
         verify_inclusion(&leaf_hash(&leaf.data()), index, size, &root, &proof).unwrap();
     }
+
     for old in 1..=size {
         let old_root = query::log_root(&world.store, old).unwrap().unwrap();
         let proof = query::prove_consistency(&world.store, old, size)
@@ -50,6 +54,7 @@ fn every_leaf_is_proven_and_every_size_extends_the_smaller_ones() {
             .unwrap();
         verify_consistency(old, &old_root, size, &root, &proof).unwrap();
     }
+
     assert_eq!(query::log_root(&world.store, size + 1).unwrap(), None);
     assert_eq!(
         query::prove_inclusion(&world.store, size, size).unwrap(),
@@ -71,9 +76,11 @@ fn replicas_that_differ_in_a_block_have_different_logs() {
         let begun = world.by("vault-1", CommandBody::CountBlocks);
         assert_eq!(begun, Outcome::Accepted);
     }
+
     let mut session = world.open("edge-1", 1);
     let of_one = world.records_of(1, 4);
     world.append(&mut session, of_one);
+
     let mut lacking = world.store.clone();
     let of_another = world.records_of(2, 1);
     world.append(&mut session, of_another);
@@ -82,6 +89,7 @@ fn replicas_that_differ_in_a_block_have_different_logs() {
     let command = world.command("intake-1", world.entering(request.clone()));
     bailiwick_shard::apply(&mut lacking, world.now, &command).unwrap();
     world.apply(command);
+
     let size = query::log_size(&world.store).unwrap();
     assert_eq!(query::log_size(&lacking).unwrap(), size);
     let frozen = [&world.store, &lacking].map(|store| {

@@ -57,6 +57,7 @@ fn an_order_about_many_accounts_is_one_leaf() {
         let case = "2026-0471".to_owned();
         world.by("intake-1", CommandBody::LogLookups { case, accounts })
     };
+
     let before = leaves(&world).len();
     assert_eq!(look_up_all(&mut world, 40), Outcome::Accepted);
     let logged = leaves(&world);
@@ -90,6 +91,7 @@ fn accounts_are_found_by_day_and_kind() {
         Category::Phone => Category::Ip,
         Category::Ip => Category::Phone,
     };
+
     world.append(&mut session, records.into());
     let tomorrow = yesterday + DAY_MINUTES;
     let lines = [
@@ -117,6 +119,7 @@ fn a_window_of_one_minute_tells_the_day_only() {
     let mut world = World::ready();
     let mut session = world.open("edge-1", 1);
     let yesterday = (world.now.minute().0 / DAY_MINUTES - 1) * DAY_MINUTES;
+
     // The latest record has the lowest id, so the result's order does not reveal their times.
     let records = [900, 500, 100].map(|minute| world.record(1, Minute(yesterday + minute)));
     let expected = records.clone().map(|record| {
@@ -124,6 +127,7 @@ fn a_window_of_one_minute_tells_the_day_only() {
         (record.category, day, record.record)
     });
     world.append(&mut session, records.into());
+
     let ask = |from: u32, to: u32| {
         let window = (Minute(from), Minute(to));
         query::labels(&world.store, subject(1), window.0, window.1, 1).unwrap()
@@ -133,6 +137,7 @@ fn a_window_of_one_minute_tells_the_day_only() {
         let page = ask(begin, begin + 1);
         assert_eq!((&page.labels[..], page.more), (&expected[..], false));
     }
+
     let tomorrow = yesterday + DAY_MINUTES;
     for (from, to) in [
         (yesterday - 1, yesterday),
@@ -159,11 +164,13 @@ fn paging_by_minutes_returns_every_record() {
         all.extend(records.iter().map(|record| record.record));
         world.append(session, records);
     };
+
     let mut first = world.open("edge-1", 1);
     write(&mut world, &mut first);
     let certificate = world.newest_certificate().certificate;
     world.now = certificate.body.periods[1].not_before;
     world.wait(60);
+
     let mut second = open_second(&mut world, 2);
     write(&mut world, &mut second);
 
@@ -177,11 +184,13 @@ fn paging_by_minutes_returns_every_record() {
             seen.extend(page.labels.iter().map(|(_, _, record)| *record));
             pages += 1;
             assert!(pages < 5, "it goes round in circles");
+
             let Some((_, last, _)) = page.labels.last().filter(|_| page.more) else {
                 break;
             };
             from = last.0 + step;
         }
+
         assert_eq!(seen, all);
     }
 }

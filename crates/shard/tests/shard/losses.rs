@@ -29,12 +29,14 @@ fn a_loss_lasts_until_the_next_accepted_command() {
     let mut world = World::ready();
     world.adopt();
     assert_eq!(losses(&world), []);
+
     record_loss(&mut world.store, START).unwrap();
 
     // A second restore before the group has resumed does not shorten the loss.
     world.wait(60);
     let later = world.now;
     recover(&mut world, later);
+
     let reason = String::new();
     let outcome = world.by("operator", CommandBody::Freeze { reason });
     assert!(matches!(outcome, Outcome::Rejected(_)));

@@ -57,11 +57,13 @@ fn assessed(world: &mut World, id: RequestId, notice: NoticeTerms, stating: u8) 
             if number <= stating {
                 unsigned.notice = notice;
             }
+
             let assessment = Assessment::sign(unsigned, &identity(role, slot(number)));
             let turn = world.turn(id);
             let body = CommandBody::Assess { assessment, turn };
             let is_stated = number <= stating && notice != NoticeTerms::default();
             assert_eq!(body.version() == Feature::NoticeTerms.version(), is_stated);
+
             let outcome = world.by("member", body);
             assert!(
                 matches!(outcome, Outcome::StateChanged { .. }),
@@ -98,6 +100,7 @@ fn nobody_tells_the_subject_before_secrecy_ends() {
     };
     let (mut world, id) = delivered(secret, 2);
     assert_eq!(world.view(id).awaited, [Awaited::Secrecy(until)]);
+
     let shown = world.view(id).case.unwrap().secret_until();
     assert_eq!(shown, Some(until));
     let settled = || Stated::NoticeSettled;
@@ -139,17 +142,20 @@ fn an_extension_keeps_the_whole_case_secret_until_it_ends_or_its_sender_cancels_
             send_note(&mut world, "intake-1", same_case, &extension),
             Outcome::Accepted
         );
+
         send_note(&mut world, "intake-2", same_case, &cancellation);
         assert_eq!(world.view(id).awaited, [Awaited::Secrecy(until)]);
         refused(
             world.say(id, "intake-2", Stated::NoticeSettled),
             CaseRejection::Secret { until },
         );
+
         if is_cancelled {
             send_note(&mut world, "intake-1", same_case, &cancellation);
         } else {
             world.now = until;
         }
+
         assert_eq!(
             world.stated(id, "intake-2", Stated::NoticeSettled),
             State::Closed
@@ -191,6 +197,7 @@ fn a_note_cannot_shorten_the_orders_own_secrecy() {
         2,
     );
     world.adopt();
+
     for noted in [Timestamp(0), until.minus(hours(1))] {
         let note = IntakeNote::SecretUntil(noted);
         assert_eq!(
@@ -198,6 +205,7 @@ fn a_note_cannot_shorten_the_orders_own_secrecy() {
             Outcome::Accepted
         );
         assert_eq!(world.view(id).awaited, [Awaited::Secrecy(until)]);
+
         refused(
             world.say(id, "intake-2", Stated::NoticeSettled),
             CaseRejection::Secret { until },
@@ -235,6 +243,7 @@ fn a_refused_request_is_not_secret_for_ever() {
     let same_case = world.enter(1, Some(ticket(TicketPriority::Routine)), |request| {
         request.salt = [9; 32];
     });
+
     let refuses = Says::Refuse {
         rule: 16,
         code: RefusalCode::Overbroad,
@@ -246,6 +255,7 @@ fn a_refused_request_is_not_secret_for_ever() {
         let turn = world.turn(id);
         world.by("member", CommandBody::Assess { assessment, turn });
     }
+
     assert_eq!(world.view(id).state, State::Refused);
     let settled = || Stated::NoticeSettled;
     let event = settled().as_str().to_owned();
@@ -258,6 +268,7 @@ fn a_refused_request_is_not_secret_for_ever() {
     let early = world.say(id, "intake-2", settled());
     refused(early, CaseRejection::Secret { until });
     world.now = until;
+
     let unread = world.say(id, "intake-2", settled());
     refused(unread, CaseRejection::Unread);
     for member in [
@@ -267,14 +278,17 @@ fn a_refused_request_is_not_secret_for_ever() {
     ] {
         reads(&mut world, id, member, refuses, until);
     }
+
     let with_another = world.say(id, "intake-2", settled());
     refused(with_another, CaseRejection::SameCase);
     let state = world.stated(same_case, "intake-2", Stated::Withdrawn);
     assert_eq!(state, State::Withdrawn);
+
     let with_unread = world.say(id, "intake-2", settled());
     refused(with_unread, CaseRejection::SameCase);
     world.assess_all(same_case, Says::Review);
     assert_eq!(world.stated(id, "intake-2", settled()), State::Refused);
+
     let last = crate::tally::leaves(&world).pop().unwrap().content;
     let is_stated = matches!(&last, LeafContent::Statement(said) if said.what == settled());
     assert!(is_stated, "{last:?}");
@@ -306,6 +320,7 @@ fn an_order_that_no_member_has_read_counts_as_secret() {
     let asked = |world: &World, number| {
         query::awaiting_assessment(&world.store, Role::Workflow, slot(number), 9).unwrap()
     };
+
     let mut world = stocked();
     world.adopt_version(version_before(Feature::OpenEmptyRequests));
     let until = START_OF_CASE.plus(hours(9));
@@ -313,6 +328,7 @@ fn an_order_that_no_member_has_read_counts_as_secret() {
     world.adopt();
     assert_eq!(world.view(nothing).state, State::NoData);
     assert_eq!(asked(&world, 1), [(nothing, 1)]);
+
     let unread = world.say(nothing, "intake-2", settled());
     refused(unread, CaseRejection::Unread);
     let mut forgotten = world.clone();
@@ -323,6 +339,7 @@ fn an_order_that_no_member_has_read_counts_as_secret() {
         code: RefusalCode::InsufficientInformation,
     };
     world.assess(nothing, Role::Workflow, 1, closed);
+
     let unread = world.say(nothing, "intake-2", settled());
     refused(unread, CaseRejection::Unread);
     assert_eq!(asked(&world, 1), []);
@@ -336,6 +353,7 @@ fn an_order_that_no_member_has_read_counts_as_secret() {
         (Role::LegalReview, 1),
         (Role::LegalReview, 2),
     ];
+
     let mut open = world.clone();
     let mistaken = Says::Refuse {
         rule: 0,
@@ -347,6 +365,7 @@ fn an_order_that_no_member_has_read_counts_as_secret() {
         let never = NoticeTerms::NEVER_SECRET;
         reads(&mut open, nothing, member, mistaken, never);
     }
+
     assert_eq!(open.view(nothing).case.unwrap().secret_until(), None);
     let state = open.stated(nothing, "intake-2", settled());
     assert_eq!(state, State::NoData);
@@ -356,11 +375,14 @@ fn an_order_that_no_member_has_read_counts_as_secret() {
         let early = world.say(nothing, "intake-2", settled());
         refused(early, CaseRejection::Secret { until });
     }
+
     let last = query::awaiting_assessment(&world.store, Role::LegalReview, slot(3), 9);
     assert_eq!(last.unwrap(), [], "enough have read it");
+
     // The last approver was asked at the same time, so its assessment is still accepted.
     world.assess(nothing, Role::LegalReview, 3, Says::Review);
     world.now = until;
+
     let state = world.stated(nothing, "intake-2", settled());
     assert_eq!(state, State::NoData);
 
@@ -368,12 +390,15 @@ fn an_order_that_no_member_has_read_counts_as_secret() {
         request.reference = "withdrawn".to_owned();
     });
     world.stated(withdrawn, "intake-2", Stated::Withdrawn);
+
     let unread = world.say(withdrawn, "intake-2", settled());
     refused(unread, CaseRejection::Unread);
     world.assess(withdrawn, Role::LegalReview, 1, Says::Review);
+
     let unread = world.say(withdrawn, "intake-2", settled());
     refused(unread, CaseRejection::Unread);
     world.assess_all(withdrawn, Says::Review);
+
     let state = world.stated(withdrawn, "intake-2", settled());
     assert_eq!(state, State::Withdrawn);
 
@@ -381,6 +406,7 @@ fn an_order_that_no_member_has_read_counts_as_secret() {
     forgotten.now = forgotten.now.plus(DAY * 60);
     forgotten.by("vault-1", CommandBody::Forget);
     assert_eq!(asked(&forgotten, 1), []);
+
     let unread = forgotten.say(nothing, "intake-2", settled());
     refused(unread, CaseRejection::Unread);
 }
@@ -397,9 +423,11 @@ fn one_member_alone_does_not_say_what_is_secret() {
         world.adopt_version(version_before(Feature::OpenEmptyRequests));
         let id = world.enter(9, Some(ticket(TicketPriority::Routine)), |_| {});
         world.adopt();
+
         for role in Role::ALL {
             reads(&mut world, id, (role, 1), Says::Review, claimed);
         }
+
         let early = world.say(id, "intake-2", Stated::NoticeSettled);
         let expected = if claimed == open {
             CaseRejection::Unread
@@ -407,12 +435,14 @@ fn one_member_alone_does_not_say_what_is_secret() {
             CaseRejection::Secret { until: claimed }
         };
         refused(early, expected);
+
         for (role, number) in Role::ALL
             .into_iter()
             .flat_map(|role| [(role, 2), (role, 3)])
         {
             reads(&mut world, id, (role, number), Says::Review, truth);
         }
+
         let outcome = world.say(id, "intake-2", Stated::NoticeSettled);
         if truth == open {
             assert!(is_taken(&outcome), "{outcome:?}")
@@ -434,19 +464,23 @@ fn earlier_versions_treat_an_unread_order_as_not_secret() {
         })
     };
     let first = enter("first");
+
     let second = enter("second");
     let asked = |world: &World| {
         query::awaiting_assessment(&world.store, Role::Workflow, slot(1), 9).unwrap()
     };
     assert_eq!(asked(&world), []);
+
     let state = world.stated(first, "intake-2", Stated::NoticeSettled);
     assert_eq!(state, State::NoData);
     let mut late = world.clone();
     world.adopt();
     assert_eq!(asked(&world), [(second, 1)]);
+
     let unread = world.say(second, "intake-2", Stated::NoticeSettled);
     refused(unread, CaseRejection::Unread);
     world.assess_all(second, Says::Review);
+
     let state = world.stated(second, "intake-2", Stated::NoticeSettled);
     assert_eq!(state, State::NoData);
 
@@ -454,6 +488,7 @@ fn earlier_versions_treat_an_unread_order_as_not_secret() {
     late.wait(60 * 86_400);
     late.adopt();
     assert_eq!(asked(&late), []);
+
     let unread = late.say(second, "intake-2", Stated::NoticeSettled);
     refused(unread, CaseRejection::Unread);
 }
@@ -483,13 +518,16 @@ fn secrecy_outlasts_the_enforcing_authoritys_answer() {
                 world.by("member", CommandBody::Assess { assessment, turn });
             }
         }
+
         let state = world.stated(id, "intake-2", Stated::Notified);
         assert_eq!(state, State::HeldForAuthority);
         world.vouch(id, "intake-3", Stated::EnforcingCleared);
+
         let view = world.view(id);
         assert_eq!(view.state, State::Triage, "the members look again");
         let shown = view.case.unwrap().secret_until();
         assert_eq!(shown, is_kept.then_some(until));
+
         let state = world.stated(id, "intake-2", Stated::Withdrawn);
         assert_eq!(state, State::Withdrawn);
         if is_kept {
@@ -517,21 +555,25 @@ fn a_window_from_receipt_holds_back_the_release_alone() {
     world.wait(600);
     assessed(&mut world, id, EUROPEAN, 2);
     assert_eq!(world.view(id).state, State::InReview);
+
     refused(
         world.say(id, "intake-2", Stated::Notified),
         CaseRejection::AuthorityNotifies,
     );
     world.approve(id);
+
     let window = Duration::from_secs(TERMS.window_s.into());
     let until = START_OF_CASE.plus(window).plus(Duration::from_secs(10));
     let view = world.view(id);
     assert_eq!(view.state, State::HeldForAuthority);
     assert_eq!(view.awaited, [Awaited::EnforcingAuthority(until)]);
+
     // A further approval is still accepted, because an approver releases only if its own reviewer
     // approved.
     let third = bailiwick_envelope::approval::Decision::Approve;
     let outcome = world.decide(id, Role::Workflow, 3, third);
     assert!(matches!(outcome, Outcome::Decided { .. }), "{outcome:?}");
+
     let mut passed = world.clone();
     let mut objected = world.clone();
 
@@ -543,15 +585,18 @@ fn a_window_from_receipt_holds_back_the_release_alone() {
         );
         world.view(id).state
     };
+
     for _ in 0..2 {
         world.wait(1);
         assert_eq!(cleared(&mut world, "intake-2"), State::HeldForAuthority);
     }
+
     assert_eq!(cleared(&mut world, "intake-3"), State::Approved);
 
     passed.now = until;
     passed.by("vault-1", CommandBody::PassTime);
     assert_eq!(passed.view(id).state, State::Approved);
+
     let mut counted = tallies(&passed).into_iter().flat_map(|tally| {
         let events: Vec<_> = tally.events.iter().collect();
         events
@@ -595,7 +640,9 @@ fn nobody_answers_for_an_authority_that_was_not_notified() {
         matches!(outcome, Outcome::StateChanged { .. }),
         "{outcome:?}"
     );
+
     world.adopt();
+
     // Approvers of this build do not accept that clearance.
     world.assess_all(id, Says::HoldForAuthority);
     assert_eq!(world.view(id).state, State::HeldForAuthority);
@@ -606,6 +653,7 @@ fn nobody_answers_for_an_authority_that_was_not_notified() {
         held.vouch(id, "intake-2", cleared()),
         CaseRejection::NotNotified,
     );
+
     for mut world in [world, held] {
         world.stated(id, "intake-2", Stated::Notified);
         let outcome = world.vouch(id, "intake-3", cleared());
@@ -613,6 +661,7 @@ fn nobody_answers_for_an_authority_that_was_not_notified() {
             matches!(outcome, Outcome::StateChanged { .. }),
             "{outcome:?}"
         );
+
         world.assess_all(id, Says::Review);
         assert_eq!(world.view(id).state, State::InReview);
         world.approve(id);
@@ -628,12 +677,14 @@ fn the_leader_rejects_a_clearance_by_a_single_person() {
         let (mut world, id) = triaged(TicketPriority::Routine);
         world.adopt_version(CommandVersion(version));
         world.assess_all(id, Says::HoldForAuthority);
+
         let refused = |world: &World, by: &str| {
             let statement = world.case_statement(id, by, Stated::EnforcingCleared);
             query::refused_clearance(&world.store, &statement, world.now).unwrap()
         };
         let unasked = Some(CaseRejection::NotNotified.into());
         assert_eq!(refused(&world, "intake-2"), unasked, "version {version}");
+
         let own = Some(CaseRejection::OwnRequest(name("intake-1")).into());
         assert_eq!(refused(&world, "intake-1"), own);
 
@@ -642,6 +693,7 @@ fn the_leader_rejects_a_clearance_by_a_single_person() {
         let is_logged = is_taken(&outcome);
         let is_checked = Feature::NotificationBeforeClearance.is_in(CommandVersion(version));
         assert_eq!(is_logged, !is_checked, "version {version}: {outcome:?}");
+
         // A statement that is already logged passes the check, so that a retry gets the same answer
         // as before.
         let again = refused(&taken, "intake-2");
@@ -651,6 +703,7 @@ fn the_leader_rejects_a_clearance_by_a_single_person() {
         let same = Some(CaseRejection::SamePerson(name("intake-2")).into());
         assert_eq!(refused(&world, "intake-2"), same);
         assert_eq!(refused(&world, "intake-3"), None);
+
         let objection = world.case_statement(id, "intake-2", Stated::EnforcingObjected);
         let objected = query::refused_clearance(&world.store, &objection, world.now);
         assert_eq!(
@@ -674,6 +727,7 @@ fn a_request_keeps_waiting_after_a_distrusted_notification() {
     let (mut world, id) = triaged(TicketPriority::Routine);
     world.seat_panel();
     world.adopt();
+
     let waits = |world: &mut World, awaited: Awaited| {
         world.assess_all(id, Says::HoldForAuthority);
         let view = world.view(id);
@@ -684,16 +738,19 @@ fn a_request_keeps_waiting_after_a_distrusted_notification() {
     };
     waits(&mut world, Awaited::Notification);
     world.stated(id, "intake-2", Stated::Notified);
+
     let first = world.now.plus(window);
     let answer = world.vouch(id, "intake-3", Stated::EnforcingCleared);
     assert!(is_taken(&answer), "{answer:?}");
     assert_eq!(world.view(id).state, State::Triage, "the members look");
+
     waits(&mut world, Awaited::EnforcingAuthority(first));
 
     world.wait(600);
     world.stated(id, "panel-1", Stated::Notified);
     let second = world.now.plus(window);
     waits(&mut world, Awaited::EnforcingAuthority(first));
+
     // The same person cannot prolong the wait by repeating the notification.
     world.wait(600);
     let again = world.say(id, "panel-1", Stated::Notified);
@@ -708,15 +765,18 @@ fn a_request_keeps_waiting_after_a_distrusted_notification() {
         assert_eq!(world.view(id).state, State::Triage, "the members look");
         waits(&mut world, awaited);
     }
+
     // An objection is still accepted, because the distrusted person may really have notified the
     // authority.
     let state = world
         .clone()
         .stated(id, "intake-3", Stated::EnforcingObjected);
     assert_eq!(state, State::Refused);
+
     world.stated(id, "panel-2", Stated::Notified);
     let answer = world.vouch(id, "panel-3", Stated::EnforcingCleared);
     assert!(is_taken(&answer), "{answer:?}");
+
     world.assess_all(id, Says::Review);
     assert_eq!(world.view(id).state, State::InReview);
 }
@@ -733,13 +793,16 @@ fn a_clearance_can_be_restated_after_approval() {
         world.adopt_version(version);
         assessed(&mut world, id, EUROPEAN, 2);
         world.approve(id);
+
         for by in ["intake-2", "panel-1"] {
             let answer = world.vouch(id, by, Stated::EnforcingCleared);
             assert!(is_taken(&answer), "{answer:?}");
         }
+
         assert_eq!(world.view(id).state, State::Approved);
         let answer = world.vouch(id, "intake-3", Stated::EnforcingCleared);
         assert_eq!(is_taken(&answer), is_open, "version {version}: {answer:?}");
+
         world.disclose(id);
         let late = world.vouch(id, "panel-2", Stated::EnforcingCleared);
         assert!(!is_taken(&late), "nothing waits any more: {late:?}");

@@ -66,10 +66,12 @@ pub fn store_for(world: &mut World, subject_number: u8, number: Option<u8>, at: 
         ciphertext: vec![1; SealedRecord::ciphertext_length(category)],
         ..world.record(subject_number, at.minute())
     };
+
     // A number is its own search token.
     record
         .ciphertext
         .extend(number.into_iter().flat_map(|number| [number; TOKEN_BYTES]));
+
     let body = CommandBody::AppendRanked {
         block: session.block(world.now, vec![record]).to_wire().into(),
         contents: vec![0; 4].into(),
@@ -147,6 +149,7 @@ fn tenures(events: &[(Timestamp, Event)]) -> Vec<Tenure> {
                 if let Some(current) = current {
                     current.until = Some(at);
                 }
+
                 tenures.push(Tenure {
                     number,
                     confirmed: vec![at],
@@ -162,6 +165,7 @@ fn tenures(events: &[(Timestamp, Event)]) -> Vec<Tenure> {
             _ => {}
         }
     }
+
     tenures
 }
 
@@ -178,6 +182,7 @@ fn expected(tenures: &[Tenure], from: Minute) -> Vec<Statement> {
         .filter(|holder| holder.confirmed.iter().all(|at| at.minute() != from))
         .and_then(|holder| holder.confirmed.iter().rfind(|at| **at < start))
         .map_or(from, |at| at.minute());
+
     let mut statements = Vec::new();
     for tenure in tenures {
         let first = tenure.confirmed[0].minute();
@@ -185,6 +190,7 @@ fn expected(tenures: &[Tenure], from: Minute) -> Vec<Statement> {
         let selected = tenure.confirmed.iter().filter(|at| carried <= at.minute());
         statements.extend(selected.map(|at| (id(*at), first, last)));
     }
+
     statements
 }
 
@@ -201,6 +207,7 @@ fn stated(world: &World, from: Minute) -> Vec<Statement> {
         .map(|label| (label.position(0), label.record))
         .collect();
     let spans = query::number_spans(&world.store, &request, &records).unwrap();
+
     let mut statements = Vec::new();
     for (label, span) in labels.iter().zip(spans.into_iter().flatten()) {
         assert!(
@@ -209,6 +216,7 @@ fn stated(world: &World, from: Minute) -> Vec<Statement> {
         );
         statements.push((label.record, span.from, span.end.minute()));
     }
+
     statements.sort();
     statements
 }
@@ -230,6 +238,7 @@ fn draw_events(rng: &mut StdRng) -> Vec<(Timestamp, Event)> {
             },
             _ => Event::Delete,
         };
+
         let clashes = |(known_at, known): &(Timestamp, Event)| match (*known, event) {
             (Event::Confirm(_), Event::Confirm(_)) => *known_at == at,
             // An ending cannot name an erased record.
@@ -240,6 +249,7 @@ fn draw_events(rng: &mut StdRng) -> Vec<(Timestamp, Event)> {
             events.push((at, event));
         }
     }
+
     events
 }
 
@@ -256,10 +266,12 @@ fn in_every_order(world: &World, waiting: &[(Timestamp, Event)], check: &dyn Fn(
             Event::EndNumber(number) => _ = report(&mut world, EndingKind::Number(tag(number)), at),
             Event::EndRecord(_, named) => _ = report(&mut world, EndingKind::Record(id(named)), at),
         }
+
         if rest.is_empty() {
             purge(&mut world);
             check(&world);
         }
+
         in_every_order(&world, &rest, check);
     }
 }
@@ -387,6 +399,7 @@ fn the_reply_to_an_ending_and_its_charge_reveal_no_number_and_no_hold() {
         if is_held {
             hold(&mut world, 150, 140);
         }
+
         sweep(&mut world);
         assert_eq!(kept(&world, 1) == 1, is_held || days == Some(300));
         let replies = [(2, 1), (1, 1), (1, 2), (1, 2)].map(|(number, millis)| {
@@ -397,9 +410,11 @@ fn the_reply_to_an_ending_and_its_charge_reveal_no_number_and_no_hold() {
             )
             .outcome
         });
+
         let new = EndingOutcome::Ended;
         let repeated = EndingOutcome::Repeated;
         assert_eq!(replies, [new, repeated, new, repeated]);
+
         let others = (0..ENDINGS_A_DAY).map(|index| {
             let at = EventTime::new(Minute(index), Rank::NONE);
             Ending::new(subject(2), at, EndingKind::AnyNumber)
@@ -432,6 +447,7 @@ fn a_number_in_another_jurisdiction_ends_only_an_earlier_one() {
     let elsewhere = |number| EndingKind::ConfirmedElsewhere(tag(number));
     report(&mut world, elsewhere(2), time(20, 0));
     store(&mut world, Some(1), time(30, 20_000));
+
     let next_event = report(&mut world, elsewhere(2), time(30, 10_000))
         .successor
         .unwrap();
@@ -450,6 +466,7 @@ fn a_number_in_another_jurisdiction_ends_only_an_earlier_one() {
         spans(&world, 40, 1),
         [(ago(30), NumberEnd::NotBefore(ago(10)))]
     );
+
     report(&mut world, elsewhere(2), time(30, 30_000));
     assert_eq!(spans(&world, 40, 1), [(ago(30), NumberEnd::At(ago(30)))]);
     assert_eq!(selected(&world, 2, 1), [0; 0]);
@@ -491,10 +508,12 @@ fn an_early_ending_is_reported_to_the_number_of_the_other_letter_case() {
     let is_known =
         |world: &World| query::subjects_with_numbers(&world.store, &[subject(1)]).unwrap();
     assert_eq!(is_known(&world), [false]);
+
     report(&mut world, EndingKind::Number(tag(1)), time(30, 20_000));
     assert_eq!(is_known(&world), [true]);
     report(&mut world, EndingKind::AnyNumber, time(20, 0));
     store(&mut world, Some(3), time(10, 0));
+
     let other_key = NumberTag([2, 0, 0, 1]);
     for (number, confirmed, expected) in [
         (tag(1), time(30, 10_000), Some((30, true))),
@@ -507,6 +526,7 @@ fn an_early_ending_is_reported_to_the_number_of_the_other_letter_case() {
         let kind = EndingKind::ConfirmedElsewhere(number);
         let abroad = report(&mut world, kind, confirmed).successor;
         assert!(abroad.is_none_or(|next| !next.is_ending && next.minute == ago(10)));
+
         let ending = Ending::new(subject(1), event_time(confirmed), kind).for_other_case();
         let receipt = report_all(&mut world, vec![ending])[0];
         assert_eq!(
@@ -568,17 +588,20 @@ fn an_ending_that_is_not_later_than_the_record_it_names_leaves_it_in_doubt() {
             let mut world = World::governed();
             world.adopt_version(version_before(Feature::EarlyEndings));
             store(&mut world, Some(number), confirmed);
+
             let open = [(ago(30), NumberEnd::Open)];
             let mut upgraded = world.clone();
             let kind = EndingKind::Record(id(confirmed));
             let reply = report(&mut world, kind, ended);
             assert_eq!(spans(&world, 2, 1), open);
+
             world.adopt();
             assert_eq!(spans(&world, 2, 1), in_doubt, "a stored ending counts");
 
             upgraded.adopt();
             let unmatched = report(&mut upgraded, EndingKind::Record(id(START)), ended);
             assert_eq!((unmatched, &spans(&upgraded, 2, 1)[..]), (reply, &open[..]));
+
             let copy = Ending::new(subject(1), event_time(ended), kind).for_other_case();
             report_all(&mut upgraded, vec![copy]);
             assert_eq!(spans(&upgraded, 2, 1), in_doubt, "a copy counts");
@@ -608,6 +631,7 @@ fn a_number_that_arrives_after_the_deletion_still_ends_the_one_before() {
     let mut world = ready();
     store(&mut world, Some(1), time(30, 0));
     delete(&mut world, time(5, 0), false);
+
     let refused = |number, at| {
         let kind = EndingKind::ConfirmedElsewhere(tag(number));
         Ending::new(subject(1), event_time(at), kind).for_other_case()
@@ -718,9 +742,11 @@ fn an_earlier_custody_ends_only_the_numbers_from_the_time_when_it_kept_the_count
                     store(&mut world, Some(number), time(days, 0));
                 }
             }
+
             assert_eq!(spans(&world, 15, 12), [(ago(days), end)], "{kind:?}");
             assert_eq!(selected(&world, 5, 1).is_empty(), end == ended, "{kind:?}");
         }
+
         let body = CommandBody::ReportEndings {
             shard: ready().shard,
             backend: None,

@@ -42,6 +42,7 @@ pub fn confirm(world: &mut World, numbers: &[(u8, u32)]) {
         });
         tags.push(NumberTag([*number.min(&1), 0, 0, *number]));
     }
+
     let block = session.block(world.now, records);
     let body = if tags.iter().all(|tag| *tag == NumberTag::NONE) {
         append(&block)
@@ -52,6 +53,7 @@ pub fn confirm(world: &mut World, numbers: &[(u8, u32)]) {
             numbers: tags,
         }
     };
+
     let outcome = world.by("edge-1", body);
     assert!(matches!(outcome, Outcome::BlockStored(_)), "{outcome:?}");
 }
@@ -97,6 +99,7 @@ pub fn enter_scope(world: &World, scope: Vec<ScopeLine>) -> (DisclosureRequest, 
         matches!(outcome, Outcome::RequestLogged { .. }),
         "{outcome:?}"
     );
+
     let page = query::evidence(&world.store, request.id(), 0, 100)
         .unwrap()
         .unwrap();
@@ -106,6 +109,7 @@ pub fn enter_scope(world: &World, scope: Vec<ScopeLine>) -> (DisclosureRequest, 
         .map(|record| record.label)
         .collect();
     labels.sort_by_key(|label| label.minute);
+
     (request, labels)
 }
 
@@ -147,8 +151,10 @@ fn a_lookup_proves_one_confirmation_for_each_minute() {
                 .unwrap();
             label.minute
         };
+
         page.records.iter().map(prove).collect::<Vec<_>>()
     };
+
     let both = [subject(2), subject(1)];
     assert_eq!(look_up(&both, None), [ago(30), ago(20), ago(10)]);
     assert_eq!(look_up(&both, Some((subject(1), ago(20)))), [ago(10)]);
@@ -177,9 +183,11 @@ fn an_ending_in_the_minute_of_a_confirmation_is_known_to_leave_the_number_in_for
 #[test]
 fn a_window_selects_the_numbers_that_were_in_force_and_no_others() {
     let mut world = ready();
+
     // Records may arrive in any order.
     confirm(&mut world, &[(3, 100), (1, 300)]);
     confirm(&mut world, &[(2, 200)]);
+
     for (from, to, expected) in [
         (400, 300, &[][..]),
         (400, 299, &[300]),
@@ -193,6 +201,7 @@ fn a_window_selects_the_numbers_that_were_in_force_and_no_others() {
         let found = query::lines_with_records(&world.store, &window(from, to)).unwrap();
         assert!(expected.is_empty() || found == [0], "{from} to {to}");
     }
+
     assert_eq!(
         spans(&world, 150, 140),
         [(ago(200), NumberEnd::At(ago(100)))]
@@ -312,6 +321,7 @@ fn a_hold_keeps_the_number_in_force_and_deleting_the_next_one_does_not_revive_it
 #[test]
 fn an_ended_number_is_in_force_until_its_end() {
     use EndingOutcome::{Ended, NoNumber, Repeated};
+
     let mut world = ready();
     confirm(&mut world, &[(1, 300)]);
     let outcomes = end(&mut world, &[300, 200, 200, 100].map(ago));
@@ -322,6 +332,7 @@ fn an_ended_number_is_in_force_until_its_end() {
     // A confirmation from before the end arrives late, and the account takes the number again.
     confirm(&mut world, &[(1, 250), (1, 50)]);
     assert_eq!(selected(&world, 150, 140), [0; 0]);
+
     let expected = [
         (ago(300), NumberEnd::At(ago(200))),
         (ago(50), NumberEnd::Open),

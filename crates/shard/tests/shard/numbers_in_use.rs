@@ -80,6 +80,7 @@ fn certify(world: &mut World, plan: CertificatePlan, newcomer: Option<&SigningKe
     let Outcome::Drafted { draft } = world.by("operator", CommandBody::CallForKeys(plan)) else {
         panic!("a draft");
     };
+
     for (role, seat) in members() {
         let mut member = world.offer(draft, role, seat).member;
         member.periods.truncate(periods);
@@ -89,6 +90,7 @@ fn certify(world: &mut World, plan: CertificatePlan, newcomer: Option<&SigningKe
         let offer = KeyOffer::sign(draft, role, member, &identity(role, seat));
         world.by("member", CommandBody::OfferKeys { offer });
     }
+
     let body = query::drafts(&world.store)
         .unwrap()
         .pop()
@@ -98,6 +100,7 @@ fn certify(world: &mut World, plan: CertificatePlan, newcomer: Option<&SigningKe
     for (role, seat) in members() {
         world.sign(&body, role, seat);
     }
+
     assert_eq!(world.newest_certificate().certificate.body, body);
     kid(&body.id(), 0)
 }
@@ -127,6 +130,7 @@ fn a_number_in_use_stays_and_an_ended_one_is_deleted_on_time() {
     assert_eq!(left_on(&mut world, 40), 1);
     assert_eq!(left_on(&mut world, 1826), 1);
     assert_eq!(selected(&world, 1, 0), [20]);
+
     let now = world.now.minute();
     end(&mut world, &[now]);
     assert_eq!(left_on(&mut world, 1826 + 59), 1);
@@ -172,10 +176,12 @@ fn an_end_that_is_dated_before_the_retention_hides_no_number_for_a_week() {
         lasting(&mut ended);
         confirm(&mut ended, &[(1, 300)]);
         assert_eq!(left_on(&mut ended, 20), 1);
+
         lasting(&mut ended);
         let mut replaced = ended.clone();
         report(&mut ended, EndingKind::AnyNumber, time(200, 0));
         confirm(&mut replaced, &[(2, 200)]);
+
         for mut world in [ended, replaced] {
             left_on(&mut world, 26);
             assert_eq!(selected(&world, 250, 240), found, "{version:?}");
@@ -256,6 +262,7 @@ fn a_lasting_period_takes_no_address_and_is_not_the_current_one() {
     let session = world.open("edge-1", 1);
     let address = world.record(1, ago(0));
     assert_eq!(address.category, Category::Ip);
+
     let block = session.block(world.now, vec![address]);
     let outcome = world.by("edge-1", append(&block));
     assert!(
@@ -277,6 +284,7 @@ fn a_lasting_period_takes_no_address_and_is_not_the_current_one() {
         series(query::lasting_certificates(&world.store, world.now).unwrap()),
         [true]
     );
+
     for body in [
         CommandBody::CallForKeys(lasting_plan(&world)),
         CommandBody::StatePolicy(keeping(2)),
@@ -299,15 +307,18 @@ fn lasting_keys_are_destroyed_once_their_last_number_is_gone() {
         !is_closed(&mut world.clone(), 90),
         "it is empty, but has not ended"
     );
+
     confirm(&mut world, &[(1, 300)]);
     assert!(!is_closed(&mut world, 200));
     let early = world.by("vault-1", CommandBody::ClosePeriod { kid });
     assert!(matches!(early, Outcome::Rejected(_)), "{early:?}");
+
     end(&mut world, &[ago(0)]);
     assert!(is_closed(&mut world, 201));
     for number in 1..=3 {
         erasures::erase(&mut world, (kid, LASTING), Role::Workflow, number);
     }
+
     settle(&mut world);
     assert!(query::is_dropped(&world.store, &kid).unwrap());
 }
@@ -319,11 +330,13 @@ fn with_partitions_a_lasting_period_ends_only_if_each_of_them_is_empty() {
         .unwrap();
     let mut home = World::partitioned(count);
     home.adopt();
+
     let mut empty = World::further(&home, partition_of(&subject(1), count));
     empty.adopt();
     let kid = lasting(&mut home);
     let certificate = Box::new(home.newest_certificate().certificate);
     empty.by("vault-1", CommandBody::InstallCertificate { certificate });
+
     let mut in_use = empty.clone();
     confirm(&mut in_use, &[(1, 3)]);
     let confirms = |world: &mut World, day| {
@@ -335,18 +348,22 @@ fn with_partitions_a_lasting_period_ends_only_if_each_of_them_is_empty() {
     assert!(!confirms(&mut empty, 90), "a number can still arrive");
     assert!(confirms(&mut empty, 93));
     assert!(!confirms(&mut in_use, 93));
+
     let early = in_use.by("vault-1", CommandBody::EndPeriod { kid });
     assert!(matches!(early, Outcome::Rejected(_)), "{early:?}");
 
     home.now = empty.now;
     settle(&mut home);
     assert!(closings(&home).iter().all(|closed| closed.kid != kid));
+
     let emptied = query::emptied_lasting_periods(&home.store, home.now).unwrap();
     assert_eq!(emptied, [kid]);
     home.by("vault-1", CommandBody::ClosePeriod { kid });
+
     for number in 1..=3 {
         erasures::erase(&mut home, (kid, LASTING), Role::Workflow, number);
     }
+
     empty.by("vault-1", CommandBody::EndPeriod { kid });
     for world in [&mut home, &mut empty] {
         settle(world);
@@ -375,16 +392,20 @@ fn importing_an_earlier_number_again_saves_it() {
             .map(|expiry| (expiry.lost_at, expiry.count, expiry.is_estimate))
             .collect()
     };
+
     let mut world = without_lasting_keys();
     confirm(&mut world, &[(1, 400), (2, 300)]);
     assert_eq!(left_on(&mut world, 7), 1, "the number in use stays for now");
     assert_eq!(expiring(&world), [(first_period(&world).1, 1, false)]);
+
     lasting(&mut world);
+
     // The record gets the same id again.
     world.records = 1;
     confirm(&mut world, &[(2, 300)]);
     assert_eq!(kept(&world, 1), 2);
     assert_eq!(expiring(&world), []);
+
     lose_the_first_period(&mut world);
     assert_eq!(selected(&world, 1, 0), [300]);
 }
@@ -451,14 +472,17 @@ fn a_later_reviewer_decides_at_once_only_on_lasting_periods_and_later_requests()
             without_lasting_keys()
         };
         confirm(&mut world, &[(1, 300)]);
+
         let plan = plan(world.now);
         if joins_first {
             certify(&mut world, plan.clone(), Some(&newcomer));
         }
+
         let request = world.submitted(1, 1);
         if !joins_first {
             certify(&mut world, plan, Some(&newcomer));
         }
+
         let approval = Approval::sign(world.statement(request, Role::Workflow, 1), &newcomer);
         let outcome = world.by("newcomer", decide(approval));
         assert_eq!(
@@ -483,13 +507,16 @@ fn a_later_reviewer_decides_on_ordinary_periods_a_day_after_the_certificate() {
         confirm(&mut world, &[(1, 300)]);
         let mut request = world.request(1, 1);
         request.not_after = world.now.plus(DAY * 3);
+
         let first = plan(world.now);
         certify(&mut world, first, Some(&newcomer));
         world.wait(seconds);
         world.catch_up();
+
         let routine = plan(world.now);
         certify(&mut world, routine, Some(&newcomer).filter(|_| !has_left));
         world.submit(&request);
+
         // The time of the request counts, and not that of the decision.
         world.wait(3600);
         let statement = world.statement(request.id(), Role::Workflow, 1);
@@ -515,6 +542,7 @@ fn among_partitions_a_hold_keeps_the_periods_of_earlier_numbers() {
         world.furnish();
         world.adopt();
         world.wait(10 * 86_400);
+
         let mut hold = order(&world, 1, 1);
         hold.scope = window(1, 0);
         hold.scope[0].categories = categories;

@@ -35,6 +35,7 @@ fn waiting() -> (World, HoldOrder) {
     let Outcome::Drafted { draft } = world.by("operator", body) else {
         panic!("a draft");
     };
+
     for (role, at) in members() {
         let mut member = world.offer(draft, role, at).member;
         if (role, at.number()) == (Role::Workflow, 1) {
@@ -43,6 +44,7 @@ fn waiting() -> (World, HoldOrder) {
         let offer = KeyOffer::sign(draft, role, member, &identity(role, at));
         world.by("member", CommandBody::OfferKeys { offer });
     }
+
     let body = query::drafts(&world.store)
         .unwrap()
         .pop()
@@ -52,6 +54,7 @@ fn waiting() -> (World, HoldOrder) {
     for (role, at) in members() {
         world.sign(&body, role, at);
     }
+
     crate::retention::write(&mut world, &[1], 1);
     world.catch_up();
     let keys = [
@@ -60,11 +63,13 @@ fn waiting() -> (World, HoldOrder) {
     ];
     let grants = keys.map(|key| Grant::new(Right::Reviewer, name(REVIEWER), key));
     trust(&mut world, BTreeSet::from(grants));
+
     let order = order(&world, 1, 1);
     assert_eq!(
         place(&mut world, &order),
         stands(Phase::Received, order.expires_at)
     );
+
     world.adopt();
     (world, order)
 }
@@ -106,6 +111,7 @@ fn a_passkey_agrees_to_a_hold_and_its_owner_counts_once() {
     let agreed = agreement(&order);
     let body = CommandBody::DecideHoldByPasskey(Box::new(agreed.clone()));
     assert_eq!(body.version(), Feature::OfficePasskeys.version());
+
     for (fault, signature) in wrong_signatures(agreed.challenge()) {
         let mut wrong = agreed.clone();
         wrong.signature = signature;
@@ -115,10 +121,12 @@ fn a_passkey_agrees_to_a_hold_and_its_owner_counts_once() {
             "{fault}: {outcome:?}"
         );
     }
+
     assert_eq!(
         by_passkey(&mut world, agreed),
         stands(Phase::Received, until)
     );
+
     let (urgent, _) = query::urgent_holds(&world.store, 8).unwrap();
     assert_eq!(urgent[0].1.decisions[0].by, name(REVIEWER));
 
@@ -133,6 +141,7 @@ fn a_passkey_agrees_to_a_hold_and_its_owner_counts_once() {
         twice,
         rejected(HoldRejection::SamePerson(name("person-workflow-1")))
     );
+
     let second = decide(
         &mut world,
         order.id(),
@@ -141,6 +150,7 @@ fn a_passkey_agrees_to_a_hold_and_its_owner_counts_once() {
         (Role::LegalReview, 1),
     );
     assert_eq!(second, stands(Phase::Active, until));
+
     // Other partitions verify the decisions themselves, so they need the passkey's signature too.
     let proof = query::signed_hold(&world.store, order.id(), world.now)
         .unwrap()
@@ -180,6 +190,7 @@ fn with_panel() -> World {
         key,
     };
     assert_eq!(world.by("operator", body), Outcome::Accepted);
+
     world.catch_up();
     let grants = [
         Grant::new(Right::Panel, name(MEMBER), key),
@@ -187,6 +198,7 @@ fn with_panel() -> World {
     ];
     trust(&mut world, BTreeSet::from(grants));
     world.adopt();
+
     world
 }
 
@@ -213,6 +225,7 @@ fn a_passkey_changes_the_register_only_with_a_second_person() {
         world.by("intake-2", proposal),
         rejected(SignerRejection::Used)
     );
+
     let own = consent(&world, &change, ChangeStep::Confirm);
     assert_eq!(
         world.by("intake-1", own),

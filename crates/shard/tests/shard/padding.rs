@@ -58,6 +58,7 @@ fn a_period_is_padded_once_and_when_it_is_over() {
     let end = world.now;
     let size = pad(&mut world, end, 50);
     assert_eq!(size, (before / 50 + 1) * 50);
+
     let is_padding = |leaf: &_| matches!(leaf, LeafContent::Padding);
     let padding = leaves(&world)
         .into_iter()
@@ -68,6 +69,7 @@ fn a_period_is_padded_once_and_when_it_is_over() {
     assert_eq!(pad(&mut world, end, 50), size, "again");
     let ahead = world.now.plus(DAY);
     assert_eq!(pad(&mut world, ahead, 50), size, "not over yet");
+
     let end = world.now;
     assert_eq!(pad(&mut world, end, 50), size + 50, "nothing else happened");
     assert_eq!(

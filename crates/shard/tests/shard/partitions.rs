@@ -116,6 +116,7 @@ pub fn collect_parts(
     let known = query::partition_sizes(&groups[0].store).unwrap();
     let mut parts = Vec::new();
     let mut roots = Vec::new();
+
     let mut inputs = Vec::new();
     for partition in partitions.iter().copied() {
         let world = &mut groups[usize::from(partition)];
@@ -127,9 +128,11 @@ pub fn collect_parts(
         else {
             panic!("{outcome:?}");
         };
+
         let view = query::frozen_part(&world.store, rd).unwrap().unwrap();
         assert_eq!((&view.selection, view.leaf_index), (&selection, leaf_index));
         inputs.extend(query::part_inputs(&world.store, rd, 0).unwrap());
+
         let size = known.get(&partition).copied().unwrap_or(0);
         roots.extend(query::partition_root(&world.store, size).unwrap());
         parts.push(PartClaim {
@@ -139,6 +142,7 @@ pub fn collect_parts(
             kids: view.kids,
         });
     }
+
     roots.retain(|root| root.partition > 0);
     RequestWithParts {
         request: request.clone(),
@@ -207,6 +211,7 @@ fn a_subject_lives_in_one_partition() {
             try_append(world, &session, &[subject_in(here), subject_in(here)]),
             Ok(())
         );
+
         let info = query::shard_info(&world.store).unwrap().unwrap();
         assert_eq!(info.records, 2);
     }
@@ -218,19 +223,23 @@ fn the_number_of_partitions_is_said_once_and_before_any_session() {
     let refused = |count| Outcome::Rejected(PartitionRejection::Count { count }.into());
     let mut world = World::blank();
     world.genesis();
+
     for count in [0, 1, 65] {
         assert_eq!(set(&mut world, count), refused(count));
     }
+
     assert_eq!(set(&mut world, 3), Outcome::Accepted);
     assert_eq!(set(&mut world, 3), Outcome::Accepted, "a second leader's");
     assert_eq!(set(&mut world, 4), refused(4));
     assert_eq!(query::partitions(&world.store).unwrap(), 3);
+
     let leaves = query::leaves(&world.store, 0, 10).unwrap();
     assert_eq!(leaves[1].content, LeafContent::Partitions { count: 3 });
 
     let mut late = World::ready();
     late.open("edge-1", 1);
     assert_eq!(set(&mut late, 3), refused(3));
+
     let mut beyond = World::blank();
     beyond.shard.partition = 3;
     beyond.genesis();
@@ -245,10 +254,12 @@ fn a_further_partition_takes_over_what_the_home_group_says() {
         reason: "a raid".to_owned(),
     };
     assert_eq!(trio.home().by("operator", freeze), Outcome::Accepted);
+
     let [home, first, second] = &mut trio.groups;
     let stale = query::home_state(&home.store).unwrap().unwrap();
     first.mirror(home);
     second.mirror(home);
+
     let session = first.open_refused("edge-1", 9);
     assert_eq!(session, Rejection::Frozen);
     assert_eq!(
@@ -260,17 +271,21 @@ fn a_further_partition_takes_over_what_the_home_group_says() {
         home.by("operator", CommandBody::Unfreeze),
         Outcome::Accepted
     );
+
     let edge = name("edge-1");
     let revoke = CommandBody::RevokeEdge { edge: edge.clone() };
     assert_eq!(home.by("operator", revoke), Outcome::Accepted);
+
     first.mirror(home);
     let info = query::shard_info(&first.store).unwrap().unwrap();
     assert_eq!(info.frozen, None);
+
     // Outdated state that a deposed leader sends late does not undo the newer state.
     assert_eq!(
         first.by("vault-2", CommandBody::MirrorHome(stale)),
         Outcome::Accepted
     );
+
     let info = query::shard_info(&first.store).unwrap().unwrap();
     assert_eq!(info.frozen, None);
     let session = first.open_refused("edge-1", 10);
@@ -283,6 +298,7 @@ fn only_the_home_group_takes_orders_and_only_a_further_one_takes_over() {
     let [home, first, _] = &mut trio.groups;
     let state = query::home_state(&home.store).unwrap().unwrap();
     let certificate = Box::new(home.newest_certificate().certificate);
+
     let not_home = Outcome::Rejected(Rejection::NotHome { shard: first.shard });
     for body in [
         CommandBody::EnrolIntake {
@@ -293,6 +309,7 @@ fn only_the_home_group_takes_orders_and_only_a_further_one_takes_over() {
     ] {
         assert_eq!(first.by("operator", body), not_home);
     }
+
     let not_further = Outcome::Rejected(PartitionRejection::NotFurther.into());
     for world in [home, &mut World::ready()] {
         let mirror = CommandBody::MirrorHome(state.clone());
@@ -316,18 +333,22 @@ fn a_subject_of_an_empty_part_is_no_user() {
             line.subject = subject(second_subject_in(1));
         }
     }
+
     request.scope.sort_by_key(|line| line.subject);
     let parted = trio.parted(&request, &[0, 1]);
     assert_eq!(parted.frozen.selection.count, 3, "all in the home group");
+
     let id = request.id();
     let logged = trio.submit(&parted);
     assert!(
         matches!(logged, Outcome::RequestLogged { .. }),
         "{logged:?}"
     );
+
     let home = trio.home();
     home.approve(id);
     home.disclose(id);
+
     let last = query::leaves(&home.store, 0, 1000)
         .unwrap()
         .into_iter()
@@ -349,9 +370,11 @@ fn a_certificate_is_taken_over_whole_or_not() {
         first.by("vault-1", CommandBody::InstallCertificate { certificate })
     };
     assert!(matches!(install(&good), Outcome::CertificateValid { .. }));
+
     let mut unsigned = good.clone();
     unsigned.signatures.pop();
     unsigned.body.not_after.0 += 1;
+
     let mut german = good.clone();
     german.body.jurisdiction = "DE".parse().unwrap();
     for bad in [unsigned, german] {
@@ -374,7 +397,9 @@ fn a_request_over_all_partitions_runs_its_course() {
         Outcome::Rejected(PartitionRejection::Missing.into()),
         "without its parts a selection would be of one group only"
     );
+
     let parted = trio.parted(&request, &[0, 1, 2]);
+
     // Records that arrive after the parts are fixed are not selected.
     for partition in 0..COUNT {
         let world = &mut trio.groups[usize::from(partition)];
@@ -382,10 +407,12 @@ fn a_request_over_all_partitions_runs_its_course() {
         let records = world.records_of(subject_in(partition), 1);
         world.append(&mut session, records);
     }
+
     assert_eq!(
         trio.parted(&request, &[0, 1, 2]).frozen.selection,
         parted.frozen.selection
     );
+
     let logged = trio.submit(&parted);
     let state = RequestState::InReview;
     let id = request.id();
@@ -397,6 +424,7 @@ fn a_request_over_all_partitions_runs_its_course() {
     };
     assert_eq!(logged, expected);
     assert_eq!(trio.submit(&parted), expected, "the same request again");
+
     let home = trio.home();
     let kinds: Vec<_> = query::leaves(&home.store, 0, 1000)
         .unwrap()
@@ -404,6 +432,7 @@ fn a_request_over_all_partitions_runs_its_course() {
         .map(|leaf| leaf.content.kind())
         .collect();
     use bailiwick_envelope::leaf::LeafKind as Kind;
+
     let end = &kinds[kinds.len() - 5..];
     assert_eq!(
         end,
@@ -415,6 +444,7 @@ fn a_request_over_all_partitions_runs_its_course() {
             Kind::Selection
         ]
     );
+
     home.approve(id);
     for role in Role::ALL {
         for number in 1..=2 {
@@ -422,6 +452,7 @@ fn a_request_over_all_partitions_runs_its_course() {
             assert!(matches!(outcome, Outcome::ReleaseLogged { .. }));
         }
     }
+
     assert_eq!(home.view(id).state, RequestState::Disclosed);
 }
 
@@ -446,6 +477,7 @@ fn a_part_of_a_period_that_has_ended_is_refused() {
     let (kid, erase_by) = first_period(trio.home());
     let mut request = trio.request(&[1]);
     request.not_after = erase_by.plus(DAY);
+
     let parted = trio.parted(&request, &[1]);
     assert_eq!(parted.frozen.parts[0].kids, [kid]);
     let home = trio.home();
@@ -453,6 +485,7 @@ fn a_part_of_a_period_that_has_ended_is_refused() {
     home.now = erase_by;
     settle(home);
     home.certificate();
+
     let partition = 1;
     assert_eq!(
         trio.refused(&parted),
@@ -473,9 +506,11 @@ fn a_leader_cannot_leave_a_part_out() {
     without.frozen.selection.count -= gone.selection.count;
     without.frozen.selection.phones -= gone.selection.phones;
     assert_eq!(trio.refused(&without), PartitionRejection::Touched.into());
+
     let mut fewer = good.clone();
     fewer.frozen.selection.count -= 1;
     assert_eq!(trio.refused(&fewer), PartitionRejection::Whole.into());
+
     let mut own = good.clone();
     own.frozen.parts[0].selection.root.0[0] ^= 1;
     let partition = 0;
@@ -483,6 +518,7 @@ fn a_leader_cannot_leave_a_part_out() {
         trio.refused(&own),
         PartitionRejection::Part { partition }.into()
     );
+
     let mut other = good.clone();
     other.frozen.parts[2].selection.request = RequestId([7; 32]);
     let partition = 2;
@@ -490,6 +526,7 @@ fn a_leader_cannot_leave_a_part_out() {
         trio.refused(&other),
         PartitionRejection::Part { partition }.into()
     );
+
     // If only one partition is touched, the selection must equal its part exactly.
     let single = trio.request(&[2]);
     let mut forged = trio.parted(&single, &[2]);
@@ -521,10 +558,12 @@ fn a_root_that_does_not_extend_the_last_one_is_refused() {
         trio.home()
             .by("vault-1", CommandBody::RecordRoots { roots })
     };
+
     let first = query::partition_root(&trio.groups[1].store, 0)
         .unwrap()
         .expect("leaves");
     assert_eq!(record(&mut trio, &first), Outcome::Accepted);
+
     let size = trio.home().leaves();
     assert_eq!(record(&mut trio, &first), Outcome::Accepted);
     assert_eq!(trio.home().leaves(), size, "nothing new, no leaf");
@@ -533,6 +572,7 @@ fn a_root_that_does_not_extend_the_last_one_is_refused() {
     let mut session = world.open("edge-1", 3);
     let records = world.records_of(subject_in(1), 1);
     world.append(&mut session, records);
+
     let second = query::partition_root(&trio.groups[1].store, first.size)
         .unwrap()
         .expect("more leaves");
@@ -541,17 +581,20 @@ fn a_root_that_does_not_extend_the_last_one_is_refused() {
     let mut forked = second.clone();
     forked.root.0[0] ^= 1;
     assert_eq!(record(&mut trio, &forked), refused);
+
     let unproven = PartitionRoot {
         proof: Vec::new(),
         ..second.clone()
     };
     assert_eq!(record(&mut trio, &unproven), refused);
+
     let beyond = PartitionRoot {
         partition: 3,
         ..second.clone()
     };
     let refused = Outcome::Rejected(PartitionRejection::Root { partition: 3 }.into());
     assert_eq!(record(&mut trio, &beyond), refused);
+
     let home = PartitionRoot {
         partition: 0,
         ..second
@@ -560,6 +603,7 @@ fn a_root_that_does_not_extend_the_last_one_is_refused() {
         record(&mut trio, &home),
         Outcome::Rejected(Rejection::Malformed)
     );
+
     // A part that no logged root covers must not enter a selection.
     let request = trio.request(&[1]);
     let mut uncovered = trio.parted(&request, &[1]);
@@ -581,20 +625,25 @@ fn a_part_is_shown_with_proofs_under_the_logged_root() {
     let page = query::part_page(store, id, 0, 1024, root.size)
         .unwrap()
         .expect("a part");
+
     let proven = |leaf: &ProvenLeaf| {
         let hash = bailiwick_tlog::leaf_hash(&leaf.leaf.data());
         let proof: Vec<_> = leaf.proof.iter().map(|hash| hash.0).collect();
         verify_inclusion(&hash, leaf.index, root.size, &root.root.0, &proof).unwrap();
         leaf.leaf.content.clone()
     };
+
     let selection = parted.frozen.parts[0].selection.clone();
     assert_eq!(proven(&page.part), LeafContent::Part(selection));
     assert_eq!((page.evidence.records.len(), page.blocks.len()), (3, 1));
+
     let manifest = page.evidence.blocks[0].manifest.hash();
     assert_eq!(proven(&page.blocks[0]), LeafContent::Block { manifest });
+
     // The part cannot be proven under a root from before its block.
     let early = query::part_page(store, id, 0, 1024, 2).unwrap();
     assert!(early.is_none());
+
     let ciphertexts = query::part_ciphertexts(store, id, 0, 10).unwrap();
     assert_eq!(ciphertexts.expect("a part").records.len(), 3);
     let none = query::part_ciphertexts(store, RequestId([9; 32]), 0, 10).unwrap();
@@ -609,6 +658,7 @@ fn where_there_is_one_partition_there_are_no_parts() {
     let partition = 0;
     let refused = Outcome::Rejected(PartitionRejection::Part { partition }.into());
     assert_eq!(freeze_part(&mut world, &request), refused);
+
     let parted = RequestWithParts {
         frozen: FrozenParts {
             selection: Selection::of(request.id(), []),
@@ -617,6 +667,7 @@ fn where_there_is_one_partition_there_are_no_parts() {
         },
         request,
     };
+
     let missing = Outcome::Rejected(PartitionRejection::Missing.into());
     assert_eq!(enter(&mut world, &parted), missing);
     assert_eq!(world.leaves(), size);

@@ -30,6 +30,7 @@ fn in_review() -> (World, RequestId) {
     let Outcome::Drafted { draft } = world.by("operator", body) else {
         panic!("a draft");
     };
+
     for (role, at) in members() {
         let mut member = world.offer(draft, role, at).member;
         if (role, at.number()) == SEAT {
@@ -38,9 +39,11 @@ fn in_review() -> (World, RequestId) {
                 .reviewers
                 .extend(passkeys.map(|signer| signer.identity()));
         }
+
         let offer = KeyOffer::sign(draft, role, member, &identity(role, at));
         world.by("member", CommandBody::OfferKeys { offer });
     }
+
     let body = query::drafts(&world.store)
         .unwrap()
         .pop()
@@ -49,10 +52,12 @@ fn in_review() -> (World, RequestId) {
     for (role, at) in members() {
         world.sign(&body, role, at);
     }
+
     assert_eq!(world.newest_certificate().certificate.body, body);
     let mut session = world.open("edge-1", 1);
     let records = world.records_of(1, 4);
     world.append(&mut session, records);
+
     let id = world.submitted(1, 1);
     (world, id)
 }
@@ -62,20 +67,24 @@ fn a_passkey_decides_for_its_slot() {
     let (mut world, id) = in_review();
     let statement = world.statement(id, SEAT.0, SEAT.1);
     let approval = signer::decide(&statement);
+
     // Nodes of earlier builds cannot decode this decision, so they must be upgraded first. They
     // reject it in the old command variant, and so must this build.
     assert_eq!(
         decide(approval.clone()).version(),
         Feature::PasskeyDecisions.version()
     );
+
     let unread = CommandBody::Decide {
         approval: Box::new(approval.clone()),
     };
     let refused = Outcome::Rejected(Rejection::Malformed);
     assert_eq!(world.by(PERSON, unread), refused);
+
     let first = world.by(PERSON, decide(approval.clone()));
     assert!(matches!(first, Outcome::Decided { .. }), "{first:?}");
     assert_eq!(world.by(PERSON, decide(approval)), first, "a retry");
+
     // A passkey's signature differs each time, so signing again counts as a second decision and not
     // as a retry.
     let role = SEAT.0;
@@ -88,6 +97,7 @@ fn a_passkey_decides_for_its_slot() {
     for number in 1..=2 {
         world.decide(id, Role::LegalReview, number, Decision::Approve);
     }
+
     assert_eq!(world.view(id).state, RequestState::Approved);
 }
 
@@ -191,17 +201,21 @@ fn an_approval_that_is_taken_back_counts_no_more() {
     let (mut world, id, approval) = approved();
     world.release(id, Role::Workflow, 2);
     assert_eq!(world.view(id).state, RequestState::Releasing);
+
     let back = by_file(&world, &approval, LookAction::TakeBack, &own_key());
     let body = CommandBody::LookAgain(Box::new(back.clone()));
     assert_eq!(body.version(), Feature::PasskeyDecisions.version());
+
     let taken = look(&mut world, back.clone());
     let state = RequestState::InReview;
     assert!(
         matches!(taken, Outcome::StateChanged { state: now, .. } if now == state),
         "{taken:?}"
     );
+
     let view = world.view(id);
     assert_eq!((view.decisions.len(), view.releases.len()), (3, 0));
+
     // A retry, or the same second look signed again, returns the first outcome.
     assert_eq!(look(&mut world, back), taken);
     let again = signer::look_again(&approval, LookAction::TakeBack);
@@ -211,18 +225,22 @@ fn an_approval_that_is_taken_back_counts_no_more() {
     // used again.
     let mut other = approval.statement.clone();
     other.checklist = Digest([9; 32]);
+
     for kept in [approval, signer::decide(&other)] {
         let outcome = world.by(PERSON, decide(kept));
         assert_eq!(outcome, refused(DecisionRejection::TakenBack));
     }
+
     world.decide(id, SEAT.0, SEAT.1, Decision::Approve);
     assert_eq!(world.view(id).state, RequestState::Approved);
+
     // The approvers must log their releases again.
     for role in Role::ALL {
         for number in 1..=2 {
             world.release(id, role, number);
         }
     }
+
     let view = world.view(id);
     assert_eq!(
         (view.state, view.releases.len()),
@@ -256,11 +274,13 @@ fn a_refusal_is_taken_back_by_the_passkey_itself() {
     let (mut world, id) = in_review();
     let mut statement = world.statement(id, SEAT.0, SEAT.1);
     statement.decision = Decision::Refuse(RefusalCode::Overbroad);
+
     let refusal = signer::decide(&statement);
     world.by(PERSON, decide(refusal.clone()));
     let confirmed = by_file(&world, &refusal, LookAction::Confirm, &own_key());
     let outcome = look(&mut world, confirmed);
     assert_eq!(outcome, refused(DecisionRejection::Confirmation));
+
     look(
         &mut world,
         signer::look_again(&refusal, LookAction::TakeBack),
@@ -270,6 +290,7 @@ fn a_refusal_is_taken_back_by_the_passkey_itself() {
     let outcome = world.by(PERSON, decide(refusal));
     assert_eq!(outcome, refused(DecisionRejection::TakenBack));
     statement.decision = Decision::Approve;
+
     let outcome = world.by(PERSON, decide(signer::decide(&statement)));
     assert!(matches!(outcome, Outcome::Decided { .. }), "{outcome:?}");
 }
@@ -288,6 +309,7 @@ fn only_its_slots_reviewers_look_at_a_decision_again() {
     forged.statement.action = LookAction::TakeBack;
     let outcome = look(&mut world, forged);
     assert_eq!(outcome, refused(DecisionRejection::Signature));
+
     // A passkey cannot confirm, because the page that obtained its approval could obtain that too.
     let same = signer::look_again(&approval, LookAction::Confirm);
     let outcome = look(&mut world, same);
@@ -307,6 +329,7 @@ fn only_its_slots_reviewers_look_at_a_decision_again() {
             world.release(id, role, number);
         }
     }
+
     let late = by_file(&world, &approval, LookAction::TakeBack, &own_key());
     let state = RequestState::Disclosed;
     assert_eq!(

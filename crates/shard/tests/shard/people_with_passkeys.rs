@@ -80,12 +80,14 @@ fn the_panel_decides_with_a_passkey() {
     let decision = decided(&world, id, Decision::Approve);
     let body = CommandBody::decide_panel(decision.clone());
     assert_eq!(body.version(), Feature::PasskeyStatements.version());
+
     // Nodes of earlier builds cannot decode this decision, and reject it in the old command
     // variant.
     let unread = CommandBody::DecidePanel {
         decision: Box::new(decision),
     };
     assert_eq!(world.by(MEMBER.0, unread), rejected(Rejection::Malformed));
+
     let first = world.by(MEMBER.0, body.clone());
     assert!(matches!(first, Outcome::StateChanged { .. }), "{first:?}");
     assert_eq!(world.by(MEMBER.0, body), first, "a retry");
@@ -96,6 +98,7 @@ fn the_panel_decides_with_a_passkey() {
     let again = Box::new(world.panel_decision(id, MEMBER.1, refusal));
     let outcome = world.by(MEMBER.0, CommandBody::DecidePanel { decision: again });
     assert_eq!(outcome, rejected(CaseRejection::SeatDecided { seat }));
+
     let state = world.panel(id, 2, Decision::Approve);
     assert_eq!(state, RequestState::InReview);
 }
@@ -132,6 +135,7 @@ fn a_panels_decision_with_a_wrong_field_is_rejected() {
         let outcome = world.by(MEMBER.0, CommandBody::DecidePanelByPasskey { decision });
         assert_eq!(outcome, rejected(CaseRejection::Signature(by())), "{what}");
     }
+
     let mut other = honest;
     other.seat = slot(2);
     let outcome = world.by(MEMBER.0, CommandBody::decide_panel(other));
@@ -154,19 +158,24 @@ fn both_keys_of_a_person_are_for_one_seat() {
         };
         assert_eq!(world.by("operator", person), rejected(refused));
     }
+
     let revoked = || CommandBody::RevokePanel {
         name: name(MEMBER.0),
     };
     assert_eq!(world.by("operator", revoked()), Outcome::Accepted);
+
     let decision = decided(&world, id, Decision::Approve);
     let outcome = world.by(MEMBER.0, CommandBody::decide_panel(decision));
     let nobody = rejected(CaseRejection::Person(name(MEMBER.0)));
     assert_eq!(outcome, nobody, "the passkey has left, too");
+
     let unknown = rejected(EnrolmentRejection::Unknown(name(MEMBER.0)));
     assert_eq!(world.by("operator", revoked()), unknown);
+
     // A panel member without a key file can decide with the passkey alone.
     let enrolled = world.by("operator", enrol(MEMBER.0, MEMBER.1));
     assert_eq!(enrolled, Outcome::Accepted);
+
     let decision = decided(&world, id, Decision::Approve);
     let outcome = world.by(MEMBER.0, CommandBody::decide_panel(decision));
     assert!(
@@ -181,6 +190,7 @@ fn a_clerk_states_something_through_the_intake_service() {
     let statement = stated(&world, id, Stated::Notified);
     let body = hand_on(&statement, Some(SERVICE));
     assert_eq!(body.version(), Feature::PasskeyStatements.version());
+
     for unread in [
         CommandBody::StateCase {
             statement: Box::new(statement.clone()),
@@ -191,15 +201,18 @@ fn a_clerk_states_something_through_the_intake_service() {
     ] {
         assert_eq!(world.by(CLERK, unread), rejected(Rejection::Malformed));
     }
+
     // The statement is rejected without a service, or through an unknown one, because the clerk is
     // not enrolled.
     for service in [None, Some("intake-9")] {
         let outcome = world.by(CLERK, hand_on(&statement, service));
         assert_eq!(outcome, rejected(CaseRejection::Person(name(CLERK))));
     }
+
     let first = world.by(CLERK, body);
     assert!(matches!(first, Outcome::StateChanged { .. }), "{first:?}");
     let leaves = query::log_size(&world.store).unwrap();
+
     // The same statement with a different signature counts as a repeat.
     let again = CaseStatement::by_passkey(statement.clone(), answer(statement.challenge()));
     assert_ne!(again, statement);
@@ -221,14 +234,17 @@ fn a_statement_with_a_wrong_field_is_rejected() {
             (what, statement)
         })
         .collect();
+
     let mut other = honest.clone();
     other.what = Stated::Notified;
     wrong.push(("words", other));
+
     for (what, statement) in wrong {
         let outcome = world.by(CLERK, hand_on(&statement, Some(SERVICE)));
         let refused = CaseRejection::Signature(name(CLERK));
         assert_eq!(outcome, rejected(refused), "{what}");
     }
+
     // Another person cannot send the clerk's statement either.
     let outcome = world.by("otto", hand_on(&honest, Some(SERVICE)));
     let refused = CaseRejection::Signature(name("otto"));

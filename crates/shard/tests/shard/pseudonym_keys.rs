@@ -73,10 +73,12 @@ fn run_history(seed: u64, coverage: &mut Coverage) {
     let mut rng = StdRng::seed_from_u64(seed);
     let mut world = World::governed();
     world.adopt();
+
     let mut starts: Vec<Minute> = Vec::new();
     let mut intake_has = 0;
     let mut approvers_have = vec![0; members().len()];
     let mut records: Vec<(u8, Minute, SubjectPseudonym)> = Vec::new();
+
     let mut holds: Vec<(u8, HoldOrder)> = Vec::new();
     for step in 0..150 {
         world.wait(rng.random_range(1..400));
@@ -85,6 +87,7 @@ fn run_history(seed: u64, coverage: &mut Coverage) {
         let from = Minute(now.0 - rng.random_range(1..600));
         let intake = keys(&starts[..intake_has]);
         let is_current = intake_has == starts.len();
+
         let mut outcome = Outcome::Accepted;
         match rng.random_range(0..40) {
             0..2 if starts.len() < 3 => starts.push(world.now.plus(NOTICE).minute()),
@@ -113,6 +116,7 @@ fn run_history(seed: u64, coverage: &mut Coverage) {
                 request.scope = scope(account, from, to);
                 intake.cover(&mut request.scope, &mut request.salt);
                 assert_eq!(request.subject_count(), 1);
+
                 outcome = world.submit(&request);
                 if let Outcome::RequestLogged { count, .. } = outcome {
                     let asked: Vec<_> = records
@@ -121,6 +125,7 @@ fn run_history(seed: u64, coverage: &mut Coverage) {
                         .map(|(.., subject)| subject)
                         .collect();
                     assert_eq!(count as usize, asked.len(), "seed {seed}, step {step}");
+
                     coverage.answers_from_several_keys +=
                         usize::from(BTreeSet::from_iter(asked).len() > 1);
                 }
@@ -129,6 +134,7 @@ fn run_history(seed: u64, coverage: &mut Coverage) {
                 let minute = Minute(now.0 - rng.random_range(0..20));
                 let subject = store(&mut world, &keys(&starts), account, minute);
                 records.push((account, minute, subject));
+
                 for (_, hold) in holds.iter().filter(|(of, _)| *of == account) {
                     let covers = |line: &ScopeLine| line.covers(&subject, Category::Ip, minute);
                     let is_meant = (hold.scope[0].from..hold.scope[0].to).contains(&minute);
@@ -141,11 +147,13 @@ fn run_history(seed: u64, coverage: &mut Coverage) {
                 }
             }
         }
+
         if let Outcome::Rejected(rejection) = outcome {
             let is_missing = matches!(rejection, Rejection::PseudonymKeyMissing { .. });
             assert!(is_missing && !is_current, "seed {seed}: {rejection}");
             coverage.refusals += 1;
         }
+
         // Each committee needs two of its approvers.
         let agreed = approvers_have.chunks(3).map(|committee| {
             let mut committee = committee.to_vec();
@@ -175,6 +183,7 @@ fn a_key_waits_for_an_earlier_hold_and_outlasts_a_return_to_the_old_bundle() {
     world.adopt();
     let now = world.now.minute();
     store(&mut world, &keys(&[]), 1, now);
+
     let mut hold = order(&world, 0, 1);
     hold.scope = scope(1, Minute(0), Minute(u32::MAX));
     place(&mut world, &hold);
@@ -189,6 +198,7 @@ fn a_key_waits_for_an_earlier_hold_and_outlasts_a_return_to_the_old_bundle() {
     world.wait(3600);
     load_bundle(&mut world, &members(), &keys(&[]));
     assert_eq!(schedule(&world), scheduled);
+
     let refusal = Outcome::Rejected(Rejection::PseudonymKeyMissing { number: 2 });
     assert_eq!(world.submit(&world.request(1, 1)), refusal);
 }

@@ -59,11 +59,13 @@ fn the_most_urgent_comes_first_and_pages_go_on_where_they_ended() {
     let page = queue(&world, ALL);
     assert_eq!(ids(&page), [soon, same, late]);
     assert_eq!((page.more, page.open, page.overdue), (false, 3, 0));
+
     let first = queue(&world, QueueQuery { limit: 2, ..ALL });
     assert_eq!((ids(&first), first.more), (vec![soon, same], true));
     let after = first.entries.last().map(|entry| entry.place);
     let second = queue(&world, QueueQuery { after, ..ALL });
     assert_eq!((ids(&second), second.more), (vec![late], false));
+
     // A lapsed request leaves the queue even before its new state is stored.
     world.wait(3 * 3600);
     let page = queue(&world, ALL);
@@ -99,6 +101,7 @@ fn the_queue_lists_undecided_reviewers() {
     let everybody: Vec<(Role, Slot)> = Role::ALL.into_iter().flat_map(of).collect();
     let entry = queue(&world, ALL).entries.remove(0);
     assert_eq!(entry.undecided, everybody);
+
     let approvals = |workflow, legal| {
         [
             Awaited::Approvals(Role::Workflow, workflow),
@@ -110,6 +113,7 @@ fn the_queue_lists_undecided_reviewers() {
     world.decide(id, Role::Workflow, 2, Decision::Approve);
     let refused = Decision::Refuse(RefusalCode::Overbroad);
     world.decide(id, Role::LegalReview, 1, refused);
+
     let entry = queue(&world, ALL).entries.remove(0);
     assert_eq!(entry.awaited, approvals(1, 2));
     let gone = [(Role::Workflow, slot(2)), (Role::LegalReview, slot(1))];
@@ -154,16 +158,20 @@ fn a_desk_finds_its_own_work_among_that_of_others() {
         })
     };
     let reviewed = [1, 2, 3].map(|salt| entered(&mut world, salt, None));
+
     let signed = Some(TicketPriority::Routine);
     let incomplete = [4, 5, 6].map(|salt| entered(&mut world, salt, signed));
     let escalated = [7, 8].map(|salt| entered(&mut world, salt, signed));
+
     for id in incomplete {
         world.assess_all(id, Says::Incomplete { rule: 9 });
     }
+
     for id in escalated {
         world.assess_all(id, Says::Review);
         world.assess(id, Role::Workflow, 3, Says::Escalate { rule: 12 });
     }
+
     let mut query = OfficeQuery {
         limit: 2,
         entered: [reviewed[2], RequestId([1; 32])].into(),
@@ -194,12 +202,14 @@ fn a_page_of_ten_thousand_open_requests_reads_one_row_of_each() {
         request.not_after = world
             .now
             .plus(Duration::from_secs(u64::from(OPEN - number) + 60));
+
         let outcome = world.submit(&request);
         assert!(
             matches!(outcome, Outcome::RequestLogged { count: 3, .. }),
             "{outcome:?}"
         );
     }
+
     // The shard has room for more requests than that, and the total counts all of them.
     let own = world.enter(1, None, |request| request.reference = "one more".to_owned());
     let last = queue(&world, ALL).entries.last().map(|entry| entry.place);
@@ -214,6 +224,7 @@ fn a_page_of_ten_thousand_open_requests_reads_one_row_of_each() {
             },
         ),
     ];
+
     let store = CountingStore {
         inner: world.store.clone(),
         ..CountingStore::default()
@@ -225,6 +236,7 @@ fn a_page_of_ten_thousand_open_requests_reads_one_row_of_each() {
         });
         assert!(rows < OPEN as usize + 300, "{what}: {rows} rows");
     }
+
     let query = OfficeQuery {
         limit: 100,
         entered: [own].into(),
@@ -242,6 +254,7 @@ fn requests_about_a_subject_are_listed_oldest_first() {
     let mut session = world.open("edge-1", 1);
     let records = [1, 2].map(|number| world.records_of(number, 1));
     world.append(&mut session, records.concat());
+
     let asked: Vec<_> = (1..=5).map(|salt| world.submitted(1, salt)).collect();
     let other = world.submitted(2, 6);
     let about = |number, limit| {
@@ -300,6 +313,7 @@ fn an_unsigned_request_waits_for_its_authority() {
     let mut session = world.open("edge-1", 1);
     let records = world.records_of(1, 3);
     world.append(&mut session, records);
+
     let id = world.submitted(1, 1);
     let asks_reviewers = |awaited: &[Awaited]| matches!(awaited[0], Awaited::Approvals(..));
     assert!(asks_reviewers(&world.view(id).awaited));
@@ -308,6 +322,7 @@ fn an_unsigned_request_waits_for_its_authority() {
     world.by("vault-1", CommandBody::OpenReportPeriod);
     let order = Awaited::Correction(world.view(id).request.not_after);
     assert_eq!(world.view(id).awaited, [order]);
+
     let entry = queue(&world, ALL).entries.remove(0);
     assert_eq!((entry.awaited, entry.undecided), (vec![order], Vec::new()));
     let Outcome::Rejected(refused) = world.decide(id, Role::Workflow, 1, Decision::Approve) else {

@@ -94,6 +94,7 @@ fn certificates() {
 #[test]
 fn sessions() {
     use SessionRejection as R;
+
     words! {
         R::WrongShard { named: shard(), here: shard() } => "session-wrong-shard",
         R::OtherEdge { edge: name(), by: name() } => "session-other-edge",
@@ -132,6 +133,7 @@ fn blocks() {
 #[test]
 fn requests() {
     use RequestRejection as R;
+
     words! {
         R::NotIntake(name()) => "request-not-intake",
         R::OtherPerson { entered_by: name(), by: name() } => "request-other-person",
@@ -161,6 +163,7 @@ fn requests() {
 #[test]
 fn decisions() {
     use DecisionRejection as R;
+
     words! {
         R::UnknownRequest(RequestId([0; 32])) => "decision-unknown-request",
         R::NotInReview { state: RequestState::InReview } => "decision-not-in-review",
@@ -196,6 +199,7 @@ fn releases() {
 #[test]
 fn cases() {
     use CaseRejection as R;
+
     words! {
         R::NoOrder => "case-no-order",
         R::State { state: RequestState::InReview, event: String::new() } => "case-state",
@@ -269,6 +273,7 @@ fn erasures() {
 #[test]
 fn holds() {
     use HoldRejection as R;
+
     words! {
         R::Unknown(HoldId([0; 32])) => "hold-unknown",
         R::NoTerms => "hold-no-terms",
@@ -321,6 +326,7 @@ fn partitions() {
 #[test]
 fn directory() {
     use DirectoryRejection as R;
+
     let node = NodeId(1);
     let jurisdiction = shard().jurisdiction;
     let region = name();
@@ -364,6 +370,7 @@ fn directory() {
         (R::KeyReused, "directory"),
         (R::Replicas(2), "directory"),
     ];
+
     for (rejection, word) in words {
         assert_eq!(rejection.code().as_str(), word, "{rejection}");
     }

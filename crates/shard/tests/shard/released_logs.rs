@@ -107,6 +107,7 @@ fn first_difference(log: &Log, entries: &[Entry]) -> Option<String> {
             ));
         }
     }
+
     let tables = summarise_tables(&store);
     let different_tables: BTreeSet<Table> = tables
         .symmetric_difference(&log.tables)
@@ -121,6 +122,7 @@ fn assert_same_results(release: &str) {
         .join("../../tests/fixtures/released/logs")
         .join(release);
     let mut differences = Vec::new();
+
     let mut replayed_commands = 0;
     for file in std::fs::read_dir(folder).unwrap() {
         let path = file.unwrap().path();
@@ -136,6 +138,7 @@ fn assert_same_results(release: &str) {
             }
         }
     }
+
     assert!(replayed_commands > 0, "{release} has no log");
     assert!(differences.is_empty(), "{}", differences.join("\n"));
 }

@@ -31,6 +31,7 @@ fn started() -> MemoryStore {
             policy: Digest([1; 32]),
         })
     };
+
     let bodies = [
         Body::Initialise {
             cluster: ClusterId([1; 16]),
@@ -40,6 +41,7 @@ fn started() -> MemoryStore {
         create("FR", "eu", 3),
         create("US", "us", 1),
     ];
+
     for (number, body) in (0..).zip(bodies) {
         let command = DirectoryCommand {
             key: CommandKey([number; 16]),
@@ -48,6 +50,7 @@ fn started() -> MemoryStore {
         };
         apply(&mut store, START, &command.to_bytes().unwrap()).unwrap();
     }
+
     store
 }
 
@@ -66,6 +69,7 @@ fn groups_keep_their_numbers_and_move_to_the_new_nodes() {
     assert_eq!(after.jurisdictions, before.jurisdictions);
     assert_eq!(after.version, before.version + 1);
     assert_eq!(after.directory_voters.len(), 3);
+
     for (group, was) in after.groups.iter().zip(&before.groups) {
         assert_eq!((group.id, group.shard), (was.id, was.shard));
         let expected: &[u64] = match group.shard.jurisdiction.as_str() {
@@ -86,6 +90,7 @@ fn a_used_number_and_a_missing_region_are_refused_and_change_nothing() {
         used,
         Err(RelocateError::Nodes(DirectoryRejection::NodeId(NodeId(4))))
     ));
+
     let nodes = vec![node(5, "eu"), node(6, "eu"), node(7, "eu")];
     let missing = relocate(&mut store, nodes);
     assert!(matches!(
@@ -93,6 +98,7 @@ fn a_used_number_and_a_missing_region_are_refused_and_change_nothing() {
         Err(RelocateError::Placement { jurisdiction, .. }) if jurisdiction.as_str() == "US"
     ));
     assert_eq!(store, before);
+
     let blank = relocate(&mut MemoryStore::default(), vec![node(1, "eu")]);
     assert!(matches!(blank, Err(RelocateError::Blank)));
 }

@@ -97,6 +97,7 @@ impl Story {
                         previous,
                     });
                 }
+
                 Some(outcome)
             }
             1..=3 => {
@@ -108,12 +109,14 @@ impl Story {
                 if matches!(outcome, Outcome::BlockStored(_)) && !a.is_multiple_of(5) {
                     session.advance(&block);
                 }
+
                 Some(outcome)
             }
             4 => {
                 let session = self
                     .sessions
                     .get(usize::from(a) % self.sessions.len().max(1))?;
+
                 let verdict = if b & 8 == 0 {
                     Verdict::Ok
                 } else {
@@ -125,10 +128,12 @@ impl Story {
                 let mut request = world.request(a % 5, b);
                 request.generation = u32::from(b % 3);
                 request.reference = "case".to_owned();
+
                 let outcome = world.submit(&request);
                 if let Outcome::RequestLogged { request, .. } = outcome {
                     self.requests.push(request);
                 }
+
                 Some(outcome)
             }
             6..=8 => {
@@ -163,6 +168,7 @@ impl Story {
                         count: u32::from(b),
                     },
                 };
+
                 Some(world.by("desk", body))
             }
             12 => Some(world.by(
@@ -196,6 +202,7 @@ impl Story {
                     1 => command[middle] ^= 1 << (a % 8),
                     _ => {}
                 }
+
                 Some(world.apply(command))
             }
         }
@@ -269,18 +276,22 @@ fn a_reused_key_is_refused_and_a_rejected_command_may_be_tried_again() {
             reason: "test".to_owned(),
         },
     );
+
     let command = world.command("edge-1", CommandBody::OpenSession { header });
     let frozen = Outcome::Rejected(Rejection::Frozen);
     assert_eq!(world.apply(command.clone()), frozen);
+
     world.by("operator", CommandBody::Unfreeze);
     assert!(matches!(
         world.apply(command.clone()),
         Outcome::SessionOpened { .. }
     ));
+
     let mut other: bailiwick_shard::Command = bailiwick_types::codec::decode(&command).unwrap();
     other.body = CommandBody::Unfreeze;
     let reused = world.apply(other.to_bytes().unwrap());
     assert_eq!(reused, Outcome::Rejected(Rejection::KeyReused));
+
     other.key = CommandKey([255; 16]);
     assert_eq!(world.apply(other.to_bytes().unwrap()), Outcome::Accepted);
 }
@@ -293,6 +304,7 @@ fn a_replica_stops_at_a_version_that_it_does_not_apply() {
     let mut world = World::ready();
     let adopted = |world: &World| query::adopted_version(&world.store).unwrap();
     assert_eq!(adopted(&world), CommandVersion::FIRST);
+
     let strict = version_before(Feature::UnknownCommandsRejected);
     world.adopt_version(strict);
     let first = CommandBody::Adopt(CommandVersion::FIRST);
@@ -303,6 +315,7 @@ fn a_replica_stops_at_a_version_that_it_does_not_apply() {
     let newer = CommandVersion(CommandVersion::NEWEST.0 + 1);
     let body = CommandBody::Adopt(newer);
     assert_eq!(body.version(), newer);
+
     let command = world.command("vault-1", body);
     let stopped = bailiwick_shard::apply(&mut world.store, world.now, &command).unwrap_err();
     assert!(stopped.0.contains("start a newer build"), "{stopped}");
@@ -311,6 +324,7 @@ fn a_replica_stops_at_a_version_that_it_does_not_apply() {
     let adopted = Table::new(19);
     let version = codec::encode(&newer).unwrap();
     world.store.put(adopted, &[], &version).unwrap();
+
     let command = world.command("vault-1", CommandBody::PassTime);
     let stopped = bailiwick_shard::apply(&mut world.store, world.now, &command).unwrap_err();
     assert!(stopped.0.contains("start a newer build"), "{stopped}");
@@ -323,9 +337,11 @@ fn nothing_happens_before_genesis_and_genesis_happens_once() {
     let refused = world.by("operator", CommandBody::RevokeEdge { edge });
     assert_eq!(refused, Outcome::Rejected(Rejection::NotInitialised));
     assert_eq!(world.store, MemoryStore::default());
+
     world.genesis();
     world.genesis();
     assert_eq!(query::log_size(&world.store).unwrap(), 1);
+
     let shard = query::shard_info(&world.store).unwrap().unwrap().shard;
     let body = CommandBody::Genesis {
         cluster: bailiwick_types::ClusterId([2; 16]),

@@ -48,13 +48,16 @@ fn the_selection_is_exactly_the_scope_and_is_frozen() {
         (view.state, view.selection.count),
         (RequestState::InReview, 80)
     );
+
     let quorum = query::release_quorum(&world.store, id).unwrap().unwrap();
     assert_eq!((view.rosters.len(), quorum.periods), (1, 1));
     assert_eq!(quorum.members, [2, 2]);
+
     let mut session = world.open("edge-1", 3);
     let records = world.records_of(1, 5);
     world.append(&mut session, records);
     assert_eq!(world.view(id).selection, view.selection);
+
     // Submitting the same request again returns its fixed selection. Only a new request finds the
     // new records.
     let request = world.view(id).request;
@@ -62,11 +65,13 @@ fn the_selection_is_exactly_the_scope_and_is_frozen() {
         world.submit(&request),
         Outcome::RequestLogged { count: 80, .. }
     ));
+
     let mut phones = world.request(1, 2);
     phones.scope[0].categories = vec![Category::Phone];
     let Outcome::RequestLogged { request, count, .. } = world.submit(&phones) else {
         panic!("logged");
     };
+
     let selection = world.view(request).selection;
     assert_eq!(
         (count, selection.phones),
@@ -111,6 +116,7 @@ fn check_evidence(mut world: World, count: u32) {
         if page.records.is_empty() {
             break;
         }
+
         from += page.records.len() as u32;
         for record in page.records {
             let label = &record.label;
@@ -121,6 +127,7 @@ fn check_evidence(mut world: World, count: u32) {
                 .find(|m| (m.sid, m.block) == place)
                 .unwrap();
             assert!(page.sessions.iter().any(|header| header.id() == label.sid));
+
             let leaf = label.manifest_leaf(&record.alpha, &record.ciphertext_hash);
             let proof: Vec<[u8; 32]> = record.proof.iter().map(|hash| hash.0).collect();
             let index = u64::from(label.index);
@@ -129,6 +136,7 @@ fn check_evidence(mut world: World, count: u32) {
             inputs.push((label.record_input(&record.alpha), label.category));
         }
     }
+
     let selection = bailiwick_envelope::selection::Selection::of(id, inputs);
     assert_eq!(selection, world.view(id).selection);
     assert_eq!(selection.count, count);
@@ -141,6 +149,7 @@ fn a_request_is_refused_unless_everything_it_names_is_as_the_shard_knows_it() {
         name: name("intake-2"),
     };
     world.by("operator", other);
+
     let good = world.request(1, 1);
     let expect = |world: &mut World,
                   change: &dyn Fn(&mut bailiwick_envelope::request::DisclosureRequest),
@@ -151,6 +160,7 @@ fn a_request_is_refused_unless_everything_it_names_is_as_the_shard_knows_it() {
         assert_eq!(rejected(world.submit(&request)).code().as_str(), code);
         assert_eq!(world.store, before);
     };
+
     let world = &mut world;
     let now = world.now;
     expect(
@@ -163,6 +173,7 @@ fn a_request_is_refused_unless_everything_it_names_is_as_the_shard_knows_it() {
         &|r| r.jurisdiction = "DE".parse().unwrap(),
         "request-other-jurisdiction",
     );
+
     expect(world, &|r| r.generation = 0, "request-generation");
     expect(world, &|r| r.not_after = now, "request-lapsed");
     expect(world, &|r| r.cap = 0, "request-cap");
@@ -172,6 +183,7 @@ fn a_request_is_refused_unless_everything_it_names_is_as_the_shard_knows_it() {
         &|r| r.recipient.key = encapsulation_key(1),
         "request-recipient",
     );
+
     expect(
         world,
         &|r| r.recipient.certificate = Digest([0; 32]),
@@ -182,6 +194,7 @@ fn a_request_is_refused_unless_everything_it_names_is_as_the_shard_knows_it() {
         &|r| r.recipient.name = name("other"),
         "request-recipient",
     );
+
     expect(
         world,
         &|r| r.forum_policy = Digest([0; 32]),
@@ -192,10 +205,12 @@ fn a_request_is_refused_unless_everything_it_names_is_as_the_shard_knows_it() {
         &|r| r.custody_policy = Digest([0; 32]),
         "request-policy",
     );
+
     let found = 80;
     let cap = 79;
     let mut request = good.clone();
     request.cap = cap;
+
     let over = RequestRejection::OverCap { found, cap };
     assert_eq!(rejected(world.submit(&request)), over.into());
     let stranger = rejected(world.by("operator", world.entering(good.clone())));
@@ -216,6 +231,7 @@ fn a_scope_with_no_records_is_logged_and_over() {
     else {
         panic!("logged");
     };
+
     assert_eq!((count, state), (0, RequestState::NoData));
     let kinds: Vec<_> = query::leaves(&world.store, 0, 100)
         .unwrap()
@@ -225,6 +241,7 @@ fn a_scope_with_no_records_is_logged_and_over() {
         .map(|l| l.content.kind().as_str())
         .collect();
     assert_eq!(kinds, ["selection", "request"]);
+
     let reason = "none".to_owned();
     let refused = rejected(world.by("operator", CommandBody::RecallRequest { request, reason }));
     let state = RequestState::NoData;
@@ -240,6 +257,7 @@ fn a_request_goes_from_review_to_delivered() {
             .unwrap()
             .is_none()
     );
+
     world.approve(id);
     assert_eq!(world.view(id).state, RequestState::Approved);
     assert!(
@@ -247,15 +265,18 @@ fn a_request_goes_from_review_to_delivered() {
             .unwrap()
             .is_none()
     );
+
     let delivery = |count| CommandBody::RecordDelivery { request: id, count };
     let state = RequestState::Approved;
     let early = rejected(world.by("desk", delivery(80)));
     assert_eq!(early, RequestRejection::State { state }.into());
+
     let waiting = |world: &World, role, number| {
         query::awaiting_release(&world.store, role, slot(number), world.now, 9).unwrap()
     };
     assert_eq!(waiting(&world, Role::Workflow, 1), [id]);
     assert_eq!(waiting(&world, Role::Workflow, 3), []);
+
     for (role, number, state) in [
         (Role::Workflow, 1, RequestState::Releasing),
         (Role::Workflow, 2, RequestState::Releasing),
@@ -271,19 +292,23 @@ fn a_request_goes_from_review_to_delivered() {
             panic!("{outcome:?}");
         };
         assert_eq!(got, state);
+
         let leaf = &query::leaves(&world.store, leaf_index, 1).unwrap()[0];
         assert_eq!(leaf.content.request(), Some(id));
         assert_eq!(waiting(&world, role, number), []);
+
         // A retry after a lost response returns the same leaf.
         assert_eq!(
             world.release(id, role, number),
             Outcome::ReleaseLogged { leaf_index, state }
         );
     }
+
     let page = query::ciphertexts(&world.store, id, 70, 100)
         .unwrap()
         .unwrap();
     assert_eq!((page.records.len(), page.records[0].index), (10, 70));
+
     let stranger = rejected(world.by("other", delivery(80)));
     assert_eq!(stranger.code().as_str(), "request-not-recipient");
     let delivered = world.by("desk", delivery(80));
@@ -310,9 +335,11 @@ fn release_of_unwritten_label_refused() {
     let mut world = filled();
     let id = world.submitted(1, 1);
     world.approve(id);
+
     let honest = world.intent(id, Role::Workflow, 1);
     let mut selection = world.view(id).selection;
     selection.count += 1;
+
     let key = identity(Role::Workflow, slot(1));
     for (intent, reason) in [
         (
@@ -363,12 +390,15 @@ fn recalled_request_not_released() {
     let state = RequestState::InReview;
     let early = rejected(world.release(id, Role::Workflow, 1));
     assert_eq!(early, ReleaseRejection::NotApproved { state }.into());
+
     world.approve(id);
     let mut lapsing = world.clone();
     lapsing.wait(24 * 3600);
+
     let state = RequestState::Lapsed;
     let late = rejected(lapsing.release(id, Role::Workflow, 1));
     assert_eq!(late, ReleaseRejection::NotApproved { state }.into());
+
     world.by(
         "operator",
         CommandBody::Freeze {
@@ -379,6 +409,7 @@ fn recalled_request_not_released() {
         rejected(world.release(id, Role::Workflow, 1)),
         Rejection::Frozen
     );
+
     world.by("operator", CommandBody::Unfreeze);
     world.release(id, Role::Workflow, 1);
     let reason = "order annulled".to_owned();
@@ -389,11 +420,13 @@ fn recalled_request_not_released() {
             reason,
         },
     );
+
     let state = RequestState::Recalled;
     for number in [1, 2] {
         let refused = rejected(world.release(id, Role::Workflow, number));
         assert_eq!(refused, ReleaseRejection::NotApproved { state }.into());
     }
+
     assert!(
         query::ciphertexts(&world.store, id, 0, 10)
             .unwrap()
@@ -407,10 +440,12 @@ fn a_release_or_refusal_must_be_the_members_own() {
     let mut world = filled();
     let id = world.submitted(1, 1);
     world.approve(id);
+
     let role = Role::Workflow;
     let slot = slot(1);
     let mut intent = world.intent(id, role, 1);
     intent = ReleaseIntent::sign(intent, &identity(role, crate::world::slot(2)));
+
     let refused = rejected(world.by("member", CommandBody::RecordRelease { intent }));
     assert_eq!(refused, ReleaseRejection::Signature { role, slot }.into());
     let refusal = MemberRefusal {
@@ -423,14 +458,17 @@ fn a_release_or_refusal_must_be_the_members_own() {
         refusal: refusal.clone(),
         signature,
     };
+
     let other = refusal.sign(&identity(role, crate::world::slot(2)));
     for body in [refuse(None), refuse(Some(other))] {
         let refused = rejected(world.by("legal-review-1", body));
         assert_eq!(refused, ReleaseRejection::Signature { role, slot }.into());
     }
+
     let signed = refusal.sign(&identity(role, slot));
     assert_eq!(world.by("anybody", refuse(Some(signed))), Outcome::Accepted);
     assert_eq!(world.by("workflow-1", refuse(None)), Outcome::Accepted);
+
     let reason = refusal.reason;
     assert_eq!(world.view(id).member_refusals, [(role, slot, reason)]);
 }
@@ -443,6 +481,7 @@ fn a_request_that_no_quorum_releases_has_failed_until_a_member_looks_again() {
     world.by("vault-1", CommandBody::OpenReportPeriod);
     let id = world.submitted(1, 1);
     world.approve(id);
+
     let refuse = |world: &mut World, number| {
         let role = Role::Workflow;
         let slot = slot(number);
@@ -454,11 +493,14 @@ fn a_request_that_no_quorum_releases_has_failed_until_a_member_looks_again() {
         };
         let signature = Some(refusal.sign(&identity(role, slot)));
         world.by("member", CommandBody::RefuseRelease { refusal, signature });
+
         world.view(id).state
     };
+
     assert_eq!(refuse(&mut world, 1), RequestState::Approved);
     world.release(id, Role::LegalReview, 1);
     assert_eq!(refuse(&mut world, 2), RequestState::Failed);
+
     let waiting =
         query::awaiting_release(&world.store, Role::Workflow, slot(1), world.now, 9).unwrap();
     assert_eq!(waiting, [id], "it is told again when it is started anew");
@@ -470,6 +512,7 @@ fn a_request_that_no_quorum_releases_has_failed_until_a_member_looks_again() {
     let intent = ReleaseIntent::sign(other, &identity(Role::Workflow, slot(1)));
     let refused = rejected(world.by("member", CommandBody::RecordRelease { intent }));
     assert_eq!(refused, ReleaseRejection::Recipient.into());
+
     for (role, number, expected) in [
         (Role::Workflow, 1, RequestState::Releasing),
         (Role::Workflow, 2, RequestState::Releasing),
@@ -488,10 +531,12 @@ fn a_second_delivery_changes_nothing() {
     let id = world.submitted(1, 1);
     world.approve(id);
     world.disclose(id);
+
     let deliver = |count| CommandBody::RecordDelivery { request: id, count };
     let command = world.command("desk", deliver(80));
     let first = world.apply(command.clone());
     assert_eq!(world.apply(command), first, "the same call again");
+
     let size = query::log_size(&world.store).unwrap();
     let state = RequestState::Delivered;
     let again = rejected(world.by("desk", deliver(12)));
@@ -532,6 +577,7 @@ fn a_signed_refusal_is_logged() {
     let mut world = filled();
     let id = world.submitted(1, 1);
     world.approve(id);
+
     let role = Role::LegalReview;
     let slot = slot(2);
     let refusal = SignedRefusal {
@@ -546,14 +592,17 @@ fn a_signed_refusal_is_logged() {
     let record = |refusal: &SignedRefusal| CommandBody::RecordRefusal {
         refusal: Box::new(refusal.clone()),
     };
+
     let forged = refusal.clone().sign(&identity(role, crate::world::slot(1)));
     let refused = rejected(world.by("legal-review-2", record(&forged)));
     assert_eq!(refused, ReleaseRejection::Signature { role, slot }.into());
+
     let signed = refusal.sign(&identity(role, slot));
     let size = query::log_size(&world.store).unwrap();
     for _ in 0..2 {
         assert_eq!(world.by("anybody", record(&signed)), Outcome::Accepted);
     }
+
     let contents: Vec<_> = query::leaves(&world.store, size, 10)
         .unwrap()
         .into_iter()
@@ -575,6 +624,7 @@ fn requests_are_listed_in_the_order_of_the_log() {
             reason,
         },
     );
+
     let list = |after, limit, open_only| {
         let (page, more) =
             query::requests(&world.store, after, limit, open_only, world.now).unwrap();
@@ -616,13 +666,16 @@ fn each_answer_to_an_authority_is_a_leaf() {
     let manifest = Digest([7; 32]);
     let answer = || CommandBody::LogAnswer { request, manifest };
     world.approve(request);
+
     let state = RequestState::Approved;
     let early = rejected(world.by("desk", answer()));
     assert_eq!(early, RequestRejection::State { state }.into());
+
     world.release(request, Role::Workflow, 1);
     let by = name("auditor-1");
     let other = rejected(world.by("auditor-1", answer()));
     assert_eq!(other, RequestRejection::NotRecipient { by }.into());
+
     let size = query::log_size(&world.store).unwrap();
     for made in 1..=2 {
         assert_eq!(world.by("desk", answer()), Outcome::Accepted);

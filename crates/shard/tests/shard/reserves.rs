@@ -53,6 +53,7 @@ fn reserve(
         };
         ReservedKeys::sign(jurisdiction(), role, periods, member, key)
     };
+
     KeyReserve::new(role, planned, runs.into_iter().map(sign).collect())
 }
 
@@ -99,6 +100,7 @@ fn certify(
             identity(seat.0, seat.1)
         }
     };
+
     let mut plan = plan(START);
     for (role, committee) in [
         (Role::Workflow, &mut plan.workflow),
@@ -108,11 +110,13 @@ fn certify(
             member.identity = IdentityKey::of(&key((role, member.slot)));
         }
     }
+
     let draft = match call(world, plan, absent) {
         Outcome::Drafted { draft } => draft,
         Outcome::Rejected(rejection) => return Err(rejection.to_string()),
         other => panic!("{other:?}"),
     };
+
     let mut present = members();
     present.retain(|seat| !absent.contains(seat));
     for &(role, slot) in &present {
@@ -121,6 +125,7 @@ fn certify(
         let offer = KeyOffer::sign(draft, role, member, &key((role, slot)));
         world.by("member", CommandBody::OfferKeys { offer });
     }
+
     let body = query::drafts(&world.store)
         .unwrap()
         .pop()
@@ -133,11 +138,13 @@ fn certify(
             body,
             "too early"
         );
+
         let signature = MemberSignature {
             role,
             slot,
             signature: body.sign(&key((role, slot))),
         };
+
         let certificate = body.id();
         world.by(
             "member",
@@ -147,6 +154,7 @@ fn certify(
             },
         );
     }
+
     let certificate = world.newest_certificate().certificate;
     assert_eq!(certificate.body, body);
     Ok(certificate)
@@ -165,6 +173,7 @@ fn a_quorum_certifies_the_reserves_and_the_absent_members_sign_later() {
     let mut world = with_reserves();
     let mut further = World::further(&world, 1);
     world.by("operator", CommandBody::CallForKeys(plan(START)));
+
     let certificate = certify(&mut world, &[legal(1), workflow(3)], None).unwrap();
     assert_eq!(
         certificate.absent_members(),
@@ -174,6 +183,7 @@ fn a_quorum_certifies_the_reserves_and_the_absent_members_sign_later() {
         query::drafts(&world.store).unwrap().is_empty(),
         "the first draft is replaced"
     );
+
     world.open("edge-1", 1);
 
     // A replica of an earlier release would reject the certificate, so all do until the upgrade.
@@ -184,6 +194,7 @@ fn a_quorum_certifies_the_reserves_and_the_absent_members_sign_later() {
         further.by("vault-1", install()),
         Outcome::Rejected(_)
     ));
+
     further.adopt();
     assert!(matches!(
         further.by("vault-1", install()),
@@ -195,6 +206,7 @@ fn a_quorum_certifies_the_reserves_and_the_absent_members_sign_later() {
         world.newest_certificate().certificate.absent_members(),
         Ok(vec![legal(1)])
     );
+
     world.sign(&certificate.body, Role::LegalReview, slot(1));
     let complete = world.newest_certificate().certificate;
     assert_eq!(complete.absent_members(), Ok(Vec::new()));
@@ -209,11 +221,13 @@ fn members_change_while_a_quorum_of_each_previous_committee_signs() {
     // The absent member's reserve is no consent to a new colleague.
     let refused = certify(&mut world, &[workflow(3)], Some(workflow(1))).unwrap_err();
     assert!(refused.contains("only 1 of them are present"), "{refused}");
+
     let refused = certify(&mut world, &[workflow(2), workflow(3)], None).unwrap_err();
     assert!(
         refused.contains("approvers") && refused.contains("must sign"),
         "{refused}"
     );
+
     let refused = certify(&mut world, &[legal(2)], Some(legal(2))).unwrap_err();
     assert!(refused.contains("has no keys in reserve"), "{refused}");
 
@@ -244,11 +258,13 @@ fn a_reserved_key_counts_only_for_its_jurisdiction_periods_and_slot() {
                 signed.signature = forged.body.sign(&identity(signed.role, signed.slot));
             }
         }
+
         match forged.check_signed_by_its_members() {
             Err(CertificateError::Signature { role, slot, .. }) => Some((role, slot)),
             other => other.map(|_| None).unwrap(),
         }
     };
+
     assert_eq!(check(|_| {}), None);
     let changes: [fn(&mut KeyCertificate); 5] = [
         |forged| forged.body.jurisdiction = "DE".parse().unwrap(),
@@ -257,6 +273,7 @@ fn a_reserved_key_counts_only_for_its_jurisdiction_periods_and_slot() {
         |forged| forged.body.workflow.members[2].periods.swap(0, 1),
         |forged| forged.body.workflow.members[2].documents = encapsulation_key(7777),
     ];
+
     for change in changes {
         assert_eq!(check(change), Some(workflow(3)));
     }
@@ -283,6 +300,7 @@ fn only_a_slots_member_replaces_its_reserve() {
     let foreign = reserve(&mut world, workflow(1), runs(1), &stranger());
     let mut forged = foreign.clone();
     forged.member.identity = IdentityKey::of(&identity(role, slot));
+
     let large = reserve(
         &mut world,
         workflow(1),
@@ -299,6 +317,7 @@ fn only_a_slots_member_replaces_its_reserve() {
             Outcome::Rejected(rejection.into())
         );
     }
+
     assert_eq!(query::reserves(&world.store).unwrap(), before);
 }
 
@@ -312,6 +331,7 @@ fn a_reserve_of_any_day_covers_the_next_120_days() {
             let kinds = [ordinary, PeriodKind::Lasting];
             summary.runs = kinds.iter().flat_map(|kind| kind.runs_ahead(now)).collect();
             assert!(summary.runs.len() <= RESERVE_RUNS);
+
             for kind in kinds {
                 assert!(summary.covers_until(kind, now) >= now.plus(RESERVE_AHEAD));
                 let (start, end) = kind.run_span(now);
@@ -319,6 +339,7 @@ fn a_reserve_of_any_day_covers_the_next_120_days() {
                 assert!(start <= now && now < end && Period::are_consecutive(&run, start..end));
                 assert!(run.iter().all(|period| PeriodKind::of(period) == kind));
             }
+
             assert_eq!(summary.covers_until(PeriodKind::Daily(DAY * 31), now), now);
         }
     }

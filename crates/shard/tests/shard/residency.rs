@@ -64,9 +64,11 @@ fn a_new_region_fewer_replicas_and_retirement_take_two_operators_and_a_day() {
             refused(&mut world, "olga", consent(&new)),
             Rejection::Signer(SignerRejection::Unsigned { .. })
         ));
+
         for signer in ["olga", "olga", "panel-1"] {
             send(&mut world, signer, consent(&new));
         }
+
         assert_eq!(after(&mut world, 48), present, "one operator");
         send(&mut world, "omar", consent(&new));
         assert_eq!(after(&mut world, 23), present, "less than a day");
@@ -92,13 +94,16 @@ fn only_the_same_recent_change_is_confirmed_and_a_freeze_cancels_it() {
 
     let mut frozen = proposed;
     send(&mut frozen, "omar", consent(&new));
+
     // A restore from this state has lost the freeze.
     let mut restored = frozen.clone();
     bailiwick_shard::record_loss(&mut restored.store, START).unwrap();
     assert_eq!(after(&mut restored, 24), present);
+
     freeze(&mut frozen);
     let outcome = send(&mut frozen, "olga", consent(&new));
     assert_eq!(outcome, Outcome::Rejected(Rejection::Frozen));
+
     send(&mut frozen, "olga", CommandBody::Unfreeze);
     assert_eq!(after(&mut frozen, 24), present);
 }
@@ -110,9 +115,11 @@ fn a_region_that_is_left_counts_until_the_move_ends_and_every_step_has_a_leaf() 
     for operator in ["olga", "omar"] {
         send(&mut world, operator, consent(&rules(&["ch", "no"], 3)));
     }
+
     after(&mut world, 24);
     world.by("olga", restricting(rules(&["ch"], 5)));
     assert_eq!(row(&world).admitted(), ["ch", "eu", "no"].map(name));
+
     world.by("vault-1", CommandBody::Residency(ResidencyStep::Complete));
     assert_eq!(row(&world).admitted(), [name("ch")]);
     assert_eq!(row(&world).revision, 2);
@@ -130,6 +137,7 @@ fn a_region_that_is_left_counts_until_the_move_ends_and_every_step_has_a_leaf() 
             "vault-1 completes the move to: regions ch; replicas 5",
         ]
     );
+
     let leaves = query::leaves(&world.store, first, 100).unwrap();
     for event in events {
         assert!(leaves.iter().any(|leaf| leaf.content == event.leaf()));

@@ -69,6 +69,7 @@ fn check_proofs(world: &World, id: RequestId) -> usize {
             .map(|block| &block.manifest)
             .find(|manifest| (manifest.sid, manifest.block) == place)
             .unwrap();
+
         let leaf = record
             .label
             .manifest_leaf(&record.alpha, &record.ciphertext_hash);
@@ -77,6 +78,7 @@ fn check_proofs(world: &World, id: RequestId) -> usize {
         let count = u64::from(manifest.count);
         verify_inclusion(&leaf.0, index, count, &manifest.root.0, &proof).unwrap();
     }
+
     page.records.len()
 }
 
@@ -87,13 +89,17 @@ fn due_records_go_in_steps_and_their_neighbours_stay_proven() {
     let hold = order(&world, 2, 1);
     place(&mut world, &hold);
     agree(&mut world, hold.id(), HoldAction::Place, hold.expires_at);
+
     let asked = world.submitted(1, 1);
     assert_eq!(sweep(&mut world), 0);
+
     // Two thirds of the records are IP addresses, which are due after a year. Phone numbers are due
     // after two.
     world.now = START.plus(DAY * 366);
+
     let due = query::retention(&world.store, world.now).unwrap();
     assert_eq!((due.unswept, due.due_since.is_some()), (18, true));
+
     // The hold and the request ended long ago, so they no longer protect any records.
     assert_eq!(sweep(&mut world), 12);
     assert_eq!(
@@ -105,6 +111,7 @@ fn due_records_go_in_steps_and_their_neighbours_stay_proven() {
         2,
         "what is left of an old selection is proven"
     );
+
     let info = query::shard_info(&world.store).unwrap().unwrap();
     assert_eq!((info.records, info.phones), (6, 6));
     let standing = query::retention(&world.store, world.now).unwrap();
@@ -112,6 +119,7 @@ fn due_records_go_in_steps_and_their_neighbours_stay_proven() {
         (standing.deleted, standing.unswept, standing.held),
         (12, 0, 0)
     );
+
     world.now = START.plus(DAY * 731);
     assert_eq!((sweep(&mut world), kept(&world, 1)), (6, 0));
     assert_eq!(
@@ -137,6 +145,7 @@ fn the_log_says_what_was_swept() {
             })
             .collect()
     };
+
     let mut world = World::governed();
     let first = world.now.minute().start();
     write(&mut world, &[1], 1);
@@ -144,6 +153,7 @@ fn the_log_says_what_was_swept() {
     write(&mut world, &[2], 2);
     world.now = first.plus(DAY * 365);
     assert_eq!((sweep(&mut world), swept(&world)), (4, vec![4]));
+
     world.wait(60);
     assert_eq!(sweep(&mut world), 0, "due, and the hour is not over");
     world.wait(3540);
@@ -161,10 +171,12 @@ fn a_jump_of_the_clocks_destroys_nothing_for_a_day() {
     let until = hold.expires_at;
     place(&mut world, &hold);
     agree(&mut world, id, HoldAction::Place, until);
+
     let mut older = world.clone();
     world.adopt();
     world.jumps = true;
     world.wait(3600);
+
     let before = world.now;
     let later = before.plus(DAY * 366);
     let stands = |world: &World| {
@@ -172,9 +184,11 @@ fn a_jump_of_the_clocks_destroys_nothing_for_a_day() {
         let phase = query::hold(&world.store, id).unwrap().unwrap().phase;
         !due && phase == PreservationPhase::Active
     };
+
     let retention = |world: &World| query::retention(&world.store, world.now).unwrap();
     world.now = later;
     assert_eq!(retention(&world).due_since, None, "as the leader sees it");
+
     world.by("vault-1", CommandBody::Settle);
     assert_eq!((sweep(&mut world), stands(&world)), (0, true));
 
@@ -183,6 +197,7 @@ fn a_jump_of_the_clocks_destroys_nothing_for_a_day() {
     let mut mended = world.clone();
     mended.now = before.plus(DAY * 2);
     assert_eq!((sweep(&mut mended), stands(&mended)), (0, true));
+
     let extended = until.plus(DAY * 30);
     let extends = agree(&mut mended, id, HoldAction::Extend, extended);
     let phase = PreservationPhase::Extended;
@@ -208,13 +223,16 @@ fn a_hold_is_placed_after_a_jump_of_the_clocks() {
         write(&mut world, &[1], 1);
         world.adopt_version(version);
         world.jumps = true;
+
         let before = world.now;
         world.now = before.plus(DAY * 366);
         world.by("vault-1", CommandBody::Settle);
         world.now = before.plus(DAY * 2);
+
         let hold = order(&world, 1, 1);
         (place(&mut world, &hold), hold, world)
     };
+
     let (_, hold, mut world) = placed_under(CommandVersion::NEWEST);
     let phase = PreservationPhase::Active;
     let until = hold.expires_at;
@@ -232,9 +250,11 @@ fn a_jump_of_the_clocks_ends_no_request_for_a_day() {
     let mut world = World::blank();
     world.genesis();
     world.by("operator", CommandBody::StatePolicy(policy(1, 365)));
+
     let mut world = stock_among(world, &[("judge", IssuerKind::Judge)]);
     world.adopt();
     world.jumps = true;
+
     let ticket = ticket(TicketPriority::Routine);
     let id = world.enter(1, Some(ticket), |_| ());
     let later = world.now.plus(DAY * 500);
@@ -243,15 +263,18 @@ fn a_jump_of_the_clocks_ends_no_request_for_a_day() {
         query::is_timer_due(&world.store, later).unwrap(),
         Some(false)
     );
+
     world.by("vault-1", CommandBody::PassTime);
     world.now = later.plus(DAY).minus(Duration::from_secs(1));
     world.by("vault-1", CommandBody::PassTime);
     assert_eq!(sweep(&mut world), 0);
+
     world.wait(1);
     assert_eq!(
         query::is_timer_due(&world.store, world.now).unwrap(),
         Some(true)
     );
+
     world.by("vault-1", CommandBody::PassTime);
     assert_eq!(world.view(id).state, RequestState::Lapsed);
     assert_eq!(sweep(&mut world), 3, "a day has passed");
@@ -274,8 +297,10 @@ fn a_forgotten_request_leaves_no_timer() {
         let turn = world.turn(id);
         world.by("member", CommandBody::Assess { assessment, turn });
     }
+
     world.approve(id);
     world.disclose(id);
+
     // Waiting also applies the `Forget` commands that a leader would propose in the meantime.
     world.wait(11 * 366 * 24 * 3600);
     world.by("vault-1", CommandBody::Forget);
@@ -285,6 +310,7 @@ fn a_forgotten_request_leaves_no_timer() {
             .is_none()
     );
     assert_eq!(query::next_timer(&world.store).unwrap(), None);
+
     let passed = world.by("vault-1", CommandBody::PassTime);
     assert_eq!(passed, Outcome::Accepted);
 }
@@ -303,22 +329,26 @@ fn a_request_is_kept_until_its_users_are_told() {
         world.assess_all(id, AssessedDisposition::Review);
         id
     };
+
     let secret = enter(&mut world, "secret");
     let refused = enter(&mut world, "refused");
     world.approve(secret);
     world.disclose(secret);
+
     let years = |world: &mut World, count: u32| {
         for _ in 0..count * 12 {
             world.now = world.now.plus(DAY * 31);
             world.by("vault-1", CommandBody::Forget);
         }
     };
+
     let is_known = |world: &World, id| {
         let known = query::request(&world.store, id, world.now);
         known.unwrap().is_some()
     };
     years(&mut world, 5);
     assert!(is_known(&world, secret) && !is_known(&world, refused));
+
     world.stated(secret, "intake-2", Stated::NoticeSettled);
     years(&mut world, 1);
     assert!(!is_known(&world, secret));
@@ -350,10 +380,12 @@ fn what_is_held_or_asked_for_is_never_swept() {
     let mut world = World::governed();
     write(&mut world, &[1, 2, 3], 1);
     world.now = START.plus(DAY * 364);
+
     let mut hold = order(&world, 2, 1);
     hold.scope[0].from = Minute(0);
     place(&mut world, &hold);
     agree(&mut world, hold.id(), HoldAction::Place, hold.expires_at);
+
     let mut request = world.request(1, 1);
     request.scope[0].from = Minute(0);
     request.not_after = world.now.plus(DAY * 10);
@@ -361,10 +393,12 @@ fn what_is_held_or_asked_for_is_never_swept() {
         world.submit(&request),
         Outcome::RequestLogged { .. }
     ));
+
     world.now = START.plus(DAY * 366);
     assert_eq!(sweep(&mut world), 4, "only the third subject's");
     assert_eq!(query::retention(&world.store, world.now).unwrap().held, 8);
     assert_eq!(check_proofs(&world, request.id()), 6);
+
     let now = world.now;
     agree(&mut world, hold.id(), HoldAction::Release, now);
     let reason = "withdrawn".to_owned();
@@ -399,11 +433,13 @@ fn a_subject_is_answered_with_a_receipt_and_a_reason() {
         ),
         "{answer:?}"
     );
+
     world.now = START.plus(DAY * 31);
     let mut hold = order(&world, 2, 1);
     hold.scope[0].from = Minute(0);
     place(&mut world, &hold);
     agree(&mut world, hold.id(), HoldAction::Place, hold.expires_at);
+
     let held = world.by("intake-1", erase(2));
     assert!(
         matches!(
@@ -416,6 +452,7 @@ fn a_subject_is_answered_with_a_receipt_and_a_reason() {
         ),
         "{held:?}"
     );
+
     let Outcome::SubjectErased {
         at,
         erased,
@@ -427,10 +464,12 @@ fn a_subject_is_answered_with_a_receipt_and_a_reason() {
     else {
         panic!("answered");
     };
+
     assert_eq!(
         (erased, held, owed, more, kept(&world, 1)),
         (6, 0, 0, false, 0)
     );
+
     let jurisdiction = jurisdiction();
     let subject = subject(1);
     let receipt = ErasureReceipt {
@@ -442,11 +481,13 @@ fn a_subject_is_answered_with_a_receipt_and_a_reason() {
         owed,
         salt,
     };
+
     let last = query::log_size(&world.store).unwrap() - 1;
     let leaf = query::leaves(&world.store, last, 1).unwrap().remove(0);
     let LeafContent::SubjectErasure(logged) = leaf.content else {
         panic!("{leaf:?}");
     };
+
     assert_eq!(
         (logged.receipt, logged.records, logged.refused),
         (receipt.digest(), 6, false)
@@ -494,6 +535,7 @@ fn event(world: &mut World, holds: &mut Holds, (kind, a, b): (u8, u8, u8)) {
             let mut order = order(world, subject_number, b);
             order.scope[0].from = Minute(0);
             place(world, &order);
+
             let agreed = agree(world, order.id(), HoldAction::Place, order.expires_at);
             if matches!(agreed, Outcome::HoldChanged { .. }) {
                 holds

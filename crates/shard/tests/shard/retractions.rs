@@ -156,6 +156,7 @@ impl Taken {
         let mut retraction = since(stored[0], now);
         retraction.filter.stored_until = stored[1];
         retraction.filter.to = ago(older_than);
+
         retraction
             .filter
             .kinds
@@ -163,6 +164,7 @@ impl Taken {
         retraction
             .accounts
             .extend(account.map(|account| AccountHash::of(&subject(account))));
+
         Self {
             stored,
             older_than,
@@ -182,6 +184,7 @@ fn compare(world: &World, rng: &mut StdRng, sent: &[Sent], taken: &[Taken], seed
     let mut events = sent.to_vec();
     events.retain(|it| it.account == account && !taken.iter().any(|taken| taken.covers(it)));
     events.sort_by_key(|it| std::cmp::Reverse(it.day));
+
     let carried = events
         .iter()
         .rfind(|it| it.day > from && it.kind == Category::Phone);
@@ -209,6 +212,7 @@ fn answers_are_those_of_a_world_without_the_retracted_events() {
         let mut world = ready.clone();
         let mut days: Vec<u32> = (5..30).map(|half| 2 * half).collect();
         days.shuffle(&mut rng);
+
         let mut sent = Vec::new();
         let mut taken = Vec::<Taken>::new();
         for day in days.into_iter().take(20) {
@@ -221,6 +225,7 @@ fn answers_are_those_of_a_world_without_the_retracted_events() {
                 is_ending: false,
                 stored_at: world.now,
             };
+
             match rng.random_range(0..10) {
                 0..4 => {
                     store_for(&mut world, account, Some(rng.random_range(1..4)), at);
@@ -252,10 +257,13 @@ fn answers_are_those_of_a_world_without_the_retracted_events() {
                     taken.push(new);
                 }
             }
+
             world.wait(1);
             compare(&world, &mut rng, &sent, &taken, seed);
         }
+
         assert_eq!(delete_after(&mut world, 6), 0, "seed {seed}");
+
         // The policy keeps every record for 30 days.
         let is_due = |it: &&Sent| !it.is_ending && it.day + 7 > 30;
         let due = sent
@@ -264,12 +272,14 @@ fn answers_are_those_of_a_world_without_the_retracted_events() {
             .filter(|it| taken.iter().any(|taken| taken.covers(it)))
             .count();
         assert_eq!(delete_after(&mut world, 1) as usize, due, "seed {seed}");
+
         all_deleted += due;
         world.certificate();
         for _ in 0..4 {
             compare(&world, &mut rng, &sent, &taken, seed);
         }
     }
+
     assert!(all_deleted > 20, "{all_deleted}");
 }
 
@@ -280,6 +290,7 @@ fn it_takes_a_reviewer_of_each_committee() {
     let retraction = since(START, world.now);
     enter(&mut world, &retraction);
     act(&mut world, &retraction, Agree, &[Role::Workflow; 2]);
+
     let statement = retraction.statement(Agree);
     let colleague = reviewer(Role::Workflow, slot(2));
     let second = HoldDecision::sign(statement, Role::Workflow, slot(2), &colleague);
@@ -288,6 +299,7 @@ fn it_takes_a_reviewer_of_each_committee() {
     let misplaced = HoldDecision::sign(statement, Role::LegalReview, slot(2), &colleague);
     let mut forged = signed(&retraction, Refuse, Role::LegalReview);
     forged.statement = statement;
+
     let early = signed(&retraction, Undo, Role::LegalReview);
     for (decision, expected) in [
         (misplaced, RetractionRejection::NotReviewer),
@@ -299,15 +311,18 @@ fn it_takes_a_reviewer_of_each_committee() {
             expected
         );
     }
+
     assert_eq!(selected(&world, 2, 1), [40]);
 
     let last = deciding(signed(&retraction, Agree, Role::LegalReview));
     let mut lapsed = world.clone();
     assert_eq!(delete_after(&mut lapsed, 7), 0);
+
     let expected = RetractionRejection::Phase(RetractionPhase::Lapsed);
     assert_eq!(rejection(&mut lapsed, "member", last.clone()), expected);
     let mut opposed = world.clone();
     act(&mut opposed, &retraction, Refuse, &[Role::Workflow]);
+
     let expected = RetractionRejection::Phase(RetractionPhase::Refused);
     assert_eq!(rejection(&mut opposed, "member", last.clone()), expected);
 
@@ -315,9 +330,11 @@ fn it_takes_a_reviewer_of_each_committee() {
     assert_eq!(selected(&world, 2, 1), [0; 0]);
     act(&mut world, &retraction, Undo, &[Role::Workflow]);
     assert_eq!(selected(&world, 2, 1), [0; 0]);
+
     act(&mut world, &retraction, Undo, &[Role::LegalReview]);
     assert_eq!(selected(&world, 2, 1), [40]);
     assert_eq!(delete_after(&mut world, 8), 0);
+
     let mut phases = logged_phases(&world);
     phases.dedup();
     let expected = [
@@ -456,12 +473,14 @@ fn after_a_restore_the_reviewers_have_seven_days_again() {
     store(&mut world, Some(1), ago(40).start());
     retract(&mut world, START);
     world.now = world.now.plus(DAY);
+
     let next = continuation::ended(&mut world, "a fire");
     for role in Role::ALL {
         for number in 1..=2 {
             continuation::sign(&mut world, &next, role, number);
         }
     }
+
     assert_eq!(
         world.by("operator", CommandBody::Unfreeze),
         Outcome::Accepted
@@ -477,9 +496,11 @@ fn a_partition_checks_the_signatures_and_the_seven_days_itself() {
     let mut further = World::further(&home, 1);
     home.adopt();
     further.adopt();
+
     let account = subject_in(1);
     let records = (0..3).map(|_| further.record(account, ago(40))).collect();
     send(&mut further, records);
+
     // A partition deletes only with its home group's recent permission.
     let delete_after = |world: &mut World, days: u32| {
         world.now = world.now.plus(DAY * days);
@@ -487,17 +508,20 @@ fn a_partition_checks_the_signatures_and_the_seven_days_itself() {
         allow(world, leaves, 365);
         delete_after(world, 0)
     };
+
     let copying = |state: &RetractionState, phase| {
         let mut state = Box::new(state.clone());
         state.phase = phase;
         CommandBody::Retraction(RetractionStep::Copy(state))
     };
+
     let retraction = retract(&mut home, START);
     let agreed = state(&home, &retraction);
     let mut half = agreed.clone();
     let mut wider = agreed.clone();
     half.decisions.pop();
     wider.retraction.filter.stored_from = Timestamp(0);
+
     for (state, phase) in [
         (&half, RetractionPhase::InEffect),
         (&wider, RetractionPhase::InEffect),
@@ -506,6 +530,7 @@ fn a_partition_checks_the_signatures_and_the_seven_days_itself() {
         let rejected = rejection(&mut further, "vault-1", copying(state, phase));
         assert_eq!(rejected, RetractionRejection::Unproven);
     }
+
     assert_eq!(kept(&further, account), 3);
 
     further.by("vault-1", copying(&agreed, RetractionPhase::InEffect));
@@ -515,6 +540,7 @@ fn a_partition_checks_the_signatures_and_the_seven_days_itself() {
         0,
         "the home group may have undone it"
     );
+
     let mut hurried = further.clone();
     hurried.by("vault-1", copying(&agreed, RetractionPhase::Final));
     assert_eq!(delete_after(&mut hurried, 6), 0);

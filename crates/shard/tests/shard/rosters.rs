@@ -106,6 +106,7 @@ fn a_slot_changes_hands_by_both_committees_and_after_a_day() {
     let mut session = world.open("edge-1", 1);
     let records = world.records_of(1, 3);
     world.append(&mut session, records);
+
     let update = update(&world);
     let too_few: [&[(Role, u8)]; 4] = [
         &[],
@@ -113,6 +114,7 @@ fn a_slot_changes_hands_by_both_committees_and_after_a_day() {
         &[LEFT, (Role::LegalReview, 1), (Role::LegalReview, 2)],
         &[(Role::Workflow, 1), LEFT, ENOUGH[2], ENOUGH[3]],
     ];
+
     for by in too_few {
         let refused = world.by("operator", signed(&update, by));
         let is_refused = matches!(
@@ -121,6 +123,7 @@ fn a_slot_changes_hands_by_both_committees_and_after_a_day() {
         );
         assert!(is_refused, "{by:?}: {refused:?}");
     }
+
     let takes_effect_at = world.now.plus(DAY);
     let changed = Outcome::RosterChanged { takes_effect_at };
     let size = query::log_size(&world.store).unwrap();
@@ -145,9 +148,11 @@ fn a_slot_changes_hands_by_both_committees_and_after_a_day() {
     let late = ask(&mut world, 2);
     assert_eq!(world.view(late).rosters[0].roster, 1);
     assert_eq!(decide_as(&mut world, late, "fay", &before), not_reviewer);
+
     // A request that was logged earlier keeps the roster that its decisions name.
     let decided = decide_as(&mut world, early, "fay", &before);
     assert!(matches!(decided, Outcome::Decided { .. }), "{decided:?}");
+
     let decided = decide_as(&mut world, late, "gus", &reviewer_now);
     assert!(matches!(decided, Outcome::Decided { .. }), "{decided:?}");
 
@@ -155,6 +160,7 @@ fn a_slot_changes_hands_by_both_committees_and_after_a_day() {
     let refused = ReleaseRejection::Signature { role, slot: at };
     let by_departed = release_as(&mut world, late, &identity(role, at));
     assert_eq!(by_departed, Outcome::Rejected(refused.into()));
+
     let released = release_as(&mut world, late, &identity_now);
     assert!(
         matches!(released, Outcome::ReleaseLogged { .. }),
@@ -173,6 +179,7 @@ fn a_vacant_slot_opens_nothing() {
     let mut world = World::governed();
     world.adopt();
     write(&mut world, &[1], 1);
+
     let mut vacant = update(&world);
     vacant.successor = None;
     let changed = world.by("operator", signed(&vacant, &ENOUGH));
@@ -180,10 +187,12 @@ fn a_vacant_slot_opens_nothing() {
         matches!(changed, Outcome::RosterChanged { .. }),
         "{changed:?}"
     );
+
     let due = first_period(&world);
     world.now = due.1;
     settle(&mut world);
     erase(&mut world, due, LEFT.0, 1);
+
     let hold = order(&world, 1, 1);
     place(&mut world, &hold);
     agree(&mut world, hold.id(), HoldAction::Place, hold.expires_at);
@@ -201,11 +210,13 @@ fn everybody_who_sat_in_a_slot_attests_for_itself() {
         matches!(changed, Outcome::RosterChanged { .. }),
         "{changed:?}"
     );
+
     let (kid, erase_by) = {
         let (periods, _) = query::erasures(&world.store, 0).unwrap();
         (periods[0].kid, periods[0].erase_by)
     };
     world.now = erase_by;
+
     let closed = world.by("vault-1", CommandBody::ClosePeriod { kid });
     assert!(matches!(closed, Outcome::Swept { .. }), "{closed:?}");
 
@@ -220,12 +231,15 @@ fn everybody_who_sat_in_a_slot_attests_for_itself() {
         ];
         steps.map(|step| world.by("member", CommandBody::RecordErasure { step }))
     };
+
     let stranger = ErasureRejection::Signature { role, slot: at };
     let stranger = Outcome::Rejected(stranger.into());
     assert_eq!(say(&newcomer().1), [stranger.clone(), stranger]);
+
     for key in [identity(role, at), newcomer().0, newcomer().0] {
         assert_eq!(say(&key), [Outcome::Accepted, Outcome::Accepted]);
     }
+
     let size = query::log_size(&world.store).unwrap();
     let leaves = query::leaves(&world.store, 0, size as usize).unwrap();
     let attested = |leaf: &&LeafContent| matches!(leaf, LeafContent::Erased(_));
@@ -240,6 +254,7 @@ fn a_certificate_takes_a_33rd_update_once_the_shard_has_long_rosters() {
     let mut further = World::further(&home, 1);
     let mut update = update(&home);
     update.successor = None;
+
     let reason =
         "this certificate has reached its limit of 32 member changes: existing records keep \
                   their current members; make a new certificate for new records"
@@ -254,6 +269,7 @@ fn a_certificate_takes_a_33rd_update_once_the_shard_has_long_rosters() {
         let outcome = world.by("operator", body);
         assert!(!matches!(outcome, Outcome::Rejected(_)), "{outcome:?}");
     };
+
     for number in 1..=33 {
         update.number = number;
         apply(&mut home, number, signed(&update, &ENOUGH));
@@ -275,10 +291,12 @@ fn a_new_log_repeats_the_updates_before_its_certificates() {
         world.adopt_version(version);
         let update = update(&world);
         world.by("operator", signed(&update, &ENOUGH));
+
         let statement = continuation::ended(&mut world, "a fire");
         for (role, number) in ENOUGH {
             continuation::sign(&mut world, &statement, role, number);
         }
+
         let third = query::leaves(&world.store, 2, 1).unwrap().remove(0).content;
         let is_update = matches!(third, LeafContent::Roster(signed) if signed.update == update);
         assert_eq!(is_update, repeats);

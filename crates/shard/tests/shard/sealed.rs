@@ -74,9 +74,11 @@ fn a_sealed_session_is_stored_answered_and_proven() {
         },
     )
     .unwrap();
+
     let sid = header.id();
     let opened = world.by("edge-1", CommandBody::OpenSession { header });
     assert_eq!(opened, Outcome::SessionOpened { sid });
+
     // Each approver fetches the header from the shard, decrypts its part of the keys, and
     // acknowledges it.
     for (at, (role, slot)) in members().into_iter().enumerate() {
@@ -92,12 +94,14 @@ fn a_sealed_session_is_stored_answered_and_proven() {
                 legal.threshold,
             )
             .unwrap();
+
         let period_key = decapsulation_key(10 * (at as u16 + 1) + 1);
         let signer = identity(role, slot);
         let acknowledgement = acknowledge(&header, &certificate, role, slot, &period_key, &signer);
         let body = CommandBody::AcknowledgeSession { acknowledgement };
         assert_eq!(world.by("member", body), Outcome::Accepted);
     }
+
     let view = query::session(&world.store, sid, world.now)
         .unwrap()
         .unwrap();
@@ -105,6 +109,7 @@ fn a_sealed_session_is_stored_answered_and_proven() {
         (view.state, view.complaints),
         (SessionState::Confirmed, vec![])
     );
+
     for (first, duplicates) in [(1, vec![]), (3, vec![0])] {
         let records = [
             phone(first, &world),
@@ -114,12 +119,14 @@ fn a_sealed_session_is_stored_answered_and_proven() {
         let block = sealer.seal(&records, 1, world.now).unwrap();
         let stored = Outcome::BlockStored(BlockStored { duplicates });
         assert_eq!(world.by("edge-1", append(&block)), stored);
+
         // An edge uses the manifest's hash to confirm that another node has also stored the block.
         let held = |number| query::manifest_hash(&world.store, sid, number).unwrap();
         let number = block.manifest.block;
         assert_eq!(held(number), Some(block.manifest.hash()));
         assert_eq!(held(number + 1), None);
     }
+
     let id = world.submitted(1, 1);
     let page = query::evidence(&world.store, id, 0, 100).unwrap().unwrap();
     assert_eq!(

@@ -102,6 +102,7 @@ pub fn searched() -> (World, RequestId) {
     records[2].minute = Minute(minute.0 - 1);
     records[4].minute = Minute(minute.0 - 601);
     send(&mut world, &mut session, records);
+
     let request = search(&world, Category::Ip);
     let id = entered(enter(&mut world, request, Vec::new()));
     world.approve(id);
@@ -140,9 +141,11 @@ fn a_search_selects_the_sessions_that_have_tokens_of_its_kind() {
         let records = vec![record(&mut world, 1, category, 7)];
         send(&mut world, session, records);
     }
+
     let plain = world.records_of(1, 3);
     world.append(&mut sessions[2], plain);
     let request = search(&world, Category::Phone);
+
     // This session opens after the search's window.
     world.wait(20 * 3600);
     let mut late = world.open("edge-1", 4);
@@ -153,15 +156,18 @@ fn a_search_selects_the_sessions_that_have_tokens_of_its_kind() {
     let view = world.view(id);
     assert_eq!(view.state, RequestState::InReview);
     assert_eq!((view.selection.count, view.selection.phones), (1, 1));
+
     let page = query::evidence(&world.store, id, 0, 9).unwrap().unwrap();
     let [header] = &page.sessions[..] else {
         panic!("{page:?}");
     };
     assert_eq!((header.id(), page.blocks.len()), (sessions[0].sid, 0));
+
     let times = (header.body.opened_at, header.body.expires_at);
     let searched = SearchEntry::of_session(&view.request.scope, &header.id(), times);
     let inputs = searched.iter().map(|entry| (entry.input, entry.category));
     assert_eq!(view.selection, Selection::of(id, inputs));
+
     let label = searched[0].label(header.id(), jurisdiction(), name("edge-1"));
     assert_eq!(page.records[0].label, label);
     assert_eq!(page.records[0].alpha, Digest::default());
@@ -175,6 +181,7 @@ fn a_search_delays_no_erasure() {
     let mut world = World::governed();
     world.adopt();
     let (_, erase_by) = first_period(&world);
+
     for nonce in [1, 2] {
         let mut session = world.open("edge-1", nonce);
         let records = vec![record(&mut world, 1, Category::Phone, 7)];
@@ -182,9 +189,11 @@ fn a_search_delays_no_erasure() {
         world.wait(24 * 3600);
         world.certificate();
     }
+
     let mut request = search(&world, Category::Phone);
     request.scope[0].from = Minute(0);
     request.not_after = erase_by.minus(DELIVERY_TIME);
+
     for selected in [2, 1] {
         let id = entered(enter(&mut world, request.clone(), Vec::new()));
         assert_eq!(world.view(id).selection.count, selected);
@@ -192,6 +201,7 @@ fn a_search_delays_no_erasure() {
         world.disclose(id);
         request.not_after.0 += 1;
     }
+
     world.now = erase_by;
     settle(&mut world);
     let closed = closings(&world).remove(0);
@@ -222,6 +232,7 @@ fn the_tokens_of_a_released_search_lead_to_everybody_in_its_window() {
         "each once before the minutes"
     );
     assert!(!found.more);
+
     for record in &found.records {
         assert!(record.ciphertext.ends_with(&[8; TOKEN_BYTES]));
         let leaf = record
@@ -233,6 +244,7 @@ fn the_tokens_of_a_released_search_lead_to_everybody_in_its_window() {
         let root = &record.manifest.root.0;
         verify_inclusion(&leaf.0, at.into(), of.into(), root, &proof).unwrap();
     }
+
     assert!(find(0, 1).unwrap().records.is_empty());
     assert!(find(1, 8).unwrap().records.is_empty(), "no such entry");
 }
@@ -241,6 +253,7 @@ fn the_tokens_of_a_released_search_lead_to_everybody_in_its_window() {
 fn a_search_finds_no_number_that_awaits_its_deletion() {
     let mut world = without_lasting_keys();
     let mut session = world.open("edge-1", 1);
+
     // Person 1 gave up the searched number long ago, and person 2 has it now.
     let records =
         [(1, 7, 300), (1, 8, 200), (2, 7, 100)].map(|(person, token, days)| SealedRecord {
@@ -248,10 +261,12 @@ fn a_search_finds_no_number_that_awaits_its_deletion() {
             ..record(&mut world, person, Category::Phone, token)
         });
     send(&mut world, &mut session, records.into());
+
     let request = search(&world, Category::Phone);
     let id = entered(enter(&mut world, request, Vec::new()));
     world.approve(id);
     world.disclose(id);
+
     let tokens = [(0, SearchToken([7; TOKEN_BYTES]))];
     let found = query::records_of_tokens(&world.store, id, &tokens)
         .unwrap()
@@ -270,6 +285,7 @@ fn only_a_released_search_finds_records() {
     let tokens = [(0, SearchToken([8; TOKEN_BYTES]))];
     let mut request = search(&world, Category::Ip);
     request.salt = [2; 32];
+
     let id = entered(enter(&mut world, request, Vec::new()));
     let found = query::records_of_tokens(&world.store, id, &tokens).unwrap();
     assert!(found.is_none(), "nobody has released anything");
@@ -277,8 +293,10 @@ fn only_a_released_search_finds_records() {
     let id = world.submitted(1, 3);
     world.approve(id);
     world.disclose(id);
+
     let found = query::records_of_tokens(&world.store, id, &tokens).unwrap();
     assert!(found.is_none(), "no search");
+
     // The search token is stripped, so recipients of earlier releases get the ciphertext format
     // that they know.
     let page = query::ciphertexts(&world.store, id, 0, 9).unwrap().unwrap();
@@ -297,6 +315,7 @@ fn earlier_commands_refuse_what_earlier_builds_cannot_read() {
     let block = session.block(world.now, records);
     let searchable = append_searchable(&block);
     assert_eq!(searchable.version(), Feature::Searches.version());
+
     let before = world.store.clone();
     let tagged = CommandBody::AppendRecords {
         block: block.to_wire().into(),
@@ -308,10 +327,12 @@ fn earlier_commands_refuse_what_earlier_builds_cannot_read() {
         let outcome = world.by("edge-1", body);
         assert_eq!(outcome, Outcome::Rejected(malformed.into()));
     }
+
     let hidden = world.entering(search(&world, Category::Phone));
     let outcome = world.by("intake-1", hidden);
     assert_eq!(outcome, Outcome::Rejected(Rejection::Malformed));
     assert_eq!(world.store, before);
+
     let outcome = world.by("edge-1", searchable);
     assert_eq!(outcome, Outcome::BlockStored(BlockStored::default()));
 }
@@ -333,6 +354,7 @@ fn tokens_go_with_their_records() {
     let mut session = world.open("edge-1", 1);
     let records = [1, 2].map(|person| record(&mut world, person, Category::Phone, 7));
     send(&mut world, &mut session, records.to_vec());
+
     let again = world.open("edge-1", 2).block(world.now, records.to_vec());
     let outcome = world.by("edge-1", append_searchable(&again));
     let duplicates = vec![0, 1];
@@ -342,9 +364,11 @@ fn tokens_go_with_their_records() {
     let mut ended = world.clone();
     ended.now = due.1;
     settle(&mut ended);
+
     for number in 1..=3 {
         erase(&mut ended, due, Role::Workflow, number);
     }
+
     settle(&mut ended);
     assert_eq!(rows(&ended), [0, 0], "with their key period");
 
@@ -353,6 +377,7 @@ fn tokens_go_with_their_records() {
     let subject = subject(1);
     world.by("intake-1", CommandBody::EraseSubject { shard, subject });
     assert_eq!(rows(&world), [1, 1], "on request");
+
     world.now = START.plus(DAY * 731);
     assert_eq!(sweep(&mut world), 1);
     assert_eq!(rows(&world), [0, 0], "in time");
@@ -406,13 +431,16 @@ fn a_search_finds_the_users_in_every_partition() {
             ];
             send(world, &mut session, records);
         }
+
         let request = search(&trio.groups[0], category);
         let incomplete = Outcome::Rejected(PartitionRejection::Touched.into());
         assert_eq!(enter_parts(&mut trio, &request, &[0, 1]), incomplete);
+
         let id = entered(enter_parts(&mut trio, &request, &[0, 1, 2]));
         assert_eq!(trio.groups[0].view(id).selection.count, 3);
         trio.groups[0].approve(id);
         trio.groups[0].disclose(id);
+
         for (partition, world) in (0..).zip(&trio.groups) {
             let size = query::log_size(&world.store).unwrap();
             let page = query::part_page(&world.store, id, 0, 9, size)
@@ -420,6 +448,7 @@ fn a_search_finds_the_users_in_every_partition() {
                 .unwrap();
             assert_eq!(page.evidence.sessions[0].body.shard, world.shard);
             assert_eq!(page.evidence.records[0].label.category, category);
+
             let tokens = [(0, SearchToken([8; TOKEN_BYTES]))];
             let found = query::records_of_tokens(&world.store, id, &tokens)
                 .unwrap()
@@ -442,12 +471,14 @@ fn records_without_tokens_in_any_partition_rule_out_no_data() {
         trio.groups[0].view(id).state
     };
     assert_eq!(state_of(&mut upgraded_trio()), RequestState::NoData);
+
     for partition in 0..3 {
         let mut trio = upgraded_trio();
         let world = &mut trio.groups[usize::from(partition)];
         let mut session = world.open("edge-1", 1);
         let records = world.records_of(subject_in(partition), 3);
         world.append(&mut session, records);
+
         let gaps = query::find_gaps(&world.store, &search(world, Category::Ip)).unwrap();
         assert_eq!(gaps[0].cause, GapCause::NoTokens);
         assert_eq!(state_of(&mut trio), RequestState::Refused, "{partition}");
@@ -463,6 +494,7 @@ fn a_follow_up_request_keeps_one_extra_file() {
         number: number as u8,
         sealed: vec![1; 9].into(),
     };
+
     let code = |outcome| match outcome {
         Outcome::Rejected(rejection) => rejection.code().as_str().to_owned(),
         other => panic!("{other:?}"),
@@ -472,6 +504,7 @@ fn a_follow_up_request_keeps_one_extra_file() {
     let files = vec![file(ATTACHMENTS)];
     let earlier = CommandBody::EnterWithFiles(Box::new(OrderWithFiles { order, files }));
     assert_eq!(code(world.by("intake-1", earlier)), "request-files");
+
     let beyond = vec![file(ATTACHMENTS + 1)];
     let refused = enter(&mut world, request.clone(), beyond);
     assert_eq!(code(refused), "request-files");
@@ -492,6 +525,7 @@ fn a_search_discloses_nothing() {
     let mut session = world.open("edge-1", 2);
     let records = vec![record(&mut world, 1, Category::Phone, 7)];
     send(&mut world, &mut session, records);
+
     let request = search(&world, Category::Phone);
     let order = world.order_of(request, Some(ticket(TicketPriority::Routine)));
     let files = Vec::new();
@@ -500,14 +534,17 @@ fn a_search_discloses_nothing() {
     world.assess_all(id, Says::Review);
     world.approve(id);
     world.disclose(id);
+
     let request = id;
     let count = 1;
     world.by("desk", CommandBody::RecordDelivery { request, count });
+
     let view = world.view(id);
     assert_eq!(
         (view.state, view.awaited),
         (RequestState::Delivered, vec![])
     );
+
     let reason = "a mistake".to_owned();
     world.by("operator", CommandBody::RecallRequest { request, reason });
 
@@ -519,12 +556,14 @@ fn a_search_discloses_nothing() {
             LeafContent::Tally(tally) => Some(tally),
             _ => None,
         });
+
     let mut events = CaseEvents::default();
     let mut records = 0;
     for tally in tallies {
         events = events.and(tally.events);
         records += tally.records;
     }
+
     let expected = [
         CaseEvent::Received,
         CaseEvent::Authenticated,
@@ -574,9 +613,11 @@ fn an_order_that_needs_a_search_is_counted_once() {
     let mut world = counting();
     release_search(&mut world, "case-1");
     release_search(&mut world, "found no one");
+
     let id = world.submitted(1, 1);
     world.approve(id);
     world.disclose(id);
+
     let traffic = Some(AskedCategory::Traffic);
     for event in [
         CaseEvent::Received,
@@ -585,14 +626,17 @@ fn an_order_that_needs_a_search_is_counted_once() {
     ] {
         assert_eq!(counted(&world, event), [traffic], "{event:?}");
     }
+
     assert_eq!(counted(&world, CaseEvent::NoData), []);
 
     // The other search is counted before the totals of its quarter.
     world.wait(93 * 24 * 3600);
     world.by("vault-1", CommandBody::OpenReportPeriod);
+
     let subscriber = Some(AskedCategory::Subscriber);
     assert_eq!(counted(&world, CaseEvent::Received), [traffic, subscriber]);
     assert_eq!(counted(&world, CaseEvent::NoData), [subscriber]);
+
     let size = query::log_size(&world.store).unwrap();
     let leaves = query::leaves(&world.store, 0, size as usize).unwrap();
     let mut after = leaves
@@ -645,9 +689,11 @@ fn a_search_finds_addresses_that_were_stored_late() {
         imported.minute = minute;
         send(&mut world, &mut session, vec![imported]);
     }
+
     let mut request = search(&world, Category::Ip);
     request.scope[0].from = Minute(seen.0 - 5);
     request.scope[0].to = Minute(seen.0 + 5);
+
     let id = entered(enter(&mut world, request, Vec::new()));
     assert_eq!(
         world.view(id).selection.count,
@@ -658,6 +704,7 @@ fn a_search_finds_addresses_that_were_stored_late() {
         query::search_gaps(&world.store, id).unwrap(),
         Some(Vec::new())
     );
+
     world.approve(id);
     world.disclose(id);
     let tokens = [(0, SearchToken([8; TOKEN_BYTES]))];
@@ -680,6 +727,7 @@ fn a_search_names_the_records_that_it_cannot_look_at() {
     let mut session = world.open("edge-1", 1);
     let plain = world.record(1, minute);
     world.append(&mut session, vec![plain]);
+
     let mut request = search(&world, Category::Ip);
     for (not_after, cause) in [
         (erase_by.minus(DELIVERY_TIME), GapCause::NoTokens),
@@ -702,6 +750,7 @@ fn a_search_that_can_examine_nothing_does_not_end_as_no_data() {
         RequestState::Refused,
         Some(RefusalCode::InsufficientInformation),
     );
+
     let no_data = (RequestState::NoData, None);
     for (version, category, expected) in [
         (CommandVersion::NEWEST, Category::Ip, refused),
@@ -716,9 +765,11 @@ fn a_search_that_can_examine_nothing_does_not_end_as_no_data() {
         let mut world = World::ready();
         world.adopt_version(version);
         world.by("vault-1", CommandBody::OpenReportPeriod);
+
         let mut session = world.open("edge-1", 1);
         let without_token = world.record(1, world.now.minute());
         world.append(&mut session, vec![without_token]);
+
         let request = search(&world, category);
         let id = entered(enter(&mut world, request, Vec::new()));
         let view = world.view(id);
@@ -756,9 +807,11 @@ fn a_search_names_imported_addresses_that_it_cannot_find() {
         let mut imported = record(&mut world, 1, Category::Ip, 8);
         imported.minute = seen;
         send(&mut world, &mut session, vec![imported]);
+
         let mut request = search(&world, Category::Ip);
         request.scope[0].from = Minute(seen.0 - minutes_before);
         request.scope[0].to = Minute(seen.0 + 5);
+
         let id = entered(enter(&mut world, request, Vec::new()));
         let gap = SearchGap::new(Category::Ip, GapCause::OutOfReach, seen, Minute(seen.0 + 1));
         assert_eq!(
@@ -801,10 +854,12 @@ fn a_search_lists_every_login_with_details_in_pages() {
         .map(|_| login_with_details(&mut world, 1))
         .collect();
     send(&mut world, &mut session, logins);
+
     let request = search(&world, Category::Ip);
     let id = entered(enter(&mut world, request, Vec::new()));
     world.approve(id);
     world.disclose(id);
+
     let tokens = [(0, SearchToken([8; TOKEN_BYTES]))];
     let mut indices = Vec::new();
     for more in [true, false] {
@@ -814,5 +869,6 @@ fn a_search_lists_every_login_with_details_in_pages() {
         assert_eq!(page.more, more);
         indices.extend(page.records.iter().map(|record| record.label.index));
     }
+
     assert_eq!(indices, (0..300).collect::<Vec<u16>>());
 }

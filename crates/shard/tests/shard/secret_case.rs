@@ -42,10 +42,12 @@ fn known(is_adopted: bool, secret: u8) -> VisibleData {
     if is_adopted {
         world.adopt();
     }
+
     let mut world = counting(world);
     let quarter = Quarter::of(world.now);
     let own = entered(&mut world, "own");
     world.wait(600);
+
     let other = world.enter(secret, Some(ticket(TicketPriority::Routine)), |request| {
         request.reference = "secret".to_owned();
     });
@@ -61,18 +63,21 @@ fn known(is_adopted: bool, secret: u8) -> VisibleData {
     let mut openings = Openings::of_log(whose, ("bailiwick.example/FR", ""), &log).unwrap();
     let whole = openings.counts().unwrap();
     openings.withhold(&BTreeSet::new());
+
     let counts = openings.counts().unwrap();
     assert_eq!((counts.closed, counts.withheld), (true, 0));
     assert_eq!(
         counts.classes, whole.classes,
         "what is closed counts nothing"
     );
+
     let tuple = |report| match report {
         ReportHalf::Opened(_, tuple) => Some(tuple),
         ReportHalf::Withheld(_) => None,
     };
     let public = openings.leaves.into_iter();
     let about = |leaf: &(u64, OpenedLeaf)| leaf.1.content.request() == Some(own);
+
     VisibleData {
         public: public.map(|half| (half.leaf, tuple(half.report))).collect(),
         own: (0..).zip(log).filter(about).collect(),
@@ -94,6 +99,7 @@ fn links(known: &VisibleData) -> BTreeSet<&'static str> {
             _ => None,
         })
     };
+
     let first = known.own[0].0;
     let last = known.own[known.own.len() - 1].0;
     let is_own = |tally: &&Tally| tally.case == first;
@@ -101,6 +107,7 @@ fn links(known: &VisibleData) -> BTreeSet<&'static str> {
         .filter(is_own)
         .flat_map(|own| &own.users)
         .collect();
+
     let mut links = BTreeSet::new();
     for tally in tallies() {
         if is_own(&tally) {
@@ -114,6 +121,7 @@ fn links(known: &VisibleData) -> BTreeSet<&'static str> {
             links.insert("numbers of records");
         }
     }
+
     let mut different: BTreeSet<&UserTag> = BTreeSet::new();
     let mut disclosures = 0;
     let mut said = None;
@@ -150,11 +158,14 @@ fn links(known: &VisibleData) -> BTreeSet<&'static str> {
             _ => {}
         }
     }
+
     assert_eq!(disclosures, 2, "the numbers are published");
+
     // If there are two cases but only one user, both cases must be about the person.
     if said.is_some_and(|users| users < disclosures) {
         links.insert("numbers of users");
     }
+
     links
 }
 

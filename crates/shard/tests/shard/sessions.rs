@@ -42,16 +42,19 @@ fn an_offer_by_another_identity_or_with_too_few_keys_is_refused() {
     let Outcome::Drafted { draft } = world.by("operator", body) else {
         panic!("a draft");
     };
+
     let role = Role::Workflow;
     let slot = slot(1);
     let offer = world.offer(draft, role, slot);
     let mut forged = offer.clone();
     forged.signature = world.offer(draft, role, crate::world::slot(2)).signature;
+
     let refused = rejected(world.by("member", CommandBody::OfferKeys { offer: forged }));
     assert_eq!(
         refused,
         CertificateRejection::Signature { role, slot }.into()
     );
+
     let mut short = offer.member.clone();
     short.periods.pop();
     let short =
@@ -61,6 +64,7 @@ fn an_offer_by_another_identity_or_with_too_few_keys_is_refused() {
         refused,
         CertificateRejection::OfferKeys { role, slot }.into()
     );
+
     let mut other = offer.member.clone();
     other.identity = IdentityKey::of(&SigningKey::from_bytes(&[99; 32]));
     let key = SigningKey::from_bytes(&[99; 32]);
@@ -132,9 +136,11 @@ fn an_edge_cannot_write_where_it_is_not_enrolled() {
         refused,
         SessionRejection::NotEnrolled(name("edge-2")).into()
     );
+
     let session = world.open("edge-1", 1);
     let edge = name("edge-1");
     world.by("operator", CommandBody::RevokeEdge { edge: edge.clone() });
+
     let records = world.records_of(1, 2);
     let block = session.block(world.now, records);
     let refused = rejected(world.by("edge-1", append(&block)));
@@ -152,12 +158,14 @@ fn an_edge_cannot_write_under_another_edges_id() {
     let (edge, by) = (name("edge-1"), name("edge-2"));
     let refused = open(&mut world, "edge-2", header.clone());
     assert_eq!(refused, SessionRejection::OtherEdge { edge, by }.into());
+
     // Signing the other edge's header with its own key does not work either.
     let forged = SessionHeader::sign(header.body, parts(), &edge_key("edge-2"));
     let refused = open(&mut world, "edge-1", forged);
     let Rejection::Session(SessionRejection::Header { .. }) = refused else {
         panic!("{refused:?}");
     };
+
     let session = world.open("edge-1", 2);
     let records = world.records_of(1, 1);
     let block = session.block(world.now, records);
@@ -176,6 +184,7 @@ fn an_edge_learns_the_logs_time_in_another_period_too() {
     let end = world.newest_certificate().certificate.body.periods[0].not_after;
     let late = end.plus(Duration::from_secs(1800)).since(world.now);
     world.wait(late.as_secs());
+
     let sign = |body| SessionHeader::sign(body, parts(), &edge_key("edge-1"));
     let refused = open(&mut world, "edge-1", sign(body.clone()));
     let stamp = world.now;
@@ -185,6 +194,7 @@ fn an_edge_learns_the_logs_time_in_another_period_too() {
     // sides of the boundary only for a moment.
     body.opened_at = world.now;
     body.expires_at = world.now.plus(Duration::from_secs(60));
+
     let refused = open(&mut world, "edge-1", sign(body));
     assert_eq!(refused, SessionRejection::PeriodNotNow(kid).into());
 }
@@ -196,14 +206,17 @@ fn a_header_outside_its_period_or_away_from_log_time_is_refused() {
     let sign = |body| SessionHeader::sign(body, parts(), &edge_key("edge-1"));
     let mut unknown = body.clone();
     unknown.kid = KeyId([1; 32]);
+
     let refused = open(&mut world, "edge-1", sign(unknown));
     assert_eq!(
         refused,
         SessionRejection::UnknownPeriod(KeyId([1; 32])).into()
     );
+
     let mut tomorrow = body.clone();
     let certificate = world.newest_certificate().certificate.body.id();
     tomorrow.kid = bailiwick_envelope::certificate::kid(&certificate, 1);
+
     let refused = open(&mut world, "edge-1", sign(tomorrow.clone()));
     assert_eq!(refused, SessionRejection::PeriodNotNow(tomorrow.kid).into());
     let stamp = world.now;
@@ -213,13 +226,16 @@ fn a_header_outside_its_period_or_away_from_log_time_is_refused() {
         let refused = open(&mut world, "edge-1", sign(early));
         assert_eq!(refused, SessionRejection::Times { stamp }.into());
     }
+
     let mut beyond = body.clone();
     world.wait(23 * 3600 - 60);
     beyond.opened_at = world.now;
     beyond.expires_at = world.now.plus(Duration::from_secs(61));
+
     let stamp = world.now;
     let refused = open(&mut world, "edge-1", sign(beyond.clone()));
     assert_eq!(refused, SessionRejection::Times { stamp }.into());
+
     beyond.expires_at = world.now.plus(Duration::from_secs(60));
     let header = sign(beyond);
     let sid = header.id();
@@ -237,13 +253,16 @@ fn an_edge_opens_a_bounded_number_of_sessions() {
         body.nonce.0[..4].copy_from_slice(&number.to_be_bytes());
         SessionHeader::sign(body, parts(), &edge_key("edge-1"))
     };
+
     for number in 0..limit {
         let header = header(&world, number);
         world.by("edge-1", CommandBody::OpenSession { header });
     }
+
     let next = header(&world, limit);
     let refused = open(&mut world, "edge-1", next);
     assert_eq!(refused, SessionRejection::Rate { limit }.into());
+
     world.wait(600);
     let header = header(&world, limit);
     let sid = header.id();
@@ -263,18 +282,22 @@ fn a_session_is_confirmed_degraded_or_failed_by_its_members_answers() {
             );
         }
     }
+
     assert_eq!(state(&world, sid), SessionState::Pending);
     world.wait(10);
     assert_eq!(state(&world, sid), SessionState::Degraded);
+
     for role in Role::ALL {
         assert_eq!(state(&world, sid), SessionState::Degraded);
         world.answer(sid, role, 3, Verdict::Ok);
     }
+
     assert_eq!(state(&world, sid), SessionState::Confirmed);
     let alone = world.open("edge-1", 2).sid;
     world.answer(alone, Role::Workflow, 1, Verdict::Ok);
     world.wait(59);
     assert_eq!(state(&world, alone), SessionState::Pending);
+
     world.wait(1);
     assert_eq!(state(&world, alone), SessionState::Failed);
 }
@@ -327,17 +350,20 @@ fn an_answer_must_be_signed_by_the_member_of_the_slot() {
     let body = CommandBody::AcknowledgeSession { acknowledgement };
     let refused = rejected(world.by("member", body));
     assert_eq!(refused, SessionRejection::Signature { role, slot }.into());
+
     let headers = query::unanswered_sessions(&world.store, role, slot, 9).unwrap();
     assert_eq!(
         headers.iter().map(SessionHeader::id).collect::<Vec<_>>(),
         [sid]
     );
+
     world.answer(sid, role, 1, Verdict::Ok);
     assert!(
         query::unanswered_sessions(&world.store, role, slot, 9)
             .unwrap()
             .is_empty()
     );
+
     let refused = rejected(world.answer(sid, role, 7, Verdict::Ok));
     assert_eq!(refused.code().as_str(), "session-no-such-member");
 }

@@ -147,6 +147,7 @@ fn a_leader_without_signatures_changes_nothing() {
         "olga",
         CommandBody::propose_change(change.clone()),
     );
+
     let mut frozen = rooted();
     freeze(&mut frozen);
     let shard = world.shard;
@@ -154,6 +155,7 @@ fn a_leader_without_signatures_changes_nothing() {
     let seat = slot(4);
     let reason = "none".to_owned();
     let endings = vec![(subject(2), world.now.minute())];
+
     let recipient = CommandBody::EnrolRecipient {
         name: name("desk"),
         key: encapsulation_key(1),
@@ -223,6 +225,7 @@ fn a_leader_without_signatures_changes_nothing() {
         (&frozen, "olga", CommandBody::Unfreeze),
         (&frozen, "olga", CommandBody::ConsentToDeletion),
     ];
+
     for (world, by, body) in commands {
         let world = &mut world.clone();
         let key = if by == "edge-1" {
@@ -230,6 +233,7 @@ fn a_leader_without_signatures_changes_nothing() {
         } else {
             person(by)
         };
+
         let forged = sign_for(world, ORIGIN, &person("leader"), &body);
         let elsewhere = sign_for(world, "other.example/FR", &key, &body);
         let other = CommandBody::EnrolIntake {
@@ -245,6 +249,7 @@ fn a_leader_without_signatures_changes_nothing() {
             let rejection = refused(world, by, body.clone().with_proof(proof));
             assert_eq!(rejection.code(), code, "{body:?}");
         }
+
         // With the right signature, the same command succeeds.
         let proof = sign_for(world, ORIGIN, &key, &body);
         let outcome = world.by(by, body.with_proof(proof));
@@ -259,15 +264,18 @@ fn a_signature_counts_once_and_only_for_ten_minutes() {
     let unfreeze = signed(&world, "olga", CommandBody::Unfreeze);
     let command = world.command("olga", unfreeze.clone());
     assert_eq!(world.apply(command.clone()), Outcome::Accepted);
+
     freeze(&mut world);
     assert_eq!(world.apply(command), Outcome::Accepted, "a retry");
     assert_eq!(
         refused(&mut world, "olga", unfreeze.clone()),
         Why::Used.into()
     );
+
     world.wait(601);
     let expired = Why::Expired { stamp: world.now };
     assert_eq!(refused(&mut world, "olga", unfreeze), expired.into());
+
     // A second wrapper must not hide a command from the check.
     let proof = sign_for(&world, ORIGIN, &person("leader"), &CommandBody::Unfreeze);
     let twice = CommandBody::Unfreeze.with_proof(proof).with_proof(proof);
@@ -284,18 +292,22 @@ fn one_operators_key_changes_no_policy_and_deletes_nothing() {
         "olga",
         CommandBody::propose_change(change.clone()),
     );
+
     let confirm = CommandBody::ConfirmChange {
         change: change.id(),
     };
+
     // The leader claims that another person sent the confirmation.
     let own = signed(&world, "olga", confirm.clone());
     let same = ChangeRejection::SamePerson(name("olga"));
     assert_eq!(refused(&mut world, "omar", own), same.into());
+
     let consent = |who: &str, step| {
         let key = person(who);
         let signed = ChangeConsent::sign(jurisdiction(), change.id(), step, START, &key);
         confirm.clone().with_proof(Some(Proof::Consent(signed)))
     };
+
     // The second panel member is enrolled, but is in no trust file.
     let unlisted = refused(
         &mut world,
@@ -303,12 +315,14 @@ fn one_operators_key_changes_no_policy_and_deletes_nothing() {
         consent("panel-2", ChangeStep::Confirm),
     );
     assert_eq!(unlisted.code(), RejectionCode::SignerUnknown);
+
     let other_step = refused(
         &mut world,
         "panel-1",
         consent("panel-1", ChangeStep::Propose),
     );
     assert_eq!(other_step, Why::Invalid.into());
+
     let outcome = world.by("panel-1", consent("panel-1", ChangeStep::Confirm));
     assert!(
         matches!(outcome, Outcome::ChangeConfirmed { .. }),
@@ -320,6 +334,7 @@ fn one_operators_key_changes_no_policy_and_deletes_nothing() {
         let body = signed(&world, "olga", CommandBody::ConsentToDeletion);
         assert_eq!(world.by(by, body), Outcome::Accepted);
     }
+
     let obstacle = query::deletion_obstacle(&world.store, world.now.plus(DAY * 2));
     assert_eq!(obstacle.unwrap(), Some(Why::Deletion { signed: 1 }));
 }
@@ -329,17 +344,20 @@ fn an_intakes_key_unlocks_nothing_and_ends_with_its_enrolment() {
     let mut world = rooted();
     let request = world.submitted(1, 1);
     freeze(&mut world);
+
     let body = signed(&world, "intake-1", CommandBody::Unfreeze);
     assert_eq!(
         refused(&mut world, "olga", body).code(),
         RejectionCode::SignerUnknown
     );
+
     world.by(
         "olga",
         CommandBody::RevokeIntake {
             name: name("intake-1"),
         },
     );
+
     let reason = "withdrawn".to_owned();
     let recall = CommandBody::RecallRequest { request, reason };
     let body = signed(&world, "intake-1", recall.clone());
@@ -347,6 +365,7 @@ fn an_intakes_key_unlocks_nothing_and_ends_with_its_enrolment() {
         refused(&mut world, "intake-1", body).code(),
         RejectionCode::SignerUnknown
     );
+
     // One operator can always recall, even during a freeze.
     send(&mut world, "olga", recall);
     assert_eq!(world.view(request).state, RequestState::Recalled);
@@ -363,6 +382,7 @@ fn an_enrolment_gives_no_right_to_sign() {
             name: name("leader"),
         },
     );
+
     trust(&mut world, staff());
     let reason = "none".to_owned();
     let body = signed(
@@ -383,6 +403,7 @@ fn the_root_changes_only_with_a_quorum_of_each_committee() {
     let honest = Signers::new(staff(), 1);
     publish(&mut world, &seats[..4], &honest);
     assert_eq!(query::root(&world.store).unwrap(), None);
+
     let old = roster(&world, seats[0], honest.clone());
     publish(&mut world, &seats[4..], &honest);
     assert_eq!(operators(&world), ["olga", "omar"]);
@@ -399,6 +420,7 @@ fn the_root_changes_only_with_a_quorum_of_each_committee() {
             key,
         ))
     };
+
     let forged = sign(ORIGIN, &person("leader"));
     let elsewhere = sign("other.example/FR", &identity(role, slot));
     for body in [forged, elsewhere] {
@@ -416,10 +438,12 @@ fn the_root_changes_only_with_a_quorum_of_each_committee() {
         refused(&mut world, "member", publishing(old)),
         Why::RosterTime.into()
     );
+
     let none = Signers::new(BTreeSet::new(), 1);
     publish(&mut world, &seats[..4], &none);
     let unsigned = refused(&mut world, "leader", CommandBody::Unfreeze);
     assert_eq!(unsigned.code(), RejectionCode::SignatureNeeded);
+
     publish(&mut world, &seats[4..5], &none);
     assert_eq!(
         world.by("operator", CommandBody::Unfreeze),
@@ -445,12 +469,14 @@ fn trust_files_without_operators_need_no_signatures() {
 fn an_unfreeze_needs_as_many_operators_as_one_committee_demands() {
     let mut world = rooted();
     publish(&mut world, &members()[3..5], &Signers::new(staff(), 2));
+
     // The second round shows that a consent does not outlive its freeze.
     for _ in 0..2 {
         freeze(&mut world);
         for _ in 0..2 {
             send(&mut world, "olga", CommandBody::Unfreeze);
         }
+
         assert!(is_frozen(&world));
         let missing = Why::Unfreeze {
             signed: 1,
@@ -460,6 +486,7 @@ fn an_unfreeze_needs_as_many_operators_as_one_committee_demands() {
             query::unfreeze_obstacle(&world.store).unwrap(),
             Some(missing)
         );
+
         send(&mut world, "omar", CommandBody::Unfreeze);
         assert!(!is_frozen(&world));
     }
@@ -487,39 +514,48 @@ fn a_deletion_takes_two_people_and_a_day_and_spares_holds_and_requests() {
         refused(&mut world, "olga", consent()),
         Why::NotFrozen.into()
     );
+
     let hold = order(&world, 1, 1);
     place(&mut world, &hold);
     agree(&mut world, hold.id(), HoldAction::Place, hold.expires_at);
     world.submitted(2, 2);
     freeze(&mut world);
+
     let in_use = |holds, requests| Rejection::from(Why::InUse { holds, requests });
     assert_eq!(refused(&mut world, "olga", consent()), in_use(1, 1));
     world.now = START.plus(DAY * 2);
     assert_eq!(refused(&mut world, "olga", consent()), in_use(1, 0));
+
     world.now = hold.expires_at.plus(DAY);
 
     let obstacle = |world: &World, days: u32| {
         query::deletion_obstacle(&world.store, world.now.plus(DAY * days)).unwrap()
     };
+
     for _ in 0..2 {
         assert_eq!(world.by("olga", consent()), Outcome::Accepted);
     }
+
     assert_eq!(obstacle(&world, 2), Some(Why::Deletion { signed: 1 }));
     world.by("omar", consent());
     let from = world.now.plus(DAY);
     assert_eq!(obstacle(&world, 0), Some(Why::DeletionDelay { from }));
     assert_eq!(obstacle(&world, 1), None);
+
     // A restore from this state has lost the end of the freeze.
     let mut restored = world.clone();
     bailiwick_shard::record_loss(&mut restored.store, START).unwrap();
     assert_eq!(obstacle(&restored, 1), Some(Why::Deletion { signed: 0 }));
+
     // The command for a loss has that effect only once every replica would give it the same one.
     let mut recovered = world.clone();
     recovered.by("olga", CommandBody::RecordLoss { from: START });
     assert_eq!(obstacle(&recovered, 1), None);
+
     recovered.adopt();
     recovered.by("olga", CommandBody::RecordLoss { from: START });
     assert_eq!(obstacle(&recovered, 1), Some(Why::Deletion { signed: 0 }));
+
     world.by("olga", CommandBody::Unfreeze);
     freeze(&mut world);
     assert_eq!(obstacle(&world, 1), Some(Why::Deletion { signed: 0 }));
@@ -539,6 +575,7 @@ fn take_slots(
             identity(role, slot)
         }
     };
+
     let mut plan = plan(world.now);
     for (role, committee) in [
         (Role::Workflow, &mut plan.workflow),
@@ -548,9 +585,11 @@ fn take_slots(
             member.identity = IdentityKey::of(&key(role, member.slot));
         }
     }
+
     let Outcome::Drafted { draft } = world.by("leader", CommandBody::CallForKeys(plan)) else {
         panic!("a draft");
     };
+
     meanwhile(world);
     for (role, slot) in members() {
         let mut member = world.offer(draft, role, slot).member;
@@ -558,6 +597,7 @@ fn take_slots(
         let offer = KeyOffer::sign(draft, role, member, &key(role, slot));
         world.by("leader", CommandBody::OfferKeys { offer });
     }
+
     let body = query::drafts(&world.store)
         .unwrap()
         .pop()
@@ -572,6 +612,7 @@ fn take_slots(
             signature: body.sign(&key(role, slot)),
         })
         .collect();
+
     let mut outcome = Outcome::Accepted;
     for signature in signatures.iter().copied() {
         let certificate = body.id();
@@ -583,6 +624,7 @@ fn take_slots(
             },
         );
     }
+
     (outcome, KeyCertificate { body, signatures })
 }
 
@@ -590,6 +632,7 @@ fn take_slots(
 fn a_leader_cannot_certify_committees_of_its_own() {
     let home = World::partitioned(2);
     let seats = members();
+
     // Without `CommitteeSuccession` this succeeds, and the leader's reviewers then decide on holds.
     let (outcome, own) = take_slots(&mut home.clone(), &seats, |_| {});
     assert!(matches!(outcome, Outcome::CertificateValid { .. }));
@@ -601,10 +644,12 @@ fn a_leader_cannot_certify_committees_of_its_own() {
             needed: 2,
         })
     };
+
     let (outcome, _) = take_slots(&mut home.clone(), &seats[3..5], World::adopt);
     assert_eq!(outcome, Outcome::Rejected(short(Role::LegalReview, 1)));
     let mut further = World::further(&home, 1);
     further.adopt();
+
     let certificate = Box::new(own);
     let install = CommandBody::InstallCertificate { certificate };
     assert_eq!(
@@ -661,6 +706,7 @@ fn only_a_listed_caseworker_ends_a_case() {
             grant(Right::States("withdrawn"), "intake-3"),
         ]),
     );
+
     for by in ["panel-1", "intake-2"] {
         for what in [Stated::Withdrawn, Stated::Annulled, Stated::NoticeSettled] {
             let word = what.as_str().to_owned();
@@ -676,6 +722,7 @@ fn only_a_listed_caseworker_ends_a_case() {
             );
         }
     }
+
     assert_eq!(
         world.stated(id, "intake-3", Stated::Withdrawn),
         RequestState::Withdrawn
@@ -697,11 +744,14 @@ fn worthless_statements_block_no_others() {
             },
         )
     };
+
     let full = |limit| Outcome::Rejected(CaseRejection::TooMany { limit }.into());
+
     // Without `StatementLimitPerPerson`, one service can use up the case's limit.
     for _ in 0..64 {
         call(&mut world, "intake-2");
     }
+
     assert_eq!(call(&mut world, "intake-3"), full(64));
     let words = ["called-back", "withdrawn"];
     trust(
@@ -710,6 +760,7 @@ fn worthless_statements_block_no_others() {
             .map(|word| grant(Right::States(word), "intake-3"))
             .into(),
     );
+
     for _ in 0..16 {
         let outcome = call(&mut world, "intake-3");
         assert!(
@@ -717,6 +768,7 @@ fn worthless_statements_block_no_others() {
             "{outcome:?}"
         );
     }
+
     assert_eq!(call(&mut world, "intake-3"), full(16));
     assert_eq!(
         world.stated(id, "intake-3", Stated::Withdrawn),
@@ -731,17 +783,20 @@ fn with_successor() -> (World, World, CommandBody) {
     home.adopt();
     let mut further = World::further(&home, 1);
     further.adopt();
+
     let mut update = crate::rosters::update(&home);
     update.successor.as_mut().unwrap().identity = IdentityKey::of(&successor_key());
     let body = crate::rosters::signed(&update, &crate::rosters::ENOUGH);
     let outcome = home.by("operator", body);
     assert!(matches!(outcome, Outcome::RosterChanged { .. }));
+
     home.now = home.now.plus(DAY);
     further.now = home.now;
     let mut updates = bailiwick_shard::rosters::page(&home.store, None, usize::MAX).unwrap();
     let (_, logged) = updates.pop().unwrap();
     let mut forged = logged.clone();
     forged.signed.signatures.pop();
+
     let forged = CommandBody::CopyRosterUpdate(Box::new(forged));
     refused(&mut further, "leader", forged);
     let copy = CommandBody::CopyRosterUpdate(Box::new(logged));
@@ -785,10 +840,12 @@ fn a_false_log_size_blocks_a_partition_for_only_ten_minutes() {
     let mut home = World::partitioned(2);
     let mut further = World::further(&home, 1);
     further.adopt();
+
     let mut state = query::home_state(&home.store).unwrap().unwrap();
     state.leaves = u64::MAX;
     further.by("leader", CommandBody::MirrorHome(state));
     crate::kept::allow(&mut further, u64::MAX, 365);
+
     let until = query::may_delete_until(&further.store).unwrap();
     freeze(&mut home);
     for (seconds, is_heard) in [(599, false), (1, true)] {
@@ -796,6 +853,7 @@ fn a_false_log_size_blocks_a_partition_for_only_ten_minutes() {
         further.mirror(&home);
         assert_eq!(is_frozen(&further), is_heard);
     }
+
     home.by("olga", CommandBody::Unfreeze);
     further.mirror(&home);
     crate::kept::allow(&mut further, 10, 365);

@@ -76,12 +76,14 @@ fn send_as(world: &mut World, days: u32, event: Event, edge: Edge) {
     } else {
         (2, 1, in_use[0])
     };
+
     let copy = |kind| ending(other, days, kind).for_other_case();
     match event {
         Confirm(number) => store_for(world, own, Some(number), time(days, 0)),
         End(kind) => drop(report_all(world, vec![ending(own, days, kind)])),
         OverBudget(kind) => drop(keep(world, ending(own, days, kind))),
     }
+
     match event {
         _ if !is_told => {}
         End(kind) => drop(report_all(world, vec![copy(kind)])),
@@ -94,6 +96,7 @@ fn send_as(world: &mut World, days: u32, event: Event, edge: Edge) {
             {
                 keep(world, back(own, number, days, waiting.event));
             }
+
             let question = copy(EndingKind::ConfirmedElsewhere(tag(number)));
             if let Some(next_event) = report_all(world, vec![question])[0].successor {
                 report_all(world, vec![back(own, number, days, next_event)]);
@@ -147,6 +150,7 @@ fn a_number_has_its_true_start_and_end_in_every_order_of_arrival() {
     let another = End(EndingKind::Number(tag(2)));
     let same = Confirm(1);
     let other = Confirm(2);
+
     let until = |days| NumberEnd::At(ago(days));
     for (events, day, start, end) in [
         (&[(20, same), (18, same)][..], 15, 30, NumberEnd::Open),
@@ -223,12 +227,14 @@ fn the_reply_to_a_note_names_the_endings_sender_and_leaves_out_a_thief() {
     let note = ending(2, 30, EndingKind::EarlierRecord(id(time(30, 0)), tag(1)));
     keep(&mut world, ending(2, 22, EndingKind::Number(tag(2))));
     keep(&mut world, ending(2, 20, EndingKind::AnyNumber));
+
     let expected = WaitingEnding::new(event_time(time(20, 0)), "backend-1".parse().ok());
     assert_eq!(keep(&mut world, note), Some(expected));
 
     send(&mut world, 10, Confirm(2));
     let thief = (Sender::Backend, "backend-1");
     declare(&mut world, &["olga", "omar"], thief, START);
+
     let body = CommandBody::KeepEndings {
         shard: world.shard,
         backend: None,
@@ -252,6 +258,7 @@ fn a_deleted_or_refused_number_is_the_next_event_of_a_late_record() {
             world.wait(8 * 86_400);
             sweep(&mut world);
         }
+
         assert_eq!(kept(&world, 2), 1);
         let question = ending(2, 400, EndingKind::ConfirmedElsewhere(tag(1)));
         let receipts = report_all(&mut world, vec![question.for_other_case()]);
@@ -299,6 +306,7 @@ fn the_events_that_a_missing_note_would_hide_leave_a_trace() {
     let by_id = EndingKind::Record(named);
     let any = EndingKind::AnyNumber;
     let handover = (1, ago(20), TraceKind::Handover);
+
     let unknown = |days| {
         (
             2,
@@ -306,6 +314,7 @@ fn the_events_that_a_missing_note_would_hide_leave_a_trace() {
             TraceKind::EndingOfRecord(named, Doubt::Unmatched),
         )
     };
+
     let passed_over = (
         2,
         ago(20),
@@ -353,9 +362,11 @@ fn an_ending_whose_number_went_on_under_another_pseudonym_leaves_a_trace() {
         store_for(&mut world, 1, Some(2), time(40, 0));
         store_for(&mut world, 1, Some(1), time(30, 0));
         store_for(&mut world, 2, Some(1), time(20, 0));
+
         let question = ending(1, 20, EndingKind::ConfirmedElsewhere(tag(1)));
         let by_id = ending(1, 10, EndingKind::Record(id(time(named, 0))));
         report_all(&mut world, vec![question.for_other_case(), by_id]);
+
         let mut expected = vec![(1, ago(20), TraceKind::Handover)];
         expected.extend(is_traced.then_some(onward));
         assert_eq!(traces(&world), expected, "{named}");
@@ -396,11 +407,13 @@ fn a_record_is_noted_after_hundreds_of_others() {
             EndingKind::EarlierRecord(id(time(days, 0)), tag(2)),
         )
     };
+
     let body = keeping(&world, (40..340).map(note).collect());
     assert_eq!(
         world.by("edge-1", body),
         Outcome::EndingsKept(vec![None; 300])
     );
+
     send(&mut world, 30, Confirm(1));
     assert_eq!(periods(&world, 15), [(ago(30), NumberEnd::Open, false)]);
 }
@@ -437,6 +450,7 @@ fn a_theft_takes_back_the_copies_that_other_edges_made_while_it_lasted() {
         } else {
             report_all(&mut world, vec![copy]);
         }
+
         world.wait(60);
         let thief = (Sender::Edge, "edge-2");
         let operators = ["olga", "omar"];
@@ -447,6 +461,7 @@ fn a_theft_takes_back_the_copies_that_other_edges_made_while_it_lasted() {
         declare(&mut world, &operators, thief, START);
         let doubtful = (ago(30), NumberEnd::NotBefore(ago(20)), true);
         assert_eq!(periods(&world, 15), [doubtful], "{event:?}");
+
         world.wait(3_600);
         report_all(&mut world, vec![copy]);
         assert_eq!(periods(&world, 15), [], "{event:?} is sent again");
@@ -466,6 +481,7 @@ fn an_end_from_another_jurisdiction_outlasts_the_theft_of_another_service() {
         if is_upgraded {
             world.adopt();
         }
+
         store_for(&mut world, 1, Some(1), time(30, 0));
         report_all(&mut world, vec![ending(1, 20, kind)]);
         world.adopt();
@@ -476,6 +492,7 @@ fn an_end_from_another_jurisdiction_outlasts_the_theft_of_another_service() {
             START,
         );
         assert_eq!(periods(&world, 15), [], "{kind:?}");
+
         let certain = (ago(30), NumberEnd::At(ago(20)), false);
         assert_eq!(periods(&world, 22), [certain], "{kind:?}");
     }
@@ -486,6 +503,7 @@ fn a_subject_without_room_for_a_free_row_gets_one_mark() {
     let refusal = |days| ending(2, days, EndingKind::ConfirmedElsewhere(tag(2))).for_other_case();
     let mut world = numbers_in_use::ready();
     store_for(&mut world, 2, Some(1), time(10, 0));
+
     let body = keeping(&world, (300..812).map(refusal).collect());
     world.by("edge-1", body);
     keep(&mut world, refusal(300));
@@ -495,10 +513,12 @@ fn a_subject_without_room_for_a_free_row_gets_one_mark() {
     for days in [290, 280, 285] {
         keep(&mut world, refusal(days));
     }
+
     assert_eq!(traces(&world), mark(280));
     let note = EndingKind::EarlierRecord(id(time(30, 0)), tag(3));
     keep(&mut world, ending(2, 30, note));
     assert_eq!(traces(&world), mark(30));
+
     // The reply names the record, and passes over the unconfirmed ending before it.
     keep(&mut world, ending(2, 20, EndingKind::AnyNumber));
     let question = ending(2, 30, EndingKind::ConfirmedElsewhere(tag(3)));

@@ -53,6 +53,7 @@ pub fn store_numbers(world: &mut World, accounts: &[SubjectPseudonym], minute: M
             })
             .collect();
         let block = session.block(world.now, records);
+
         let [.., high, low] = (minute.0 / 1440).to_be_bytes();
         let body = CommandBody::AppendNumbers {
             block: block.to_wire().into(),
@@ -85,12 +86,14 @@ pub fn delete(world: &mut World, accounts: &[SubjectPseudonym], last: Minute) ->
                 covers_stored: false,
             }
         };
+
         match world.by("edge-1", body) {
             Outcome::AccountDeleted { .. } => true,
             Outcome::Rejected(Rejection::ErasuresSpent) => false,
             other => panic!("{other:?}"),
         }
     };
+
     accounts.iter().filter(is_accepted).count()
 }
 
@@ -253,12 +256,14 @@ fn no_sequence_of_calls_removes_more_than_the_budgets_or_a_held_number() {
     hold.scope[0].from = Minute(0);
     place(&mut start, &hold);
     agree(&mut start, hold.id(), HoldAction::Place, hold.expires_at);
+
     for seed in 0..16_u64 {
         let mut rng = StdRng::seed_from_u64(seed);
         let mut world = start.clone();
         let mut deletes = false;
         let mut ends = false;
         let mut calls = Vec::new();
+
         let count = rng.random_range(2..5);
         for step in 1..=count {
             let days = [0, 20, 58, 400, 401, 402, REAL - 2, REAL + 2][rng.random_range(0..8)];
@@ -271,6 +276,7 @@ fn no_sequence_of_calls_removes_more_than_the_budgets_or_a_held_number() {
                 "old ending",
                 "deletion",
             ];
+
             // A deletion gains most from the calls before it, so every other sequence ends with one.
             let call = if step == count && seed.is_multiple_of(2) {
                 "deletion"
@@ -278,6 +284,7 @@ fn no_sequence_of_calls_removes_more_than_the_budgets_or_a_held_number() {
                 kinds[rng.random_range(0..kinds.len())]
             };
             calls.push((call, days));
+
             match call {
                 "number" => store_numbers(&mut world, &victims, ago(days)),
                 "deletion" => deletes |= delete(&mut world, &victims, ago(days)) > 0,
@@ -289,6 +296,7 @@ fn no_sequence_of_calls_removes_more_than_the_budgets_or_a_held_number() {
                 }
             }
         }
+
         // A declaration saves every number, unless the commands of earlier releases have ended it.
         if !deletes && !ends {
             let mut declared = world.clone();
@@ -297,6 +305,7 @@ fn no_sequence_of_calls_removes_more_than_the_budgets_or_a_held_number() {
             let lost = lost_on(&mut declared, 18, &victims);
             assert_eq!(lost, 0, "seed {seed}: {calls:?}");
         }
+
         let at_once = BUDGET * (usize::from(deletes) + usize::from(ends));
         for (day, allowed) in [(10, at_once), (16, at_once), (18, at_once + BUDGET)] {
             let lost = lost_on(&mut world, day, &victims);
@@ -305,6 +314,7 @@ fn no_sequence_of_calls_removes_more_than_the_budgets_or_a_held_number() {
                 "seed {seed}: {calls:?} lost {lost} by day {day}"
             );
         }
+
         assert_eq!(
             lost_on(&mut world, 18, &victims[..1]),
             0,

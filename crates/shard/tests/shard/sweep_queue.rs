@@ -115,11 +115,13 @@ fn after_an_import_each_hour_reads_little_more_than_its_due_records() {
             import(world, block, due);
         }
     }
+
     assert_eq!(
         rows(&worlds[2], QUEUE).len(),
         6,
         "one for each block and kind"
     );
+
     worlds[1].adopt();
     for turn in 1..=12 {
         let [old, upgraded, new] = worlds.each_mut().map(|world| {
@@ -129,11 +131,13 @@ fn after_an_import_each_hour_reads_little_more_than_its_due_records() {
         assert_eq!([upgraded.0, new.0], [old.0; 2], "turn {turn}");
         assert_eq!(old.0 > 0, turn % 2 == 1, "a period is swept once an hour");
         assert_eq!(old.1 > 8000, old.0 > 0);
+
         // An hour has about 90 records. Those of the current hour are read before they are due.
         let limit = new.0 + 120;
         assert!(new.1 <= limit, "turn {turn}: {new:?}");
         assert_eq!(upgraded.1 <= limit, turn > 1, "turn {turn}: {upgraded:?}");
     }
+
     let [old, upgraded, new] = &mut worlds;
     for world in [upgraded, new] {
         assert_eq!(rows(world, RECORDS), rows(old, RECORDS));
@@ -142,6 +146,7 @@ fn after_an_import_each_hour_reads_little_more_than_its_due_records() {
         assert_eq!(lead(world).0, rows(old, RECORDS).len());
         assert_eq!(rows(world, QUEUE), []);
     }
+
     assert_eq!(rows(old, QUEUE), []);
 }
 
@@ -157,21 +162,25 @@ fn a_block_that_arrives_during_a_pass_is_swept_within_an_hour() {
             }
         };
         adopt(&mut world, 0);
+
         let mut first = world.open("edge-1", 9);
         import(&mut world, 1, (0..4096).map(|_| 0));
         import(&mut world, 2, (0..1000).map(|_| 0));
         import(&mut world, 3, [100_000]);
         adopt(&mut world, 1);
+
         let (deleted, _) = step(&mut world);
         adopt(&mut world, 2);
         let mut late = Vec::from([1; 3].map(|_| world.record(1, START.minus(DAY * 800).minute())));
         late.retain(|record| record.category == Category::Phone);
         world.append(&mut first, late);
         assert_eq!(deleted + lead(&mut world).0, 5096, "{adopts_at}");
+
         if adopts_at == 2 {
             // This pass ends by the earlier rules, which notice only the next block.
             import(&mut world, 4, [100_000]);
         }
+
         world.wait(3600);
         assert_eq!(lead(&mut world).0, 1, "{adopts_at}");
         let left = rows(&world, RECORDS).len();

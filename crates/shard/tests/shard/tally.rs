@@ -76,6 +76,7 @@ fn cases_received_before_counting_starts_are_not_counted() {
         size,
         "again, nothing changes"
     );
+
     answered(&mut world, id);
     assert!(tallies(&world).is_empty(), "received before counting began");
     entered(&mut world, "after");
@@ -103,6 +104,7 @@ fn a_disclosure_is_counted_step_by_step_with_its_users() {
     let id = entered(&mut world, "case");
     world.wait(3600);
     answered(&mut world, id);
+
     let tallies = tallies(&world);
     let events: Vec<Vec<Event>> = tallies.iter().map(|t| t.events.iter().collect()).collect();
     let expected = [
@@ -112,6 +114,7 @@ fn a_disclosure_is_counted_step_by_step_with_its_users() {
         vec![Event::Disclosed],
     ];
     assert_eq!(events, expected);
+
     let first = &tallies[0];
     let last = &tallies[3];
     assert_eq!((first.minutes, last.minutes), (0, 60));
@@ -123,11 +126,14 @@ fn a_disclosure_is_counted_step_by_step_with_its_users() {
     assert_eq!((last.users.len(), last.records), (1, 4));
     assert_eq!(last.class.category, Some(AskedCategory::Traffic));
     assert_eq!(last.class.instrument, Some(name("requisition")));
+
     let request = usize::try_from(first.case).unwrap();
     assert_eq!(leaves(&world)[request].content.request(), Some(id));
+
     // The same subject gets the same user tag in a second case, and the tag is not its pseudonym.
     let other = entered(&mut world, "another case");
     answered(&mut world, other);
+
     let again = crate::tally::tallies(&world).pop().unwrap();
     assert_eq!(again.users, last.users);
     assert_ne!(again.users[0].0, subject(1).0);
@@ -192,11 +198,13 @@ fn notice_can_be_settled_for_every_disclosure() {
     let mut world = counting(stocked());
     let id = entered(&mut world, "never acknowledged");
     answered(&mut world, id);
+
     let known = tallies(&world).len();
     let mut recalled = world.clone();
     let state = world.stated(id, "intake-2", Stated::NoticeSettled);
     assert_eq!(state, RequestState::Disclosed);
     assert_eq!(since(&world, known), settled);
+
     let again = world.say(id, "intake-3", Stated::NoticeSettled);
     assert!(matches!(again, Outcome::Rejected(_)), "{again:?}");
     let request = id;
@@ -218,6 +226,7 @@ fn notice_can_be_settled_for_every_disclosure() {
     let id = world.enter(1, None, |_| {});
     world.approve(id);
     world.disclose(id);
+
     let known = tallies(&world).len();
     world.stated(id, "intake-2", Stated::NoticeSettled);
     assert_eq!(since(&world, known), settled);
@@ -228,6 +237,7 @@ fn a_narrower_generation_is_the_same_case_answered_in_part() {
     let mut world = counting(stocked());
     let wide = entered(&mut world, "case");
     world.assess_all(wide, Says::Review);
+
     let known = tallies(&world).len();
     let narrow = world.enter(1, Some(ticket(TicketPriority::Routine)), |request| {
         (request.reference, request.generation) = ("case".to_owned(), 2);
@@ -238,6 +248,7 @@ fn a_narrower_generation_is_the_same_case_answered_in_part() {
         since(&world, known).is_empty(),
         "neither received again nor withdrawn"
     );
+
     answered(&mut world, narrow);
     assert_eq!(
         since(&world, known),
@@ -248,6 +259,7 @@ fn a_narrower_generation_is_the_same_case_answered_in_part() {
             Event::DisclosedPartial
         ]
     );
+
     let cases: std::collections::BTreeSet<u64> = tallies(&world).iter().map(|t| t.case).collect();
     assert_eq!(cases.len(), 1);
 }
@@ -313,6 +325,7 @@ fn an_order_that_is_entered_overdue_misses_its_deadline_however_it_is_decided() 
         let mut world = counting_at(CommandVersion::NEWEST);
         let id = world.enter(subject, Some(ticket(TicketPriority::Routine)), |_| {});
         assess_overdue(&mut world, id, says, window_s);
+
         if state == RequestState::Approved {
             let view = world.view(id);
             let due = view.logged_at.minus(Duration::from_secs(7 * 86_400));
@@ -321,6 +334,7 @@ fn an_order_that_is_entered_overdue_misses_its_deadline_however_it_is_decided() 
             world.wait(3700);
             world.by("vault-1", CommandBody::PassTime);
         }
+
         assert_eq!(world.view(id).state, state);
         let missed = times_counted(&world, Event::DeadlineMissed);
         assert_eq!(missed, 1, "{state} after {window_s} s");
@@ -363,12 +377,14 @@ fn a_preservation_is_counted_from_its_receipt_to_its_end() {
     let mut session = world.open("edge-1", 1);
     let records = world.records_of(1, 2);
     world.append(&mut session, records);
+
     let order = order(&world, 1, 1);
     let id = order.id();
     let until = order.expires_at;
     place(&mut world, &order);
     agree(&mut world, id, HoldAction::Place, until);
     agree(&mut world, id, HoldAction::Release, until);
+
     let expected = [
         Event::PreservationReceived,
         Event::PreservationActive,
@@ -385,18 +401,22 @@ fn a_quarter_hands_on_what_is_open_and_forgets_its_key() {
     let quarter = Quarter::of(world.now);
     let open = entered(&mut world, "open");
     world.assess_all(open, Says::Review);
+
     let closed = entered(&mut world, "closed");
     answered(&mut world, closed);
     let before = tallies(&world).pop().unwrap().users;
     let period = |world: &World| query::report_period(&world.store).unwrap();
     assert_eq!(period(&world), Some(quarter));
+
     world.now = quarter.end().plus(Duration::from_secs(1));
     world.by("vault-1", CommandBody::OpenReportPeriod);
     assert_eq!(period(&world), Some(quarter.next()));
+
     let end: Vec<OpenedLeaf> = leaves(&world).into_iter().rev().take(2).collect();
     let LeafContent::Carried(carried) = &end[0].content else {
         panic!("{:?}", end[0].content);
     };
+
     let expected = OpenCases {
         pending: 1,
         untold: 1,
@@ -404,10 +424,12 @@ fn a_quarter_hands_on_what_is_open_and_forgets_its_key() {
     };
     assert_eq!(carried.open, expected);
     assert_eq!(end[1].content, LeafContent::ReportPeriod(quarter.next()));
+
     world.certificate();
     let mut session = world.open("edge-1", 9);
     let records = world.records_of(1, 2);
     world.append(&mut session, records);
+
     let next = entered(&mut world, "next quarter");
     answered(&mut world, next);
     assert_ne!(tallies(&world).pop().unwrap().users, before);

@@ -61,6 +61,7 @@ fn two_operators_take_back_the_endings_since_a_theft() {
         store(&mut world, Some(1), ago(20).start());
         end(&mut world, 2);
         world.wait(1);
+
         let since = world.now;
         end(&mut world, 10);
         assert_eq!(selected(&world, 6, 5), [0; 0]);
@@ -70,13 +71,16 @@ fn two_operators_take_back_the_endings_since_a_theft() {
         declare(&mut world, &["olga", "olga"], stolen, since);
         declare(&mut world, &["omar"], stolen, START);
         assert_eq!(selected(&world, 6, 5), [0; 0]);
+
         declare(&mut world, &["omar"], stolen, since);
+
         // Three declarations are logged, and then the theft's marker.
         let logged = query::leaves(&world.store, leaves, 10).unwrap();
         let markers: Vec<_> = logged
             .iter()
             .map(|leaf| leaf.content.theft_marker())
             .collect();
+
         let marker = query::thefts(&world.store).unwrap()[0].marker();
         assert_eq!(markers, [None, None, None, Some(marker)]);
         assert_eq!(selected(&world, 6, 5), [20], "{stolen:?}");
@@ -103,13 +107,16 @@ fn a_thiefs_pending_deletions_are_taken_back() {
             if let Some(days) = earlier_deletion {
                 delete(&mut world, days);
             }
+
             world.wait(1);
             let since = world.now;
+
             // These are more deletions than the shard remembers for one subject.
             for days in (0..15).rev() {
                 let outcome = delete(&mut world, days);
                 assert!(matches!(outcome, Outcome::AccountDeleted { .. }));
             }
+
             let mut undeclared = world.clone();
             purge(&mut undeclared);
             assert_eq!(kept(&undeclared, 1), 0);
@@ -157,14 +164,17 @@ fn a_number_that_may_be_forged_ends_none_in_another_jurisdiction() {
             backend: None,
             endings: vec![Ending::new(subject(1), at, kind)],
         };
+
         match world.by("edge-1", body) {
             Outcome::EndingsRecorded(receipts) => receipts[0].successor.map(|next| next.minute),
             other => panic!("{other:?}"),
         }
     };
+
     let mut world = ready();
     store(&mut world, Some(2), ago(10).start());
     assert_eq!(next_event(&mut world), Some(ago(10)));
+
     declare(&mut world, &["olga", "omar"], STOLEN[0], START);
     assert_eq!(next_event(&mut world), None);
 
@@ -187,6 +197,7 @@ fn an_auditor_sees_each_signed_declaration_as_a_theft() {
             Outcome::Accepted
         );
     }
+
     let declarations = query::theft_declarations(&world.store).unwrap();
     let group = (crate::signed::ORIGIN, world.shard);
     let action = bailiwick_envelope::authorisation::Action::DeclareTheft(theft);
@@ -207,6 +218,7 @@ fn an_auditor_sees_each_signed_declaration_as_a_theft() {
             operators.push(declaration.by.to_string());
         }
     }
+
     assert_eq!(operators, ["olga", "omar"]);
 }
 
@@ -219,6 +231,7 @@ fn a_preview_counts_the_records_that_a_theft_would_mark() {
         let records = world.records_of(1, count);
         assert!(world.append(&mut session, records).is_empty());
     }
+
     let preview = |world: &World, sender, id: &str, since| {
         let theft = Theft::new(sender, id.parse().unwrap(), since);
         query::preview_theft(&world.store, &theft, world.now).unwrap()
@@ -228,10 +241,12 @@ fn a_preview_counts_the_records_that_a_theft_would_mark() {
         5
     );
     assert_eq!(preview(&world, Sender::Edge, "edge-1", START).records, 5);
+
     let misspelt = preview(&world, Sender::Edge, "egde-1", START);
     assert_eq!(misspelt.records, 0);
     assert!(misspelt.known_names.contains(&name("edge-1")));
     assert!(!misspelt.known_names.contains(&name("egde-1")));
+
     world.wait(86_400);
     assert_eq!(
         preview(&world, Sender::Backend, "backend-1", world.now).records,

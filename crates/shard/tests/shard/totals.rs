@@ -73,6 +73,7 @@ fn a_quarter_ends_with_its_totals_and_forgets_them() {
     for reference in ["one", "other"] {
         disclosed(&mut world, 1, reference);
     }
+
     assert!(tallies(&world).is_empty());
     let last = steps(&world).pop().unwrap();
     assert_eq!((last.users, last.records), (1, 4), "auditors see them");
@@ -81,6 +82,7 @@ fn a_quarter_ends_with_its_totals_and_forgets_them() {
     let (begin, totals) = totals.split_first().unwrap();
     let leaves = totals.len() as u32;
     assert_eq!(*begin, QuarterTotal::Begin { leaves });
+
     let received = totals.iter().find_map(|total| match total {
         QuarterTotal::Steps { step, times } if step.events.contains(Event::Received) => {
             Some(*times)
@@ -88,7 +90,9 @@ fn a_quarter_ends_with_its_totals_and_forgets_them() {
         _ => None,
     });
     assert_eq!(received, Some(3));
+
     let class = last.counted.class;
+
     // The open case has lapsed before the quarter's end.
     let open = OpenCases {
         pending: 0,
@@ -100,6 +104,7 @@ fn a_quarter_ends_with_its_totals_and_forgets_them() {
         open,
         disclosed: None,
     };
+
     // With so few cases, the one user of both is reported as two.
     let forum = class.forum;
     let country = QuarterTotal::Country { forum, users: 2 };
@@ -117,21 +122,25 @@ fn exact_totals_are_published_for_ten_users() {
         stock(&mut world, subject, 2);
         disclosed(&mut world, subject, &format!("case-{subject}"));
     }
+
     // Nine users would be too few to publish exact numbers. The tenth reaches the minimum, and has
     // two cases.
     for reference in ["once", "twice"] {
         disclosed(&mut world, 1, reference);
     }
+
     let totals = next_quarter(&mut world);
     let said = totals.iter().find_map(|total| match total {
         QuarterTotal::Class { disclosed, .. } => *disclosed,
         _ => None,
     });
+
     let all = Disclosed {
         users: 11,
         records: 9 * 2 + 2 * 4,
     };
     assert_eq!(said, Some(all));
+
     let forum = jurisdiction();
     let country = QuarterTotal::Country { forum, users: 10 };
     assert_eq!(totals.last(), Some(&country));
@@ -165,6 +174,7 @@ fn totals_are_what_all_kinds_of_cases_add_up_to() {
     let quarter = Quarter::of(world.now);
     let narrowed = entered(&mut world, "narrowed");
     world.assess_all(narrowed, Says::Review);
+
     let narrowed = world.enter(1, Some(ticket(TicketPriority::Routine)), |request| {
         (request.reference, request.generation) = ("narrowed".to_owned(), 2);
         request.scope[0].from = Minute(request.scope[0].from.0 + 10);
@@ -172,18 +182,21 @@ fn totals_are_what_all_kinds_of_cases_add_up_to() {
     answered(&mut world, narrowed);
     world.stated(narrowed, "intake-2", Stated::Annulled);
     world.stated(narrowed, "intake-2", Stated::NoticeSettled);
+
     let refused = entered(&mut world, "refused");
     let rule = 10;
     let code = RefusalCode::PoliticalOffence;
     for number in 1..=2 {
         world.assess(refused, Role::Workflow, number, Says::Refuse { rule, code });
     }
+
     let withdrawn = entered(&mut world, "withdrawn");
     world.stated(withdrawn, "intake-2", Stated::Withdrawn);
     let nothing = world.enter(9, Some(ticket(TicketPriority::Routine)), |request| {
         request.reference = "nothing".to_owned();
     });
     world.assess_all(nothing, Says::Review);
+
     let late = entered(&mut world, "late");
     world.assess_all(late, Says::Review);
     world.pass(48);

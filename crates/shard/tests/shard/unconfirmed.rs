@@ -96,6 +96,7 @@ fn an_unconfirmed_ending_is_shown_at_once_and_hides_nothing() {
     // A search would take a lower bound as the end, and find nobody.
     let (mut search, labels) = enter_scope(&world, window(2, 1));
     search.purpose = Purpose::Search;
+
     let records = [(labels[0].position(0), labels[0].record)];
     let found = query::number_spans(&world.store, &search, &records).unwrap();
     assert_eq!(found[0].unwrap().end, NumberEnd::Open);
@@ -130,18 +131,22 @@ fn each_day_confirms_only_its_budget_and_the_oldest_first() {
     let mut world = ready();
     store(&mut world, Some(1), time(30, 0));
     report_all(&mut world, others(2));
+
     // An ending that is sent again waits only once.
     for _ in 0..2 {
         keep(&mut world, others(3));
     }
+
     world.wait(1);
     let copy = ending(EndingKind::AnyNumber, 20).for_other_case();
     keep(&mut world, vec![copy]);
+
     for left in [u64::from(ENDINGS_A_DAY) + 1, 1] {
         assert_eq!(confirm(&mut world), left);
         assert_eq!(selected(&world, 2, 1), [30]);
         world.wait(86_400);
     }
+
     assert_eq!(confirm(&mut world), 0);
     assert_eq!(selected(&world, 2, 1), [0; 0]);
 }
@@ -151,6 +156,7 @@ fn two_operators_accept_the_endings_that_had_arrived_by_the_same_time() {
     let mut world = ready();
     store(&mut world, Some(1), time(30, 0));
     end_over_budget(&mut world, 20);
+
     let until = query::unconfirmed_endings(&world.store)
         .unwrap()
         .arrived
@@ -158,6 +164,7 @@ fn two_operators_accept_the_endings_that_had_arrived_by_the_same_time() {
         .1;
     world.wait(1);
     keep(&mut world, others(3));
+
     let later = u64::from(ENDINGS_A_DAY);
 
     let future = CommandBody::AcceptEndings(Timestamp(u64::MAX));
@@ -165,10 +172,12 @@ fn two_operators_accept_the_endings_that_had_arrived_by_the_same_time() {
         world.by("olga", future),
         Outcome::Rejected(Rejection::Malformed)
     );
+
     for (operator, time) in [("olga", until), ("olga", until), ("omar", world.now)] {
         world.by(operator, CommandBody::AcceptEndings(time));
         assert_eq!(confirm(&mut world), later + 1, "{operator}");
     }
+
     world.by("omar", CommandBody::AcceptEndings(until));
     assert_eq!(confirm(&mut world), later);
     assert_eq!(selected(&world, 2, 1), [0; 0]);
@@ -220,12 +229,14 @@ fn a_thiefs_ending_is_shown_as_doubtful_whether_or_not_it_was_confirmed() {
         if is_confirmed_first {
             confirm(&mut world);
         }
+
         declare(
             &mut world,
             &["olga", "omar"],
             (Sender::Backend, "backend-1"),
             START,
         );
+
         for _ in 0..2 {
             assert_eq!(selected(&world, 2, 1), [30]);
             assert_eq!(
@@ -274,6 +285,7 @@ fn a_number_that_is_too_old_to_store_ends_a_different_one_before_it() {
         let mut world = ready();
         store(&mut world, Some(1), time(300, 0));
         hold(&mut world, 290, 280);
+
         let refused = ending(EndingKind::ConfirmedElsewhere(tag(number)), days);
         keep(&mut world, vec![refused.for_other_case()]);
         assert_eq!(
@@ -290,6 +302,7 @@ fn a_number_that_is_too_old_to_store_ends_one_that_arrives_later() {
     let start = numbers_in_use::ready();
     let refusal =
         |number, days| ending(EndingKind::ConfirmedElsewhere(tag(number)), days).for_other_case();
+
     // The account had number 1, then the refused number, and then number 1 again. Nothing is kept
     // about a subject without a record.
     for (refused, has_record, others, from) in [
@@ -302,6 +315,7 @@ fn a_number_that_is_too_old_to_store_ends_one_that_arrives_later() {
         if has_record {
             store(&mut world, Some(1), time(250, 0));
         }
+
         let earlier = (0..others).map(|index| refusal(3, 500 + index));
         keep(&mut world, earlier.chain([refusal(refused, 300)]).collect());
         store(&mut world, Some(1), time(400, 0));
@@ -337,9 +351,11 @@ fn a_number_that_the_retention_has_deleted_ends_one_that_arrives_later() {
         } else {
             report(&mut world, EndingKind::Number(tag(2)), time(250, 0));
         }
+
         world.wait(8 * 86_400);
         sweep(&mut world);
         assert_eq!(kept(&world, 1), usize::from(is_confirmed_again));
+
         store(&mut world, Some(1), time(400, 0));
         let expected = is_confirmed_again.then_some((ago(250), NumberEnd::Open));
         assert_eq!(spans(&world, 2, 1), Vec::from_iter(expected));
@@ -359,14 +375,17 @@ fn a_number_under_another_pseudonym_ends_one_that_a_hold_keeps_after_an_erasure(
         if is_held {
             hold(&mut world, 290, 280);
         }
+
         erase(&mut world);
         let asked = [subject(1), subject(2)];
         let endable = query::endable_subjects(&world.store, &asked).unwrap();
         assert_eq!(endable, [true, false], "the answer shows no hold");
+
         world.wait(120);
         let at = event_time(world.now);
         let confirmation = Ending::new(subject(1), at, EndingKind::ConfirmedElsewhere(tag(2)));
         report_all(&mut world, vec![confirmation.for_other_case()]);
+
         let expected = is_held.then_some((ago(300), NumberEnd::At(at.minute)));
         assert_eq!(spans(&world, 290, 280), Vec::from_iter(expected));
     }

@@ -188,16 +188,20 @@ impl World {
         let mut world = Self::blank();
         world.now = home.now;
         world.shard.partition = partition;
+
         // Give each partition its own range of record ids.
         world.records = u64::from(partition) << 32;
         world.genesis();
+
         let count = query::partitions(&home.store).expect("memory");
         let body = CommandBody::SetPartitions { count };
         assert_eq!(world.by("system", body), Outcome::Accepted);
+
         world.mirror(home);
         if ADOPTING.get() {
             world.adopt();
         }
+
         let certificate = Box::new(home.newest_certificate().certificate);
         let body = CommandBody::InstallCertificate { certificate };
         let outcome = world.by("vault-1", body);
@@ -220,19 +224,23 @@ impl World {
             name: name("intake-1"),
         };
         assert_eq!(world.by("operator", body), Outcome::Accepted);
+
         let body = CommandBody::EnrolRecipient {
             name: name("desk"),
             key: encapsulation_key(9999),
             certificate: Digest([9; 32]),
         };
         assert_eq!(world.by("operator", body), Outcome::Accepted);
+
         let digest = Digest([5; 32]);
         let version = 1;
         let body = CommandBody::SetPolicy { digest, version };
         assert_eq!(world.by("operator", body), Outcome::Accepted);
+
         if ADOPTING.get() {
             world.adopt();
         }
+
         world.certificate();
     }
 
@@ -326,10 +334,12 @@ impl World {
         let Outcome::Drafted { draft } = self.by("operator", body) else {
             panic!("a draft");
         };
+
         for (role, slot) in members() {
             let offer = self.offer(draft, role, slot);
             self.by("member", CommandBody::OfferKeys { offer });
         }
+
         let body = query::drafts(&self.store)
             .expect("memory")
             .pop()
@@ -338,6 +348,7 @@ impl World {
         for (role, slot) in members() {
             self.sign(&body, role, slot);
         }
+
         let certificate = self.newest_certificate();
         assert_eq!(certificate.certificate.body, body);
         bailiwick_envelope::certificate::kid(&body.id(), 0)
@@ -423,6 +434,7 @@ impl World {
             0 => Category::Phone,
             _ => Category::Ip,
         };
+
         let mut record = [0; 16];
         record[..8].copy_from_slice(&number.to_be_bytes());
         SealedRecord {
@@ -591,6 +603,7 @@ pub fn policy(version: u32, max: u32) -> PolicyStatement {
         min: 30,
         max: max * times,
     };
+
     PolicyStatement {
         digest: Digest([4_u8.wrapping_add(version as u8); 32]),
         version,

@@ -30,6 +30,7 @@ fn records_are_stored_once_and_a_duplicate_is_its_own_outcome() {
     let mut session = world.open("edge-1", 1);
     let mut records = world.records_of(1, 5);
     assert!(world.append(&mut session, records.clone()).is_empty());
+
     // The block mixes new records with two ids that are already stored, and repeats one new id.
     let new = world.records_of(1, 3);
     records = vec![
@@ -41,11 +42,13 @@ fn records_are_stored_once_and_a_duplicate_is_its_own_outcome() {
         records[4].clone(),
     ];
     assert_eq!(world.append(&mut session, records), [1, 3, 5]);
+
     let info = query::shard_info(&world.store).unwrap().unwrap();
     assert_eq!((info.records, info.phones), (8, 2));
     let minute = world.now.minute();
     let page = query::labels(&world.store, subject(1), minute, Minute(minute.0 + 1), 8).unwrap();
     assert_eq!((page.labels.len(), page.more), (8, false));
+
     let other = query::labels(&world.store, subject(2), minute, Minute(minute.0 + 1), 8).unwrap();
     assert!(other.labels.is_empty());
 }
@@ -75,9 +78,11 @@ fn records_that_are_sent_again_in_the_next_period_are_stored_once() {
     let mut session = world.open("edge-1", 1);
     let lost = world.records_of(1, 3);
     world.append(&mut session, lost.clone());
+
     let certificate = world.newest_certificate().certificate;
     world.now = certificate.body.periods[1].not_before;
     world.wait(60);
+
     let mut older = world.clone();
     world.adopt();
     let send = |world: &mut World, nonce| {
@@ -129,6 +134,7 @@ fn a_record_is_known_by_id_and_content_in_every_period() {
     let mut session = world.open("edge-1", 1);
     let untagged = world.records_of(1, 1);
     world.append(&mut session, untagged.clone());
+
     let tagged = world.records_of(1, 3);
     let [a, b, c] = [0, 1, 2].map(|at: usize| tagged[at].clone());
     let sent = [(a.clone(), 1), (b.clone(), 2), (b.clone(), 3)];
@@ -144,12 +150,15 @@ fn a_record_is_known_by_id_and_content_in_every_period() {
         (other_subject, 4),
         (c, 0),
     ];
+
     let certificate = world.newest_certificate().certificate;
     world.now = certificate.body.periods[1].not_before;
     world.wait(7200);
+
     let mut session = open_second(&mut world, 2);
     let stored = append_tagged(&mut world, &mut session, &again);
     assert_eq!(stored, (vec![0, 2], vec![1, 3]));
+
     let info = query::shard_info(&world.store).unwrap().unwrap();
     assert_eq!(info.records, 4);
 }
@@ -175,12 +184,14 @@ fn a_retried_block_gives_its_first_outcome_and_stores_nothing() {
     let mut session = world.open("edge-1", 1);
     let known = world.records_of(1, 1);
     world.append(&mut session, known.clone());
+
     let mut records = world.records_of(1, 2);
     records.push(known[0].clone());
     let block = session.block(world.now, records);
     let first = world.by("edge-1", append(&block));
     let duplicates = vec![2];
     assert_eq!(first, Outcome::BlockStored(BlockStored { duplicates }));
+
     let before = query::shard_info(&world.store).unwrap();
     world.by(
         "operator",
@@ -190,6 +201,7 @@ fn a_retried_block_gives_its_first_outcome_and_stores_nothing() {
     );
     world.wait(3600);
     assert_eq!(world.by("edge-1", append(&block)), first);
+
     let after = query::shard_info(&world.store).unwrap();
     assert_eq!(before.unwrap().records, after.unwrap().records);
 }
@@ -202,14 +214,17 @@ fn gap_or_backdate_rejected() {
     let mut session = world.open("edge-1", 1);
     let records = world.records_of(1, 2);
     world.append(&mut session, records.clone());
+
     let good = session.block(world.now, world.clone().records_of(1, 2));
     let mut gap = session.clone();
     gap.next = 2;
+
     let block = gap.block(world.now, good.records.clone());
     let expected = 1;
     let got = 2;
     let out_of_order = BlockRejection::OutOfOrder { expected, got };
     assert_eq!(refused(&mut world, &block), out_of_order);
+
     let mut again = session.clone();
     (again.next, again.previous) = (0, Digest::default());
     let block = again.block(world.now, good.records.clone());
@@ -217,22 +232,26 @@ fn gap_or_backdate_rejected() {
     let got = 0;
     let out_of_order = BlockRejection::OutOfOrder { expected, got };
     assert_eq!(refused(&mut world, &block), out_of_order);
+
     let mut unchained = session.clone();
     unchained.previous = Digest([1; 32]);
     let block = unchained.block(world.now, good.records.clone());
     assert_eq!(refused(&mut world, &block), BlockRejection::Chain);
+
     let edge_time = world.now.minus(Duration::from_secs(61));
     let block = session.block(edge_time, good.records.clone());
     assert_eq!(
         refused(&mut world, &block),
         BlockRejection::EdgeTime { edge_time }
     );
+
     let edge_time = world.now.plus(Duration::from_secs(61));
     let block = session.block(edge_time, good.records.clone());
     assert_eq!(
         refused(&mut world, &block),
         BlockRejection::EdgeTime { edge_time }
     );
+
     let mut highest = session.clone();
     highest.next = u16::MAX;
     let block = highest.block(world.now, good.records.clone());
@@ -261,11 +280,14 @@ fn a_changed_record_or_manifest_is_refused() {
             2 => record.alpha = Digest([0; 32]),
             _ => record.ciphertext[5] ^= 1,
         }
+
         assert_eq!(refused(&mut world, &changed), BlockRejection::Root);
     }
+
     let mut unsigned = block.clone();
     unsigned.manifest.root = Digest([0; 32]);
     assert_eq!(refused(&mut world, &unsigned), BlockRejection::Signature);
+
     let mut truncated = block.to_wire();
     truncated.pop();
     let body = CommandBody::AppendBlock {
@@ -276,6 +298,7 @@ fn a_changed_record_or_manifest_is_refused() {
         panic!("{outcome:?}");
     };
     assert_eq!(rejection.code().as_str(), "block-malformed");
+
     let mut ahead = block.records.clone();
     ahead[3].minute = Minute(world.now.minute().0 + 11);
     let ahead = session.block(world.now, ahead);
@@ -291,6 +314,7 @@ fn a_block_after_the_grace_is_refused_and_one_within_it_is_not() {
     let mut session = world.open("edge-1", 1);
     let expires_at = world.now.plus(Duration::from_secs(600));
     world.wait(630);
+
     let records = world.records_of(1, 1);
     let edge_time = expires_at;
     let block = session.block(edge_time, records);
@@ -298,6 +322,7 @@ fn a_block_after_the_grace_is_refused_and_one_within_it_is_not() {
         world.by("edge-1", append(&block)),
         Outcome::BlockStored(_)
     ));
+
     session.advance(&block);
     world.wait(1);
     let late = session.block(edge_time, world.clone().records_of(1, 1));
@@ -317,17 +342,21 @@ fn nothing_is_written_to_a_frozen_shard() {
             reason: "court order".to_owned(),
         },
     );
+
     let records = world.records_of(1, 1);
     let block = session.block(world.now, records.clone());
     let frozen = Outcome::Rejected(Rejection::Frozen);
     assert_eq!(world.by("edge-1", append(&block)), frozen);
+
     let header = world.header("edge-1", 2);
     assert_eq!(
         world.by("edge-1", CommandBody::OpenSession { header }),
         frozen
     );
+
     let request = world.request(1, 1);
     assert_eq!(world.submit(&request), frozen);
+
     // Commands that grant rights are rejected too, but revocations still work.
     let name_of = |text: &str| text.parse().expect("a name");
     let grants = [
@@ -343,18 +372,22 @@ fn nothing_is_written_to_a_frozen_shard() {
             version: 99,
         },
     ];
+
     for grant in grants {
         assert_eq!(world.by("operator", grant), frozen);
     }
+
     let revoked = CommandBody::RevokeIntake {
         name: name_of("intake-1"),
     };
     assert_eq!(world.by("operator", revoked), Outcome::Accepted);
+
     let info = query::shard_info(&world.store).unwrap().unwrap();
     assert_eq!(
         info.frozen,
         Some(("court order".to_owned(), name("operator")))
     );
+
     world.by("operator", CommandBody::Unfreeze);
     assert!(world.append(&mut session, records).is_empty());
 }

@@ -108,6 +108,7 @@ impl<'a> Additions<'a> {
         if is_judged(signed) {
             return Ok(signed);
         }
+
         let mut document = Document::read(&file[..signed])?;
         for _ in 0..REVISIONS {
             let revision = Revision::read(file, &document).ok_or(Addition::Unreadable)?;
@@ -118,6 +119,7 @@ impl<'a> Additions<'a> {
                 return Ok(signed);
             }
         }
+
         Err(Addition::Unreadable)
     }
 }

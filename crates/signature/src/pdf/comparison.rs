@@ -110,9 +110,11 @@ impl<'a> Comparison<'a> {
         if moves_others {
             return Err(Addition::Pages);
         }
+
         self.check_catalogue(proof)?;
         self.check_information()?;
         self.check_pages()?;
+
         for (number, object) in &revision.objects {
             match self.visible.object(*number) {
                 _ if self.allowed_objects.contains(number) => {}
@@ -121,6 +123,7 @@ impl<'a> Comparison<'a> {
                 None => return Err(Addition::Object(*number)),
             }
         }
+
         Ok(())
     }
 
@@ -136,6 +139,7 @@ impl<'a> Comparison<'a> {
             Value::Reference(root) => self.new_object(root).ok_or(Addition::Unreadable)?,
             _ => return Err(Addition::Unreadable),
         };
+
         let (old, new) = old
             .value_unless_stream()
             .as_dictionary()
@@ -164,6 +168,7 @@ impl<'a> Comparison<'a> {
                 b"Version" => matches!(new, Value::Name(_)),
                 _ => self.is_unchanged(old, new),
             };
+
             if !is_fine {
                 // The name appears in an error message, so keep it short and alphanumeric.
                 let name = key
@@ -176,6 +181,7 @@ impl<'a> Comparison<'a> {
                 return Err(Addition::Catalogue(name));
             }
         }
+
         Ok(())
     }
 
@@ -216,16 +222,19 @@ impl<'a> Comparison<'a> {
             .ok_or(Addition::Form)?;
         let fields = entry_or_null(new, b"Fields");
         let added = self.appended_items(entry_or_null(old, b"Fields"), fields);
+
         for field in added.ok_or(Addition::Form)? {
             let Value::Reference(number) = field else {
                 return Err(Addition::Form);
             };
+
             let field = self
                 .new_object(*number)
                 .and_then(|field| field.value_unless_stream().as_dictionary());
             self.check_signature_field(field.ok_or(Addition::Form)?, None)?;
             self.fields.insert(*number);
         }
+
         let signs_only = self.has_only_signature_fields(fields);
         for key in union_of_keys(old, new) {
             let old = entry_or_null(old, key);
@@ -239,10 +248,12 @@ impl<'a> Comparison<'a> {
                 b"DR" if signs_only && old != new => self.adds_fonts(old, new).is_some(),
                 _ => self.is_unchanged(old, new),
             };
+
             if !is_fine {
                 return Err(Addition::Form);
             }
         }
+
         Ok(())
     }
 
@@ -273,8 +284,10 @@ impl<'a> Comparison<'a> {
                 }
                 continue;
             }
+
             for font in self.new_value(new)?.entries_or_empty()?.values() {
                 let font = self.new_value(font)?;
+
                 // Reject a custom encoding, because it could draw one digit with the glyph of
                 // another.
                 let mut values = font.entries_or_empty()?.values();
@@ -285,6 +298,7 @@ impl<'a> Comparison<'a> {
                 }
             }
         }
+
         Some(())
     }
 
@@ -303,6 +317,7 @@ impl<'a> Comparison<'a> {
         if !is_empty(entry_or_null(field, b"Rect")) {
             return Err(Addition::VisibleSignature);
         }
+
         for (key, value) in field {
             let is_fine = match key.as_slice() {
                 _ if old.is_some_and(|old| entry_or_null(old, key) == value) => true,
@@ -317,10 +332,12 @@ impl<'a> Comparison<'a> {
                     .is_some_and(|value| has_only_keys(value, &SIGNATURE)),
                 _ => value.is_plain(),
             };
+
             if !is_fine {
                 return Err(Addition::Form);
             }
         }
+
         Ok(())
     }
 
@@ -353,6 +370,7 @@ impl<'a> Comparison<'a> {
             if !entry_or_null(old, b"Type").is_name(b"Page") {
                 continue;
             }
+
             self.allowed_objects.insert(page.number);
             let new = revision
                 .objects
@@ -361,6 +379,7 @@ impl<'a> Comparison<'a> {
                 .value_unless_stream()
                 .as_dictionary()
                 .ok_or(Addition::Pages)?;
+
             for key in union_of_keys(old, new) {
                 let old = entry_or_null(old, key);
                 let new = entry_or_null(new, key);
@@ -378,6 +397,7 @@ impl<'a> Comparison<'a> {
                 }
             }
         }
+
         Ok(())
     }
 
@@ -389,12 +409,14 @@ impl<'a> Comparison<'a> {
         if old == new && *old != Value::Null {
             return Ok(());
         }
+
         let (old, new) = old
             .entries_or_empty()
             .zip(new.as_dictionary())
             .ok_or(Addition::Pages)?;
         let is_unsigned =
             entry_or_null(old, b"FT").is_name(b"Sig") && *entry_or_null(old, b"V") == Value::Null;
+
         let is_signed_now = |key: &&[u8]| match *key {
             b"AP" | b"V" => true,
             key => entry_or_null(old, key) == entry_or_null(new, key),

@@ -75,12 +75,14 @@ impl Section {
                 } else {
                     return None;
                 };
+
                 let number = u32::try_from(number).ok()?;
                 if places.insert(number, place).is_some() {
                     return None;
                 }
             }
         }
+
         match reader.read_value()? {
             Value::Dictionary(trailer) => Some(Self { places, trailer }),
             _ => None,
@@ -92,16 +94,19 @@ impl Section {
         let [kinds, offsets, indexes] = integer_array(entry_or_null(trailer, b"W"))?[..] else {
             return None;
         };
+
         let is_known = entry_or_null(trailer, b"Type").is_name(b"XRef")
             && offsets > 0
             && kinds.max(offsets).max(indexes) <= 8;
         if !is_known {
             return None;
         }
+
         let numbers = match entry_or_null(trailer, b"Index") {
             Value::Null => vec![0, entry_or_null(trailer, b"Size").as_integer()?],
             index => integer_array(index)?,
         };
+
         let unpacked = unpack(trailer, bytes, UNPACKED)?;
         let mut rows = unpacked.chunks_exact(kinds + offsets + indexes);
         let mut places = BTreeMap::new();
@@ -109,6 +114,7 @@ impl Section {
             let [first, count] = range else {
                 return None;
             };
+
             for number in *first..first.checked_add(*count)? {
                 let (kind, row) = rows.next()?.split_at(kinds);
                 let (offset, index) = row.split_at(offsets);
@@ -123,12 +129,14 @@ impl Section {
                     },
                     _ => return None,
                 };
+
                 let number = u32::try_from(number).ok()?;
                 if places.insert(number, place).is_some() {
                     return None;
                 }
             }
         }
+
         Some(Self {
             places,
             trailer: trailer.clone(),
@@ -178,15 +186,18 @@ impl<'a> Document<'a> {
         if !file.starts_with(b"%PDF-") {
             return None;
         }
+
         let start = last_section(file)?;
         let mut places = BTreeMap::new();
         let mut trailer = None;
         let mut seen = BTreeSet::new();
+
         let mut next = Some(start);
         while let Some(offset) = next {
             if seen.len() == SECTIONS || !seen.insert(offset) {
                 return None;
             }
+
             let mut section = Section::read(file, offset)?;
             match entry_or_null(&section.trailer, b"XRefStm") {
                 Value::Null => {}
@@ -195,15 +206,19 @@ impl<'a> Document<'a> {
                     section.add_hidden(hidden)?;
                 }
             }
+
             next = match entry_or_null(&section.trailer, b"Prev") {
                 Value::Null => None,
                 earlier => Some(earlier.as_integer()?),
             };
+
             for (number, place) in section.places {
                 places.entry(number).or_insert(place);
             }
+
             trailer = trailer.or(Some(section.trailer));
         }
+
         Some(Self {
             file,
             start,
@@ -224,6 +239,7 @@ impl<'a> Document<'a> {
                 _ => None,
             })
             .collect();
+
         let mut left = UNPACKED;
         for number in numbers {
             let object = self.parse_object(number)?;
@@ -235,11 +251,13 @@ impl<'a> Document<'a> {
                 }
                 length => length.as_integer()?,
             };
+
             let bytes = Reader::new(object.body?, 0).read_stream_data(length)?;
             let container = Container::read(dictionary, unpack(dictionary, bytes, left)?)?;
             left -= container.len();
             self.containers.insert(number, container);
         }
+
         Some(())
     }
 

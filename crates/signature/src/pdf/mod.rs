@@ -82,17 +82,21 @@ fn extract_signature(file: &[u8], offset: usize) -> Option<EmbeddedSignature<'_>
     let [0, before, after, length] = numbers[..] else {
         return None;
     };
+
     let covers = after.checked_add(length)?;
     let message = file
         .get(before..after)?
         .strip_prefix(b"<")?
         .strip_suffix(b">")?;
+
     let start = file.get(..before)?;
+
     // The hash does not depend on where the signed bytes are split. Without this check, the message
     // could be moved into the text of a page.
     if !start.trim_ascii_end().ends_with(CONTENTS) {
         return None;
     }
+
     Some(EmbeddedSignature {
         signed: [start, file.get(after..covers)?],
         covered_bytes: covers,

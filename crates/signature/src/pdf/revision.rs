@@ -45,14 +45,17 @@ impl<'a> Revision<'a> {
         } else {
             None
         };
+
         let place = match (&table, streams.first_key_value()) {
             (Some(_), _) => ObjectLocation::At(end_position),
             (None, Some((number, _))) if streams.len() == 1 => *added.places.get(number)?,
             (None, _) => return None,
         };
+
         let (start, file) = parse_final_lines(reader, file)?;
         let mut reader_at_start = Reader::new(file, start);
         reader_at_start.skip_blank();
+
         let trailers = usize::from(table.is_some());
         if ObjectLocation::At(reader_at_start.position()) != place
             || has_hidden_objects(&file[from..], written, trailers)
@@ -64,6 +67,7 @@ impl<'a> Revision<'a> {
         let mut sections = table.into_iter().chain(streams.into_values());
         let mut section = sections.next()?;
         section.skip_line_ends(file);
+
         let mut agree = added.agrees_with_section(&section, before);
         for mut other in sections {
             other.skip_line_ends(file);
@@ -72,6 +76,7 @@ impl<'a> Revision<'a> {
                     == entry_or_null(&section.trailer, b"Root");
             section.places.extend(other.places);
         }
+
         let all_named = added
             .objects
             .keys()
@@ -79,6 +84,7 @@ impl<'a> Revision<'a> {
         if !agree || !all_named {
             return None;
         }
+
         added
             .objects
             .retain(|number, _| !structure.contains(number));
@@ -109,6 +115,7 @@ impl<'a> AddedObjects<'a> {
             if !reader.remaining_bytes().first()?.is_ascii_digit() {
                 break;
             }
+
             let place = ObjectLocation::At(reader.position());
             let mut object = reader.read_object()?;
             if object.body.is_some() {
@@ -123,11 +130,14 @@ impl<'a> AddedObjects<'a> {
                     length => object.body = Some(reader.read_stream_data(length.as_integer()?)?),
                 }
             }
+
             added.add(object, place)?;
         }
+
         for (number, length, start, end) in unmeasured {
             added.resolve_stream_length(number, length, start, end)?;
         }
+
         Some(added)
     }
 
@@ -206,13 +216,16 @@ impl<'a> AddedObjects<'a> {
             let mut streams = self.streams_of_type(b"XRef");
             streams.any(|(number, ..)| self.places.get(&number) == Some(&ObjectLocation::At(place)))
         };
+
         let goes_on = entry_or_null(trailer, b"Prev").as_integer() == Some(before.start)
             && *entry_or_null(trailer, b"Encrypt") == Value::Null
             && size(trailer) >= size(&before.trailer);
+
         let hides_none = match entry_or_null(trailer, b"XRefStm") {
             Value::Null => true,
             hidden => hidden.as_integer().is_some_and(is_section),
         };
+
         let is_free = |number: &u32| {
             let object = self.objects.get(number);
             before.lacks_object(*number) && object.is_none_or(|object| object.is_stream(b"XRef"))

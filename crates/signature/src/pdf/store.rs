@@ -27,6 +27,7 @@ impl<'a> Comparison<'a> {
         if self.is_old(store) {
             return Some(());
         }
+
         for (key, value) in self.new_value(store)?.entries_or_empty()? {
             let key = key.as_slice();
             let streams = match key {
@@ -38,8 +39,10 @@ impl<'a> Comparison<'a> {
                 b"Type" => continue,
                 _ => return None,
             };
+
             for stream in streams {
                 let (dictionary, body) = stream.value.as_dictionary().zip(stream.body)?;
+
                 // Ignore a certificate or revocation list that cannot be decompressed. It validates
                 // nothing, and PDF viewers do not display it.
                 let unpacked = unpack(dictionary, body, proof.remaining_bytes());
@@ -50,6 +53,7 @@ impl<'a> Comparison<'a> {
                 }
             }
         }
+
         Some(())
     }
 
@@ -59,10 +63,12 @@ impl<'a> Comparison<'a> {
         if self.is_old(records) {
             return Some(());
         }
+
         for (name, record) in self.new_value(records)?.entries_or_empty()? {
             if name.as_slice() == b"Type" || self.is_old(record) {
                 continue;
             }
+
             for (key, value) in self.new_value(record)?.entries_or_empty()? {
                 let is_fine = match key.as_slice() {
                     b"Cert" | b"CRL" | b"OCSP" => self.new_streams(value).is_some(),
@@ -74,6 +80,7 @@ impl<'a> Comparison<'a> {
                 }
             }
         }
+
         Some(())
     }
 

@@ -28,6 +28,7 @@ impl Container {
         if !entry_or_null(dictionary, b"Type").is_name(b"ObjStm") {
             return None;
         }
+
         let first = entry_or_null(dictionary, b"First").as_integer()?;
         let mut reader = Reader::new(&bytes, 0);
         let mut starts = Vec::new();
@@ -35,12 +36,14 @@ impl Container {
             let number = u32::try_from(reader.read_integer()?).ok()?;
             starts.push((number, first.checked_add(reader.read_integer()?)?));
         }
+
         let ends = starts.iter().skip(1).map(|(_, start)| *start);
         let objects: Vec<_> = starts
             .iter()
             .zip(ends.chain([bytes.len()]))
             .map(|((number, start), end)| (*number, *start..end))
             .collect();
+
         // The ranges must not overlap, so that no bytes are parsed twice.
         let are_apart = objects.iter().all(|(_, range)| range.start < range.end);
         are_apart.then_some(Self { bytes, objects })
@@ -82,6 +85,7 @@ pub(super) fn unpack(dictionary: &Dictionary, bytes: &[u8], limit: usize) -> Opt
     if !filter.is_name(b"FlateDecode") {
         return None;
     }
+
     let mut unpacked = Vec::new();
     let longest = u64::try_from(limit).ok()?.saturating_add(1);
     ZlibDecoder::new(bytes)
@@ -91,10 +95,12 @@ pub(super) fn unpack(dictionary: &Dictionary, bytes: &[u8], limit: usize) -> Opt
     if unpacked.len() > limit {
         return None;
     }
+
     let parameters = match single_value(entry_or_null(dictionary, b"DecodeParms"))? {
         Value::Null => return Some(unpacked),
         parameters => parameters.as_dictionary()?,
     };
+
     let parameter = |key: &[u8], default| match entry_or_null(parameters, key) {
         Value::Null => Some(default),
         value => value.as_integer(),
@@ -129,6 +135,7 @@ fn undo_png_predictor(written: &[u8], columns: usize) -> Option<Vec<u8>> {
         if row.len() != columns {
             return None;
         }
+
         match kind {
             0 => above.copy_from_slice(row),
             2 => above
@@ -137,7 +144,9 @@ fn undo_png_predictor(written: &[u8], columns: usize) -> Option<Vec<u8>> {
                 .for_each(|(byte, added)| *byte = byte.wrapping_add(*added)),
             _ => return None,
         }
+
         table.extend_from_slice(&above);
     }
+
     Some(table)
 }

@@ -106,6 +106,7 @@ fn proof_may_follow() {
         ];
         assert_eq!(check_additions(&signed, &stored), Ok((1, 1)));
         assert_eq!(check_additions(&signed, &packed), Ok((1, 1)));
+
         for file in [
             stored.save(&time_stamp_objects()),
             packed.save_packed(&time_stamp_objects()),
@@ -215,21 +216,26 @@ fn fonts_may_follow_where_nothing_is_written() {
             ),
         ]
     };
+
     let with_text = Sample::new().save(&order_objects(""));
     let written = with_text.clone().save(&fonts("6 0 R 8 0 R"));
     assert_eq!(check_additions(&with_text, &written), Err(Addition::Form));
+
     let mut objects = order_objects("");
     for (_, text) in &mut objects {
         *text = text.replace("[6 0 R 8 0 R]", "[6 0 R]");
     }
+
     let signatures_only = Sample::new().save(&objects);
     let file = signatures_only.clone().save(&fonts("6 0 R"));
     assert_eq!(check_additions(&signatures_only, &file), Ok((0, 0)));
+
     let mut changed = fonts("6 0 R");
     changed[2].1 = changed[2].1.replace(
         "/Helvetica",
         "/Helvetica /Encoding << /Differences [49 /two] >>",
     );
+
     let file = signatures_only.clone().save(&changed);
     assert_eq!(
         check_additions(&signatures_only, &file),
@@ -246,6 +252,7 @@ fn nothing_else_may_follow() {
         let form = (1, format!("<< {CATALOGUE} {form} >>"));
         vec![(30, field), (31, "<< >>".to_owned()), form]
     };
+
     let other = || text_stream("BT /F 12 Tf (Account 4712) Tj ET");
     let catalogue_change = |entry: &str| Addition::Catalogue(entry.to_owned());
     let cases: Vec<(&str, Objects, Addition)> = vec![
@@ -355,6 +362,7 @@ fn nothing_else_may_follow() {
             Addition::Object(30),
         ),
     ];
+
     let signed = Sample::new().save(&order_objects(""));
     for (name, objects, addition) in cases {
         for file in [
@@ -368,6 +376,7 @@ fn nothing_else_may_follow() {
             );
         }
     }
+
     let runs = Sample::new().save(&order_objects("/Names << /JavaScript << /JS (show) >> >>"));
     let stored = runs.clone().save(&[(30, "[1]")]);
     assert_eq!(check_additions(&runs, &stored), Err(Addition::Program));
@@ -387,6 +396,7 @@ fn an_unusual_structure_is_refused() {
         check_additions(&signed, &table("0 0\n", &trailer)),
         Ok((0, 0))
     );
+
     let hidden = text_stream("4 0 obj << >> endobj");
     let between = text_stream("4\x0b0\x0bobj << >> endobj");
     let without = text_stream("4 0obj << >> endobj");
@@ -394,6 +404,7 @@ fn an_unusual_structure_is_refused() {
     let saved_too_often = (0..65).fold(signed.clone(), |file, _| {
         file.save(&security_store_objects())
     });
+
     for (name, file) in [
         (
             "no table",

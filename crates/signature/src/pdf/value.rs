@@ -212,6 +212,7 @@ impl<'a> Reader<'a> {
         if self.read_integer()? != 0 || !self.consume_word(b"obj") {
             return None;
         }
+
         let value = self.read_value()?;
         if !self.consume_word(b"stream") {
             let body = None;
@@ -221,11 +222,13 @@ impl<'a> Reader<'a> {
                 body,
             });
         }
+
         let body = match self.remaining_bytes() {
             [b'\r', b'\n', body @ ..] | [b'\n', body @ ..] => body,
             _ => return None,
         };
         self.at = self.bytes.len() - body.len();
+
         Some(Object {
             number,
             value,
@@ -286,6 +289,7 @@ impl<'a> Reader<'a> {
             if !self.consume_delimiter(b"/") {
                 return None;
             }
+
             let key = self.name()?;
             if entries
                 .insert(key, self.read_nested_value(depth)?)
@@ -332,6 +336,7 @@ impl<'a> Reader<'a> {
                 b')' => open -= 1,
                 _ => {}
             }
+
             if open == 0 {
                 self.at += start - written.len();
                 return Some(string);
@@ -340,6 +345,7 @@ impl<'a> Reader<'a> {
                 string.push(byte);
                 continue;
             }
+
             match written.next()? {
                 b'n' => string.push(b'\n'),
                 b'r' => string.push(b'\r'),
@@ -393,6 +399,7 @@ impl<'a> Reader<'a> {
                 return (generation == 0).then_some(Value::Reference(number));
             }
         }
+
         match token {
             b"true" => Some(Value::Boolean(true)),
             b"false" => Some(Value::Boolean(false)),

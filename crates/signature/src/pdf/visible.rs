@@ -32,16 +32,19 @@ impl<'a> VisibleObjects<'a> {
         let Value::Reference(catalogue) = *entry_or_null(&document.trailer, b"Root") else {
             return Err(Addition::Unreadable);
         };
+
         let mut visible = Self {
             catalogue,
             objects: BTreeMap::new(),
             uses: BTreeMap::new(),
         };
+
         let mut next = vec![catalogue];
         while let Some(number) = next.pop() {
             if visible.contains(number) {
                 continue;
             }
+
             let object = document.parse_object(number).ok_or(Addition::Unreadable)?;
             match &object.value {
                 Value::Dictionary(entries) if number == catalogue => {
@@ -53,8 +56,10 @@ impl<'a> VisibleObjects<'a> {
                 }
                 value => visible.follow_references(value, &mut next)?,
             }
+
             visible.objects.insert(number, object);
         }
+
         Ok(visible)
     }
 

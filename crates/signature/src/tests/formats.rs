@@ -27,6 +27,7 @@ fn every_accepted_algorithm_verifies_and_detects_a_change() {
         let changed = verify(ORDER, Some(&signature), &trusted, now());
         assert_eq!(changed, Err(SignatureRefusal::NoCertificate), "{options}");
     }
+
     for weak in [Court::new("rsa:1024", SEAL), curve("brainpoolP224r1")] {
         let signature = weak.sign(ORDER, "");
         let refused = verify(
@@ -44,6 +45,7 @@ fn a_p7m_file_is_verified_and_unpacked() {
     let court = Court::new(EC, SEAL);
     let trusted = court.trusted_certificates("issuer");
     let signatures = |file: &[u8]| verify(file, None, &trusted, now()).map(|all| all.len());
+
     // A long document is streamed in several pieces.
     let document = ORDER.repeat(400);
     let plain = court.sign(&document, " -nodetach");
@@ -59,11 +61,13 @@ fn a_p7m_file_is_verified_and_unpacked() {
         assert_eq!(signatures(&file), Ok(count));
         assert_eq!(unpack(&file).as_ref(), Some(&document));
     }
+
     assert_eq!(unpack(&document), None);
 
     let mut changed = plain.clone();
     changed[500] ^= 1;
     assert_eq!(signatures(&changed), Err(SignatureRefusal::OtherDocument));
+
     let longer = [&plain[..], b"and account 4712"].concat();
     assert_eq!(signatures(&longer), Err(SignatureRefusal::Outside));
     let longer = pem + "and account 4712";
@@ -71,6 +75,7 @@ fn a_p7m_file_is_verified_and_unpacked() {
         signatures(longer.as_bytes()),
         Err(SignatureRefusal::Outside)
     );
+
     // The certificates of a message are not signed, so a sender can put anything among them.
     court.certify("extra", EC, "/CN=%PDF-1.7", "");
     let hiding = court.sign(&document, " -nodetach -certfile extra");

@@ -102,6 +102,7 @@ fn the_trusted_issuers_own_limits_apply() {
         court.run_openssl(&format!(
             "req -x509 -key root.key -subj /CN=Root -out root{of_root}"
         ));
+
         let signature = court.sign(ORDER, " -certfile issuer");
         let result = verify(
             ORDER,
@@ -109,6 +110,7 @@ fn the_trusted_issuers_own_limits_apply() {
             &court.trusted_certificates("root"),
             hours_from_now(48),
         );
+
         match (result, reason) {
             (Ok(_), None) => {}
             (Err(refusal), Some(reason)) => {
@@ -164,11 +166,13 @@ fn an_issuer_cannot_lift_its_own_name_constraints() {
         let issued = format!(" -CA {above} -CAkey {above}.key -addext {other}");
         court.certify(name, EC, "/CN=Issuer", &issued);
     }
+
     let issued = " -CA third -CAkey third.key -addext basicConstraints=CA:FALSE";
     court.certify("seal", EC, "/O=Landgericht/CN=Siegel", issued);
     let chain =
         ["issuer", "second", "third"].map(|name| fs::read(court.folder().join(name)).unwrap());
     fs::write(court.folder().join("chain"), chain.concat()).unwrap();
+
     let signature = court.sign(ORDER, " -certfile chain");
     let refused = verify(
         ORDER,

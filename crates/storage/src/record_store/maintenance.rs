@@ -64,6 +64,7 @@ impl RecordStore {
         if inner.folder.is_stopping.load(Ordering::SeqCst) {
             return Ok(false);
         }
+
         inner.has_work.store(false, Ordering::SeqCst);
         let worked = inner.next_step(&mut failures);
         let is_tidy = inner.remove_unused_data();
@@ -73,6 +74,7 @@ impl RecordStore {
         if matches!(worked, Ok(false)) {
             failures.clear();
         }
+
         match worked.and_then(|worked| is_tidy.map(|_| worked)) {
             Err(_) if inner.folder.is_stopping.load(Ordering::SeqCst) => Ok(false),
             result => Ok(result?),
@@ -107,6 +109,7 @@ impl RecordStore {
     pub fn rewrite(&self) -> Result<(), StoreError> {
         let inner = &self.inner;
         let tables: Vec<Table> = inner.read_state().base.redb.tables().collect();
+
         // One table's failure must not keep the other tables' deleted rows on disk.
         let mut result = Ok(());
         for table in tables {
@@ -116,16 +119,20 @@ impl RecordStore {
                 Ok(true) => {}
                 Err(error) => result = result.and(Err(error)),
             }
+
             // Keep up with merges, and free disk space. `maintain` reports errors of this work.
             let _ = inner.next_job(&mut failures);
             let _ = inner.remove_unused_data();
         }
+
         let _maintaining = lock_ignoring_poison(&inner.maintaining);
         let result = result.and(inner.remove_unused_data().map(drop));
+
         // Copying large tables along with the redb file would take too long, and too much space.
         if result.is_err() && !inner.unconverted_tables(&inner.base())?.is_empty() {
             return Ok(result?);
         }
+
         Ok(result.and(inner.rewrite_redb())?)
     }
 }
@@ -169,6 +176,7 @@ impl Inner {
         if !old.as_ref().is_ok_and(Vec::is_empty) {
             self.has_old_rows.store(true, Ordering::SeqCst);
         }
+
         let old = old?;
         self.log_conversion(!old.is_empty());
         let catalogue = &base.catalogue;
@@ -181,15 +189,18 @@ impl Inner {
             {
                 return Some((table, Job::Purge));
             }
+
             let oldest = merging::oldest_run_to_merge(runs, layout, catalogue.is_quiet(table))?;
             Some((table, Job::Merge(oldest)))
         };
+
         // The table with the most runs has the slowest reads.
         let merge = catalogue
             .tables()
             .filter(|table| !failures.contains(table))
             .filter_map(merge)
             .max_by_key(|(table, _)| catalogue.runs(*table).len());
+
         // New records are compared with those of the latest key period.
         let conversion = old
             .iter()
@@ -259,13 +270,16 @@ impl Inner {
         let Some(layout) = catalogue.layout.clone() else {
             return Ok(None);
         };
+
         let target = Target {
             folder: &self.folder,
             layout: &layout,
             table,
         };
+
         let old = catalogue.runs(table).to_vec();
         let has_old_rows = redb.has_rows(table)?;
+
         // A job can take long, and must not keep other tables' files from being removed.
         drop(catalogue);
         let new = match job {
@@ -286,6 +300,7 @@ impl Inner {
             }
             _ => return Ok(None),
         };
+
         Ok(Some(PreparedJob {
             table,
             is_conversion: matches!(job, Job::Convert),
@@ -307,6 +322,7 @@ impl Inner {
         if !is_current {
             return Ok(());
         }
+
         planted!(UnlinkBeforeCommit => self.unlink_replaced_files(&job));
         let added = &current[job.old.len()..];
         self.commit(
@@ -321,6 +337,7 @@ impl Inner {
             },
             |_| {},
         )?;
+
         // A state that is kept for repairs can hold on to the replaced segments for minutes.
         let kept: BTreeSet<_> = runs::all_segments(&job.new).map(Arc::as_ptr).collect();
         runs::all_segments(&job.old)

@@ -98,6 +98,7 @@ impl StoreView {
         let original = self.base.catalogue.runs(table).to_vec();
         let mut catalogue = Catalogue::clone(&self.base.catalogue);
         catalogue.set_runs(table, Vec::new());
+
         let mut lost = Vec::new();
         let mut older_runs = 0;
         let mut damaged = BTreeSet::new();
@@ -109,16 +110,19 @@ impl StoreView {
                     segments.push(Arc::clone(segment));
                     continue;
                 }
+
                 let remains = Remains::read(segment)?;
                 damaged.insert(segment.description.number);
                 lost.extend(remains.lost);
                 segments.extend(remains.segment);
             }
+
             catalogue.add_run(table, (!segments.is_empty()).then(|| segments.into()));
             if damaged.len() > damaged_before {
                 older_runs = catalogue.runs(table).len();
             }
         }
+
         let view = Self {
             sequence: self.sequence,
             layers: self.layers.clone(),
@@ -128,6 +132,7 @@ impl StoreView {
             },
             _store: Arc::clone(&self._store),
         };
+
         Ok(Salvage {
             table,
             view,
@@ -183,9 +188,11 @@ impl RecordStore {
         let table = salvage.table;
         let _maintaining = lock_ignoring_poison(&inner.maintaining);
         let _committing = lock_ignoring_poison(&inner.committing);
+
         // Background work has stopped, so nothing else removes the files of a failed attempt.
         inner.check_writable()?;
         inner.folder.remove(&inner.folder.unclaimed_numbers())?;
+
         let before = inner.catalogue();
         let current = before.runs(table);
         let mut pairs = current.iter().zip(&salvage.original);
@@ -196,6 +203,7 @@ impl RecordStore {
             let text = format!("table {table} has changed during its repair");
             return Err(StoreFault::Failed(text));
         };
+
         let is_remains = |segment: &Segment| salvage.damaged.contains(&segment.description.number);
         let mut runs = Vec::new();
         let salvaged = salvage.view.base.catalogue.runs(table);
@@ -203,12 +211,15 @@ impl RecordStore {
         for run in older {
             runs.extend(copy_remains(target, run, is_remains)?);
         }
+
         let mut writer = RunWriter::for_background_work(target, true);
         for (key, value) in corrections {
             writer.push((key, value.as_deref()))?;
         }
+
         runs.extend(writer.finish()?);
         runs.extend_from_slice(newer);
+
         // Checkpoints have added the rows that the salvage's view has in memory.
         runs.extend_from_slice(&current[salvage.original.len()..]);
         inner.commit(

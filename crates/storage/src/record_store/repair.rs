@@ -94,18 +94,21 @@ impl Inner {
         catalogue.save(&Catalogue::default(), &writer)?;
         drop(writer);
         transaction.commit().map_err(store_error)?;
+
         let base = Base {
             redb: Arc::new(RedbSnapshot::take(&database)?),
             catalogue: Arc::new(catalogue),
         };
         let folder = &self.folder;
         folder.sync_names()?;
+
         let renamed = folder
             .disk
             .rename(&self.unfinished_path(), &folder.store_path);
         renamed.map_err(store_error)?;
         folder.sync_names()?;
         self.is_broken.store(false, Ordering::SeqCst);
+
         let mut state = self.state_mut();
         let old = std::mem::replace(&mut state.base, base);
         publish(&mut state);
@@ -113,6 +116,7 @@ impl Inner {
         lock_ignoring_poison(&self.replaced).push(Arc::clone(old.redb.database()));
         drop(old);
         self.close_replaced_files();
+
         Ok(value)
     }
 }

@@ -101,6 +101,7 @@ impl Inner {
                 let _ = disk.remove(&unfinished);
             })?;
         self.state_mut().base = base;
+
         // If this fails, a power cut could bring the old file back, so no further commit would be
         // durable.
         let synced = self.folder.sync_names();
@@ -108,6 +109,7 @@ impl Inner {
         lock_ignoring_poison(&self.replaced).push(Arc::clone(old.redb.database()));
         drop((old, committing));
         self.close_replaced_files();
+
         synced
     }
 
@@ -132,16 +134,19 @@ impl Inner {
                 copy_table(&current.redb, table, &mut writer, &mut allowance)?;
                 continue;
             }
+
             let mut rows = writer.open(table)?;
             for key in &changes.keys {
                 rows.apply((key, current.redb.get(table, key)?.as_deref()))?;
             }
         }
+
         let mut catalogue = Catalogue::clone(&current.catalogue);
         catalogue.is_bloated = false;
         catalogue.save(&Catalogue::default(), &writer)?;
         drop(writer);
         transaction.commit().map_err(store_error)?;
+
         Ok(Base {
             redb: Arc::new(RedbSnapshot::take(copy)?),
             catalogue: Arc::new(catalogue),

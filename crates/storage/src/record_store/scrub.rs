@@ -51,13 +51,16 @@ impl Scrub {
                 let fault = damaged(&folder.store_path, "the file is missing");
                 return base.damage().note_total(Err(fault));
             }
+
             let step = base.damage().note_total(base.redb.database().scrub(page))?;
             self.next_page = step.map(|(_, next)| next);
             return Ok(Some(step.map_or(0, |(bytes, _)| bytes)));
         }
+
         let Some(number) = self.segments.pop() else {
             return Ok(None);
         };
+
         let mut segments = base.catalogue.segments();
         let segment = segments.find(|segment| segment.description.number == number);
         let (Some(segment), Some(layout)) = (segment, &base.catalogue.layout) else {
@@ -65,6 +68,7 @@ impl Scrub {
             return Ok(Some(0));
         };
         segment.scrub(layout)?;
+
         Ok(Some(segment.description.length()))
     }
 }

@@ -261,6 +261,7 @@ impl World {
             Step::OpenView => self.views.push((self.store.read(), self.model.clone())),
             Step::CloseViews => self.views.clear(),
         }
+
         Ok(())
     }
 
@@ -306,6 +307,7 @@ impl World {
             }
             file.check(&self.disk, &path(file))?;
         }
+
         // These changes are not durable, and must be gone afterwards.
         let changes = self.random_changes(5, 5);
         self.store.write(|rows| apply(rows, &changes))?;
@@ -335,16 +337,20 @@ impl World {
             1 => self.disk.crash_torn(),
             _ => self.disk.kill_process(),
         }
+
         self.views.clear();
+
         // A vault removes these files when it starts.
         for path in self.disk.paths() {
             if path.starts_with("incoming-") || path.ends_with(super::UNFINISHED) {
                 self.disk.remove(&path).map_err(|error| error.to_string())?;
             }
         }
+
         let lost = |error: StoreError| format!("rows were lost: {error}");
         self.store = open(&self.disk, self.allows_patches).map_err(lost)?;
         self.model = copy_rows(&self.store.read()).map_err(lost)?;
+
         let Some(index) = self.possible.iter().position(|rows| *rows == self.model) else {
             return Err("rows were lost: the state is that of no recent checkpoint".to_owned());
         };
@@ -371,9 +377,11 @@ impl World {
         for step in [Step::CloseViews, Step::Rewrite] {
             self.take_step(step, false)?;
         }
+
         if self.store.file_bytes().ok() != Some(self.disk.bytes()) {
             return Err("the store's size is not that of its files".to_owned());
         }
+
         let is_live = |row: &u32| {
             let (table, key) = table_and_key(*row);
             self.model.get(table, &key).is_ok_and(|row| row.is_some())
@@ -390,10 +398,12 @@ impl World {
                     numbers.insert(row);
                 }
             }
+
             if numbers != live {
                 return Err("rows were lost: the files lack some".to_owned());
             }
         }
+
         Ok(())
     }
 }
@@ -419,6 +429,7 @@ fn matches_model(view: &StoreView, model: &MemoryStore, rows: &[u32]) -> Result<
             == model.scan(table, ALL_KEYS, usize::MAX)?
             && view.last(table)? == model.last(table)?;
     }
+
     for row in rows {
         let (table, key) = table_and_key(*row);
         let keys = (Bound::Excluded(&key[..]), Bound::Unbounded);
@@ -427,6 +438,7 @@ fn matches_model(view: &StoreView, model: &MemoryStore, rows: &[u32]) -> Result<
                 == model.scan_prefix(table, &key[..16], 3)?
             && view.scan(table, keys, 3)? == model.scan(table, keys, 3)?;
     }
+
     Ok(is_like)
 }
 
@@ -438,6 +450,7 @@ fn run_random_history(seed: u64) -> Result<(), Violation> {
         Operation::SyncDirectory,
         Operation::Name,
     ];
+
     let mut world = World::new(seed);
     let converts_at = world.random.random_range(0..12);
     let mut may_fail = false;
@@ -445,6 +458,7 @@ fn run_random_history(seed: u64) -> Result<(), Violation> {
         if number >= converts_at && !world.store.uses_files() {
             world.take_step(Step::UseFiles, may_fail)?;
         }
+
         let step = world.random_step();
         let fate = world.random.random_range(0..20);
         if fate < 3 {
@@ -456,15 +470,18 @@ fn run_random_history(seed: u64) -> Result<(), Violation> {
             let nth = world.random.random_range(1..8);
             world.disk.fail_nth(operation, nth, ErrorKind::Other);
         }
+
         may_fail |= fate <= 3;
         world.take_step(step, may_fail)?;
         if fate == 4 || world.disk.has_no_power() {
             world.restart()?;
             may_fail = false;
         }
+
         world.disk.keep_power();
         world.check_reads()?;
     }
+
     world.restart()?;
     world.check_erased()?;
     world.check_reads()

@@ -132,6 +132,7 @@ impl RecordStore {
         if let Some(damage) = self.damage() {
             return Err(StoreFault::Damaged(damage).into());
         }
+
         let Base { redb, catalogue } = self.inner.base();
         let mut files = Vec::new();
         let mut segments = BTreeMap::new();
@@ -147,6 +148,7 @@ impl RecordStore {
                 description,
             });
         }
+
         let layout = catalogue.layout.clone();
         let catalogue = Arc::default();
         Ok(PinnedStore {
@@ -184,6 +186,7 @@ impl RecordStore {
         if files.layout.is_none() && !files.files.is_empty() {
             return Err(StoreError("a list of segment files has no layout".to_owned()).into());
         }
+
         let received: Result<Vec<_>, StoreFault> = files
             .files
             .iter()
@@ -193,6 +196,7 @@ impl RecordStore {
                 Ok((file.table, file.run, Arc::new(segment)))
             })
             .collect();
+
         let _committing = lock_ignoring_poison(&inner.committing);
         let _writing = lock_ignoring_poison(&inner.writing);
         let change =
@@ -201,20 +205,25 @@ impl RecordStore {
                 let layout = catalogue.layout.take().or_else(|| files.layout.clone());
                 let empty = Catalogue::empty(layout);
                 *catalogue = empty.clone();
+
                 // The redb file's unused pages have the rows from before.
                 catalogue.is_bloated = catalogue.layout.is_some();
                 for table in redb.tables() {
                     redb.drop_table(table)?;
                 }
+
                 let value = inner.load_rows(&empty, redb, catalogue, |put| {
                     rows(put).map_err(CallerError)
                 })?;
                 catalogue.add_entries(&received);
+
                 for table in catalogue.tables() {
                     redb.open(table)?;
                 }
+
                 Ok(value)
             };
+
         let publish = |state: &mut State| {
             state.active = SharedLayer::default();
             state.frozen = None;
@@ -225,6 +234,7 @@ impl RecordStore {
         } else {
             inner.commit(change, publish)
         };
+
         // After a failure, the files that were written or received must be removed.
         let has_files = inner.folder.file_count() > 0;
         inner.has_work.fetch_or(has_files, Ordering::SeqCst);
@@ -263,6 +273,7 @@ impl Inner {
             }
             Ok(())
         };
+
         let mut current: Option<(Table, LoadTarget<'_, '_>)> = None;
         let mut last_key: Vec<u8> = Vec::new();
         let value = rows(&mut |table: Table, key: &[u8], value: &[u8]| {
@@ -275,6 +286,7 @@ impl Inner {
                 };
                 current = Some((table, loading));
             }
+
             key.clone_into(&mut last_key);
             match &mut current {
                 Some((_, LoadTarget::Small(small))) => Ok(small.apply((key, Some(value)))?),
@@ -283,6 +295,7 @@ impl Inner {
             }
         })?;
         end(current)?;
+
         Ok(value)
     }
 }

@@ -81,6 +81,7 @@ impl Catalogue {
                 entries.push((table, run, Arc::new(segment)));
             }
         }
+
         catalogue.add_entries(&entries);
         Ok(catalogue)
     }
@@ -90,6 +91,7 @@ impl Catalogue {
         let Some(layout) = &self.layout else {
             return Ok(());
         };
+
         let mut rows = redb.open_catalogue()?;
         if self.layout != before.layout {
             let value = codec::encode_file(layout).map_err(store_error)?;
@@ -98,6 +100,7 @@ impl Catalogue {
         if self.is_bloated != before.is_bloated {
             rows.apply((BLOATED_KEY, self.is_bloated.then_some(&[][..])))?;
         }
+
         let mut has_patches = false;
         let tables: BTreeSet<Table> = self.tables().chain(before.tables()).collect();
         for table in tables {
@@ -110,6 +113,7 @@ impl Catalogue {
                     rows.apply((&key(table, run, segment), None))?;
                 }
             }
+
             for (run, segments) in new.iter().enumerate().skip(same) {
                 for (index, segment) in segments.iter().enumerate() {
                     has_patches |= segment.description.patched.is_some();
@@ -119,9 +123,11 @@ impl Catalogue {
                 }
             }
         }
+
         if has_patches {
             redb.mark_patches()?;
         }
+
         Ok(())
     }
 

@@ -99,6 +99,7 @@ impl SegmentCursor {
             } else {
                 0
             };
+
             let mut end = extent.end();
             for next in &pages[page + 1..] {
                 if next.start() != end || next.end() - extent.start() > read_ahead {
@@ -106,6 +107,7 @@ impl SegmentCursor {
                 }
                 end = next.end();
             }
+
             self.buffer.resize((end - extent.start()) as usize, 0);
             self.buffer_offset = extent.start();
             let file = &self.opened.file;
@@ -113,11 +115,13 @@ impl SegmentCursor {
                 .map_err(read_error("reading", &self.opened.path))
                 .map_err(|fault| self.opened.suspicion.note(fault))?;
         }
+
         let start = (extent.start() - self.buffer_offset) as usize;
         let end = start + extent.length as usize;
         if start == end || crc32c::crc32c(&self.buffer[start..end]) != extent.checksum {
             return Err(self.damaged(extent));
         }
+
         self.decoder.begin_page(start, end);
         self.page = page;
         self.rows_read = 0;

@@ -102,6 +102,7 @@ impl Folder {
                 names.claims.insert(number, Weak::new());
             }
         }
+
         let limit = getrlimit(Resource::Nofile).current.unwrap_or(u64::MAX);
         let share = usize::try_from(limit / FILE_LIMIT_SHARE).unwrap_or(usize::MAX);
         Ok(Self {
@@ -155,6 +156,7 @@ impl Folder {
         if numbers.is_empty() {
             return Ok(());
         }
+
         for number in numbers {
             let path = self.path(*number);
             if let Err(error) = self.disk.remove(&path)
@@ -163,11 +165,13 @@ impl Folder {
                 return Err(io_error("removing", &path)(error));
             }
         }
+
         self.sync_names()?;
         let mut names = lock_ignoring_poison(&self.names);
         for number in numbers {
             names.claims.remove(number);
         }
+
         Ok(())
     }
 

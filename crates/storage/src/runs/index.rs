@@ -118,6 +118,7 @@ impl Index {
         let mut index = Self::default();
         index.pages.reserve_exact(pages.min(bytes.len()));
         index.key_places.reserve_exact(pages.min(bytes.len()));
+
         let mut start = 0;
         for _ in 0..pages {
             index.pages.push(Extent::read(&mut bytes)?);
@@ -125,9 +126,11 @@ impl Index {
             index.key_places.push((start, end));
             start = end;
         }
+
         for _ in 0..retired {
             index.retired.push(Extent::read(&mut bytes)?);
         }
+
         index.keys = bytes.to_vec();
         (pages > 0 && start as usize == bytes.len()).then_some(index)
     }

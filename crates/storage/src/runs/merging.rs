@@ -58,6 +58,7 @@ pub(crate) fn merge(
             writer.add_existing_segment(Arc::clone(only))?;
             continue;
         }
+
         let of_run = |run: usize| -> Run {
             let own_segments = cluster.iter().filter(|(from, _)| *from == run);
             own_segments
@@ -67,6 +68,7 @@ pub(crate) fn merge(
         let parts: Vec<Run> = (0..runs.len()).map(of_run).collect();
         writer.push_all(Merge::new(row_sources(&parts, ALL_KEYS)?))?;
     }
+
     writer.finish()
 }
 
@@ -81,6 +83,7 @@ fn overlapping_groups(runs: &[Run]) -> Vec<OverlappingSegments<'_>> {
         .flat_map(|(run_index, run)| run.iter().map(move |segment| (run_index, segment)))
         .collect();
     segments.sort_by(|first, other| first.1.first_key().cmp(other.1.first_key()));
+
     let mut clusters: Vec<OverlappingSegments<'_>> = Vec::new();
     let mut greatest: &[u8] = &[];
     for (run, segment) in segments {
@@ -90,5 +93,6 @@ fn overlapping_groups(runs: &[Run]) -> Vec<OverlappingSegments<'_>> {
         }
         greatest = greatest.max(segment.last_key());
     }
+
     clusters
 }

@@ -53,11 +53,13 @@ pub(crate) fn get(runs: &[Run], key: &[u8]) -> Result<LookupResult, StoreFault> 
     if runs.is_empty() {
         return Ok(None);
     }
+
     let hash = KeyHash::from_key(key);
     for runs in runs.rchunks(PROBED_TOGETHER) {
         let mut candidates: [Option<&Segment>; PROBED_TOGETHER] =
             std::array::from_fn(|index| segment_for_key(runs.get(index)?, key));
         Segment::retain_possible_matches(&mut candidates, hash);
+
         for segment in candidates.into_iter().rev().flatten() {
             if segment.may_have(hash)?
                 && let Some(row) = segment.get(key)?
@@ -66,6 +68,7 @@ pub(crate) fn get(runs: &[Run], key: &[u8]) -> Result<LookupResult, StoreFault> 
             }
         }
     }
+
     Ok(None)
 }
 
@@ -79,9 +82,11 @@ pub(crate) fn get_many(
     if runs.is_empty() {
         return Ok(());
     }
+
     let mut wanted: Vec<(&[u8], usize)> = keys.iter().copied().zip(0..).collect();
     wanted.retain(|(_, index)| results[*index].is_none());
     wanted.sort_unstable_by(|first, other| compare(first.0, other.0));
+
     let hashes: Vec<KeyHash> = wanted
         .iter()
         .map(|(key, _)| KeyHash::from_key(key))
@@ -93,6 +98,7 @@ pub(crate) fn get_many(
                 start += 1;
                 continue;
             };
+
             let count = wanted[start..]
                 .partition_point(|(key, _)| compare(key, segment.last_key()).is_le());
             for candidate in segment.possible_matches(&hashes[start..start + count])? {
@@ -101,9 +107,11 @@ pub(crate) fn get_many(
                     results[index] = segment.get(key)?;
                 }
             }
+
             start += count;
         }
     }
+
     Ok(())
 }
 

@@ -86,12 +86,14 @@ impl Decoder {
             shared = *rest.split_off_first()?;
             self.shape = (read_varint(&mut rest)?, read_varint(&mut rest)?);
         }
+
         let shared = usize::from(shared);
         let (suffix, rest) = rest.split_at_checked(self.shape.0.checked_sub(shared)?)?;
         let left = rest.len().checked_sub(self.shape.1.saturating_sub(1))?;
         if shared > self.key.len() {
             return None;
         }
+
         self.key.truncate(shared);
         self.key.extend_from_slice(suffix);
         self.at = self.end - left;

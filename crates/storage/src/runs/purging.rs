@@ -37,6 +37,7 @@ pub(crate) fn purge_deleted_rows(target: Target<'_>, runs: &[Run]) -> Result<Vec
     if is_merge_cheaper(target, runs) {
         return Ok(Vec::from_iter(merge(target, runs, false)?));
     }
+
     let marked: Vec<Vec<Arc<Segment>>> = runs.iter().map(with_deletions).collect();
     let mut allowance = Allowance::new(target.folder);
     let mut purged = Vec::new();
@@ -46,6 +47,7 @@ pub(crate) fn purge_deleted_rows(target: Target<'_>, runs: &[Run]) -> Result<Vec
         for segments in &marked[index..] {
             sources.push(Box::new(Deletions::new(segments)?));
         }
+
         let mut deleted = Merge::new(sources);
         let mut writer = RunWriter::for_background_work(target, false);
         for segment in run.iter() {
@@ -54,11 +56,13 @@ pub(crate) fn purge_deleted_rows(target: Target<'_>, runs: &[Run]) -> Result<Vec
                 writer.add_existing_segment(Arc::clone(segment))?;
                 continue;
             }
+
             let opened = segment.open()?;
             let old = &segment.description;
             let pages = hits.keys().map(|page| opened.index.pages[*page].length);
             let replaced: u64 = pages.chain([old.index.length]).map(u64::from).sum();
             allowance.spend(replaced as usize)?;
+
             if (u64::from(old.dead_bytes) + replaced) * DEAD_ONE_IN <= old.length()
                 && hits.len() < opened.index.pages.len()
             {
@@ -69,8 +73,10 @@ pub(crate) fn purge_deleted_rows(target: Target<'_>, runs: &[Run]) -> Result<Vec
                 copy_without(opened, &hits, &mut writer)?;
             }
         }
+
         purged.extend(writer.finish()?);
     }
+
     Ok(purged)
 }
 
@@ -143,8 +149,10 @@ fn find(segment: &Segment, deleted: &mut Merge<'_>) -> Result<Hits, StoreFault> 
                 hits.entry(page).or_default().push(row);
             }
         }
+
         deleted.advance()?;
     }
+
     Ok(hits)
 }
 
@@ -209,15 +217,18 @@ fn append_version_without_hits(
         } else {
             writer.index.push(*extent, opened.index.first_key(page));
         }
+
         if writer.index.pages.len() > pages_before {
             last_page = page;
         }
     }
+
     let mut last = Vec::new();
     for_each_surviving_row(opened, last_page, hits, |(key, _)| {
         key.clone_into(&mut last);
         Ok(())
     })?;
+
     let base = old.patched.map_or(old.index, |index| index.base);
     if target.folder.allows_patches.load(Ordering::Relaxed)
         && Patch::suffices(base, &opened.index, &writer.index)
@@ -228,10 +239,12 @@ fn append_version_without_hits(
         retired.push(base);
         planted!(ForgottenBase => retired.retain(|part| old.patched.is_none() || *part != base));
     }
+
     let dead_bytes = old.dead_bytes + retired.iter().map(|extent| extent.length).sum::<u32>();
     if segment.must_zero() {
         retired.extend_from_slice(&opened.index.retired);
     }
+
     writer.index.retired = retired;
     let removed: usize = hits.values().map(Vec::len).sum();
     writer.finish(target.folder, |written| Description {

@@ -54,13 +54,16 @@ impl LostPart {
             {
                 encoder.push(&mut page, row);
             }
+
             let extent = Extent::of(offset, &page);
             if !self.is_whole_file {
                 return (extent.checksum, extent.length) == (self.checksum, self.length);
             }
+
             index.push(extent, first_key);
             offset = offset.wrapping_add(extent.length);
         }
+
         let length = offset.wrapping_sub(HEADER_BYTES as u32);
         self.is_whole_file
             && (crc32c::crc32c(&index.to_bytes()), length) == (self.checksum, self.length)
@@ -88,6 +91,7 @@ impl Remains {
             }
             opened => opened?,
         };
+
         opened.file.drop_cached_pages();
         let pages = &opened.index.pages;
         let mut index = Index::default();
@@ -109,6 +113,7 @@ impl Remains {
                 Err(error) => return Err(error),
             }
         }
+
         let segment = (!index.pages.is_empty()).then(|| with_pages(segment, &opened, index));
         Ok(Self {
             segment: segment.transpose()?,
@@ -128,6 +133,7 @@ fn with_pages(
         first: index.first_key(0).to_vec(),
         ..segment.description.clone()
     };
+
     let opened = Arc::new(OpenSegment {
         file: Arc::clone(&opened.file),
         path: opened.path.clone(),
@@ -135,10 +141,12 @@ fn with_pages(
         suspicion: opened.suspicion.clone(),
     });
     let mut cursor = SegmentCursor::at_page(Arc::clone(&opened), opened.index.pages.len() - 1)?;
+
     while let Some((key, _)) = cursor.row() {
         key.clone_into(&mut description.last);
         cursor.advance()?;
     }
+
     Ok(Arc::new(segment.with_open_file(description, opened)))
 }
 

@@ -254,6 +254,7 @@ impl Segment {
         let Some(extent) = self.description.filter else {
             return Ok(None);
         };
+
         let earlier = self.lookups.fetch_add(lookups, Ordering::Relaxed);
         if let Some(filter) = &*self.filter.read().unwrap_or_else(PoisonError::into_inner) {
             return Ok(Some(question(filter)));
@@ -261,6 +262,7 @@ impl Segment {
         if !self.is_filter_worthwhile(earlier.saturating_add(lookups)) {
             return Ok(None);
         }
+
         let opened = self.open()?;
         let filter = read(&*opened.file, &opened.path, extent)
             .and_then(|bytes| {
@@ -269,6 +271,7 @@ impl Segment {
             .map_err(|fault| self.suspicion.note(fault))?;
         let answer = question(&filter);
         self.set_filter(Some(filter));
+
         Ok(Some(answer))
     }
 
@@ -347,6 +350,7 @@ impl Segment {
                 .map_err(io_error("truncating", &path))?;
             self.must_trim.store(false, Ordering::Release);
         }
+
         if self.must_zero() && Arc::strong_count(&self.claim) == 1 {
             let opened = self.open()?;
             let zero = |extent: &Extent| {
@@ -359,6 +363,7 @@ impl Segment {
                 .map_err(io_error("erasing rows from", &opened.path))?;
             self.must_zero.store(false, Ordering::Release);
         }
+
         Ok(!self.must_zero())
     }
 
@@ -391,6 +396,7 @@ impl Segment {
         if bytes.is_empty() {
             return Ok(bytes);
         }
+
         let opened = self.open()?;
         let end = offset + bytes.len() as u64;
         let place = |position: u64| (position.clamp(offset, end) - offset) as usize;
@@ -403,6 +409,7 @@ impl Segment {
             let start = offset.saturating_sub(index.start()) as usize;
             tail.copy_from_slice(&opened.index.to_bytes()[start..start + tail.len()]);
         }
+
         let mut used = opened.pages_and_filter(&self.description);
         used.sort_unstable_by_key(|extent| extent.offset);
         let mut unused_from = HEADER_BYTES as u64;
@@ -412,6 +419,7 @@ impl Segment {
             }
             unused_from = extent.end();
         }
+
         Ok(bytes)
     }
 }
@@ -501,13 +509,16 @@ fn read_owner(disk: &dyn Disk, path: &str) -> Result<Option<u32>, StoreFault> {
     if file.length().map_err(read_error("reading", path))? == 0 {
         return Ok(None);
     }
+
     let mut header = [0; HEADER_BYTES];
     file.read_at(0, &mut header)
         .map_err(read_error("reading", path))?;
+
     let [.., v0, v1, v2, v3, o0, o1, o2, o3] = header;
     if !header.starts_with(MAGIC) {
         return Err(StoreFault::Failed(format!("{path} is not a segment file")));
     }
+
     match u32::from_le_bytes([v0, v1, v2, v3]) {
         VERSION => Ok(Some(u32::from_le_bytes([o0, o1, o2, o3]))),
         version => Err(StoreFault::Failed(format!(

@@ -122,19 +122,23 @@ impl SegmentWriter {
             self.encoder.begin_page();
             row.0.clone_into(&mut self.page_key);
         }
+
         self.encoder.push(&mut self.buffer, row);
         self.rows += 1;
         self.deletions += u32::from(row.1.is_none());
+
         if let Some(hashes) = &mut self.hashes {
             let hash = KeyHash::from_key(row.0);
             if hashes.last() != Some(&hash) {
                 hashes.push(hash);
             }
         }
+
         let is_full = |start: usize| self.buffer.len() - start >= self.page_bytes;
         if self.page_start.is_some_and(is_full) {
             self.end_page()?;
         }
+
         Ok(())
     }
 
@@ -207,9 +211,11 @@ impl SegmentWriter {
             .map(|keys| Filter::from_hashes(&keys).to_bytes())
             .map(|bytes| self.add(&bytes))
             .transpose()?;
+
         let (index, patched) = self.add_index()?;
         self.write()?;
         self.sync()?;
+
         let description = amend(Description {
             number: self.claim.0,
             index,

@@ -149,6 +149,7 @@ impl DurableRecords {
                 dropped.extend(std::mem::replace(&mut group.entries, kept).into_values());
             }
         }
+
         let has_dropped = !dropped.is_empty();
         self.release_all(dropped);
         has_dropped

@@ -114,6 +114,7 @@ impl EndMark {
             Err(error) if error.kind() == io::ErrorKind::NotFound => disk.create(&path),
             opened => opened,
         };
+
         let file = file.map_err(failed)?;
         let boot = disk.boot_id();
         let state = match Mark::read(&*file) {
@@ -125,6 +126,7 @@ impl EndMark {
         if state == LogEnd::Lost {
             tracing::error!("alarm: the write-ahead log has lost writes that were synced");
         }
+
         let mark = Mark {
             synced: end,
             boot: boot.unwrap_or(0),
@@ -135,6 +137,7 @@ impl EndMark {
             .and_then(|()| file.sync_data())
             .and_then(|()| disk.sync_directory(directory))
             .map_err(failed)?;
+
         let mark = Mutex::new(mark);
         Ok(Self { path, file, mark })
     }

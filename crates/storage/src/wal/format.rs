@@ -218,6 +218,7 @@ mod tests {
         let mut record = Vec::new();
         encode_record(&mut record, GroupId(7), Kind::Purge, 300, b"marker");
         assert!(decode_record(&record).is_some());
+
         let header = encode_header(NodeId(5), 9).to_vec();
         assert!(decode_header(&header).is_some());
         for bit in 0..record.len() * 8 {
@@ -225,11 +226,13 @@ mod tests {
             damaged[bit / 8] ^= 1 << (bit % 8);
             assert!(decode_record(&damaged).is_none(), "bit {bit}");
         }
+
         for bit in 0..header.len() * 8 {
             let mut damaged = header.clone();
             damaged[bit / 8] ^= 1 << (bit % 8);
             assert!(decode_header(&damaged).is_none(), "bit {bit}");
         }
+
         assert!(decode_record(&[0; 64]).is_none(), "zeros are no record");
     }
 }

@@ -32,6 +32,7 @@ pub fn inspect_entries<'a>(
         groups: BTreeMap::new(),
         foreign_bytes: 0,
     };
+
     let mut offset = HEADER_BYTES;
     while offset < bytes.len() {
         // Check the kind byte first, which avoids nearly all checksum computations.
@@ -39,11 +40,13 @@ pub fn inspect_entries<'a>(
             Some(1..=9) => format::decode_record(&bytes[offset..]),
             _ => None,
         };
+
         let Some(record) = record else {
             contents.foreign_bytes += u64::from(bytes[offset] != 0);
             offset += 1;
             continue;
         };
+
         // A group's removal record contains none of its data. The markers for the start of a batch
         // and for the oldest needed segment belong to no group.
         if !matches!(record.kind, Kind::Remove | Kind::Batch | Kind::Floor) {
@@ -52,8 +55,10 @@ pub fn inspect_entries<'a>(
         if matches!(record.kind, Kind::Entry | Kind::Moved) {
             entry(record.group, record.payload);
         }
+
         offset += record.length();
     }
+
     Some(contents)
 }
 
@@ -70,6 +75,7 @@ mod tests {
         bytes.extend(*b"torn");
         bytes.extend([0; 40]);
         format::encode_record(&mut bytes, GroupId(7), Kind::Moved, 5, b"planted");
+
         let mut entries = Vec::new();
         let contents = inspect_entries(&bytes, |group, payload| entries.push((group, payload)))
             .expect("a segment");

@@ -73,10 +73,12 @@ pub(super) fn recover(disk: &dyn Disk, options: &WalOptions) -> Result<Recovered
     let directory = &options.directory;
     disk.create_directory(directory)
         .map_err(|error| WalError::io("creating the directory", directory, error))?;
+
     // Sync the directory first. If an earlier sync failed, a file name could be visible now and
     // still be lost later.
     disk.sync_directory(directory)
         .map_err(|error| WalError::io("syncing the directory", directory, error))?;
+
     let sequences = segment_sequences(disk, options)?;
     let mut recovery = Recovery {
         disk,
@@ -87,6 +89,7 @@ pub(super) fn recover(disk: &dyn Disk, options: &WalOptions) -> Result<Recovered
         let is_last = position + 1 == sequences.len();
         recovery.read_segment(*sequence, is_last)?;
     }
+
     let recovered = recovery.recovered;
     check_nothing_missing(options, &recovered)?;
     Ok(recovered)
@@ -131,6 +134,7 @@ fn check_nothing_missing(options: &WalOptions, recovered: &RecoveredLog) -> Resu
         let file = segment_path(&options.directory, floor);
         return Err(WalError::MissingSegment { file });
     }
+
     match recovered
         .durable
         .groups
@@ -165,6 +169,7 @@ impl Recovery<'_> {
             // only after the header is synced.
             return self.remove_unfinished(&path);
         }
+
         check_header(self.options, &path, sequence, &bytes)?;
         let scanned = self.apply_records(&path, sequence, &bytes)?;
         let is_reserve = is_last && bytes[scanned.end..].iter().all(|byte| *byte == 0);
@@ -175,6 +180,7 @@ impl Recovery<'_> {
             if tail_is_damaged(&bytes, scanned.end, self.recovered.last_batch) {
                 return Err(damage_error(&path, scanned.end, Damage::FollowedByRecords));
             }
+
             tracing::warn!(
                 file = path,
                 offset = scanned.end,
@@ -182,10 +188,12 @@ impl Recovery<'_> {
                 "removed a torn write from the end of the log"
             );
         }
+
         if is_last {
             make_durable(&*file, &bytes[..scanned.end], scanned.last_batch_at)
                 .map_err(|error| WalError::io("rewriting the last batch of", &path, error))?;
         }
+
         let segment = Segment {
             file: Arc::from(file),
             length: scanned.end as u64,
@@ -224,9 +232,11 @@ impl Recovery<'_> {
             } else if scanned.last_batch_at.is_none() {
                 return Err(damage_error(path, scanned.end, Damage::Batch));
             }
+
             recovered.apply(&record, sequence, scanned.end);
             scanned.end += record.length();
         }
+
         Ok(scanned)
     }
 }
@@ -246,6 +256,7 @@ pub(super) fn check_header(
             supported: format::VERSION,
         });
     }
+
     if header.node != options.node {
         return Err(WalError::WrongNode {
             file: path.to_owned(),
@@ -253,9 +264,11 @@ pub(super) fn check_header(
             found: header.node,
         });
     }
+
     if header.sequence != sequence {
         return Err(damage_error(path, 0, Damage::Sequence));
     }
+
     Ok(())
 }
 
@@ -298,12 +311,15 @@ fn tail_is_damaged(bytes: &[u8], bad: usize, last_batch: u64) -> bool {
         let Some(record) = format::decode_record(&bytes[offset..]) else {
             continue;
         };
+
         let is_mark = record.kind == Kind::Batch && record.group == GroupId(0);
         if is_mark && record.index > last_batch {
             return true;
         }
+
         first_follower.get_or_insert(offset);
     }
+
     first_follower.is_some_and(|follower| !has_unwritten_sector(bytes, bad, follower))
 }
 

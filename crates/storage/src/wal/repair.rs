@@ -47,27 +47,32 @@ impl Wal {
         let Some(file) = find() else { return Ok(0) };
         let path = segment_path(&self.owner.directory, sequence);
         let failed = |error| WalError::io("reading", &path, error);
+
         // The open file stays readable after its name is gone.
         if !self.owner.disk.exists(&path).map_err(failed)? && find().is_some() {
             return Err(WalError::MissingSegment { file: path });
         }
+
         let (newest, synced_bytes) = self.owner.end_mark.synced();
         let end = match sequence.cmp(&newest) {
             Ordering::Less => file.length().map_err(failed)?,
             Ordering::Equal => synced_bytes,
             Ordering::Greater => HEADER_BYTES as u64,
         };
+
         file.drop_cached_pages();
         let read = |offset: u64, length: u64| {
             let mut bytes = vec![0; length.min(end - offset) as usize];
             file.read_at(offset, &mut bytes).map_err(failed)?;
             Ok::<_, WalError>(bytes)
         };
+
         let damaged = |offset, reason| WalError::Damaged {
             file: path.clone(),
             offset,
             reason,
         };
+
         let mut offset = HEADER_BYTES as u64;
         format::decode_header(&read(0, offset)?).ok_or_else(|| damaged(0, Damage::Header))?;
         let mut length = SCRUB_BYTES;
@@ -79,6 +84,7 @@ impl Wal {
                 sound => (offset, length) = (offset + sound as u64, SCRUB_BYTES),
             }
         }
+
         Ok(end)
     }
 }
@@ -122,10 +128,12 @@ mod tests {
             index,
             payload: vec![7; length].into(),
         });
+
         let (sender, written) = std::sync::mpsc::channel();
         let on_done = Box::new(move |result| sender.send(result).expect("awaited"));
         wal.group(GroupId(1)).append(records.collect(), on_done);
         written.recv().expect("answered").expect("written");
+
         let end = wal.scrub(1).expect("sound");
         assert!(end > 3_900_000);
         for offset in [3, 1_100_000, 3_800_000, end - 1] {

@@ -83,6 +83,7 @@ pub(super) fn salvage(disk: &dyn Disk, options: &WalOptions) -> Result<Recovered
         .and_then(|marker| marker.sync_data())
         .and_then(|()| disk.sync_directory(directory))
         .map_err(failed)?;
+
     let sequences = list_segments(disk, options)?;
     let mut log = RecoveredLog::default();
     let mut losses = Losses::default();
@@ -94,6 +95,7 @@ pub(super) fn salvage(disk: &dyn Disk, options: &WalOptions) -> Result<Recovered
             Err(error) if !error.is_damage() => return Err(error),
             _ => {}
         }
+
         let end = apply_sound_records(&mut log, &mut losses, *sequence, &*file, &mut bytes);
         let length = end.map_err(failed)?.min(bytes.len()) as u64;
         if sequences.last() == Some(sequence) {
@@ -102,10 +104,12 @@ pub(super) fn salvage(disk: &dyn Disk, options: &WalOptions) -> Result<Recovered
         } else {
             losses.has_unknown |= length < bytes.len() as u64;
         }
+
         file.sync_data().map_err(failed)?;
         let file = Arc::from(file);
         log.segments.insert(*sequence, Segment { file, length });
     }
+
     let floor = log.durable.floor.max(1);
     losses.has_unknown |= sequences.first().is_none_or(|oldest| *oldest > floor);
     let unfinished = format!("{directory}/{SETTING_ASIDE}");
@@ -113,6 +117,7 @@ pub(super) fn salvage(disk: &dyn Disk, options: &WalOptions) -> Result<Recovered
         losses.has_unknown = true;
         disk.remove(&unfinished).map_err(failed)?;
     }
+
     losses.has_unknown |= log.durable.limit_gaps(MISSING_ENTRIES);
     log.has_lost_end = losses.may_include_an_end(&log);
     log.durable.removed.insert(NO_GROUP);
@@ -144,6 +149,7 @@ fn apply_sound_records(
             break;
         }
     }
+
     Ok(offset)
 }
 
@@ -169,6 +175,7 @@ fn apply(
         }
         _ => {}
     }
+
     log.apply(record, sequence, offset);
 }
 
@@ -231,6 +238,7 @@ impl GroupLog {
                 log.slots.push_front(Slot::default());
                 log.first = index;
             }
+
             let expected = log.first;
             let slot = log.slot_mut(index).ok_or(WalError::NotConsecutive {
                 group,
@@ -243,6 +251,7 @@ impl GroupLog {
                 payload: Some(payload.clone()),
                 location: None,
             };
+
             let mut record = PendingRecord::new(group, Kind::Moved, index, payload);
             record.serial = state.next_serial;
             state.next_serial += 1;

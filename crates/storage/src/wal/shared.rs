@@ -206,6 +206,7 @@ impl SharedState {
             segments,
             ..State::default()
         };
+
         Self {
             state: Mutex::new(state),
             work: Condvar::new(),
@@ -230,6 +231,7 @@ impl SharedState {
         change: impl FnOnce(&mut State) -> Result<Vec<PendingRecord>, WalError>,
     ) {
         let mut state = self.lock();
+
         // A callback may submit from the writer thread, which must not wait for itself.
         let is_writer = self.writer.get() == Some(&std::thread::current().id());
         while state.queued_bytes > MAXIMUM_QUEUED_BYTES && state.check_open().is_ok() && !is_writer
@@ -239,6 +241,7 @@ impl SharedState {
                 .wait(state)
                 .unwrap_or_else(PoisonError::into_inner);
         }
+
         let records = state.check_open().and_then(|()| {
             let changes = change(&mut state)?;
             let riding = state.take_committed(group);
@@ -252,11 +255,13 @@ impl SharedState {
                 };
                 state.queued_bytes += command.encoded_bytes();
                 state.queue.push_back(command);
+
                 let wakes = std::mem::take(&mut state.is_writer_asleep);
                 drop(state);
                 if wakes {
                     self.work.notify_one();
                 }
+
                 self.queued.notify_one();
             }
             Err(error) => {
@@ -280,12 +285,14 @@ impl SharedState {
             if !wait {
                 return Some(Vec::new());
             }
+
             state.is_writer_asleep = true;
             state = self
                 .work
                 .wait(state)
                 .unwrap_or_else(PoisonError::into_inner);
         }
+
         let was_full = state.queued_bytes > MAXIMUM_QUEUED_BYTES;
         let mut batch = Vec::new();
         let mut bytes = 0;
@@ -295,14 +302,17 @@ impl SharedState {
             bytes += command.encoded_bytes();
             batch.push(command);
         }
+
         state.queued_bytes = state.queued_bytes.saturating_sub(bytes);
         if state.queue.is_empty() {
             batch.extend(state.take_final_commit_command());
         }
+
         drop(state);
         if was_full {
             self.space.notify_all();
         }
+
         Some(batch)
     }
 
@@ -369,6 +379,7 @@ impl State {
         else {
             return;
         };
+
         if let Some(old) = entry.moved_from {
             if slot.location == Some(old) {
                 slot.location = Some(location);
@@ -416,6 +427,7 @@ fn groups_on_disk(durable: &DurableRecords) -> BTreeMap<GroupId, Group> {
             },
             None => Slot::default(),
         });
+
         let group = Group {
             first,
             slots: slots.collect(),
@@ -431,5 +443,6 @@ fn groups_on_disk(durable: &DurableRecords) -> BTreeMap<GroupId, Group> {
         };
         groups.insert(*id, group);
     }
+
     groups
 }

@@ -110,6 +110,7 @@ impl Writer {
                     .for_each(|command| command.complete(Ok(())));
                 self.maintain(shared).map_err(|error| (error, Vec::new()))
             });
+
             match maintained {
                 Ok(more) => idle = !more,
                 Err((error, batch)) => {
@@ -120,6 +121,7 @@ impl Writer {
                 }
             }
         }
+
         // If this fails, the next start removes the zeros, as it does after a crash.
         let _ = self
             .release_reserve()
@@ -160,11 +162,13 @@ impl Writer {
                 format::record_header(record.group, record.kind, record.index, &record.payload)
             })
             .collect();
+
         let mut pieces: Vec<&[u8]> = Vec::with_capacity(1 + 2 * records.len());
         pieces.push(&mark);
         for (header, record) in headers.iter().zip(records) {
             pieces.extend([&header[..], &record.payload[..]]);
         }
+
         let batch_bytes: u64 = pieces.iter().map(|piece| piece.len() as u64).sum();
         let current = self.current_with_room(shared, batch_bytes)?;
         let path = || segment_path(&self.options.directory, current);
@@ -173,26 +177,31 @@ impl Writer {
             .get_mut(&current)
             .expect("the current segment is open");
         let start = segment.length;
+
         if batch_bytes > self.reserved && batch_bytes <= SMALL_BATCH_BYTES {
             let room = self
                 .options
                 .segment_bytes
                 .saturating_sub(start + batch_bytes);
             self.reserved = self.options.reserve_bytes.min(room);
+
             let zeros = self.reserved as usize;
             pieces.extend(std::iter::repeat_n(&ZEROS[..], zeros / ZEROS.len()));
             pieces.push(&ZEROS[..zeros % ZEROS.len()]);
         } else {
             self.reserved = self.reserved.saturating_sub(batch_bytes);
         }
+
         let io = |error| WalError::io("writing to", &path(), error);
         shared.lock().writing_since = Some(Instant::now());
         segment.file.write_pieces_at(start, &pieces).map_err(io)?;
+
         let before = Instant::now();
         segment
             .file
             .sync_data()
             .map_err(|error| WalError::io("syncing", &path(), error))?;
+
         let took = before.elapsed();
         segment.length += batch_bytes;
         self.last_batch += 1;
@@ -207,6 +216,7 @@ impl Writer {
                 offset,
                 length: u32::try_from(length).expect("payloads are limited"),
             };
+
             let group = record.group;
             let kind = record.kind;
             let index = record.index;
@@ -215,8 +225,10 @@ impl Writer {
             if matches!(kind, Kind::Entry | Kind::Moved) {
                 state.entry_is_on_disk(record, location);
             }
+
             offset += length as u64;
         }
+
         state.writing_since = None;
         state.statistics.record_sync(took);
         state.statistics.records += records.len() as u64;
@@ -291,6 +303,7 @@ impl Writer {
                 Ok(file)
             })
             .map_err(|error| WalError::io("creating", &path, error))?;
+
         let segment = Segment {
             file: Arc::from(file),
             length: HEADER_BYTES as u64,
@@ -300,6 +313,7 @@ impl Writer {
             .segments
             .insert(sequence, Arc::clone(&segment.file));
         self.segments.insert(sequence, segment);
+
         Ok(())
     }
 
@@ -315,6 +329,7 @@ impl Writer {
             .copied()
             .unwrap_or(newest)
             .min(newest);
+
         if self
             .segments
             .keys()
@@ -324,6 +339,7 @@ impl Writer {
             self.delete_below(shared, floor)?;
             return Ok(true);
         }
+
         // Copy entries out of old segments only if at least half of the write-ahead log's bytes are
         // obsolete, so that each byte copied frees at least one other.
         let total = self.total_bytes();
@@ -332,6 +348,7 @@ impl Writer {
             self.move_forward(shared, floor)?;
             return Ok(true);
         }
+
         Ok(false)
     }
 
@@ -346,6 +363,7 @@ impl Writer {
             let sequence = *entry.key();
             entry.remove();
             let path = segment_path(&self.options.directory, sequence);
+
             // A scrub takes a listed segment without a file for a lost one.
             shared.lock().segments.remove(&sequence);
             match self.disk.remove(&path) {
@@ -356,6 +374,7 @@ impl Writer {
             self.durable.forget_segment(sequence);
             self.deleted_segments += 1;
         }
+
         self.publish_sizes(shared);
         Ok(())
     }
@@ -370,6 +389,7 @@ impl Writer {
             {
                 records.push(PendingRecord::new(*id, Kind::Vote, 0, vote.clone()));
             }
+
             if let Some((committed, location)) = &group.committed
                 && location.segment == segment
             {
@@ -380,11 +400,13 @@ impl Writer {
                     committed.clone(),
                 ));
             }
+
             if let Some((upto, marker, location)) = &group.purged
                 && location.segment == segment
             {
                 records.push(PendingRecord::new(*id, Kind::Purge, *upto, marker.clone()));
             }
+
             for (index, location) in group
                 .entries
                 .iter()
@@ -393,6 +415,7 @@ impl Writer {
                 if bytes > MOVE_BYTES {
                     break;
                 }
+
                 let payload = self.read_entry(*id, *index, *location)?;
                 let mut record = PendingRecord::new(*id, Kind::Moved, *index, payload);
                 record.moved_from = Some(*location);
@@ -400,6 +423,7 @@ impl Writer {
                 bytes += u64::from(location.length);
             }
         }
+
         self.moved_records += records.len() as u64;
         self.write(shared, &records)
     }
@@ -430,6 +454,7 @@ impl Writer {
             .range(..=last_old)
             .map(|(sequence, _)| *sequence)
             .collect();
+
         for sequence in old {
             while self.durable.live_bytes(sequence) > 0 {
                 let before = self.durable.live_bytes(sequence);
@@ -446,6 +471,7 @@ impl Writer {
                 }
             }
         }
+
         self.delete_below(shared, last_old + 1)?;
         self.durable.removed.clear();
         Ok(())
@@ -496,7 +522,9 @@ mod tests {
             let vote = PendingRecord::new(GroupId(1), Kind::Vote, 0, vec![0; bytes].into());
             shared.submit(GroupId(1), Box::new(drop), |_| Ok(vec![vote]));
         };
+
         let mut gatherer = Gatherer::default();
+
         // Returns the number of calls in a batch, and whether the writer waited for them.
         let mut next_batch = |queued: &[usize], late: &[usize]| {
             queued.iter().copied().for_each(call);
@@ -506,8 +534,10 @@ mod tests {
                 has_waited = true;
                 late.iter().copied().for_each(call);
             });
+
             (batch.len(), has_waited)
         };
+
         assert_eq!(next_batch(&[9], &[]), (1, false));
         assert_eq!(next_batch(&[9, 9], &[]), (2, false));
         assert_eq!(next_batch(&[], &[]), (0, false));

@@ -69,6 +69,7 @@ fn a_changed_bit_of_a_closed_redb_file_is_damage_or_harmless() {
         let disk = SimulatedDisk::new(0);
         drop(filled(&disk));
         disk.flip_bit(PATH, offset, offset as u8);
+
         let is_damage = match RecordStore::try_open(&disk.shared(), PATH, &UNCACHED) {
             Err(fault) => matches!(fault, StoreFault::Damaged(_)),
             Ok(store) => match read_all(&store) {
@@ -82,6 +83,7 @@ fn a_changed_bit_of_a_closed_redb_file_is_damage_or_harmless() {
         assert!(is_damage, "{offset}");
         found += 1;
     }
+
     assert!(found > 20, "{found}");
 }
 
@@ -102,12 +104,14 @@ fn a_changed_bit_of_an_open_store_is_never_read_and_a_scrub_finds_it() {
     let sound = SimulatedDisk::new(0);
     let store = filled(&sound);
     scrub(&store).expect("sound");
+
     let mut failed_reads = 0;
     for path in sound.paths() {
         for offset in used_offsets(&sound, &path, 331) {
             let disk = SimulatedDisk::new(0);
             let store = filled(&disk);
             disk.flip_bit(&path, offset, offset as u8);
+
             match read_all(&store) {
                 Ok(read) => assert_eq!(read, [rows(), rows()], "{path} {offset}"),
                 Err(_) => {
@@ -115,15 +119,18 @@ fn a_changed_bit_of_an_open_store_is_never_read_and_a_scrub_finds_it() {
                     failed_reads += 1;
                 }
             }
+
             let error = scrub(&store).expect_err("damaged");
             assert!(is_damage(&error) && error.0.contains(&path), "{error}");
             assert!(store.pin().is_err(), "damage is not sent on");
         }
+
         let disk = SimulatedDisk::new(0);
         let store = filled(&disk);
         disk.lose_file(&path);
         assert!(scrub(&store).is_err() && store.is_damaged(), "{path}");
     }
+
     assert!(failed_reads > 20, "{failed_reads}");
 }
 
@@ -136,11 +143,13 @@ fn a_damaged_store_keeps_its_files_until_it_is_replaced() {
             |put| put(SMALL, b"new", b"row"),
         )
     };
+
     let replaced = [vec![(b"new".to_vec(), b"row".to_vec())], Vec::new()];
     for operations in 0.. {
         let disk = SimulatedDisk::new(operations);
         drop(filled(&disk));
         disk.overwrite(PATH, 0, &[0; 4096]);
+
         let damage = open(&disk).expect_err("damaged").0;
         let store = RecordStore::open_damaged(&disk.shared(), PATH, &UNCACHED, &damage)
             .expect("a stand-in");
@@ -151,11 +160,13 @@ fn a_damaged_store_keeps_its_files_until_it_is_replaced() {
         disk.fail_power_after(operations);
         let is_done = replace(&store).is_ok();
         assert_eq!(store.is_damaged(), !is_done);
+
         disk.crash_torn();
         match open(&disk) {
             Ok(store) => assert_eq!(read_all(&store).expect("sound"), replaced),
             Err(error) => assert!(!is_done && is_damage(&error), "{error}"),
         }
+
         if is_done {
             let store = open(&disk).expect("sound");
             while store.maintain().expect("tidied") {}
@@ -170,11 +181,13 @@ fn a_table_is_mended_from_the_rows_of_its_lost_pages_alone() {
     let erased = vec![30; 20];
     let mut expected = rows();
     expected.retain(|(key, _)| *key != erased);
+
     let prepare = |disk: &SimulatedDisk| {
         let store = filled(disk);
         let deleted = store.write_durably(|store| store.delete(LARGE, &erased));
         deleted.expect("written");
     };
+
     let sound = SimulatedDisk::new(0);
     prepare(&sound);
     let mut power_cuts = 0..;
@@ -190,11 +203,13 @@ fn a_table_is_mended_from_the_rows_of_its_lost_pages_alone() {
                     disk.lose_file(path);
                 }
             }
+
             let mut mend = |power_cut: Option<u64>| {
                 let store = open(&disk).expect("opens");
                 if scrub(&store).is_ok() {
                     return;
                 }
+
                 assert!(!store.needs_replacement() && !store.clear_damage());
                 assert_eq!(store.damaged_tables(), [LARGE]);
                 let salvage = store.read().salvage(LARGE).expect("salvaged");
@@ -203,35 +218,43 @@ fn a_table_is_mended_from_the_rows_of_its_lost_pages_alone() {
                     .scan(LARGE, ALL_KEYS, usize::MAX)
                     .expect("readable");
                 let lost = expected.iter().filter(|row| !left.contains(row));
+
                 let revived = left.iter().filter(|row| !expected.contains(row));
                 let corrections: Corrections = lost
                     .map(|(key, value)| (key.clone(), Some(value.clone())))
                     .chain(revived.map(|(key, _)| (key.clone(), None)))
                     .collect();
+
                 let is_in_gap = |key: &Vec<u8>| salvage.gaps.iter().any(|gap| gap.contains(key));
                 assert!(corrections.keys().all(is_in_gap), "{path} {offset:?}");
+
                 // The erased row is outdated, and nobody has it any more.
                 let had_erased_row = is_in_gap(&erased) && !corrections.contains_key(&erased);
                 assert_eq!(salvage.matches_lost_pages(&corrections), !had_erased_row);
+
                 let mut fewer = corrections.clone();
                 assert!(fewer.pop_last().is_none() || !salvage.matches_lost_pages(&fewer));
                 fetched.push(corrections.len());
                 if let Some(operations) = power_cut {
                     disk.fail_power_after(operations);
                 }
+
                 let is_mended = store.mend(&salvage, &corrections).is_ok();
                 assert!(is_mended || power_cut.is_some());
                 assert_eq!(store.clear_damage(), is_mended);
             };
+
             mend(power_cuts.next().map(|count| count % 20));
             disk.crash_torn();
             mend(None);
             disk.crash();
+
             let store = open(&disk).expect("opens");
             scrub(&store).expect("sound");
             assert_eq!(read_all(&store).expect("sound")[1], expected);
         }
     }
+
     assert!(fetched.contains(&0) && fetched.contains(&1), "{fetched:?}");
 }
 
@@ -245,11 +268,14 @@ fn a_salvaged_log_keeps_all_sound_records_and_knows_whether_it_may_have_lost_an_
         let vote = |done| wal.group(busy).save_vote(common::vote(1), done);
         common::call_and_wait(vote).expect("written");
         common::append(&wal.group(idle), 0..1, 1).expect("written");
+
         for index in 0..12 {
             common::append(&wal.group(busy), index..index + 1, 1).expect("written");
         }
+
         wal
     };
+
     let sound = SimulatedDisk::new(0);
     write(&sound).close();
     let length = sound.content(SEGMENT).expect("a segment").len() as u64;
@@ -259,6 +285,7 @@ fn a_salvaged_log_keeps_all_sound_records_and_knows_whether_it_may_have_lost_an_
         let wal = write(&disk);
         disk.flip_bit(SEGMENT, offset, offset as u8 % 8);
         assert!(wal.scrub(1).expect_err("damaged").is_damage());
+
         wal.close();
         assert!(common::open(&disk, 800).expect_err("damaged").is_damage());
 
@@ -266,29 +293,35 @@ fn a_salvaged_log_keeps_all_sound_records_and_knows_whether_it_may_have_lost_an_
         disk.fail_power_after(offset % 40);
         drop(salvage());
         disk.crash_torn();
+
         let wal = common::open(&disk, 800)
             .or_else(|_| salvage())
             .expect("salvaged");
         let log = wal.group(busy);
         let has_ends = log.state().vote.is_some() && wal.group(idle).state().last.is_some();
         assert_eq!(wal.log_end() == LogEnd::Lost, !has_ends, "{offset}");
+
         let mut missing = common::records(1, 0..12, 1);
         missing.retain(|record| {
             let read = log.read(record.index..record.index + 1, 1);
             read.expect("readable").is_empty()
         });
         assert!(missing.len() <= 1, "{offset}");
+
         for record in missing {
             common::call_and_wait(|done| log.fill(record, done)).expect("filled");
             gaps += 1;
         }
+
         wal.close();
         let wal = common::open(&disk, 800).expect("sound");
         let entries = wal.group(busy).read(0..12, usize::MAX);
         assert_eq!(entries.expect("readable"), common::records(1, 0..12, 1));
+
         let marks = set_aside_files(&disk, &common::options(800));
         assert_eq!(marks.expect("listed").len(), 1);
     }
+
     assert!(gaps > 50, "{gaps}");
 }
 
@@ -300,13 +333,16 @@ fn a_log_knows_whether_it_has_lost_its_end() {
     let append = |wal: &Wal, index| {
         common::append(&wal.group(GroupId(1)), index..index + 1, 1).expect("written");
     };
+
     let wal = open();
     append(&wal, 0);
     assert_eq!(wal.log_end(), LogEnd::Intact, "new");
+
     wal.close();
     disk.crash();
     let wal = open();
     assert_eq!(wal.log_end(), LogEnd::Intact, "closed before the power cut");
+
     append(&wal, 1);
     disk.kill_process();
     assert_eq!(open().log_end(), LogEnd::Intact, "killed");
@@ -316,10 +352,12 @@ fn a_log_knows_whether_it_has_lost_its_end() {
     let operations = disk.operations();
     append(&wal, 2);
     assert_eq!(disk.operations() - operations, 3, "two writes and a sync");
+
     disk.crash();
     assert_eq!(open().log_end(), LogEnd::Uncertain);
     let wal = open();
     assert_eq!(wal.log_end(), LogEnd::Uncertain);
+
     wal.set_log_end(LogEnd::Intact).expect("saved");
 
     // The last batch disappears without a trace in its segment.
@@ -327,6 +365,7 @@ fn a_log_knows_whether_it_has_lost_its_end() {
     let earlier = disk.content(SEGMENT).expect("a segment");
     append(&wal, 4);
     disk.kill_process();
+
     let length = disk.content(SEGMENT).expect("a segment").len();
     disk.overwrite(SEGMENT, 0, &[earlier, vec![0; length]].concat());
     for _ in 0..2 {
@@ -353,6 +392,7 @@ fn a_missing_torn_or_stale_mark_is_a_doubt_and_never_a_loss() {
         wal.set_log_end(LogEnd::Intact).expect("saved");
         end
     };
+
     open().close();
     assert_eq!(judge_after_power_cut(), LogEnd::Intact, "an empty log");
 
@@ -361,6 +401,7 @@ fn a_missing_torn_or_stale_mark_is_a_doubt_and_never_a_loss() {
     for index in 1..40 {
         common::append(&open().group(GroupId(1)), index..index + 1, 1).expect("written");
     }
+
     let current = disk.content("wal.end").expect("a mark");
     for cut in 0..current.len() {
         let torn = [&current[..cut], &stale[cut..]].concat();
@@ -372,6 +413,7 @@ fn a_missing_torn_or_stale_mark_is_a_doubt_and_never_a_loss() {
         };
         assert_eq!(judge_after_power_cut(), doubt, "{cut} new bytes");
     }
+
     disk.lose_file("wal.end");
     assert_eq!(judge_after_power_cut(), LogEnd::Uncertain, "no mark");
     assert_eq!(open().group(GroupId(1)).state().last, Some(39));

@@ -60,6 +60,7 @@ fn an_erasure_writes_about_one_page_to_each_file() {
         if allows_patches {
             store.allow_patches();
         }
+
         let segment_bytes = || {
             let lengths = segment_paths(&disk)
                 .into_iter()
@@ -67,14 +68,17 @@ fn an_erasure_writes_about_one_page_to_each_file() {
             lengths.sum::<std::io::Result<u64>>().expect("lengths")
         };
         let before = (segment_bytes(), disk.written_bytes());
+
         for record in (7..45_000).step_by(4500) {
             erase(&store, record);
         }
+
         assert_eq!(has_format_4(&disk), allows_patches);
         let growth = (segment_bytes() - before.0) / 10;
         let written = (disk.written_bytes() - before.1) / 10;
         (growth, written)
     });
+
     // A record is in three files. A few of the erased rows begin a page, and need a new index.
     let is_cheaper = plain.0 > 2 * patched.0 && plain.1 > patched.1;
     assert!(is_cheaper && patched.0 < 3 * 6000, "{plain:?} {patched:?}");
@@ -85,10 +89,12 @@ fn a_patch_stays_short() {
     let disk = SimulatedDisk::new(0);
     let store = with_files(&disk, 8 << 20);
     store.allow_patches();
+
     let written = store.write_durably(|rows| {
         (0..4000_u64).try_for_each(|row| rows.put(RECORDS, &row.to_be_bytes(), &[7; 1100]))
     });
     written.expect("written");
+
     // Each page has four rows, and loses its second.
     let erase_pages = |pages: std::ops::Range<u64>| {
         let mut keys = pages.map(|page| (4 * page + 1).to_be_bytes());
@@ -98,6 +104,7 @@ fn a_patch_stays_short() {
         store.rewrite().expect("rewritten");
         has_format_4(&disk)
     };
+
     let files = segment_paths(&disk);
     assert!(erase_pages(0..64));
     assert!(!erase_pages(64..65), "the 65th page needs a new index");
@@ -121,17 +128,22 @@ fn a_patched_store_opens_and_erases_without_the_permission() {
 fn a_view_keeps_its_patch_until_it_ends() {
     let disk = SimulatedDisk::new(0);
     patched_store(&disk);
+
     // The view has not opened any file when the erasures happen.
     let store = open(&disk);
     store.allow_patches();
+
     let view = store.read();
+
     // The second of these begins a page, so the patch's base is retired too.
     for record in [6, 0] {
         erase(&store, record);
     }
+
     for (table, key, value) in [6, 0].into_iter().flat_map(record_rows) {
         assert_eq!(view.get(table, &key).expect("get"), Some(value));
     }
+
     drop(view);
     finish_maintenance(&store);
     assert!(!is_on_disk(&disk, 6));
@@ -143,6 +155,7 @@ fn another_replica_gets_files_without_patches() {
     let store = patched_store(&disk);
     let pinned = store.pin().expect("pinned");
     assert_ne!(*pinned.files(), pinned.local_files());
+
     let sent = codec::encode_file(pinned.files()).expect("encoded");
     let list: FileList = codec::decode_file(&sent).expect("decoded");
     assert_eq!(list, *pinned.files());
@@ -158,6 +171,7 @@ fn another_replica_gets_files_without_patches() {
             }
             file.check(&other, &file.id()).expect("whole");
         }
+
         let copy = install(&other, &list);
         assert_eq!(all_rows(&copy), all_rows(&store));
         assert!(!has_format_4(&other) && !is_on_disk(&other, 5));
@@ -188,6 +202,7 @@ fn damage_to_a_patch_or_its_base_is_found() {
     let store = with_files(&disk, 64 << 10);
     store.allow_patches();
     add(&store, 0..90);
+
     let path = &segment_paths(&disk)[0];
     let length = || disk.content(path).expect("a file").len() as u64;
     let base_end = length();
@@ -218,6 +233,7 @@ fn a_damaged_page_of_a_patch_is_mended() {
     let store = with_files(&disk, 64 << 10);
     store.allow_patches();
     add(&store, 0..90);
+
     let path = &segment_paths(&disk)[0];
     let new_page = disk.content(path).expect("a file").len() as u64;
     erase(&store, 5);
@@ -233,6 +249,7 @@ fn a_damaged_page_of_a_patch_is_mended() {
         .map(|(_, key, value)| (key, Some(value)))
         .collect();
     assert!(corrections.len() < 20 && salvage.matches_lost_pages(&corrections));
+
     store.mend(&salvage, &corrections).expect("mended");
     assert!(store.clear_damage());
     assert_eq!(all_rows(&store)[0].len(), 89);

@@ -103,6 +103,7 @@ fn compare(real: &dyn ReadStore, model: &dyn ReadStore, probes: &[Probe]) {
         real.tables().expect("tables"),
         model.tables().expect("tables")
     );
+
     let keys: Vec<&[u8]> = probes
         .iter()
         .flat_map(|(_, from, to)| [from, to])
@@ -111,6 +112,7 @@ fn compare(real: &dyn ReadStore, model: &dyn ReadStore, probes: &[Probe]) {
             Bound::Unbounded => &[],
         })
         .collect();
+
     for (table, from, to) in probes {
         let get_many = |store: &dyn ReadStore| store.get_many(*table, &keys).expect("values");
         assert_eq!(get_many(real), get_many(model), "{table}");
@@ -122,6 +124,7 @@ fn compare(real: &dyn ReadStore, model: &dyn ReadStore, probes: &[Probe]) {
             real.last(*table).expect("last"),
             model.last(*table).expect("last")
         );
+
         if let Bound::Included(key) = from {
             assert_eq!(
                 real.get(*table, key).expect("get"),
@@ -211,6 +214,7 @@ fn long_scans_pass_over_what_was_deleted() {
             rows.delete(table, &key(2_995))
         })
         .expect("written");
+
     let view = store.read();
     let scanned = view.scan(table, ALL_KEYS, 700);
     let expected: Vec<Row> = (0..3_000)
@@ -221,6 +225,7 @@ fn long_scans_pass_over_what_was_deleted() {
         })
         .collect();
     assert_eq!(scanned.expect("rows"), expected[..700]);
+
     let last = view.last(table).expect("last").expect("a row");
     assert_eq!(last.0, key(2_990));
 }
@@ -241,11 +246,13 @@ fn views_are_whole_while_checkpoints_run() {
     const WINDOW: u64 = 5;
     let store = open(&SimulatedDisk::new(0));
     store.use_files(&layout(&[1, 3])).expect("durable");
+
     let rows = Table::new(1);
     let count = Table::of_period(2, 1);
     let writes = 2_000_u64;
     let is_done = std::sync::atomic::AtomicBool::new(false);
     let ended = || is_done.load(std::sync::atomic::Ordering::Relaxed);
+
     let look = || {
         let view = store.read();
         let counted = view.get(count, b"count").expect("get");
@@ -257,15 +264,18 @@ fn views_are_whole_while_checkpoints_run() {
             .into_iter()
             .map(|row| row.0)
             .collect();
+
         let expected = (last.saturating_sub(WINDOW - 1).max(1)..=last).map(u64::to_be_bytes);
         assert_eq!(keys, expected.map(Vec::from).collect::<Vec<_>>());
         let greatest = view.last(rows).expect("last").map(|row| row.0);
         assert_eq!(greatest, Some(last.to_be_bytes().to_vec()));
+
         // Every third transaction drops this table, and the next one recreates it.
         let anew = view.tables().expect("tables").contains(&Table::new(3));
         assert_eq!(anew, last % 3 != 0);
         last
     };
+
     std::thread::scope(|scope| {
         let end = StopGuard(&is_done);
         let checkpoints = scope.spawn(|| {
@@ -273,12 +283,14 @@ fn views_are_whole_while_checkpoints_run() {
                 store.checkpoint().expect("durable");
             }
         });
+
         let maintenance = scope.spawn(|| {
             while !ended() {
                 store.maintain().expect("maintained");
                 store.rewrite().expect("rewritten");
             }
         });
+
         let reader = scope.spawn(|| {
             let mut before = 0;
             while !ended() {
@@ -287,6 +299,7 @@ fn views_are_whole_while_checkpoints_run() {
                 before = seen;
             }
         });
+
         for value in 1..=writes {
             store
                 .write(|tables| {
@@ -294,15 +307,18 @@ fn views_are_whole_while_checkpoints_run() {
                     if value > WINDOW {
                         tables.delete(rows, &(value - WINDOW).to_be_bytes())?;
                     }
+
                     match value % 3 {
                         0 => tables.drop_table(Table::new(3))?,
                         _ => tables.put(Table::new(3), b"a", b"b")?,
                     }
+
                     tables.put(count, b"count", &value.to_be_bytes())
                 })
                 .expect("written");
             assert_eq!(look(), value);
         }
+
         drop(end);
         checkpoints.join().expect("checkpoints");
         maintenance.join().expect("maintenance");
@@ -321,9 +337,11 @@ fn failed_checkpoint_is_made_up_for_by_the_next() {
     put(&store, table, b"a", b"1");
     disk.fail_nth(Operation::Write, 1, std::io::ErrorKind::StorageFull);
     assert!(store.checkpoint().is_err());
+
     put(&store, table, b"b", b"2");
     let rows = all_rows(&store.read());
     assert_eq!(rows[0].1.len(), 2, "{rows:?}");
+
     match store.checkpoint() {
         Ok(()) => {}
         // The store refuses all writes after a failed commit. That is fine, since the process must
@@ -333,6 +351,7 @@ fn failed_checkpoint_is_made_up_for_by_the_next() {
             return;
         }
     }
+
     drop(store);
     disk.crash();
     assert_eq!(all_rows(&open(&disk).read()), rows);
@@ -365,12 +384,15 @@ fn crash_at_every_write_keeps_the_last_checkpoint() {
                     store.rewrite()?;
                 }
             }
+
             Ok::<(), StoreError>(())
         })();
+
         // The injected disk failure is expected. Only the progress until then matters.
         let _ = run;
         Ok(checkpointed)
     };
+
     let disk = SimulatedDisk::new(0);
     assert_eq!(workload(&disk).expect("runs"), 12);
     let operations = disk.operations();
@@ -379,15 +401,18 @@ fn crash_at_every_write_keeps_the_last_checkpoint() {
             let disk = SimulatedDisk::new(count);
             disk.fail_power_after(count);
             let checkpointed = workload(&disk).expect("runs");
+
             if torn {
                 disk.crash_torn()
             } else {
                 disk.crash()
             }
+
             let store = RecordStore::open(&disk.shared(), PATH, &RecordStoreOptions::default());
             let Ok(store) = store else {
                 panic!("does not open after {count} of {operations}, torn {torn}: {store:?}");
             };
+
             let view = store.read();
             let applied = view
                 .get(table, b"applied")
@@ -399,6 +424,7 @@ fn crash_at_every_write_keeps_the_last_checkpoint() {
                 applied >= checkpointed && applied % 3 == 0,
                 "{applied} after {checkpointed}"
             );
+
             let rows = view.scan(table, ALL_KEYS, 99).expect("rows").len();
             assert_eq!(rows as u64, if applied == 0 { 0 } else { applied + 1 });
         }
@@ -428,12 +454,14 @@ fn nothing_of_a_deleted_row_is_left_in_a_rewritten_file() {
             store.checkpoint().expect("durable");
         }
     }
+
     let is_deleted = |row: &u32| row.is_multiple_of(7);
     for row in (0..3_000).filter(is_deleted) {
         store
             .write(|rows| rows.delete(table, &scattered_key(row.into())))
             .expect("deleted");
     }
+
     store.checkpoint().expect("durable");
     store.rewrite().expect("rewritten");
     let content = disk.content(PATH).expect("file");
@@ -462,10 +490,12 @@ fn rewriting_that_fails_loses_nothing() {
     disk.fail_nth(Operation::Write, 1, std::io::ErrorKind::StorageFull);
     assert!(store.rewrite().is_err());
     assert_eq!(disk.paths(), [PATH]);
+
     put(&store, table, b"b", b"2");
     store.checkpoint().expect("durable");
     disk.fail_nth(Operation::SyncDirectory, 1, std::io::ErrorKind::Other);
     assert!(store.rewrite().is_err());
+
     put(&store, table, b"c", b"3");
     assert!(store.checkpoint().is_err());
     drop(store);
@@ -479,28 +509,34 @@ fn rewriting_gives_space_back_and_leaves_views_alone() {
     let disk: Arc<dyn Disk> = Arc::new(OsDisk::new(directory.path().to_owned()));
     let store = RecordStore::open(&disk, PATH, &RecordStoreOptions::default()).expect("opens");
     let kept_table = Table::of_period(1, 1);
+
     let erased = Table::of_period(1, 2);
     for row in 0..4_000_u32 {
         put(&store, erased, &row.to_be_bytes(), &[1; 1_000]);
     }
+
     put(&store, kept_table, b"a", b"1");
     store.checkpoint().expect("durable");
     store
         .write(|rows| rows.drop_table(erased))
         .expect("dropped");
     store.checkpoint().expect("durable");
+
     let before = store.file_bytes().expect("bytes");
     let view = store.read();
     put(&store, kept_table, b"b", b"2");
     store.rewrite().expect("rewritten");
+
     let after = store.file_bytes().expect("bytes");
     assert!(after * 2 < before, "{before} to {after}");
     let row = |key: &[u8], value: &[u8]| (key.to_vec(), value.to_vec());
     assert_eq!(all_rows(&view), [(kept_table, vec![row(b"a", b"1")])]);
+
     let both = [(kept_table, vec![row(b"a", b"1"), row(b"b", b"2")])];
     assert_eq!(all_rows(&store.read()), both);
     store.checkpoint().expect("durable");
     drop((view, store));
+
     let store = RecordStore::open(&disk, PATH, &RecordStoreOptions::default()).expect("opens");
     assert_eq!(all_rows(&store.read()), both);
 }
@@ -525,6 +561,7 @@ fn snapshot_brings_all_rows_and_replaces_what_was_there() {
     let store = filled_store(&disk);
     let view = store.read();
     put(&store, Table::new(1), b"later", b"not in the snapshot");
+
     let info = write_snapshot(&disk, "snapshot", b"meta", &view).expect("written");
     assert_eq!((info.rows, info.chunks), (702, 4));
     disk.crash();
@@ -533,6 +570,7 @@ fn snapshot_brings_all_rows_and_replaces_what_was_there() {
     let other = SimulatedDisk::new(3);
     let target = open(&other);
     put(&target, Table::new(9), b"old", b"row");
+
     let reader = SnapshotReader::open(&disk, "snapshot").expect("opens");
     assert_eq!(
         (reader.metadata(), reader.length()),
@@ -548,6 +586,7 @@ fn snapshot_brings_all_rows_and_replaces_what_was_there() {
         }
         receiver.write(&piece).expect("written");
     }
+
     assert!(!other.exists("received").expect("disk"));
     assert_eq!(receiver.finish().expect("whole"), info);
     let received = SnapshotReader::open(&other, "received").expect("opens");
@@ -558,9 +597,11 @@ fn snapshot_brings_all_rows_and_replaces_what_was_there() {
         1,
         "who reads keeps what he began with"
     );
+
     drop((old_view, target));
     other.crash();
     let view_again = open(&other).read();
+
     // The source crashed without a checkpoint, but its snapshot was durable.
     assert_eq!(
         all_rows(&view_again)
@@ -589,10 +630,12 @@ fn damaged_snapshot_is_refused_and_changes_nothing() {
     for row in 0..5_u8 {
         put(&source, Table::new(1), &[row], &[row; 9]);
     }
+
     let view = source.read();
     let info = write_snapshot(&disk, "snapshot", b"meta", &view).expect("written");
     let target = open(&SimulatedDisk::new(6));
     put(&target, Table::new(9), b"old", b"row");
+
     let before = all_rows(&target.read());
     let load =
         || SnapshotReader::open(&disk, "snapshot").and_then(|reader| reader.load_into(&target));
@@ -612,8 +655,10 @@ fn damaged_snapshot_is_refused_and_changes_nothing() {
             SnapshotError::UnsupportedVersion { .. } => assert!((8..12).contains(&offset)),
             other => panic!("{offset}: {other}"),
         }
+
         disk.flip_bit("snapshot", offset, (offset % 8) as u8);
     }
+
     let whole = disk.content("snapshot").expect("file");
     for length in (0..whole.len()).chain([whole.len() + 1]) {
         let file = disk.open("snapshot").expect("file");
@@ -622,9 +667,11 @@ fn damaged_snapshot_is_refused_and_changes_nothing() {
             matches!(load(), Err(SnapshotError::Damaged { .. })),
             "cut to {length}"
         );
+
         file.write_at(0, &whole).expect("restored");
         file.set_length(whole.len() as u64).expect("restored");
     }
+
     assert_eq!(all_rows(&target.read()), before);
     assert_eq!(load().expect("whole again").rows, 5);
 }

@@ -121,6 +121,7 @@ fn a_record_takes_under_250_bytes_and_a_new_id_hardly_a_read() {
     for record in 16_000..20_000 {
         assert_eq!(view.get(IDS, &scattered_id(record)).expect("get"), None);
     }
+
     assert!(disk.reads() - before < 100, "{}", disk.reads() - before);
 
     let before = disk.reads();
@@ -128,6 +129,7 @@ fn a_record_takes_under_250_bytes_and_a_new_id_hardly_a_read() {
         let rows = view.scan_prefix(SUBJECTS, &subject(record), 9);
         assert_eq!(rows.expect("scan"), []);
     }
+
     assert!(disk.reads() - before < 100, "{}", disk.reads() - before);
 
     // Merging has left few runs, and a scan without a filter reads one page of each.
@@ -136,6 +138,7 @@ fn a_record_takes_under_250_bytes_and_a_new_id_hardly_a_read() {
             .expect("scan")
     };
     assert_eq!(scan().len(), 1);
+
     let before = disk.reads();
     scan();
     assert!(disk.reads() - before < 10, "{}", disk.reads() - before);
@@ -146,6 +149,7 @@ fn only_the_filters_that_are_in_use_stay_in_memory() {
     let disk = SimulatedDisk::new(0);
     let store = with_files(&disk, 256 << 10);
     add(&store, 0..1600);
+
     let look_up = |table, key: &[u8]| {
         let rows = store.read().scan_prefix(table, key, 9);
         assert_eq!(rows.expect("scan").len(), 1);
@@ -159,6 +163,7 @@ fn only_the_filters_that_are_in_use_stay_in_memory() {
     assert_eq!(absent.expect("get"), None);
     store.drop_idle_filters();
     assert_eq!(store.filter_bytes(), 3200, "only the ids were asked");
+
     store.drop_idle_filters();
     assert_eq!(store.filter_bytes(), 0);
     look_up(SUBJECTS, &subject(5));
@@ -170,6 +175,7 @@ fn ids_that_are_looked_up_together_find_their_newest_rows() {
     let store = with_files(&disk, 16 << 10);
     add(&store, 0..2000);
     add(&store, 2000..2100);
+
     let change = |record, value: Option<&[u8]>| {
         let id = scattered_id(record);
         let written = store.write(|rows| match value {
@@ -183,11 +189,13 @@ fn ids_that_are_looked_up_together_find_their_newest_rows() {
     store.checkpoint().expect("durable");
     change(3, None);
     change(4, Some(b"in memory"));
+
     let look_up = |records: std::ops::Range<u64>| {
         let ids: Vec<[u8; 16]> = records.map(scattered_id).collect();
         let keys: Vec<&[u8]> = ids.iter().map(|id| &id[..]).collect();
         store.read().get_many(IDS, &keys).expect("values")
     };
+
     let expected = (0..2200).map(|record| match record {
         1 | 3 | 2100.. => None,
         2 => Some(b"in a run".to_vec()),
@@ -206,6 +214,7 @@ fn merging_does_not_copy_the_records_of_long_sessions() {
     let disk = SimulatedDisk::new(0);
     let store = with_files(&disk, 256 << 10);
     add(&store, 0..1000);
+
     let [(_, _, row), ..] = record_rows(0);
     let holder = || {
         segment_paths(&disk).into_iter().find(|path| {
@@ -214,10 +223,12 @@ fn merging_does_not_copy_the_records_of_long_sessions() {
         })
     };
     let first = holder().expect("a file has the record");
+
     for checkpoint in 1..12 {
         add(&store, checkpoint * 1000..(checkpoint + 1) * 1000);
         finish_maintenance(&store);
     }
+
     assert_eq!(holder(), Some(first));
 }
 
@@ -227,6 +238,7 @@ fn erasing_a_record_changes_only_its_pages_and_waits_for_views() {
     let store = filled_store(&disk);
     let before = segment_paths(&disk);
     assert!(is_on_disk(&disk, 777));
+
     erase(&store, 777);
     assert!(!is_on_disk(&disk, 777));
     assert_eq!(segment_paths(&disk), before, "no file is written anew");
@@ -237,6 +249,7 @@ fn erasing_a_record_changes_only_its_pages_and_waits_for_views() {
         assert_eq!(view.get(table, &key).expect("get"), Some(value));
         assert_eq!(store.read().get(table, &key).expect("get"), None);
     }
+
     finish_maintenance(&store);
     assert!(is_on_disk(&disk, 778) && store.needs_maintenance());
 
@@ -249,11 +262,13 @@ fn erasing_a_record_changes_only_its_pages_and_waits_for_views() {
         copy.write_at(0, &bytes).expect("written");
         file.check(&other, &file.id()).expect("whole");
     }
+
     assert!(!is_on_disk(&other, 778) && is_on_disk(&other, 779));
 
     drop(view);
     finish_maintenance(&store);
     assert!(!is_on_disk(&disk, 778) && !store.needs_maintenance());
+
     let left = store.read().scan(RECORDS, ALL_KEYS, usize::MAX);
     assert_eq!(left.expect("rows").len(), 15_998);
 }
@@ -264,6 +279,7 @@ fn purging_many_scattered_rows_reads_their_table_once() {
     let disk = SimulatedDisk::new(0);
     let store = with_files(&disk, 8 << 20);
     add(&store, 0..45_000);
+
     let delete = |records: &mut dyn Iterator<Item = u64>| {
         let ids: Vec<_> = records.map(scattered_id).collect();
         let deleted =
@@ -273,9 +289,11 @@ fn purging_many_scattered_rows_reads_their_table_once() {
         store.rewrite().expect("rewritten");
         disk.reads() - before
     };
+
     let one_in_100 = delete(&mut (0..45_000).step_by(100));
     let one_in_10 = delete(&mut (1..45_000).step_by(10));
     assert!(one_in_100 <= one_in_10 + 5, "{one_in_100} {one_in_10}");
+
     let left = store.read().scan(IDS, ALL_KEYS, usize::MAX).expect("rows");
     assert_eq!(left.len(), 45_000 - 450 - 4500);
 }
@@ -338,6 +356,7 @@ fn the_end_of_an_unfinished_erasure_does_not_keep_an_erased_row() {
         let length = file.length().expect("a length");
         file.write_at(length + 50_000, &row).expect("written");
         file.sync_data().expect("synced");
+
         if is_cut_without_sync {
             file.set_length(length).expect("cut");
         }
@@ -345,6 +364,7 @@ fn the_end_of_an_unfinished_erasure_does_not_keep_an_erased_row() {
         let store = open(&disk);
         finish_maintenance(&store);
         assert_eq!(file.length().expect("a length"), length);
+
         erase(&store, 77);
         assert!(!is_on_disk(&disk.durable_copy(), 77));
     }
@@ -373,6 +393,7 @@ fn an_old_store_is_converted_and_gives_its_space_back() {
     add(&store, 0..8000);
     finish_maintenance(&store);
     assert_eq!(disk.paths(), [PATH]);
+
     let before = store.file_bytes().expect("bytes");
     assert!(!store.is_converted().expect("read"), "not started");
     drop(store);
@@ -381,6 +402,7 @@ fn an_old_store_is_converted_and_gives_its_space_back() {
     assert!(!store.is_converted().expect("read"), "not finished");
     finish_maintenance(&store);
     assert!(store.is_converted().expect("read"));
+
     let after = store.file_bytes().expect("bytes");
     assert!(after < before, "{before} to {after}");
     let pinned = store.pin().expect("pinned");
@@ -409,17 +431,20 @@ fn background_work_leaves_half_of_the_free_space() {
     let store = open(&disk);
     add(&store, 0..8000);
     drop(store);
+
     let store = with_files(&disk, 256 << 10);
     disk.set_capacity(Some(disk.bytes() + 1_900_000));
     let error = (0..9)
         .find_map(|_| store.maintain().err())
         .expect("refused");
     assert!(error.0.contains("too little free space"), "{error}");
+
     add(&store, 8000..8010);
     disk.set_capacity(None);
     while store.needs_maintenance() {
         finish_maintenance(&store);
     }
+
     let rows = store.read().scan(RECORDS, ALL_KEYS, usize::MAX);
     assert_eq!(rows.expect("rows").len(), 8010);
     let pinned = store.pin().expect("pinned");
@@ -438,12 +463,14 @@ fn every_damaged_byte_of_a_segment_is_an_error_and_never_a_wrong_row() {
             .try_for_each(|(table, key, value)| store.put(*table, key, value))
     });
     written.expect("written");
+
     let entry = store.pin().expect("pinned").files().files[0].clone();
     drop(store);
     let [path] = &segment_paths(&disk)[..] else {
         panic!("one file");
     };
     assert_eq!(segment_owner(&disk, path).expect("a segment"), Some(7));
+
     let read_all = || -> Result<(), StoreError> {
         let view = open(&disk).read();
         for (table, key, value) in &rows {
@@ -451,6 +478,7 @@ fn every_damaged_byte_of_a_segment_is_an_error_and_never_a_wrong_row() {
         }
         Ok(())
     };
+
     // The header's 16 bytes hold no row.
     for offset in 16..entry.length() {
         disk.flip_bit(path, offset, offset as u8);
@@ -462,17 +490,21 @@ fn every_damaged_byte_of_a_segment_is_an_error_and_never_a_wrong_row() {
                 "{error}"
             );
         }
+
         disk.flip_bit(path, offset, offset as u8);
     }
+
     read_all().expect("whole again");
 
     disk.flip_bit(path, 8, 2);
     let error = entry.check(&disk, path).expect_err("newer");
     assert!(error.0.contains("has format version 7"), "{error}");
+
     let file = disk.open(path).expect("opens");
     file.set_length(entry.length() - 1).expect("cut");
     let error = open(&disk).check_files().expect_err("cut off");
     assert!(error.0.contains("cut off"), "{error}");
+
     disk.remove(path).expect("removed");
     let error = open(&disk).check_files().expect_err("missing");
     assert!(error.0.contains(path.as_str()), "{error}");

@@ -17,14 +17,17 @@ fn failed_write_and_full_disk_latch_the_log_closed() {
         let wal = open(&disk, 1 << 20).expect("new");
         let log = wal.group(GroupId(1));
         append(&log, 0..3, 1).expect("appended");
+
         if full {
             disk.set_capacity(Some(300));
         } else {
             disk.fail_nth(Operation::Write, 1, std::io::ErrorKind::Other);
         }
+
         assert!(append(&log, 3..5, 1).is_err());
         disk.set_capacity(None);
         assert!(wal.failed() && append(&log, 5..6, 1).is_err());
+
         wal.close();
         disk.crash();
         let wal = open(&disk, 1 << 20).expect("reopened");
@@ -37,23 +40,28 @@ fn many_callers_share_one_sync() {
     let disk = SimulatedDisk::new(13);
     let wal = open(&disk, 1 << 20).expect("new");
     let (sender, receiver) = mpsc::channel();
+
     // The first callback holds the writer until all others have queued.
     let (release, blocker) = mpsc::channel::<()>();
     let first: Completion = Box::new(move |_| blocker.recv().expect("released"));
     wal.group(GroupId(100)).append(records(100, 0..1, 1), first);
+
     while wal.statistics().syncs == 0 {
         std::thread::yield_now();
     }
+
     for group in 0..50 {
         let sender = sender.clone();
         let on_done: Completion = Box::new(move |result| sender.send(result).expect("test waits"));
         wal.group(GroupId(group))
             .append(records(group, 0..1, 1), on_done);
     }
+
     release.send(()).expect("writer waits");
     for _ in 0..50 {
         receiver.recv().expect("answered").expect("appended");
     }
+
     assert_eq!(wal.statistics().syncs, 2);
     assert_eq!(wal.statistics().records, 51);
 }
@@ -74,6 +82,7 @@ fn appended_entries_can_be_read_at_once_within_the_byte_limit() {
         log.last_record().expect("read"),
         records(1, 19..20, 1).pop()
     );
+
     let refused = append(&log, 25..26, 1).expect_err("a gap");
     assert!(matches!(
         refused,
@@ -83,6 +92,7 @@ fn appended_entries_can_be_read_at_once_within_the_byte_limit() {
             ..
         }
     ));
+
     let huge = LogRecord {
         index: 20,
         payload: Bytes::from(vec![0; (32 << 20) + 1]),
@@ -90,6 +100,7 @@ fn appended_entries_can_be_read_at_once_within_the_byte_limit() {
     let refused = call_and_wait(|on_done| log.append(vec![huge], on_done)).expect_err("too large");
     assert!(matches!(refused, WalError::TooLarge { .. }) && !wal.failed());
     assert_eq!(log.state().last, Some(19));
+
     wal.close();
     let closed = append(&log, 20..21, 1).expect_err("closed");
     assert!(matches!(closed, WalError::Closed));
@@ -144,14 +155,17 @@ fn damage_or_a_hole_in_an_older_segment_refuses_to_start() {
         for index in 0..9 {
             append(&wal.group(GroupId(1)), index..index + 1, 1).expect("appended");
         }
+
         wal.close();
         assert!(disk.paths().len() >= 3);
         disk
     };
+
     let last_byte = |disk: &SimulatedDisk, path: &str| disk.content(path).expect("file").len() - 1;
     let disk = build();
     let path = "wal/0000000000000002.wal";
     disk.flip_bit(path, last_byte(&disk, path) as u64, 0);
+
     let error = open(&disk, 300).expect_err("damaged");
     assert!(
         matches!(&error, WalError::Damaged { file, .. } if file == path),
@@ -163,6 +177,7 @@ fn damage_or_a_hole_in_an_older_segment_refuses_to_start() {
     let disk = build();
     let file = bailiwick_storage::Disk::open(&disk, path).expect("file");
     file.set_length(32).expect("cut");
+
     let error = open(&disk, 300).expect_err("cut");
     assert!(
         matches!(
@@ -193,6 +208,7 @@ fn torn_tail_of_the_last_segment_is_cut_and_the_log_goes_on() {
     append(&wal.group(GroupId(1)), 0..3, 1).expect("appended");
     append(&wal.group(GroupId(1)), 3..4, 1).expect("appended");
     wal.close();
+
     let path = "wal/0000000000000001.wal";
     let full = disk.content(path).expect("file");
     let last_batch = full.len() - 42 - payload(1, 3, 1).len();
@@ -202,6 +218,7 @@ fn torn_tail_of_the_last_segment_is_cut_and_the_log_goes_on() {
         let wal = open(&disk, 1 << 20).unwrap_or_else(|error| panic!("cut at {cut}: {error}"));
         let log = wal.group(GroupId(1));
         assert_eq!(log.state().last, Some(2), "cut at {cut}");
+
         append(&log, 3..5, 2).expect("goes on");
         wal.close();
         let wal = open(&disk, 1 << 20).expect("reopened");
@@ -218,9 +235,11 @@ fn damage_in_the_middle_refuses_to_start_and_names_file_and_offset() {
     for index in 0..4 {
         append(&wal.group(GroupId(1)), index..index + 1, 1).expect("appended");
     }
+
     wal.close();
     let path = "wal/0000000000000001.wal";
     let length = disk.content(path).expect("the segment").len() as u64;
+
     // Only the last batch can be torn, so a flipped bit anywhere before it is damage.
     let last_batch = 21 + 21 + payload(1, 3, 1).len() as u64;
     for offset in 0..length - last_batch {
@@ -236,6 +255,7 @@ fn damage_in_the_middle_refuses_to_start_and_names_file_and_offset() {
                     reported_offset <= offset,
                     "{reported_offset} is not behind {offset}"
                 );
+
                 let expected = if offset < 32 {
                     Damage::Header
                 } else {
@@ -245,8 +265,10 @@ fn damage_in_the_middle_refuses_to_start_and_names_file_and_offset() {
             }
             other => panic!("offset {offset}: {other:?}"),
         }
+
         disk.flip_bit(path, offset, (offset % 8) as u8);
     }
+
     assert!(open(&disk, 1 << 20).is_ok());
 }
 
@@ -295,6 +317,7 @@ fn purged_entries_are_forgotten_and_the_others_stay() {
     let other = wal.group(GroupId(2));
     append(&other, 0..2, 1).expect("appended");
     append(&log, 0..5, 1).expect("appended");
+
     let marker = Bytes::from_static(b"marker");
     call_and_wait(|on_done| log.purge(2, marker, on_done)).expect("purged");
     let on_disk = |wanted: &[u8]| {
@@ -305,14 +328,17 @@ fn purged_entries_are_forgotten_and_the_others_stay() {
         })
     };
     assert!(on_disk(&payload(1, 2, 1)), "a purge alone leaves the bytes");
+
     call_and_wait(|on_done| wal.forget_purged(on_done)).expect("forgotten");
     assert!((0..3).all(|index| !on_disk(&payload(1, index, 1))));
     assert!(on_disk(&payload(1, 3, 1)) && on_disk(&payload(2, 0, 1)));
+
     wal.close();
     disk.crash();
     let wal = open(&disk, 1 << 20).expect("reopened");
     let state = wal.group(GroupId(1)).state();
     assert_eq!((state.first, state.last), (Some(3), Some(4)));
+
     let read = wal.group(GroupId(2)).read(0..2, usize::MAX).expect("read");
     assert_eq!(read, records(2, 0..2, 1));
 }
@@ -327,6 +353,7 @@ fn small_batches_overwrite_zeros_that_only_the_newest_segment_has() {
     };
     let wal = Wal::open(disk.shared(), options.clone()).expect("new");
     let log = wal.group(GroupId(1));
+
     let content = |number: u8| {
         let path = format!("wal/000000000000000{number}.wal");
         disk.durable_content(&path).expect("a segment")
@@ -335,9 +362,11 @@ fn small_batches_overwrite_zeros_that_only_the_newest_segment_has() {
         append(&log, index..index + 1, 1).expect("appended");
         assert_eq!(content(1).len(), 2000, "the file does not grow");
     }
+
     append(&log, 10..20, 1).expect("appended to a second segment");
     assert!(content(1).ends_with(&payload(1, 9, 1)));
     assert!(content(2).ends_with(&[0; 500]));
+
     disk.crash();
     let wal = Wal::open(disk.shared(), options).expect("reopened");
     let log = wal.group(GroupId(1));
@@ -346,6 +375,7 @@ fn small_batches_overwrite_zeros_that_only_the_newest_segment_has() {
         log.read(0..20, usize::MAX).expect("read"),
         records(1, 0..20, 1)
     );
+
     append(&log, 20..21, 1).expect("appended");
     assert_eq!(log.read_cached(20..21, 0), Some(records(1, 20..21, 1)));
     wal.close();

@@ -28,6 +28,7 @@ fn read_models(wal: &Wal) -> Models {
         let all = log
             .read(0..u64::MAX, usize::MAX)
             .expect("all entries can be read");
+
         let term = |record: &LogRecord| {
             let text = String::from_utf8(record.payload.to_vec()).expect("text");
             let term: u64 = text
@@ -43,6 +44,7 @@ fn read_models(wal: &Wal) -> Models {
             );
             term
         };
+
         let model = Model {
             entries: all
                 .iter()
@@ -58,10 +60,12 @@ fn read_models(wal: &Wal) -> Models {
         };
         assert_eq!(state.first, model.entries.keys().next().copied());
         assert_eq!(state.last, model.entries.keys().next_back().copied());
+
         if model != Model::default() {
             models.insert(group.0, model);
         }
     }
+
     models
 }
 
@@ -72,6 +76,7 @@ fn run_workload(disk: &SimulatedDisk) -> Vec<Models> {
     let Ok(wal) = open(disk, 700) else {
         return states;
     };
+
     let log = |group: u32| wal.group(GroupId(group));
     for step in 0..60_u64 {
         let group = (step % 3) as u32 + 1;
@@ -79,6 +84,7 @@ fn run_workload(disk: &SimulatedDisk) -> Vec<Models> {
         let model = models.entry(group).or_default();
         let last = model.entries.keys().next_back().copied().or(model.purged);
         let next = last.map_or(0, |last| last + 1);
+
         let round = step / 3;
         let result = match round % 7 {
             0 => {
@@ -107,6 +113,7 @@ fn run_workload(disk: &SimulatedDisk) -> Vec<Models> {
                 append(&log(group), next..next + 3, step)
             }
         };
+
         models.retain(|_, model| *model != Model::default());
         let failed = result.is_err();
         states.push(models);
@@ -114,6 +121,7 @@ fn run_workload(disk: &SimulatedDisk) -> Vec<Models> {
             return states;
         }
     }
+
     // No step failed, so repeat the last state in place of the failed step's.
     let last = states.last().expect("never empty").clone();
     states.push(last);
@@ -132,21 +140,25 @@ fn crash_at_every_write_keeps_what_was_acknowledged() {
         operations > 150,
         "the workload rolls, rewrites and deletes segments: {operations}"
     );
+
     for count in 0..=operations {
         for torn in [0, 1, 2, 3] {
             let disk = SimulatedDisk::new(count * 31 + torn);
             disk.fail_power_after(count);
             let states = run_workload(&disk);
+
             if torn == 0 {
                 disk.crash()
             } else {
                 disk.crash_torn()
             }
+
             check_recovered(
                 &disk,
                 &states,
                 &format!("power cut after {count}, tear {torn}"),
             );
+
             // Crash again, to check that the writes made by recovery are safe too.
             disk.crash_torn();
             check_recovered(
@@ -166,6 +178,7 @@ fn check_recovered(disk: &SimulatedDisk, states: &[Models], case: &str) {
     if recovered == *acknowledged || recovered == *under_way {
         return;
     }
+
     // A partial append may survive, so the entries may be a prefix of those being written.
     for (group, model) in &recovered {
         let before = acknowledged.get(group).cloned().unwrap_or_default();
@@ -185,6 +198,7 @@ fn check_recovered(disk: &SimulatedDisk, states: &[Models], case: &str) {
             "{case}: group {group} is {model:?}, not {before:?} .. {after:?}"
         );
     }
+
     let groups = |models: &Models| models.keys().copied().collect::<Vec<_>>();
     let allowed = [groups(acknowledged), groups(under_way)];
     assert!(
@@ -220,6 +234,7 @@ fn vote_is_synced_before_it_is_answered() {
         })
         .expect("saved");
     }
+
     assert_eq!(*seen.lock().expect("lock"), vec![true; 19]);
 }
 
@@ -231,6 +246,7 @@ fn failed_fsync_latches_the_log_closed() {
     let log = wal.group(GroupId(1));
     append(&log, 0..3, 1).expect("appended");
     disk.fail_nth(Operation::Sync, 1, std::io::ErrorKind::Other);
+
     let error = append(&log, 3..5, 1).expect_err("the sync failed");
     assert!(
         matches!(
@@ -243,6 +259,7 @@ fn failed_fsync_latches_the_log_closed() {
         "{error:?}"
     );
     assert!(wal.failed());
+
     let before = disk.operations();
     assert!(append(&log, 5..6, 1).is_err());
     assert!(call_and_wait(|done| log.save_vote(vote(9), done)).is_err());
@@ -250,14 +267,17 @@ fn failed_fsync_latches_the_log_closed() {
     assert!(call_and_wait(|done| log.truncate_after(None, done)).is_err());
     assert!(call_and_wait(|done| log.remove(done)).is_err());
     assert_eq!(disk.operations(), before, "nothing is tried again");
+
     wal.close();
 
     // The kernel still shows the data that it failed to write. The next process reads it, and must
     // write it again before treating it as durable.
     disk.kill_process();
+
     let wal = open(&disk, 1 << 20).expect("the file reads well");
     let last = wal.group(GroupId(1)).state().last.expect("entries");
     disk.crash();
+
     let wal = open(&disk, 1 << 20).expect("reopened");
     assert_eq!(wal.group(GroupId(1)).state().last, Some(last));
 }
@@ -272,9 +292,11 @@ fn truncation_survives_a_kill_before_the_next_append() {
     call_and_wait(|on_done| wal.group(GroupId(1)).truncate_after(Some(4), on_done))
         .expect("truncated");
     disk.crash();
+
     let wal = open(&disk, 1 << 20).expect("reopened");
     let log = wal.group(GroupId(1));
     assert_eq!(log.state().last, Some(4));
+
     append(&log, 5..7, 2).expect("the new leader's entries follow");
     disk.crash();
     let wal = open(&disk, 1 << 20).expect("reopened");
@@ -293,12 +315,14 @@ fn purge_survives_a_kill_and_a_truncation() {
     for index in 0..10 {
         append(&wal.group(GroupId(1)), index * 3..index * 3 + 3, 1).expect("appended");
     }
+
     call_and_wait(|on_done| wal.group(GroupId(1)).purge(20, vote(20), on_done)).expect("purged");
     disk.crash();
     let wal = open(&disk, 400).expect("reopened");
     let log = wal.group(GroupId(1));
     assert_eq!(log.state().purged, Some((20, vote(20))));
     assert_eq!((log.state().first, log.state().last), (Some(21), Some(29)));
+
     call_and_wait(|on_done| log.truncate_after(None, on_done)).expect("truncated");
     let refused = append(&log, 0..1, 2).expect_err("the purged entries are not coming back");
     assert!(
@@ -312,10 +336,12 @@ fn purge_survives_a_kill_and_a_truncation() {
         ),
         "{refused:?}"
     );
+
     call_and_wait(|on_done| log.purge(50, vote(50), on_done))
         .expect("a snapshot goes beyond the log");
     append(&log, 51..52, 2).expect("follows the snapshot");
     disk.crash();
+
     let wal = open(&disk, 400).expect("reopened");
     assert_eq!(wal.group(GroupId(1)).state().purged, Some((50, vote(50))));
     assert_eq!(wal.group(GroupId(1)).state().first, Some(51));
@@ -332,6 +358,7 @@ fn lagging_group_is_rewritten_forward_so_that_old_segments_go() {
     append(&slow, 5..8, 1).expect("appended");
     call_and_wait(|on_done| slow.save_vote(vote(7), on_done)).expect("saved");
     call_and_wait(|on_done| slow.purge(5, vote(5), on_done)).expect("purged");
+
     for index in 0..300 {
         append(&busy, index..index + 1, 1).expect("appended");
         if index > 3 {
@@ -339,12 +366,14 @@ fn lagging_group_is_rewritten_forward_so_that_old_segments_go() {
                 .expect("purged");
         }
     }
+
     let statistics = wal.statistics();
     assert!(
         statistics.moved_records > 0 && statistics.deleted_segments > 5,
         "{statistics:?}"
     );
     assert!(statistics.segment_bytes < 10_000, "{statistics:?}");
+
     wal.close();
     disk.crash();
     let wal = open(&disk, 2_000).expect("reopened");
@@ -364,6 +393,7 @@ fn group_removal_leaves_no_bytes_of_it() {
         append(&wal.group(GroupId(1)), index..index + 1, 1).expect("appended");
         append(&wal.group(GroupId(2)), index..index + 1, 1).expect("appended");
     }
+
     let holds = |needle: &str| {
         disk.paths()
             .into_iter()
@@ -372,10 +402,12 @@ fn group_removal_leaves_no_bytes_of_it() {
             .count()
     };
     assert!(holds("entry-of-group-1-") > 1 && holds("entry-of-group-2-") > 1);
+
     call_and_wait(|on_done| wal.group(GroupId(1)).remove(on_done)).expect("removed");
     assert_eq!(holds("entry-of-group-1-"), 0);
     assert_eq!(wal.groups(), [GroupId(2)]);
     assert_eq!(wal.group(GroupId(1)).state(), Default::default());
+
     disk.crash();
     let wal = open(&disk, 1_000).expect("reopened");
     assert_eq!(wal.groups(), [GroupId(2)]);
@@ -395,19 +427,23 @@ fn removal_that_a_crash_cut_short_is_finished_at_the_next_start() {
             append(&wal.group(GroupId(1)), index..index + 1, 1).expect("appended");
             append(&wal.group(GroupId(2)), index..index + 1, 1).expect("appended");
         }
+
         disk.fail_power_after(count);
         let removed = call_and_wait(|on_done| wal.group(GroupId(1)).remove(on_done)).is_ok();
         disk.crash();
+
         let wal = open(&disk, 1_000).expect("reopened");
         let files = disk
             .paths()
             .into_iter()
             .filter_map(|path| disk.content(&path));
+
         let needle = b"entry-of-group-1-";
         let holds = |file: &Vec<u8>| file.windows(needle.len()).any(|window| window == needle);
         let left = files.filter(holds).count();
         let models = read_models(&wal);
         assert_eq!(models[&2].entries.len(), 8, "power cut after {count}");
+
         if models.contains_key(&1) {
             assert!(
                 !removed && models[&1].entries.len() == 8,
@@ -417,9 +453,11 @@ fn removal_that_a_crash_cut_short_is_finished_at_the_next_start() {
             assert_eq!(left, 0, "power cut after {count}");
             finished_at_start += u32::from(!removed);
         }
+
         if removed {
             break;
         }
     }
+
     assert!(finished_at_start > 3, "{finished_at_start}");
 }

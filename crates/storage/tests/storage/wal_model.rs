@@ -146,6 +146,7 @@ impl Run {
                     .next_back()
                     .copied()
                     .unwrap_or(self.counter);
+
                 let first = model
                     .entries
                     .keys()
@@ -160,6 +161,7 @@ impl Run {
                     model.entries.retain(|index, _| *index > upto);
                     model.purged = Some((upto, unique.clone()));
                 }
+
                 self.wal.group(GroupId(group)).purge(upto, unique, on_done);
             }
             Step::Remove { group } => {
@@ -183,6 +185,7 @@ impl Run {
                 return self.reopen();
             }
         }
+
         self.answers.push(receiver);
     }
 
@@ -195,6 +198,7 @@ impl Run {
             assert_eq!(state.purged, model.purged);
             assert_eq!(state.first, model.entries.keys().next().copied());
             assert_eq!(state.last, model.entries.keys().next_back().copied());
+
             let entries: BTreeMap<_, _> = log
                 .read(0..u64::MAX, usize::MAX)
                 .expect("read")

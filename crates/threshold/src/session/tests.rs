@@ -81,6 +81,7 @@ fn stolen_after_two_blocks() -> (World, VerifiedHeader, Vec<SelectedRecord>, Sna
         let block = world.seal(&mut sealer, &some_records());
         records.push(selected_records(&header, &block, 0).remove(0));
     }
+
     (
         world,
         header,
@@ -100,6 +101,7 @@ fn edge_memory_after_block_cannot_open_past() {
         "the control: the thief's work is done right"
     );
     assert!(!stolen.can_open(&records[0]) && !stolen.can_open(&records[1]));
+
     let body = header.body();
     let dealt = world.rng.drawn[1..7].iter();
     for (commitment, key) in body.commitments.iter().zip(dealt) {
@@ -113,6 +115,7 @@ fn edge_memory_after_block_cannot_open_past() {
             bailiwick_envelope::mac(&key, MacTag::Commitment, &context.0),
             commitment.value
         );
+
         let mut past = SessionKey(Zeroizing::new(key)).start_chain(&context);
         for _ in 0..3 {
             let same = |chain: &Chain| chain.bytes() == past.bytes() || chain.bytes() == key;
@@ -174,10 +177,12 @@ fn edge_plus_role_cannot_open_past() {
                 .threshold
                 .holder_sets()
         };
+
         let first = match corrupt {
             Role::Workflow => 0,
             Role::LegalReview => sets(Role::Workflow).len(),
         };
+
         for record in &records {
             let x = record.label.record_input(&record.alpha);
             let mut honest: Vec<(SlotMask, [u8; 32])> = Vec::new();
@@ -185,9 +190,11 @@ fn edge_plus_role_cannot_open_past() {
                 let mut part = world.part(&header, corrupt, slot(number));
                 honest.extend(&part.values(record.label.block, &[(0, x)])[0].values);
             }
+
             honest.sort();
             honest.dedup();
             assert_eq!(honest.len(), sets(corrupt).len());
+
             let opened = stolen.reachable_keys().iter().any(|keys| {
                 let mut all = values(keys, record);
                 for (index, (_, value)) in honest.iter().enumerate() {
@@ -195,6 +202,7 @@ fn edge_plus_role_cannot_open_past() {
                 }
                 by_hand::values_open(record, &all.concat())
             });
+
             let block = record.label.block;
             assert_eq!(
                 opened,
@@ -234,11 +242,13 @@ fn refused_blocks_consume_nothing() {
         Err(SealError::Exhausted)
     );
     assert_eq!(sealer.seal(&[], 1, world.now), Err(SealError::Count(0)));
+
     let many: Vec<RecordToSeal> = (0..4097).map(|_| world::phone(1, "1")).collect();
     assert_eq!(
         sealer.seal(&many, 1, world.now),
         Err(SealError::Count(4097))
     );
+
     let bad = [world::phone(1, "1"), world::phone(2, "not digits")];
     let refused = sealer.seal(&bad, 1, world.now);
     assert!(
@@ -246,6 +256,7 @@ fn refused_blocks_consume_nothing() {
         "{refused:?}"
     );
     assert_eq!(sealer.next_block(), 0);
+
     world.seal(&mut sealer, &some_records());
     assert_eq!(sealer.next_block(), 1);
 }

@@ -27,10 +27,12 @@ fn only_disclosure_opens_parts() {
         if path.join("src").is_dir() {
             collect_sources(&path.join("src"), &mut files);
         }
+
         seen += files.len();
         if ["threshold", "disclosure"].contains(&name.as_str()) {
             continue;
         }
+
         for file in files {
             let text = std::fs::read_to_string(&file).unwrap();
             for word in [
@@ -46,5 +48,6 @@ fn only_disclosure_opens_parts() {
             }
         }
     }
+
     assert!(seen > 30, "the sources were not found");
 }

@@ -25,6 +25,7 @@ impl Scene {
         let block = world.seal(&mut sealer, &some_records());
         let record = selected_records(&header, &block, 0).remove(0);
         let x = record.label.record_input(&record.alpha);
+
         let mut answers: BTreeMap<_, BTreeMap<_, _>> = BTreeMap::new();
         for (role, slot) in world.members.keys() {
             let values = world.part(&header, *role, *slot).values(0, &[(0, x)]);
@@ -33,6 +34,7 @@ impl Scene {
                 .or_default()
                 .insert(SlotMask::of(*slot), values[0].values.clone());
         }
+
         Self {
             world,
             record,
@@ -63,6 +65,7 @@ impl Scene {
                 }
             }
         }
+
         let needed: Vec<(Role, SlotMask)> = Role::ALL
             .into_iter()
             .flat_map(|role| {
@@ -76,6 +79,7 @@ impl Scene {
                     .map(move |set| (role, set))
             })
             .collect();
+
         let missing = needed
             .iter()
             .filter(|key| !known_shares.contains_key(key))
@@ -154,6 +158,7 @@ fn opened_parts(
                     .filter(|(period, _)| stolen(*owner, *period))
                     .map(|(_, key)| key)
             });
+
             for key in keys {
                 if open_part(header, &world.certificate, *role, *slot, key).is_ok() {
                     opened.push((index, *role));
@@ -161,6 +166,7 @@ fn opened_parts(
             }
         }
     }
+
     opened
 }
 

@@ -34,6 +34,7 @@ fn transplant_part_matrix() {
     world.now = world.now.plus(DAY);
     headers.push(world.session().0);
     assert_ne!(headers[0].body().kid, headers[2].body().kid);
+
     let places: Vec<(usize, Role, Slot)> = (0..3)
         .flat_map(|header| {
             Role::ALL
@@ -42,6 +43,7 @@ fn transplant_part_matrix() {
                 .map(move |(role, slot)| (header, role, slot))
         })
         .collect();
+
     let mut moved = 0;
     for (from, from_role, from_slot) in &places {
         let stolen = headers[*from]
@@ -58,6 +60,7 @@ fn transplant_part_matrix() {
             let opens = |key: &DecapsulationKey| {
                 open_part(&changed, &world.certificate, *to_role, *to_slot, key).is_ok()
             };
+
             let at_home = (from, from_role, from_slot) == (to, to_role, to_slot);
             assert_eq!(opens(world.key(&changed, *to_role, *to_slot)), at_home);
             let source = world.key(&headers[*from], *from_role, *from_slot);
@@ -65,6 +68,7 @@ fn transplant_part_matrix() {
             moved += usize::from(!at_home);
         }
     }
+
     assert_eq!(moved, 18 * 17);
 }
 
@@ -108,15 +112,18 @@ fn ack_then_complaint_contradiction() {
         key,
         &member.identity,
     );
+
     let sid = header.sid();
     let complaint =
         SessionAcknowledgement::sign(sid, role, slot, Verdict::Complaint, &member.identity);
     assert_eq!(ok.verdict, Verdict::Ok);
+
     for answer in [ok, complaint] {
         let read = SessionAcknowledgement::from_bytes(&answer.to_bytes()).unwrap();
         assert_eq!(read.verify(&public), Ok(()));
         assert_eq!((read.sid, read.role, read.slot), (sid, role, slot));
     }
+
     let framed = SessionAcknowledgement {
         verdict: Verdict::Complaint,
         ..ok
@@ -134,6 +141,7 @@ fn header_part_swapped() {
         let first = std::mem::take(&mut header.parts[0].sealed);
         header.parts[0].sealed = std::mem::replace(&mut header.parts[1].sealed, first);
     };
+
     let mut swapped = header.header().clone();
     swap(&mut swapped);
     assert_ne!(swapped.id(), header.sid());
@@ -141,6 +149,7 @@ fn header_part_swapped() {
         world.verify(swapped),
         Err(HeaderError::Signature(_))
     ));
+
     let signed = reseal(&world, &header, swap);
     for number in [1, 2] {
         let member = &world.members[&(Role::Workflow, slot(number))];
@@ -168,6 +177,7 @@ fn part_errors_indistinguishable() {
     let wrong_key = by_hand::deal(&mut world, &keys, |_, _, _, _| [0; 32]);
     let mut stranger = by_hand::keys(&world);
     stranger.values_mut().for_each(|key| key[0] ^= 1);
+
     let other_set = reseal(&world, &good, |header| {
         header.body.commitments[0].value[0] ^= 1
     });
@@ -175,6 +185,7 @@ fn part_errors_indistinguishable() {
     let short = reseal(&world, &good, |header| header.parts[0].sealed.truncate(40));
     let empty = reseal(&world, &good, |header| header.parts[0].sealed.clear());
     let unknown = reseal(&world, &good, |header| header.body.kid.0[0] ^= 1);
+
     let not_canonical = reseal(&world, &good, |header| {
         let info = by_hand::part_info(&header.body, role, slot);
         let to = &world.certificate.body().workflow.members[0].periods[0];
@@ -182,10 +193,12 @@ fn part_errors_indistinguishable() {
         let sealed = bailiwick_threshold::hpke::seal(&mut rng, to, &info, b"no part").unwrap();
         header.parts[0].sealed = sealed;
     });
+
     let key = &world.members[&(role, slot)].periods[0];
     let open =
         |header, slot, key| open_part(header, &world.certificate, role, slot, key).map(|_| ());
     assert_eq!(open(&good, slot, key), Ok(()));
+
     let bad = [
         &wrong_key,
         &other_set,
@@ -199,9 +212,11 @@ fn part_errors_indistinguishable() {
         .iter()
         .map(|header| open(header, slot, key).unwrap_err())
         .collect();
+
     let other_key = &world.members[&(role, world::slot(2))].periods[0];
     failures.push(open(&good, slot, other_key).unwrap_err());
     failures.push(open(&good, world::slot(7), key).unwrap_err());
+
     let texts: std::collections::BTreeSet<String> = failures
         .iter()
         .map(|error| format!("{error} {error:?}"))
@@ -223,8 +238,10 @@ fn edge_rejects_older_period() {
         };
         open_session(&mut FixedRng::new(2), parameters).map(|_| ())
     };
+
     let first = world.certificate.body().periods[0].not_before;
     assert_eq!(try_open(&world, Some(first), 0), Ok(()));
+
     // The clock is also set back, so that only the high-water mark prevents this.
     assert_eq!(
         try_open(&world, Some(second), 0),
@@ -235,6 +252,7 @@ fn edge_rejects_older_period() {
         try_open(&world, None, 2),
         Err(SessionError::NoSuchPeriod(2))
     );
+
     world.now = second;
     assert_eq!(try_open(&world, Some(second), 1), Ok(()));
     assert_eq!(try_open(&world, None, 0), Err(SessionError::OutsidePeriod));
@@ -247,12 +265,14 @@ fn session_bounds_are_checked() {
     world.now = world.certificate.body().periods[0]
         .not_after
         .minus(std::time::Duration::from_secs(5));
+
     let (header, sealer) = world.session();
     assert_eq!(
         header.body().expires_at,
         world.certificate.body().periods[0].not_after
     );
     assert!(sealer.is_exhausted(header.body().expires_at));
+
     let try_open = |change: fn(&mut SessionParameters<'_>)| {
         let mut parameters = world.parameters();
         change(&mut parameters);
@@ -266,6 +286,7 @@ fn session_bounds_are_checked() {
         try_open(|p| p.lifetime = std::time::Duration::ZERO),
         SessionError::Lifetime
     );
+
     let hour = |p: &mut SessionParameters<'_>| p.lifetime = std::time::Duration::from_secs(3601);
     assert_eq!(try_open(hour), SessionError::Lifetime);
     let other = |p: &mut SessionParameters<'_>| p.shard.jurisdiction = "DE".parse().unwrap();
@@ -279,6 +300,7 @@ fn cert_duplicate_identity_or_key_rejected() {
     let world = World::new();
     let good = world.certificate.body();
     type Change = fn(&mut CertificateBody);
+
     let changes: [(&str, Change); 7] = [
         ("identity across roles", |body| {
             body.legal_review.members[0].identity = body.workflow.members[0].identity;
@@ -302,6 +324,7 @@ fn cert_duplicate_identity_or_key_rejected() {
             body.legal_review.members[2].name = body.workflow.members[0].name.clone();
         }),
     ];
+
     let trust = trust(good);
     for (description, change) in changes {
         let mut body = good.clone();
@@ -321,11 +344,13 @@ fn kid_independent_of_signatures() {
     for signature in &mut certificate.signatures {
         signature.signature = Signature([0x55; 64]);
     }
+
     let id = certificate.body.id();
     assert_eq!(id, world.certificate.id());
     for period in 0..2 {
         assert_eq!(Some(kid(&id, period as u16)), world.certificate.kid(period));
     }
+
     assert_ne!(world.certificate.kid(0), world.certificate.kid(1));
     assert!(
         certificate
@@ -363,11 +388,13 @@ fn restart_never_reuses_session() {
         let block = world.seal(&mut sealer, &sealed);
         seen.push((header, block));
     }
+
     let [(first, first_block), (second, second_block)] = &seen[..] else {
         unreachable!("two sessions");
     };
     assert_ne!(first.sid(), second.sid());
     assert_ne!(first.body().nonce, second.body().nonce);
+
     for (a, b) in first
         .body()
         .commitments
@@ -376,6 +403,7 @@ fn restart_never_reuses_session() {
     {
         assert_ne!(a.value, b.value);
     }
+
     for (a, b) in first_block.records.iter().zip(&second_block.records) {
         assert_eq!(a.record, b.record);
         assert_ne!((a.alpha, &a.ciphertext), (b.alpha, &b.ciphertext));

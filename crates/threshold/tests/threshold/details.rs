@@ -22,11 +22,13 @@ fn seal(
     let mut rng = std::mem::replace(&mut world.rng, FixedRng::new(0));
     let (header, mut sealer) = open_searchable_session(&mut rng, world.parameters()).unwrap();
     world.seal(&mut sealer, &[phone(1, "33612345678")]);
+
     let records = [
         address(2, "203.0.113.9"),
         phone(3, "4915112345678"),
         address(4, "2001:db8::7"),
     ];
+
     let accounts = AccountsToSeal {
         ids: &ids.map(Some),
         padding,
@@ -55,6 +57,7 @@ fn an_account_id_opens_with_its_record_unless_it_was_altered() {
     let long = "x".repeat(128);
     let ids = ["b", &long, "b"];
     assert!(seal(ids, AccountPadding::Short).is_err());
+
     let (mut world, header, block) = seal(ids, AccountPadding::Long).unwrap();
     let mut records = selected_records(&header, &block, 0);
     let partials = world.partials(&header, &records, [&[1, 2], &[2, 3]]);
@@ -65,11 +68,13 @@ fn an_account_id_opens_with_its_record_unless_it_was_altered() {
             open_records_and_accounts(&certificates, world.request, &selection, records, &partials)
                 .unwrap();
         assert_eq!(opening.records.len(), 3);
+
         accounts
             .iter()
             .map(|(_, account)| account.to_owned())
             .collect::<Vec<_>>()
     };
+
     assert_eq!(open(&records), [long.as_str(), "b"]);
     let position = records[1].ciphertext.len() - 20;
     records[1].ciphertext[position] ^= 1;

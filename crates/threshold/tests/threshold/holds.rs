@@ -48,13 +48,16 @@ fn shred_status_needs_all_of_one_role() {
         let [kid, other] = [0, 1].map(|period| world.certificate.kid(period).unwrap());
         let state = |attested: &[_]| shred_status(&roster, kid, attested).unwrap().state;
         let breaks = members - needed + 1;
+
         let mut attested = Vec::new();
+
         // Even if all but one member of each committee attest, the period is unreadable only if
         // none of them lied.
         for number in 1..members {
             for role in Role::ALL {
                 attested.push(attest(&world, kid, role, slot(number)));
             }
+
             let expected = if number < breaks {
                 ShredState::Readable
             } else {
@@ -62,24 +65,29 @@ fn shred_status_needs_all_of_one_role() {
             };
             assert_eq!(state(&attested), expected, "{number} of {members}");
         }
+
         let last = (Role::LegalReview, slot(members));
         let signer = &world.members[&(Role::Workflow, slot(1))].identity;
         let honest = attested.len();
         attested.extend(attested.clone());
         attested.push(attest(&world, other, Role::LegalReview, slot(members)));
         attested.push(ErasureAttestation::sign(kid, last.0, last.1, signer));
+
         let mut damaged = attest(&world, kid, Role::LegalReview, slot(members));
         damaged.signature.0[0] ^= 1;
         attested.push(damaged);
         assert_eq!(attested.len(), 2 * honest + 3);
+
         let status = shred_status(&roster, kid, &attested).unwrap();
         assert_eq!(
             status.state,
             ShredState::UnreadableIfNobodyLied(Role::Workflow)
         );
+
         for role in status.roles {
             assert_eq!(role.missing, SlotMask::of(slot(members)));
         }
+
         attested.push(attest(&world, kid, Role::LegalReview, slot(members)));
         assert_eq!(state(&attested), ShredState::Shredded(Role::LegalReview));
         assert_eq!(
@@ -100,6 +108,7 @@ fn hold_reviewers(world: &World) -> (TrustRoster, BTreeMap<(Role, Slot), Signing
             Role::Workflow => &mut roster.workflow,
             Role::LegalReview => &mut roster.legal_review,
         };
+
         for member in &mut committee.members {
             let label = format!("{role}-{}-reviewer", member.slot);
             let key = SigningKey::from_bytes(&sha256(label.as_bytes()).0);
@@ -108,6 +117,7 @@ fn hold_reviewers(world: &World) -> (TrustRoster, BTreeMap<(Role, Slot), Signing
             keys.insert((role, member.slot), key);
         }
     }
+
     (roster, keys)
 }
 
@@ -118,6 +128,7 @@ fn order(salt: u8) -> HoldOrder {
         from: Minute(START.minute().0),
         to: Minute(START.minute().0 + 60),
     };
+
     HoldOrder {
         jurisdiction: france(),
         scope: vec![line(1), line(2)],
@@ -225,6 +236,7 @@ fn capsule_survives_period_erase() {
         let hold = verified_hold(&scene.world, 1, &scene.records);
         let seats = seats(&scene.world);
         let mut stored: BTreeMap<(Role, Slot), (HoldKey, Vec<Capsule>)> = BTreeMap::new();
+
         let mut before = BTreeMap::new();
         for seat in &seats {
             let key = HoldKey::generate(&mut scene.world.rng);
@@ -233,9 +245,11 @@ fn capsule_survives_period_erase() {
             before.insert(*seat, values(part, &scene.records));
             stored.insert(*seat, (key, capsules));
         }
+
         for member in scene.world.members.values_mut() {
             member.periods.clear();
         }
+
         let mut partials = Vec::new();
         for (seat, (key, capsules)) in &stored {
             let place = |record: &SelectedRecord| CapsulePlace {
@@ -245,6 +259,7 @@ fn capsule_survives_period_erase() {
                 slot: seat.1,
                 x: record.label.record_input(&record.alpha),
             };
+
             let read = |(record, capsule): (&SelectedRecord, &Capsule)| {
                 let capsule = Capsule::from_bytes(&capsule.to_bytes()).unwrap();
                 let place = place(record);
@@ -252,10 +267,12 @@ fn capsule_survives_period_erase() {
             };
             let values: Vec<_> = scene.records.iter().zip(capsules).map(read).collect();
             assert!(values == before[seat]);
+
             if seat.1.number() <= scene.threshold().needed() {
                 partials.push((*seat, values));
             }
         }
+
         let selection = scene.world.selection(&scene.records).id();
         let bodies: Vec<_> = partials
             .into_iter()
@@ -268,11 +285,14 @@ fn capsule_survives_period_erase() {
                 },
             )
             .collect();
+
         let sent: Vec<_> = bodies.iter().map(|body| scene.world.send(body)).collect();
         let opening = scene.world.open(&scene.records, &sent);
         assert!(opens_all(&opening, &some_records()), "{threshold:?}");
+
         let fewer = &sent[..sent.len() - 1];
         assert!(scene.world.open(&scene.records, fewer).is_err());
+
         // The session's parts can no longer be opened, because the period's keys are gone.
         let stranger = bailiwick_threshold::DecapsulationKey::from_bytes(&[1; 32]);
         let (role, first) = seats[0];
@@ -302,13 +322,16 @@ fn forged_capsule_rejected() {
         open_capsule(key, &place, capsule, scene.threshold(), 0).map(|_| ())
     };
     assert_eq!(open(&capsules[0], &key), Ok(()));
+
     let same = HoldKey::from_bytes(&key.to_bytes());
     assert_eq!(open(&capsules[0], &same), Ok(()));
     let other = HoldKey::from_bytes(&[7; 32]);
     assert!(same.has_sealed(&capsules[0]) && !other.has_sealed(&capsules[0]));
+
     let by_other = scene.capsules(&hold, &other, seat).unwrap();
     assert_eq!(open(&by_other[0], &key), Err(CapsuleError::Forged));
     assert_eq!(open(&capsules[0], &other), Err(CapsuleError::Forged));
+
     for offset in 0..capsules[0].sealed.len() {
         let mut changed = capsules[0].clone();
         changed.sealed[offset] ^= 1;
@@ -317,6 +340,7 @@ fn forged_capsule_rejected() {
             Err(CapsuleError::Forged),
             "byte {offset}"
         );
+
         let mut cut = capsules[0].clone();
         cut.sealed.truncate(offset);
         assert_eq!(
@@ -345,6 +369,7 @@ fn swapped_capsule_rejected() {
             capsules.extend(scene.capsules(hold, &key, seat).unwrap());
         }
     }
+
     let mut of_other_period = capsules[0].clone();
     of_other_period.place.kid = scene.world.certificate.kid(1).unwrap();
     let places: Vec<CapsulePlace> = capsules.iter().map(|capsule| capsule.place).collect();
@@ -355,6 +380,7 @@ fn swapped_capsule_rejected() {
                 open_capsule(&key, place, capsule, scene.threshold(), 0).is_ok()
             };
             assert_eq!(open(capsule), from == to);
+
             let relabelled = Capsule {
                 place: *place,
                 sealed: capsule.sealed.clone(),
@@ -363,6 +389,7 @@ fn swapped_capsule_rejected() {
             opened += usize::from(from == to);
         }
     }
+
     assert_eq!(opened, 18);
     let place = of_other_period.place;
     let refused = open_capsule(&key, &place, &of_other_period, scene.threshold(), 0);
@@ -378,6 +405,7 @@ fn capsules_are_made_inside_a_live_hold_only() {
     let key = HoldKey::generate(&mut scene.world.rng);
     let seat = (Role::LegalReview, slot(3));
     assert_eq!(scene.capsules(&hold, &key, seat).unwrap().len(), 3);
+
     let changes: [fn(&mut Label); 5] = [
         |label| label.subject.0[0] ^= 1,
         |label| label.minute.0 += 60,
@@ -385,6 +413,7 @@ fn capsules_are_made_inside_a_live_hold_only() {
         |label| label.sid.0[0] ^= 1,
         |label| label.block = 16,
     ];
+
     for change in changes {
         let mut changed = Scene {
             world: World::new(),
@@ -392,9 +421,11 @@ fn capsules_are_made_inside_a_live_hold_only() {
             records: scene.records.clone(),
         };
         change(&mut changed.records[1].label);
+
         let refused = changed.capsules(&hold, &key, seat).unwrap_err();
         assert_eq!(refused, CapsuleError::OutOfHold(1));
     }
+
     scene.world.now = hold.until();
     let refused = scene.capsules(&hold, &key, seat).unwrap_err();
     assert_eq!(refused, CapsuleError::Ended(hold.id()));
@@ -414,12 +445,14 @@ fn a_hold_needs_both_roles_and_ends() {
         until: order.expires_at,
         root,
     };
+
     let place = |decisions: &[HoldDecision], root| {
         VerifiedHold::place(order.clone(), root, decisions, &trust, quorum()).map(|_| ())
     };
     assert_eq!(HoldQuorum::persons(0), None);
     assert_eq!(HoldQuorum::new(0, 1), None);
     assert_eq!(HoldQuorum::new(1, 0), None);
+
     let good = sign_decisions(statement, &ONE_EACH, &keys);
     assert_eq!(place(&good, root), Ok(()));
     let few = |role| HoldError::TooFew {
@@ -433,9 +466,11 @@ fn a_hold_needs_both_roles_and_ends() {
         place(&good, flip_first_bit(&root)),
         Err(few(Role::Workflow))
     );
+
     let mut forged = good.clone();
     forged[1].signature = Signature([0; 64]);
     assert_eq!(place(&forged, root), Err(few(Role::LegalReview)));
+
     let mut stranger = good.clone();
     stranger[1] = HoldDecision::sign(
         statement,
@@ -444,6 +479,7 @@ fn a_hold_needs_both_roles_and_ends() {
         &SigningKey::from_bytes(&[5; 32]),
     );
     assert_eq!(place(&stranger, root), Err(few(Role::LegalReview)));
+
     let mut by_clerk = order.clone();
     by_clerk.entered_by = "workflow-1-reviewer".parse().unwrap();
     let own_statement = HoldStatement {
@@ -453,6 +489,7 @@ fn a_hold_needs_both_roles_and_ends() {
     let decisions = sign_decisions(own_statement, &ONE_EACH, &keys);
     let refused = VerifiedHold::place(by_clerk, root, &decisions, &trust, quorum());
     assert_eq!(refused.map(|_| ()), Err(HoldError::SamePerson));
+
     let mut endless = order.clone();
     endless.expires_at = START.plus(DAY * 400);
     let refused = VerifiedHold::place(endless, root, &good, &trust, quorum());
@@ -469,17 +506,21 @@ fn a_hold_needs_both_roles_and_ends() {
         let decisions = sign_decisions(statement, &ONE_EACH, &keys);
         hold.follow(&statement, &decisions, &trust, quorum())
     };
+
     let longer = order.expires_at.plus(DAY * 30);
     assert_eq!(follow(&mut hold, HoldAction::Extend, longer), Ok(()));
     assert_eq!(hold.until(), longer);
+
     let shorter = follow(&mut hold, HoldAction::Extend, order.expires_at);
     assert_eq!(shorter, Err(HoldError::Lifetime));
     let again = follow(&mut hold, HoldAction::Place, longer);
     assert_eq!(again, Err(HoldError::OtherStatement));
     assert!(hold.is_live(START.plus(DAY * 80)));
+
     let end = START.plus(DAY * 70);
     assert_eq!(follow(&mut hold, HoldAction::Release, end), Ok(()));
     assert!(!hold.is_live(end));
+
     let revived = follow(&mut hold, HoldAction::Extend, longer);
     assert_eq!(revived, Err(HoldError::Released));
 }
@@ -500,10 +541,12 @@ fn erasure_waits_for_capsules() {
         let holds: Vec<_> = kept.iter().map(cover).collect();
         decide_erasure(thresholds, erase_by, erase_by.plus(after), grace, &holds)
     };
+
     let before = erase_by.minus(Duration::from_micros(1));
     let early = decide_erasure(thresholds, erase_by, before, grace, &[]);
     assert_eq!(early, EraseDecision::NotDue { erase_by });
     assert_eq!(decide(&[], Duration::ZERO), EraseDecision::Erase);
+
     let whole = [0b111, 0b01111];
     assert_eq!(decide(&[whole], Duration::ZERO), EraseDecision::Erase);
     for enough in [[0b011, 0b01111], [0b111, 0b00111]] {
@@ -512,6 +555,7 @@ fn erasure_waits_for_capsules() {
             matches!(now, EraseDecision::WaitForCapsules { .. }),
             "{now:?}"
         );
+
         let after = decide(&[whole, enough], grace);
         assert!(
             matches!(after, EraseDecision::EraseWithAlarm(_)),
@@ -519,6 +563,7 @@ fn erasure_waits_for_capsules() {
         );
         assert!(after.erases());
     }
+
     for few in [[0b001, 0b11111], [0b111, 0b00011], [0, 0]] {
         let now = decide(&[few, whole], Duration::ZERO);
         assert!(matches!(now, EraseDecision::WaitForCapsules { .. }));
@@ -528,6 +573,7 @@ fn erasure_waits_for_capsules() {
         };
         assert!(missing.kept < missing.needed && !after.erases());
     }
+
     // A slot that does not exist in the committee does not count.
     let stranger = decide(&[[0b1000_0001, 0b11111]], grace);
     assert!(matches!(stranger, EraseDecision::WaitWithAlarm(_)));
@@ -542,6 +588,7 @@ fn only_true_statements_of_capsules_count() {
     let roster = Roster::new(world.certificate.clone());
     let kid = scene.header.body().kid;
     let hold = verified_hold(world, 1, &scene.records);
+
     let inputs = scene.records.iter().map(|record| {
         let x = record.label.record_input(&record.alpha);
         (x, record.label.category)
@@ -559,10 +606,12 @@ fn only_true_statements_of_capsules_count() {
             signature: Signature([0; 64]),
         };
         change(&mut statement);
+
         let key = &world.members[&(role, slot(number))].identity;
         let signed = CapsuleStatement::sign(statement, key);
         CapsuleStatement::from_bytes(&signed.to_bytes()).unwrap()
     };
+
     let mut statements = vec![
         state(Role::Workflow, 1, &|_| {}),
         state(Role::Workflow, 1, &|_| {}),
@@ -573,9 +622,11 @@ fn only_true_statements_of_capsules_count() {
         state(Role::Workflow, 2, &|s| s.hold.0[0] ^= 1),
         state(Role::Workflow, 2, &|s| s.slot = slot(3)),
     ];
+
     let mut damaged = state(Role::LegalReview, 1, &|_| {});
     damaged.signature.0[9] ^= 1;
     statements.push(damaged);
+
     let kept = HoldCoverage::of(hold.id(), kid, about, &statements, &roster).kept;
     assert_eq!(kept, [SlotMask(0b001), SlotMask(0b100)]);
 }

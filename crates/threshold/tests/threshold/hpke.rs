@@ -82,15 +82,18 @@ fn hpke_kem_vectors() {
     let file: serde_json::Value = serde_json::from_str(file).unwrap();
     let vectors = file["vectors"].as_array().unwrap();
     assert_eq!(vectors.len(), 3);
+
     for vector in vectors {
         let bytes = |field: &str| hex::decode(vector[field].as_str().unwrap()).unwrap();
         let seed: [u8; 32] = bytes("seed").try_into().unwrap();
         let key = DecapsulationKey::from_bytes(&seed);
         assert_eq!(*key.to_bytes(), seed);
+
         let public = key.encapsulation_key();
         assert_eq!(public.as_bytes(), bytes("pk"));
         let (generated, its_public) = DecapsulationKey::generate(&mut FixedBytesRng(seed.to_vec()));
         assert_eq!((*generated.to_bytes(), &its_public), (seed, &public));
+
         let info = b"what it is for";
         let plaintext = b"what it says";
         let mut rng = FixedBytesRng(bytes("eseed"));
@@ -118,6 +121,7 @@ fn every_changed_byte_and_every_other_context_fails_alike() {
     let open = |info: &[u8], sealed: &[u8]| hpke::open(&key, info, sealed).map(|_| ());
     assert_eq!(open(b"info", &sealed), Ok(()));
     assert_eq!(open(b"other", &sealed), Err(OpenError));
+
     for offset in (0..sealed.len())
         .step_by(13)
         .chain([0, 1119, 1120, sealed.len() - 1])
@@ -126,6 +130,7 @@ fn every_changed_byte_and_every_other_context_fails_alike() {
         changed[offset] ^= 1;
         assert_eq!(open(b"info", &changed), Err(OpenError), "byte {offset}");
     }
+
     for length in [0, 1, 1119, 1120, 1135, sealed.len() - 1] {
         assert_eq!(
             open(b"info", &sealed[..length]),
@@ -133,6 +138,7 @@ fn every_changed_byte_and_every_other_context_fails_alike() {
             "{length} bytes"
         );
     }
+
     assert_eq!(format!("{key:?}"), "DecapsulationKey(redacted)");
 }
 

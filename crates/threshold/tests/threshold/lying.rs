@@ -75,6 +75,7 @@ fn blamed_members(opening: &Opening) -> BTreeSet<(Role, u8)> {
 #[test]
 fn xor_cancel_does_not_frame() {
     let mut scene = Scene::new((2, 3), (2, 3));
+
     // Slot 1 holds the sets {1,2} and {1,3}. With responders 1 and 2, both of its values are used.
     let liar = scene.lying_partial(Role::Workflow, 1, |_, _, value| value[7] ^= 0x40);
     let mut partials = vec![liar];
@@ -83,6 +84,7 @@ fn xor_cancel_does_not_frame() {
         scene.open(&partials).unwrap_err(),
         OpeningError::Unattributed { index: 0 }
     );
+
     partials.extend(scene.honest_partials([&[3], &[]]));
     let opening = scene.open(&partials);
     assert!(opens_all(&opening, &scene.sealed), "{opening:?}");
@@ -104,6 +106,7 @@ fn edge_member_framing_adjudicated_to_edge() {
     let shared = (Role::Workflow, SlotMask(0b011));
     let mut used = committed.clone();
     used.insert(shared, [0xee; 32]);
+
     let sealed = phone(1, "33612345678");
     let records = vec![by_hand::seal(&header, &used, &sealed.plaintext)];
     let x = records[0].label.record_input(&records[0].alpha);
@@ -118,6 +121,7 @@ fn edge_member_framing_adjudicated_to_edge() {
         .find(|(set, _)| *set == shared.1)
         .unwrap()
         .1 = planted;
+
     let mut partials = vec![world.send(&accomplice)];
     partials.extend(world.partials(&header, &records, [&[2, 3], &[1, 2]]));
     let opening = world.open(&records, &partials).unwrap();
@@ -138,6 +142,7 @@ fn edge_member_framing_adjudicated_to_edge() {
         key,
     )
     .unwrap();
+
     let partial_from = |number: u8| {
         let member = partials
             .iter()
@@ -148,6 +153,7 @@ fn edge_member_framing_adjudicated_to_edge() {
         let values = &member.body().records[0].values;
         values.iter().find(|(set, _)| *set == shared.1).unwrap().1
     };
+
     let judge = |key: &[u8; 32], value: [u8; 32]| {
         adjudicate(&header, shared.0, shared.1, key, 0, &x, &value)
     };
@@ -201,10 +207,12 @@ fn subset_search_bounded() {
             }));
         }
     }
+
     let opening = scene.open(&partials).unwrap();
     assert_eq!(opening.tried, 1 + 35 * 35 + 1);
     let opened: Vec<u32> = opening.records.iter().map(|record| record.index).collect();
     assert_eq!(opened, [0, 2]);
+
     let error = OpeningError::EdgeFaultOrTooManyLiars { index: 1 };
     assert_eq!(
         (opening.unopened[0].index, &opening.unopened[0].error),
@@ -223,12 +231,14 @@ fn liars_up_to_n_minus_t_do_not_prevent_opening() {
         }),
         scene.lying_partial(Role::LegalReview, 3, |_, _, value| *value = [0; 32]),
     ];
+
     let mut malformed = scene
         .world
         .body(&scene.header, &scene.records, Role::Workflow, slot(4));
     malformed.records[1].values.pop();
     partials.push(scene.world.send(&malformed));
     partials.extend(scene.honest_partials([&[2, 3, 5], &[1, 2]]));
+
     let opening = scene.open(&partials);
     assert!(opens_all(&opening, &scene.sealed), "{opening:?}");
     let opening = opening.unwrap();
@@ -238,9 +248,11 @@ fn liars_up_to_n_minus_t_do_not_prevent_opening() {
         (Role::LegalReview, 3),
     ];
     assert_eq!(blamed_members(&opening), BTreeSet::from(liars));
+
     // The search remembers the successful pair, so liars cause extra tries only for the first
     // record.
     assert!(opening.tried <= 3 + 10 * 3, "{}", opening.tried);
+
     for contradiction in &opening.contradicted {
         let identity = &scene.world.members[&(contradiction.role, contradiction.slot)].identity;
         let public = bailiwick_envelope::IdentityKey::of(identity);
@@ -259,6 +271,7 @@ fn one_body_per_slot() {
     let mut scene = Scene::new((2, 3), (2, 3));
     let mut partials = scene.honest_partials([&[1, 2], &[1, 2]]);
     partials.extend(scene.honest_partials([&[1], &[]]));
+
     // A member that answers again after a crash has a new leaf but the same values, which is not a
     // fault.
     let mut again = scene
@@ -267,6 +280,7 @@ fn one_body_per_slot() {
     again.place.leaf_index += 1;
     partials.push(scene.world.send(&again));
     partials.push(scene.lying_partial(Role::Workflow, 1, |_, _, value| value[0] ^= 1));
+
     let opening = scene.open(&partials);
     assert!(opens_all(&opening, &scene.sealed));
     let reasons: Vec<_> = opening

@@ -48,6 +48,7 @@ fn open_pooled_partials(split: [(&[u8], &[u8]); 2]) -> (OpeningError, usize) {
             let body = world.body(&header, &records, role, slot(*number));
             partials.push(world.send(&body));
         }
+
         for number in other {
             let body = for_other(&mut world, &header, &records, role, *number);
             let verified = world.send(&body);
@@ -56,6 +57,7 @@ fn open_pooled_partials(split: [(&[u8], &[u8]); 2]) -> (OpeningError, usize) {
             strangers += 1;
         }
     }
+
     (world.open(&records, &partials).unwrap_err(), strangers)
 }
 
@@ -86,6 +88,7 @@ fn mix_two_requests_releases_nothing() {
     let to = world.recipient_key();
     let sealed = seal_partial(&mut FixedRng::new(3), &to, &body, identity).unwrap();
     assert!(open_partial(&world.recipient, &sealed, &public).is_ok());
+
     let mut moved = sealed.clone();
     moved.place.request = world.request;
     let refused = open_partial(&world.recipient, &moved, &public).map(|_| ());
@@ -125,6 +128,7 @@ fn a_partial_opens_at_its_place_only() {
     let public = IdentityKey::of(identity);
     let to = world.recipient_key();
     let sealed = seal_partial(&mut world.rng, &to, &body, identity).unwrap();
+
     let changes: [fn(&mut SealedPartial); 6] = [
         |p| p.place.request.0[0] ^= 1,
         |p| p.place.leaf_index += 1,
@@ -133,6 +137,7 @@ fn a_partial_opens_at_its_place_only() {
         |p| p.place.slot = slot(2),
         |p| p.place.chunk += 1,
     ];
+
     for change in changes {
         let mut moved = sealed.clone();
         change(&mut moved);
@@ -152,11 +157,13 @@ fn a_members_own_body_cannot_claim_another_place() {
     let mut body = world.body(&header, &records, Role::Workflow, slot(1));
     let place = body.place;
     body.place.slot = slot(2);
+
     let signature = body.sign(identity);
     let mut plaintext = bailiwick_envelope::Encoder::new();
     plaintext
         .list(|e| bailiwick_envelope::Canonical::encode(&body, e))
         .bytes(&signature.0);
+
     let mut rng = FixedRng::new(4);
     let info = place.info();
     let sealed =
@@ -169,9 +176,11 @@ fn a_members_own_body_cannot_claim_another_place() {
     let stranger = open_partial(&world.recipient, &sealed, &public).unwrap();
     let mut elsewhere = world.body(&header, &records, Role::Workflow, slot(3));
     elsewhere.selection = SelectionId([0; 32]);
+
     let other = for_other(&mut world, &header, &records, Role::Workflow, 3);
     let mut partials = vec![stranger, world.send(&elsewhere), world.send(&other)];
     partials.extend(world.partials(&header, &records, [&[1, 2], &[1, 2]]));
+
     let opening = world.open(&records, &partials).unwrap();
     let reasons: Vec<_> = opening.unfit.iter().map(|unfit| unfit.reason).collect();
     assert_eq!(
@@ -198,6 +207,7 @@ fn stolen_partial_not_attributable() {
     let (thief, thief_public) = DecapsulationKey::generate(&mut FixedRng::new(66));
     let stolen = open_partial(&thief, &sealed, &public).map(|_| ());
     assert!(matches!(stolen, Err(OpenPartialError::Sealed(_))));
+
     for period in &world.members[&(Role::Workflow, slot(1))].periods {
         assert!(open_partial(period, &sealed, &public).is_err());
     }
@@ -208,9 +218,11 @@ fn stolen_partial_not_attributable() {
     let genuine = open_partial(&world.recipient, &sealed, &public).unwrap();
     assert_eq!(genuine.signed().verify(&public), Ok(()));
     assert!(genuine.signed().verify(&IdentityKey::of(other)).is_err());
+
     let mut changed = (**genuine.signed()).clone();
     changed.body.records[0].values[0].1[0] ^= 1;
     assert!(changed.verify(&public).is_err());
+
     let forged = seal_partial(&mut world.rng, &thief_public, &changed.body, other).unwrap();
     let refused = open_partial(&thief, &forged, &public).map(|_| ());
     assert!(matches!(refused, Err(OpenPartialError::Signature(_))));

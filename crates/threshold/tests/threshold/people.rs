@@ -38,6 +38,7 @@ fn successor(world: &mut World, number: u8, name: &str) -> Successor {
         .map(|()| DecapsulationKey::generate(&mut world.rng))
         .into_iter()
         .unzip();
+
     world.rng.try_fill_bytes(&mut seed).unwrap();
     let member = Member {
         slot: slot(number),
@@ -48,6 +49,7 @@ fn successor(world: &mut World, number: u8, name: &str) -> Successor {
         documents,
         periods: public,
     };
+
     Successor {
         member,
         identity,
@@ -157,12 +159,14 @@ fn a_certificate_takes_decades_of_updates_up_to_its_limit() {
         );
         let signed = sign(change, &world, &[2, 3], &[1, 2]);
         let admitted = roster.admit(signed, world.now.plus(ROSTER_DELAY * number));
+
         if number as usize <= ROSTER_UPDATES {
             last = Some((number, admitted.unwrap()))
         } else {
             assert_eq!(admitted, Err(RosterError::TooMany))
         }
     }
+
     assert_eq!(last.map(|(number, _)| number), Some(1024));
 }
 
@@ -173,6 +177,7 @@ fn a_roster_changes_only_by_t_of_each_role() {
     let mut world = World::new();
     let new = successor(&mut world, 1, "w1-b");
     let mut roster = Roster::new(world.certificate.clone());
+
     let change = || {
         update(
             &Roster::new(world.certificate.clone()),
@@ -183,42 +188,51 @@ fn a_roster_changes_only_by_t_of_each_role() {
             Some(&new),
         )
     };
+
     let mut admit = |signed: SignedRosterUpdate| roster.admit(signed, world.now);
     let few = |role, signed| RosterError::TooFew {
         role,
         signed,
         needed: 2,
     };
+
     let refused = admit(sign(change(), &world, &[], &[])).unwrap_err();
     assert_eq!(refused, few(Role::Workflow, 0));
     let refused = admit(sign(change(), &world, &[2, 3], &[1])).unwrap_err();
     assert_eq!(refused, few(Role::LegalReview, 1));
+
     let refused = admit(sign(change(), &world, &[2], &[1, 2, 3])).unwrap_err();
     assert_eq!(refused, few(Role::Workflow, 1));
     let refused = admit(sign(change(), &world, &[1, 2], &[1, 2])).unwrap_err();
     let role = Role::Workflow;
     let slot_1 = slot(1);
     assert_eq!(refused, RosterError::MayNotSign { role, slot: slot_1 });
+
     let refused = admit(sign(change(), &world, &[2, 2], &[1, 2])).unwrap_err();
     assert_eq!(refused, RosterError::Order);
     let mut other = sign(change(), &world, &[2, 3], &[1, 2]);
     other.update.departure = Departure::Stolen;
     assert!(matches!(admit(other), Err(RosterError::Signature { .. })));
+
     let mut own_key = change();
     let legal = world.certificate.body().legal_review.members[2].clone();
     own_key.successor.as_mut().unwrap().periods[1] = legal.periods[1].clone();
+
     let refused = admit(sign(own_key, &world, &[2, 3], &[1, 2])).unwrap_err();
     assert_eq!(refused, RosterError::UsedKey);
     let mut same_house = change();
     same_house.successor.as_mut().unwrap().organisation = legal.organisation;
+
     let refused = admit(sign(same_house, &world, &[2, 3], &[1, 2])).unwrap_err();
     assert!(matches!(refused, RosterError::Successor(_)), "{refused:?}");
     let mut out_of_order = change();
     out_of_order.number = 2;
+
     let refused = admit(sign(out_of_order, &world, &[2, 3], &[1, 2])).unwrap_err();
     assert_eq!(refused, RosterError::OutOfOrder { last: 0, got: 2 });
     let whole = sign(change(), &world, &[2, 3], &[1, 2]);
     assert!(admit(whole.clone()).is_ok());
+
     // The same update cannot be replayed, because the next one must have number 2.
     assert!(matches!(admit(whole), Err(RosterError::OutOfOrder { .. })));
 }
@@ -235,9 +249,11 @@ fn removed_member_still_counts() {
     let records = selected_records(&old, &block, 0);
     let (roster, new, id) = replace_member(&mut world, Departure::RemovedForCause);
     world.now = world.now.plus(ROSTER_DELAY);
+
     let with_the_removed = world.partials(&old, &records, [&[1, 2], &[1, 2]]);
     assert!(opens_all(&world.open(&records, &with_the_removed), &sealed));
     assert_eq!(roster.standing().roles[0].effective, 1);
+
     let both = [0, 1].map(|period| world.certificate.kid(period).unwrap());
     assert_eq!(roster.exposed_periods(&id), both);
 
@@ -246,6 +262,7 @@ fn removed_member_still_counts() {
         (certificate.id(), roster.number_at(world.now)),
         (world.certificate.id(), 1)
     );
+
     let parameters = SessionParameters {
         certificate: &certificate,
         ..world.parameters()
@@ -253,6 +270,7 @@ fn removed_member_still_counts() {
     let (header, _) = open_session(&mut FixedRng::new(3), parameters).unwrap();
     let header = world.verify(header).unwrap();
     let removed = world.key(&header, Role::Workflow, slot(1));
+
     let opens = |key: &DecapsulationKey| {
         open_part(&header, &certificate, Role::Workflow, slot(1), key).is_ok()
     };
@@ -272,6 +290,7 @@ fn removed_member_still_counts() {
         attest(of_workflow(2)),
         attest(of_workflow(3)),
     ];
+
     let claimed = |attested: &[_]| shred_status(&roster, kid, attested).unwrap();
     let status = claimed(&attested);
     assert_eq!(
@@ -279,6 +298,7 @@ fn removed_member_still_counts() {
         ShredState::UnreadableIfNobodyLied(Role::Workflow)
     );
     assert_eq!(status.roles[0].missing, SlotMask(0b001));
+
     attested.push(attest(of_workflow(1)));
     assert_eq!(
         claimed(&attested).state,
@@ -300,11 +320,13 @@ fn effective_threshold_shown() {
         (thresholds.roles.map(|role| role.effective), stop, destroy)
     };
     assert_eq!(summary(&roster), ([3, 3], false, false));
+
     let steps = [
         (1, Departure::Lost, [3, 3], false),
         (2, Departure::Stolen, [2, 3], false),
         (3, Departure::RemovedForCause, [1, 3], true),
     ];
+
     let mut last = None;
     let mut identities: Vec<SigningKey> = Vec::new();
     for (number, departure, effective, stops) in steps {
@@ -317,21 +339,25 @@ fn effective_threshold_shown() {
             // The successor in the previous slot may sign only after a day.
             let early = roster.admit(signed.clone(), world.now).unwrap_err();
             assert!(matches!(early, RosterError::TooFew { signed: 2, .. }));
+
             let first = change.sign(
                 Role::Workflow,
                 slot(number - 1),
                 &identities[usize::from(number) - 2],
             );
             signed.signatures.insert(0, first);
+
             let early = roster.admit(signed.clone(), world.now).unwrap_err();
             assert!(matches!(early, RosterError::MayNotSign { .. }));
             world.now = world.now.plus(ROSTER_DELAY);
         }
+
         let id = roster.admit(signed, world.now).unwrap();
         assert_eq!(summary(&roster), (effective, stops, stops), "slot {number}");
         last = Some((u32::from(number), id));
         identities.push(new.identity);
     }
+
     assert_eq!(roster.standing().roles[0].against, SlotMask(0b110));
 
     let mut vacant = Roster::new(world.certificate.clone());
@@ -340,6 +366,7 @@ fn effective_threshold_shown() {
         .admit(sign(change, &world, &[1, 2, 3], &[1, 2, 3]), world.now)
         .unwrap();
     assert_eq!(summary(&vacant), ([3, 3], true, false));
+
     let later = world.now.plus(ROSTER_DELAY);
     let seated = vacant.seated_at(later);
     assert!(seated.body().legal_review.member(slot(5)).is_none());
@@ -356,6 +383,7 @@ fn any_t_others_replace_a_lost_machine() {
     let before = values(&mut world.part(&header, Role::Workflow, slot(1)), &records);
     let (roster, new, id) = replace_member(&mut world, Departure::Lost);
     world.now = world.now.plus(ROSTER_DELAY);
+
     for others in [[2, 3, 4], [2, 3, 5], [2, 4, 5], [3, 4, 5]] {
         let in_force = roster.in_force(&id, world.now).unwrap();
         let mut taken = ResuppliedKeys::new(&header, in_force).unwrap();
@@ -365,10 +393,12 @@ fn any_t_others_replace_a_lost_machine() {
             let sent = Resupply::from_bytes(&sent.to_bytes()).unwrap();
             taken.add_message(&sent, &new.periods[0]).unwrap();
         }
+
         let part = taken.into_part(&mut world.rng).unwrap();
         let certificate = roster.seated_at(world.now);
         let mut opened = open_sealed_part(&header, &certificate, &part, &new.periods[0]).unwrap();
         assert!(values(&mut opened, &records) == before, "{others:?}");
+
         // The part is sealed only to the successor's key for this period, so it is erased with the
         // period.
         assert!(open_sealed_part(&header, &certificate, &part, &new.periods[1]).is_err());
@@ -384,6 +414,7 @@ fn lying_resupply_detected() {
     let (header, _) = world.session();
     let (roster, new, id) = replace_member(&mut world, Departure::Lost);
     world.now = world.now.plus(ROSTER_DELAY);
+
     let honest: Vec<Resupply> = [3, 4, 5]
         .map(|number| resupply_message(&mut world, &roster, &id, &header, number).unwrap())
         .into();
@@ -396,6 +427,7 @@ fn lying_resupply_detected() {
         slot: slot(1),
         holder: liar,
     };
+
     let own_sets: Vec<SlotMask> = world
         .certificate
         .body()
@@ -405,6 +437,7 @@ fn lying_resupply_detected() {
         .into_iter()
         .filter(|set| set.contains(liar))
         .collect();
+
     let part = &header.header().part(Role::Workflow, liar).unwrap().sealed;
     let info = by_hand::part_info(header.body(), Role::Workflow, liar);
     let part = hpke::open(&key, &info, part).unwrap();
@@ -412,11 +445,13 @@ fn lying_resupply_detected() {
         let offset = own_sets.iter().position(|own_set| own_set == set).unwrap() * (5 + 36) + 9;
         part[offset..offset + 32].try_into().unwrap()
     };
+
     let shared: Vec<SlotMask> = own_sets
         .iter()
         .copied()
         .filter(|s| s.contains(slot(1)))
         .collect();
+
     let mut say = |sent: &[(SlotMask, [u8; 32])]| {
         let mut plaintext = Encoder::new();
         for (set, key) in sent {
@@ -426,6 +461,7 @@ fn lying_resupply_detected() {
         let sealed = hpke::seal(&mut world.rng, to, &place.info(), plaintext.as_bytes()).unwrap();
         Resupply::sign(place, sealed, &identity)
     };
+
     let mut taken = ResuppliedKeys::new(&header, in_force).unwrap();
     let all = taken.missing();
     let mut keys: Vec<_> = shared.iter().map(|set| (*set, truth(set))).collect();
@@ -441,19 +477,24 @@ fn lying_resupply_detected() {
         );
         keys[lie].1[31] ^= 1;
     }
+
     keys.swap(0, 1);
     let refused = taken.add_message(&say(&keys), &new.periods[0]).unwrap_err();
     assert_eq!(refused, ResupplyRefusal::Sets(liar));
+
     let refused = taken
         .add_message(&say(&keys[..2]), &new.periods[0])
         .unwrap_err();
     assert_eq!(refused, ResupplyRefusal::Sets(liar));
     assert_eq!(taken.missing(), all, "nothing of the lies was taken");
+
     for sent in &honest {
         taken.add_message(sent, &new.periods[0]).unwrap();
     }
+
     assert!(taken.missing().is_empty());
     assert!(taken.into_part(&mut FixedRng::new(4)).is_ok());
+
     // As a control, the same message with the correct keys is accepted.
     keys.swap(0, 1);
     let mut again = ResuppliedKeys::new(&header, in_force).unwrap();
@@ -477,10 +518,12 @@ fn resupply_without_update_refused() {
         Departure::Lost,
         Some(&thief),
     );
+
     let id = change.id();
     let later = world.now.plus(ROSTER_DELAY * 2);
     let few = sign(change, &world, &[2, 3], &[1]);
     assert!(roster.admit(few, world.now).is_err());
+
     // `resupply` needs an `UpdateInForce`, which only a roster that admitted the update can
     // provide.
     assert_eq!(
@@ -493,12 +536,14 @@ fn resupply_without_update_refused() {
         let mut other = World::with_thresholds((2, 3), (2, 4));
         replace_member(&mut other, Departure::Lost)
     };
+
     let in_force = foreign_roster.in_force(&foreign, later).unwrap();
     let (holder_slot, identity, key) = holder_keys(&world, &header, 2);
     let part = header.header().part(Role::Workflow, holder_slot).unwrap();
     let refused = resupply(&mut world.rng, &in_force, &header, part, &key, &identity)
         .map(|_| ())
         .unwrap_err();
+
     let expected = [
         ResupplyError::NotAHolder(holder_slot),
         ResupplyError::OtherCertificate,
@@ -509,6 +554,7 @@ fn resupply_without_update_refused() {
     // The successor rejects a message that names a different update from its own.
     let (roster, new, id) = replace_member(&mut world, Departure::Lost);
     world.now = later;
+
     let sent = resupply_message(&mut world, &roster, &id, &header, 2).unwrap();
     let in_force = roster.in_force(&id, later).unwrap();
     let mut taken = ResuppliedKeys::new(&header, in_force).unwrap();
@@ -534,6 +580,7 @@ fn resupply_before_delay_refused() {
     let (roster, new, id) = replace_member(&mut world, Departure::Stolen);
     let since = world.now.plus(ROSTER_DELAY);
     assert_eq!(ROSTER_DELAY, Duration::from_secs(24 * 3600));
+
     for early in [world.now, since.minus(Duration::from_micros(1))] {
         let refused = roster.in_force(&id, early).map(|_| ());
         assert_eq!(refused, Err(NotInForce::TooEarly { since }));
@@ -541,11 +588,13 @@ fn resupply_before_delay_refused() {
         let dealt_to = roster.seated_at(early);
         assert_eq!(dealt_to.body(), world.certificate.body());
     }
+
     world.now = since;
     let sent = resupply_message(&mut world, &roster, &id, &header, 2).unwrap();
     let in_force = roster.in_force(&id, since).unwrap();
     let mut taken = ResuppliedKeys::new(&header, in_force).unwrap();
     assert_eq!(taken.add_message(&sent, &new.periods[0]), Ok(()));
+
     // The successor's key for the next period cannot open this session's message.
     assert!(taken.add_message(&sent, &new.periods[1]).is_err());
 }
@@ -558,6 +607,7 @@ fn unsigned_resupply_rejected() {
     let (header, _) = world.session();
     let (roster, new, id) = replace_member(&mut world, Departure::RemovedForCause);
     world.now = world.now.plus(ROSTER_DELAY);
+
     let sent = resupply_message(&mut world, &roster, &id, &header, 2).unwrap();
     let in_force = roster.in_force(&id, world.now).unwrap();
     let mut taken = ResuppliedKeys::new(&header, in_force).unwrap();
@@ -565,6 +615,7 @@ fn unsigned_resupply_rejected() {
     let legal = world.members[&(Role::LegalReview, slot(2))]
         .identity
         .clone();
+
     let third = world.members[&(Role::Workflow, slot(3))].identity.clone();
     let removed = world.members[&(Role::Workflow, slot(1))].identity.clone();
     for liar in [&legal, &third, &removed, &new.identity] {
@@ -575,10 +626,12 @@ fn unsigned_resupply_rejected() {
             "{refused:?}"
         );
     }
+
     let mut changed = sent.clone();
     changed.sealed[1130] ^= 1;
     let refused = taken.add_message(&changed, &new.periods[0]).unwrap_err();
     assert!(matches!(refused, ResupplyRefusal::Signature { .. }));
+
     for (number, key) in [(1, &removed), (1, &new.identity), (7, &third)] {
         let place = ResupplyPlace {
             holder: slot(number),
@@ -588,7 +641,9 @@ fn unsigned_resupply_rejected() {
         let refused = taken.add_message(&forged, &new.periods[0]).unwrap_err();
         assert_eq!(refused, ResupplyRefusal::NotAHolder(slot(number)));
     }
+
     assert_eq!(taken.missing(), all);
+
     // The removed member cannot build a message either, although it still has its keys.
     let (holder_slot, identity, key) = holder_keys(&world, &header, 1);
     let part = header.header().part(Role::Workflow, holder_slot).unwrap();

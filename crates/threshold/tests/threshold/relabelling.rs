@@ -42,6 +42,7 @@ fn relabelled_record_gets_useless_values() {
     let mut opened = |change: fn(&mut Label)| {
         let mut relabelled = vec![records[0].clone()];
         change(&mut relabelled[0].label);
+
         // The members answer for block 0 of this session, regardless of the label.
         let mut partials = Vec::new();
         for role in Role::ALL {
@@ -52,15 +53,18 @@ fn relabelled_record_gets_useless_values() {
                 partials.push(world.send(&body));
             }
         }
+
         world
             .open(&relabelled, &partials)
             .map(|opening| opening.records.len())
     };
+
     let category: Change = ("category", |label| label.category = Category::Ip);
     for (description, change) in CHANGES.into_iter().chain([category]) {
         let refused = Err(OpeningError::EdgeFaultOrTooManyLiars { index: 0 });
         assert_eq!(opened(change), refused, "{description}");
     }
+
     assert_eq!(opened(|_| {}), Ok(1), "the control: its own label");
 }
 
@@ -76,6 +80,7 @@ fn tampered_label_refused() {
             .map(|opening| opening.records.len())
     };
     assert_eq!(open(&records), Ok(3));
+
     for (description, change) in CHANGES {
         let mut tampered = records.clone();
         change(&mut tampered[1].label);
@@ -85,10 +90,12 @@ fn tampered_label_refused() {
             "{description}"
         );
     }
+
     let mut category = records.clone();
     category[0].label.category = Category::Ip;
     assert_eq!(open(&category), Err(OpeningError::NotTheSelection));
     assert_eq!(open(&records[..2]), Err(OpeningError::NotTheSelection));
+
     let mut swapped = records.clone();
     swapped.swap(0, 1);
     assert_eq!(open(&swapped), Err(OpeningError::NotTheSelection));
@@ -101,6 +108,7 @@ fn tampered_alpha_refused() {
     let (mut world, header, records) = scene();
     let mut tampered = records.clone();
     tampered[0].alpha = flip_first_bit(&tampered[0].alpha);
+
     let partials = world.partials(&header, &records, [&[1, 2], &[1, 2]]);
     let selection = world.selection(&records);
     let certificates = [(header.body().kid, &world.certificate)].into();
@@ -112,6 +120,7 @@ fn tampered_alpha_refused() {
         &partials,
     );
     assert_eq!(opened.unwrap_err(), OpeningError::NotTheSelection);
+
     // If the shard also logs the tampered selection, the members compute values for an `x` under
     // which nothing was sealed. The other records still open.
     let all: &[u8] = &[1, 2, 3];
@@ -132,6 +141,7 @@ fn released_key_cannot_forge_record() {
     let block = world.seal(&mut sealer, &some_records());
     let records = selected_records(&header, &block, 0);
     let x = records[0].label.record_input(&records[0].alpha);
+
     let mut values = Vec::new();
     for role in Role::ALL {
         let answers = [1, 2].map(|n| world.part(&header, role, slot(n)).values(0, &[(0, x)]));
@@ -140,6 +150,7 @@ fn released_key_cannot_forge_record() {
         all.dedup();
         values.extend(all.into_iter().flat_map(|(_, value)| value));
     }
+
     let key = by_hand::record_key(&header.sid(), &values, &x);
     let plaintext = by_hand::decrypt(&key, &x, &records[0].ciphertext).expect("the released key");
 
@@ -149,6 +160,7 @@ fn released_key_cannot_forge_record() {
         by_hand::decrypt(&key, &x, &forged).is_some(),
         "the cipher alone takes it"
     );
+
     let mut replaced = records.clone();
     replaced[0].ciphertext = forged.clone();
     let all: &[u8] = &[1, 2, 3];
@@ -174,6 +186,7 @@ fn released_key_cannot_forge_record() {
     // know.
     let rho: [u8; 32] = plaintext[..32].try_into().unwrap();
     replaced[0].alpha = replaced[0].label.alpha(&rho, &other);
+
     let partials = world.partials(&header, &replaced, [all, all]);
     assert_eq!(world.open(&replaced, &partials).unwrap().records.len(), 2);
 }
@@ -199,6 +212,7 @@ fn same_label_two_plaintexts_two_keys() {
             .remove(0);
         seen.push((record, padded, value));
     }
+
     let [(first, first_record, one_value), (second, two, two_value)] = &seen[..] else {
         unreachable!("two records");
     };
@@ -206,6 +220,7 @@ fn same_label_two_plaintexts_two_keys() {
     assert_ne!(first.alpha, second.alpha);
     assert!(one_value.values[0].0 == two_value.values[0].0);
     assert!(one_value.values[0].1 != two_value.values[0].1);
+
     let xor = |a: &[u8], b: &[u8]| -> Vec<u8> { a.iter().zip(b).map(|(a, b)| a ^ b).collect() };
     let streams = xor(&first.ciphertext[32..64], &second.ciphertext[32..64]);
     assert_ne!(streams, xor(first_record, two), "one keystream for both");
@@ -234,12 +249,14 @@ fn alpha_hides_low_entropy() {
             mac(&sid, MacTag::Rho, &hash.0),
         ]
     };
+
     for last in 0..1000 {
         let padded = padded(last);
         for rho in guesses_of_rho(&padded) {
             assert_ne!(record.label.alpha(&rho, &padded), record.alpha);
         }
     }
+
     // As a control, the correct number is confirmed once the record is opened, which reveals rho.
     let partials = world.partials(&header, &records, [&[1, 2], &[1, 2]]);
     assert_eq!(
@@ -251,6 +268,7 @@ fn alpha_hides_low_entropy() {
     let keys = by_hand::keys(&world);
     let dealt = by_hand::deal(&mut world, &keys, |_, _, _, key| key);
     let by_hand = by_hand::seal(&dealt, &keys, &some_records()[0].plaintext);
+
     let padded = padded(678);
     let with = |key: [u8; 32]| {
         let label = &by_hand.label;

@@ -17,6 +17,7 @@ fn any_two_quorums_open_and_fewer_members_do_not() {
     let (header, mut sealer) = world.session();
     let sealed = some_records();
     world.seal(&mut sealer, &[phone(9, "1")]);
+
     let block = world.seal(&mut sealer, &sealed);
     let records = selected_records(&header, &block, 0);
     for left in [[1, 2], [1, 3], [2, 3]] {
@@ -27,11 +28,13 @@ fn any_two_quorums_open_and_fewer_members_do_not() {
                 opens_all(&opening, &sealed),
                 "{left:?} {right:?}: {opening:?}"
             );
+
             let opening = opening.unwrap();
             assert_eq!(opening.tried, 3);
             assert!(opening.contradicted.is_empty() && opening.unfit.is_empty());
         }
     }
+
     let partials = world.partials(&header, &records, [&[1, 2, 3], &[2]]);
     let refused = world.open(&records, &partials).unwrap_err();
     let index = 0;
@@ -67,6 +70,7 @@ fn every_live_period_opens_or_is_named() {
         sessions.push((committee, header, session_records));
         world.now = world.now.plus(DAY);
     }
+
     let selection = worlds[0].selection(&records);
     let mut partials = Vec::new();
     for (committee, header, session_records) in &sessions {
@@ -80,16 +84,19 @@ fn every_live_period_opens_or_is_named() {
             }
         }
     }
+
     let mut certificates: BTreeMap<KeyId, &VerifiedCertificate> = BTreeMap::new();
     for (committee, header, _) in &sessions {
         certificates.insert(header.body().kid, &worlds[*committee].certificate);
     }
+
     assert_eq!(certificates.len(), 3);
     let open = |certificates: &BTreeMap<KeyId, &VerifiedCertificate>,
                 partials: &[VerifiedPartial]| {
         let request = worlds[0].request;
         open_records(certificates, request, &selection, &records, partials)
     };
+
     let sealed: Vec<_> = (0..3).flat_map(|_| some_records()).collect();
     let opening = open(&certificates, &partials);
     assert!(opens_all(&opening, &sealed), "{opening:?}");
@@ -100,6 +107,7 @@ fn every_live_period_opens_or_is_named() {
         .unopened
         .into_iter()
         .map(|unopened| unopened.error);
+
     let role = Role::LegalReview;
     let have = 1;
     let need = 2;
@@ -110,6 +118,7 @@ fn every_live_period_opens_or_is_named() {
         need,
     });
     assert_eq!(errors.collect::<Vec<_>>(), expected);
+
     certificates.remove(&records[0].kid);
     let errors = open(&certificates, &partials)
         .unwrap()
@@ -131,12 +140,14 @@ fn values_in_any_order_of_blocks() {
         let block = world.seal(&mut sealer, &some_records());
         records.extend(selected_records(&header, &block, records.len() as u32));
     }
+
     let in_order = values(&mut world.part(&header, Role::Workflow, slot(2)), &records);
     let mut part = world.part(&header, Role::Workflow, slot(2));
     for at in [9, 0, 11, 3, 4, 1, 10] {
         let again = values(&mut part, &records[at..=at]);
         assert!(again[0] == in_order[at], "record {at}");
     }
+
     let partials = world.partials(&header, &records, [&[2, 3], &[1, 3]]);
     let opening = world.open(&records, &partials).unwrap();
     assert_eq!((opening.records.len(), opening.tried), (12, 12));

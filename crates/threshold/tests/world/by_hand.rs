@@ -106,6 +106,7 @@ pub fn deal(
             &context_hash(&kid, &nonce, *role, *holders).0,
         ),
     };
+
     let body = HeaderBody {
         suite: SUITE,
         kid,
@@ -118,6 +119,7 @@ pub fn deal(
         max_block: 16,
         commitments: keys.iter().map(commitment).collect(),
     };
+
     let mut parts = Vec::new();
     for (role, member) in world.certificate.body().members() {
         let slot = member.slot;
@@ -128,11 +130,13 @@ pub fn deal(
         {
             part.u8(holders.0).bytes(&dealt(role, slot, *holders, *key));
         }
+
         let info = part_info(&body, role, slot);
         let to = &member.periods[0];
         let sealed = hpke::seal(&mut world.rng, to, &info, part.as_bytes()).unwrap();
         parts.push(SealedPart { role, slot, sealed });
     }
+
     let header = SessionHeader::sign(body, parts, &world.edge_key);
     world.verify(header).unwrap()
 }
@@ -176,11 +180,13 @@ pub fn seal(header: &VerifiedHeader, keys: &Keys, plaintext: &Plaintext) -> Sele
         category: plaintext.category(),
         minute: Minute(plaintext.observed_at().minute().0),
     };
+
     let padded = plaintext.to_padded().unwrap();
     let rho = mac(&[5; 32], MacTag::Rho, &label.plaintext_hash(&padded).0);
     let alpha = label.alpha(&rho, &padded);
     let x = label.record_input(&alpha);
     let key = record_key(&header.sid(), &all_values(header, keys, &x), &x);
+
     SelectedRecord {
         index: 0,
         label,

@@ -126,10 +126,12 @@ fn committee(
             documents,
             periods: public,
         };
+
         let periods = private;
         keys.insert((role, slot), MemberKeys { identity, periods });
         member
     };
+
     Committee {
         threshold,
         members: threshold.slots().map(member).collect(),
@@ -182,6 +184,7 @@ impl World {
             workflow: committee(&mut rng, Role::Workflow, workflow, &mut members),
             legal_review: committee(&mut rng, Role::LegalReview, legal_review, &mut members),
         };
+
         let trust = trust(&body);
         let certificate = certify(body, &members).verify(&trust).unwrap();
         Self {

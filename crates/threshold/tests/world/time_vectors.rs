@@ -84,17 +84,20 @@ fn resupply_vector(
             periods: vec![public(&seeds[1]), public(&seeds[2])],
         }),
     };
+
     let signers = [
         (Role::Workflow, slot(2)),
         (Role::Workflow, slot(3)),
         (Role::LegalReview, slot(1)),
         (Role::LegalReview, slot(3)),
     ];
+
     let sign = |(role, slot)| update.sign(role, slot, &world.members[&(role, slot)].identity);
     let signed = SignedRosterUpdate {
         signatures: signers.map(sign).into(),
         update: update.clone(),
     };
+
     let mut roster = Roster::new(world.certificate.clone());
     let id = roster.admit(signed.clone(), world.now).unwrap();
     let in_force = roster.in_force(&id, world.now.plus(ROSTER_DELAY)).unwrap();
@@ -105,6 +108,7 @@ fn resupply_vector(
     let identity = world.members[&(role, holder)].identity.clone();
     let sent = resupply(&mut world.rng, &in_force, header, part, &key, &identity).unwrap();
     let plaintext = hpke::open(&seeds[1], &sent.place.info(), &sent.sealed).unwrap();
+
     let signatures = signed.signatures.iter().map(|signature| {
         let member = world.certificate.body().committee(signature.role);
         json!({
@@ -114,6 +118,7 @@ fn resupply_vector(
             "signature": to_hex(signature.signature.0),
         })
     });
+
     json!({
         "number": update.number,
         "previous": update.previous.to_string(),
@@ -143,6 +148,7 @@ fn erasure_vector(world: &World) -> Value {
     let erase_by = world.certificate.body().periods[0].erase_by;
     let intent = EraseIntent::sign(kid, role, slot, erase_by, identity);
     let attestation = ErasureAttestation::sign(kid, role, slot, identity);
+
     json!({
         "role": role.code(),
         "slot": slot.number(),
@@ -176,6 +182,7 @@ fn hold_vector(
         expires_at: START.plus(DAY * 60),
         salt: [0x44; 32],
     };
+
     let selection = world.selection(records);
     let statement = HoldStatement {
         hold: order.id(),
@@ -183,6 +190,7 @@ fn hold_vector(
         until: order.expires_at,
         root: selection.root,
     };
+
     let mut roster = trust(world.certificate.body());
     let mut decisions = Vec::new();
     for (role, committee) in [
@@ -194,6 +202,7 @@ fn hold_vector(
         committee.members[0].reviewers[0].person = format!("{role}-person").parse().unwrap();
         decisions.push(HoldDecision::sign(statement, role, slot(1), &key));
     }
+
     let quorum = HoldQuorum::new(1, 1).unwrap();
     let hold =
         VerifiedHold::place(order.clone(), selection.root, &decisions, &roster, quorum).unwrap();
@@ -206,6 +215,7 @@ fn hold_vector(
             "signature": to_hex(decision.signature.0),
         })
     });
+
     let lines = order.scope.iter().map(|line| {
         let kinds: Vec<u8> = line.categories.iter().map(|kind| kind.code()).collect();
         json!({
@@ -215,6 +225,7 @@ fn hold_vector(
             "to": line.to.0,
         })
     });
+
     json!({
         "jurisdiction": order.jurisdiction.as_str(),
         "scope": lines.collect::<Vec<_>>(),
@@ -247,6 +258,7 @@ fn capsule_vectors(
         header.header().part(role, slot).unwrap(),
         world.key(header, role, slot),
     );
+
     seal_capsules(
         hold,
         &HoldKey::from_bytes(&hold_key),
@@ -269,6 +281,7 @@ fn capsule_vectors(
             .values
             .iter()
             .map(|(holders, value)| json!({ "holders": holders.0, "value": to_hex(value) }));
+
         json!({
             "role": place.role.code(),
             "slot": place.slot.number(),
@@ -301,6 +314,7 @@ fn statement_vector(
         root: hold.root(),
         signature: Signature([0; 64]),
     };
+
     let statement = CapsuleStatement::sign(unsigned, identity);
     json!({
         "role": role.code(),
@@ -321,10 +335,12 @@ fn document_vector(world: &World) -> Value {
         salt: [0x88; 32],
         case: Some(case()),
     };
+
     let role = Role::LegalReview;
     let slot = slot(3);
     let digest = document.digest();
     let info = SealedDocument::info(&world.certificate.id(), &digest, role, slot);
+
     json!({
         "reference": document.reference,
         "pseudonym_version": document.pseudonym_version,
@@ -377,6 +393,7 @@ fn case_vector() -> Value {
     let validation = validation();
     let case = case();
     let signature = ticket.signature.expect("signed above");
+
     json!({
         "order": to_hex(&case.order),
         "order_salt": to_hex(case.order_salt),

@@ -25,6 +25,7 @@ pub fn suite_1() -> Value {
     let drawn = world.rng.drawn.clone();
     let keys = dealt_keys(&world, &drawn);
     let rho: [u8; 32] = drawn.last().unwrap().as_slice().try_into().unwrap();
+
     let batches = [
         vec![phone(1, "33612345678")],
         vec![
@@ -33,6 +34,7 @@ pub fn suite_1() -> Value {
             address(4, "2001:db8::7"),
         ],
     ];
+
     let mut blocks = Vec::new();
     let mut records = Vec::new();
     for batch in &batches {
@@ -57,6 +59,7 @@ pub fn suite_1() -> Value {
         }));
         records.extend(chosen);
     }
+
     json!({
         "about": "Test vectors of suite 1; see README.md beside this file. All secrets are fixed and public.",
         "suite": 1,
@@ -93,6 +96,7 @@ fn certificate_vector(world: &World) -> Value {
                 "periods": member.periods.iter().map(|key| to_hex(key.as_bytes())).collect::<Vec<_>>(),
             })
         });
+
         let threshold = committee.threshold;
         json!({
             "t": threshold.needed(),
@@ -100,12 +104,14 @@ fn certificate_vector(world: &World) -> Value {
             "members": members.collect::<Vec<_>>(),
         })
     };
+
     let periods = body
         .periods
         .iter()
         .map(|p| [p.not_before.0, p.not_after.0, p.erase_by.0]);
     let signatures = &world.certificate.certificate().signatures;
     let kids = [0, 1].map(|period| world.certificate.kid(period).unwrap().to_string());
+
     json!({
         "jurisdiction": body.jurisdiction.as_str(),
         "not_before": body.not_before.0,
@@ -132,6 +138,7 @@ fn session_vector(world: &World, header: &VerifiedHeader, keys: &Keys, rho: &[u8
                 "commitment": to_hex(c.value),
             })
         });
+
     let parts = header.header().parts.iter().map(|part| {
         let key = &world.members[&(part.role, part.slot)].periods[0];
         let info = by_hand::part_info(body, part.role, part.slot);
@@ -145,6 +152,7 @@ fn session_vector(world: &World, header: &VerifiedHeader, keys: &Keys, rho: &[u8
             "sealed": to_hex(&part.sealed),
         })
     });
+
     json!({
         "kid": body.kid.to_string(),
         "partition": body.shard.partition,
@@ -188,6 +196,7 @@ fn record_vector(
         MacTag::Rho,
         &plaintext_hash.0,
     );
+
     let x = label.record_input(&record.alpha);
     let value = |((role, holders), key): (&(Role, SlotMask), &[u8; 32])| {
         let context = by_hand::context_hash(&body.kid, &body.nonce, *role, *holders);
@@ -205,6 +214,7 @@ fn record_vector(
         ciphertext, record.ciphertext,
         "the crate's ciphertext is by hand's"
     );
+
     let leaf: Digest = label.manifest_leaf_of(&record.alpha, &ciphertext);
     json!({
         "index": label.index,
@@ -256,6 +266,7 @@ fn partial_vectors(
             }));
         }
     }
+
     Value::Array(partials)
 }
 

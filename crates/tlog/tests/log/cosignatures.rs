@@ -51,12 +51,14 @@ fn known_vector() {
         LOG_SIGNATURE
     );
     assert_eq!(verifier().to_vkey(), VKEY);
+
     let note = format!("{BODY}\n{LOG_SIGNATURE}\n{COSIGNATURE}\n");
     let note = SignedCheckpoint::parse(&note).unwrap();
     assert_eq!(
         verify_cosignature(&NoteVerifier::parse(VKEY).unwrap(), &note),
         Ok(TIME)
     );
+
     let log = NoteVerifier::ed25519(ORIGIN, key(7).verifying_key()).unwrap();
     note.verify_by(&log).unwrap();
     note.verify_by(&verifier()).unwrap();
@@ -79,6 +81,7 @@ fn signature_kinds_are_not_interchangeable() {
     let checkpoint = cosigned_checkpoint().checkpoint().clone();
     let plain_key = NoteVerifier::ed25519(WITNESS, key(7).verifying_key()).unwrap();
     assert_ne!(plain_key.key_id(), cosigner.key_id());
+
     let expected = NoteVerifyError::KeyType {
         key_id: plain_key.key_id(),
     };
@@ -119,6 +122,7 @@ fn shortened_or_lengthened_cosignature() {
             "{keep} bytes"
         );
     }
+
     let note = with_bytes([&whole[..], &[0]].concat());
     let expected = Err(NoteVerifyError::Length { key_id, bytes: 65 });
     assert_eq!(verify_cosignature(&verifier(), &note), expected);
@@ -143,12 +147,14 @@ fn impossible_time() {
     let time_seconds = MAX_TIME_SECONDS + 1;
     let refusal = cosign(WITNESS, &key(7), &checkpoint, time_seconds);
     assert_eq!(refusal, Err(SignError::Time { time_seconds }));
+
     let message = format!(
         "cosignature/v1\ntime {time_seconds}\n{}",
         checkpoint.body().unwrap()
     );
     let signature = key(7).sign(message.as_bytes()).to_bytes();
     let note = with_bytes([&time_seconds.to_be_bytes()[..], &signature].concat());
+
     let expected = NoteVerifyError::Time {
         key_id: verifier().key_id(),
         time_seconds,
@@ -168,11 +174,13 @@ fn cosignature_of_another_checkpoint_or_witness() {
     others[0].origin = "log.example/j2".to_owned();
     others[1].size += 1;
     others[2].root[0] ^= 1;
+
     for other in others {
         let note = SignedCheckpoint::new(other, signature.clone()).unwrap();
         let expected = Err(NoteVerifyError::BadSignature { key_id });
         assert_eq!(verify_cosignature(&verifier(), &note), expected);
     }
+
     let stranger = NoteVerifier::cosigner(WITNESS, key(8).verifying_key()).unwrap();
     let expected = Err(NoteVerifyError::NotSigned {
         key_id: stranger.key_id(),
@@ -181,6 +189,7 @@ fn cosignature_of_another_checkpoint_or_witness() {
         verify_cosignature(&stranger, &cosigned_checkpoint()),
         expected
     );
+
     let key_id = stranger.key_id();
     let relabelled = NoteSignature::new(WITNESS, key_id, signature.signature().to_vec()).unwrap();
     let note =
@@ -197,12 +206,14 @@ fn unreduced_scalar() {
     let order = "edd3f55c1a631258d69cf7a2def9de1400000000000000000000000000000010";
     let order = hex::decode(order).unwrap();
     let mut bytes = cosigned_checkpoint().signatures()[0].signature().to_vec();
+
     let mut carry = 0_u16;
     for (byte, add) in bytes[8 + 32..].iter_mut().zip(order) {
         carry += u16::from(*byte) + u16::from(add);
         *byte = carry as u8;
         carry >>= 8;
     }
+
     let expected = NoteVerifyError::BadSignature {
         key_id: verifier().key_id(),
     };
@@ -225,6 +236,7 @@ fn malformed_name_or_origin_is_not_signed() {
             Err(SignError::Signature(_))
         ));
     }
+
     let bad = Checkpoint {
         origin: "log.example\n7".to_owned(),
         ..good

@@ -48,6 +48,7 @@ fn extension_lines_are_signed_and_passed_over() {
     let mut note = SignedCheckpoint::parse(&text).unwrap();
     assert_eq!(note.checkpoint(), &checkpoint());
     assert_eq!(note.to_text(), text);
+
     note.verify_by(&log_key()).unwrap();
 
     // A cosignature must cover the extension lines, and removing one invalidates the log's
@@ -56,21 +57,25 @@ fn extension_lines_are_signed_and_passed_over() {
     let mut wrong = note.clone();
     wrong.add_signature(without).unwrap();
     verify_cosignature(&witness_key(), &wrong).unwrap_err();
+
     let line = cosign_note(WITNESS, &key(7), &note, 9).unwrap();
     note.add_signature(line).unwrap();
     assert_eq!(verify_cosignature(&witness_key(), &note), Ok(9));
+
     let cut = SignedCheckpoint::parse(&note.to_text().replace("another one\n", "")).unwrap();
     cut.verify_by(&log_key()).unwrap_err();
 
     // An independent implementation parses the note the same way.
     let theirs = signed_note::Note::from_bytes(text.as_bytes()).unwrap();
     assert_eq!(theirs.text(), note.body().as_bytes());
+
     let theirs = tlog_tiles::Checkpoint::from_bytes(theirs.text()).unwrap();
     assert_eq!((theirs.size(), theirs.hash().0), (5, checkpoint().root));
 
     let malformed = Err(NoteError::Checkpoint(CheckpointError::Extension));
     let long = "x".repeat(MAX_EXTENSION_BYTES - 1) + "\n";
     SignedCheckpoint::parse(&note_with_extension(&long)).unwrap();
+
     for extension in [format!("x{long}"), "a\tb\n".to_owned()] {
         assert_eq!(
             SignedCheckpoint::parse(&note_with_extension(&extension)),
@@ -122,11 +127,13 @@ fn unsupported_keys_of_a_policy_are_passed_over() {
     let policy = parse("group any-one any a b c\nquorum any-one\n").unwrap();
     assert_eq!(policy.unsupported(), ["b", "c"]);
     assert_eq!((policy.logs().len(), policy.witnesses().len()), (1, 1));
+
     let mut note = SignedCheckpoint::parse(&note_with_extension("")).unwrap();
     assert!(matches!(
         policy.verify(&note, 10),
         Err(NotTrusted::TooFew { .. })
     ));
+
     note.add_signature(cosign(WITNESS, &key(7), &checkpoint(), 9).unwrap())
         .unwrap();
     assert_eq!(policy.verify(&note, 10), Ok(Some(9)));
@@ -136,6 +143,7 @@ fn unsupported_keys_of_a_policy_are_passed_over() {
         let refused = parse(quorum).unwrap_err().reason;
         assert_eq!(refused, PolicyFault::Unsupported("the quorum"), "{quorum}");
     }
+
     let refused = LogPolicy::parse(&format!("{theirs}quorum none\n")).unwrap_err();
     assert_eq!(refused.reason, PolicyFault::Unsupported("the log"));
     let twice = format!("{ours}{theirs}witness d {}\n", other_key("x", 6, 2));
@@ -176,9 +184,11 @@ fn false_signatures_are_named() {
     let policy = LogPolicy::parse(&policy).unwrap();
     let mut note = SignedCheckpoint::parse(&note_with_extension("")).unwrap();
     assert_eq!(policy.falsely_signed(&note).count(), 0);
+
     let other = MapLog::from_leaves(&leaves(4)).checkpoint(4);
     note.add_signature(cosign(WITNESS, &key(7), &other, 9).unwrap())
         .unwrap();
+
     let names: Vec<&str> = policy
         .falsely_signed(&note)
         .map(NoteVerifier::name)

@@ -42,6 +42,7 @@ pub(crate) fn subproof(old: usize, leaves: &[Hash], is_complete_subtree: bool) -
             vec![tree_hash(leaves)]
         };
     }
+
     let k = split_point(leaves.len());
     let (left, right) = leaves.split_at(k);
     let (mut proof, other) = if old <= k {
@@ -50,6 +51,7 @@ pub(crate) fn subproof(old: usize, leaves: &[Hash], is_complete_subtree: bool) -
         (subproof(old - k, right, false), tree_hash(left))
     };
     proof.push(other);
+
     proof
 }
 

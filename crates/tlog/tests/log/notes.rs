@@ -80,9 +80,11 @@ fn malformed_checkpoints() {
         (format!("o\n1\n{ROOT} \n"), CheckpointError::Root),
         (format!("o\n0\n{ROOT}\n"), CheckpointError::EmptyTreeRoot),
     ];
+
     for (text, expected) in cases {
         assert_eq!(Checkpoint::parse(&text), Err(expected), "{text:?}");
     }
+
     Checkpoint::parse(&format!("o\n9223372036854775807\n{ROOT}\n")).unwrap();
 }
 
@@ -133,9 +135,11 @@ fn malformed_signature_lines() {
             NoteSignatureError::Length,
         ),
     ];
+
     for (line, expected) in cases {
         assert_eq!(NoteSignature::parse(&line), Err(expected), "{line:?}");
     }
+
     NoteSignature::parse(&format!("{start} {longest}")).unwrap();
 }
 
@@ -183,9 +187,11 @@ fn malformed_keys() {
         (good.replace(ORIGIN, "a b"), NoteVerifierError::Name),
     ];
     assert_ne!(id, id.to_uppercase(), "choose a key whose id has a letter");
+
     for (vkey, expected) in cases {
         assert_eq!(NoteVerifier::parse(&vkey), Err(expected), "{vkey:?}");
     }
+
     assert_eq!(NoteVerifier::parse(&good), Ok(verifier()));
 }
 
@@ -216,9 +222,11 @@ fn malformed_notes() {
             },
         ),
     ];
+
     for (text, expected) in cases {
         assert_eq!(SignedCheckpoint::parse(&text), Err(expected), "{text:?}");
     }
+
     assert_eq!(SignedCheckpoint::parse(&text), Ok(signed_checkpoint()));
 }
 
@@ -239,6 +247,7 @@ fn each_line_of_a_known_key_must_verify() {
         assert_eq!(note.verify_by(&verifier()), Err(bad));
         assert_eq!(note.signed_by(&[verifier()]), None);
     }
+
     let duplicate = AddSignatureError::Duplicate { key_id };
     assert_eq!(signed_checkpoint().add_signature(forged), Err(duplicate));
 }
@@ -253,16 +262,20 @@ fn signature_limit() {
         NoteSignature::new(&name, 1, vec![1; MAX_SIGNATURE_BYTES]).unwrap()
     };
     let mut note = SignedCheckpoint::new(checkpoint, signature(0)).unwrap();
+
     for number in 1..MAX_SIGNATURES {
         note.add_signature(signature(number)).unwrap();
     }
+
     assert_eq!(SignedCheckpoint::parse(&note.to_text()), Ok(note.clone()));
     let extension = format!("\n{}\n\n", "x".repeat(MAX_EXTENSION_BYTES - 1));
     let longest = note.to_text().replacen("\n\n", &extension, 1);
     assert_eq!(longest.len(), MAX_NOTE_BYTES);
+
     SignedCheckpoint::parse(&longest).unwrap();
     note.add_signature(signature(3)).unwrap();
     assert_eq!(note.signatures().len(), MAX_SIGNATURES);
+
     let one_more = signature(MAX_SIGNATURES);
     assert_eq!(
         note.add_signature(one_more.clone()),
@@ -279,6 +292,7 @@ fn signature_limit() {
         );
         text.push('\n');
     }
+
     let expected = NoteError::Add {
         line: MAX_SIGNATURES,
         source: AddSignatureError::TooMany,
@@ -297,6 +311,7 @@ fn signatures_by_others_or_over_other_texts() {
         note.verify_by(&verifier()),
         Err(NoteVerifyError::NotSigned { key_id })
     );
+
     note.add_signature(signed_checkpoint().signatures()[0].clone())
         .unwrap();
     note.verify_by(&verifier()).unwrap();
@@ -305,12 +320,14 @@ fn signatures_by_others_or_over_other_texts() {
     let bad = Err(NoteVerifyError::BadSignature { key_id });
     let note = SignedCheckpoint::new(checkpoint.clone(), relabelled).unwrap();
     assert_eq!(note.verify_by(&verifier()), bad);
+
     let other = Checkpoint {
         size: 6,
         ..checkpoint.clone()
     };
     let note = SignedCheckpoint::new(other, signed_checkpoint().signatures()[0].clone()).unwrap();
     assert_eq!(note.verify_by(&verifier()), bad);
+
     let short = NoteSignature::new(ORIGIN, key_id, vec![0; 63]).unwrap();
     let note = SignedCheckpoint::new(checkpoint, short).unwrap();
     assert_eq!(
@@ -393,12 +410,14 @@ fn deserialization_parses() {
         SignedCheckpoint::deserialize(from(text.clone())),
         Ok(note.clone())
     );
+
     SignedCheckpoint::deserialize(from(text.replace("\n5\n", "\n05\n"))).unwrap_err();
     let line = note.signatures()[0].to_line();
     assert_eq!(
         NoteSignature::deserialize(from(line.clone())).unwrap(),
         note.signatures()[0]
     );
+
     NoteSignature::deserialize(from(format!("{line}\n"))).unwrap_err();
     assert_eq!(
         NoteVerifier::deserialize(from(verifier().to_vkey())),

@@ -109,11 +109,13 @@ fn notes_agree_with_signed_note() {
     theirs
         .add_sigs(&[&peer_signer(ORIGIN, 1), &peer_signer("other.example", 2)])
         .unwrap();
+
     let theirs = String::from_utf8(theirs.to_bytes()).unwrap();
 
     // This crate parses and verifies their note.
     let read = SignedCheckpoint::parse(&theirs).unwrap();
     assert_eq!(read.checkpoint(), &checkpoint);
+
     read.verify_by(&verifier).unwrap();
     read.verify_by(&other).unwrap();
 
@@ -132,6 +134,7 @@ fn notes_agree_with_signed_note() {
     });
     let (verified, unverified) = note.verify(&VerifierList::new(verifiers.into())).unwrap();
     assert_eq!((verified.len(), unverified.len()), (2, 0));
+
     let text = tlog_tiles::Checkpoint::from_bytes(note.text()).unwrap();
     assert_eq!(
         (text.origin(), text.size(), text.hash().0),

@@ -49,6 +49,7 @@ fn a_quorum_of_groups_is_counted_with_its_time() {
     let policy = LogPolicy::parse(&policy()).unwrap();
     assert_eq!(policy.origin(), ORIGIN);
     assert_eq!(policy.logs()[0].name(), ORIGIN);
+
     let full = cosigned_note(&[
         ("x1", 11, 50),
         ("x2", 12, 70),
@@ -57,8 +58,10 @@ fn a_quorum_of_groups_is_counted_with_its_time() {
     ]);
     assert_eq!(policy.verify(&full, 100), Ok(Some(60)));
     assert_eq!(policy.missing(&full, 100), ["y2"]);
+
     let old = cosigned_note(&[("x1", 11, 50), ("x2", 12, 70), ("y1", 21, 10)]);
     assert_eq!(policy.verify(&old, 100), Ok(Some(10)));
+
     // The quorum is not met by one organisation alone, by a wrong key under a listed name, or by a
     // cosignature dated in the future.
     for short in [
@@ -116,6 +119,7 @@ fn origin_selects_one_of_several_logs() {
     let several = LogPolicy::parse(&format!("log {}\n{}", elsewhere(3), policy())).unwrap();
     let cosigned = cosigned_note(&[("x1", 11, 50), ("x2", 12, 70), ("y1", 21, 60)]);
     assert_eq!(several.verify(&cosigned, 100), Ok(Some(50)));
+
     let single_log = several.of_log(ORIGIN);
     assert_eq!((single_log.logs().len(), single_log.origin()), (1, ORIGIN));
     assert_eq!(single_log.verify(&cosigned, 100), Ok(Some(50)));
@@ -139,6 +143,7 @@ fn origin_selects_one_of_several_logs() {
         "the checkpoint belongs to log \"log.example/j3\", but the policy is for \
          \"log.example/j1\", \"log.example/j2\""
     );
+
     // One key for two logs is a duplicate.
     let refused =
         LogPolicy::parse(&format!("{log}log {}\nquorum none\n", elsewhere(1))).unwrap_err();
@@ -203,5 +208,6 @@ fn every_fault_names_its_line() {
         let actual = fault(&text);
         assert_eq!((actual.line, actual.reason), (line, reason), "{text}");
     }
+
     assert!(LogPolicy::parse(&good.replace("quorum both", "quorum none")).is_ok());
 }

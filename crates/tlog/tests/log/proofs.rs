@@ -51,11 +51,13 @@ fn stored_log_agrees_with_memory_and_specification() {
             "size {size}"
         );
         assert_eq!(tree.root(), naive::tree_hash(part), "size {size}");
+
         for index in 0..size {
             let expected = naive::path(index as usize, part);
             assert_eq!(prove_inclusion(&log, index, size).unwrap(), expected);
             assert_eq!(tree.prove(index).unwrap(), expected);
         }
+
         for old in 1..=size {
             let expected = naive::subproof(old as usize, part, true);
             assert_eq!(prove_consistency(&log, old, size).unwrap(), expected);
@@ -74,12 +76,15 @@ fn inclusion_holds_for_the_right_leaf_only() {
             let proof = prove_inclusion(&log, index, size).unwrap();
             let leaf = all[index as usize];
             verify_inclusion(&leaf, index, size, &root, &proof).unwrap();
+
             for other in (0..size + 2).filter(|other| *other != index) {
                 verify_inclusion(&leaf, other, size, &root, &proof).unwrap_err();
             }
+
             for other in all.iter().filter(|other| **other != leaf) {
                 verify_inclusion(other, index, size, &root, &proof).unwrap_err();
             }
+
             each_bit_flip(&proof, |spoiled| {
                 assert_eq!(
                     verify_inclusion(&leaf, index, size, &root, spoiled),
@@ -130,6 +135,7 @@ fn consistency_holds_for_the_right_trees_only() {
             each_wrong_length(&proof, |spoiled| {
                 verify(spoiled).unwrap_err();
             });
+
             let mut spoiled = *root(new);
             spoiled[0] ^= 1;
             assert_eq!(
@@ -194,6 +200,7 @@ fn impossible_requests_are_refused() {
     let log = MapLog::from_leaves(&leaves(5));
     let outside = ProofError::IndexOutOfRange { index: 5, size: 5 };
     assert_eq!(prove_inclusion(&log, 5, 5), Err(outside));
+
     let outside = ProofError::IndexOutOfRange { index: 0, size: 0 };
     assert_eq!(prove_inclusion(&log, 0, 0), Err(outside));
     let larger = ProofError::OldLarger {
@@ -205,10 +212,12 @@ fn impossible_requests_are_refused() {
         root(&log, 6),
         Err(ProofError::Missing { level: 1, index: 2 })
     );
+
     let full = ProofError::TooLarge {
         size: MAX_TREE_SIZE,
     };
     assert_eq!(append(&log, MAX_TREE_SIZE, [0; 32]), Err(full));
+
     for size in [MAX_TREE_SIZE + 1, u64::MAX] {
         let too_large = ProofError::TooLarge { size };
         assert_eq!(root(&log, size), Err(too_large.clone()));
@@ -226,6 +235,7 @@ fn impossible_claims_are_refused() {
         verify_inclusion(&leaf, 0, 0, &empty_root(), &[]),
         Err(outside)
     );
+
     let too_large = VerifyError::TooLarge { size: u64::MAX };
     assert_eq!(
         verify_inclusion(&leaf, 0, u64::MAX, &leaf, &[]),
@@ -235,6 +245,7 @@ fn impossible_claims_are_refused() {
         verify_consistency(1, &leaf, u64::MAX, &leaf, &[]),
         Err(too_large)
     );
+
     let length = VerifyError::Length { hashes: many.len() };
     assert_eq!(
         verify_inclusion(&leaf, 0, MAX_TREE_SIZE, &leaf, &many),
@@ -244,11 +255,13 @@ fn impossible_claims_are_refused() {
         verify_consistency(1, &leaf, MAX_TREE_SIZE, &leaf, &many),
         Err(length)
     );
+
     let larger = VerifyError::OldLarger {
         old_size: 2,
         new_size: 1,
     };
     assert_eq!(verify_consistency(2, &leaf, 1, &leaf, &[]), Err(larger));
+
     let old_root = Err(VerifyError::OldRootMismatch);
     assert_eq!(verify_consistency(0, &leaf, 1, &leaf, &[]), old_root);
     let root = Err(VerifyError::RootMismatch);
@@ -266,11 +279,13 @@ fn longest_proofs_fit_the_limit() {
             Ok(Some([3; 32]))
         }
     }
+
     let inclusion = prove_inclusion(&UniformLog, 0, MAX_TREE_SIZE).unwrap();
     assert_eq!(inclusion.len(), 63);
     let half = (1 << 62) - 1;
     let consistency = prove_consistency(&UniformLog, half, MAX_TREE_SIZE).unwrap();
     assert_eq!(consistency.len(), MAX_PROOF_HASHES);
+
     root(&UniformLog, MAX_TREE_SIZE).unwrap();
     let nodes = append(&UniformLog, MAX_TREE_SIZE - 1, [3; 32]).unwrap();
     assert_eq!(nodes.len(), 1, "index {} is even", MAX_TREE_SIZE - 1);
@@ -314,6 +329,7 @@ fn remembered_nodes_never_make_a_wrong_proof_pass() {
                 assert_eq!(right, Ok(()));
                 let expected = verify_inclusion(claimed, position, size, under, altered_proof);
                 assert!(expected.is_err());
+
                 // The second call finds the wrong proof's own nodes remembered.
                 for _ in 0..2 {
                     let wrong =
@@ -321,12 +337,14 @@ fn remembered_nodes_never_make_a_wrong_proof_pass() {
                     assert_eq!(wrong, expected, "leaf {index} of {size}");
                 }
             };
+
             refuse(&[7; 32], index, &root, &proof);
             refuse(leaf, index, &[7; 32], &proof);
             refuse(leaf, index ^ 1, &root, &proof);
             each_wrong_length(&proof, |altered_proof| {
                 refuse(leaf, index, &root, altered_proof)
             });
+
             for step in 0..proof.len() {
                 let mut altered_proof = proof.clone();
                 altered_proof[step][31] ^= 1;

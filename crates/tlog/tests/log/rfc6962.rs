@@ -92,6 +92,7 @@ fn known_consistency_proofs() {
             ],
         ),
     ];
+
     for (old, new, proof) in cases {
         let proof: Vec<Hash> = proof.iter().map(|text| parse_hash(text)).collect();
         assert_eq!(
@@ -99,6 +100,7 @@ fn known_consistency_proofs() {
             proof,
             "{old} to {new}"
         );
+
         let roots = (
             parse_hash(ROOTS[old as usize]),
             parse_hash(ROOTS[new as usize]),

@@ -39,6 +39,7 @@ fn only_the_one_spelling_of_a_path_is_read() {
         (TileKind::Entries, 1_234_067)
     );
     assert_eq!(example.width(), TILE_WIDTH);
+
     for wrong in [
         "",
         "tile/0",
@@ -103,10 +104,12 @@ fn the_edge_of_a_tree_gives_its_tiles_and_its_root() {
         }
         full.extend(edge.push(*leaf));
     }
+
     assert_eq!(full.len(), 273 + 1);
     for full_tile in &full {
         assert_eq!(full_tile.hashes, tile_hashes(&log, full_tile.tile).unwrap());
     }
+
     let wide = |full_tile: &&FullTile| leaves_covered(full_tile) == 65_536;
     assert_eq!(full.iter().filter(wide).count(), 1);
     let partial: Vec<_> = edge.partial().map(|(tile, _)| tile.to_string()).collect();
@@ -160,6 +163,7 @@ fn a_bundle_has_exactly_the_entries_of_its_tile() {
     let entries: [&[u8]; 3] = [b"one", b"", b"three"];
     let bytes = bundle_to_bytes(entries).unwrap();
     assert_eq!(bytes[..5], [0, 3, b'o', b'n', b'e']);
+
     let tile = |width| Tile::new(TileKind::Entries, 0, width).unwrap();
     assert_eq!(bundle_entries(tile(3), &bytes).unwrap(), entries);
     let wrong = |found, needed| Err(BundleError::Entries { found, needed });
@@ -169,11 +173,13 @@ fn a_bundle_has_exactly_the_entries_of_its_tile() {
         wrong(3, 3)
     );
     assert_eq!(bundle_entries(tile(3), &bytes[..5]), wrong(1, 3));
+
     let long = vec![0; 65_536];
     assert_eq!(
         bundle_to_bytes([long.as_slice()]),
         Err(BundleError::TooLong(0))
     );
+
     let hashes: Vec<Hash> = entries.map(leaf_hash).to_vec();
     assert_eq!(
         hashes_from_bytes(tile(3), &hashes_to_bytes(&hashes)),

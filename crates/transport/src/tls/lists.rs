@@ -30,6 +30,7 @@ impl Material {
         if self.lists.is_empty() {
             return Vec::new();
         }
+
         let now = now();
         let algorithms = provider().signature_verification_algorithms;
         let is_trusted = |list: &List| is_authentic(list, &self.authorities, &algorithms);
@@ -44,6 +45,7 @@ impl Material {
                 .iter()
                 .any(|other| other.issuer == list.issuer && list.forgets_revocations_of(other))
         };
+
         let mut lists: Vec<List> = before
             .into_iter()
             .filter(|list| is_trusted(list) && !is_superseded(list))
@@ -120,6 +122,7 @@ impl TlsIdentity {
         if in_force.is_some_and(|edition| edition >= list.edition) {
             return Ok(());
         }
+
         let algorithms = provider().signature_verification_algorithms;
         if !is_authentic(&list, &current.material.authorities, &algorithms) {
             return Err("it is not a complete list that a trusted authority has signed");
@@ -127,6 +130,7 @@ impl TlsIdentity {
         if list.is_postdated(now()) {
             return Err("it is dated in the future");
         }
+
         let mut of_issuer = current
             .kept
             .iter()
@@ -134,6 +138,7 @@ impl TlsIdentity {
         if of_issuer.any(|kept| list.forgets_revocations_of(kept)) {
             return Err("it undoes a revocation, and its number is not higher than the last one");
         }
+
         let RevocationList { issuer, ends, .. } = list.summary.clone();
         let kept = newest_of_each([current.kept.clone(), vec![list]].concat());
         let loaded = TlsConfigs::build(current.material.clone(), kept)
@@ -141,6 +146,7 @@ impl TlsIdentity {
         self.save(&loaded.kept);
         self.install(Arc::new(loaded));
         tracing::info!(%issuer, %ends, "received a newer revocation list");
+
         Ok(())
     }
 }
@@ -155,6 +161,7 @@ pub fn check_loadable(authorities: &str, lists: Option<&str>) -> Result<(), Stri
         let authority = authority.map_err(|error| error.to_string())?;
         roots.add(authority).map_err(|error| error.to_string())?;
     }
+
     let mut parsed = Vec::new();
     for list in CertificateRevocationListDer::pem_slice_iter(lists.unwrap_or_default().as_bytes()) {
         let list = list.ok().and_then(List::parse);
@@ -163,6 +170,7 @@ pub fn check_loadable(authorities: &str, lists: Option<&str>) -> Result<(), Stri
                 .encoded,
         );
     }
+
     WebPkiClientVerifier::builder_with_provider(Arc::new(roots), Arc::new(provider()))
         .with_crls(parsed)
         .build()

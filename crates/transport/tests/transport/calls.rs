@@ -102,9 +102,11 @@ async fn calls_overtake_each_other_and_end_unknown_when_the_server_goes() {
             .await
             .is_ok()
     );
+
     rig.server.shutdown();
     assert_eq!(slow.await.expect("joins"), Err(CallError::Closed));
     assert!(CallError::Closed.outcome_unknown());
+
     client.closed().await;
     let after = client.call(Operation::Directory, Bytes::new(), SOON).await;
     assert_eq!(after, Err(CallError::NotSent), "known not to have run");
@@ -131,6 +133,7 @@ async fn processes_of_two_versions_find_the_newest_common_protocol() {
             ..ServerOptions::default()
         };
         let rig = Rig::new(options).await;
+
         let options = ConnectOptions {
             hello: client,
             ..ConnectOptions::default()
@@ -158,6 +161,7 @@ async fn other_clusters_and_protocol_versions_are_refused_by_name() {
     };
     let rig = Rig::new(options).await;
     let tls = rig.authority.tls(EDGE);
+
     let dial = async |hello| {
         let options = ConnectOptions {
             hello,
@@ -165,11 +169,13 @@ async fn other_clusters_and_protocol_versions_are_refused_by_name() {
         };
         Connection::connect(&rig.address(), &tls, ExpectedPeer::vault(), options).await
     };
+
     let other = Hello {
         cluster: Some(ClusterId([2; 16])),
         ..Hello::default()
     };
     assert!(matches!(dial(other).await, Err(ConnectError::Cluster)));
+
     let newer = Hello {
         protocol: 3,
         oldest: 2,
@@ -184,6 +190,7 @@ async fn other_clusters_and_protocol_versions_are_refused_by_name() {
         })
     ));
     assert_eq!(rig.server.counters().refused(RefusalReason::Hello), 2);
+
     let unknown = dial(Hello::default())
         .await
         .expect("an unknown cluster matches");
@@ -200,6 +207,7 @@ async fn the_pool_shares_reconnects_and_backs_off() {
     };
     let pool = Pool::new(rig.authority.tls(EDGE), options);
     let expect = ExpectedPeer::vault();
+
     let address = rig.address();
     let first = pool
         .connection(&address, &expect, Purpose::Interactive)
@@ -208,6 +216,7 @@ async fn the_pool_shares_reconnects_and_backs_off() {
         .connection(&address, &expect, Purpose::Interactive)
         .await;
     assert_eq!(rig.server.counters().open(), 1, "shared");
+
     let bulk = pool.connection(&address, &expect, Purpose::Bulk).await;
     assert_eq!(rig.server.counters().open(), 2, "bulk has its own");
     let edge = ExpectedPeer::edge();
@@ -215,19 +224,24 @@ async fn the_pool_shares_reconnects_and_backs_off() {
         pool.connection(&address, &edge, Purpose::Interactive).await,
         Err(ConnectError::UnexpectedPeer { .. })
     ));
+
     first.expect("connects").close();
     again.expect("connects").closed().await;
     let fresh = pool
         .connection(&address, &expect, Purpose::Interactive)
         .await;
     assert!(!fresh.expect("reconnects").is_closed());
+
     drop(bulk);
+
     // A socket that is bound but does not listen refuses connections.
     let closed = TcpSocket::new_v4().expect("a socket");
     closed.bind(([127, 0, 0, 1], 0).into()).expect("binds");
+
     let nobody = &closed.local_addr().expect("bound").to_string();
     let refused = pool.connection(nobody, &expect, Purpose::Interactive).await;
     assert!(matches!(refused, Err(ConnectError::Unreachable { .. })));
+
     let waiting = pool.connection(nobody, &expect, Purpose::Interactive).await;
     assert!(matches!(
         &waiting,

@@ -31,6 +31,7 @@ async fn a_revocation_list_that_ran_out_lets_nobody_in() {
         let authority = Authority::new();
         let mut server = authority.issue(&Claims::of(VAULT));
         authority.revoke(&[], &mut server);
+
         let lists = server.files.revocations.clone().expect("written");
         let rig = Rig::with(authority, load(&server), ServerOptions::default()).await;
         let edge = rig.authority.tls(EDGE);
@@ -44,10 +45,12 @@ async fn a_revocation_list_that_ran_out_lets_nobody_in() {
             rig.server_tls.reload().expect("an old list is loaded");
         };
         replace(MINUTE);
+
         let [list] = &rig.server_tls.revocation_lists()[..] else {
             panic!("one list")
         };
         assert!(list.issuer.contains("authority"), "{}", list.issuer);
+
         let refused = rig.dial(&edge).await;
         assert!(matches!(refused, Err(ConnectError::Handshake { .. })));
         let called = open.call(Operation::Directory, Bytes::new(), SOON).await;
@@ -63,10 +66,12 @@ async fn a_revocation_list_that_ran_out_lets_nobody_in() {
         // The same holds when the client has the expired list.
         let mut client = rig.authority.issue(&Claims::of(EDGE));
         rig.authority.revoke(&[], &mut client);
+
         let lists = client.files.revocations.clone().expect("written");
         rig.dial(&load(&client)).await.expect("the list is current");
         let list = rig.authority.list(&[], since_1970() - MINUTE);
         std::fs::write(lists, list).expect("written");
+
         let dialled = rig.dial(&load(&client)).await;
         assert!(matches!(dialled, Err(ConnectError::Handshake { .. })));
     })
@@ -101,10 +106,12 @@ async fn a_client_leaves_a_server_that_was_revoked() {
         let server = authority.issue(&Claims::of(VAULT));
         let mut client = authority.issue(&Claims::of(EDGE));
         authority.revoke(&[], &mut client);
+
         let rig = Rig::with(authority, load(&server), ServerOptions::default()).await;
         let tls = load(&client);
         let open = rig.dial(&tls).await.expect("not yet revoked");
         tls.reload().expect("reloads");
+
         let called = open.call(Operation::Directory, Bytes::new(), SOON).await;
         assert!(called.is_ok(), "a reload that changes nothing ends nothing");
 
@@ -127,6 +134,7 @@ async fn a_client_renews_its_connection_before_a_certificate_ends() {
         let rig = Rig::new(options).await;
         let mut short = Claims::of(EDGE);
         short.lasts = Some(Duration::from_secs(13));
+
         let mut client = rig.authority.issue(&short);
         let tls = load(&client);
         let pool = Pool::new(tls.clone(), PoolOptions::default());
@@ -138,6 +146,7 @@ async fn a_client_renews_its_connection_before_a_certificate_ends() {
             let old = old.clone();
             async move { old.call(Operation::SessionStatus, Bytes::new(), SOON).await }
         });
+
         eventually("runs", || rig.running() == 1).await;
         rig.authority.reissue(&Claims::of(EDGE), &mut client);
         tls.reload().expect("renewed");
@@ -145,9 +154,11 @@ async fn a_client_renews_its_connection_before_a_certificate_ends() {
         eventually("new calls go elsewhere", || old.is_closed()).await;
         let late = old.call(Operation::Directory, Bytes::new(), SOON).await;
         assert_eq!(late, Err(CallError::NotSent));
+
         let new = connect().await.expect("connects anew");
         let called = new.call(Operation::Directory, Bytes::new(), SOON).await;
         assert!(called.is_ok(), "{called:?}");
+
         rig.behaviours.gate.add_permits(1);
         assert!(running.await.expect("joins").is_ok(), "it may finish");
         timeout(SOON, old.closed()).await.expect("closes");
@@ -165,19 +176,23 @@ async fn a_server_ends_a_connection_with_either_certificate() {
             let authority = Authority::new();
             let mut claims = Claims::of(VAULT);
             claims.lasts = server_lasts;
+
             let tls = load(&authority.issue(&claims));
             let rig = Rig::with(authority, tls, ServerOptions::default()).await;
             let mut claims = Claims::of(EDGE);
             claims.lasts = client_lasts;
+
             let client = attacker(&rig.authority.issue(&claims));
             let mut stream = greeted(&rig, client).await.expect("let in");
             let mut rest = Vec::new();
             let read = timeout(SOON, stream.read_to_end(&mut rest)).await;
             assert!(read.is_ok(), "the server goes on");
+
             let withdrawn = RefusalReason::CertificateWithdrawn;
             let counters = rig.server.counters();
             eventually("counted", || counters.refused(withdrawn) == 1).await;
         };
+
         tokio::join!(ends(Some(SHORT), None), ends(None, Some(SHORT)));
     })
     .await;

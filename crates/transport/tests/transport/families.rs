@@ -24,11 +24,13 @@ async fn an_authority_vouches_for_the_roles_of_its_family_only() {
     let folder = tempfile::tempdir().expect("directory");
     let family = folder.path().join("workflow.pem");
     std::fs::write(&family, committee.pem()).expect("written");
+
     let mut server = provider.issue(&Claims::of(VAULT));
     server.files.families = vec![AuthorityFamily {
         roles: vec![PeerRole::ApproverWorkflow],
         authorities: family.clone(),
     }];
+
     let server = load(&server);
     let verified = |authority: &Authority, uri: &str| {
         let issued = authority.issue(&Claims::of(uri));
@@ -42,6 +44,7 @@ async fn an_authority_vouches_for_the_roles_of_its_family_only() {
         verified(&provider, EDGE).expect("a role without a family"),
         PeerRole::Edge
     );
+
     // The two authorities have the same name, so the error may be a bad signature.
     let unknown = |error: &rustls::Error| {
         matches!(
@@ -51,6 +54,7 @@ async fn an_authority_vouches_for_the_roles_of_its_family_only() {
             )
         )
     };
+
     for (authority, uri, what) in [
         (&provider, APPROVER, "the provider makes no approvers"),
         (&committee, EDGE, "a committee makes no edges"),
@@ -59,6 +63,7 @@ async fn an_authority_vouches_for_the_roles_of_its_family_only() {
         let error = verified(authority, uri).expect_err(what);
         assert!(unknown(&error), "{what}: {error}");
     }
+
     // In a real handshake, a client refuses a vault whose certificate is not from the authority
     // configured for vaults.
     let mut client = provider.issue(&Claims::of(EDGE));
@@ -66,10 +71,12 @@ async fn an_authority_vouches_for_the_roles_of_its_family_only() {
         roles: vec![PeerRole::Vault],
         authorities: family,
     }];
+
     let tls = provider.tls(VAULT);
     let control = provider.tls(EDGE);
     let rig = Rig::with(provider, tls, ServerOptions::default()).await;
     rig.dial(&control).await.expect("the control connects");
+
     let refused = rig.dial(&load(&client)).await;
     assert!(
         matches!(refused, Err(ConnectError::Handshake { .. })),

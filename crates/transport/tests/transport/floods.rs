@@ -92,6 +92,7 @@ async fn oversized_frames_close_their_connection_only() {
         stream.flush().await.expect("flushes");
         closes(&mut stream).await;
     }
+
     assert_eq!(rig.server.counters().refused(RefusalReason::Frame), 4);
     others_unaffected(&honest).await;
 }
@@ -133,6 +134,7 @@ async fn length_bombs_cost_no_memory_until_their_bytes_arrive() {
     if std::env::var_os(ALONE).is_none() {
         return run_alone("floods::length_bombs_cost_no_memory_until_their_bytes_arrive");
     }
+
     let options = ServerOptions {
         connections_per_peer: 200,
         ..ServerOptions::default()
@@ -140,6 +142,7 @@ async fn length_bombs_cost_no_memory_until_their_bytes_arrive() {
     let rig = Rig::new(options).await;
     let mut streams = Vec::new();
     let before = allocated_bytes();
+
     for _ in 0..100 {
         let mut stream = greeted(&rig).await;
         let claim = u32::try_from(15 + MESSAGE_BYTES).expect("fits");
@@ -151,9 +154,11 @@ async fn length_bombs_cost_no_memory_until_their_bytes_arrive() {
         stream.flush().await.expect("flushes");
         streams.push(stream);
     }
+
     // The server has one thread, so it has read the claims when it answers a later client.
     let honest = rig.client(EDGE).await;
     others_unaffected(&honest).await;
+
     let grown = allocated_bytes().saturating_sub(before);
     assert!(grown < 100 << 20, "{} MiB for 400 MiB claimed", grown >> 20);
     assert_eq!(rig.server.counters().open(), 101);
@@ -205,12 +210,14 @@ async fn malformed_frames_close_their_connection_only() {
         [open.clone(), open.clone()].concat(),
         [open, frame(8, 0, 4, 0, b"short")].concat(),
     ];
+
     let count = bad.len() as u64;
     for bytes in bad {
         let mut stream = greeted(&rig).await;
         stream.write_all(&bytes).await.expect("writes");
         closes(&mut stream).await;
     }
+
     assert_eq!(rig.server.counters().refused(RefusalReason::Frame), count);
     others_unaffected(&honest).await;
 }
@@ -259,9 +266,11 @@ async fn slow_clients_are_dropped_at_the_handshake_timeout() {
     let _ = timeout(SOON, silent.read_to_end(&mut rest))
         .await
         .expect("dropped");
+
     // This client completes the TLS handshake, but sends no hello.
     let mut stream = raw(&rig).await;
     closes(&mut stream).await;
+
     let counters = rig.server.counters();
     let timeouts =
         counters.refused(RefusalReason::HandshakeTimeout) + counters.refused(RefusalReason::Hello);
@@ -279,6 +288,7 @@ async fn slow_clients_that_trickle_a_frame_are_dropped_at_the_idle_timeout() {
     let mut stream = greeted(&rig).await;
     let slow = frame(2, Operation::Directory.code(), 1, 1000, &[0; 1000]);
     let mut unsent = slow.into_iter();
+
     for byte in unsent.by_ref() {
         if stream.write_all(&[byte]).await.is_err() || stream.flush().await.is_err() {
             break;
@@ -288,6 +298,7 @@ async fn slow_clients_that_trickle_a_frame_are_dropped_at_the_idle_timeout() {
             break;
         }
     }
+
     assert_eq!(rig.server.counters().refused(RefusalReason::Idle), 1);
     assert!(unsent.len() > 600, "only {} bytes are left", unsent.len());
 }
@@ -305,6 +316,7 @@ async fn slow_clients_that_never_read_are_dropped() {
     let payload = vec![0; 1 << 20];
     let call = frame(2, Operation::AppendBlock.code(), 9, 60_000, &payload);
     let flood = async { while stream.write_all(&call).await.is_ok() {} };
+
     let counters = rig.server.counters();
     tokio::select! {
         () = flood => {}
@@ -325,10 +337,12 @@ async fn connection_floods_without_a_handshake_shut_nobody_out() {
         ..ServerOptions::default()
     };
     let rig = Rig::new(options).await;
+
     let mut sockets = Vec::new();
     for _ in 0..100 {
         sockets.push(TcpStream::connect(rig.address()).await.expect("connects"));
     }
+
     let client = rig.client(EDGE).await;
     others_unaffected(&client).await;
     let gave_way = rig
@@ -336,6 +350,7 @@ async fn connection_floods_without_a_handshake_shut_nobody_out() {
         .counters()
         .refused(RefusalReason::HandshakesPending);
     assert_eq!(gave_way, 93, "100 and ours, of which 8 may be pending");
+
     // The dropped handshakes' sockets are really closed, not just counted.
     for mut socket in sockets.into_iter().take(92) {
         let read = timeout(SOON, socket.read(&mut [0; 1]))
@@ -354,19 +369,23 @@ async fn connection_floods_are_capped_per_peer_and_others_unaffected() {
     };
     let rig = Rig::new(options).await;
     let greedy = rig.authority.tls("spiffe://bailiwick.example/edge/greedy");
+
     let mut held = Vec::new();
     for _ in 0..3 {
         held.push(rig.dial(&greedy).await.expect("connects"));
     }
+
     for _ in 0..20 {
         assert!(matches!(rig.dial(&greedy).await, Err(ConnectError::Busy)));
     }
+
     assert_eq!(
         rig.server
             .counters()
             .refused(RefusalReason::ConnectionsPerPeer),
         20
     );
+
     others_unaffected(&rig.client(EDGE).await).await;
     drop(held);
     let counters = rig.server.counters();
@@ -383,11 +402,13 @@ async fn connection_floods_are_capped_in_total() {
         ..ServerOptions::default()
     };
     let rig = Rig::new(options).await;
+
     let mut held = Vec::new();
     for number in 0..4 {
         let uri = format!("spiffe://bailiwick.example/edge/edge-{number}");
         held.push(rig.client(&uri).await);
     }
+
     let one_more = rig.authority.tls("spiffe://bailiwick.example/edge/late");
     assert!(matches!(rig.dial(&one_more).await, Err(ConnectError::Busy)));
     assert_eq!(
@@ -396,6 +417,7 @@ async fn connection_floods_are_capped_in_total() {
             .refused(RefusalReason::ConnectionsTotal),
         1
     );
+
     for client in &held {
         others_unaffected(client).await;
     }
@@ -412,6 +434,7 @@ async fn call_floods_on_one_connection_wait_and_others_are_unaffected() {
     let rig = Rig::new(options).await;
     let greedy = Arc::new(rig.client("spiffe://bailiwick.example/edge/greedy").await);
     let honest = rig.client(EDGE).await;
+
     let mut calls = Vec::new();
     for _ in 0..40 {
         let greedy = greedy.clone();
@@ -421,12 +444,15 @@ async fn call_floods_on_one_connection_wait_and_others_are_unaffected() {
                 .await
         }));
     }
+
     eventually("four run", || rig.running() == 4).await;
     tokio::time::sleep(Duration::from_millis(100)).await;
     assert_eq!(rig.running(), 4, "no more than four");
+
     others_unaffected(&honest).await;
     assert_eq!(rig.running(), 4, "the flood is still waiting");
     rig.behaviours.gate.add_permits(40);
+
     for call in calls {
         assert!(call.await.expect("joins").is_ok());
     }

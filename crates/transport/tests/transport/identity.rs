@@ -25,12 +25,14 @@ use crate::support::{
 pub(crate) fn attacker(issued: &Issued) -> rustls::ClientConfig {
     use rustls::pki_types::pem::PemObject;
     use rustls::pki_types::{CertificateDer, PrivateKeyDer};
+
     let honest = Authority::new().tls(EDGE);
     let mut config = (*honest.client_config_for(&ExpectedPeer::vault())).clone();
     let chain = CertificateDer::pem_file_iter(&issued.files.certificate)
         .expect("reads")
         .collect::<Result<Vec<_>, _>>()
         .expect("parses");
+
     let key = PrivateKeyDer::from_pem_file(&issued.files.key).expect("parses");
     let provider = config.crypto_provider().clone();
     let signer = provider.key_provider.load_private_key(key).expect("loads");
@@ -39,6 +41,7 @@ pub(crate) fn attacker(issued: &Issued) -> rustls::ClientConfig {
     config
         .dangerous()
         .set_certificate_verifier(Arc::new(TrustAnybody(provider)));
+
     config
 }
 
@@ -98,6 +101,7 @@ pub(crate) async fn greeted(
         .connect(name, socket)
         .await
         .ok()?;
+
     let hello = [
         &18_u32.to_be_bytes()[..],
         &[1, 0, 0],
@@ -107,6 +111,7 @@ pub(crate) async fn greeted(
     ]
     .concat();
     stream.write_all(&hello).await.ok()?;
+
     let mut answer = [0; 5];
     timeout(SOON, stream.read_exact(&mut answer))
         .await
@@ -208,6 +213,7 @@ async fn clients_refuse_a_revoked_expired_or_nameless_server() {
         rig.dial(&load(&client)).await.is_ok(),
         "the control connects"
     );
+
     rig.authority.revoke(&[server.serial], &mut client);
     let dialled = rig.dial(&load(&client)).await;
     assert!(matches!(dialled, Err(ConnectError::Handshake { .. })));
@@ -231,6 +237,7 @@ async fn servers_of_the_wrong_role_or_id_are_refused_by_the_client() {
         let options = ConnectOptions::default();
         Connection::connect(&rig.address(), &tls, expect, options).await
     };
+
     let nobody = ExpectedPeer {
         roles: Vec::new(),
         id: None,
@@ -241,6 +248,7 @@ async fn servers_of_the_wrong_role_or_id_are_refused_by_the_client() {
         ExpectedPeer::role(PeerRole::ApproverWorkflow),
         nobody,
     ];
+
     for expect in wrong {
         let dialled = dial(expect.clone()).await;
         assert!(
@@ -248,6 +256,7 @@ async fn servers_of_the_wrong_role_or_id_are_refused_by_the_client() {
             "{expect:?}"
         );
     }
+
     assert!(dial(ExpectedPeer::vault().with_id(name("1"))).await.is_ok());
 }
 
@@ -290,14 +299,17 @@ async fn tls_1_2_clients_are_refused() {
     let mut body = vec![3, 3];
     body.extend([7; 32]);
     body.extend([0, 0, 4, 0xc0, 0x2b, 0xc0, 0x2f, 1, 0]);
+
     // supported_groups (x25519) and signature_algorithms (ecdsa_secp256r1_sha256).
     let extensions = [0, 10, 0, 4, 0, 2, 0, 29, 0, 13, 0, 4, 0, 2, 4, 3];
     body.extend([0, 16]);
     body.extend(extensions);
+
     let length = u8::try_from(body.len()).expect("short");
     let mut record = vec![22, 3, 1, 0, length + 4, 1, 0, 0, length];
     record.extend(body);
     socket.write_all(&record).await.expect("writes");
+
     let mut answer = Vec::new();
     let _ = timeout(SOON, socket.read_to_end(&mut answer))
         .await
@@ -322,6 +334,7 @@ async fn the_handshake_is_tls_1_3_and_post_quantum() {
         session.protocol_version(),
         Some(rustls::ProtocolVersion::TLSv1_3)
     );
+
     let group = session
         .negotiated_key_exchange_group()
         .map(|group| group.name());
@@ -353,12 +366,15 @@ fn unfit_files_are_refused_at_load() {
     let other = authority.issue(&Claims::of(EDGE));
     let load = |files: TlsFiles| TlsIdentity::load(files, name(DOMAIN)).map(|_| ());
     assert!(load(good.files.clone()).is_ok());
+
     let mut missing = good.files.clone();
     missing.key = good.directory.path().join("absent.pem");
     assert!(matches!(load(missing), Err(TlsError::Read { .. })));
+
     let mut mismatched = good.files.clone();
     mismatched.key = other.files.key.clone();
     assert!(matches!(load(mismatched), Err(TlsError::Configuration(_))));
+
     let empty = good.directory.path().join("empty.pem");
     std::fs::write(&empty, "").expect("written");
     let mut none = good.files.clone();
@@ -367,12 +383,14 @@ fn unfit_files_are_refused_at_load() {
         matches!(load(none), Err(TlsError::Pem { .. })),
         "no authorities"
     );
+
     let mut none = good.files.clone();
     none.revocations = Some(empty);
     assert!(
         matches!(load(none), Err(TlsError::Pem { .. })),
         "empty revocations"
     );
+
     let foreign = authority.issue(&Claims::of("spiffe://other.example/edge/edge-1"));
     assert!(matches!(
         load(foreign.files.clone()),

@@ -59,6 +59,7 @@ async fn a_list_spreads_after_the_last_one_expired_and_is_never_undone() {
     timeout(SOON, stolen.closed())
         .await
         .expect("the revocation closes it");
+
     let refused = exchange(&rig, &thief_tls).await;
     assert!(
         matches!(refused, Err(ExchangeError::Connection(_))),
@@ -68,6 +69,7 @@ async fn a_list_spreads_after_the_last_one_expired_and_is_never_undone() {
     // Neither a peer, a reload nor a restart brings an older list back.
     exchange(&rig, &edge_tls).await.expect("passed on");
     rig.server_tls.reload().expect("reloads");
+
     for tls in [
         &rig.server_tls,
         &edge_tls,
@@ -81,6 +83,7 @@ async fn a_list_spreads_after_the_last_one_expired_and_is_never_undone() {
 #[tokio::test]
 async fn forged_and_postdated_lists_are_refused() {
     let authority = Authority::new();
+
     // The forger copies the authority's name, but has another key.
     let forger = Authority::new();
     let vault = authority.issue(&Claims::of(VAULT));
@@ -101,6 +104,7 @@ async fn forged_and_postdated_lists_are_refused() {
         offer(&rig, &honest, &list).await;
         assert_eq!(rig.server_tls.revocation_lists(), before, "{what}");
     }
+
     offer(&rig, &honest, &aged(&rig.authority, 0, &[])).await;
     assert_ne!(
         rig.server_tls.revocation_lists(),
@@ -113,6 +117,7 @@ async fn forged_and_postdated_lists_are_refused() {
 async fn a_list_from_an_older_copy_of_the_authority_undoes_no_revocation() {
     let authority = Authority::new();
     let [vault, edge, thief] = [VAULT, EDGE, EDGE].map(|uri| authority.issue(&Claims::of(uri)));
+
     // These two lists get lower numbers than the one in force, but later dates.
     let complete = aged(&authority, 2, &[thief.serial]);
     let forgetful = aged(&authority, 1, &[]);
@@ -130,6 +135,7 @@ async fn a_list_from_an_older_copy_of_the_authority_undoes_no_revocation() {
         matches!(refused, Err(ExchangeError::NotAccepted(_))),
         "{refused:?}"
     );
+
     let read = read_lists(&restored, &rig.address(), &ExpectedPeer::vault()).await;
     let der = |pem: &String| CertificateRevocationListDer::from_pem_slice(pem.as_bytes()).ok();
     let read: Vec<_> = read.expect("read").iter().map(der).collect();
@@ -138,6 +144,7 @@ async fn a_list_from_an_older_copy_of_the_authority_undoes_no_revocation() {
     exchange(&rig, &start(&edge, &complete))
         .await
         .expect("it has every entry");
+
     // An authority may leave out a certificate that has expired.
     exchange(&rig, &start(&edge, &aged(&rig.authority, 0, &[])))
         .await
@@ -167,12 +174,14 @@ async fn offer(rig: &Rig, tls: &Arc<TlsIdentity>, pem: &str) {
         .connect("peer.invalid".try_into().expect("a name"), socket)
         .await
         .expect("a handshake");
+
     let list = CertificateRevocationListDer::from_pem_slice(pem.as_bytes()).expect("PEM");
     for message in [Vec::new(), vec![list.to_vec()]] {
         let bytes = bailiwick_types::codec::encode(&message).expect("encodes");
         stream.write_u32(bytes.len() as u32).await.expect("sent");
         stream.write_all(&bytes).await.expect("sent");
     }
+
     stream.flush().await.expect("sent");
     stream
         .read_to_end(&mut Vec::new())

@@ -41,6 +41,7 @@ fn every_role_and_operation_is_as_the_manual_says() {
             seen.insert(cell);
         }
     }
+
     assert!(
         documented.is_subset(&seen),
         "docs/reference/access.md names an operation or a role that does not exist"
@@ -60,6 +61,7 @@ async fn the_server_asks_the_matrix_before_the_handler_runs() {
             PeerRole::Vault => "spiffe://bailiwick.example/vault/eu-west/9".to_owned(),
             role => format!("spiffe://bailiwick.example/{role}/one"),
         };
+
         let client = rig.client(&uri).await;
         for operation in Operation::ALL {
             let waits = [Operation::SessionStatus, Operation::ReadCertificate];
@@ -67,6 +69,7 @@ async fn the_server_asks_the_matrix_before_the_handler_runs() {
             if may && waits.contains(operation) {
                 continue;
             }
+
             let before = rig.server.counters().calls();
             let result = client.call(*operation, Bytes::new(), SOON).await;
             let ran = rig.server.counters().calls() - before;
@@ -85,9 +88,11 @@ async fn the_server_asks_the_matrix_before_the_handler_runs() {
                     "{role} {operation} {result:?}"
                 ),
             }
+
             assert_eq!(ran, u64::from(may && here), "{role} {operation}");
         }
     }
+
     let counters = rig.server.counters();
     assert_eq!(counters.refused(RefusalReason::NotAuthorised), denied);
     assert_eq!(counters.refused(RefusalReason::NotServed), not_served);

@@ -18,6 +18,7 @@ async fn reload_picks_up_a_new_revocation_list_and_closes_what_it_revokes() {
     let victim = authority.issue(&Claims::of("spiffe://bailiwick.example/edge/lost"));
     let mut server = authority.issue(&Claims::of(VAULT));
     authority.revoke(&[1], &mut server);
+
     let rig = Rig::with(authority, load(&server), ServerOptions::default()).await;
     let victim_tls = load(&victim);
     let lost = rig.dial(&victim_tls).await.expect("not yet revoked");
@@ -28,11 +29,13 @@ async fn reload_picks_up_a_new_revocation_list_and_closes_what_it_revokes() {
     timeout(SOON, lost.closed())
         .await
         .expect("the open connection closes");
+
     let counters = rig.server.counters();
     eventually("counted", || {
         counters.refused(RefusalReason::CertificateWithdrawn) == 1
     })
     .await;
+
     let again = rig.dial(&victim_tls).await;
     assert!(matches!(again, Err(ConnectError::Handshake { .. })));
     assert!(
@@ -54,6 +57,7 @@ async fn watching_picks_up_a_new_certificate_without_a_restart() {
     longer.years = (2020, 2095);
     rig.authority.reissue(&longer, &mut server);
     eventually("reloaded", || rig.server_tls.not_after() > before).await;
+
     let client = rig.client(EDGE).await;
     assert!(
         client
@@ -97,14 +101,17 @@ async fn connections_close_at_their_maximum_age() {
                 .await
         }
     });
+
     eventually("told to go elsewhere", || client.is_closed()).await;
     let late = client.call(Operation::Directory, Bytes::new(), SOON).await;
     assert_eq!(late, Err(CallError::NotSent));
+
     rig.behaviours.gate.add_permits(1);
     assert!(
         running.await.expect("joins").is_ok(),
         "a running call may end"
     );
+
     timeout(SOON, client.closed()).await.expect("closes");
     let counters = rig.server.counters();
     eventually("counted", || counters.refused(RefusalReason::Age) == 1).await;
@@ -126,9 +133,11 @@ async fn a_snapshot_outlives_the_maximum_age() {
         .open(Operation::RaftSnapshot, Bytes::new())
         .await
         .expect("opens");
+
     eventually("told to go elsewhere", || client.is_closed()).await;
     tokio::time::sleep(Duration::from_millis(300)).await;
     assert_eq!(rig.running(), 1, "it goes on");
+
     rig.behaviours.gate.add_permits(1);
     assert_eq!(receiver.recv().await, Ok(None));
     timeout(SOON, client.closed()).await.expect("closes");
@@ -145,11 +154,13 @@ async fn keepalives_keep_an_idle_connection_open() {
     };
     let rig = Rig::new(options).await;
     let tls = rig.authority.tls(EDGE);
+
     let connect = bailiwick_transport::ConnectOptions {
         keepalive: Duration::from_millis(100),
         idle_timeout: IDLE,
         ..Default::default()
     };
+
     let expect = bailiwick_transport::ExpectedPeer::vault();
     let client = bailiwick_transport::Connection::connect(&rig.address(), &tls, expect, connect)
         .await

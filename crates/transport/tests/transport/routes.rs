@@ -32,6 +32,7 @@ async fn callers_with_short_deadlines_get_a_connection_that_is_slow_to_open() {
             });
         }
     });
+
     let pool = Pool::new(rig.authority.tls(EDGE), PoolOptions::default());
     let expect = ExpectedPeer::vault();
     let until = Instant::now() + SOON;
@@ -41,6 +42,7 @@ async fn callers_with_short_deadlines_get_a_connection_that_is_slow_to_open() {
             pool.connection(&address, &expect, Purpose::Interactive),
         )
     };
+
     while !matches!(hasty().await, Ok(Ok(_))) {
         assert!(
             Instant::now() < until,
@@ -95,6 +97,7 @@ async fn a_relayed_connection_is_between_its_two_ends() {
         ServerOptions::default(),
     )
     .expect("serves");
+
     let edge = rig.authority.tls(EDGE);
     let relay_address = relay.local_addr().to_string();
     let via = Connection::connect(

@@ -29,10 +29,12 @@ async fn messages_keep_their_order_in_both_directions() {
         sender.finish().await.expect("finishes");
     });
     assert_eq!(receiver.recv().await, Ok(Some(header)));
+
     for number in 0..3000_u32 {
         let message = receiver.recv().await.expect("arrives").expect("a message");
         assert_eq!(message[..4], number.to_be_bytes());
     }
+
     assert_eq!(receiver.recv().await, Ok(None));
     assert_eq!(receiver.recv().await, Ok(None), "the end stays the end");
     sending.await.expect("joins");
@@ -46,11 +48,13 @@ async fn refused_streams_say_why() {
         .open(Operation::ReadCertificate, Bytes::new())
         .await
         .expect("sent");
+
     let refused = CallError::Refused {
         code: 78,
         message: Bytes::from_static(b"no such stream"),
     };
     assert_eq!(receiver.recv().await, Err(StreamError::Refused(refused)));
+
     let (_sender, mut receiver) = client
         .open(Operation::RaftSnapshot, Bytes::new())
         .await
@@ -91,6 +95,7 @@ async fn slow_stream_readers_are_bounded_by_credit_and_block_nobody() {
         .open(Operation::AppendBlock, Bytes::new())
         .await
         .expect("opens");
+
     let message = Bytes::from(vec![1; 64 * 1024]);
     let mut sent = 0;
     let pause = Duration::from_millis(300);
@@ -102,10 +107,12 @@ async fn slow_stream_readers_are_bounded_by_credit_and_block_nobody() {
             "unbounded: {sent}"
         );
     }
+
     assert!(
         sent >= STREAM_WINDOW_BYTES - 2 * message.len(),
         "only {sent}"
     );
+
     // Other calls on the connection still work.
     assert!(
         client
@@ -113,6 +120,7 @@ async fn slow_stream_readers_are_bounded_by_credit_and_block_nobody() {
             .await
             .is_ok()
     );
+
     rig.behaviours.gate.add_permits(1);
     sender.send(message).await.expect("credit came back");
     sender.finish().await.expect("finishes");
@@ -127,6 +135,7 @@ async fn clients_that_do_not_read_their_stream_stop_its_handler_only() {
         .open(Operation::Directory, Bytes::new())
         .await
         .expect("opens");
+
     let sent = || rig.behaviours.read.load(Ordering::SeqCst);
     eventually("the window fills", || sent() >= 15).await;
     tokio::time::sleep(Duration::from_millis(200)).await;
@@ -141,6 +150,7 @@ async fn clients_that_do_not_read_their_stream_stop_its_handler_only() {
             .await
             .is_ok()
     );
+
     for _ in 0..40 {
         assert!(receiver.recv().await.expect("arrives").is_some());
     }
@@ -159,6 +169,7 @@ async fn stream_floods_are_refused_beyond_the_connections_limit() {
             .expect("opens");
         streams.push(opened);
     }
+
     let over = client.open(Operation::OpenSession, Bytes::new()).await;
     assert!(matches!(over, Err(CallError::Busy)));
     assert_eq!(
@@ -167,6 +178,7 @@ async fn stream_floods_are_refused_beyond_the_connections_limit() {
             .refused(RefusalReason::StreamsPerConnection),
         0
     );
+
     drop(streams);
     eventually("all handlers dropped", || rig.running() == 0).await;
     assert!(

@@ -117,6 +117,7 @@ impl Authority {
             revocations: None,
         };
         fs::write(&files.authorities, &self.pem).expect("written");
+
         let mut issued = Issued {
             directory,
             files,
@@ -145,11 +146,13 @@ impl Authority {
                     .map(|dns| SanType::DnsName(dns.as_str().try_into().expect("ascii"))),
             )
             .collect();
+
         params.not_before = date_time_ymd(claims.years.0, 1, 1);
         params.not_after = match claims.lasts {
             Some(lasts) => date_time_ymd(1970, 1, 1) + since_1970() + lasts,
             None => date_time_ymd(claims.years.1, 1, 1),
         };
+
         let key = KeyPair::generate().expect("key");
         let certificate = params.signed_by(&key, &self.issuer).expect("signed");
         fs::write(&issued.files.certificate, certificate.pem()).expect("written");
@@ -180,6 +183,7 @@ impl Authority {
             reason_code: None,
             invalidity_date: None,
         };
+
         CertificateRevocationListParams {
             this_update: date_time_ymd(1970, 1, 1) + made,
             next_update: date_time_ymd(1970, 1, 1) + ends,

@@ -53,10 +53,12 @@ impl Vault {
             if certified && known != Some((digest, version)) {
                 return Err(shard_rejection(&ChangeRejection::TwoPersons.into()));
             }
+
             CommandBody::SetPolicy { digest, version }
         } else {
             CommandBody::StatePolicy(policy)
         };
+
         self.propose(call, shard, body).await?;
         Ok(Accepted)
     }
@@ -106,6 +108,7 @@ impl Vault {
         let change = message.change;
         let consent = message.consent;
         self.check_enrolled(call.peer, shard).await?;
+
         let named = self
             .panel_member(shard, consent.key)
             .await?
@@ -115,12 +118,14 @@ impl Vault {
                     "the signer is not a member of the rights panel",
                 )
             })?;
+
         if consent.jurisdiction != shard.jurisdiction || consent.verify().is_err() {
             return Err(invalid_consent(
                 RejectionCode::ChangeSignature,
                 "the signature does not match the key that it names",
             ));
         }
+
         let now = clock::now();
         if consent.at > now.plus(HEADER_CLOCK_SKEW) || consent.at.plus(CONFIRM_WITHIN) < now {
             return Err(invalid_consent(
@@ -128,6 +133,7 @@ impl Vault {
                 "dated in the future, or expired: sign again",
             ));
         }
+
         let peer = &as_person(call.peer, named);
         let call = &CallContext { peer, ..*call };
         let key = CommandKey([0; 16]);
@@ -135,6 +141,7 @@ impl Vault {
             .versions
             .all_vaults_support(SIGNED_COMMANDS)
             .then_some(Proof::Consent(consent));
+
         match (consent.step, change) {
             (ChangeStep::Propose, Some(change)) if change.id() == consent.change => {
                 let proposal = ProposeChange { key, shard, change };
@@ -196,6 +203,7 @@ impl Vault {
                     bytes <= PAGE_BYTES
                 })
                 .collect();
+
             let terms = query::policy(store)?
                 .map(|policy| policy.terms)
                 .unwrap_or_default();

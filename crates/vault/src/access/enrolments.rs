@@ -26,6 +26,7 @@ impl Vault {
                 (EnrolmentKind::Panel, name.clone())
             }
         };
+
         let body = match message.who {
             Enrolment::Edge { name, key } => CommandBody::EnrolEdge { edge: name, key },
             Enrolment::Intake { name } => CommandBody::EnrolIntake { name },
@@ -43,6 +44,7 @@ impl Vault {
                 CommandBody::EnrolPanelPasskey { name, seat, key }
             }
         };
+
         self.propose(call, message.shard, body.with_proof(proof))
             .await?;
         tracing::info!(by = %call.peer, group = %message.shard, ?kind, %name, "an identity was enrolled");
@@ -80,12 +82,15 @@ impl Vault {
         if !matches!(peer.role, PeerRole::Intake | PeerRole::Recipient) {
             return Ok(());
         }
+
         let view = self.leader_view(shard).await?;
         let enrolments = read_inline(|| query::enrolments(&view))?;
+
         // A new partition is in the layout before its home group has told it who is enrolled.
         if shard.partition > 0 && enrolments.is_empty() {
             return Err(Refusal::Unavailable);
         }
+
         let enrolled = enrolments
             .iter()
             .any(|enrolled| match (peer.role, enrolled) {

@@ -103,9 +103,11 @@ impl Vault {
                 })
             })
             .await?;
+
         let Some(body) = body else {
             return Ok(Accepted);
         };
+
         match self.propose_as(&peer.id, shard, body).await {
             // The home group also keeps the rosters of approvers that have left.
             Ok(_) | Err(Refusal::Rejected { .. }) => Ok(Accepted),
@@ -171,6 +173,7 @@ impl Vault {
             if matches!(role, PeerRole::Operator | PeerRole::Auditor) {
                 status.root = query::root(store)?;
             }
+
             status.kept_because = query::deletion_obstacle(store, now)?.map(|it| it.to_string());
             Ok(status)
         })

@@ -39,6 +39,7 @@ impl SeatCache {
         let Some(info) = query::shard_info(store)? else {
             return Ok(Arc::default());
         };
+
         let drafts = query::drafts(store)?;
         let ids: Vec<Digest> = drafts.iter().map(|draft| draft.draft).collect();
         let known = self.lock_cache().clone();
@@ -55,6 +56,7 @@ impl SeatCache {
             // This reads all certificates, which is slow if there are many.
             _ => tokio::task::block_in_place(|| read_seats(store, &drafts, now))?,
         };
+
         *self.lock_cache() = Some(CachedSeats {
             seats: seats.clone(),
             origin: info.origin,
@@ -62,6 +64,7 @@ impl SeatCache {
             drafts: ids,
             until,
         });
+
         Ok(seats)
     }
 
@@ -155,6 +158,7 @@ fn read_seats(
         let update = update.signed.update;
         Some((update.role, update.slot, update.successor?.name))
     }));
+
     for draft in drafts {
         for role in Role::ALL {
             let committee = draft.plan.committee(role);
@@ -166,6 +170,7 @@ fn read_seats(
             );
         }
     }
+
     Ok((Arc::new(seats), cosigners.until))
 }
 
@@ -235,6 +240,7 @@ mod tests {
             workflow: committee(Role::Workflow),
             legal_review: committee(Role::LegalReview),
         };
+
         let sign = |(role, member): (Role, &Member)| MemberSignature {
             role,
             slot: member.slot,
@@ -285,6 +291,7 @@ mod tests {
         };
         apply(&mut store, 1, genesis);
         apply(&mut store, 2, CommandBody::SetPartitions { count: 2 });
+
         let seats = |store: &MemoryStore| known.read(store, NOW).expect("memory");
         assert!(seats(&store).is_empty());
 

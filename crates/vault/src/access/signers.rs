@@ -111,10 +111,12 @@ mod tests {
             id: name("intake-1"),
         };
         let desk = peer(PeerRole::Intake);
+
         let clerk = name("chloe");
         assert!(is_forwarded(&desk, &clerk));
         assert!(!is_forwarded(&desk, &desk.id));
         assert!(!is_forwarded(&peer(PeerRole::Reviewer), &clerk));
+
         let author = forwarded_author(&desk, &clerk, false).expect("a person");
         assert_eq!((author.role, author.id), (PeerRole::Reviewer, clerk));
         let refusal = forwarded_author(&desk, &name("intake-2"), true).expect_err("a service");

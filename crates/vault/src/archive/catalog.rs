@@ -81,6 +81,7 @@ impl<'a> Catalog<'a> {
                 region_key: key.for_region(region),
             });
         }
+
         Ok(Self {
             key,
             until,
@@ -112,6 +113,7 @@ impl<'a> Catalog<'a> {
                     .iter()
                     .filter_map(|file| Some((file.cluster, file.shard?))),
             );
+
             let ahead = files
                 .iter()
                 .filter(|file| file.time > now + MAX_LEAD_SECONDS)
@@ -122,6 +124,7 @@ impl<'a> Catalog<'a> {
                      once the vaults have written a new base"
                 ));
             }
+
             let days = u64::from(section.keep_days) + LIFECYCLE_DELAY_DAYS;
             let oldest = now.saturating_sub(days * DAY_SECONDS);
             let outlived = files.iter().filter(|file| file.time < oldest).count();
@@ -132,6 +135,7 @@ impl<'a> Catalog<'a> {
                 ));
             }
         }
+
         ensure!(!self.clusters.is_empty(), "the target has no backup");
         Ok(faults)
     }
@@ -141,6 +145,7 @@ impl<'a> Catalog<'a> {
         for cluster in self.clusters.clone() {
             self.list(cluster, None).await?;
         }
+
         self.check_key_and_time()?;
         let readable: BTreeSet<_> = self.objects.keys().map(|name| name.cluster).collect();
         let clusters = if readable.is_empty() {
@@ -148,6 +153,7 @@ impl<'a> Catalog<'a> {
         } else {
             &readable
         };
+
         let names: Vec<_> = clusters.iter().map(ToString::to_string).collect();
         match clusters.first() {
             Some(cluster) if clusters.len() == 1 => Ok(*cluster),
@@ -177,6 +183,7 @@ impl<'a> Catalog<'a> {
             if !self.listed.insert((place, cluster, shard)) {
                 continue;
             }
+
             let listed = self.places[place]
                 .target
                 .list(&folder_of(cluster, shard))
@@ -190,11 +197,13 @@ impl<'a> Catalog<'a> {
                         place,
                         has_region_key,
                     };
+
                     Some((
                         ObjectName::parse(text, self.key(location).writer())?,
                         location,
                     ))
                 });
+
                 match found {
                     None => self.has_foreign = true,
                     Some((name, _))
@@ -206,6 +215,7 @@ impl<'a> Catalog<'a> {
                 }
             }
         }
+
         Ok(())
     }
 
@@ -254,6 +264,7 @@ impl<'a> Catalog<'a> {
         let Some(own) = self.places.first().map(|own| own.region) else {
             return Ok(BTreeSet::new());
         };
+
         let is_omitted = |shard: &ShardId| {
             !view.may_hold(shard.jurisdiction, own)
                 || view.groups.iter().all(|group| group.shard != *shard)
@@ -263,6 +274,7 @@ impl<'a> Catalog<'a> {
                 self.list_in(0..1, cluster, Some(shard)).await?;
             }
         }
+
         // With the key for any region, a shared target would make every group look like this region's.
         let is_shared = self
             .objects
@@ -271,6 +283,7 @@ impl<'a> Catalog<'a> {
         let objects =
             self.select(|name, region| name.cluster == view.cluster && region == own && !is_shared);
         let newest = objects.keys().next_back().map_or(0, |name| name.time);
+
         Ok(objects
             .keys()
             .filter(|name| newest - name.time <= MAX_BEHIND_SECONDS)
@@ -302,6 +315,7 @@ impl<'a> Catalog<'a> {
         let Some(vouched) = self.vouched_regions(view.cluster, jurisdiction).await? else {
             return Ok(regions);
         };
+
         let entry = view.jurisdiction(jurisdiction);
         let mut allowed = entry.into_iter().flat_map(|entry| &entry.allowed_regions);
         if let Some(added) = allowed.find(|region| !vouched.contains(*region)) {
@@ -312,6 +326,7 @@ impl<'a> Catalog<'a> {
                  really added"
             );
         }
+
         Ok(&regions & &vouched)
     }
 
@@ -338,6 +353,7 @@ impl<'a> Catalog<'a> {
             let Some(header) = self.newest_header(&increments).await? else {
                 return Ok(None);
             };
+
             let before = vouched.len();
             vouched.extend(header.allowed_regions);
             if vouched.len() == before {

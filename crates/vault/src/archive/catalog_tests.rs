@@ -53,6 +53,7 @@ async fn write(section: BackupSection, time: u64, code: &str, allowed: &[&str]) 
         root: Digest([0; 32]),
         checkpoint: None,
     };
+
     let pieces = super::increment::encode(&header, std::iter::empty()).expect("encoded");
     let uploader = Uploader::open(section).expect("opened");
     uploader.upload(name, 0, pieces).await.expect("stored");
@@ -93,12 +94,15 @@ async fn another_region_can_neither_supply_a_group_nor_allow_itself_to() -> anyh
     for region in [&eu, &us] {
         backup_key::derive(&key, region, &folder.join(format!("{region}.key")))?;
     }
+
     assert!(
         Uploader::open(section(folder, "eu", "us"))?
             .check_key(&eu)
             .is_err()
     );
+
     let genuine = write(section(folder, "eu", "eu"), 100, "FR", &["eu"]).await;
+
     // An American vault writes to both targets.
     write(section(folder, "eu", "us"), 101, "FR", &["eu", "us"]).await;
     let forged = write(section(folder, "us", "us"), 102, "FR", &["eu", "us"]).await;
@@ -121,9 +125,11 @@ async fn another_region_can_neither_supply_a_group_nor_allow_itself_to() -> anyh
     let only_eu = BTreeSet::from([eu.clone()]);
     let both = BTreeSet::from([eu, us]);
     let widened = directory(&["eu", "us"], &[]);
+
     for view in [directory(&["eu"], &[]), directory(&["eu"], &["us"])] {
         assert_eq!(catalog.regions_of(&view, france, false).await?, only_eu);
     }
+
     let refusal = catalog
         .regions_of(&widened, france, false)
         .await

@@ -46,6 +46,7 @@ impl Vault {
                 }) else {
                     continue;
                 };
+
                 let last = turns.get(&group.id);
                 let has_waited = last.is_none_or(|turn| now.abs_diff(turn.time) >= turn.pause);
                 let is_due = match depth {
@@ -54,6 +55,7 @@ impl Vault {
                     }
                     Depth::Reading => has_waited && backup.needs_reading,
                 };
+
                 if is_due {
                     let pause = self.check_backup(uploader, &group, chain, depth).await;
                     turns.insert(
@@ -66,6 +68,7 @@ impl Vault {
                     );
                 }
             }
+
             tokio::time::sleep(TICK).await;
         }
     }
@@ -90,19 +93,23 @@ impl Vault {
             tracing::warn!(group = %group.kind, error, "the bucket lists no digests, and this vault may not read it, so only the sizes of its objects are checked");
             return longest_pause(depth);
         }
+
         if let Some(error) = &error {
             tracing::error!(group = %group.kind, error, "cannot check the backup");
         }
+
         self.backups.update(group.id, |backup| match depth {
             Depth::Listing => backup.listings.note(error),
             Depth::Reading => backup.readings.note(error),
         });
+
         let Ok(findings) = result else {
             return pause_after(&Findings::default(), depth, every);
         };
         if let Some(defect) = &findings.defect {
             tracing::error!(group = %group.kind, defect = defect.description, "the backup is damaged, so a new base is written");
         }
+
         let now = clock::now().seconds();
         self.backups.update(group.id, |backup| {
             note_findings(backup, chain, depth, &findings, now)
@@ -110,6 +117,7 @@ impl Vault {
         if let Some(rehearsal) = findings.rehearsal.filter(|_| depth == Depth::Listing) {
             keep_rehearsal(uploader, rehearsal, now).await;
         }
+
         pause_after(&findings, depth, every)
     }
 
@@ -170,14 +178,17 @@ pub(super) fn note_findings(
             backup.readings.note(None);
         }
     }
+
     if findings.defect.is_some() {
         backup.damaged_at = now;
     }
+
     // A base that was finished during the inspection has made its findings obsolete.
     let is_current = |own: &&mut Chain| own.is_same(&chain) && own.base_time == chain.base_time;
     let Some(own) = backup.chain.as_mut().filter(is_current) else {
         return;
     };
+
     match &findings.defect {
         Some(defect) => {
             own.base_time = None;

@@ -36,6 +36,7 @@ impl Vault {
                         RETRY_SECONDS
                     });
             }
+
             tokio::time::sleep(TICK).await;
         }
     }
@@ -48,12 +49,14 @@ impl Vault {
         now: u64,
     ) -> anyhow::Result<u64> {
         let listed = uploader.target.list(&format!("{}/", view.cluster)).await?;
+
         // The directory's time keeps one vault's wrong clock from emptying a shared folder.
         let confirmed = self
             .host
             .confirmed_time(bailiwick_types::GroupId::DIRECTORY);
         let now = confirmed.await.map_or(0, |time| time.seconds()).min(now);
         let oldest = now.saturating_sub(u64::from(uploader.section.keep_days) * DAY_SECONDS);
+
         let mut newest_bases = BTreeMap::new();
         for text in listed.iter().filter(|text| text.ends_with(".base")) {
             if let Some(base) = ObjectName::parse(text, &uploader.key) {
@@ -61,6 +64,7 @@ impl Vault {
                 *newest = base.max(*newest);
             }
         }
+
         // If a group has lost its voters, its expired backup may be the only copy left.
         let mut spared = BTreeSet::new();
         for base in newest_bases.values().filter(|base| base.time < oldest) {
@@ -70,12 +74,14 @@ impl Vault {
                 spared.insert(base.shard);
             }
         }
+
         let region = self.backup_region(&uploader.section);
         let forbidden: BTreeSet<ShardId> = listed
             .iter()
             .filter_map(|name| StoredFile::parse(name)?.shard)
             .filter(|shard| is_forbidden(view, *shard, region))
             .collect();
+
         let mut departed = BTreeSet::new();
         for shard in &forbidden {
             if self.has_left(view, *shard, region).await {
@@ -84,9 +90,11 @@ impl Vault {
                 tracing::info!(%shard, %region, "keeping backups until the vaults confirm that their group has left");
             }
         }
+
         for name in expired(&listed, oldest, &spared, |shard| departed.contains(&shard)) {
             uploader.target.delete(name).await?;
         }
+
         Ok(if departed == forbidden {
             PERIOD_SECONDS
         } else {

@@ -70,11 +70,13 @@ impl Inspection<'_> {
         let Uploader { target, key, .. } = self.uploader;
         let base_time = self.chain.base_time.unwrap_or(0);
         let folder = folder_of(self.cluster, self.shard);
+
         // The increment that continues a base may be dated before it, by another vault's clock.
         let since = base_time
             .min(self.chain.time)
             .saturating_sub(MAX_LEAD_SECONDS)
             .to_string();
+
         // An object is stored after its parts, so it is listed before them.
         let mut listed = target.list_since(&folder, &since).await?;
         let is_on_chain = |object: &ObjectName| {
@@ -86,16 +88,19 @@ impl Inspection<'_> {
             .filter_map(|entry| ObjectName::parse(&entry.name, key))
             .filter(is_on_chain)
             .collect();
+
         let rehearsal = listed
             .iter()
             .filter_map(|entry| Rehearsal::parse(&entry.name, key))
             .max();
         listed.extend(target.list_since(&parts_path(&folder), &since).await?);
+
         let mut findings = Findings {
             rehearsal,
             names_listed: listed.len() as u64,
             ..Findings::default()
         };
+
         let listed: BTreeMap<_, _> = listed
             .into_iter()
             .map(|entry| (entry.name.clone(), entry))
@@ -142,6 +147,7 @@ impl Inspection<'_> {
             findings.lacks_receipts = true;
             return Ok(is_lost.then(|| format!("the receipt of {object} is missing")));
         };
+
         let mut parts = Vec::new();
         for number in 0..receipt.count {
             let part = part_name(&object, number);
@@ -150,6 +156,7 @@ impl Inspection<'_> {
                 None => return Ok(Some(format!("{part} is missing"))),
             }
         }
+
         parts.extend(listed.get(&object));
         let changed = Some(format!("{object} has changed"));
         let sizes: Option<Vec<u64>> = parts.iter().map(|part| part.bytes).collect();
@@ -157,6 +164,7 @@ impl Inspection<'_> {
         if !receipt.has_sizes(key, &object, &sizes) {
             return Ok(changed);
         }
+
         let digests = match listed_digests(receipt_entry, &parts) {
             Some(digests) => digests,
             None if self.depth == Depth::Listing => {
@@ -172,6 +180,7 @@ impl Inspection<'_> {
                 }
             }
         };
+
         Ok(changed.filter(|_| !receipt.has_digests(key, &object, &digests)))
     }
 

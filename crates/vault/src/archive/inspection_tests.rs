@@ -72,6 +72,7 @@ async fn every_missing_cut_or_changed_file_of_a_folder_is_found() -> anyhow::Res
     let folder = tempfile::tempdir()?;
     let (uploader, _) = uploader_in(folder.path());
     write_chain(&uploader, PART_BYTES).await;
+
     let files = stored_files(&uploader, folder.path()).await;
     assert_eq!(
         files.len(),
@@ -84,12 +85,14 @@ async fn every_missing_cut_or_changed_file_of_a_folder_is_found() -> anyhow::Res
             .needs_reading
     );
     assert_eq!(reach_of_defect(&uploader, Depth::Reading).await, None);
+
     for path in &files {
         let name = path.display().to_string();
         let reach = [(NOW + 1, NOW), (NOW + 2, NOW + 1)]
             .into_iter()
             .find(|(time, _)| name.contains(&format!("/{time}-")))
             .map_or(0, |(_, before)| before);
+
         let sound = std::fs::read(path)?;
         std::fs::remove_file(path)?;
         assert_eq!(
@@ -97,6 +100,7 @@ async fn every_missing_cut_or_changed_file_of_a_folder_is_found() -> anyhow::Res
             Some(reach),
             "{name}"
         );
+
         if !name.contains(".receipt-") {
             std::fs::write(path, &sound[1..])?;
             assert_eq!(
@@ -104,6 +108,7 @@ async fn every_missing_cut_or_changed_file_of_a_folder_is_found() -> anyhow::Res
                 Some(reach),
                 "{name}"
             );
+
             let mut changed = sound.clone();
             changed[sound.len() / 2] ^= 1;
             std::fs::write(path, changed)?;
@@ -113,6 +118,7 @@ async fn every_missing_cut_or_changed_file_of_a_folder_is_found() -> anyhow::Res
                 "{name}"
             );
         }
+
         std::fs::write(path, sound)?;
     }
 
@@ -123,6 +129,7 @@ async fn every_missing_cut_or_changed_file_of_a_folder_is_found() -> anyhow::Res
     {
         std::fs::remove_file(path)?;
     }
+
     let inherited = Chain { term: 3, ..CHAIN };
     let findings = inspect(&uploader, inherited, Depth::Listing).await;
     let mut backup = GroupBackup {
@@ -145,6 +152,7 @@ async fn a_bucket_is_checked_by_its_listing_and_damage_brings_a_new_base() -> an
     let [first, _, last] = write_chain(&uploader, 10).await;
     let yesterday = base(1, NOW - 86_400, 5);
     uploader.upload(yesterday, 0, std::iter::empty()).await?;
+
     let rehearsal = Rehearsal {
         passed: NOW - 90_000,
         stored: NOW - 90_000,
@@ -162,6 +170,7 @@ async fn a_bucket_is_checked_by_its_listing_and_damage_brings_a_new_base() -> an
         ..GroupBackup::default()
     };
     backup.leading_since = Some(NOW);
+
     let findings = inspect(&uploader, CHAIN, Depth::Listing).await;
     assert_eq!(findings.names_listed, 7, "the history is not listed");
     note_findings(&mut backup, CHAIN, Depth::Listing, &findings, NOW + 5);
@@ -180,6 +189,7 @@ async fn a_bucket_is_checked_by_its_listing_and_damage_brings_a_new_base() -> an
             .insert(name.to_owned(), bytes)
     };
     store(&name, vec![0; sound.len()].into());
+
     let findings = inspect(&uploader, CHAIN, Depth::Listing).await;
     note_findings(&mut backup, CHAIN, Depth::Listing, &findings, NOW + 6);
     assert_eq!((backup.reach, backup.damaged_at), (NOW + 1, NOW + 6));
@@ -203,6 +213,7 @@ async fn a_bucket_is_checked_by_its_listing_and_damage_brings_a_new_base() -> an
         reach_of_defect(&uploader, Depth::Reading).await,
         Some(NOW + 1)
     );
+
     store(&name, sound);
     assert_eq!(reach_of_defect(&uploader, Depth::Reading).await, None);
     Ok(())

@@ -222,6 +222,7 @@ impl Route {
             increments: Vec::new(),
         };
         let position = |object: &ObjectName| (object.index, object.time, *object);
+
         let mut rest = increments
             .iter()
             .filter(|next| next.chain == base.chain && limit.is_none_or(|end| next.index < end))

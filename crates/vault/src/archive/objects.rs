@@ -103,6 +103,7 @@ impl Uploader {
             } else {
                 (PART_BYTES, 0)
             };
+
             let _memory = self.increment_memory.acquire_many(reserved as u32).await?;
             self.target.check_room(bytes).await?;
             let key = self.key.clone();
@@ -116,10 +117,12 @@ impl Uploader {
                     seal_next(&key, &name, number, part_bytes, buffer, &mut pieces)?;
                 anyhow::Ok((digest(&part), part, is_last, pieces))
             });
+
             let (part_digest, part, is_last);
             (part_digest, part, is_last, pieces) = sealing.await??;
             sizes.push(part.len() as u64);
             digests.push(part_digest);
+
             if is_last {
                 let receipt = Receipt::new(&self.key, object, &sizes, &digests).name(object);
                 self.put(&receipt, Bytes::from_static(RECEIPT_CONTENT), is_increment)
@@ -127,6 +130,7 @@ impl Uploader {
                 stored.push(receipt);
                 return self.put(object, part, is_increment).await;
             }
+
             bytes = bytes.saturating_sub(part.len() as u64);
             let name = part_name(object, number);
             self.put(&name, part, is_increment).await?;
@@ -156,12 +160,14 @@ fn seal_next(
     buffer.extend_from_slice(&number.to_be_bytes());
     let start = buffer.len();
     buffer.resize(start + PART_HEAD_BYTES, 0);
+
     let end = buffer.len() + part_bytes;
     while buffer.len() < end
         && let Some(piece) = pieces.next()
     {
         buffer.extend_from_slice(&piece?);
     }
+
     let is_last = buffer.len() < end;
     let place = PartPlace {
         object,
@@ -169,6 +175,7 @@ fn seal_next(
         is_last,
     };
     key.seal_in_place(place, &mut buffer, start)?;
+
     Ok((buffer.into(), is_last))
 }
 
@@ -192,9 +199,11 @@ pub(super) async fn download(
         };
         Some((number, key.open(place, sealed)?))
     };
+
     let Some((count, last)) = open(target.get_for_restore(object).await?, true) else {
         return Ok(false);
     };
+
     for expected in 0..count {
         match open(
             target.get_for_restore(&part_name(object, expected)).await?,
@@ -204,6 +213,7 @@ pub(super) async fn download(
             _ => return Ok(false),
         }
     }
+
     output.write_all(&last)?;
     Ok(true)
 }

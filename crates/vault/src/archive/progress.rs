@@ -167,6 +167,7 @@ impl Vault {
                     .iter()
                     .any(|node| node.region != self.config.region)
             });
+
         let time = |seconds: u64| (seconds > 0).then(|| Timestamp::from_seconds(seconds));
         let describe = |group: &GroupStatus| {
             let backup = self.backups.of(group.id);
@@ -177,8 +178,10 @@ impl Vault {
             checks.rehearsed_at = time(backup.rehearsed_at);
             checks.is_key_shared = is_key_shared;
             checks.checks_only_sizes = backup.needs_reading && backup.is_unreadable;
+
             checks
         };
+
         self.led_groups().iter().map(describe).collect()
     }
 
@@ -204,6 +207,7 @@ impl Vault {
                 (GroupLabels::of(status.id.0, status.kind), value as f64)
             })
         };
+
         let is_configured = f64::from(self.config.backup.is_some());
         metrics.gauge(
             "bailiwick_backup_configured",
@@ -213,6 +217,7 @@ impl Vault {
                 .iter()
                 .map(|status| (GroupLabels::of(status.id.0, status.kind), is_configured)),
         )?;
+
         metrics.gauge(
             "bailiwick_backup_reach_timestamp",
             Some(Unit::Seconds),
@@ -225,12 +230,14 @@ impl Vault {
             "When this node last found an object of the group's backup missing or changed (Unix time), or 0",
             samples(|backup| backup.damaged_at),
         )?;
+
         metrics.gauge(
             "bailiwick_backup_rehearsal_timestamp",
             Some(Unit::Seconds),
             "When a recorded rehearsal last restored the group's backup (Unix time), or 0",
             samples(|backup| backup.rehearsed_at),
         )?;
+
         metrics.counter(
             "bailiwick_backup_failures",
             None,

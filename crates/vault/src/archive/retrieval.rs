@@ -102,12 +102,16 @@ impl Source {
                     .with_context(|| format!("{}: malformed header", path.display()))?;
                 reader.found.insert(header.group, (path.clone(), header));
             }
+
             let mut view = reader.choose_groups(self.cluster, scope).await?;
+
             // A home group comes after its partitions, because it must not be ahead of them.
             view.groups
                 .sort_by_key(|group| std::cmp::Reverse(group.shard.partition));
+
             for group in &view.groups {
                 let mut partitions = reader.partition_sizes(group.shard);
+
                 // The partitions of a living cluster may be running, and ahead of their backups.
                 partitions.retain(|_, _| !matches!(scope, Scope::StoppedVault(_)));
                 if !reader.found.contains_key(&group.id) {
@@ -117,6 +121,7 @@ impl Source {
                         .await?;
                 }
             }
+
             Ok(reader.finish())
         })
     }
@@ -215,6 +220,7 @@ impl<'a> Reader<'a> {
                 snapshot.directory.context("the directory is empty")?
             }
         };
+
         let mut view = whole.clone();
         view.groups.retain(|group| match scope {
             Scope::StoppedVault(_) => true,
@@ -223,9 +229,11 @@ impl<'a> Reader<'a> {
             }),
             Scope::Region(region) => whole.may_hold(group.shard.jurisdiction, region),
         });
+
         for group in &view.groups {
             self.catalog.list(view.cluster, Some(group.shard)).await?;
         }
+
         self.catalog.check_key_and_time()?;
         if self.has_foreign_directory {
             for shard in self.catalog.omitted_groups(&whole).await? {
@@ -236,6 +244,7 @@ impl<'a> Reader<'a> {
                 ));
             }
         }
+
         if let Scope::Region(region) = scope {
             let is_here = |node: &NodeId| view.node(*node).is_some_and(|n| n.region == *region);
             let belongs = |group: &&GroupEntry| {
@@ -247,6 +256,7 @@ impl<'a> Reader<'a> {
             };
             view.groups = view.groups.iter().filter(belongs).cloned().collect();
         }
+
         Ok(view)
     }
 
@@ -266,6 +276,7 @@ impl<'a> Reader<'a> {
             Some(cluster) => cluster,
             None => self.catalog.only_cluster().await?,
         };
+
         let copies = self.list_directory(cluster).await?;
         if given.is_none() {
             self.catalog.check_key_and_time()?;
@@ -275,6 +286,7 @@ impl<'a> Reader<'a> {
                 .any(|at| !self.catalog.is_own(*at));
             self.retrieve(None, &copies, &BTreeMap::new()).await?;
         }
+
         let (path, _) = self.found.get(&group).with_context(|| {
             format!(
                 "{}; if its leader was in another region, add that region's target with \
@@ -303,6 +315,7 @@ impl<'a> Reader<'a> {
                     && regions.contains(region) == is_allowed
             })
         });
+
         // Older objects are left over from before the jurisdiction moved.
         if newest_time(&forbidden) > newest_time(&allowed)
             && let Some(location) = forbidden.values().flatten().next_back()
@@ -313,6 +326,7 @@ impl<'a> Reader<'a> {
                 self.catalog.region(*location)
             ));
         }
+
         self.newest = self.newest.max(newest_time(&allowed));
         Ok(allowed)
     }
@@ -334,6 +348,7 @@ impl<'a> Reader<'a> {
                     Timestamp::from_seconds(self.newest)
                 ));
             }
+
             if end.shard.is_some() && !self.catalog.is_own(*location) {
                 let region = self.catalog.region(*location);
                 notes.push(format!(
@@ -341,6 +356,7 @@ impl<'a> Reader<'a> {
                 ));
             }
         }
+
         self.result
     }
 
@@ -364,6 +380,7 @@ impl<'a> Reader<'a> {
     ) -> anyhow::Result<()> {
         let subject = subject(shard);
         let mut objects: Vec<_> = copies.keys().copied().collect();
+
         // A route has only names from `copies`, each of which has a location.
         let location = |name: ObjectName| copies[&name][0];
         let mut limits = BTreeMap::new();
@@ -378,9 +395,11 @@ impl<'a> Reader<'a> {
                  correct that clock, or choose the time to restore with --until",
                 Timestamp::from_seconds(route.end().time)
             );
+
             files::create_private_folder(&scratch)?;
             let outcome = self.follow(&route, copies, &scratch, partitions).await;
             std::fs::remove_dir_all(&scratch)?;
+
             let text = |name: ObjectName| name.text(self.catalog.key(location(name)).writer());
             let Retrieval { faults, notes, .. } = &mut self.result;
             match outcome.with_context(|| subject.clone())? {
@@ -406,6 +425,7 @@ impl<'a> Reader<'a> {
                         "{subject}: its last increments are left out, because they refer to \
                          records that the backups of its partitions lack"
                     ));
+
                     // An older base would meet the same increment.
                     objects.retain(|object| {
                         object.chain != route.base.chain
@@ -415,6 +435,7 @@ impl<'a> Reader<'a> {
                 }
             }
         }
+
         let fault = format!("{subject} has no usable backup");
         self.result.faults.push(fault);
         Ok(())
@@ -436,11 +457,13 @@ impl<'a> Reader<'a> {
         if fetched.is_none() {
             return Ok(Err(Obstacle::Damaged(route.base)));
         }
+
         // The vault has verified these very bytes, so a failure here is one of this machine.
         let base = verify(&path)?;
         if !route.base.is_of_group(&base.header) {
             return Ok(Err(Obstacle::Damaged(route.base)));
         }
+
         let kind = route
             .base
             .shard
@@ -448,6 +471,7 @@ impl<'a> Reader<'a> {
         let replay = Replay::create(scratch.to_owned(), &kind)?;
         replay.load(&base.file.snapshot()?)?;
         std::fs::remove_file(&path)?;
+
         let mut header = base.header;
         for name in &route.increments {
             let Some(increment) = self.catalog.fetch_increment(*name, copies).await? else {
@@ -455,6 +479,7 @@ impl<'a> Reader<'a> {
             };
             replay.apply(&increment.entries)?;
             header = increment.header;
+
             let view = replay.view();
             let position = SnapshotPosition::of(&view)?;
             let facts = read_facts(&view, header.shard(), 0)?;
@@ -465,6 +490,7 @@ impl<'a> Reader<'a> {
             {
                 return Ok(Err(Obstacle::Differs(name.index)));
             }
+
             let is_ahead = |(partition, size): (&u16, &u64)| {
                 partitions.get(partition).is_some_and(|has| has < size)
             };
@@ -472,6 +498,7 @@ impl<'a> Reader<'a> {
                 return Ok(Err(Obstacle::AheadOfPartitions(name.index)));
             }
         }
+
         let saved = replay.save()?;
         let (path, _) = write_file(self.work, saved, &header)?;
         Ok(Ok((path, header)))

@@ -70,6 +70,7 @@ fn a_route_takes_the_newest_base_and_stops_at_a_gap() {
         increment(1, 107, 40, 40),
         increment(1, 108, 40, 40),
     ];
+
     let without = |times: &[u64]| {
         let mut rest = objects.to_vec();
         rest.retain(|object| !times.contains(&object.time));
@@ -80,6 +81,7 @@ fn a_route_takes_the_newest_base_and_stops_at_a_gap() {
     assert_eq!(without(&[105, 104]), [100, 101, 103]);
     assert_eq!(without(&[106]), [105]);
     assert!(without(&[100, 105]).is_empty());
+
     let limited = route_times(&objects, &[(objects[6], 40)]);
     assert_eq!(limited, [100, 101, 104, 106, 108]);
 }
@@ -101,6 +103,7 @@ fn the_histories_before_and_after_a_restore_are_never_mixed() {
     };
     assert_eq!(continued(1, true), Some((1, 20)));
     assert_eq!((continued(11, true), continued(1, false)), (None, None));
+
     let abandoned = continuable(&route, &objects, &[NodeId(1)], |_| true, 3);
     assert_eq!(abandoned, None, "a later leader has begun another chain");
 
@@ -144,6 +147,7 @@ fn a_name_counts_only_with_the_tag_of_its_key() {
         let text = name.text(own.writer());
         assert_eq!(ObjectName::parse(&text, own.writer()), Some(name));
         assert_eq!(ObjectName::parse(&text, other.writer()), None);
+
         let later = text.replace("/100-", "/900-");
         let renamed = text
             .replace(".base", ".other")
@@ -173,12 +177,14 @@ async fn an_object_comes_back_only_with_all_its_parts_in_order() {
     let pieces = [1, 2].map(|byte| Bytes::from(vec![byte; PART_BYTES]));
     let all = pieces.clone().into_iter().map(Ok);
     uploader.upload(name, 0, all).await.expect("stored");
+
     let read = async || {
         let mut output = Vec::new();
         let is_sound = download(&uploader.target, &key, name, &mut output).await;
         is_sound.expect("the folder answers").then_some(output)
     };
     assert!(read().await == Some(pieces.concat()));
+
     let part = |number| {
         folder
             .path()
@@ -186,6 +192,7 @@ async fn an_object_comes_back_only_with_all_its_parts_in_order() {
     };
     std::fs::rename(part(1), part(0)).expect("moved");
     assert!(read().await.is_none(), "a part is in the wrong place");
+
     std::fs::remove_file(part(0)).expect("removed");
     assert!(read().await.is_none(), "a part is missing");
 
@@ -195,6 +202,7 @@ async fn an_object_comes_back_only_with_all_its_parts_in_order() {
     let failing = [Ok(pieces[0].clone()), Err(std::io::Error::other("damaged"))];
     let failed = uploader.upload(base(1, 101, 10), 0, failing.into_iter());
     assert!(failed.await.is_err());
+
     let huge = uploader.upload(base(1, 102, 10), u64::MAX / 2, std::iter::empty());
     let refused = huge.await.expect_err("too large");
     assert!(refused.to_string().contains("no room"), "{refused}");
@@ -207,11 +215,13 @@ async fn a_base_outlasts_more_refusals_than_one_request_does() {
     let (mut uploader, key) = uploader_in(folder.path());
     let credentials = folder.path().join("credentials");
     uploader.target = start_bucket("eu", &credentials).await.0;
+
     let busy = uploader.target.put(BUSY, Bytes::from_static(b"four"));
     busy.await.expect("stored");
     let name = base(1, 100, 10);
     let content = || std::iter::once(Ok(Bytes::from_static(b"content")));
     uploader.upload(name, 0, content()).await.expect("stored");
+
     let mut output = Vec::new();
     let is_sound = download(&uploader.target, &key, name, &mut output).await;
     assert!(is_sound.expect("the bucket answers") && output == b"content");
@@ -219,6 +229,7 @@ async fn a_base_outlasts_more_refusals_than_one_request_does() {
     // Waiting does not help against wrong credentials.
     let wrong = "access_key_id = 'old'\nsecret_access_key = 'hush'";
     std::fs::write(&credentials, wrong).expect("written");
+
     let refused = uploader.upload(base(1, 101, 10), 0, content());
     let refused = tokio::time::timeout(std::time::Duration::from_secs(60), refused).await;
     assert!(refused.expect("no long wait").is_err());
@@ -235,10 +246,12 @@ async fn a_backup_from_the_future_is_not_restored_unasked() {
         ..base(chain, time, 10)
     });
     let [present, future] = [present, future].map(|name| name.text(&uploader.key));
+
     for name in [&present, &future] {
         let stored = uploader.target.put(name, Bytes::from_static(b"forged"));
         stored.await.expect("stored");
     }
+
     let refusal = async |until: Option<u64>| {
         let source = Source {
             sections: vec![uploader.section.clone()],
@@ -246,15 +259,18 @@ async fn a_backup_from_the_future_is_not_restored_unasked() {
             cluster: None,
             until: until.map(Timestamp::from_seconds),
         };
+
         let region = "eu".parse().expect("a region");
         let retrieval = source.retrieve(Scope::Region(&region), &[], folder.path());
         format!("{:#}", retrieval.await.expect_err("nothing is sound"))
     };
+
     let text = refusal(None).await;
     assert!(text.contains("ahead of this machine's clock"), "{text}");
     let text = refusal(Some(now)).await;
     assert!(text.contains(&present) && !text.contains(&future), "{text}");
     assert!(text.contains("1 files are dated in the future"), "{text}");
+
     let text = refusal(Some(now + DAY_SECONDS)).await;
     assert!(text.contains(&format!("{future} is damaged")), "{text}");
     let text = refusal(Some(now - 1)).await;
@@ -272,6 +288,7 @@ fn old_and_forbidden_files_expire_unless_they_are_the_last_copy() {
         }
         .text(key.writer())
     };
+
     let listed = [
         part_name(&text("FR", 99), 0),
         text("FR", 99),
@@ -280,6 +297,7 @@ fn old_and_forbidden_files_expire_unless_they_are_the_last_copy() {
         text("DE", 99),
         "notes.txt".to_owned(),
     ];
+
     let spared = BTreeSet::from([shard("DE"), shard("US")]);
     let found = expired(&listed, 100, &spared, |of| Some(of) == shard("US"));
     assert_eq!(found, [&listed[1], &listed[2], &listed[0]]);
@@ -295,13 +313,16 @@ fn a_base_waits_for_its_period_and_for_a_working_target() {
         base_time,
         is_inherited: false,
     };
+
     let mut backup = GroupBackup::default();
     let due = |backup: &GroupBackup, base_time| is_base_due(backup, chain(base_time), 500, 1000);
     assert!(due(&backup, None) && due(&backup, Some(500)) && !due(&backup, Some(501)));
+
     (backup.bases.last_time, backup.bases.failures_in_a_row) = (980, 2);
     assert!(due(&backup, None));
     backup.bases.failures_in_a_row = u32::MAX;
     assert!(!due(&backup, None));
+
     backup.bases.failures_in_a_row = 0;
     backup.increments.error = Some("unreachable".to_owned());
     assert!(!due(&backup, None));

@@ -50,6 +50,7 @@ impl Vault {
         let Some(section) = &self.config.backup else {
             return;
         };
+
         let running = async {
             let uploader = Arc::new(self.open_uploader(section).await);
             let is_common = uploader.key.region().is_none();
@@ -81,9 +82,11 @@ impl Vault {
                 Ok(uploader) => return uploader,
                 Err(error) => Err(error),
             };
+
             for group in self.note_leaders() {
                 self.note_result(&group, |backup| &mut backup.increments, &error);
             }
+
             tokio::time::sleep(Duration::from_secs(RETRY_SECONDS)).await;
         }
     }
@@ -108,16 +111,19 @@ impl Vault {
         result: &anyhow::Result<()>,
     ) {
         let error = result.as_ref().err();
+
         // An election or a group that is still being created is not a failure of the backup.
         let refusal = error.and_then(|error| error.downcast_ref::<Refusal>());
         let is_passing = matches!(
             refusal,
             Some(Refusal::NotLeader { .. } | Refusal::Unavailable)
         );
+
         let error = error.map(|error| format!("{error:#}"));
         if let Some(error) = error.as_ref().filter(|_| !is_passing) {
             tracing::error!(group = %group.kind, error, "cannot write the backup");
         }
+
         self.backups.update(group.id, |backup| {
             if is_passing {
                 kind(backup).last_time = 0;
@@ -135,6 +141,7 @@ impl Vault {
         loop {
             while tasks.try_join_next().is_some() {}
             running.retain(|_, task| !task.is_finished());
+
             // All groups together stay far below the log's limit, however many there are.
             let share = WAITING_BYTES / 4 / self.backups.group_count().max(1);
             let early_bytes = share.min(INCREMENT_PART_BYTES);
@@ -149,10 +156,12 @@ impl Vault {
                     None if kept_bytes > 0 && id == GroupId::DIRECTORY => DIRECTORY_SECONDS,
                     None => every,
                 };
+
                 let is_due = now.abs_diff(attempts.last_time) >= pause.min(every);
                 if !is_due || running.contains_key(&id) {
                     continue;
                 }
+
                 self.backups
                     .update(id, |backup| backup.increments.last_time = now);
                 let vault = self.clone();
@@ -163,6 +172,7 @@ impl Vault {
                 });
                 running.insert(id, task);
             }
+
             tokio::time::sleep(TICK).await;
         }
     }
@@ -175,13 +185,16 @@ impl Vault {
         let asked = self.leader_snapshot(shard_of(group));
         let (_, header) = self.describe_group(&asked).await?;
         self.check_backup_region(&uploader.section, &header)?;
+
         let own = self.backups.of(group.id).chain;
+
         // Objects from a time when the clocks were ahead would make the backup look current.
         let latest = ObjectName::new(&header, 0, None)?.time + MAX_LEAD_SECONDS;
         let known = match own.filter(|chain| chain.term == header.term && chain.time <= latest) {
             Some(chain) => Some(chain),
             None => self.find_chain(uploader, group, &header, latest).await?,
         };
+
         let comparison = self.host.replica_comparison(group.id);
         let others = comparison.map(|found| found.others).unwrap_or_default();
         let known = known.filter(|chain| !chain.is_suspect(&others));
@@ -200,24 +213,29 @@ impl Vault {
             };
             (chain, None)
         });
+
         let name = ObjectName::new(&header, chain.id, Some(chain.index))?;
         let bytes = entries.as_ref().map_or(0, LogEntries::unread_bytes);
         let pieces = increment::encode(&header, entries.into_iter().flatten())?;
         uploader.upload(name, bytes as u64, pieces).await?;
         self.host.release_entries(group.id, name.index);
+
         let lifetime = u64::from(uploader.section.keep_days) * DAY_SECONDS;
         self.backups.update(group.id, |backup| {
             // A base may have been finished, or found damaged, during the upload.
             if let Some(before) = backup.chain.filter(|before| before.is_same(&chain)) {
                 chain.base_time = before.base_time;
             }
+
             (chain.index, chain.time) = (name.index, name.time);
             let has_base = |time: u64| name.time.saturating_sub(time) < lifetime;
             if chain.base_time.is_some_and(has_base) && backup.can_be_checked() {
                 backup.reach = name.time;
             }
+
             backup.chain = Some(chain);
         });
+
         Ok(())
     }
 
@@ -272,6 +290,7 @@ impl Vault {
                 .and_then(|route| continuable(route, &objects, &members, has_applied, term));
             (route, chain)
         });
+
         let (route, chain) = finding.await?;
         self.backups.update(id, |backup| {
             backup.reach = route.map_or(0, |route| route.end().time);
@@ -289,6 +308,7 @@ impl Vault {
                 let Some(chain) = backup.chain.filter(|chain| chain.term == group.term) else {
                     continue;
                 };
+
                 let period = uploader.section.base_period_seconds(group.store_bytes);
                 if is_base_due(&backup, chain, period, now) {
                     let result = self.write_base(uploader, &group, chain.id).await;
@@ -298,6 +318,7 @@ impl Vault {
                     self.note_result(&group, |backup| &mut backup.bases, &result);
                 }
             }
+
             tokio::time::sleep(TICK).await;
         }
     }
@@ -315,20 +336,24 @@ impl Vault {
         {
             return Err(Refusal::Unavailable.into());
         }
+
         let permit = self.snapshots.permits.acquire().await?;
         let asked = self.leader_snapshot(shard_of(group));
         let abandon = self.stop.child_token();
         let _abandon_at_end = abandon.clone().drop_guard();
         let (saved, header, no_room) = self.take_snapshot(asked, abandon).await?;
+
         // A slow target must not keep an operator from saving a snapshot.
         drop(permit);
         let uploading = Box::pin(self.upload_base(uploader, group, chain, saved, header));
+
         // An open view keeps the files that merges have replaced, which could fill the disk.
         let until_short = async {
             while self.host.space() == Space::Ample {
                 tokio::time::sleep(TICK).await;
             }
         };
+
         tokio::select! {
             result = uploading => result,
             () = until_short, if no_room.is_some() => {
@@ -354,10 +379,12 @@ impl Vault {
             FilePieces::new(saved, &header, PIECE_BYTES)
         });
         let pieces = verifying.await??;
+
         // The replica may have been found damaged, or to differ, while it was being copied.
         drop(self.host.inspect(group.id).map_err(read_refusal)?);
         let serves = self.host.agreement(group.id).is_some_and(Agreement::serves);
         ensure!(serves, "this replica differs from the others");
+
         uploader.upload(name, bytes, pieces).await?;
         tracing::info!(group = %group.kind, bytes, "a base of the backup was written");
         self.backups.update(group.id, |backup| {
@@ -368,6 +395,7 @@ impl Vault {
                 backup.reach = name.time.max(own.time);
             }
         });
+
         Ok(())
     }
 }

@@ -151,6 +151,7 @@ impl KnownCheckpoints {
         let Some(&Checkpoint { size, root, .. }) = cosigned else {
             return Err(LogFault::Unknown { origin });
         };
+
         if leaves < size {
             return Err(LogFault::BelowCosigned {
                 origin,
@@ -158,9 +159,11 @@ impl KnownCheckpoints {
                 cosigned: size,
             });
         }
+
         if root_then != Some(Digest(root)) {
             return Err(LogFault::Fork { origin, size });
         }
+
         Ok(())
     }
 }

@@ -49,6 +49,7 @@ fn merge(
             found(is_first, kept);
         }
     };
+
     let mut left = next(&first_file)?;
     let mut right = next(&other)?;
     loop {
@@ -64,6 +65,7 @@ fn merge(
         if let (Ordering::Greater, Some(key)) = (order, &right) {
             tell(false, key);
         }
+
         if order.is_le() {
             left = next(&first_file)?;
         }

@@ -228,16 +228,19 @@ pub fn plan_recovery(
     if !config.data.join("groups").exists() {
         return Err(RecoverError::Blank(config.data.clone()));
     }
+
     let lock = DataLock::take(&config.data)?;
     let node = OfflineNode::open(config.node, config.data.clone())?;
     if !node.holds(GroupId::DIRECTORY)? {
         return Err(RecoverError::Blank(config.data.clone()));
     }
+
     let kind = GroupKind::Directory;
     let (survey, view) = node.survey(GroupId::DIRECTORY, &kind, |rows| {
         directory::description(rows)
     })?;
     let view = view.ok_or_else(|| RecoverError::Blank(config.data.clone()))?;
+
     let mut groups = vec![plan_from_surveys(
         config.node,
         options,
@@ -246,6 +249,7 @@ pub fn plan_recovery(
         Ok(()),
         0,
     )];
+
     let mut kinds = BTreeMap::from([(GroupId::DIRECTORY, kind)]);
     let mut continuations = Vec::new();
     let mut losses = BTreeMap::new();
@@ -257,11 +261,13 @@ pub fn plan_recovery(
             if report.verdict.takes_over() {
                 losses.insert(entry.id, PlannedLoss::read(&node, entry)?);
             }
+
             groups.push(report);
             continuations.extend(continuation.map(|continuation| (entry.id, continuation)));
             kinds.insert(entry.id, GroupKind::Shard(entry.shard));
         }
     }
+
     Ok(Recovery {
         report: NodeReport {
             node: config.node,
@@ -290,6 +296,7 @@ fn examine_group(
     let shard = Some(entry.shard);
     let (survey, facts) = node.survey(entry.id, &kind, |rows| log_facts(rows, options))?;
     let leaves = facts.as_ref().map_or(0, |facts| facts.leaves);
+
     let known = &options.checkpoints;
     let log = match (&facts, entry.shard.partition) {
         (Some(facts), 0) => known.check(&facts.origin, facts.leaves, facts.root_then),
@@ -297,6 +304,7 @@ fn examine_group(
         // a cosigned log.
         _ => Ok(()),
     };
+
     let mut report = plan_from_surveys(id, options, shard, &survey, log.clone(), leaves);
     let refused = matches!(report.verdict, Verdict::Refused { .. });
     let jurisdiction = entry.shard.jurisdiction;
@@ -309,9 +317,11 @@ fn examine_group(
     let (Some(facts), Err(LogFault::BelowCosigned { .. }), true) = (facts, log, asked) else {
         return Ok((report, None));
     };
+
     let Some(cosigned) = known.of(&facts.origin) else {
         return Ok((report, None));
     };
+
     report.verdict = Verdict::BeginAnew;
     let lost = list(&options.lost);
     let reason = format!("recovered on node {id} after the loss of {lost}");
@@ -334,11 +344,13 @@ fn log_facts(
     let Some(info) = query::shard_info(rows)? else {
         return Ok(None);
     };
+
     let cosigned = options.checkpoints.of(&info.origin);
     let root_then = match cosigned {
         Some(cosigned) => query::log_root(rows, cosigned.size)?.map(Digest),
         None => None,
     };
+
     let root = query::log_root(rows, info.leaves)?.unwrap_or_default();
     Ok(Some(LogFacts {
         kept: TreeHead {
@@ -388,6 +400,7 @@ fn verdict(
     if left.len() > voters.len() / 2 {
         return Verdict::HasQuorum;
     }
+
     let asked = options.jurisdictions.is_empty()
         || shard.is_none_or(|shard| options.jurisdictions.contains(&shard.jurisdiction));
     if !asked {
@@ -396,6 +409,7 @@ fn verdict(
     if !voters.contains(&node) {
         return Verdict::NoVoter;
     }
+
     for other in left.into_iter().filter(|other| *other != node) {
         let theirs = options
             .others
@@ -410,6 +424,7 @@ fn verdict(
         let Some(theirs) = theirs else {
             return Verdict::NotCompared { other };
         };
+
         // If the logs are equal, the lower node number wins, so that only one vault takes over.
         let ours = survey.last;
         let theirs = (theirs.term, theirs.index);
@@ -417,6 +432,7 @@ fn verdict(
             return Verdict::Behind { other };
         }
     }
+
     match log {
         Err(LogFault::Unknown { .. }) if options.without_checkpoint => Verdict::TakeOver,
         Err(fault) => Verdict::Refused {
@@ -457,12 +473,14 @@ impl Recovery {
             data: self.data.clone(),
             source,
         })?;
+
         for group in self.taken_over() {
             let loss = self.losses.get(&group.group).map(|loss| {
                 // A shard does not remember this command's key.
                 let body = CommandBody::RecordLoss { from: loss.from };
                 new_origin::operator_command(Digest::default(), body)
             });
+
             let ending = self
                 .continuations
                 .iter()
@@ -480,6 +498,7 @@ impl Recovery {
                 self.node.take_over(group.group, kind, commands)?;
             }
         }
+
         self.node.close();
         Ok(())
     }
@@ -533,6 +552,7 @@ mod tests {
         let other = NodeId(2);
         let alone = plan_for(1, &[3, 4, 5], Vec::new(), (2, 9));
         assert_eq!(alone, Verdict::NotCompared { other });
+
         for (theirs, expected) in [
             ((2, 8), Verdict::TakeOver),
             ((2, 9), Verdict::TakeOver),
@@ -546,6 +566,7 @@ mod tests {
                 "{theirs:?}"
             );
         }
+
         // Of two survivors with equal logs, exactly one takes over.
         let others = vec![report(1, (2, 9), &five)];
         let other = NodeId(1);
@@ -567,11 +588,13 @@ mod tests {
             lost: nodes(&[2, 3]),
             ..RecoveryOptions::default()
         };
+
         let below = LogFault::BelowCosigned {
             origin: "a/FR".to_owned(),
             leaves: 3,
             cosigned: 4,
         };
+
         let unknown = LogFault::Unknown {
             origin: "a/FR".to_owned(),
         };
@@ -580,6 +603,7 @@ mod tests {
             matches!(verdict, Verdict::Refused { .. })
         };
         assert!(refused(&options, &below) && refused(&options, &unknown));
+
         options.without_checkpoint = true;
         assert!(refused(&options, &below) && !refused(&options, &unknown));
     }

@@ -249,13 +249,16 @@ pub fn plan_restore_within(
         );
         return Err(RestoreError::Mark { path: mark, source });
     }
+
     let snapshots = read_all(config, &options.files)?;
     let here = local_directory(config, &snapshots, options.nodes.is_some())?;
     let whole = here.is_none();
+
     let view = match here {
         Some(view) => view,
         None => relocate_directory(config, &snapshots, options.nodes.as_ref(), regions)?,
     };
+
     let mut plan = RestorePlan {
         cluster: view.cluster,
         groups: Vec::new(),
@@ -267,18 +270,22 @@ pub fn plan_restore_within(
         regions: regions.to_vec(),
         _lock: lock,
     };
+
     for snapshot in snapshots {
         plan.place(config, &view, whole, snapshot, &options)?;
     }
+
     plan.groups
         .sort_by_key(|planned| planned.snapshot.header.group);
     if whole {
         plan.check_complete(&view)?;
     }
+
     plan.compare_partitions();
     if plan.groups.is_empty() {
         return Err(RestoreError::NothingHere(config.node));
     }
+
     Ok(plan)
 }
 
@@ -297,6 +304,7 @@ fn read_all(
                 expected: config.trust_domain.clone(),
             });
         }
+
         if snapshots.iter().any(|other| {
             (other.header.group, other.header.shard()) == (header.group, header.shard())
         }) {
@@ -305,8 +313,10 @@ fn read_all(
                 subject: header.subject(),
             });
         }
+
         snapshots.push(snapshot);
     }
+
     Ok(snapshots)
 }
 
@@ -321,6 +331,7 @@ fn local_directory(
     if !config.data.join("groups").exists() {
         return Ok(None);
     }
+
     let node = OfflineNode::open(config.node, config.data.clone())?;
     if !node.holds(GroupId::DIRECTORY)? {
         // Groups without a directory are leftovers of an earlier vault, and must not be
@@ -330,9 +341,11 @@ fn local_directory(
             Some(group) => Err(OfflineError::Exists(*group).into()),
         };
     }
+
     if all_lost {
         return Err(RestoreError::DirectoryHere);
     }
+
     let shards = snapshots
         .iter()
         .map(|snapshot| snapshot.header.group)
@@ -342,6 +355,7 @@ fn local_directory(
             return Err(OfflineError::Exists(group).into());
         }
     }
+
     // Include the Raft log, because a killed vault may have the latest changes only there, and all
     // vaults must compute the same voters.
     let (_, view) = node.survey(GroupId::DIRECTORY, &GroupKind::Directory, |rows| {
@@ -373,6 +387,7 @@ fn relocate_directory(
                 && seed.is_some_and(|seed| seed.address == node.address)
         })
         .ok_or(RestoreError::NotListed(config.node))?;
+
     Ok(view)
 }
 
@@ -393,6 +408,7 @@ impl RestorePlan {
                 expected: view.cluster,
             });
         }
+
         let Some(shard) = header.shard() else {
             if !whole {
                 return Err(RestoreError::DirectoryHere);
@@ -400,6 +416,7 @@ impl RestorePlan {
             self.place_directory(view, snapshot);
             return Ok(());
         };
+
         let subject = header.subject();
         check_region(config, view, &snapshot)?;
         let known = view
@@ -409,6 +426,7 @@ impl RestorePlan {
             let group = header.group;
             return Err(RestoreError::UnknownGroup { subject, group });
         };
+
         let nodes = known.voters.iter().filter_map(|id| view.node(*id));
         let (voters, abroad) =
             split_voters(nodes, shard.jurisdiction, &header.allowed_regions, whole)?;
@@ -418,10 +436,12 @@ impl RestorePlan {
                 node.id, node.region
             ));
         }
+
         if !voters.contains(&config.node) {
             self.elsewhere.push((subject, voters));
             return Ok(());
         }
+
         let continuation = check_log(&snapshot, options)?;
         if let (Some(origin), 0) = (&snapshot.origin, shard.partition) {
             let warning = options
@@ -429,12 +449,14 @@ impl RestorePlan {
                 .warn_if_too_few(origin, snapshot.approvers);
             self.warnings.extend(warning);
         }
+
         let lost_from = if options.stayed_frozen.contains(&shard.jurisdiction) {
             check_stayed_frozen(&snapshot, options)?;
             None
         } else {
             Some(covered_until(header))
         };
+
         self.groups.push(PlannedGroup {
             continuation,
             lost_from,
@@ -442,6 +464,7 @@ impl RestorePlan {
             learners: Vec::new(),
             snapshot,
         });
+
         Ok(())
     }
 
@@ -464,6 +487,7 @@ impl RestorePlan {
             let home = headers()
                 .filter(|header| header.partition == 0)
                 .find(|home| home.jurisdiction == further.jurisdiction);
+
             // Both times are RFC 3339 in UTC and whole seconds, so comparing the strings compares
             // the times.
             if home.is_some_and(|home| further.taken_at < home.taken_at) {
@@ -475,6 +499,7 @@ impl RestorePlan {
                 ));
             }
         }
+
         self.warnings.extend(warnings);
     }
 
@@ -529,6 +554,7 @@ fn restore_one(
         .file
         .snapshot()
         .map_err(VerifyError::from)?;
+
     let voters = &planned.voters;
     let learners = &planned.learners;
     node.restore(header.group, &snapshot, voters, learners, |rows| {
@@ -545,10 +571,12 @@ fn restore_one(
             .map(drop)
             .map_err(|error| StoreError(error.to_string()))
     })?;
+
     // The directory has no audit log, and a log that was just ended has already been checked.
     if header.shard().is_none() || planned.continuation.is_some() {
         return Ok(());
     }
+
     // Verification computed the root from the file's leaves. The hashes in the restored store must
     // give the same root.
     let leaves = header.leaves;
@@ -556,6 +584,7 @@ fn restore_one(
     if written.map(Digest) == Some(header.root) {
         return Ok(());
     }
+
     Err(RestoreError::CameOutOther(header.subject()))
 }
 
@@ -582,6 +611,7 @@ fn check_stayed_frozen(
             .map_err(|error| StoreError(error.to_string()))
     })
     .map_err(VerifyError::from)?;
+
     let cosigned = snapshot
         .origin
         .as_ref()
@@ -595,6 +625,7 @@ fn check_stayed_frozen(
     } else {
         return Ok(());
     };
+
     let subject = header.subject();
     Err(RestoreError::NotFrozen { subject, reason })
 }
@@ -623,6 +654,7 @@ fn split_voters<'a>(
             abroad.push(node);
         }
     }
+
     Ok((voters, abroad))
 }
 
@@ -637,6 +669,7 @@ fn check_region(
     let Some(jurisdiction) = header.jurisdiction else {
         return Ok(());
     };
+
     let rules = view
         .jurisdiction(jurisdiction)
         .map_or(&[][..], |entry| &entry.allowed_regions);
@@ -649,6 +682,7 @@ fn check_region(
             });
         }
     }
+
     Ok(())
 }
 
@@ -662,16 +696,19 @@ fn check_log(
     let (header, Some(origin)) = (&snapshot.header, &snapshot.origin) else {
         return Ok(None);
     };
+
     // Only the home group has the audit log. The other partitions hold only records.
     let Some(jurisdiction) = header.jurisdiction.filter(|_| header.partition == 0) else {
         return Ok(None);
     };
+
     let anew = options.new_origins.contains(&jurisdiction);
     let mut known = options.checkpoints.clone();
     if let Some(note) = &header.checkpoint {
         // This cannot fail, because the note was parsed when the file was verified.
         let _ = known.add(note);
     }
+
     let size = known.of(origin).map_or(0, |cosigned| cosigned.size);
     let outside = options.checkpoints.of(origin).is_some();
     let root = snapshot.root_at(size)?;
@@ -681,6 +718,7 @@ fn check_log(
         }),
         checked => checked,
     };
+
     let subject = header.subject();
     match (checked, known.of(origin)) {
         (Err(LogFault::BelowCosigned { .. }), Some(cosigned)) if anew => {
@@ -717,6 +755,7 @@ mod tests {
                 address: format!("vault-{id}.example:7400"),
             });
         }
+
         let home = [eu.clone()];
 
         // If the directory has survived, the group starts without the vault abroad.
@@ -730,6 +769,7 @@ mod tests {
             matches!(&refused, Err(RestoreError::ForbiddenRegion { region, .. }) if *region == us),
             "{refused:?}"
         );
+
         let (voters, abroad) = split_voters(nodes.iter(), germany, &[eu, us], true)?;
         assert_eq!((voters.len(), abroad.len()), (3, 0));
         Ok(())

@@ -184,15 +184,18 @@ fn verify_shard(
     let cosigned = checkpoint.as_ref().map(|signed| signed.checkpoint());
     let (facts, rows) = audit(path, snapshot, cosigned.map_or(0, |cosigned| cosigned.size))?;
     check_same(path, "cluster", header.cluster, facts.cluster)?;
+
     let stated = header
         .shard()
         .map(|shard| shard.to_string())
         .unwrap_or_default();
     check_same(path, "shard", stated, facts.shard.to_string())?;
+
     // The header's count may be higher, because it includes the records of erased key periods.
     check_same(path, "records", true, facts.records <= header.records)?;
     check_same(path, "leaves", header.leaves, facts.leaves)?;
     check_same(path, "root", header.root, Digest(facts.root))?;
+
     if let Some(cosigned) = cosigned {
         check_same(path, "checkpoint", &cosigned.origin, &facts.origin)?;
         let then = facts
@@ -201,6 +204,7 @@ fn verify_shard(
             .map_or("a shorter log".to_owned(), |root| root.to_string());
         check_same(path, "checkpoint", Digest(cosigned.root).to_string(), then)?;
     }
+
     Ok(Contents {
         origin: Some(facts.origin),
         approvers: facts.approvers,
@@ -223,6 +227,7 @@ fn audit(
             StoreError("not whole".to_owned())
         })
     });
+
     let rows = |reason| VerifyError::Rows {
         path: path.to_owned(),
         reason,
@@ -247,9 +252,11 @@ fn verify_directory(
             path: path.to_owned(),
         })?;
     check_same(path, "cluster", header.cluster, view.cluster)?;
+
     let stated = &header.trust_domain;
     let found = &view.trust_domain;
     check_same(path, "trust_domain", stated, found)?;
+
     let rows = snapshot.check()?.rows;
     Ok(Contents {
         origin: None,

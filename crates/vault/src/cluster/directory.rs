@@ -134,6 +134,7 @@ impl Vault {
                 groups: Vec::new(),
             };
         };
+
         let group = |id, shard, voters| GroupDescription {
             id,
             shard,
@@ -141,9 +142,11 @@ impl Vault {
             leader: self.host.leader(id).map(|leader| leader.id),
         };
         let mut groups = vec![group(GroupId::DIRECTORY, None, view.directory_voters)];
+
         for entry in &view.groups {
             groups.push(group(entry.id, Some(entry.shard), answering_nodes(entry)));
         }
+
         ClusterDescription {
             cluster: Some(view.cluster),
             version: view.version,
@@ -167,6 +170,7 @@ impl Vault {
             if leader == self.config.node {
                 return self.linearizable_directory().await.ok();
             }
+
             match self
                 .ask_node_within(leader, READ_DIRECTORY, &(), READ_DEADLINE)
                 .await?
@@ -177,6 +181,7 @@ impl Vault {
                 view => return view.ok(),
             }
         }
+
         None
     }
 
@@ -198,6 +203,7 @@ impl Vault {
 /// recorded only by the directory's leader.
 fn is_operator_change(body: &DirectoryCommandBody) -> bool {
     use DirectoryCommandBody as B;
+
     match body {
         B::AddNode { .. }
         | B::ChangeAddress { .. }

@@ -44,6 +44,7 @@ impl DiskFile {
                 path.display()
             );
         }
+
         let text =
             std::fs::read(&path).with_context(|| format!("cannot read {}", path.display()))?;
         Ok(Self {
@@ -75,6 +76,7 @@ impl DiskFile {
         if self.id().is_ok_and(|id| id == registered) {
             return Ok(());
         }
+
         let digits = hex::encode(registered.0);
         let equal = std::iter::zip(lock(&self.text).clone(), digits.bytes())
             .filter(|(own, right)| own == right)
@@ -83,6 +85,7 @@ impl DiskFile {
             self.id()?;
             return Err(self.other_disk_error());
         }
+
         let path = self.path.display();
         let text = format!("{digits}\n").into_bytes();
         match files::replace(&self.path, &text) {
@@ -91,6 +94,7 @@ impl DiskFile {
                 tracing::error!(%path, %error, "the file is damaged, and cannot be rewritten")
             }
         }
+
         *lock(&self.text) = text;
         Ok(())
     }
@@ -121,12 +125,14 @@ mod tests {
             std::fs::write(&path, text)?;
             DiskFile::open(folder.path(), true)?.confirm(registered)
         };
+
         for bit in 0..8 {
             let mut damaged = sound.clone();
             damaged[bit * 9] ^= 1 << bit;
             confirm(&damaged)?;
             assert_eq!(DiskFile::open(folder.path(), true)?.id()?, registered);
         }
+
         let other = hex::encode(registered.0.map(|byte| !byte));
         for (text, reason) in [
             (other.as_bytes(), "another disk"),
@@ -138,6 +144,7 @@ mod tests {
                 "{refusal}"
             );
         }
+
         Ok(())
     }
 }

@@ -84,6 +84,7 @@ impl Vault {
         let jurisdiction = shard.jurisdiction;
         let home = ShardId::home(jurisdiction);
         self.check_leads(home)?;
+
         let store = self.local_view(home)?;
         let mut observation = read_inline(|| self.read_expectations(jurisdiction, &store))?;
         observation.needs.retired = self.retired.load().contains(&jurisdiction);
@@ -92,16 +93,19 @@ impl Vault {
             .refusing
             .retain(|group| group.shard.jurisdiction == jurisdiction);
         observation.sightings = self.services.sightings(jurisdiction);
+
         let probes = lock(&self.health.probes);
         observation.vaults = probes
             .voters
             .get(&jurisdiction)
             .cloned()
             .unwrap_or_default();
+
         let is_voter = |seen: &&Sighting| observation.vaults.contains(&seen.service.name);
         let answered = probes.answered.iter().filter(is_voter).cloned();
         observation.sightings.extend(answered);
         observation.vaults.push(self.config.name.clone());
+
         let own = vault_sighting(self.config.name.clone(), Some(0));
         observation.sightings.push(own);
         Ok(observation)
@@ -114,6 +118,7 @@ impl Vault {
     ) -> Result<Observation, StoreError> {
         let mut observation = Observation::new(read_needs(jurisdiction, store)?);
         observation.committees = self.health.committees(jurisdiction, store)?;
+
         // Clerks with their own cards are enrolled like desks, but need not be connected.
         let is_desk = |name: &Name| {
             self.health.is_listed_desk(name) || self.services.has_reported_as_desk(name)
@@ -123,6 +128,7 @@ impl Vault {
             .flat_map(|home| home.intakes)
             .filter(is_desk)
             .collect();
+
         observation.periods = query::stored_periods(store, clock::now())?
             .into_iter()
             .map(|(certificate, index, thresholds)| StoredPeriod {
@@ -131,6 +137,7 @@ impl Vault {
                 thresholds,
             })
             .collect();
+
         Ok(observation)
     }
 
@@ -142,6 +149,7 @@ impl Vault {
             let Some(directory) = self.local_directory() else {
                 continue;
             };
+
             let mut probes = Probes::default();
             let mut asked = BTreeSet::new();
             let mut calls = Vec::new();
@@ -149,6 +157,7 @@ impl Vault {
                 if entry.shard.partition > 0 || !self.host.is_leader(entry.id) {
                     continue;
                 }
+
                 let others = entry.voters.iter().filter(|id| **id != self.config.node);
                 for node in others.filter_map(|id| directory.node(*id)) {
                     let voters = probes.voters.entry(entry.shard.jurisdiction).or_default();
@@ -163,6 +172,7 @@ impl Vault {
                     }
                 }
             }
+
             probes.answered = join_all(calls).await.into_iter().flatten().collect();
             *lock(&self.health.probes) = probes;
         }

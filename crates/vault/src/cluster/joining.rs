@@ -45,6 +45,7 @@ impl Vault {
         if !self.host.is_blank(GroupId::DIRECTORY) {
             return Ok(true);
         }
+
         let others: Vec<NodeId> = self
             .config
             .seeds
@@ -52,6 +53,7 @@ impl Vault {
             .map(|seed| seed.id)
             .filter(|id| *id != self.config.node)
             .collect();
+
         let mut told: Option<tokio::time::Instant> = None;
         loop {
             let mut blank = 0;
@@ -64,6 +66,7 @@ impl Vault {
                     JoinAnswer::Other(reason) => waits.push(format!("node {other}: {reason}")),
                 }
             }
+
             // If more than half of the other vaults know of no cluster, there is none.
             // A vault that has lost its log knows better.
             if (blank * 2 > others.len() && !self.host.has_damaged_log()) || others.is_empty() {
@@ -74,6 +77,7 @@ impl Vault {
                 tracing::info!(waits, "the data folder is new: waiting to join the cluster");
                 told = Some(tokio::time::Instant::now());
             }
+
             tokio::select! {
                 () = tokio::time::sleep(ASK_PERIOD) => {}
                 () = self.stop.cancelled() => bail!("stopped before this node had joined the cluster"),
@@ -87,6 +91,7 @@ impl Vault {
             Ok(disk) => BeginNode { node, disk },
             Err(error) => return JoinAnswer::Refused(error),
         };
+
         let mut asked = other;
         let mut answer = self.ask_node(asked, calls::BEGIN_NODE, &message).await;
         if let Err(Refusal::NotLeader { leader }) = &answer
@@ -99,6 +104,7 @@ impl Vault {
             self.learn_peers_from(other).await;
             answer = self.ask_node(asked, calls::BEGIN_NODE, &message).await;
         }
+
         match answer {
             Ok(Accepted) => self.report_build(asked).await,
             Err(Refusal::Rejected {
@@ -136,6 +142,7 @@ impl Vault {
                 {
                     self.versions.raise_in_force(CommandVersion(commands));
                 }
+
                 JoinAnswer::Registered
             }
         }
@@ -149,9 +156,11 @@ impl Vault {
             Ok(disk) => disk,
             Err(error) => return self.fail(error),
         };
+
         let (None, Some(leader)) = (known, self.host.leader(GroupId::DIRECTORY)) else {
             return;
         };
+
         let node = self.config.node;
         let noted: Result<Accepted, Refusal> = if leader.id == node {
             let body = DirectoryCommandBody::BeginNode { node, disk };
@@ -179,11 +188,13 @@ impl Vault {
             if opens || self.host.has_damaged_log() || self.host.is_damaged(GroupId::DIRECTORY) {
                 return Err(Refusal::Unavailable);
             }
+
             let is_initialised = self.local_directory().is_some();
             refuse_unless(is_initialised, RejectionCode::NoCluster, || {
                 "the cluster is not initialised".to_owned()
             })?;
         }
+
         let BeginNode { node, disk } = message;
         let body = DirectoryCommandBody::BeginNode { node, disk };
         self.propose_to_directory(call, body).await

@@ -58,6 +58,7 @@ impl Vault {
             Ok(payload) => payload,
             Err(refusal) => return Some(Err(refusal)),
         };
+
         let asked = self
             .host
             .ask_member(group, to, procedure, payload, deadline);
@@ -110,6 +111,7 @@ impl Vault {
         if view.nodes.is_empty() {
             return;
         }
+
         let mut others = Vec::new();
         if self.host.leader(GroupId::DIRECTORY).is_some() {
             lock(&self.learned_peers).clear();
@@ -120,6 +122,7 @@ impl Vault {
             others.extend(self.seeds());
             others.retain(|other| view.removed.iter().all(|gone| gone.id != other.id));
         }
+
         self.set_peers(others.into_iter().chain(view.nodes.iter().cloned()));
         let members = |group: &GroupEntry| {
             let members = view
@@ -132,6 +135,7 @@ impl Vault {
         };
         self.host
             .set_members(view.groups.iter().map(members).collect());
+
         let serving = view
             .jurisdictions
             .iter()
@@ -142,6 +146,7 @@ impl Vault {
         };
         let allowed = serving.clone().map(regions).collect();
         self.allowed_regions.store(Arc::new(allowed));
+
         let retired = serving
             .filter(|entry| entry.state == JurisdictionState::Retired)
             .map(|entry| entry.jurisdiction)

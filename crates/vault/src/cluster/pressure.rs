@@ -47,6 +47,7 @@ impl Vault {
             Space::Short => Some("the disk is nearly full, and has no space for new records"),
             Space::Full => Some("the disk is full, and has no space for records or orders"),
         };
+
         let former_stores = self
             .host
             .group_status()

@@ -81,6 +81,7 @@ fn obstacles(node: NodeId, groups: &[GroupStatus], directory: Option<&ClusterVie
     if groups.is_empty() {
         return vec!["this node is waiting to join the cluster".to_owned()];
     }
+
     let of_groups = groups.iter().filter_map(group_obstacle);
     let empty = directory
         .into_iter()
@@ -146,6 +147,7 @@ mod tests {
             voter: true,
             entries: None,
         };
+
         GroupStatus {
             id: GroupId(id),
             kind: match id {

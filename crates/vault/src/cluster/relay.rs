@@ -76,6 +76,7 @@ impl Vault {
         if matches!(peer.role, PeerRole::Vault | PeerRole::Witness) {
             return Err(Refusal::NotFound("a relay for this role".to_owned()));
         }
+
         let _place = self.relays.admit(peer)?;
         let target = self
             .directory()
@@ -86,6 +87,7 @@ impl Vault {
         let Ok(Ok(socket)) = timeout(CONNECT, dial(&target.address)).await else {
             return Err(Refusal::Unavailable);
         };
+
         tracing::info!(%peer, to = %target.name, "relaying a connection to another vault");
         copy_both_ways(socket, sender, receiver).await;
         Ok(())
@@ -110,6 +112,7 @@ mod tests {
             .filter_map(|_| relays.admit(&edges[0]).ok())
             .collect();
         assert_eq!(places.len(), RELAYS_PER_PEER);
+
         places.extend(edges.iter().filter_map(|edge| relays.admit(edge).ok()));
         assert_eq!(places.len(), RELAYS);
         places.clear();

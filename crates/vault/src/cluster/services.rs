@@ -92,18 +92,21 @@ impl ServiceBoard {
                 desks.insert(name.clone());
             }
         }
+
         let own: Vec<_> = received
             .report
             .jurisdictions
             .iter()
             .map(|own| (own.jurisdiction, own.trust))
             .collect();
+
         let from = (role, name);
         let mut reports = lock(&self.reports);
         reports.retain(|_, received| received.at.elapsed() < REPORT_LIFETIME);
         if reports.len() < REPORTS || reports.contains_key(&from) {
             reports.insert(from, received);
         }
+
         let mut digests: BTreeMap<Jurisdiction, Vec<Digest>> = BTreeMap::new();
         let of_approvers = reports
             .iter()
@@ -115,6 +118,7 @@ impl ServiceBoard {
                 .or_default()
                 .push(entry.trust);
         }
+
         own.into_iter()
             .filter(|(jurisdiction, trust)| {
                 let all = digests.get(jurisdiction).map_or(&[][..], Vec::as_slice);
@@ -163,13 +167,16 @@ impl ServiceBoard {
                     .jurisdictions
                     .retain(|entry| entry.jurisdiction == jurisdiction);
                 seen.clock_offset_ms = received.clock_offset_ms;
+
                 let mut checks = received.key_checks.iter();
                 seen.key_check = checks
                     .find(|check| check.jurisdiction == jurisdiction)
                     .cloned();
             }
+
             seen
         });
+
         // A service can have several connections.
         sightings.sort_by_key(|seen| (seen.service.role, seen.service.name.clone()));
         sightings.dedup_by_key(|seen| (seen.service.role, seen.service.name.clone()));
@@ -214,6 +221,7 @@ impl Vault {
         received: Received,
     ) -> Result<ReportAnswer, Refusal> {
         let report = &received.report;
+
         // This bounds the work for one report by the number of jurisdictions that exist.
         let mut seen = BTreeSet::new();
         if !report
@@ -225,6 +233,7 @@ impl Vault {
                 "a report names a jurisdiction twice".to_owned(),
             ));
         }
+
         let mut answer = ReportAnswer::default();
         if peer.role == PeerRole::Edge {
             let newest = |jurisdiction| {
@@ -232,17 +241,20 @@ impl Vault {
                     .host
                     .inspect(self.group(ShardId::home(jurisdiction)).ok()?)
                     .ok()?;
+
                 Some((
                     jurisdiction,
                     read_inline(|| query::newest_certificate_number(&store)).ok()?,
                 ))
             };
+
             answer.newest_certificates = report
                 .jurisdictions
                 .iter()
                 .filter_map(|entry| newest(entry.jurisdiction))
                 .collect();
         }
+
         answer.other_trust = self
             .services
             .store_report(peer.role, peer.id.clone(), received);
@@ -260,6 +272,7 @@ impl Vault {
             self.name().clone(),
             Some(own),
         ));
+
         for (shard, group) in self.groups.load().iter() {
             if shard.partition == 0
                 && self.host.is_leader(*group)
@@ -270,6 +283,7 @@ impl Vault {
                 services.jurisdictions.push(needs);
             }
         }
+
         Ok(services)
     }
 
@@ -302,6 +316,7 @@ impl Vault {
             })
             .collect();
         obstacles.sort();
+
         Ok(obstacles)
     }
 }
@@ -342,6 +357,7 @@ mod tests {
                 .store_report(role, name.parse().expect("a name"), report.into())
                 .is_empty()
         };
+
         assert!(
             !differs(PeerRole::Edge, "edge-1", 1),
             "there is nothing to compare with"

@@ -30,6 +30,7 @@ impl Vault {
                 GroupKind::Directory => None,
                 GroupKind::Shard(shard) => Some(shard),
             };
+
             let info = match (shard, self.host.inspect(status.id)) {
                 (Some(_), Ok(store)) => match read_inline(|| query::shard_info(&store)) {
                     Err(_) if self.host.is_damaged(status.id) => None,
@@ -37,6 +38,7 @@ impl Vault {
                 },
                 _ => None,
             };
+
             let condition = if self.host.is_damaged(status.id) {
                 ReplicaCondition::Damaged
             } else if self.leaving.load().contains(&status.id) {
@@ -44,6 +46,7 @@ impl Vault {
             } else {
                 ReplicaCondition::Sound
             };
+
             let group = GroupStatus {
                 id: status.id,
                 shard,
@@ -63,6 +66,7 @@ impl Vault {
             };
             replicas.push(ReplicaStatus::new(group, condition));
         }
+
         Ok(replicas)
     }
 }

@@ -167,6 +167,7 @@ impl Versions {
         if needed <= known.in_force.min(self.newest) {
             return Ok(());
         }
+
         let behind: Vec<&str> = known
             .nodes
             .iter()
@@ -177,6 +178,7 @@ impl Versions {
             // Some nodes have not reported yet: the same call succeeds in a moment.
             return Err(Refusal::Unavailable);
         }
+
         Err(Refusal::Rejected {
             code: RejectionCode::UpgradeFirst,
             message: format!(
@@ -223,6 +225,7 @@ impl Vault {
             return;
         };
         self.versions.update(view, &versions);
+
         let said = versions.of(self.config.node);
         let Some(leader) = self.host.leader(GroupId::DIRECTORY) else {
             return;
@@ -230,6 +233,7 @@ impl Vault {
         if said == Some(self.versions.newest) || view.node(self.config.node).is_none() {
             return;
         }
+
         let message = self.own_commands();
         let noted = if leader.id == self.config.node {
             self.record_commands(message).await
@@ -237,6 +241,7 @@ impl Vault {
             self.ask_node(leader.id, calls::REPORT_COMMANDS, &message)
                 .await
         };
+
         match noted {
             Ok(Accepted) => {}
             Err(Refusal::Rejected {
@@ -330,10 +335,12 @@ mod tests {
                     since,
                 }
             };
+
             let nodes = vec![node(1, Some(newer)), node(2, second)];
             let known = KnownVersions { in_force, nodes };
             versions.known.store(Arc::new(known));
         };
+
         know(CommandVersion::NEWEST, Some(CommandVersion::NEWEST));
         assert_eq!(versions.check(CommandVersion::NEWEST), Ok(()));
         let Err(Refusal::Rejected { code, message }) = versions.check(newer) else {
@@ -341,10 +348,12 @@ mod tests {
         };
         assert_eq!(code, RejectionCode::UpgradeFirst);
         assert!(message.ends_with("upgrade vault-2 first"), "{message}");
+
         let refusal = versions
             .serve(newer, calls::LOG_ANSWER)
             .expect_err("a vault is too old");
         assert!(calls::LOG_ANSWER.is_too_old(&refusal));
+
         know(newer, Some(newer));
         assert_eq!(versions.check(newer), Ok(()));
         know(CommandVersion::NEWEST, None);

@@ -77,6 +77,7 @@ impl Vault {
         let report = self.host.group_report(group).ok_or(Refusal::Unavailable)?;
         let mut others = report.voters();
         others.retain(|voter| *voter != self.config.node);
+
         let mut contradicted: Option<Digest> = None;
         for _ in 0..ATTEMPTS {
             let store = self.local_view(shard)?;
@@ -85,6 +86,7 @@ impl Vault {
             if others.is_empty() {
                 return Ok(own.await?.0);
             }
+
             let call = RepeatReading {
                 shard,
                 applied: self.applied_index(group)?,
@@ -94,6 +96,7 @@ impl Vault {
                 .iter()
                 .map(|voter| self.ask_voter(*voter, &call))
                 .collect();
+
             // All voters read at the same time, so that a long read does not take twice as long.
             let (own, first) = tokio::join!(own, replies.next());
             let (output, digest) = own?;
@@ -111,6 +114,7 @@ impl Vault {
                 }
             }
         }
+
         tracing::debug!(%shard, "no second voter confirms a result");
         Err(Refusal::Unavailable)
     }
@@ -176,9 +180,11 @@ impl Vault {
         {
             return;
         }
+
         started.insert(group, Instant::now());
         drop(started);
         tracing::error!(%shard, "alarm: a voter contradicts what this leader reads from its replica");
+
         let is_running = self.host.replica_comparison(group).is_some_and(|own| {
             own.others
                 .iter()
@@ -190,6 +196,7 @@ impl Vault {
         if is_running {
             return;
         }
+
         let host = self.host.clone();
         tokio::spawn(async move {
             if let Err(error) = host.compare_contents(group).await {

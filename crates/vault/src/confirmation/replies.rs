@@ -47,6 +47,7 @@ pub(super) async fn judge_replies(
         } else {
             replies.next().await
         };
+
         match reply {
             None => return verdict,
             Some(Ok(result)) if result.digest == own => return Verdict::Confirmed,

@@ -73,9 +73,11 @@ fn are_all_incomplete(
             kind if is_for_later(kind) => continue,
             _ => return Ok(false),
         };
+
         let Some(request) = request else {
             return Ok(false);
         };
+
         // Reuse the last lookup, because a command's leaves usually belong to one request.
         let state = match last {
             Some((known, state)) if known == request => state,
@@ -84,8 +86,10 @@ fn are_all_incomplete(
         if state.is_none_or(|state| !short.contains(&state)) {
             return Ok(false);
         }
+
         last = Some((request, state));
     }
+
     Ok(true)
 }
 

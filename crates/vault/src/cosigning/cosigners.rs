@@ -91,6 +91,7 @@ pub(crate) fn cosigners_at(
             }
         }
     }
+
     let in_force: Vec<&RosterUpdate> = updates
         .iter()
         .filter(|update| update.in_force_at() <= now)
@@ -105,9 +106,11 @@ pub(crate) fn cosigners_at(
                 cosigners.members.insert((role, member.slot), who);
             }
         }
+
         if in_force.is_empty() {
             continue;
         }
+
         let id = found.certificate.body.id();
         for update in in_force.iter().filter(|update| update.certificate == id) {
             let place = (update.role, update.slot);
@@ -120,6 +123,7 @@ pub(crate) fn cosigners_at(
             };
         }
     }
+
     Ok(cosigners)
 }
 

@@ -79,15 +79,18 @@ fn read_log_state(
     let Some(info) = query::shard_info(store)? else {
         return Ok(None);
     };
+
     let drafts: Drafts = query::drafts(store)?
         .iter()
         .map(|draft| (draft.draft, draft.body.is_some()))
         .collect();
     let now = clock::now();
+
     let new = match before {
         Some(before) => new_leaves(store, before.size, info.leaves)?,
         None => None,
     };
+
     let cosigners = match before {
         Some(before)
             if before.drafts == drafts
@@ -100,14 +103,17 @@ fn read_log_state(
             cosigners_at(store, &roster_updates(store)?, now)
         })?),
     };
+
     let actionable = match (before, &new) {
         (Some(before), Some(new)) if can_wait(store, new, now)? => before.actionable,
         _ => info.leaves,
     };
+
     let member_tasks = match before {
         Some(before) if !may_contain(new.as_deref(), asks_members) => before.member_tasks,
         _ => info.leaves,
     };
+
     let padded = query::padded(store)?.filter(|padded| now.since(padded.end) < PUBLISHING);
     Ok(Some(LogState {
         size: info.leaves,
@@ -135,6 +141,7 @@ impl Vault {
         ) else {
             return;
         };
+
         let mut before: Option<LogState> = None;
         let mut batching_since: Option<Instant> = None;
         let mut failed_at: Option<Instant> = None;
@@ -145,6 +152,7 @@ impl Vault {
                 Ok(store) => read_inline(|| read_log_state(&store, before.as_ref())),
                 Err(_) => Ok(None),
             };
+
             let mut pause = BUSY_PERIOD;
             let mut is_told = false;
             if let Ok(Some(mut log)) = log {
@@ -157,12 +165,14 @@ impl Vault {
                     log.actionable = log.size;
                     batching_since = None;
                 }
+
                 // The checkpoint that is to be published is cosigned separately, before any larger
                 // one.
                 let published = log
                     .published
                     .filter(|size| cosigning.state().rounds.is_behind(*size));
                 let size = published.unwrap_or(log.size);
+
                 // Only the home group's log is cosigned, because it commits to the logs of the
                 // other partitions.
                 let is_due = shard.partition == 0
@@ -173,6 +183,7 @@ impl Vault {
                 if is_due {
                     failed_at = (!opens).then(Instant::now);
                 }
+
                 pause = match shard.partition {
                     0 if opens && size < log.size => Duration::ZERO,
                     0 if !delay.is_zero() => delay,
@@ -180,19 +191,23 @@ impl Vault {
                     0 if failed_at.is_some() => BUSY_PERIOD,
                     _ => IDLE_PERIOD,
                 };
+
                 let told = before.as_ref().map(|before| before.approver_news(shard));
                 let asks = told != Some(log.approver_news(shard));
                 if asks {
                     cosigning.state().state_version += 1;
                 }
+
                 // Notify once for both the new checkpoint and the approvers' other new work, so
                 // that they get both in one write.
                 is_told = opens || asks;
                 if is_told {
                     cosigning.notify();
                 }
+
                 before = Some(log);
             }
+
             let verification = cosigning.state().rounds.verification_due_in();
             if let Some(within) = verification {
                 // If approvers were just notified, let those events go out before verifying.
@@ -202,11 +217,13 @@ impl Vault {
                     pause = pause.min(within)
                 }
             }
+
             // Blocks give approvers no work, so a stream of them is looked at only now and then.
             let blocks = async {
                 tokio::time::sleep(BUSY_PERIOD).await;
                 applied.changed().await
             };
+
             tokio::select! {
                 changed = applied_other.changed() => if changed.is_err() { return },
                 changed = blocks => if changed.is_err() { return },
@@ -235,20 +252,24 @@ impl Vault {
         let Ok(Some((_, root))) = self.confirm(shard, LogRange(confirmed.end..size)).await else {
             return false;
         };
+
         let signed = Checkpoint::new(&log.origin, size, root)
             .map_err(|error| error.to_string())
             .and_then(|checkpoint| {
                 PendingCheckpoint::sign(self.name(), &self.note_key, checkpoint)
                     .map_err(|error| error.to_string())
             });
+
         let cosigners = Cosigners::clone(&log.cosigners);
         let mut state = cosigning.state();
         state.confirmed = confirmed.start..size;
+
         match signed {
             Ok(pending) if published.is_some() => state.rounds.open_publication(pending, cosigners),
             Ok(pending) => state.rounds.open(pending, cosigners),
             Err(error) => tracing::error!(%shard, error, "cannot sign a checkpoint"),
         }
+
         true
     }
 }

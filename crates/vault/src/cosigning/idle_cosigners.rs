@@ -74,6 +74,7 @@ mod tests {
             let threshold = Threshold::new(2, 3).expect("2-of-3");
             cosigners.thresholds.insert(role, threshold);
         }
+
         let mut busy = BusyCosigners::default();
         let now = Instant::now();
         let spares = [seat(WORKFLOW, 3), seat(LEGAL, 3)];
@@ -81,10 +82,12 @@ mod tests {
             let rests = |seat: &(Role, Slot)| busy.may_idle(*seat, &cosigners, now);
             spares.iter().filter(|seat| rests(seat)).count()
         };
+
         for (role, number) in [(WORKFLOW, 1), (WORKFLOW, 2), (LEGAL, 1)] {
             busy.insert(seat(role, number), now);
             assert_eq!(rest(&busy, now), 0);
         }
+
         busy.insert(seat(LEGAL, 2), now);
         assert_eq!(rest(&busy, now), 2);
         assert!(!busy.may_idle(seat(LEGAL, 2), &cosigners, now));
@@ -92,6 +95,7 @@ mod tests {
         assert_eq!(rest(&busy, now + BUSY_PERIOD), 0, "they are done");
         busy.remove(seat(WORKFLOW, 1));
         assert_eq!(rest(&busy, now), 0, "one of them is gone");
+
         busy.insert(spares[0], now);
         assert_eq!(rest(&busy, now), 1, "another has taken its place");
         assert!(

@@ -30,12 +30,14 @@ impl Vault {
         })?;
         self.check_enrolled(peer, read.shard).await?;
         self.check_leads(read.shard)?;
+
         let Some((size, note)) = self.cosigning(read.shard).cosigned() else {
             return Ok(LogPage {
                 checkpoint: None,
                 leaves: Vec::new(),
             });
         };
+
         let limit = u64::from(read.limit.min(MAX_LIST_ROWS)).min(size.saturating_sub(read.from));
         let recipient = (peer.role == PeerRole::Recipient).then(|| peer.id.clone());
         let leaves = self
@@ -47,6 +49,7 @@ impl Vault {
                 Ok(leaves)
             })
             .await?;
+
         Ok(LogPage {
             checkpoint: Some(note),
             leaves,

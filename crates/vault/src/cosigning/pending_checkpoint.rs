@@ -137,6 +137,7 @@ impl PendingCheckpoint {
         if self.signers.contains(&(role, slot)) {
             return Ok(());
         }
+
         let verifier = cosigner(name, key).ok_or(wrong.clone())?;
         let time = claimed_time(&signature)
             .filter(|_| signature.claims(&verifier))
@@ -145,6 +146,7 @@ impl PendingCheckpoint {
         if !times.contains(&time) {
             return Err(CosignError::WrongTime { role, slot, time });
         }
+
         self.signed
             .add_signature(signature.clone())
             .map_err(|_| wrong)?;
@@ -229,6 +231,7 @@ mod tests {
                 .expect("joins");
             assert!(!pending.is_complete(&cosigners));
         }
+
         for number in 1..=2 {
             assert!(!pending.is_complete(&cosigners));
             let line = line(Role::LegalReview, number, &checkpoint);
@@ -236,6 +239,7 @@ mod tests {
                 .add_cosignature(&cosigners, Role::LegalReview, slot(number), &line, &times())
                 .expect("joins");
         }
+
         assert!(pending.is_complete(&cosigners));
     }
 
@@ -247,6 +251,7 @@ mod tests {
         let name = "vault-1".parse().expect("a name");
         let mut pending =
             PendingCheckpoint::sign(&name, &key(1), checkpoint.clone()).expect("signs");
+
         let (role, wrong) = (Role::Workflow, |slot| CosignError::InvalidSignature {
             role: Role::Workflow,
             slot,

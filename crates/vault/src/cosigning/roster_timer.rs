@@ -42,6 +42,7 @@ impl Vault {
         let before = *seen;
         let (size, next) = read_blocking(move || {
             let size = query::shard_info(&store)?.map_or(0, |info| info.leaves);
+
             // The updates are large, so they are read only once for each size at which the log rests.
             let next = match before {
                 Some((same, NextUpdate::Unread)) if same == size => next_update(&store, size)?,
@@ -52,6 +53,7 @@ impl Vault {
         })
         .await?;
         *seen = Some((size, next));
+
         if let NextUpdate::At(end) = next
             && end <= clock::now()
         {
@@ -63,6 +65,7 @@ impl Vault {
             self.propose_own(shard, CommandBody::Pad { end, step })
                 .await?;
         }
+
         Ok(())
     }
 }

@@ -73,6 +73,7 @@ impl Round {
         };
         let joined = join(STAMP_LEAD);
         self.is_misdated |= matches!(joined, Err(CosignError::WrongTime { .. }));
+
         match joined {
             // Accept a date further ahead, because approvers judge dates by their own clocks and a
             // slow clock here must not block them.
@@ -167,6 +168,7 @@ impl Rounds {
             self.latest_complete = None;
             return forgers;
         }
+
         forgers.extend(self.verify_round(0));
         if !forgers.is_empty() {
             // Also verify the cosignatures of the other pending checkpoints, which the same
@@ -175,6 +177,7 @@ impl Rounds {
                 forgers.extend(self.verify_round(at));
             }
         }
+
         let latest = &self.open[0];
         let size = latest.pending.size();
         let pending = &latest.pending;
@@ -182,6 +185,7 @@ impl Rounds {
         if latest.complete {
             self.latest_verified = Some((size, pending.verified().to_text()));
         }
+
         forgers
     }
 
@@ -233,6 +237,7 @@ impl Rounds {
         else {
             return published;
         };
+
         let joined = complete.pending.add_witness_signature(witness, line);
         self.latest_complete = Some((size, complete.pending.note()));
         Some(joined)
@@ -275,11 +280,13 @@ impl Rounds {
         let Some(newest) = self.open.back() else {
             return size > 0;
         };
+
         if size <= newest.pending.size() {
             // Ask for fresh cosignatures even if the checkpoint never got enough. An approver is
             // asked only once in each round of cosigning, and its signature may not have counted.
             // Edges judge a cosignature's age by the wall clock, which can jump ahead.
             let age = clock::now().since(newest.since.plus(STAMP_LEAD));
+
             let period = if newest.is_misdated {
                 MISDATED_PERIOD
             } else {
@@ -287,6 +294,7 @@ impl Rounds {
             };
             return self.refresh || age.max(newest.opened_at.elapsed()) > period;
         }
+
         let mut waiting = self.open.iter().filter(|round| !round.complete);
         let oldest_is_old = waiting
             .next()
@@ -305,6 +313,7 @@ impl Rounds {
         self.cosigners = cosigners;
         self.refresh = false;
         self.last += 1;
+
         let since = clock::now().minus(STAMP_LEAD);
         self.open.push_back(Round {
             number: self.last,
@@ -315,6 +324,7 @@ impl Rounds {
             is_misdated: false,
             complete: false,
         });
+
         // Never drop the checkpoint that has enough cosignatures, because it is the one that
         // readers are shown.
         let complete = usize::from(self.open[0].complete);
@@ -348,6 +358,7 @@ impl Rounds {
             return Ok(false);
         };
         self.open[at].add_cosignature(&self.cosigners, seat, line)?;
+
         if self.distrusted.contains(&seat) {
             let forgers = self.verify_round(at);
             let others = forgers.iter().filter(|forger| **forger != seat);
@@ -356,10 +367,12 @@ impl Rounds {
                 return Err(CosignError::InvalidSignature { role, slot });
             }
         }
+
         let round = &mut self.open[at];
         if !round.pending.is_complete(&self.cosigners) {
             return Ok(false);
         }
+
         let first = !std::mem::replace(&mut round.complete, true);
         let number = round.number;
         let latest_complete = Some((size, round.pending.note()));
@@ -369,6 +382,7 @@ impl Rounds {
         if first {
             self.unverified_since.get_or_insert_with(Instant::now);
         }
+
         Ok(first || is_fuller)
     }
 
@@ -442,12 +456,14 @@ mod tests {
         let mut rounds = Rounds::default();
         assert!(!rounds.should_open(0), "an empty log is not cosigned");
         assert!(rounds.should_open(3));
+
         open(&mut rounds, 3);
         assert!(!rounds.should_open(3), "the same size, and fresh");
         for size in 4..=6 {
             assert!(rounds.should_open(size));
             open(&mut rounds, size);
         }
+
         assert!(!rounds.should_open(7), "as many are under way as may be");
         assert!(rounds.is_behind(7));
         assert!(sign(&mut rounds, 5));
@@ -470,12 +486,15 @@ mod tests {
         let pending = PendingCheckpoint::sign(&name, &key(7), checkpoint(64)).expect("signs");
         rounds.open_publication(pending, cosigners());
         assert_eq!(send(&mut rounds, (workflow, 1), 64, 64), Ok(false));
+
         open(&mut rounds, 65);
         assert!(sign(&mut rounds, 65));
         assert!(rounds.publication().is_none(), "one member has signed it");
+
         for member in [(workflow, 2), (legal, 1), (legal, 3)] {
             assert_eq!(send(&mut rounds, member, 64, 64), Ok(false));
         }
+
         let published = rounds
             .publication()
             .expect("both committees have signed it");
@@ -491,17 +510,20 @@ mod tests {
         let mut rounds = Rounds::default();
         open(&mut rounds, 3);
         assert!(sign(&mut rounds, 3));
+
         let first = rounds.opened_after(0).pop().expect("a round").number;
         open(&mut rounds, 3);
         let second = rounds.opened_after(first).pop().expect("another round");
         assert_eq!(second.size, 3);
         assert!(sign(&mut rounds, 3), "its cosignatures are collected anew");
         assert!(!rounds.should_open(3));
+
         rounds.refresh();
         assert!(
             rounds.should_open(3),
             "a checkpoint that is to be published is new"
         );
+
         rounds.reset();
         assert!(rounds.latest_complete().is_none() && rounds.opened_after(0).is_empty());
         open(&mut rounds, 3);
@@ -516,11 +538,13 @@ mod tests {
         let mut rounds = Rounds::default();
         let member = (Role::Workflow, 3);
         open(&mut rounds, 3);
+
         let hour = Duration::from_secs(3600);
         for at in [Timestamp::from_seconds(1), clock::now().plus(hour)] {
             let joined = send_dated(&mut rounds, member, 3, 3, at);
             assert!(matches!(joined, Err(CosignError::WrongTime { .. })), "{at}");
         }
+
         let slow = clock::now().minus(STAMP_LEAD);
         let joined = send_dated(&mut rounds, (Role::Workflow, 1), 3, 3, slow);
         assert_eq!(joined, Ok(false), "as slow as a clock may be");
@@ -587,6 +611,7 @@ mod tests {
         open(&mut rounds, 3);
         let looks_right = send(&mut rounds, (workflow, 1), 3, 2);
         assert_eq!(looks_right, Ok(false));
+
         let honest = [(workflow, 2), (legal, 1), (legal, 2)];
         let joined = honest.map(|member| send(&mut rounds, member, 3, 3));
         assert_eq!(joined, [Ok(false), Ok(false), Ok(true)]);
@@ -602,6 +627,7 @@ mod tests {
         let honest = send(&mut rounds, (workflow, 3), 3, 3);
         assert_eq!(honest, Ok(true), "it takes the other's place");
         assert!(rounds.verify().is_empty() && rounds.verification_due_in().is_none());
+
         let shown = rounds.latest_verified().cloned();
         assert!(shown.is_some() && rounds.latest_complete() == shown.as_ref());
         assert!(rounds.verified_round().is_some());

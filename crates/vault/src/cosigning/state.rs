@@ -195,6 +195,7 @@ impl Cosigning {
         if has_found {
             self.verify();
         }
+
         match joined {
             Ok(true) => {
                 self.notify();

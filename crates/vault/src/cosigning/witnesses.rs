@@ -110,6 +110,7 @@ impl OutsideWitness {
             if old_size > checkpoint.size {
                 return Err(WitnessError::Ahead(old_size));
             }
+
             let text = submission(old_size).await?.to_text().into();
             let (status, answer) = self.web.post("add-checkpoint", text, ANSWER_BYTES).await?;
             let text = String::from_utf8_lossy(&answer);
@@ -132,6 +133,7 @@ impl OutsideWitness {
                 }
             }
         }
+
         Err(WitnessError::Deadline)
     }
 }
@@ -148,16 +150,19 @@ impl Cosigning {
         // Verify first, because the checkpoint may lack a quorum once invalid signatures are
         // removed.
         self.verify();
+
         let mut state = self.state();
         let is_publishing = state.publishing;
         let published = state
             .rounds
             .publication()
             .map(|note| note.verified().clone());
+
         let latest = state
             .rounds
             .verified_round()
             .map(PendingCheckpoint::verified);
+
         witnesses
             .iter()
             .filter_map(|witness| {
@@ -168,6 +173,7 @@ impl Cosigning {
                     !witness.has_cosigned(note)
                         && witness.size(&checkpoint.origin) <= checkpoint.size
                 });
+
                 let sees_latest = witness.every_checkpoint || is_publishing;
                 let latest = latest.filter(|note| sees_latest && !witness.has_cosigned(note));
                 Some((published.or(latest)?.clone(), witness))
@@ -192,9 +198,11 @@ impl Cosigning {
             );
             return;
         }
+
         let mut state = self.state();
         let joined = state.rounds.add_witness_signature(size, witness, line);
         drop(state);
+
         match joined {
             Some(true) => self.notify(),
             Some(false) => {
@@ -212,6 +220,7 @@ impl Vault {
         if self.witnesses.is_empty() || shard.partition != 0 {
             return std::future::pending().await;
         }
+
         let mut news = cosigning.subscribe();
         loop {
             news.borrow_and_update();
@@ -233,6 +242,7 @@ impl Vault {
                 }
             });
             futures::future::join_all(asked).await;
+
             tokio::select! {
                 _ = news.changed() => {}
                 () = tokio::time::sleep(RETRY_PERIOD) => {}
@@ -266,11 +276,13 @@ impl Vault {
             .ok()
             .flatten()
             .ok_or(WitnessError::Store)?;
+
         let checkpoint = note.checkpoint().clone();
         let signature = sign_checkpoint(&checkpoint.origin, &self.note_key, &checkpoint)
             .map_err(|_| WitnessError::Store)?;
         let checkpoint =
             SignedCheckpoint::new(checkpoint, signature).map_err(|_| WitnessError::Store)?;
+
         Ok(Submission {
             old_size,
             proof,
@@ -302,11 +314,13 @@ mod tests {
         let cosigning = Cosigning::default();
         let now = clock::now();
         cosigning.state().rounds.open(pending, cosigners());
+
         let members = Role::ALL.map(|role| [(role, 1), (role, 2)]);
         for (role, number) in members.into_iter().flatten() {
             let line = line(role, number, &checkpoint, now);
             cosigning.add_cosignature(role, slot(number), SIZE, &line);
         }
+
         let shown = || {
             cosigning
                 .cosigned()
@@ -321,10 +335,12 @@ mod tests {
             cosigning.add_witness_signature(SIZE, &verifier, line);
             shown()
         };
+
         let wrong = STAMP_LEAD + Duration::from_secs(60);
         for at in [now.minus(wrong), now.plus(wrong)] {
             assert_eq!(witness(at), without, "{at}");
         }
+
         let with = witness(now);
         assert!(
             with.starts_with(&without) && with.contains("outsider"),
@@ -352,6 +368,7 @@ mod tests {
             };
             std::future::ready((status, text))
         };
+
         let listener = tokio::net::TcpListener::bind("127.0.0.1:0")
             .await
             .expect("binds");
@@ -365,6 +382,7 @@ mod tests {
             every_checkpoint: false,
         };
         let witness = OutsideWitness::new(&section).expect("an address");
+
         let submission = |old_size| -> SubmissionFuture<'_> {
             let signature = sign_checkpoint("example/FR", &key(7), &checkpoint).expect("signs");
             let note = SignedCheckpoint::new(checkpoint.clone(), signature).expect("a note");
@@ -376,14 +394,17 @@ mod tests {
             };
             Box::pin(async { Ok(submission) })
         };
+
         let cosigned = witness
             .cosign(&checkpoint, &submission)
             .await
             .expect("cosigned");
         assert_eq!(cosigned, line);
+
         // The witness now has the checkpoint's size, and refuses a different tree of that size.
         let refused = witness.cosign(&checkpoint, &submission).await;
         assert!(matches!(refused, Err(WitnessError::OtherHistory(_))));
+
         let smaller = Checkpoint::new("example/FR", SIZE - 1, [9; 32]).expect("valid");
         let refused = witness.cosign(&smaller, &submission).await;
         assert!(matches!(refused, Err(WitnessError::Ahead(SIZE))));

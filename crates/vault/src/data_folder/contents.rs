@@ -42,6 +42,7 @@ impl Contents {
             Ok(None) => CommandOwner::Nobody,
             Err(_) => CommandOwner::Malformed,
         };
+
         let file = file.to_owned();
         let named = match owner {
             CommandOwner::Shard(shard) => EntryOwner::Shard(shard),
@@ -66,6 +67,7 @@ impl Contents {
             }
             CommandOwner::Nobody | CommandOwner::Directory => return,
         };
+
         *self.named.entry((file, group, named)).or_default() += 1;
     }
 
@@ -113,16 +115,19 @@ impl Contents {
                     (own, jurisdiction.to_string())
                 }
             };
+
             if !own && (*group == GroupId::DIRECTORY || groups.contains_key(group)) {
                 let place = place(groups, *group);
                 let reason = format!("{count} entries of {name} in the log of {place}");
                 findings.push(violation(file, reason));
             }
         }
+
         for ((file, group, sid), count) in &self.blocks {
             if self.opened.contains(&(*group, *sid)) {
                 continue;
             }
+
             let owners: Vec<String> = self
                 .openers(*sid)
                 .map(|owner| place(groups, owner))
@@ -132,12 +137,14 @@ impl Contents {
             } else {
                 format!("of {}", owners.join(", "))
             };
+
             let place = place(groups, *group);
             let reason = format!(
                 "{count} blocks of records in the log of {place}, under session {sid} {whose}"
             );
             findings.push(violation(file, reason));
         }
+
         findings
     }
 }

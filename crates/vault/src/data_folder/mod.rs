@@ -130,11 +130,13 @@ impl Inspection {
         let mut groups: BTreeSet<GroupId> =
             self.group_files.iter().map(|seen| seen.group).collect();
         groups.remove(&GroupId::DIRECTORY);
+
         for (group, sid) in self.contents.unopened() {
             if holds(group, sid)? {
                 self.contents.known(group, sid);
                 continue;
             }
+
             // Find the group that does own the session, so that the report can name it.
             for other in groups.iter().filter(|other| **other != group) {
                 if holds(*other, sid)? {
@@ -142,6 +144,7 @@ impl Inspection {
                 }
             }
         }
+
         Ok(())
     }
 
@@ -192,6 +195,7 @@ fn share_sessions(looked: &mut [Inspection]) {
             opened.extend(found.contents.openers(sid).map(|group| (group, sid)));
         }
     }
+
     for found in looked {
         for (group, sid) in &opened {
             found.contents.known(*group, *sid);
@@ -236,13 +240,16 @@ fn walk(
             walk(root, &path, depth + 1, files)?;
             continue;
         }
+
         // A running vault may delete a file while the folder is being listed.
         let Ok(metadata) = entry.metadata() else {
             continue;
         };
+
         let name = path.strip_prefix(root).unwrap_or(&path);
         files.push((name.display().to_string(), metadata.len()));
     }
+
     files.sort();
     Ok(())
 }
@@ -272,6 +279,7 @@ impl Inspection {
     fn segment(&mut self, name: &str) -> Result<(), PlacementError> {
         let path = self.folder.join(name);
         let read = files::optional(std::fs::read(&path)).map_err(unreadable(&path))?;
+
         // A running vault may have deleted the segment since it was listed.
         let Some(bytes) = read else { return Ok(()) };
         let entries = &mut self.contents;
@@ -282,12 +290,14 @@ impl Inspection {
             }
             return Ok(());
         };
+
         if *self.node.get_or_insert(contents.node) != contents.node {
             self.report_violation(
                 name,
                 format!("it belongs to the log of node {}", contents.node),
             );
         }
+
         if contents.foreign_bytes > 0 {
             let foreign = contents.foreign_bytes;
             let reason = format!(
@@ -296,6 +306,7 @@ impl Inspection {
             );
             self.unread.push(violation(name, reason));
         }
+
         self.group_files
             .extend(contents.groups.into_keys().map(|group| GroupFile {
                 file: name.to_owned(),
@@ -311,16 +322,19 @@ impl Inspection {
         if is_marker || [DAMAGE_NOTE, DROPPED_NOTE, REGIONS_FILE].contains(&file) {
             return;
         }
+
         let stores = ["records.redb", FORMER_STORE];
         let is_segment = stores.iter().any(|store| is_segment_of(store, file));
         if is_segment || file.starts_with(INCOMING_PREFIX) {
             return self.store_segment(name, group);
         }
+
         let is_store = stores.contains(&file);
         let is_snapshot = file.contains(".snapshot");
         if !is_store && !is_snapshot && file != UNFINISHED_STORE {
             self.report_violation(name, "not a file of a group");
         }
+
         let looked = if is_store && stopped {
             self.inspect_store(name, group)
         } else if is_snapshot {
@@ -334,6 +348,7 @@ impl Inspection {
         } else {
             Ok(None)
         };
+
         let shard = looked.unwrap_or_else(|error| {
             self.unread.push(violation(name, error.to_string()));
             None
@@ -356,6 +371,7 @@ impl Inspection {
             }
             _ => {}
         }
+
         self.group_files.push(GroupFile {
             file: name.to_owned(),
             group,
@@ -410,6 +426,7 @@ impl Inspection {
         if unopened.is_empty() {
             return;
         }
+
         let seen = self.group_files.iter().map(|seen| seen.group);
         let groups: BTreeSet<GroupId> = unopened.iter().map(|it| it.0).chain(seen).collect();
         let open = |group: GroupId| {
@@ -445,20 +462,24 @@ pub fn judge(found: Inspection, view: &ClusterView) -> Result<FolderReport, Plac
             path: found.folder.clone(),
             node: id,
         })?;
+
     let groups: BTreeMap<GroupId, ShardId> = view
         .groups
         .iter()
         .map(|group| (group.id, group.shard))
         .collect();
+
     let mut shards = BTreeSet::new();
     let mut violations = found.strange;
     let mut unread = found.unread;
     violations.extend(found.contents.misplaced(&groups));
     unread.extend(found.contents.malformed());
+
     for seen in found.group_files {
         let placed = groups.get(&seen.group).copied();
         shards.extend(placed);
         shards.extend(seen.shard);
+
         let reason = match (seen.group, placed, seen.shard) {
             (GroupId::DIRECTORY, _, None) => continue,
             (GroupId::DIRECTORY, _, Some(shard)) => {
@@ -474,9 +495,11 @@ pub fn judge(found: Inspection, view: &ClusterView) -> Result<FolderReport, Plac
                 placed.jurisdiction, node.region
             ),
         };
+
         let file = seen.file;
         violations.push(Violation { file, reason });
     }
+
     Ok(FolderReport {
         node: id,
         name: node.name.clone(),

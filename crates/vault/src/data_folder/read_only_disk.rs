@@ -135,6 +135,7 @@ impl DiskFile for ReadOnlyFile {
         if offset + bytes.len() as u64 > written.length {
             return Err(io::ErrorKind::UnexpectedEof.into());
         }
+
         for (number, inner, from, count) in Self::parts(offset, bytes.len()) {
             let into = &mut bytes[from..from + count];
             match written.pages.get(&number) {
@@ -147,6 +148,7 @@ impl DiskFile for ReadOnlyFile {
                 }
             }
         }
+
         Ok(())
     }
 
@@ -165,6 +167,7 @@ impl DiskFile for ReadOnlyFile {
             // Truncated bytes must read as zeros if the file grows again.
             let kept = length / PAGE_BYTES;
             let inner = (length % PAGE_BYTES) as usize;
+
             let mut page = match written.pages.remove(&kept) {
                 Some(page) => page,
                 None => self.page(kept, written.original)?,
@@ -174,8 +177,10 @@ impl DiskFile for ReadOnlyFile {
             if inner > 0 {
                 written.pages.insert(kept, page);
             }
+
             written.original = written.original.min(length);
         }
+
         written.length = length;
         Ok(())
     }

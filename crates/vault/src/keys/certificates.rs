@@ -43,11 +43,13 @@ impl Vault {
             not_before: message.not_before,
             not_after: message.not_after,
         };
+
         let body = if absent.is_empty() {
             CommandBody::CallForKeys(plan)
         } else {
             CommandBody::CallWithReserves(plan, absent)
         };
+
         match self.propose(call, message.shard, body).await? {
             Outcome::Drafted { draft } => Ok(CallForKeysReply { draft }),
             outcome => Err(unexpected_outcome(&outcome)),
@@ -97,6 +99,7 @@ impl Vault {
                 Ok((valid, fit_into_answer(drafts(store, shard)?)))
             })
             .await?;
+
         Ok(Certificates {
             valid,
             drafts,
@@ -123,6 +126,7 @@ impl Vault {
                 Ok((valid, last, more))
             })
             .await?;
+
         Ok(CertificateList {
             valid,
             checkpoint: cosigned.map(|(_, note)| note),
@@ -194,6 +198,7 @@ fn certificate_draft(draft: view::DraftView, shard: ShardId) -> CertificateDraft
         workflow: draft.plan.workflow,
         legal_review: draft.plan.legal_review,
     };
+
     CertificateDraft {
         draft: draft.draft,
         call,

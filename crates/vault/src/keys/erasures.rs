@@ -70,6 +70,7 @@ impl Vault {
         if shard.partition == 0 {
             self.check_knows_partitions(shard).await?;
         }
+
         if let CommandBody::EndPeriod { kid } = body {
             if !self
                 .versions
@@ -77,6 +78,7 @@ impl Vault {
             {
                 return Ok(false);
             }
+
             if shard.partition == 0 {
                 let dropped = self
                     .query(shard, |store| query::dropped_periods(store))
@@ -86,6 +88,7 @@ impl Vault {
                 }
             }
         }
+
         self.propose_step(shard, body).await.map(|_| true)
     }
 

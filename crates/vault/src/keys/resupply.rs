@@ -81,6 +81,7 @@ impl ResupplyQueue {
             };
             tasks.open.insert(successor, task);
         }
+
         drop(tasks);
         self.notify();
     }
@@ -110,6 +111,7 @@ impl ResupplyQueue {
     /// number and the number of the last session that it covers.
     fn next_task(&self, role: Role, holder: Slot) -> Option<(u64, Wanted, u32)> {
         let mut tasks = self.tasks();
+
         // Hand out the successors' requests round-robin, so that one which this approver cannot
         // answer does not block the others.
         let before = tasks
@@ -127,6 +129,7 @@ impl ResupplyQueue {
             .min_by_key(|(_, task)| (task.number <= before, task.number))
             .map(|(_, task)| (task.number, task.wanted.clone(), task.last))?;
         tasks.last_assigned.insert((role, holder), next.0);
+
         Some(next)
     }
 
@@ -155,11 +158,13 @@ impl Vault {
         let shard = call.shard;
         let place = (call.role, call.slot);
         self.check_leads(shard)?;
+
         let is_own = peer.role.committee() == Some(call.role);
         refuse_unless(is_own, RejectionCode::OtherRole, || {
             "resupply.role: does not match the role in the certificate".to_owned()
         })?;
         self.check_seat(peer, shard, call.role, call.slot).await?;
+
         match call.step {
             ResupplyStep::Want(wanted) => self.resupply_successor(shard, place, wanted).await,
             ResupplyStep::Asked => self.task_for_holder(shard, place).await,
@@ -185,9 +190,11 @@ impl Vault {
             cosigning.resupply.close_task(place);
             return Ok(Resupplied::Page(SessionPage::default()));
         };
+
         let mut news = cosigning.resupply.news.subscribe();
         let until = Instant::now() + WAIT;
         cosigning.resupply.open_task(place, wanted, last);
+
         let mut answers = None;
         while answers.is_none() {
             news.borrow_and_update();
@@ -201,6 +208,7 @@ impl Vault {
                 break;
             }
         }
+
         let (answered, messages) = answers.unwrap_or_default();
         Ok(Resupplied::Page(SessionPage {
             sessions,
@@ -233,6 +241,7 @@ impl Vault {
                     sessions,
                 })));
             }
+
             if tokio::time::timeout_at(until, news.changed())
                 .await
                 .is_err()
@@ -292,6 +301,7 @@ mod tests {
             };
             queue.open_task((role, slot(successor)), wanted, 64);
         };
+
         let next = || {
             queue
                 .next_task(role, holder)
@@ -303,6 +313,7 @@ mod tests {
         assert_eq!(next(), Some((1, 1)), "it may have something by now");
         assert_eq!(queue.next_task(role, slot(4)), None, "nobody asked it");
         assert_eq!(queue.next_task(Role::LegalReview, holder), None);
+
         queue.answer_task((role, holder), 1, Vec::new());
         assert_eq!([next(), next()], [Some((2, 2)), Some((2, 2))]);
     }

@@ -79,6 +79,7 @@ pub(super) fn encode_groups(
             &|group| host.log_time(group.id).since(now).as_secs_f64(),
         ),
     ];
+
     for (name, help, read) in gauges {
         let samples = statuses.iter().map(|status| {
             let labels = GroupLabels::of(status.id.0, status.kind);
@@ -86,6 +87,7 @@ pub(super) fn encode_groups(
         });
         metrics.gauge(&format!("bailiwick_group_{name}"), None, help, samples)?;
     }
+
     let last_damage = host.last_damage().map_or(0, |time| time.seconds());
     metrics.gauge(
         "bailiwick_disk_damage_timestamp",
@@ -93,6 +95,7 @@ pub(super) fn encode_groups(
         "When this process last found a damaged file (Unix time), or 0",
         [(Unlabelled, last_damage as f64)],
     )?;
+
     let lags = statuses.iter().flat_map(|status| {
         let group = GroupLabels::of(status.id.0, status.kind);
         status.members.iter().filter_map(move |member| {
@@ -116,6 +119,7 @@ pub(super) fn encode_times(
             (GroupLabels::of(group.id.0, group.kind), counted)
         })
     };
+
     metrics.seconds(
         "bailiwick_group_commit",
         "Time from a proposal to its outcome, on the leader",
@@ -126,10 +130,12 @@ pub(super) fn encode_times(
         "Time to apply one batch of log entries",
         times(|group| &group.apply),
     )?;
+
     let contacts = measured.iter().filter_map(|group| {
         let labels = GroupLabels::of(group.id.0, group.kind);
         Some((labels, group.last_contact?.as_secs_f64()))
     });
+
     metrics.gauge(
         "bailiwick_group_last_contact",
         Some(Unit::Seconds),
@@ -150,12 +156,15 @@ pub(super) fn encode_log(metrics: &mut Exposition<'_>, log: &WalStatistics) -> R
         "Time of one fdatasync of the write-ahead log",
         [(Unlabelled, syncs)],
     )?;
+
     let unlabelled = |value: u64| [(Unlabelled, value as f64)];
     let help = "Records written to the write-ahead log";
     metrics.counter("bailiwick_wal_records", None, help, unlabelled(log.records))?;
+
     let help = "Bytes written to the write-ahead log";
     let unit = Some(Unit::Bytes);
     metrics.counter("bailiwick_wal_written", unit, help, unlabelled(log.bytes))?;
+
     let help = "Segments of the write-ahead log on disk";
     metrics.gauge(
         "bailiwick_wal_segments",
@@ -163,6 +172,7 @@ pub(super) fn encode_log(metrics: &mut Exposition<'_>, log: &WalStatistics) -> R
         help,
         unlabelled(log.segments),
     )?;
+
     let help = "Size of the write-ahead log on disk";
     let unit = Some(Unit::Bytes);
     metrics.gauge(

@@ -26,5 +26,6 @@ pub(super) fn encode(metrics: &mut Exposition<'_>, vault: &Vault) -> Result<(), 
             series.encode_gauge(&sample.value)?;
         }
     }
+
     Ok(())
 }

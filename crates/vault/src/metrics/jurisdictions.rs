@@ -36,6 +36,7 @@ impl Scrape {
                 *bytes.entry(shard.jurisdiction).or_default() += status.store_bytes;
             }
         }
+
         let bytes = bytes
             .into_iter()
             .map(|(jurisdiction, bytes)| (OfJurisdiction::from(jurisdiction), bytes as f64));
@@ -45,6 +46,7 @@ impl Scrape {
             "Size of the jurisdiction's record stores on this node",
             bytes,
         )?;
+
         let converted = statuses
             .iter()
             .filter(|status| matches!(status.kind, GroupKind::Shard(_)))
@@ -58,15 +60,18 @@ impl Scrape {
         let help = "1 once the group's record store on this node is converted to segment files";
         metrics.gauge("bailiwick_group_store_converted", None, help, converted)?;
         self.encode_unfollowed(metrics, statuses)?;
+
         let help = "Groups on this node whose jurisdiction does not allow its region";
         let violations = [(Unlabelled, self.violations(statuses) as f64)];
         metrics.gauge("bailiwick_placement_violations", None, help, violations)?;
+
         let (shards, homes) = self.shards(statuses);
         let records = shards
             .iter()
             .map(|(labels, info)| (*labels, info.records as f64));
         let help = "Records in all live key periods of the group";
         metrics.gauge("bailiwick_group_records", None, help, records)?;
+
         let limit = [(Unlabelled, self.vault.config.group_records_limit() as f64)];
         let help = "Records at which a group that this node leads takes no more";
         metrics.gauge("bailiwick_group_records_limit", None, help, limit)?;
@@ -88,6 +93,7 @@ impl Scrape {
             let Ok(view) = self.vault.host.inspect(status.id) else {
                 continue;
             };
+
             let read = query::shard_info(&view)
                 .and_then(|info| Ok((info, overview(&view, clock::now())?)));
             match read {
@@ -107,6 +113,7 @@ impl Scrape {
                 Err(error) => tracing::error!(%shard, %error, "cannot read a store for a scrape"),
             }
         }
+
         (shards, homes)
     }
 
@@ -162,12 +169,14 @@ fn encode_holdings(metrics: &mut Exposition<'_>, homes: &[HomeGroup]) -> Result<
         "Leaves of the transparency log",
         of(|home| home.info.leaves as f64),
     )?;
+
     metrics.gauge(
         "bailiwick_jurisdiction_frozen",
         None,
         "1 while the jurisdiction is frozen",
         of(|home| flag(home.info.frozen.is_some())),
     )?;
+
     let pending = homes.iter().flat_map(|home| {
         RequestState::OPEN.map(|state| {
             let labels = (
@@ -196,6 +205,7 @@ fn encode_keys(metrics: &mut Exposition<'_>, homes: &[HomeGroup]) -> Result<(), 
             )
         })
     };
+
     metrics.gauge(
         "bailiwick_key_certificate_expiry_timestamp",
         Some(Unit::Seconds),
@@ -208,6 +218,7 @@ fn encode_keys(metrics: &mut Exposition<'_>, homes: &[HomeGroup]) -> Result<(), 
         "Whole key periods that follow the current one without a gap",
         of(|overview| overview.periods_ahead as f64),
     )?;
+
     let thresholds = homes.iter().flat_map(|home| {
         home.overview
             .thresholds

@@ -54,6 +54,7 @@ impl Scrape {
             let size = note.checkpoint().size;
             (OfJurisdiction::from(*jurisdiction), size as f64)
         });
+
         let help = "Leaves of the log that this node has published";
         metrics.gauge("bailiwick_public_log_leaves", None, help, leaves)?;
         let forks = self.vault.home_groups().into_iter().map(|(shard, _)| {
@@ -61,13 +62,16 @@ impl Scrape {
             let forked = self.vault.published.is_forked(jurisdiction);
             (OfJurisdiction::from(jurisdiction), flag(forked))
         });
+
         let help =
             "1 after the committees cosigned another log than this node's, until an operator acts";
         metrics.gauge("bailiwick_public_log_forked", None, help, forks)?;
+
         let dates = logs.iter().filter_map(|(jurisdiction, note)| {
             let date = oldest_cosignature(note)?;
             Some((OfJurisdiction::from(*jurisdiction), date.seconds() as f64))
         });
+
         metrics.gauge(
             "bailiwick_public_checkpoint_timestamp",
             Some(Unit::Seconds),

@@ -54,6 +54,7 @@ pub(crate) fn encode(
         let GroupKind::Shard(shard) = status.kind else {
             continue;
         };
+
         match read(host, status, shard) {
             Ok((group, home)) => {
                 groups.push(group);
@@ -62,6 +63,7 @@ pub(crate) fn encode(
             Err(error) => tracing::error!(%shard, %error, "cannot read a store for a scrape"),
         }
     }
+
     let of = |read: fn(&GroupRetention) -> f64| {
         groups.iter().map(move |group| (group.labels, read(group)))
     };
@@ -71,6 +73,7 @@ pub(crate) fn encode(
         "Records deleted because they were due, or because their subject asked",
         of(|group| group.retention.deleted as f64),
     )?;
+
     metrics.gauge(
         "bailiwick_retention_held_records",
         None,
@@ -83,6 +86,7 @@ pub(crate) fn encode(
         "Records in key periods that no sweep has checked yet",
         of(|group| group.retention.unswept as f64),
     )?;
+
     metrics.gauge(
         "bailiwick_retention_lag",
         Some(Unit::Seconds),
@@ -95,6 +99,7 @@ pub(crate) fn encode(
         "Endings of phone numbers that were over the daily budget and are not confirmed yet",
         of(|group| group.unconfirmed_endings as f64),
     )?;
+
     let of =
         |read: fn(&HomeGroupMetrics) -> f64| homes.iter().map(move |home| (home.of, read(home)));
     metrics.gauge(
@@ -103,6 +108,7 @@ pub(crate) fn encode(
         "Holds in force or waiting for their quorum",
         of(|home| home.holds as f64),
     )?;
+
     metrics.gauge(
         "bailiwick_holds_expiring",
         None,
@@ -115,6 +121,7 @@ pub(crate) fn encode(
         "Changes of register and policy that are not in effect yet",
         of(|home| home.changes as f64),
     )?;
+
     metrics.gauge(
         "bailiwick_erasure_owed_keys",
         None,
@@ -127,6 +134,7 @@ pub(crate) fn encode(
         "How long the oldest of these keys has been due",
         of(|home| home.owed.1),
     )?;
+
     metrics.gauge(
         "bailiwick_key_certificates_unsigned",
         None,
@@ -148,11 +156,13 @@ fn read(
     let lag = retention
         .due_since
         .map_or(0.0, |since| now.since(since).as_secs_f64());
+
     let labels = GroupLabels::of(status.id.0, status.kind);
     let debt = query::overdue_keys(&view, now)?;
     let late = debt
         .since
         .map_or(0.0, |since| now.since(since).as_secs_f64());
+
     let unsigned = query::drafts(&view)?
         .iter()
         .filter(|draft| !draft.is_forgotten(now))
@@ -168,6 +178,7 @@ fn read(
         }),
         _ => None,
     };
+
     let group = GroupRetention {
         labels,
         retention,

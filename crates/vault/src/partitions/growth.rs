@@ -29,6 +29,7 @@ impl Vault {
             if groups < count {
                 return Ok(false);
             }
+
             // Requests will need the new groups, so each of them must be running first.
             let mut first_at = None;
             for partition in present..count {
@@ -39,26 +40,32 @@ impl Vault {
                     }
                     first_at = Some(lost.at);
                 }
+
                 // A forged group can claim a lost growth too.
                 if !self.has_inherited(added).await? {
                     return Ok(false);
                 }
             }
+
             self.propose_repeatable(call, home, CommandBody::Grow { count, first_at }, proof)
                 .await?;
             self.keep_lists().forget(home.jurisdiction);
             tracing::info!(by = %call.peer, jurisdiction = %home.jurisdiction, count, "an operator added partitions");
+
             // Look-ups wait for the new partitions. If this fails, the leader tells them later.
             let _ = self.wait_for_partitions(home).await;
         }
+
         // Partitions get no list of records to keep before the jurisdiction has a policy.
         let policy = self
             .query(home, |store| query::settled_policy(store))
             .await?;
+
         let mut is_told = true;
         for partition in 1..count {
             is_told &= self.keep_lists().confirm(ShardId { partition, ..home });
         }
+
         Ok(is_told || policy.is_none())
     }
 

@@ -142,6 +142,7 @@ mod tests {
         let mut lists = KeepLists::default();
         let confirmed = |lists: &mut KeepLists| [1, 2].map(|n| lists.confirm(group(n)));
         assert_eq!(confirmed(&mut lists), [false, false], "a new leader");
+
         tell(&mut lists, 1);
         tell(&mut lists, 2);
         assert_eq!(confirmed(&mut lists), [true, true]);
@@ -161,6 +162,7 @@ mod tests {
         // Because the partition has asked, it is notified without waiting for the retry delay.
         tell(&mut lists, 2);
         assert_eq!(confirmed(&mut lists), [true, true]);
+
         lists.forget(group(0).jurisdiction);
         assert_eq!(confirmed(&mut lists), [false, false]);
     }

@@ -50,6 +50,7 @@ impl Vault {
         let Some(mut applied) = self.host.watch_applied(group) else {
             return std::future::pending().await;
         };
+
         self.wait_for_several_partitions(shard).await;
         let mut progress = MirrorProgress::default();
         let mut behind = false;
@@ -60,11 +61,13 @@ impl Vault {
             } else {
                 Ok(())
             };
+
             if let Err(refusal) = &tended
                 && !behind
             {
                 tracing::warn!(%shard, %refusal, "a partition is behind its home group");
             }
+
             behind = tended.is_err();
             tokio::time::sleep(MIRROR_PERIOD).await;
             if !behind {
@@ -96,6 +99,7 @@ impl Vault {
         if leaves == progress.leaves && !due {
             return Ok(());
         }
+
         let (state, certificates, sizes, signers, retractions) = self
             .query(shard, |store| {
                 let sizes = query::partition_sizes(store)?;
@@ -109,6 +113,7 @@ impl Vault {
                 ))
             })
             .await?;
+
         let state = HomeState {
             leaves: 0,
             ..state.ok_or(Refusal::Unavailable)?
@@ -125,6 +130,7 @@ impl Vault {
                 (partition, self.mirror_to(to, known).await)
             }
         });
+
         let mut roots = Vec::new();
         let mut failed = None;
         for (partition, answer) in futures::future::join_all(asked).await {
@@ -136,6 +142,7 @@ impl Vault {
                 Err(refusal) => failed = Some(refusal),
             }
         }
+
         if due && failed.is_none() {
             progress.rooted_at = Some(Instant::now());
             if !roots.is_empty() {
@@ -143,6 +150,7 @@ impl Vault {
                     .await?;
             }
         }
+
         match failed {
             Some(refusal) => Err(refusal),
             None => {
@@ -190,12 +198,14 @@ impl Vault {
                 ))
             })
             .await?;
+
         let state = state.ok_or(Refusal::Unavailable)?;
         if let Some(layout) = layout {
             let Accepted = self
                 .call_group(shard, COPY_LAYOUT, &(shard, layout))
                 .await?;
         }
+
         let what = Mirror::Settings(state);
         let message = MirrorHome { shard, what, known };
         let send = || self.call_group(shard, calls::MIRROR_HOME, &message);
@@ -212,6 +222,7 @@ impl Vault {
             }
             answer => answer?,
         };
+
         let has: BTreeSet<CertificateId> = mirrored.certificates.iter().copied().collect();
         let missing: Vec<KeyCertificate> = certificates
             .into_iter()
@@ -221,6 +232,7 @@ impl Vault {
         if has.is_empty() && !missing.is_empty() {
             self.check_ready_for_keys(shard).await?;
         }
+
         for certificate in missing {
             // The partition needs these to count the successors that the certificate keeps.
             self.mirror_roster_updates(shard, &mirrored.certificates)
@@ -229,6 +241,7 @@ impl Vault {
             let message = MirrorHome { shard, what, known };
             mirrored = self.call_group(shard, calls::MIRROR_HOME, &message).await?;
         }
+
         self.mirror_roster_updates(shard, &mirrored.certificates)
             .await?;
         self.mirror_signers(shard).await?;
@@ -245,9 +258,11 @@ impl Vault {
         let MirrorHome { shard, what, known } = message;
         self.check_region(peer, shard.jurisdiction)?;
         self.check_home(peer, shard.jurisdiction)?;
+
         // A group that does not know its subjects would accept a hold without protecting anything.
         self.check_has_joined(shard).await?;
         let body = mirror_command(shard, what);
+
         // Do not propose a second command for a key period that is already ending. The home group's
         // leader repeats its call for as long as another partition does not answer.
         let has_begun = match body {
@@ -260,6 +275,7 @@ impl Vault {
         if !has_begun {
             self.propose_own(shard, body).await?;
         }
+
         let (certificates, root) = self
             .query(shard, move |store| {
                 let certificates = query::certificates(store)?

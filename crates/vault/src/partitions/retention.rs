@@ -71,12 +71,14 @@ impl Vault {
         else {
             return Ok(());
         };
+
         if !self
             .versions
             .all_vaults_support(Feature::PartitionedRetention.version())
         {
             return Ok(());
         }
+
         let mut waiting: Vec<u16> = (0..layout.count())
             .filter(|&partition| {
                 self.keep_lists()
@@ -86,10 +88,13 @@ impl Vault {
         if waiting.is_empty() {
             return Ok(());
         }
+
         // A decision with an unknown outcome may still be committed. Once one more command has been
         // applied, it either has been or never will be.
         self.send_to_group(home, Mirror::Keep(Vec::new())).await?;
+
         let asked = waiting.clone();
+
         // An added partition needs the layout, the certificates and the root to verify the holds.
         for &partition in &asked {
             if layout.has_grown()
@@ -102,6 +107,7 @@ impl Vault {
                 waiting.retain(|other| *other != partition);
             }
         }
+
         self.send_kept_scopes(home, layout, &mut waiting, |store, after, now| {
             query::kept_by_holds(store, after, PAGE, now)
         })
@@ -110,16 +116,19 @@ impl Vault {
             query::kept_by_requests(store, after.unwrap_or(0), PAGE, now)
         })
         .await?;
+
         self.prove_retention(home, layout, &mut waiting).await?;
         let leaves = state.leaves;
         for partition in asked {
             let shard = ShardId { partition, ..home };
             let what = Mirror::Delete { leaves, policy };
+
             // A hold that the partition has not heard of may have been approved in the meantime.
             let is_whole = waiting.contains(&partition) && !self.keep_lists().has_missed(shard);
             let is_told = is_whole && self.try_notify(shard, what).await;
             self.keep_lists().end(shard, policy, is_told);
         }
+
         Ok(())
     }
 
@@ -237,8 +246,10 @@ impl Vault {
                     }
                 }
             }
+
             ended.retain(|kid| taken.contains(kid));
         }
+
         Ok(ended)
     }
 
@@ -270,7 +281,9 @@ impl Vault {
             home,
             unreached: (0..PARTITIONS).collect(),
         };
+
         let decided = decide.await;
+
         // The layout is read afterwards, because the jurisdiction may have grown in the meantime.
         let Ok(layout) = self.layout(home).await else {
             return decided.and(Err(Refusal::Unknown));
@@ -279,6 +292,7 @@ impl Vault {
         if layout.count() == 1 {
             return decided;
         }
+
         let hold = match decided {
             Ok(hold) if hold.phase.holds() => hold,
             unheld @ (Ok(_) | Err(Refusal::Rejected { .. })) => {
@@ -291,6 +305,7 @@ impl Vault {
             }
             Err(refusal) => return Err(refusal),
         };
+
         let kept = KeptScope {
             id: Digest(hold.id.0),
             scope: hold.order.scope.clone(),
@@ -299,15 +314,18 @@ impl Vault {
         self.keep_in_partitions(home, layout, &[kept], &mut reached)
             .await;
         self.prove_hold(home, layout, hold.id, &mut reached).await?;
+
         pending
             .unreached
             .retain(|partition| !reached.contains(partition));
+
         if !pending.unreached.is_empty() {
             tracing::warn!(%home, hold = %hold.id, "a hold has not reached every partition yet");
             // The hold is in force. It reaches the remaining partitions when the call is repeated,
             // or with this leader's next list of records to keep.
             return Err(Refusal::Unknown);
         }
+
         Ok(hold)
     }
 }

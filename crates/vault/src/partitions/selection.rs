@@ -50,11 +50,13 @@ impl Vault {
         })?;
         self.check_leads(shard)?;
         self.check_enrolled(call.peer, shard).await?;
+
         let mut attempts = 0;
         loop {
             if self.linearizable_request(shard, id).await?.is_some() {
                 return self.entered_request(shard, id).await;
             }
+
             attempts += 1;
             let parts = self
                 .collect_parts(
@@ -101,26 +103,31 @@ impl Vault {
         let rules = extensions
             .filter(|list| !list.carry_rules().is_empty())
             .map(|list| PartRules::new(spent.clone(), list.clone()));
+
         let mut parts = Vec::new();
         let mut roots = Vec::new();
         let mut inputs = Vec::new();
         for partition in layout.of_request(request) {
             let known = known.get(&partition).copied().unwrap_or(0);
             let shard = ShardId { partition, ..home };
+
             // A partition that has just been added may not have heard of that yet.
             if partition >= layout.first() && known == 0 {
                 self.mirror_to(shard, known).await?;
             }
+
             // A search leaves out every period whose keys are due, so it needs no list of them.
             if partition > 0 && request.purpose != Purpose::Search && rules.is_none() {
                 self.freeze_readable_part(shard, request, &spent).await?;
             }
+
             let frozen = self
                 .freeze_partition(shard, request, known, rules.clone())
                 .await?;
             if partition > 0 {
                 roots.extend(frozen.root);
             }
+
             inputs.extend(
                 self.read_part_list(shard, request.id(), frozen.selection.count)
                     .await?,
@@ -132,6 +139,7 @@ impl Vault {
                 kids: frozen.kids,
             });
         }
+
         Ok(FrozenParts {
             selection: Selection::of(request.id(), inputs),
             parts,
@@ -190,11 +198,14 @@ impl Vault {
                     page.inputs
                 }
             };
+
             if page.is_empty() {
                 return Err(Refusal::Unavailable);
             }
+
             inputs.extend(page);
         }
+
         inputs.truncate(count as usize);
         Ok(inputs)
     }
@@ -245,9 +256,11 @@ impl Vault {
             let version = Feature::DoubtfulRecords.version();
             self.versions.serve(version, calls::FREEZE_EXTENDED_PART)?;
         }
+
         let shard = message.shard;
         let known = message.known;
         let id = message.request.id();
+
         if message.request.purpose == Purpose::Search {
             // A new or newly upgraded group adopts the version within seconds.
             let adopted = self
@@ -261,6 +274,7 @@ impl Vault {
             let body = CommandBody::KeepRecords { shard, kept };
             self.propose_own(shard, body).await?;
         }
+
         let request = Box::new(message.request);
         let body = match rules {
             None => CommandBody::FreezePart { request },
@@ -272,6 +286,7 @@ impl Vault {
                 extensions,
             },
         };
+
         self.propose_own(shard, body).await?;
         let (part, root) = self
             .query(shard, move |store| {
@@ -280,6 +295,7 @@ impl Vault {
             })
             .await?;
         let part = part.ok_or(Refusal::NotFound(format!("a part of request {id}")))?;
+
         // The home group's replicas take the part from the command, and cannot check it.
         self.confirm(shard, Part(id)).await?;
         Ok(FrozenPart {

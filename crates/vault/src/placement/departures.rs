@@ -66,13 +66,16 @@ impl Vault {
         if Answer::new(self.read_residency(shard).await, region) != Answer::Agrees {
             return false;
         }
+
         let mut vaults = BTreeMap::new();
         for node in &view.nodes {
             vaults.insert(node.address.clone(), false);
         }
+
         for seed in &self.config.seeds {
             vaults.insert(seed.address.clone(), seed.region == self.config.region);
         }
+
         let asked = vaults
             .into_iter()
             .map(|(address, is_neighbour)| async move {
@@ -109,6 +112,7 @@ mod tests {
                 waiting: None,
                 is_inherited: false,
             });
+
             Answer::new(
                 Ok(ResidencyStatus {
                     has_keys: true,
@@ -117,15 +121,18 @@ mod tests {
                 &eu,
             )
         };
+
         let moved = (false, replica(&us, Vec::new()));
         let gone = Refusal::NoSuchShard(ShardId::home("DE".parse()?));
         let gone = (true, Answer::new(Err(gone), &eu));
         let silent = (true, Answer::new(Err(Refusal::Unavailable), &eu));
         assert!(is_confirmed(&[moved, gone, gone, silent]));
         assert!(!is_confirmed(&[moved, gone, silent, silent]));
+
         for honest in [replica(&eu, Vec::new()), replica(&us, vec![eu.clone()])] {
             assert!(!is_confirmed(&[moved, moved, gone, (false, honest)]));
         }
+
         Ok(())
     }
 }

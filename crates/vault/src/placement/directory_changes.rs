@@ -44,6 +44,7 @@ impl Vault {
             }
             _ => return Ok(body),
         };
+
         match self
             .versions
             .serve(Feature::Residency.version(), READ_RESIDENCY)
@@ -52,10 +53,12 @@ impl Vault {
             Err(Refusal::NotFound(_)) => return Ok(body),
             served => served?,
         }
+
         let view = self.current_directory().await.ok_or(Refusal::Unavailable)?;
         let Some(entry) = view.jurisdiction(jurisdiction) else {
             return Ok(body);
         };
+
         for group in &view.groups {
             if group.shard.jurisdiction != jurisdiction {
                 continue;
@@ -63,6 +66,7 @@ impl Vault {
             let Some(kept) = self.binding_rules(group).await? else {
                 continue;
             };
+
             let wanted = Residency::new(
                 regions.as_ref().unwrap_or(&kept.regions).clone(),
                 replicas.unwrap_or(kept.replicas),
@@ -75,6 +79,7 @@ impl Vault {
                      operators and a day: upgrade this program, and run the command again"
                 )
             })?;
+
             if kept == wanted {
                 // The directory may have followed the groups while the caller was on its way back.
                 if listed_rules(entry) == wanted && !has_policy {
@@ -87,10 +92,12 @@ impl Vault {
                         .map(|node| (node.id, node.address.clone()));
                     return Err(Refusal::NotLeader { leader });
                 }
+
                 self.change_residency(call, (group.shard, wanted), None)
                     .await?;
             }
         }
+
         let wanted = regions.unwrap_or_default();
         self.roster_regions
             .check_change(jurisdiction, &entry.allowed_regions, &wanted)?;

@@ -20,6 +20,7 @@ impl Vault {
         let region = self.config.region.clone();
         let mut report = tokio::task::spawn_blocking(move || {
             let mut found = data_folder::inspect(&data, false)?;
+
             // A group that no longer runs here has no store in which to look up a session.
             found
                 .settle(|group, sid| match host.inspect(group) {
@@ -27,10 +28,12 @@ impl Vault {
                     Err(_) => Ok(false),
                 })
                 .map_err(data_folder::PlacementError::Store)?;
+
             let mut report = data_folder::judge(found, &view)?;
             if let Some(section) = snapshots {
                 folder::check(&section.folder, &view, &region, &mut report);
             }
+
             Ok::<_, data_folder::PlacementError>(report)
         })
         .await
@@ -39,11 +42,13 @@ impl Vault {
             tracing::error!(%error, "cannot check the data folder");
             Refusal::Store
         })?;
+
         // The inspection skipped the open stores, so ask each of them which shard it holds.
         for status in self.host.group_status() {
             let GroupKind::Shard(shard) = status.kind else {
                 continue;
             };
+
             let region = &self.config.region;
             if !self.host.admits(status.id, region) {
                 report.violations.push(Violation {
@@ -51,6 +56,7 @@ impl Vault {
                     reason: format!("the own regions of {shard} do not include {region}"),
                 });
             }
+
             let kept = self.host.regions(status.id).unwrap_or_default();
             let used = kept.iter().chain([region]);
             if let Some(outside) = self.roster_regions.first_outside(shard.jurisdiction, used) {
@@ -61,9 +67,11 @@ impl Vault {
                     ),
                 });
             }
+
             let Ok(store) = self.host.inspect(status.id) else {
                 continue;
             };
+
             let look = move || bailiwick_shard::query::shard_info(&store);
             let info = read_blocking(look).await?;
             if let Some(info) = info.filter(|info| info.shard != shard) {
@@ -73,6 +81,7 @@ impl Vault {
                 });
             }
         }
+
         Ok(report)
     }
 }

@@ -86,9 +86,11 @@ impl Vault {
             }
             return may;
         };
+
         if self.host.is_blank(id) {
             return true;
         }
+
         let committed = match self.host.known_committed(id) {
             Ok(committed) => committed,
             Err(error) => {
@@ -96,6 +98,7 @@ impl Vault {
                 return false;
             }
         };
+
         let may = self.is_safe_elsewhere(group, committed).await;
         if !may {
             tracing::info!(
@@ -104,6 +107,7 @@ impl Vault {
                 "keeping a group until enough other nodes have all of it"
             );
         }
+
         may
     }
 }
@@ -161,6 +165,7 @@ mod tests {
             groups: vec![moving()],
             autopilot: Autopilot::default(),
         };
+
         let heard = |node, said| credible_reports(&view, NodeId(node), said).len();
         assert_eq!(heard(4, vec![report(1, 4)]), 0, "it is no member");
         assert_eq!(heard(1, vec![report(1, 2)]), 0, "it speaks for another");
@@ -175,9 +180,11 @@ mod tests {
             group.members = nodes(members);
             assert!(!is_safe(&group, 40, &said, 1), "{members:?}");
         }
+
         group.members = nodes(&[7, 8, 9]);
         said.insert(NodeId(8), 39);
         assert!(!is_safe(&group, 40, &said, 1), "an entry is missing");
+
         said.insert(NodeId(8), 40);
         assert!(is_safe(&group, 40, &said, 2), "two of three have it all");
     }

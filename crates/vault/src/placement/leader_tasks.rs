@@ -16,6 +16,7 @@ impl Vault {
         let Some(mut leadership) = self.host.watch_leadership(group) else {
             return;
         };
+
         loop {
             if *leadership.borrow_and_update() == Some(self.config.node) {
                 self.initialise_group(shard, group).await;
@@ -31,12 +32,15 @@ impl Vault {
                     changed = leadership.changed() => if changed.is_err() { return },
                     () = self.stop.cancelled() => return,
                 }
+
                 cosigning.reset();
                 if shard.partition == 0 {
                     self.keep_lists().forget(shard.jurisdiction);
                 }
+
                 continue;
             }
+
             tokio::select! {
                 changed = leadership.changed() => if changed.is_err() { return },
                 () = self.stop.cancelled() => return,
@@ -61,6 +65,7 @@ impl Vault {
                 }
                 Err(refusal) => Err(refusal),
             };
+
             if let Err(refusal) = proposed {
                 tracing::debug!(%shard, %refusal, "cannot initialise the shard yet");
                 tokio::time::sleep(Duration::from_millis(50)).await;
@@ -76,6 +81,7 @@ impl Vault {
                 Ok((query::shard_info(store)?, query::layout(store)?.first()))
             })
             .await?;
+
         let cluster = self.local_directory().ok_or(Refusal::Unavailable)?;
         let Some(info) = info else {
             return Ok(Some(CommandBody::Genesis {
@@ -84,6 +90,7 @@ impl Vault {
                 origin: log_origin(&self.config.trust_domain, shard),
             }));
         };
+
         let Some(entry) = cluster.jurisdiction(shard.jurisdiction) else {
             // A fully initialised shard can run even if the directory does not list its
             // jurisdiction.
@@ -94,6 +101,7 @@ impl Vault {
                 Err(Refusal::NotFound(format!("{shard} in the directory")))
             };
         };
+
         let count = entry.partitions;
         let digest = entry.policy;
         Ok(match (shard.partition, info.policy) {

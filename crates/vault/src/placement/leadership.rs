@@ -110,6 +110,7 @@ impl Vault {
                 "role: does not match the role in the certificate".to_owned(),
             ));
         }
+
         self.check_seat(peer, shard, role, slot).await?;
         let cosigning = self.cosigning(shard);
         let seat = (role, slot);
@@ -118,6 +119,7 @@ impl Vault {
         if !self.is_followed(group, self.config.node) {
             self.transfer_to_followed(&cosigning, shard, group);
         }
+
         Ok(Accepted)
     }
 
@@ -128,6 +130,7 @@ impl Vault {
         else {
             return Vec::new();
         };
+
         let trust = self.cosigning(shard).trust();
         let own_key = IdentityKey::of(&self.note_key);
         report
@@ -140,6 +143,7 @@ impl Vault {
                 if trust.may_lead(voter) {
                     return None;
                 }
+
                 let by = trust.distrusting_approvers(voter);
                 Some(Unfollowed {
                     shard,
@@ -165,9 +169,11 @@ impl Vault {
             tracing::error!(%shard, "too few approvers know the note key of any voter: add the keys to the approvers' trust files");
             return;
         };
+
         if !cosigning.may_transfer(TRANSFER_PAUSE) {
             return;
         }
+
         tracing::warn!(%shard, %next_leader, "too few approvers know this node's note key: transferring leadership");
         let host = self.host.clone();
         tokio::spawn(async move {
@@ -209,6 +215,7 @@ impl Vault {
         let Some(report) = self.host.group_report(group) else {
             return Err(not_leader(self.host.leader(group)));
         };
+
         let unfollowed = self.unfollowed(group);
         let is_followed = |node| unfollowed.iter().all(|voter| voter.node != node);
         report
@@ -289,11 +296,13 @@ mod tests {
             cosigners: cosigners(),
             ..VoterTrust::default()
         };
+
         let known = BTreeMap::from([(old.clone(), key(9))]);
         let own = key(8);
         let other = key(9);
         let of = |name, key| Voter { name, key };
         assert!(trust.may_lead(of(&new, Some(&own))));
+
         for (role, number, may) in [
             (Role::Workflow, 1, true),
             (Role::LegalReview, 1, true),
@@ -305,6 +314,7 @@ mod tests {
             assert_eq!(trust.may_lead(of(&new, Some(&own))), may);
             assert!(trust.may_lead(of(&old, Some(&other))));
         }
+
         // A known name with a different key also counts as unknown.
         assert!(!trust.may_lead(of(&old, Some(&own))));
         assert!(trust.may_lead(of(&old, None)));

@@ -48,9 +48,11 @@ impl Vault {
         self.look_for_leader().await;
         self.register_disk(view.standing(node).disk).await;
         self.sync_versions(&view).await;
+
         if self.versions.is_downgraded(node) {
             return;
         }
+
         let is_scanned =
             scan.is_some_and(|(of, until)| of == view.version && Instant::now() < until);
         let mut leaving = if is_scanned {
@@ -62,9 +64,11 @@ impl Vault {
             })
         };
         leaving.retain(|group| !is_placed_on(&view, *group, node));
+
         if leaving.is_empty() && !is_scanned {
             *scan = Some((view.version, Instant::now() + SCAN_PERIOD));
         }
+
         // This vault's replica of the directory may be out of date, so ask the directory's leader
         // before deleting or creating a group.
         let fresh = if self.needs_current_directory(&view, &leaving) {
@@ -72,6 +76,7 @@ impl Vault {
         } else {
             None
         };
+
         let certain = fresh.is_some();
         let view = fresh.unwrap_or(view);
         for group in &view.groups {
@@ -81,14 +86,17 @@ impl Vault {
             }
             self.start_group(group).await;
         }
+
         // Delete a group only if both the leader's answer and this vault's own replica say so.
         leaving.retain(|group| certain && !is_placed_on(&view, *group, node));
         self.leaving.store(Arc::new(leaving.clone()));
+
         for group in leaving {
             if self.may_delete(&view, group).await {
                 self.delete_group(group).await;
             }
         }
+
         self.leaving.store(Arc::default());
     }
 
@@ -116,6 +124,7 @@ impl Vault {
             voters: group.first_voters.clone(),
             learners: Vec::new(),
         };
+
         // A group is created only once.
         let started = if group.begun {
             spec.voters.retain(|voter| group.members.contains(voter));
@@ -123,6 +132,7 @@ impl Vault {
         } else {
             self.host.ensure_group(spec)
         };
+
         match started.await {
             Ok(()) => {
                 let mut groups = BTreeMap::clone(&self.groups.load());

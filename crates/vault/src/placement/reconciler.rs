@@ -103,6 +103,7 @@ impl Vault {
         let Some(mut applied) = self.host.watch_applied(GroupId::DIRECTORY) else {
             return;
         };
+
         let mut state: Option<ReconcilerState> = None;
         loop {
             applied.borrow_and_update();
@@ -120,12 +121,14 @@ impl Vault {
                 state = None;
                 IDLE_PERIOD
             };
+
             let rest = async {
                 tokio::time::sleep(BUSY_PERIOD).await;
                 // A change of the directory ends the delay early.
                 let more = pause.saturating_sub(BUSY_PERIOD);
                 let _ = tokio::time::timeout(more, applied.changed()).await;
             };
+
             tokio::select! {
                 () = rest => {}
                 () = self.stop.cancelled() => return,
@@ -140,11 +143,13 @@ impl Vault {
         let view = self.linearizable_directory().await.ok()?;
         let own = self.host.group_report(GroupId::DIRECTORY)?;
         self.record_contacts(&view, &own, state.led_since).await;
+
         let reports = self.collect_reports(&view).await;
         state.update(&view.autopilot, &reports);
         let mut busy = self
             .place_stuck_anew(&view, &reports, state.led_since)
             .await;
+
         let mut steps = Vec::new();
         for (group, report) in &reports {
             if let Some(members) = unrecorded_members(&view, report) {
@@ -154,18 +159,22 @@ impl Vault {
                 if let Err(refusal) = self.propose_own_to_directory(body).await {
                     tracing::warn!(group = self.group_name(group), %refusal, "a group's members are not recorded in the directory yet");
                 }
+
                 // Leave this group's membership alone for now. The next check works from the
                 // updated directory.
                 continue;
             }
+
             let Some((voters, learners)) = wanted_members(&view, *group) else {
                 continue;
             };
+
             let health = MemberHealth {
                 autopilot: &view.autopilot,
                 healthy_since: &state.healthy_since,
                 group: *group,
             };
+
             let wanted = Wanted {
                 voters: &voters,
                 learners: &learners,
@@ -177,10 +186,12 @@ impl Vault {
                 steps.push((report.leader, StepGroup { group, from, step }));
             }
         }
+
         busy |= !steps.is_empty();
         let steps = futures::stream::iter(steps);
         let take = |(leader, step)| self.request_step(leader, step);
         steps.for_each_concurrent(MAX_CONCURRENT_STEPS, take).await;
+
         // A group without a leader sends no report, so its state is unknown.
         let known = |group: &GroupEntry| reports.contains_key(&group.id);
         (busy || view.groups.iter().all(known)).then_some(busy)
@@ -204,6 +215,7 @@ impl Vault {
         if stuck.is_empty() || led_since.elapsed() < view.autopilot.last_contact() {
             return false;
         }
+
         for group in stuck {
             match self
                 .propose_own_to_directory(DirectoryCommandBody::PlaceAnew { group })
@@ -220,6 +232,7 @@ impl Vault {
                 }
             }
         }
+
         true
     }
 
@@ -236,6 +249,7 @@ impl Vault {
                 Some(credible_reports(view, node, reports.ok()?))
             });
         let answers = futures::future::join_all(asked).await;
+
         let mut reports: BTreeMap<GroupId, GroupReport> = BTreeMap::new();
         for report in answers
             .into_iter()
@@ -248,6 +262,7 @@ impl Vault {
                 reports.insert(report.group, report);
             }
         }
+
         reports
     }
 
@@ -262,23 +277,27 @@ impl Vault {
             if view.node(member.node).is_none() {
                 continue;
             }
+
             let known = view.standing(member.node).lost_since;
             let silent = match member.silent_ms {
                 Some(silent) => Duration::from_millis(silent),
                 None => led_since.elapsed(),
             };
+
             let lost_since = match known {
                 None if silent > view.autopilot.dead_after() => Some(clock::now().minus(silent)),
                 // A new leader has not heard from the vault yet, which does not show that it is back.
                 Some(_) if is_in_contact(&view.autopilot, member) => None,
                 _ => continue,
             };
+
             let node = member.node;
             if lost_since.is_some() {
                 tracing::warn!(%node, silent_s = silent.as_secs(), "lost contact with a node");
             } else {
                 tracing::info!(%node, "a lost node is back");
             }
+
             let body = DirectoryCommandBody::NodeContact { node, lost_since };
             if let Err(refusal) = self.propose_own_to_directory(body).await {
                 tracing::warn!(%node, %refusal, "a node's contact is not recorded in the directory yet");
@@ -353,10 +372,12 @@ impl Vault {
             Step::SetVoters(nodes) => nodes,
             Step::Transfer(_) | Step::Remove(_) => &[],
         };
+
         let belongs = |node: &NodeId| {
             let Some(entry) = view.node(*node) else {
                 return false;
             };
+
             match view.groups.iter().find(|known| known.id == group) {
                 Some(known) => {
                     let jurisdiction = known.shard.jurisdiction;
@@ -365,6 +386,7 @@ impl Vault {
                 None => group == GroupId::DIRECTORY,
             }
         };
+
         // Vaults that are already in the group are exempt. They were checked when they joined, and
         // may have to stay until they can be replaced.
         let report = self.host.group_report(group).ok_or(Refusal::Unavailable)?;
@@ -377,6 +399,7 @@ impl Vault {
                 return Err(Refusal::Rejected { code, message });
             }
         }
+
         let stranger = come
             .iter()
             .find(|node| report.member(**node).is_none() && !belongs(node));
@@ -432,6 +455,7 @@ fn objection(
             if !own.admitted().contains(region) {
                 return Some(format!("the group's own regions do not include {region}"));
             }
+
             let is_there = |member: &MemberReport| {
                 view.node(member.node)
                     .is_some_and(|node| node.region == *region)
@@ -439,6 +463,7 @@ fn objection(
             if own.revision == 0 || report.members.iter().any(is_there) {
                 return None;
             }
+
             // A member that has missed the change of regions would refuse a leader from the new one.
             let staying = &view.groups.iter().find(|it| it.id == report.group)?.voters;
             let absent = report.members.iter().find(|member| {
@@ -446,6 +471,7 @@ fn objection(
                     && staying.contains(&member.node)
                     && !is_in_contact(&view.autopilot, member)
             })?;
+
             Some(format!(
                 "node {} must be back before the group enters {region}",
                 absent.node
@@ -520,6 +546,7 @@ mod tests {
             region: name(if id < 4 { "eu" } else { "us" }),
             address: String::new(),
         };
+
         let home = ShardId::home("DE".parse().expect("a code"));
         let view = ClusterView {
             cluster: ClusterId([1; 16]),
@@ -534,6 +561,7 @@ mod tests {
             groups: vec![GroupEntry::new(GroupId(1), home, nodes(&[1, 2, 4]))],
             autopilot: Autopilot::default(),
         };
+
         let member = |node| MemberReport {
             node,
             voter: true,
@@ -549,6 +577,7 @@ mod tests {
             changing_to: Vec::new(),
             members: nodes(&[1, 2, 3]).into_iter().map(member).collect(),
         };
+
         let mut own = ResidencyRow {
             rules: Residency::new(vec![name("eu")], 3, false),
             leaving: Vec::new(),
@@ -556,6 +585,7 @@ mod tests {
             waiting: None,
             is_inherited: false,
         };
+
         let abroad = Step::AddLearner(NodeId(4));
         assert!(objection(&own, &view, &report, &abroad).is_some());
         for (voters, is_allowed) in [(&[1][..], false), (&[1, 1, 2], false), (&[1, 2, 5], true)] {
@@ -567,6 +597,7 @@ mod tests {
         (own.rules.regions, own.revision) = (vec![name("eu"), name("us")], 1);
         report.members[2].silent_ms = None;
         assert_eq!(objection(&own, &view, &report, &abroad), None);
+
         report.members[1].silent_ms = None;
         assert!(objection(&own, &view, &report, &abroad).is_some());
     }

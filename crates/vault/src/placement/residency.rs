@@ -59,6 +59,7 @@ fn check_possible(
     let state = entry.state;
     let needed = rules.replicas;
     let eligible = view.eligible(&rules.regions);
+
     let moves = (&rules.regions, needed) != (&entry.allowed_regions, entry.replicas);
     let rejection = if state != JurisdictionState::Serving {
         DirectoryRejection::JurisdictionState {
@@ -70,6 +71,7 @@ fn check_possible(
     } else {
         return Ok(());
     };
+
     Err(directory_rejection(&rejection))
 }
 
@@ -135,10 +137,12 @@ impl Vault {
         let Some(mut directory) = self.host.watch_applied(GroupId::DIRECTORY) else {
             return std::future::pending().await;
         };
+
         loop {
             directory.borrow_and_update();
             let tended = self.tend_residency_once(shard, group).await;
             sleep(PAUSE).await;
+
             match tended {
                 Ok(()) if self.host.regions(group).is_some() => sleep(IDLE_PERIOD).await,
                 Ok(()) | Err(Refusal::Rejected { .. } | Refusal::NotFound(_)) => {
@@ -157,16 +161,19 @@ impl Vault {
         let view = self.local_directory().ok_or(Refusal::Unavailable)?;
         let entry = entry_of(&view, shard.jurisdiction)?;
         let take = |step| self.propose_own(shard, CommandBody::Residency(step));
+
         let status = self.own_residency(shard)?;
         let row = match status.row {
             Some(row) if status.has_keys => row,
             present => return self.copy_rules(shard, entry, present).await,
         };
+
         if row.due_at(clock::now()).is_some() {
             take(ResidencyStep::Settle).await?;
             // The next check follows at once.
             return Err(Refusal::Unavailable);
         }
+
         if listed_rules(entry) != row.rules {
             if shard.partition == 0
                 && entry.state == JurisdictionState::Serving
@@ -183,6 +190,7 @@ impl Vault {
         {
             take(ResidencyStep::Complete).await?;
         }
+
         Ok(())
     }
 
@@ -201,6 +209,7 @@ impl Vault {
             let row = status.row.ok_or(Refusal::Unavailable)?;
             (row.rules, row.leaving, status.has_keys)
         };
+
         // A list without this vault's own region would cut the group off from its replicas.
         if !rules.regions.contains(&self.config.region) && !leaving.contains(&self.config.region) {
             return Err(Refusal::Unavailable);
@@ -208,6 +217,7 @@ impl Vault {
         if present.is_some_and(|row| row.is_inherited == binds && is_copy(&row, &rules, &leaving)) {
             return Ok(());
         }
+
         let step = if binds {
             ResidencyStep::Inherit(rules, leaving)
         } else {
@@ -245,19 +255,23 @@ impl Vault {
             .filter(|group| group.shard.jurisdiction == jurisdiction)
             .map(|group| self.binding_rules(group))
             .collect();
+
         let mut agreed: Vec<Residency> = Vec::new();
         for rules in join_all(asked).await {
             agreed.extend(rules?);
         }
+
         agreed.dedup();
         refuse_unless(agreed.len() <= 1, RejectionCode::InProgress, || {
             format!(
                 "the groups of {jurisdiction} have different regions or replicas: repeat the last change"
             )
         })?;
+
         let Some(rules) = agreed.pop() else {
             return Ok(Accepted);
         };
+
         let mut expected = entry.version;
         if (&rules.regions, rules.replicas) != (&entry.allowed_regions, entry.replicas) {
             let change = ChangeJurisdiction {
@@ -271,6 +285,7 @@ impl Vault {
                 .await?;
             expected = entry_of(&self.linearizable_directory().await?, jurisdiction)?.version;
         }
+
         if rules.is_retired && entry.state == JurisdictionState::Serving {
             self.propose_own_to_directory(DirectoryCommandBody::RetireJurisdiction {
                 jurisdiction,
@@ -278,6 +293,7 @@ impl Vault {
             })
             .await?;
         }
+
         Ok(Accepted)
     }
 
@@ -310,6 +326,7 @@ impl Vault {
             } else {
                 self.ask_node(node, READ_RESIDENCY, &shard).await.ok()?
             };
+
             status
                 .row
                 .is_some()
@@ -317,10 +334,12 @@ impl Vault {
         });
         let mut answers: Vec<Option<Residency>> =
             join_all(asked).await.into_iter().flatten().collect();
+
         // A new member may not have reached the first key certificate yet.
         if answers.iter().any(Option::is_some) {
             answers.retain(Option::is_some);
         }
+
         let count = |answer: &Option<Residency>| answers.iter().filter(|it| *it == answer).count();
         let agreed = answers.iter().find(|it| 2 * count(it) > nodes.len());
         agreed.cloned().ok_or(Refusal::Unavailable)

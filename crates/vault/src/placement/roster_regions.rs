@@ -81,10 +81,12 @@ impl RosterRegions {
                     .collect(),
             ));
         }
+
         anyhow::ensure!(bundle_folder().is_none(), "cannot read the accepted bundle");
         let Some(path) = &self.file else {
             return Ok(None);
         };
+
         let context = || format!("cannot use {}", path.display());
         let text = files::optional(std::fs::read_to_string(path)).with_context(context)?;
         text.map(|text| toml::from_str(&text))
@@ -114,6 +116,7 @@ impl RosterRegions {
         let Some(region) = self.first_outside(code, added) else {
             return Ok(());
         };
+
         let remedy = match self.file.as_ref().filter(|_| self.bundle.borrow().is_none()) {
             Some(path) => format!(
                 "add it to {} and that file of each other vault, and add its vaults to the trust files",
@@ -121,6 +124,7 @@ impl RosterRegions {
             ),
             None => "name the old and the new regions with `bailiwick org admit --region`, and hand out the bundles".to_owned(),
         };
+
         Err(Refusal::Rejected {
             code: RejectionCode::Placement,
             message: format!(

@@ -36,11 +36,13 @@ pub(super) fn index(
             )
         })
         .collect();
+
     let logs = if rows.is_empty() {
         "<p>Nothing is published yet.</p>\n".to_owned()
     } else {
         format!("<table>\n<tr><th>Log</th><th>Entries</th></tr>\n{rows}</table>\n")
     };
+
     let about = "<p>When an authority asks for data about users, each step of its request is recorded in a public log \
                  before it takes effect. There is one log for each jurisdiction. Anybody can copy a log, and prove it if \
                  something in it is changed or removed later.</p>\n";
@@ -73,11 +75,13 @@ pub(crate) fn log(
         .iter()
         .map(|line| signer(line, &checkpoint.origin))
         .collect();
+
     let place = place(public);
     let address = match place {
         "" => format!("http://{host}"),
         place => place.to_owned(),
     };
+
     let address = escape_html(&format!("{address}/log/{jurisdiction}"));
     let source = match &public.policy_url {
         Some(url) => format!(
@@ -86,6 +90,7 @@ pub(crate) fn log(
         ),
         None => "Ask one of those who have signed, or the service itself.".to_owned(),
     };
+
     let body = format!(
         "<p>When an authority asks for user data that are kept in {jurisdiction}, each step of its request \
          is recorded here before it takes effect: the request, each approval or refusal, each \
@@ -174,6 +179,7 @@ mod tests {
             policy_url: None,
         };
         let html = log(jurisdiction, &note(), &public, "\"><script>");
+
         for part in [
             "user data that are kept in FR",
             "has 1234 entries",
@@ -184,9 +190,11 @@ mod tests {
         ] {
             assert!(html.contains(part), "{part}: {html}");
         }
+
         assert!(!html.contains("<script"), "{html}");
         public.url = Some("https://logs.example/".to_owned());
         public.policy_url = Some("https://example.org/policies".to_owned());
+
         let html = log(jurisdiction, &note(), &public, "other");
         assert!(html.contains("log mirror https://logs.example/log/FR copy"));
         assert!(html.contains("<a href=\"https://example.org/policies\">"));
@@ -194,6 +202,7 @@ mod tests {
         let logs = BTreeMap::from([(jurisdiction, Arc::new(note()))]);
         let shown = |public: Option<&PublicSection>| index(&logs, public);
         assert!(shown(None).contains("<a href=\"/log/FR\">FR</a></td><td>1234</td>"));
+
         let saved = shown(Some(&public));
         assert!(
             saved.contains("<a href=\"https://logs.example/log/FR\">"),

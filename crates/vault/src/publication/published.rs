@@ -48,6 +48,7 @@ impl PublishedLogs {
                 BTreeMap::new()
             }
         };
+
         Ok(Self {
             data: data.to_owned(),
             writing: Mutex::default(),
@@ -178,15 +179,18 @@ mod tests {
         let fork = |root| Fork::sign(note(&[5]), root, "vault-2", &key).expect("signs");
         let first = fork([1; 32]);
         assert!(!published.is_forked(france));
+
         published.keep_fork(france, &first).expect("kept");
         published.keep_fork(france, &fork([2; 32])).expect("kept");
         let again = PublishedLogs::open(folder.path()).expect("opens");
         assert!(again.is_forked(france), "until somebody has looked");
+
         let text = std::fs::read_to_string(published.evidence(france)).expect("read");
         assert_eq!(text, first.to_text(), "the first fork stays");
         for note in [&first.cosigned, &first.applied] {
             assert!(text.contains(&note.to_text()));
         }
+
         let first_checkpoint = first.cosigned.checkpoint();
         let other = first.applied.checkpoint();
         assert_eq!(
@@ -202,9 +206,11 @@ mod tests {
         let france: Jurisdiction = "FR".parse().expect("a code");
         let published = PublishedLogs::open(folder.path()).expect("opens");
         assert!(published.checkpoint(france).is_none());
+
         published.put(france, note(&[5])).expect("kept");
         let again = PublishedLogs::open(folder.path()).expect("opens");
         assert_eq!(again.checkpoint(france).as_deref(), Some(&note(&[5])));
+
         let path = folder.path().join(PUBLISHED);
         let changed = std::fs::read_to_string(&path)
             .expect("read")

@@ -67,18 +67,22 @@ impl Vault {
                 () = tokio::time::sleep(wait) => {}
                 () = self.stop.cancelled() => return,
             }
+
             let patience = Duration::from_secs(public.period_seconds).max(MIN_DEADLINE);
             let until = Instant::now() + patience;
             let logs = futures::stream::iter(self.home_groups());
+
             let step = if self.versions.all_vaults_support(Feature::Padding.version()) {
                 public.size_step
             } else {
                 0
             };
+
             let publish = async |(shard, group): (ShardId, GroupId)| {
                 let period = ReadPublication { shard, end, step };
                 let published = self.publish_log(group, period, until).await;
                 self.cosigning(shard).state().publishing = false;
+
                 match published {
                     Ok(size) => tracing::debug!(%shard, size, "published"),
                     Err(PublishError::Forked(fork)) => self.report_fork(shard, &fork),
@@ -87,6 +91,7 @@ impl Vault {
                     }
                 }
             };
+
             let all = logs.for_each_concurrent(MAX_CONCURRENT_LOGS, publish);
             tokio::select! {
                 () = all => {}
@@ -108,7 +113,9 @@ impl Vault {
         if step == 0 && self.host.is_leader(group) {
             self.cosigning(shard).refresh();
         }
+
         tokio::time::sleep(SETTLE).await;
+
         // Allow for an approver's clock being behind this vault's.
         let since = end.minus(STAMP_LEAD);
         let mut pause = MIN_PAUSE;
@@ -118,6 +125,7 @@ impl Vault {
                 0 => self.cosigned_checkpoint(shard, group).await,
                 _ => self.publication_note(group, period).await,
             };
+
             let recent = |note: &SignedCheckpoint| {
                 let all = || {
                     self.witnesses
@@ -132,9 +140,11 @@ impl Vault {
             if Instant::now() + pause >= until {
                 return Err(PublishError::NotCosigned);
             }
+
             tokio::time::sleep(pause).await;
             pause = (pause * 2).min(MAX_PAUSE);
         };
+
         self.publish_checkpoint(shard, note, until).await
     }
 
@@ -179,6 +189,7 @@ impl Vault {
         {
             return Err(PublishError::Shorter { now: size, before });
         }
+
         let root = loop {
             let store = self.local_view(shard).map_err(PublishError::Store)?;
             let applied = read_blocking(move || {
@@ -187,6 +198,7 @@ impl Vault {
             })
             .await
             .map_err(PublishError::Store)?;
+
             match applied {
                 // The checkpoint belongs to an earlier log, which a restore has ended.
                 Some((origin, _)) if origin != checkpoint.origin => {
@@ -199,11 +211,13 @@ impl Vault {
                 None => tokio::time::sleep(MIN_PAUSE).await,
             }
         };
+
         if root != checkpoint.root {
             let fork = Fork::sign(note, root, self.config.name.as_str(), &self.note_key)
                 .ok_or(PublishError::Sign)?;
             return Err(PublishError::Forked(Box::new(fork)));
         }
+
         let signature = sign_checkpoint(&checkpoint.origin, &self.note_key, &checkpoint)
             .map_err(|_| PublishError::Sign)?;
         note.add_signature(signature)

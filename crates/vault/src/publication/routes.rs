@@ -109,10 +109,12 @@ async fn tile(
     let (Some((jurisdiction, note)), Some(tile)) = (published, tile) else {
         return not_found();
     };
+
     // Newer leaves are in this node's store, but not published yet.
     if tile.end() > note.checkpoint().size {
         return not_found();
     }
+
     match vault.read_tile(jurisdiction, tile).await {
         Ok(Some(bytes)) => {
             let headers = [

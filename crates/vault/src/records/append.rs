@@ -32,6 +32,7 @@ impl Vault {
             let reason = format!("a call must have 1 to {ENTRY_BLOCKS} blocks");
             return Err(Refusal::Malformed(reason));
         }
+
         let listed = message.blocks.iter().map(|block| ListedBlock {
             wire: call.payload.slice_ref(block.wire),
             contents: call.payload.slice_ref(block.contents),
@@ -39,6 +40,7 @@ impl Vault {
             ranks: call.payload.slice_ref(block.ranks),
         });
         let body = CommandBody::AppendBlocks(listed.collect());
+
         match self.propose(call, message.shard, body).await? {
             Outcome::BlocksStored(results) => Ok(results
                 .into_iter()
@@ -91,6 +93,7 @@ impl Vault {
                 block: block.clone(),
             }
         };
+
         self.append(call, shard, &block, body).await
     }
 

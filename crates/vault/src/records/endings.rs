@@ -39,6 +39,7 @@ impl Vault {
                     .to_owned()
             })?;
         }
+
         let body = CommandBody::KeepEndings {
             shard,
             backend: message.backend,
@@ -101,6 +102,7 @@ impl Vault {
         if peer.role == PeerRole::Recipient {
             self.check_released(&peer.id, shard, request).await?;
         }
+
         let view = self.linearizable_request(shard, request).await?;
         let request = view
             .ok_or_else(|| Refusal::NotFound(format!("request {request}")))?
@@ -111,6 +113,7 @@ impl Vault {
             .iter()
             .map(|line| layout.of_numbers(&line.subject))
             .collect();
+
         let mut endings = Vec::new();
         for partition in partitions {
             let read = ReadPartDoubts::new(ShardId { partition, ..shard }, request.clone());
@@ -121,6 +124,7 @@ impl Vault {
                     .await?
             });
         }
+
         Ok(endings)
     }
 

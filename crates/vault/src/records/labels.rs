@@ -74,6 +74,7 @@ impl Vault {
                 .u32(list.to.0)
                 .text(&case);
         });
+
         check_case(&case)?;
         if self
             .versions
@@ -93,6 +94,7 @@ impl Vault {
                 }
             };
         }
+
         self.confirmed_query(list.shard, list).await
     }
 
@@ -149,6 +151,7 @@ impl Vault {
             Feature::CombinedLookups.version(),
             calls::LOOK_UP_CONFIRMATIONS,
         )?;
+
         let shard = message.shard;
         self.check_enrolled(peer, shard).await?;
         let key = key(&peer.id, Operation::LogLookups, |e| {
@@ -157,6 +160,7 @@ impl Vault {
                 e.bytes(&subject.0);
             }
         });
+
         let case = message.case.clone();
         self.log_accounts(peer, shard, key, case, message.subjects.len())
             .await?;
@@ -184,6 +188,7 @@ impl Vault {
             // On overflow, use a count that no budget allows.
             accounts: u32::try_from(accounts).unwrap_or(u32::MAX),
         };
+
         match self.check_leads(home) {
             Ok(_) => {
                 self.enter_lookup(lookups.look, Some(lookups.accounts))

@@ -74,6 +74,7 @@ impl Vault {
             Feature::OrderedEvents.version(),
             calls::REPORT_ENDINGS.unsigned(),
         )?;
+
         // A replica of release 1.1.0 could not read such a command.
         let has_record = endings
             .iter()
@@ -81,6 +82,7 @@ impl Vault {
         refuse_unless(!has_record, RejectionCode::Malformed, || {
             "an earlier record must be sent with keep-endings".to_owned()
         })?;
+
         let body = CommandBody::ReportEndings {
             shard,
             backend,
@@ -113,12 +115,14 @@ impl Vault {
             Feature::NumberStates.version(),
             calls::END_NUMBERS.unsigned(),
         )?;
+
         let reported = endings.clone();
         let body = CommandBody::EndNumbers { shard, endings };
         let mut outcomes = match self.propose_repeatable(call, shard, body, proof).await? {
             Outcome::NumbersEnded(outcomes) => outcomes,
             outcome => return Err(unexpected_outcome(&outcome)),
         };
+
         // The backend must not be told that a number has ended if the account still has one from the
         // same minute. Only the backend knows the seconds, and can send the ending again.
         let without_effect = self
@@ -126,11 +130,13 @@ impl Vault {
                 query::endings_without_effect(store, &reported)
             })
             .await?;
+
         for (outcome, leaves_number) in outcomes.iter_mut().zip(without_effect) {
             if leaves_number && matches!(outcome, EndingOutcome::Ended | EndingOutcome::Repeated) {
                 *outcome = EndingOutcome::NoNumber;
             }
         }
+
         Ok(outcomes)
     }
 

@@ -57,6 +57,7 @@ impl Vault {
             let read = move |store: &StoreView| {
                 Ok((query::session(store, sid, now)?, has_quorum(store, sid)?))
             };
+
             let connected = |role| {
                 self.services
                     .count_approvers(message.shard.jurisdiction, role)
@@ -71,12 +72,14 @@ impl Vault {
                 }
                 (Some(session), _) => session.state,
             };
+
             // A pending session can also change state through time alone, so check again within a
             // second.
             let step = until.min(Instant::now() + Duration::from_secs(1));
             if state != SessionState::Pending || Instant::now() >= until {
                 return Ok(state);
             }
+
             let _ = tokio::time::timeout_at(step, applied.changed()).await;
         }
     }

@@ -32,16 +32,20 @@ pub(crate) async fn serve(
             format!("a message can have at most {SHARED_CALLS} calls and {SHARED_BYTES} bytes");
         return Err(Refusal::Malformed(reason));
     }
+
     let mut answers = FuturesUnordered::new();
     for (index, payload) in (0_u16..).zip(payloads) {
         let peer = peer.clone();
         let payload = header.slice_ref(payload);
+
         // A vault ignores this deadline. Each proposal has its own.
         let answer = handler.call_procedure(peer, Procedure::AppendBlocks, payload, Instant::now());
         answers.push(answer.map(move |answer| (index, answer)));
     }
+
     while let Some((index, answer)) = answers.next().await {
         let reply: SharedReply = (index, answer.map_err(|refusal| refusal.message));
+
         // The edge treats a call without a reply as one whose outcome is unknown.
         let Ok(reply) = encode_message(&reply) else {
             continue;
@@ -50,5 +54,6 @@ pub(crate) async fn serve(
             break;
         }
     }
+
     Ok(())
 }

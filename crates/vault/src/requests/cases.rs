@@ -82,6 +82,7 @@ impl Vault {
         let turn = message.turn;
         self.check_seat(call.peer, shard, assessment.role, assessment.slot)
             .await?;
+
         let refuses = matches!(assessment.disposition, AssessedDisposition::Refuse { .. });
         let came_without_order = refuses
             && self
@@ -89,6 +90,7 @@ impl Vault {
                 .await?
                 .case
                 .is_none();
+
         let body = if came_without_order {
             CommandBody::RefuseRequest { assessment }
         } else {
@@ -109,6 +111,7 @@ impl Vault {
         let statement = Box::new(statement);
         let peer = &self.statement_author(call.peer, shard, &statement).await?;
         self.check_clearance(shard, &statement).await?;
+
         let is_handed_on = *peer != *call.peer;
         let body = if statement.is_by_passkey() {
             CommandBody::StateByPasskey {
@@ -122,6 +125,7 @@ impl Vault {
                     .all_vaults_support(Feature::Vouching.version()),
             )
         };
+
         self.change_case(&CallContext { peer, ..*call }, shard, request, body)
             .await
     }
@@ -182,6 +186,7 @@ impl Vault {
         let peer = &self
             .author_for_slot(call.peer, shard, seat, &look.reviewer)
             .await?;
+
         let takes_back = look.takes_back();
         let body = CommandBody::LookAgain(Box::new(look));
         let outcome = self
@@ -195,6 +200,7 @@ impl Vault {
             // second look is sent again.
             self.spool.remove_before(&statement.request, leaf_index);
         }
+
         self.request_after_command(shard, statement.request).await
     }
 

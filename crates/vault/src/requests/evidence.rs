@@ -74,6 +74,7 @@ impl Vault {
                 .collect();
             query::indexed(&store, request, &subjects, read.size)
         };
+
         let shown = read_blocking(shown).await?;
         let missing = || Refusal::Rejected {
             code: RejectionCode::IndexNotShown,

@@ -29,6 +29,7 @@ impl Vault {
                 "a search may have {SEARCH_WORDS} words, {TEXT_BYTES} bytes and {MAX_NAMES} authorities"
             )));
         }
+
         let asked = CaseQuery {
             words: ask.words,
             states: ask.states,
@@ -36,6 +37,7 @@ impl Vault {
             newer: ask.newer,
             limit: ask.limit.min(CASES_PAGE) as usize,
         };
+
         let now = clock::now();
         let page = self
             .query(ask.shard, move |store| {
@@ -44,6 +46,7 @@ impl Vault {
             .await?;
         self.confirm_empty_requests(ask.shard, &page.requests)
             .await?;
+
         let mut found = FoundCases::default();
         found.requests = page.requests;
         found.totals = page.totals;

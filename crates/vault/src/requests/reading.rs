@@ -110,6 +110,7 @@ impl Vault {
                 };
                 read_inline(|| query::request(&store, message.request, clock::now()))?
             };
+
             // A recipient sees its own requests, and does not learn whether others exist.
             let own = |view: &RequestView| {
                 peer.role != PeerRole::Recipient || view.request.recipient.name == peer.id
@@ -153,6 +154,7 @@ impl Vault {
         let (requests, more) = self
             .query(list.shard, move |store| {
                 let mut after = list.after;
+
                 // A caller continues after the last request that it got, so a recipient's page is
                 // empty only at the end.
                 loop {
@@ -169,6 +171,7 @@ impl Vault {
             })
             .await?;
         self.confirm_empty_requests(list.shard, &requests).await?;
+
         Ok(RequestList {
             requests: requests.iter().map(request_summary).collect(),
             more,
@@ -212,6 +215,7 @@ impl Vault {
                 "a name must have 1 to {TEXT_BYTES} bytes"
             )));
         }
+
         let now = clock::now();
         let recipient = (peer.role == PeerRole::Recipient).then(|| peer.id.clone());
         let (requests, more) = self
@@ -220,6 +224,7 @@ impl Vault {
             })
             .await?;
         self.confirm_empty_requests(find.shard, &requests).await?;
+
         let requests = requests.iter().map(request_summary).collect();
         Ok(RequestList { requests, more })
     }
@@ -236,6 +241,7 @@ fn request_summary(found: &RequestView) -> RequestSummary {
             .map(|statement| statement.slot)
             .collect()
     };
+
     RequestSummary {
         id: found.id,
         jurisdiction: found.request.jurisdiction,

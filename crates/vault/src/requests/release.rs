@@ -56,7 +56,9 @@ impl Vault {
                 // could replay them after a decision was taken back.
                 self.check_seat(call.peer, message.shard, intent.role, intent.slot)
                     .await?;
+
                 let body = CommandBody::RecordRelease { intent };
+
                 // Use a random idempotency key, because the same intent needs a new leaf after a
                 // decision was taken back. The shard detects real duplicates.
                 return match self.propose_as(&call.peer.id, message.shard, body).await? {
@@ -83,6 +85,7 @@ impl Vault {
                 reason,
             } => unsigned_refusal(request, role, slot, reason),
         };
+
         self.propose(call, message.shard, body).await?;
         Ok(MemberAnswered { leaf_index: None })
     }
@@ -98,6 +101,7 @@ impl Vault {
         self.check_leads(message.shard)?;
         self.check_seat(peer, message.shard, place.role, place.slot)
             .await?;
+
         // No quorum read is needed here, because one is made before any partial is handed out.
         let read = self.leader_view(message.shard).await?;
         let (found, frozen) = read_inline(|| {
@@ -108,16 +112,19 @@ impl Vault {
         })?;
         let (view, quorum) =
             found.ok_or(Refusal::NotFound(format!("request {}", place.request)))?;
+
         let logged = (place.role, place.slot, place.leaf_index);
         let is_logged =
             view.releases.contains(&logged) && peer.role.committee() == Some(place.role);
         refuse_unless(is_logged, RejectionCode::ReleaseNotLogged, || {
             "partial: its release is not in the log".to_owned()
         })?;
+
         let is_releasing = !frozen && !view.state.is_end();
         refuse_unless(is_releasing, RejectionCode::NotReleasing, || {
             "partial: the request was recalled, or the jurisdiction is frozen".to_owned()
         })?;
+
         let allowance = Allowance::of(view.selection.count as usize, quorum.periods);
         self.spool
             .put(message.partial, allowance, clock::now())
@@ -125,6 +132,7 @@ impl Vault {
                 SpoolError::Full => Refusal::Overloaded,
                 oversize => Refusal::Malformed(oversize.to_string()),
             })?;
+
         Ok(Accepted)
     }
 
@@ -160,11 +168,13 @@ impl Vault {
             let releasing = if is_alive { view.releases } else { Vec::new() };
             (view.selection.count, releasing)
         };
+
         self.check_leads(read.shard)?;
         let store = self.leader_view(read.shard).await?;
         let wanted = read_inline(|| query::release_quorum(&store, read.request))?
             .map_or([0; 2], |quorum| partials_needed(quorum, records));
         let until = wait_deadline(read.wait_ms);
+
         let mut changes = self.spool.changes();
         loop {
             changes.borrow_and_update();
@@ -172,7 +182,9 @@ impl Vault {
                 .wait_for_quorum(&read.request, read.known, wanted)
                 .await;
             self.spool.expire(clock::now());
+
             let (partials, held) = self.spool.read(&read.request, read.known, PARTIALS_BYTES);
+
             // Check after the wait, because this process may have been suspended meanwhile. No
             // partials are handed out for a recalled request or during a freeze.
             let released =
@@ -180,11 +192,13 @@ impl Vault {
             if released && !partials.is_empty() {
                 return Ok(Partials { partials, held });
             }
+
             let step = if released {
                 until
             } else {
                 until.min(Instant::now() + Duration::from_millis(200))
             };
+
             // Wait for a new partial, or until it is time to check again.
             let _ = tokio::time::timeout_at(step, changes.changed()).await;
             if Instant::now() >= until {
@@ -196,6 +210,7 @@ impl Vault {
                     // them, which makes them repeat all checks.
                     self.cosigning(read.shard).ask_again(read.request);
                 }
+
                 let held = if released { held } else { read.known };
                 let partials = Vec::new();
                 return Ok(Partials { partials, held });
@@ -298,6 +313,7 @@ impl Vault {
         let has_details = |record: &RecordOfToken| {
             SealedDetails::behind(record.label.category, &record.ciphertext).is_some()
         };
+
         if is_partitioned || found.records.iter().any(has_details) {
             return Err(Refusal::Rejected {
                 code: RejectionCode::UpgradeFirst,
@@ -306,6 +322,7 @@ impl Vault {
                     .to_owned(),
             });
         }
+
         Ok(found)
     }
 
@@ -340,6 +357,7 @@ impl Vault {
             .confirmed_query(shard, SearchGaps(request))
             .await?
             .ok_or_else(missing)?;
+
         let search = self
             .linearizable_request(shard, request)
             .await?
@@ -353,6 +371,7 @@ impl Vault {
                     .await?,
             );
         }
+
         Ok(query::merge_gaps(gaps))
     }
 

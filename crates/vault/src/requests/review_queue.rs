@@ -32,6 +32,7 @@ impl Vault {
             limit: ask.limit.min(QUEUE_PAGE) as usize,
             seat: ask.seat.map(|seat| (seat.role, seat.slot)),
         };
+
         let custody = ask.shard.jurisdiction;
         self.query(ask.shard, move |store| {
             let page = queue::review_queue(store, query, now)?;
@@ -56,6 +57,7 @@ impl Vault {
             limit: ask.limit.min(QUEUE_PAGE) as usize,
             entered: ask.entered.into_iter().collect(),
         };
+
         let custody = ask.shard.jurisdiction;
         self.query(ask.shard, move |store| {
             let page = office_queue(store, &query, now)?;
@@ -97,12 +99,14 @@ fn pending_steps(
     if found.priority.is_none() {
         return Ok(next_step::unsigned_steps(&found.awaited));
     }
+
     let is_incomplete = |item: &Awaited| matches!(item, Awaited::Correction(_));
     if found.awaited.iter().any(is_incomplete)
         && let Some(view) = query::request(store, found.id, now)?
     {
         return Ok(next_step::progress(&view).steps);
     }
+
     Ok(found
         .awaited
         .iter()
@@ -128,6 +132,7 @@ fn queue_entry(
             _ => None,
         })
         .collect();
+
     QueueEntry {
         id: found.id,
         jurisdiction: custody,

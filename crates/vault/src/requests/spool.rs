@@ -112,11 +112,13 @@ impl Spool {
         if length > PARTIAL_BYTES.min(allowance.longest) {
             return Err(SpoolError::Oversize(length));
         }
+
         let mut held = self.lock_contents();
         expire(&mut held, now);
         if held.bytes + length > SPOOL_BYTES {
             return Err(SpoolError::Full);
         }
+
         let delivery = held.deliveries.entry(partial.place.request).or_default();
         if delivery
             .partials
@@ -125,6 +127,7 @@ impl Spool {
         {
             return Ok(());
         }
+
         let member = (partial.place.role, partial.place.slot);
         let lengths: Vec<usize> = delivery
             .partials
@@ -136,6 +139,7 @@ impl Spool {
         if lengths.len() >= allowance.partials || bytes > allowance.bytes {
             return Err(SpoolError::TooMany);
         }
+
         delivery.partials.push(partial);
         delivery.last_put = now;
         held.bytes += length;
@@ -156,6 +160,7 @@ impl Spool {
         let Some(delivery) = held.deliveries.get(request) else {
             return (Vec::new(), 0);
         };
+
         let mut taken = 0;
         let page = delivery
             .partials
@@ -198,6 +203,7 @@ impl Spool {
         let Some(delivery) = held.deliveries.get(request) else {
             return false;
         };
+
         let places = || delivery.partials.iter().map(|partial| &partial.place);
         let of_role = |role: Role| {
             // Ignore the leaf index, because an approver that releases again after a crash has a
@@ -208,6 +214,7 @@ impl Spool {
                 .collect::<BTreeSet<_>>()
                 .len()
         };
+
         places().len() > known as usize
             && Role::ALL
                 .into_iter()
@@ -450,11 +457,13 @@ mod tests {
                 }
             );
         }
+
         assert_eq!(
             spool.put(partial(1, 2, 10), two, Timestamp(1)),
             Ok(()),
             "others are unaffected"
         );
+
         let of_few = Allowance::of(10, 90);
         let long = partial(2, 1, of_few.longest);
         let taken = (0..90).map_while(|chunk| {

@@ -139,9 +139,11 @@ impl Vault {
         {
             return Err(shard_rejection(&PartitionRejection::Search.into()));
         }
+
         if count > 1 {
             return self.submit_parts(call, message, enclosures, layout).await;
         }
+
         let shard = message.shard;
         let id = message.request.id();
         self.enter_order(&call.peer.id, message, enclosures, None)
@@ -164,6 +166,7 @@ impl Vault {
             documents: message.documents,
             parts,
         };
+
         let Enclosures { files, extensions } = enclosures;
         let is_of_search = order.request.purpose == Purpose::Search
             || files.iter().any(|file| file.number == FOUND_FILE);
@@ -178,6 +181,7 @@ impl Vault {
         } else {
             CommandBody::Enter(Entry::Order(Box::new(order)))
         };
+
         self.propose_as(by, message.shard, body).await
     }
 }

@@ -25,12 +25,14 @@ impl Vault {
         let Some(mut applied) = self.host.watch_applied(group) else {
             return std::future::pending().await;
         };
+
         loop {
             tokio::time::sleep(TIMER_PERIOD).await;
             applied.borrow_and_update();
             let Ok(store) = self.host.read_local(group) else {
                 continue;
             };
+
             let Some(is_due) = read_blocking(move || query::is_timer_due(&store, clock::now()))
                 .await
                 .ok()
@@ -44,6 +46,7 @@ impl Vault {
                 }
                 continue;
             };
+
             if is_due && let Err(refusal) = self.propose_own(shard, CommandBody::PassTime).await {
                 tracing::debug!(%shard, %refusal, "a request's timer is due, but the log does not say so yet");
             }

@@ -31,6 +31,7 @@ impl Vault {
         let Some(mut applied) = self.host.watch_applied(group) else {
             return;
         };
+
         let mut forgotten: (u64, u64, u64) = (0, 0, 0);
         let mut last: Option<Instant> = None;
         let mut settled = false;
@@ -39,10 +40,12 @@ impl Vault {
                 () = tokio::time::sleep(CHECK_PERIOD) => {}
                 () = self.stop.cancelled() => return,
             }
+
             // Only a command can delete records, so skip the check if none was applied.
             if settled && !applied.has_changed().unwrap_or(true) {
                 continue;
             }
+
             applied.borrow_and_update();
             settled = false;
             let store = match self.host.read_local(group) {
@@ -51,6 +54,7 @@ impl Vault {
                 Err(ReadError::Differs(_)) => continue,
                 Err(_) => return,
             };
+
             let now = clock::now();
             let looked = read_blocking(move || {
                 let forgotten = query::forgotten(&store)?;
@@ -60,12 +64,14 @@ impl Vault {
             let Ok((view, old)) = looked else {
                 continue;
             };
+
             let rested = last.is_none_or(|last| last.elapsed() >= COMPACTION_PERIOD);
             let gone = (view.deleted, view.shredded, old);
             settled = gone == forgotten;
             if gone == forgotten || !rested {
                 continue;
             }
+
             last = Some(Instant::now());
             let free = disk_space(&self.config.data).map_or(0, |disk| disk.free);
             match self.host.forget_applied(group, free).await {

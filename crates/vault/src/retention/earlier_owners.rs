@@ -108,6 +108,7 @@ impl EarlierOwners<'_> {
                 .or_default()
                 .insert(line.subject);
         }
+
         let mut deletions = Vec::new();
         for (partition, subjects) in partitions {
             let shard = ShardId { partition, ..home };
@@ -124,6 +125,7 @@ impl EarlierOwners<'_> {
                     .await?
             });
         }
+
         deletions.retain(|(_, minute)| *minute <= view.logged_at.minute());
         Ok(deletions)
     }

@@ -118,6 +118,7 @@ impl Vault {
             }
             WhichHolds::After(after) => after,
         };
+
         let now = clock::now();
         let (rows, more) = self
             .query(read.shard, move |store| query::holds(store, after, PAGE))

@@ -55,12 +55,14 @@ impl Vault {
             *state = None;
             return Ok(false);
         }
+
         let store = self.host.read_local(group);
         let now = clock::now();
         let store = store.map_err(read_refusal)?;
         let indexes = self
             .versions
             .all_vaults_support(CommandBody::IndexPeriods.version());
+
         let due = read_blocking(move || DueWork::of(&store, shard, now)).await?;
         let state = state.get_or_insert_with(|| LeaderState {
             allowed_before: due.may_delete_until,
@@ -71,6 +73,7 @@ impl Vault {
         if due.count {
             self.open_report_period(shard).await;
         }
+
         for body in due.activations {
             if self.versions.all_vaults_support(body.version())
                 && let Err(refusal) = self.propose_own(shard, body).await
@@ -78,9 +81,11 @@ impl Vault {
                 tracing::debug!(%shard, %refusal, "a new command version is not in use yet");
             }
         }
+
         if due.settle {
             self.propose_own(shard, CommandBody::Settle).await?;
         }
+
         // A partition that does not answer simply keeps its records, and must not block the
         // maintenance here.
         if shard.partition == 0
@@ -89,12 +94,14 @@ impl Vault {
         {
             tracing::warn!(%shard, %refusal, "cannot tell the partitions which records to keep");
         }
+
         if due.has_emptied_periods && state.asks_after <= Instant::now() {
             if let Err(refusal) = self.close_emptied_periods(shard).await {
                 tracing::debug!(%shard, %refusal, "a lasting period is not closed yet");
             }
             state.asks_after = Instant::now() + ERASURE_RETRY;
         }
+
         let has_new_keep_list = due.may_delete_until != state.allowed_before;
         let may_delete = (due.sweep || due.purge || due.retracted)
             && self.knows_all_holds(shard, has_new_keep_list).await;
@@ -106,14 +113,17 @@ impl Vault {
             (due.retracted && may_delete)
                 .then_some(CommandBody::Retraction(RetractionStep::Delete)),
         ];
+
         let mut more = false;
         for step in steps.into_iter().flatten() {
             more |= self.propose_step(shard, step).await?;
         }
+
         if due.cover {
             self.propose_own(shard, CommandBody::CountBlocks).await?;
             more = true;
         }
+
         if due.sweep && may_delete {
             more |= self
                 .sweep(shard, has_new_keep_list, &mut state.pace)
@@ -121,17 +131,20 @@ impl Vault {
         } else {
             state.pace = Pace::default();
         }
+
         // Both delete due records and end key periods in each round of maintenance, so that neither
         // starves the other.
         let Some(step) = due.erase.filter(|step| state.may_end_periods(step)) else {
             return Ok(more);
         };
+
         let ended = self.propose_next_erasure(shard, step).await;
         if !matches!(ended, Ok(true)) {
             // Another partition may not be answering. Waiting for it in every round of maintenance
             // would almost stop the deletion of due records.
             state.ends_after = Instant::now() + ERASURE_RETRY;
         }
+
         match ended {
             Err(refusal) if !more => Err(refusal),
             ended => Ok(more || ended.unwrap_or(false)),
@@ -151,6 +164,7 @@ impl Vault {
             let steps =
                 (0..pace.steps()).map(|_| self.propose_own(shard, CommandBody::SweepAndLog));
             let mut deleted = 0;
+
             let mut has_more = true;
             for outcome in join_all(steps).await {
                 match outcome? {
@@ -164,12 +178,15 @@ impl Vault {
                     outcome => return Err(unexpected_outcome(&outcome)),
                 }
             }
+
             if !has_more {
                 return Ok(false);
             }
+
             let store = self.local_view(shard)?;
             let records = read_inline(|| query::shard_info(&store))?.map_or(0, |info| info.records);
             drop(store);
+
             let rest = pace.note(records, deleted, begun.elapsed());
             if !rest.is_zero() {
                 tokio::time::sleep(rest).await;
@@ -215,13 +232,16 @@ impl Vault {
         else {
             return;
         };
+
         let Ok(store) = self.host.read_local(group) else {
             return;
         };
+
         let counted = read_inline(|| query::report_period(&store));
         if !counted.is_ok_and(|counted| counted < Some(Quarter::of(clock::now()))) {
             return;
         }
+
         // Adopt the newest version first, because a whole quarter is counted by the rules of the
         // version in use at its start.
         let newest = CommandBody::Adopt(CommandVersion::NEWEST);
@@ -232,6 +252,7 @@ impl Vault {
         {
             tracing::debug!(%shard, %refusal, "a new command version is not in use yet");
         }
+
         if let Err(refusal) = self.propose_own(shard, CommandBody::OpenReportPeriod).await {
             tracing::debug!(%shard, %refusal, "the report's new quarter is not open yet");
         }
@@ -297,7 +318,9 @@ impl DueWork {
         if query::shard_info(store)?.is_none_or(|info| info.frozen.is_some()) {
             return Ok(known);
         }
+
         let is_home = shard.partition == 0;
+
         // Once the jurisdiction has a key certificate, quarters without any request are reported
         // too, as zeros.
         let behind = query::report_period(store)? < Some(Quarter::of(now));

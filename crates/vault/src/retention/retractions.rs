@@ -26,6 +26,7 @@ impl Vault {
             .serve(Feature::Retractions.version(), calls::ENTER_RETRACTION)?;
         self.check_enrolled(call.peer, shard).await?;
         self.open_report_period(shard).await;
+
         let own = retraction.clone();
         let mut count = self
             .query(shard, move |store| query::count_retracted(store, &own))
@@ -34,10 +35,12 @@ impl Vault {
             let message = (ShardId { partition, ..shard }, retraction.clone());
             async move { self.call_group(message.0, COUNT_RETRACTED, &message).await }
         });
+
         for part in try_join_all(others).await? {
             count.records = count.records.saturating_add(part.records);
             count.has_more |= part.has_more;
         }
+
         let id = retraction.id();
         let step = RetractionStep::Enter(Box::new(retraction), count);
         self.propose(call, shard, CommandBody::Retraction(step))
@@ -54,10 +57,12 @@ impl Vault {
         self.versions
             .serve(Feature::Retractions.version(), calls::DECIDE_RETRACTION)?;
         self.check_enrolled(call.peer, shard).await?;
+
         let id = Digest(decision.statement.hold.0);
         let step = RetractionStep::Decide(Box::new(decision));
         self.propose(call, shard, CommandBody::Retraction(step))
             .await?;
+
         let state = self.read_retraction(shard, id).await?;
         for partition in 1..self.partitions(shard).await? {
             let to = ShardId { partition, ..shard };
@@ -66,6 +71,7 @@ impl Vault {
                 return Err(Refusal::Unknown);
             }
         }
+
         Ok(state)
     }
 
@@ -119,6 +125,7 @@ impl Vault {
                     sent => sent?,
                 }
             }
+
             let Some(last) = page.last() else {
                 return Ok(());
             };

@@ -33,6 +33,7 @@ impl Vault {
                 self.confirm_notified(shard).await?;
             }
         }
+
         let body = CommandBody::EraseSubject { shard, subject }.with_proof(proof);
         match self.propose(call, shard, body).await? {
             Outcome::SubjectErased {

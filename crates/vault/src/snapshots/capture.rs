@@ -44,6 +44,7 @@ impl Vault {
         let Ok(_permit) = self.snapshots.permits.try_acquire() else {
             return Err(Refusal::Overloaded);
         };
+
         self.log_download(peer, &asked).await?;
         let (saved, header) = self.write_snapshot(asked).await?;
         let mut pieces =
@@ -55,6 +56,7 @@ impl Vault {
                 Ok((next.map_err(|error| StoreError(error.to_string()))?, pieces))
             })
             .await?;
+
             let Some(next) = next else { break };
             let sent = tokio::time::timeout(STALL_DEADLINE, sender.send(next)).await;
             if !matches!(sent, Ok(Ok(()))) {
@@ -62,6 +64,7 @@ impl Vault {
                 return Ok(());
             }
         }
+
         let _ = sender.finish().await;
         self.snapshots.streamed.inc();
         Ok(())
@@ -84,6 +87,7 @@ impl Vault {
         asked: &SaveSnapshot,
     ) -> Result<(Arc<StoreView>, SnapshotHeader), Refusal> {
         let group = self.group(asked.shard)?;
+
         // The time is read first, so that the view has every write that was acknowledged by then.
         let (taken_at, view) = if asked.linearizable {
             let time = self.host.confirmed_time(group).await;
@@ -94,6 +98,7 @@ impl Vault {
         } else {
             (clock::now(), self.host.inspect(group))
         };
+
         let view = Arc::new(view.map_err(read_refusal)?);
         let checkpoint = asked
             .checkpoint
@@ -104,6 +109,7 @@ impl Vault {
         let size = checkpoint
             .as_ref()
             .map_or(0, |signed| signed.checkpoint().size);
+
         let reading = view.clone();
         let shard = asked.shard;
         let (facts, position) = read_blocking(move || {
@@ -115,6 +121,7 @@ impl Vault {
         if let Some(signed) = &checkpoint {
             check_covers(&facts, signed)?;
         }
+
         let header = self.header(group, asked, facts, &position, taken_at)?;
         Ok((view, header))
     }
@@ -145,6 +152,7 @@ impl Vault {
         let group = header.group;
         let data = self.config.data.clone();
         let free = move || space::free_bytes(&data).unwrap_or(u64::MAX);
+
         let status = self.host.status_of(group);
         if !status.is_some_and(|status| space::is_ample(status.store_bytes, free())) {
             let view = view.clone();
@@ -158,6 +166,7 @@ impl Vault {
                 return Ok((open, header, Some(no_room)));
             }
         }
+
         let number = self.snapshots.number.fetch_add(1, Ordering::Relaxed);
         let _copy = Temporary::copy_of_group(&self.config.data, group, number);
         let view = Arc::into_inner(view).ok_or(Refusal::Store)?;
@@ -185,6 +194,7 @@ impl Vault {
         let listed = jurisdiction
             .and_then(|of| cluster.jurisdiction(of))
             .map_or(Vec::new(), |rules| rules.allowed_regions.clone());
+
         Ok(SnapshotHeader {
             program: env!("CARGO_PKG_VERSION").to_owned(),
             cluster: facts.cluster.ok_or(Refusal::Unavailable)?,
@@ -231,9 +241,11 @@ pub(crate) fn read_facts(
             ..ViewFacts::default()
         });
     }
+
     let Some(info) = query::shard_info(view)? else {
         return Ok(ViewFacts::default());
     };
+
     Ok(ViewFacts {
         cluster: Some(info.cluster),
         records: info.records,
@@ -260,6 +272,7 @@ fn check_covers(facts: &ViewFacts, signed: &SignedCheckpoint) -> Result<(), Refu
             "checkpoint: {size} leaves were cosigned, but this node has only {leaves}: ask another node, or wait"
         )
     })?;
+
     let is_same = facts.root_at_checkpoint == Some(Digest(cosigned.root));
     refuse_unless(is_same, RejectionCode::Fork, || {
         "checkpoint: this node has another log at that size".to_owned()

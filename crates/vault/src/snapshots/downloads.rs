@@ -51,17 +51,20 @@ impl Vault {
         let has_leaves = self
             .versions
             .all_vaults_support(Feature::LoggedLookups.version());
+
         let mut in_audit_log = false;
         if let Some(shard) = asked.shard.filter(|_| has_leaves) {
             if asked.linearizable {
                 self.linearizable_view(shard).await?;
             }
+
             match self.enter_download(&peer.id, shard, group).await {
                 Ok(()) => in_audit_log = true,
                 Err(refusal) if may_skip_leaf(asked, &refusal) => {}
                 Err(refusal) => return Err(refusal),
             }
         }
+
         let group = self.group_name(group);
         tracing::info!(by = %peer, group, in_audit_log, "an operator is downloading a snapshot");
         Ok(())
@@ -77,11 +80,13 @@ impl Vault {
         if self.snapshots.downloads.is_logged(&download) {
             return Ok(());
         }
+
         let own_leaves = || {
             let store = self.host.inspect(group).ok()?;
             read_inline(|| query::log_size(&store)).ok()
         };
         let before = own_leaves();
+
         let lookup = LogLookup {
             shard: ShardId::home(shard.jurisdiction),
             by: by.clone(),
@@ -95,11 +100,13 @@ impl Vault {
                     .await?
             }
         };
+
         let now = Instant::now();
         lock(&self.snapshots.downloads.0).insert(download, now);
         while shard.partition == 0 && own_leaves() == before && now.elapsed() < CATCH_UP {
             sleep(POLL).await;
         }
+
         Ok(())
     }
 }
@@ -132,6 +139,7 @@ mod tests {
         };
         assert!(skips(false, Refusal::Unavailable));
         assert!(!skips(true, Refusal::Unavailable));
+
         // An operator can cause these two.
         assert!(!skips(false, Refusal::Overloaded));
         let over_budget = bailiwick_shard::Rejection::Lookups {

@@ -174,11 +174,13 @@ impl FolderRules<'_> {
         let files = snapshot_files(folder)?;
         let mut last: BTreeMap<&str, &PathBuf> = finished(&files).collect();
         last.extend(newest_files(&files));
+
         let mut expired = Vec::new();
         for path in &files {
             let Some(subject) = group_name_in(path) else {
                 continue;
             };
+
             let shard = parse_shard(subject);
             let may_stay = self.may_hold(shard);
             let is_last = last.get(subject) == Some(&path);
@@ -186,6 +188,7 @@ impl FolderRules<'_> {
             if may_stay && (is_recent || (is_last && self.has_place(shard))) {
                 continue;
             }
+
             if let Ok(header) = read_header(path)
                 && header.cluster == self.view.cluster
                 && header.shard() == shard
@@ -200,6 +203,7 @@ impl FolderRules<'_> {
                 });
             }
         }
+
         Ok(expired)
     }
 }
@@ -218,6 +222,7 @@ pub(crate) fn check(folder: &Path, view: &ClusterView, region: &Region, report: 
             return;
         }
     };
+
     for path in files {
         let header = match read_header(&path) {
             Ok(header) => header,
@@ -226,14 +231,17 @@ pub(crate) fn check(folder: &Path, view: &ClusterView, region: &Region, report: 
                 continue;
             }
         };
+
         let Some(jurisdiction) = header.jurisdiction else {
             continue;
         };
+
         let may_stay = if header.cluster == view.cluster {
             view.may_hold(jurisdiction, region)
         } else {
             header.allowed_regions.contains(region)
         };
+
         if !may_stay {
             let reason = format!("a snapshot of {jurisdiction}, which is not allowed in {region}");
             report.violations.push(violation(&path, reason));
@@ -247,6 +255,7 @@ impl Vault {
         let Some(view) = self.local_directory() else {
             return;
         };
+
         let folder = section.folder.clone();
         let node = self.config.node;
         let region = self.config.region.clone();
@@ -256,6 +265,7 @@ impl Vault {
                 node,
                 region: &region,
             };
+
             // The search for expired files reports an unreadable folder.
             for path in rules.abandoned(&folder).unwrap_or_default() {
                 tracing::info!(path = %path.display(), "deleting an unfinished snapshot");
@@ -276,6 +286,7 @@ impl Vault {
         let Some(own) = self.local_directory() else {
             return;
         };
+
         let expired = self.expired_snapshots(section, own).await;
         let known = served.deletable_files(expired, lifetime(section).min(PAUSE));
         if known.is_empty() {
@@ -284,6 +295,7 @@ impl Vault {
         let Some(view) = self.current_directory().await else {
             return;
         };
+
         let mut expired = self.expired_snapshots(section, view.clone()).await;
         expired.retain(|file| known.iter().any(|known| known.path == file.path));
         let mut staying = BTreeSet::new();
@@ -299,12 +311,14 @@ impl Vault {
             if is_last && !self.is_in_use(&view, &header).await {
                 continue;
             }
+
             // Keep the snapshot if the directory no longer lists its group but this vault still has
             // a replica. That replica has not agreed to the group's deletion.
             let is_unlisted = view.groups.iter().all(|group| group.id != header.group);
             if header.jurisdiction.is_some() && is_unlisted && !self.host.is_blank(header.group) {
                 continue;
             }
+
             if let Some(shard) = header.shard()
                 && !(may_stay || is_overdue)
                 && (staying.contains(&shard)
@@ -313,6 +327,7 @@ impl Vault {
                 staying.insert(shard);
                 continue;
             }
+
             match tokio::fs::remove_file(&path).await {
                 Ok(()) => tracing::info!(path = %path.display(), "deleted an expired snapshot"),
                 Err(error) => {
@@ -349,6 +364,7 @@ impl Vault {
             rules.expired(&folder, age)
         })
         .await;
+
         match looked {
             Ok(Ok(expired)) => expired,
             Ok(Err(error)) => {
@@ -393,6 +409,7 @@ mod tests {
             members: vec![NodeId(*node)],
             begun: true,
         };
+
         let rules = |(text, allowed, _): &(&str, &str, u64)| JurisdictionEntry {
             jurisdiction: jurisdiction(text),
             allowed_regions: vec![region(allowed)],
@@ -403,6 +420,7 @@ mod tests {
             state: JurisdictionState::Serving,
             version: 1,
         };
+
         ClusterView {
             cluster: OURS,
             trust_domain: "bailiwick.example".parse().expect("a name"),
@@ -440,12 +458,15 @@ mod tests {
             root: Digest([0; 32]),
             checkpoint: None,
         };
+
         let text = serde_json::to_vec(&header).expect("encodes");
         let (encoder, mut bytes) = BackupEncoder::begin(&text, 0).expect("begins");
         bytes.extend_from_slice(&encoder.finish());
+
         let name = header.file_name();
         let path = folder.join(&name);
         std::fs::write(&path, bytes).expect("written");
+
         let file = std::fs::File::options().write(true).open(path);
         let then = SystemTime::now() - DAY * age;
         file.and_then(|file| file.set_modified(then)).expect("aged");
@@ -464,19 +485,23 @@ mod tests {
                 .open(&part)
                 .expect("opened");
             let before = file.metadata().expect("read");
+
             // Without a given length, the file ends before its digest.
             let length = length.unwrap_or(before.len() - 32);
             file.set_len(length).expect("cut");
+
             let date = before.modified().expect("a date");
             file.set_modified(date).expect("dated");
             part
         };
+
         let fresh = cut(write(at, OURS, Some("DE"), 1, 0), None);
         let old = cut(write(at, OURS, Some("DE"), 2, 1), None);
         let old_and_empty = cut(write(at, OURS, None, 3, 1), Some(0));
         cut(write(at, OURS, Some("DE"), 4, 0), Some(0));
         cut(write(at, ClusterId([2; 16]), Some("DE"), 5, 1), None);
         write(at, OURS, Some("DE"), 6, 1);
+
         let view = view();
         let region = region("eu");
         let abandoned = |node| {
@@ -498,11 +523,13 @@ mod tests {
         let folder = tempfile::tempdir().expect("a folder");
         let at = folder.path();
         write(at, OURS, Some("DE"), 1, 9);
+
         let ahead = at.join(write(at, OURS, Some("DE"), 2, 0));
         let file = std::fs::File::options().write(true).open(ahead);
         let then = SystemTime::now() + DAY * 90;
         file.and_then(|file| file.set_modified(then))
             .expect("dated");
+
         let view = view();
         let region = region("eu");
         let rules = FolderRules {
@@ -520,9 +547,11 @@ mod tests {
         let at = folder.path();
         let french = write(at, OURS, Some("FR"), 9, 0);
         write(at, ClusterId([2; 16]), Some("FR"), 8, 9);
+
         let earlier = write(at, OURS, Some("DE"), 1, 9);
         write(at, OURS, Some("DE"), 2, 8);
         write(at, OURS, None, 1, 9);
+
         let italian = write(at, OURS, Some("IT"), 1, 9);
         let view = view();
         let region = region("eu");
@@ -532,6 +561,7 @@ mod tests {
             region: &region,
         };
         let expired = || rules.expired(at, DAY).expect("looked through");
+
         let places = |files: Vec<ExpiredSnapshot>| {
             let place = |file: ExpiredSnapshot| (file.path, file.is_last);
             files.into_iter().map(place).collect::<Vec<_>>()
@@ -539,6 +569,7 @@ mod tests {
         let expected = [(earlier, false), (french.clone(), false), (italian, true)]
             .map(|(name, last)| (at.join(name), last));
         assert_eq!(places(expired()), expected);
+
         let overdue: Vec<bool> = expired().iter().map(|file| file.is_overdue).collect();
         assert_eq!(overdue, [true, false, false]);
 
@@ -551,6 +582,7 @@ mod tests {
             places(served.deletable_files(expired(), Duration::ZERO)),
             expected
         );
+
         served.deletable_files(Vec::new(), PAUSE);
         assert!(served.0.is_empty(), "the clock is right again");
 
@@ -564,6 +596,7 @@ mod tests {
             violations: Vec::new(),
             unread: Vec::new(),
         };
+
         std::fs::write(at.join("DE-20260103T000000Z-000000000003.part"), "").expect("written");
         check(at, &view, &region, &mut report);
         let named: Vec<_> = report.violations.iter().map(|found| &found.file).collect();

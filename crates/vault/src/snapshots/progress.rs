@@ -95,6 +95,7 @@ impl Vault {
             "When the group's newest snapshot in this node's folder was written (Unix time), or 0",
             samples(|group| group.newest),
         )?;
+
         metrics.counter(
             "bailiwick_snapshot_failures",
             None,

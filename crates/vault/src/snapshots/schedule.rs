@@ -30,22 +30,27 @@ impl Vault {
         let Some(section) = self.config.snapshots.clone() else {
             return;
         };
+
         let period = Duration::from_secs(section.every_seconds);
         let mut served = ServedFiles::default();
         loop {
             self.delete_abandoned_snapshots(&section).await;
             self.delete_expired_snapshots(&section, &mut served).await;
+
             // Ignore an unreadable folder here, because the attempt to write reports the error.
             let files = snapshot_files(&section.folder).unwrap_or_default();
+
             // A file that a wrong clock has dated in the future does not postpone the next
             // snapshot.
             let newest = newest_files(&files);
             self.snapshots.progress.found(&newest);
+
             for status in self.host.group_status() {
                 let shard = match status.kind {
                     GroupKind::Directory => None,
                     GroupKind::Shard(shard) => Some(shard),
                 };
+
                 if self.host.is_leader(status.id) && is_due(&newest, shard, period) {
                     let labels = GroupLabels::of(status.id.0, status.kind);
                     self.snapshot_group(&section, &labels, shard).await;
@@ -53,6 +58,7 @@ impl Vault {
                     self.snapshots.progress.not_due(&subject(shard));
                 }
             }
+
             tokio::select! {
                 () = tokio::time::sleep(period.min(SCHEDULE_PERIOD)) => {}
                 () = self.stop.cancelled() => return,
@@ -70,6 +76,7 @@ impl Vault {
         let subject = subject(shard);
         let written = self.write_scheduled(section, shard).await;
         snapshots.progress.attempted(&subject, written.is_ok());
+
         match written {
             Ok((path, bytes)) => {
                 let bytes = i64::try_from(bytes).unwrap_or(i64::MAX);
@@ -159,11 +166,14 @@ pub(crate) fn write_file(
     header: &SnapshotHeader,
 ) -> anyhow::Result<(PathBuf, u64)> {
     use std::os::unix::fs::OpenOptionsExt;
+
     std::fs::create_dir_all(folder)
         .with_context(|| format!("cannot create {}", folder.display()))?;
+
     // The folder may be on the vault's own disk.
     check_room(saved.length(), free_bytes(folder).unwrap_or(u64::MAX))
         .with_context(|| format!("no room in {}", folder.display()))?;
+
     let path = folder.join(header.file_name());
     let part = path.with_extension("part");
     let _unfinished = Temporary::file(&part);
@@ -174,14 +184,17 @@ pub(crate) fn write_file(
         .mode(0o600)
         .open(&part)
         .with_context(|| format!("cannot create {}", part.display()))?;
+
     for piece in FilePieces::new(saved, header, PIECE_BYTES)? {
         file.write_all(&piece?)?;
     }
+
     // Set the date from this vault's clock, which later measures the age, because a file server's
     // clock may differ. Some file servers do not allow this.
     if let Err(error) = file.set_modified(SystemTime::now()) {
         tracing::debug!(%error, "cannot set a snapshot's date");
     }
+
     file.sync_all()?;
     verify(&part).context("the written snapshot does not verify")?;
     std::fs::rename(&part, &path)?;
@@ -201,6 +214,7 @@ mod tests {
             every_seconds: 60,
             keep: 2,
         };
+
         for name in [
             "FR-20260101T000000Z-9.bwsave",
             "FR-20260102T000000Z-10.bwsave",
@@ -211,6 +225,7 @@ mod tests {
         ] {
             std::fs::write(folder.path().join(name), "").expect("written");
         }
+
         let written = folder.path().join("FR-20260103T000000Z-11.bwsave");
         prune(&section, "FR", &written).expect("pruned");
         let files = snapshot_files(folder.path()).expect("listed");
@@ -229,11 +244,13 @@ mod tests {
         );
         assert_eq!(names("FR-1").len(), 1);
         assert_eq!(names("DE").len(), 1);
+
         let shard = Some(ShardId::home("FR".parse().expect("a code")));
         let newest = newest_files(&files);
         assert!(!is_due(&newest, shard, Duration::from_secs(60)));
         assert!(is_due(&newest, shard, Duration::ZERO));
         assert!(is_due(&newest, None, Duration::from_secs(60)));
+
         let unreadable = folder.path().join("FR-20260104T000000Z-12.bwsave");
         let newest = BTreeMap::from([("FR", &unreadable)]);
         assert!(is_due(&newest, shard, Duration::from_secs(60)));
@@ -252,9 +269,11 @@ mod tests {
         };
         let ahead = write(1, 9);
         let file = std::fs::File::options().write(true).open(&ahead);
+
         let then = SystemTime::now() + Duration::from_secs(90 * 86_400);
         file.and_then(|file| file.set_modified(then))
             .expect("dated");
+
         let shard = Some(ShardId::home("FR".parse().expect("a code")));
         let hour = Duration::from_secs(3600);
         let files = snapshot_files(folder.path()).expect("listed");
@@ -265,6 +284,7 @@ mod tests {
             every_seconds: 3600,
             keep: 1,
         };
+
         let right = write(2, 6);
         prune(&section, "FR", &right).expect("pruned");
         let files = snapshot_files(folder.path()).expect("listed");

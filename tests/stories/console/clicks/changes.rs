@@ -48,18 +48,23 @@ impl Team {
             .open(&unsigned[0].replace(CLERK, COLLEAGUE))
             .await?;
         ensure!(self.count(TRANSCRIBED).await? == 0, "he can sign for her");
+
         let faults = inspection::faults(&self.browser, "case of an absent clerk").await?;
         ensure!(faults.is_empty(), "{faults:#?}");
         self.open_case(COLLEAGUE, order).await?;
+
         let own = self.enter_one("#take-over").await?;
         self.wait_until(&unsigned, RequestState::Withdrawn).await?;
         self.browser.open(&own[0]).await?;
+
         let shown = self.browser.find("main").await?.text().await?;
         ensure!(shown.contains(TAKEN_OVER), "{shown}");
         self.sign(1).await?;
+
         // The vaults take a transcription only from the person who entered it, and the call only from another.
         self.open_case(CLERK, order).await?;
         ensure!(self.count(CONFIRMED).await? == 1, "the call is not next");
+
         self.sign(1).await?;
         self.wait_until(&own, RequestState::InReview).await?;
 
@@ -95,15 +100,18 @@ impl Team {
         order.withdraw(&self.cluster.layout, LETTER)?;
         self.open_row(CLERK, LETTER).await?;
         ensure!(self.count("#typing").await? == 0, "it opens as an order");
+
         self.leave_by("#change").await?;
         let arguments = json!([order.reference]);
         let button = self.browser.script(WITHDRAWS, arguments).await?;
         let button = button.as_str().context("the order is not offered")?;
         self.leave_by(&format!("#{button}")).await?;
         self.leave_by("#done").await?;
+
         for title in [LETTER, &order.reference] {
             self.check_off_list(title).await?;
         }
+
         println!("a withdrawal: {} clicks", self.clicks.len());
         ensure!(self.clicks.len() <= WITHDRAWAL_CLICKS, "{:#?}", self.clicks);
         Ok(())

@@ -124,6 +124,7 @@ impl Order {
         };
         let period = between("used from ", " UTC")?;
         let (from, to) = period.split_once(" to ").context("a period")?;
+
         let users = between("fraud: ", " They")?
             .split(' ')
             .zip(RECORDS)
@@ -133,6 +134,7 @@ impl Order {
                 address: address.to_owned(),
             })
             .collect();
+
         Ok(Self {
             name: "the start page's order",
             reference: between("Case ", ",")?,
@@ -210,10 +212,12 @@ impl Order {
             numbers += &format!("{owner},{},{at}\n", user.number);
             logins += &format!("{owner},{},40001,{at}\n", user.address);
         }
+
         if self.searches > 1 {
             // A jurisdiction without any numbers has nothing to search.
             numbers += &format!("stranger,FR,+33639980179,{at}\n");
         }
+
         let folder = tempfile::tempdir()?;
         let profile = layout.profile(BACKEND).display().to_string();
         for (name, table) in [("numbers.csv", numbers), ("logins.csv", logins)] {
@@ -221,12 +225,14 @@ impl Order {
             std::fs::write(&file, table)?;
             said(["--profile", &profile, "record", "import", &file]).await?;
         }
+
         if self.searches > 0 {
             // Reviewers are also asked unless the audit log covered the records by the order's date.
             // That takes ten minutes, or another case.
             let other = example::enter(layout).await?;
             example::approve(layout, &other).await?;
         }
+
         self.issued_at = Timestamp::from_seconds((bailiwick_client::now().seconds() / 60 + 1) * 60);
         Ok(())
     }
@@ -241,12 +247,14 @@ impl Order {
         ensure!(mail.contains("Your reference"), "{mail:.2000}");
         let archive = layout.root().join("answer.zip");
         std::fs::write(&archive, attachment(&mail)?)?;
+
         let opened = Command::new("bsdtar")
             .args(["-xO", "--passphrase", passphrase, "-f"])
             .arg(&archive)
             .arg("answer.pdf")
             .output()?;
         ensure!(opened.status.success(), "{opened:?}");
+
         let letter = text_of(&opened.stdout).context("the answer is no PDF")?;
         ensure!(letter.contains("Answer to your order"), "{letter}");
         for user in &self.users {
@@ -254,6 +262,7 @@ impl Order {
                 ensure!(letter.contains(text), "the answer lacks {text}: {letter}");
             }
         }
+
         Ok(())
     }
 }

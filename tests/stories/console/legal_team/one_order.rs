@@ -50,6 +50,7 @@ async fn store_records(layout: &Layout, day: &str) -> anyhow::Result<()> {
          example-neighbour,DE,+491713920079,{day}T08:00:00Z\n\
          example-abroad,FR,+33639980179,{day}T08:00:00Z\n"
     );
+
     let logins = format!(
         "account,residence,address,port,seen_at\n\
          example-suspect,DE,203.0.113.70,52002,{day}T20:14:50Z\n\
@@ -61,6 +62,7 @@ async fn store_records(layout: &Layout, day: &str) -> anyhow::Result<()> {
         let [profile, file] = [layout.profile(BACKEND), file].map(|it| it.display().to_string());
         said(["--profile", &profile, "record", "import", &file]).await?;
     }
+
     Ok(())
 }
 
@@ -73,6 +75,7 @@ impl Story<'_> {
         let browser = self.browser;
         let day = &yesterday();
         store_records(&cluster.layout, day).await?;
+
         let scan = cluster.layout.root().join("one-order.pdf");
         std::fs::write(&scan, b"%PDF-1.7 four targets \xff")?;
         browser.open(&format!("{desk}orders")).await?;
@@ -84,6 +87,7 @@ impl Story<'_> {
         self.fill_in(typed(REFERENCE, TARGETS, day), CHECK).await?;
         browser.find(READY).await?;
         self.inspect("order with four targets").await?;
+
         let search = self.enter().await?;
         let case = self.address(ANSWER).await?.replace("/answer", "/case");
         self.run_search(&search).await?;
@@ -97,14 +101,17 @@ impl Story<'_> {
         self.wait_for(&abroad, "form[action$='/letter']").await?;
         browser.open(&case).await?;
         self.inspect("case of an order").await?;
+
         let partial = self.one_answer("en").await?;
         ensure!(
             partial.contains("Partial answer to your order"),
             "{partial}"
         );
+
         for secret in ["example-holder", "example-suspect", "Not held"] {
             ensure!(!partial.contains(secret), "{secret}: {partial}");
         }
+
         let tasks = desk.trim_end_matches('/');
         for (list, link) in [
             (tasks.to_owned(), &request),
@@ -114,6 +121,7 @@ impl Story<'_> {
             let rows = browser.script(ADDRESSES, json!(["table th a"])).await?;
             ensure!(rows == json!([link]), "{list}: {rows}");
         }
+
         self.translated(&[("case of an order", case.as_str()), ("to do", tasks)])
             .await?;
         self.submit("button[value='en']").await?;
@@ -133,10 +141,12 @@ impl Story<'_> {
         browser.find(PACKAGE).await?;
         self.wait_for(&case, ".lead .tag.yes").await?;
         self.inspect("case that is ready to answer").await?;
+
         let answer = self.one_answer("en").await?;
         check_answer(&answer).with_context(|| answer.clone())?;
         let german = self.one_answer("").await?;
         ensure!(german.contains("Antwort auf Ihre Anordnung"), "{german}");
+
         self.submit("form[action$='/sent'] button").await?;
         self.is_in(".lead .tag", "Answer sent").await
     }
@@ -153,6 +163,7 @@ impl Story<'_> {
         browser.open(&format!("{desk}orders")).await?;
         self.upload(&scan).await?;
         browser.find(CHECK).await?;
+
         let first = json!({"aim": "preserve", "authority": "staatsanwaltschaft-berlin"});
         self.fill_in(first, CHECK).await?;
         browser.find("#officer").await?;
@@ -163,11 +174,13 @@ impl Story<'_> {
             .await?;
         browser.find(READY).await?;
         self.inspect("preservation that needs a search").await?;
+
         let search = self.enter().await?;
         self.run_search(&search).await?;
         self.inspect("preservation after its search").await?;
         self.submit(PRESERVE).await?;
         self.is_in("h1", "has been entered").await?;
+
         // A hold without records ends at once, and no reviewer could start it.
         let hold = self.address(HOLD).await?;
         self.decide_hold("anna", &hold, "places").await?;
@@ -227,6 +240,7 @@ fn check_answer(answer: &str) -> anyhow::Result<()> {
     ] {
         ensure!(answer.contains(line), "the answer lacks {line:?}");
     }
+
     let refusals = answer.matches(" Refused Beyond that").count();
     ensure!(refusals == 2, "{refusals} targets are refused: {answer}");
     for secret in [
@@ -240,6 +254,7 @@ fn check_answer(answer: &str) -> anyhow::Result<()> {
     ] {
         ensure!(!answer.contains(secret), "the answer has {secret:?}");
     }
+
     // Request ids and digests are random, and can contain the port's digits.
     let mut numbers = answer.split(|sign: char| !sign.is_ascii_hexdigit());
     let has_port = numbers.any(|number| number == "41001");

@@ -32,6 +32,7 @@ impl Story<'_> {
         let command = format!(
             "retraction enter --stored-from {from} --stored-until {until} --jurisdiction FR"
         );
+
         let options = [
             "--accounts",
             &accounts,
@@ -56,6 +57,7 @@ impl Story<'_> {
         self.browser.open(desk).await?;
         self.browser.find(CORRECTION).await?;
         ensure!(self.corrections().await? == 1, "other answers are in doubt");
+
         self.submit(CORRECTION).await?;
         self.is_in("main", REFERENCE).await?;
         self.inspect("correction of an answer").await?;

@@ -53,9 +53,11 @@ impl Story<'_> {
         let backend = &mut HttpsClient::new(layout.ports().clerk(), tls, expected);
         let since = court.model["scope"]["from"].as_str().context("a time")?;
         let table = layout.root().join("told.csv");
+
         let row =
             format!("account,residence,phone,confirmed_at\n{ACCOUNT},FR,+33639980808,{since}");
         std::fs::write(&table, row)?;
+
         let [profile, table] = [profile, table].map(|path| path.display().to_string());
         said(["--profile", &profile, "record", "import", &table]).await?;
         let french = json!({
@@ -65,6 +67,7 @@ impl Story<'_> {
         browser.open(&format!("{desk}orders")).await?;
         self.upload(&court.order(REFERENCE, ACCOUNT, french).await?)
             .await?;
+
         let request = self.enter().await?;
         self.all_approve(&request).await?;
         self.answer(cluster, &request).await?;
@@ -72,6 +75,7 @@ impl Story<'_> {
         self.submit("form[action$='/sent'] button").await?;
         browser.open(&request).await?;
         self.inspect("request whose user has not been told").await?;
+
         let page = self.address(TO_NOTICE).await?;
         self.is_told(cluster, &page).await?;
         self.is_in("table.cases tr:has([href$='/notice'])", "Tell the user")
@@ -87,14 +91,17 @@ impl Story<'_> {
         self.send(json!({"checked": ["yes"]}), CONFIRM).await?;
         let first = notices(backend).await?;
         ensure!(first[0]["account"] == ACCOUNT, "{first}");
+
         let day = bailiwick_client::now().plus(Duration::from_secs(90 * 86_400));
         let extension = json!({"until": day.to_string()[..10], "basis": "TJ Paris, 26/0808-2"});
         self.send(extension, EXTEND).await?;
         self.is_in(STATE, "Still secret").await?;
         self.is_in(".sheet .note", "has been stopped").await?;
+
         let again = browser.script(POST, json!([page, "checked=yes"])).await?;
         ensure!(again == 409 && notices(backend).await? == json!([]));
         browser.open(&request).await?;
+
         let buttons = browser.script(ADDRESSES, json!([SETTLED])).await?;
         ensure!(buttons == json!([]), "the notice can be settled");
 
@@ -103,10 +110,12 @@ impl Story<'_> {
         self.send(json!({"extension": "0"}), "button[value='cancel']")
             .await?;
         ensure!(notices(backend).await? == json!([]), "it is not confirmed");
+
         self.send(json!({"checked": ["yes"]}), CONFIRM).await?;
         ensure!(notices(backend).await? == first, "the notice has changed");
         let text = first[0]["texts"][1]["text"].as_str().context("a text")?;
         ensure!(text.contains(REFERENCE) && text.contains("Un recours"));
+
         let id = first[0]["id"].as_str().context("an id")?;
         let path = format!("/v1/user-notices/{id}/delivery");
         for _ in 0..2 {
@@ -114,6 +123,7 @@ impl Story<'_> {
             let (status, reply) = backend.json("POST", &path, &delivered).await?;
             ensure!(status == 200, "{reply}");
         }
+
         ensure!(notices(backend).await? == json!([]), "it was delivered");
 
         browser.open(&page).await?;
@@ -121,6 +131,7 @@ impl Story<'_> {
         self.inspect("notice that was delivered").await?;
         self.state(&request, SETTLED).await?;
         self.open_home(COLLEAGUE, desk).await?;
+
         let tasks = browser.script(ADDRESSES, json!([TO_NOTICE])).await?;
         ensure!(tasks == json!([]), "the task remains");
         browser.open(&page).await?;

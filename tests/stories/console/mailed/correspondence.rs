@@ -67,12 +67,15 @@ fn open_answer(folder: &Path, mail: &str, order: &MailedOrder) -> anyhow::Result
     let decrypt =
         "openssl cms -decrypt -binary -inform DER -in answer.p7m -inkey key -out answer.zip";
     run(folder, decrypt)?;
+
     let pdf = run(folder, "bsdtar -xOf answer.zip answer.pdf")?;
     let answer = pdf_text(&pdf, &folder.join("answer.pdf"))?;
+
     // The archives with the records are not compressed, so a second letter in one would show.
     let records = run(folder, "bsdtar -xOf answer.zip records-*.zip")?;
     let records = String::from_utf8_lossy(&records);
     ensure!(records.contains("records.csv") && !records.contains("answer.pdf"));
+
     check_signed_list(folder)?;
     let number = case_number(mail)?;
     for text in [
@@ -83,6 +86,7 @@ fn open_answer(folder: &Path, mail: &str, order: &MailedOrder) -> anyhow::Result
     ] {
         ensure!(answer.contains(text), "{text}: {answer}");
     }
+
     ensure!(!answer.contains(COMMENT) && !records.contains(COMMENT));
     Ok(String::from_utf8(run(
         folder,
@@ -96,6 +100,7 @@ fn check_signed_list(folder: &Path) -> anyhow::Result<()> {
     let here = unpacked.path();
     std::fs::copy(folder.join("answer.zip"), here.join("answer.zip"))?;
     run(here, "bsdtar -xf answer.zip")?;
+
     let extract = "openssl pkcs7 -inform DER -in manifest.json.p7s -print_certs -out signer.pem";
     run(here, extract)?;
     let verify = || {
@@ -110,9 +115,11 @@ fn check_signed_list(folder: &Path) -> anyhow::Result<()> {
             .current_dir(here)
             .output()
     };
+
     let valid = verify()?;
     let said = String::from_utf8_lossy(&valid.stdout);
     ensure!(said.contains("answer.pdf, records-"), "{valid:?}");
+
     std::fs::write(here.join("answer.pdf"), "another letter")?;
     let refused = verify()?;
     let said = String::from_utf8_lossy(&refused.stderr);
@@ -152,12 +159,14 @@ impl Story<'_> {
             ..first.clone()
         });
         import_users(&cluster.layout, routine).await?;
+
         let number = self.arrives_once(console, mail, routine).await?;
 
         cluster.register_new_court()?;
         let take = format!("form:has([value^='{number}']) button[value='true']");
         self.wait_for(&format!("{console}/mail"), &take).await?;
         self.submit(&take).await?;
+
         let vouched =
             "Authentication-Results: mx.example.org; dmarc=pass header.from=ag.example.org";
         let spoofed = vouched.replace("pass", "fail") + "\nReply-To: " + FORGERS_ADDRESS;
@@ -167,12 +176,14 @@ impl Story<'_> {
         ])?;
         self.choose_authority(NEW_COURT).await?;
         self.inspect("mailed order").await?;
+
         let requests = [
             self.transcribe(routine).await?,
             self.enter_emergency(console, urgent, true).await?,
             self.enter_emergency(console, forged, false).await?,
         ];
         self.one_call(&requests).await?;
+
         let [request, urgent_request, _] = &requests;
 
         Box::pin(self.reads_a_reminder(mail, request, vouched, &number)).await?;
@@ -184,6 +195,7 @@ impl Story<'_> {
             self.click(APPROVE).await?;
             self.sign_here().await?;
         }
+
         self.all_approve(urgent_request).await?;
         Box::pin(self.compares_with_change(console, request)).await?;
         Box::pin(self.answers_twice(cluster, mail, request, routine)).await?;
@@ -191,6 +203,7 @@ impl Story<'_> {
         self.submit(TAKE_ANSWER).await?;
         self.browser.find(PACKAGE).await?;
         self.submit(SEND).await?;
+
         let answer = mail.sent(&["answer.zip.p7m", &urgent.reference]).await?;
         open_answer(&mailbox::folder(&cluster.layout), &answer, urgent)?;
 
@@ -199,9 +212,11 @@ impl Story<'_> {
         for text in [FORGERS_ADDRESS, &forged.reference, COMMENT] {
             ensure!(mail.sent_so_far(text)?.is_empty(), "{text}");
         }
+
         mail.sent(&["To: clerks@"]).await?;
         let announcements = mail.sent_so_far("To: clerks@")?.concat();
         ensure!(!announcements.contains(&first.reference) && !announcements.contains(ADDRESS));
+
         self.wait_for(&format!("{console}/cases?q={number}"), REQUEST)
             .await
     }
@@ -217,6 +232,7 @@ impl Story<'_> {
         let sent = format!("Message-ID: <1@ag.example.org>\r\n{}", authenticated(order));
         mail.deliver(&[&sent, &format!("X-Delivered: again\r\n{sent}"), STRANGER])?;
         mail.restart_service()?;
+
         let acknowledgement = mail.sent(&[&format!("To: {ADDRESS}")]).await?;
         mail.crash_before_moving()?;
         self.wait_for(console, "table.cases a[href$='/mail']")
@@ -224,10 +240,12 @@ impl Story<'_> {
         self.inspect("tasks with e-mails").await?;
         mail.wait_until_read().await?;
         self.browser.open(&format!("{console}/mail")).await?;
+
         let listed = self.browser.find("main").await?.text().await?;
         for subject in [&order.reference, "A first order"] {
             ensure!(listed.matches(subject).count() == 1, "{subject}: {listed}");
         }
+
         self.inspect("e-mails to sort").await?;
         case_number(&acknowledgement)
     }
@@ -254,11 +272,13 @@ impl Story<'_> {
         let found = browser.script(find, json!([order.reference])).await?;
         let [page, title]: [String; 2] = serde_json::from_value(found)?;
         ensure!(title.contains("(unverified)") != is_vouched_for, "{title}");
+
         browser.open(&page).await?;
         eventually("the photo", PATIENCE, || async {
             Ok((browser.script(SHOWS_PHOTO, json!([])).await? == true).then_some(()))
         })
         .await?;
+
         if is_vouched_for {
             self.inspect("question").await?;
             self.submit("#both").await?;
@@ -266,17 +286,20 @@ impl Story<'_> {
         } else {
             self.submit("#new-order").await?;
         }
+
         browser.find(CHECK).await?;
         browser
             .script(FILL_IN, json!([{"priority": "emergency"}]))
             .await?;
         self.choose_authority(NEW_COURT).await?;
+
         // The form knows a verified sender, so the urgency has not been saved with the authority.
         if is_vouched_for {
             self.click(CHECK).await?;
             // Saving replaces only the form, and the new one lists what is missing.
             browser.find("#errors a").await?;
         }
+
         browser.find("[name='threat.statement']:enabled").await?;
         let threat = json!({"threat.victim": "child", "threat.statement": "A child was taken."});
         browser.script(FILL_IN, json!([threat])).await?;
@@ -289,9 +312,11 @@ impl Story<'_> {
         let browser = self.browser;
         let [routine, urgent, forged] = requests.each_ref().map(|it| page_of(COLLEAGUE, it));
         self.wait_for(&urgent, "#same-call li + li").await?;
+
         let listed = browser.script(ADDRESSES, json!(["#same-call a"])).await?;
         ensure!(listed == json!([forged, routine]), "{listed}");
         self.inspect("call-back for several orders").await?;
+
         for (page, called) in [
             (&urgent, None),
             (&forged, Some(FORGERS_NUMBER)),
@@ -303,11 +328,13 @@ impl Story<'_> {
                 shown == json!([page, format!("{NUMBER}, {ADDRESS}")]),
                 "{shown}"
             );
+
             let sender = browser.find(".sender").await?.text().await?;
             ensure!(
                 sender.contains("Unverified") == (page == &forged),
                 "{sender}"
             );
+
             if let Some(contact) = called {
                 self.click(".other-contact summary").await?;
                 browser
@@ -315,11 +342,13 @@ impl Story<'_> {
                     .await?;
                 self.submit(CONFIRMED).await?;
             }
+
             self.sign_here().await?;
             if page == &urgent {
                 self.inspect("next order of a call").await?;
             }
         }
+
         // The form comes back only if the approvers still lack the call.
         self.sign_statement(&forged, DENIED).await?;
         self.wait_for(&forged, "h1 + .lead .tag.no + .tag.no")
@@ -342,12 +371,14 @@ impl Story<'_> {
             "{vouched}\nFrom: {ADDRESS}\nSubject: Sachstand {number}\n\nWhen will you answer?\n"
         )])?;
         self.shows_text(&review, UNREAD).await?;
+
         let shown = browser.find("main").await?.text().await?;
         ensure!(shown.contains("not found in the register") && !shown.contains("Sachstand"));
         self.wait_for(request, "#unread a").await?;
         browser.open(&self.address("#unread a").await?).await?;
         self.inspect("message").await?;
         self.submit("#neither").await?;
+
         eventually("the end of the reviewer's warning", PATIENCE, || async {
             browser.open(&review).await?;
             let shown = browser.find("main").await?.text().await?;
@@ -365,11 +396,13 @@ impl Story<'_> {
         self.unfold("#comment").await?;
         browser.find("#comment").await?.write(COMMENT).await?;
         self.submit("#add-comment").await?;
+
         for (person, sees_it) in [(COLLEAGUE, true), (REVIEWERS[0], false)] {
             browser.open(&page_of(person, request)).await?;
             let shown = browser.find("main").await?.text().await?;
             ensure!(shown.contains(COMMENT) == sees_it, "{person}: {shown}");
         }
+
         let overview = format!("{console}/overview");
         let pages = [
             ("open change", change.as_str()),
@@ -378,10 +411,12 @@ impl Story<'_> {
         ];
         self.translated(&pages).await?;
         self.submit("button[value='en']").await?;
+
         for (name, page) in pages {
             browser.open(page).await?;
             self.inspect(name).await?;
         }
+
         self.submit("#not-about-1").await
     }
 
@@ -402,10 +437,12 @@ impl Story<'_> {
         let passphrase = self.browser.find("dl div:last-child dd").await?;
         let passphrase = passphrase.text().await?;
         self.inspect("passphrase").await?;
+
         let first = mail.sent(&["\"answer.zip\""]).await?;
         save_attachment(&first, &folder.join("first.zip"))?;
         let open = format!("bsdtar -xO --passphrase {passphrase} -f first.zip answer.pdf");
         ensure!(run(folder, &open)?.starts_with(b"%PDF-"));
+
         self.shows_text(request, "Answer sent").await?;
         self.browser.find("#passphrase-given").await?;
         let id = header(&first, "Message-ID")?;
@@ -414,6 +451,7 @@ impl Story<'_> {
              X-Failed-Recipients: {ADDRESS}\n\nMessage-ID: {id}\n"
         )])?;
         self.shows_text(request, "Undeliverable").await?;
+
         let to_send = format!("{}/{CLERK}?filter=answers", cluster.address);
         self.shows_text(&to_send, &order.reference).await?;
 
@@ -424,6 +462,7 @@ impl Story<'_> {
         run(folder, &create)?;
         self.shows_text(request, "CN=Registry").await?;
         self.use_by_keys(SEND).await?;
+
         let second = mail.sent(&["answer.zip.p7m"]).await?;
         let code = open_answer(folder, &second, order)?;
         let id = header(&second, "Message-ID")?;
@@ -432,6 +471,7 @@ impl Story<'_> {
         )])?;
         self.shows_text(request, "Receipt confirmed").await?;
         self.shows_text(request, "Danke").await?;
+
         self.inspect("case with its e-mails").await
     }
 

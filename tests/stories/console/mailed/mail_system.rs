@@ -89,6 +89,7 @@ fn start_dovecot(folder: &Path, imap: u16, lmtp: u16) -> anyhow::Result<Group> {
     // Its user must reach the mailbox.
     fs::set_permissions(folder, Permissions::from_mode(0o711))?;
     run(folder, "install -d -o nobody home")?;
+
     let words = [
         ("@FOLDER@", folder.display().to_string()),
         ("@PASSWORD@", PASSWORD.to_owned()),
@@ -97,6 +98,7 @@ fn start_dovecot(folder: &Path, imap: u16, lmtp: u16) -> anyhow::Result<Group> {
     ];
     let config = replaced(include_str!("dovecot.conf"), &words);
     fs::write(folder.join("dovecot.conf"), config)?;
+
     let mut command = ending("unshare");
     command
         .args(["--mount", "sh", "-c", include_str!("dovecot.sh"), "sh"])
@@ -125,11 +127,13 @@ impl MailSystem {
         let folder = tempfile::tempdir()?;
         let path = folder.path();
         let here = path.display().to_string();
+
         // A test cluster reserves ten more ports than it uses.
         let [imap, lmtp, smtp, web] = [60, 61, 62, 63].map(|it| layout.ports().base() + it);
         let certify = "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 2 -subj /CN=127.0.0.1 \
                        -addext subjectAltName=IP:127.0.0.1,DNS:127.0.0.1 -keyout server.key -out server.pem";
         run(path, certify)?;
+
         let servers = [
             start_dovecot(path, imap, lmtp)?,
             start_mailpit(path, smtp, web)?,
@@ -156,13 +160,16 @@ impl MailSystem {
         ]
         .map(|(old, new)| (old.to_owned(), new.to_owned()))
         .into();
+
         let settings = shipped("mail/mail.env")?;
         let variables = settings.lines().filter_map(|line| line.split_once('='));
         places.extend(variables.map(|(name, value)| (format!("${{{name}}}"), value.to_owned())));
+
         for file in ["mbsyncrc", "msmtprc"] {
             let sample = shipped(&format!("mail/{file}"))?;
             fs::write(path.join(file), replaced(&sample, &places))?;
         }
+
         fs::write(path.join("password"), format!("{PASSWORD}\n"))?;
         let tmpfiles = replaced(&shipped("systemd/bailiwick.tmpfiles")?, &places);
         for made in tmpfiles
@@ -189,6 +196,7 @@ impl MailSystem {
             watcher,
             folder,
         };
+
         // Sending fails before Mailpit listens, and the desk would then wait half a minute.
         eventually("the mail servers", PATIENCE, || async {
             tokio::time::sleep(PAUSE).await;
@@ -200,6 +208,7 @@ impl MailSystem {
         .await
         .with_context(|| system.logs())?;
         system.restart_service()?;
+
         Ok(system)
     }
 
@@ -261,12 +270,14 @@ impl MailSystem {
             let file = fs::File::open(folder.join("arriving"))?;
             output(Command::new("msmtp").args(arguments.split(' ')).stdin(file))?;
         }
+
         let mailbox = folder.join("home/Maildir");
         for entry in fs::read_dir(mailbox.join("new"))? {
             let entry = entry?;
             let seen = format!("cur/{}:2,S", entry.file_name().display());
             fs::rename(entry.path(), mailbox.join(seen))?;
         }
+
         self.fetch()
     }
 

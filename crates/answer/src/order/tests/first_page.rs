@@ -49,6 +49,7 @@ fn cover(accounts: &[&str], kinds: &[Category]) -> Cover {
             period: period(),
         }))
     };
+
     Cover {
         legal_basis: Some("§ 100j StPO".to_owned()),
         issued_at: Some(at("2026-12-19T09:00:00Z")),
@@ -114,6 +115,7 @@ fn printed(name: &str, cover: &Cover, language: Language, records: &[AnswerRecor
         records.to_vec(),
     );
     let files = made.unwrap().files;
+
     Printed {
         csv: String::from_utf8(files[0].bytes.clone()).unwrap(),
         records: serde_json::from_slice(&files[1].bytes).unwrap(),
@@ -160,11 +162,13 @@ fn found_by_address() -> (Cover, Vec<AnswerRecord>) {
         other_ports: 0,
         other_logins: Vec::new(),
     };
+
     let message = json!({ "found_by": ADDRESS, "event": "message", "accuracy_ms": 5000 });
     let records = vec![
         record("ada", NUMBER, "07-12", json!({ "found_by": ADDRESS })),
         record("ada", ADDRESS, "12-01", message),
     ];
+
     let cover = Cover {
         addresses: vec![search],
         ..cover(&["ada"], &[Category::Phone])
@@ -215,9 +219,11 @@ fn every_file_has_the_first_and_the_last_confirmation_of_a_number() {
     let [listed] = &answer.records[..] else {
         panic!("{:?}", answer.records);
     };
+
     let times = (&*listed.at, listed.last_confirmed_at());
     assert_eq!(times, ("2026-07-12T10:00:30Z", "2026-12-18T10:00:30Z"));
     assert_says(&answer.csv, &[",last_confirmed_at,", times.0, times.1]);
+
     let both = "Confirmed 2026-07-12 10:00:30; last confirmed in this annex 2026-12-18";
     assert_says(&answer.pages[0], &[both]);
     let again = printed("confirmed", &cover, Language::English, &answer.records);
@@ -243,6 +249,7 @@ fn a_reservation_stands_once_and_only_beside_the_results_that_it_affects() {
         record("bob", "+493023125102", "07-12", unchecked()),
         record("eve", "+493023125103", "07-12", unchecked()),
     ];
+
     let cover = cover(&["ada", "bob", "eve"], &[Category::Phone]);
     let pages = whole_order("three", &cover, Language::English, &records, |_| {});
     assert_says(
@@ -253,6 +260,7 @@ fn a_reservation_stands_once_and_only_beside_the_results_that_it_affects() {
             " Note 1 also applies.",
         ],
     );
+
     let pages = printed("plain", &cover, Language::English, &records[..1]).pages;
     assert!(!pages.concat().contains("Note"), "{pages:#?}");
 }
@@ -264,6 +272,7 @@ fn the_times_of_a_number_are_times_on_record_and_are_explained_once() {
         record("ada", "+493023125101", "07-12", json!({ "until": end })),
         record("bob", NUMBER, "07-12", json!({ "at_least_until": end })),
     ];
+
     let explanation = "lost it sooner, or kept it after a move.";
     let numbers = cover(&["ada", "bob"], &[Category::Phone]);
     for pages in [
@@ -278,6 +287,7 @@ fn the_times_of_a_number_are_times_on_record_and_are_explained_once() {
         assert_says(&pages[0], &said);
         assert!(!pages[1].contains("defaults"), "{}", pages[1]);
     }
+
     let logins = [record("ada", ADDRESS, "12-01", json!({}))];
     let addresses = cover(&["ada"], &[Category::Ip]);
     let pages = printed("logins", &addresses, Language::English, &logins).pages;
@@ -292,12 +302,14 @@ fn every_denial_has_the_time_of_its_search() {
         record("ada", NUMBER, "07-12", json!({})),
         record("bob", ADDRESS, "12-01", json!({})),
     ];
+
     let add_france = |outline: &mut Outline| {
         outline.targets.push(Target {
             name: "+33199001214".to_owned(),
             kind: Some(Category::Phone),
             ports: Vec::new(),
         });
+
         let no_data = Status::NoData {
             kinds: vec![Category::Ip],
             period: period(),
@@ -307,6 +319,7 @@ fn every_denial_has_the_time_of_its_search() {
             is_whole: true,
             ..SearchReport::default()
         });
+
         for (target, minute, status) in [(2, 1, no_data), (3, 2, nobody)] {
             outline.parts.push(Part {
                 jurisdiction: "FR".parse().unwrap(),
@@ -319,6 +332,7 @@ fn every_denial_has_the_time_of_its_search() {
             });
         }
     };
+
     let pages = whole_order("denials", &cover, Language::English, &records, add_france);
     assert_says(
         &pages.concat(),
@@ -345,18 +359,21 @@ fn a_gap_and_the_retention_are_named_although_somebody_was_found() {
         counts_from_end: true,
         kept_from: at("2026-06-23T10:01:00Z"),
     }];
+
     let records = [record(
         "ada",
         NUMBER,
         "07-12",
         json!({ "found_by": NUMBER }),
     )];
+
     let plain = cover(&["ada"], &[Category::Phone]);
     let limited = Cover {
         gaps: gaps.clone(),
         retention: retention.clone(),
         ..plain.clone()
     };
+
     let add_search = |outline: &mut Outline| {
         let report = SearchReport {
             is_whole: true,
@@ -371,6 +388,7 @@ fn a_gap_and_the_retention_are_named_although_somebody_was_found() {
             ..outline.parts[0].clone()
         });
     };
+
     let english = Language::English;
     for pages in [
         printed("gap", &limited, english, &records).pages,
@@ -414,6 +432,7 @@ fn an_id_that_was_deleted_and_used_again_reads_as_two_users() {
         ),
         record("ada", NUMBER, "07-12", earlier),
     ];
+
     let cover = cover(&["ada"], &Category::ALL);
     let answer = printed("reused", &cover, Language::English, &records);
     let first = "User 1 of this account id, until its deletion at 2026-08-01 12:00: Phone number";
@@ -431,6 +450,7 @@ fn an_id_that_was_deleted_and_used_again_reads_as_two_users() {
         &answer.csv,
         &[",account_deleted_at,earlier_account_deleted_at\n"],
     );
+
     let login = answer.records.iter().find(|record| !record.is_phone());
     let after = &login.unwrap().earlier_account_deleted_at;
     assert_eq!(after.as_deref(), Some(deletion), "as in the letter");
@@ -445,6 +465,7 @@ fn every_page_says_whose_records_it_has_and_none_has_only_a_signature() {
         let login = |account, day| record(account, ADDRESS, day, json!({}));
         let mut records = vec![login("ada", "12-01"); count];
         records.extend(vec![login("bob", "12-02"); 30]);
+
         let cover = cover(&["ada", "bob"], &[Category::Ip]);
         for page in &printed("long", &cover, Language::English, &records).pages[1..] {
             for (account, time) in [("ada", "12-01 10:00:30"), ("bob", "12-02 10:00:30")] {
@@ -457,9 +478,11 @@ fn every_page_says_whose_records_it_has_and_none_has_only_a_signature() {
                 };
                 assert!(above.is_none_or(has_heading), "{count}: {page}");
             }
+
             assert_eq!(page.contains("Zoë Example"), page.contains("I certify"));
         }
     }
+
     for count in 1..24 {
         let names: Vec<String> = (0..count).map(|number| format!("user-{number}")).collect();
         let names: Vec<&str> = names.iter().map(String::as_str).collect();
@@ -468,6 +491,7 @@ fn every_page_says_whose_records_it_has_and_none_has_only_a_signature() {
             outline.parts.clear();
             outline.period = None;
         };
+
         for (pages, before) in [
             (
                 whole_order("many", &cover, Language::English, &[], |_| {}),
@@ -511,11 +535,13 @@ fn a_doubtful_end_stands_beside_the_result_with_its_reason() {
         let records = [record("ada", NUMBER, "07-12", doubt)];
         let cover = cover(&["ada"], &[Category::Phone]);
         let answer = printed(reason, &cover, Language::English, &records);
+
         let event = if reason == "unmatched" {
             "possible end"
         } else {
             "end"
         };
+
         let cell = format!("10:00:30; {event} reported for 2026-09-01 08:15 {mark}");
         assert_says(&answer.pages[0], &[&cell, why]);
         assert!(!answer.pages.concat().contains("no end was reported"));
@@ -580,6 +606,7 @@ fn a_found_account_without_records_has_the_doubts_about_its_link() {
         doubts,
         ..Matches::default()
     };
+
     let without_records = |outline: &mut Outline| {
         outline.targets[0].name = NUMBER.to_owned();
         outline.targets[0].kind = Some(Category::Phone);
@@ -587,6 +614,7 @@ fn a_found_account_without_records_has_the_doubts_about_its_link() {
             kinds: vec![Category::Ip],
             period: period(),
         };
+
         let report = SearchReport {
             matches: [(0, matches)].into(),
             is_whole: true,
@@ -599,6 +627,7 @@ fn a_found_account_without_records_has_the_doubts_about_its_link() {
             ..outline.parts[0].clone()
         });
     };
+
     let cover = cover(&["ada"], &[Category::Ip]);
     let pages = whole_order("none", &cover, Language::English, &[], without_records);
     let said = [

@@ -24,6 +24,7 @@ impl Day {
         else {
             return Ok(());
         };
+
         let clerk = self.clerks[self.dice.below(self.clerks.len())].clone();
         let page = self.page(id);
         match task.duty {
@@ -122,6 +123,7 @@ impl Day {
             Some(answer) if answer.has_open_note() => {}
             _ => return self.change(mail, filed(FilingAction::Discard, None, clerk)),
         }
+
         let listed = page
             .earlier
             .iter()
@@ -135,11 +137,13 @@ impl Day {
         if page.changed.is_empty() {
             self.count("done without a change");
         }
+
         let note = if page.changed.is_empty() {
             "We do not have this order."
         } else {
             ""
         };
+
         self.state(
             mail,
             ChangeStatement::Close {
@@ -182,24 +186,29 @@ impl Day {
                 } else {
                     "yes"
                 });
+
                 (vec![case], Vec::new())
             } else {
                 self.count("no");
                 (Vec::new(), Vec::from_iter(page.clearance))
             };
+
             return self.state(mail, ChangeStatement::Mark { changed, cleared }, clerk);
         }
+
         if let Some(unread) = [&self.page(mail), page]
             .into_iter()
             .find(|page| page.own.is_unexplained)
         {
             return self.answer_question(unread.own.id, clerk);
         }
+
         let in_file = self
             .shown_order(page)
             .map(|version| &self.courts.paper(version).account);
         let is_about = self.is_about(mail, &page.subjects)
             || in_file.is_some_and(|account| self.is_about(mail, account));
+
         let is_applied = page
             .corrections
             .iter()
@@ -207,6 +216,7 @@ impl Day {
         if is_about && !is_applied {
             return self.make_change(mail, case, clerk);
         }
+
         let is_suggested = page
             .messages
             .iter()
@@ -251,6 +261,7 @@ impl Day {
         if !page.subjects.contains(&paper.account) {
             return self.change(id, Change::Typed(paper.form()));
         }
+
         let entered = self.requests(page, |state| !state.is_end());
         let mut places = self.courts.orders[version.0].places.clone();
         places.retain(|place| entered.iter().all(|key| key.0 != *place));
@@ -260,6 +271,7 @@ impl Day {
         if self.clerks.len() > 1 && self.dice.one_in(6) {
             self.clerks.retain(|other| *other != clerk);
         }
+
         let steps = self.steps(id, version, &places, &clerk);
         match self.logic {
             Logic::EntryWithoutPlan => steps.iter().try_for_each(|step| self.submit(id, step)),
@@ -278,9 +290,11 @@ impl Day {
             }
             !is_present
         });
+
         let Some(first) = unsigned.first() else {
             return Ok(());
         };
+
         let places = Vec::from_iter(unsigned.iter().map(|key| key.0));
         let steps = self.steps(
             page.own.id,
@@ -289,6 +303,7 @@ impl Day {
             &clerk,
         );
         self.count("takeover");
+
         self.change(
             page.own.id,
             Change::TakenOver {

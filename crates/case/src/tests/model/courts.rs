@@ -99,6 +99,7 @@ impl Courts {
             courts.amend(dice, &letter, turn);
             courts.send(dice, letter, turn);
         }
+
         for is_delay_report in [false, true] {
             let order = dice.below(courts.orders.len());
             let turn = dice.below(50);
@@ -112,6 +113,7 @@ impl Courts {
                 courts.send(dice, letter, turn);
             }
         }
+
         courts
     }
 
@@ -145,17 +147,20 @@ impl Courts {
             if dice.below(5) >= 2 {
                 continue;
             }
+
             turn += if dice.one_in(3) {
                 dice.below(3)
             } else {
                 dice.below(35)
             };
+
             let versions = &mut self.orders[order].versions;
             let named = dice.below(versions.len());
             let accounts = versions[named..]
                 .iter()
                 .map(|paper| paper.account.clone())
                 .collect();
+
             if !is_withdrawal {
                 let account = format!("corrected-{order}");
                 let issued_at = time(turn);
@@ -165,6 +170,7 @@ impl Courts {
                     ..versions[0].clone()
                 });
             }
+
             let mut letter = Letter {
                 court: first.court,
                 is_from_officer: first.is_from_officer && dice.one_in(2),
@@ -177,9 +183,11 @@ impl Courts {
                 ..Letter::default()
             };
             self.refer(dice, &mut letter, order);
+
             if is_withdrawal && dice.one_in(5) {
                 self.add_order(dice, &mut letter, turn);
             }
+
             self.send(dice, letter, turn);
         }
     }
@@ -231,6 +239,7 @@ impl Courts {
                 ("order with a withdrawal", letter.change.is_some()),
             ]);
         }
+
         if let Some(change) = &letter.change {
             let order = &mut self.orders[change.order];
             if change.is_withdrawal {
@@ -251,6 +260,7 @@ impl Courts {
                 ]);
             }
         }
+
         kinds
             .into_iter()
             .filter_map(|(kind, is_so)| is_so.then_some(kind))

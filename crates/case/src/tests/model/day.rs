@@ -74,12 +74,14 @@ impl Day {
             if self.logic == Logic::OldComparison {
                 self.survive(Self::clear_by_old_rule)?;
             }
+
             // Only an effect or a request's new state can change the list.
             let states = Vec::from_iter(self.vaults.0.values().map(|request| request.state));
             let present = Some((self.tally.get("effect").copied(), states));
             if present != listed_for {
                 (todo, listed_for) = (self.todo(), present);
             }
+
             self.check_listed(&todo)?;
             if !todo.is_empty() {
                 let (id, state) = &todo[self.dice.below(todo.len())];
@@ -88,6 +90,7 @@ impl Day {
                 return self.end();
             }
         }
+
         Err(Fault::Stuck)
     }
 
@@ -104,6 +107,7 @@ impl Day {
             Err(Halt::Fault(fault)) => return Err(fault),
             Err(Halt::Crash) => self.count("crash"),
         };
+
         let stored = std::mem::take(&mut self.cases);
         for (id, case) in stored.iter() {
             let mut case = case.clone();
@@ -113,10 +117,12 @@ impl Day {
             }
             self.cases.insert(id, case);
         }
+
         for (request, part) in stored.lone() {
             self.cases
                 .set_lone((part.jurisdiction, *request), Some(part.clone()));
         }
+
         let started = apply(&self.cases, Event::Started, self.now);
         assert!(
             started.is_ok_and(|effects| effects.is_empty()),
@@ -143,6 +149,7 @@ impl Day {
             if let Effect::Save(id, _) = &effect {
                 self.saved.insert(*id);
             }
+
             match store(&mut self.cases, effect) {
                 None => {}
                 Some(Effect::Discard(id, file)) => drop(self.calls.remove(&(id, file))),
@@ -151,8 +158,10 @@ impl Day {
                     continue;
                 }
             }
+
             self.after_effect()?;
         }
+
         Ok(remaining)
     }
 
@@ -166,6 +175,7 @@ impl Day {
             self.count("vaults down");
             return Ok(());
         }
+
         let report = match &remaining[self.dice.below(remaining.len())] {
             Effect::Stop(key, ..) => {
                 let is_due = self.cases.due().contains(key);
@@ -174,6 +184,7 @@ impl Day {
                 if !is_answered {
                     request.take_back();
                 }
+
                 self.after_effect()?;
                 Change::Stopped(*key, is_answered)
             }
@@ -185,6 +196,7 @@ impl Day {
                 {
                     self.count("lost request traced");
                 }
+
                 self.after_effect()?;
                 Change::Traced(step.call, found)
             }
@@ -198,6 +210,7 @@ impl Day {
             }
             _ => unreachable!("the other effects need no vault"),
         };
+
         self.change(id, report)
     }
 
@@ -215,10 +228,12 @@ impl Day {
             .get(id)
             .expect("the case")
             .version_of(&order, false, false);
+
         let (request, is_new) = self.vaults.submit(step, version, counts, self.now)?;
         if !is_new {
             self.count("call repeated");
         }
+
         self.after_effect()?;
         let entered = paper.entered((step.jurisdiction, request), counts.0, step.by.id.clone());
         self.happen(Event::Case(id, entered)).map(drop)
@@ -240,8 +255,10 @@ impl Day {
                 let letter = self.courts.post.remove(index);
                 self.note_arrival(letter)?;
             }
+
             outcome?;
         }
+
         Ok(())
     }
 
@@ -249,6 +266,7 @@ impl Day {
         for kind in self.courts.note_arrival(&letter) {
             self.count(kind);
         }
+
         let withdrawn = letter
             .change
             .as_ref()
@@ -259,6 +277,7 @@ impl Day {
         }) {
             self.count("withdrawal of released records");
         }
+
         let is_waited_for = |(id, _): (Digest, &Case)| {
             self.cases
                 .later_mail(id, usize::MAX)
@@ -266,11 +285,13 @@ impl Day {
                 .chain(self.cases.unread_messages(id))
                 .any(|(mail, _)| mail == letter.id)
         };
+
         if letter.is_delay_report && self.cases.iter().any(is_waited_for) {
             return Err(Fault::Other(
                 "a delay report holds an order back".to_owned(),
             ));
         }
+
         self.letters.insert(letter.id, letter);
         Ok(())
     }
@@ -285,6 +306,7 @@ impl Day {
             ..Incoming::default()
         };
         let cases = self.cases.find_cases(&incoming, None);
+
         let court =
             Some(letter.court).filter(|_| !letter.is_from_officer && !letter.is_delay_report);
         let mailbox = match court {
@@ -292,6 +314,7 @@ impl Day {
             None if letter.is_delay_report => "postmaster",
             None => "officer",
         };
+
         let mut case = mail(
             letter.id,
             &format!("{mailbox}@{}.example", letter.court),
@@ -300,6 +323,7 @@ impl Day {
         );
         let mail = &mut case.mail;
         mail.words = court.map_or_else(String::new, |_| words(&letter.text));
+
         let named = self
             .cases
             .find_by_reference(letter.id, &mail.authorities, &mail.words, &cases);
@@ -309,6 +333,7 @@ impl Day {
             .extend(cases.into_iter().skip(1).chain(named).map(CaseLink::unread));
         mail.is_report = letter.is_delay_report && mail.reply_to.is_some();
         mail.is_auto_reply = mail.is_report;
+
         case
     }
 
@@ -370,6 +395,7 @@ impl Day {
                 self.change(id, Change::Delivered(sent.mail.id, Delivery::Sent))?;
             }
         }
+
         Ok(())
     }
 
@@ -380,6 +406,7 @@ impl Day {
             let Some(order) = self.cases.standing_order(id) else {
                 continue;
             };
+
             for (message, mail) in self.cases.later_mail(id, usize::MAX) {
                 let note = ChangeNote {
                     closed_at: mail.done_at(),
@@ -394,6 +421,7 @@ impl Day {
                     holds_later_orders: true,
                     ..Comparison::default()
                 };
+
                 let holds = old.is_pending(mail, &order, case)
                     && (!case.is_entered_emergency() || old.names(mail, id, case));
                 clearances.extend(
@@ -404,6 +432,7 @@ impl Day {
                 );
             }
         }
+
         clearances.into_iter().try_for_each(|(message, clearance)| {
             let mark = ChangeStatement::Mark {
                 changed: Vec::new(),
@@ -426,6 +455,7 @@ impl Day {
                 requests: &requests,
                 ..Seen::default()
             };
+
             Some((
                 id,
                 phase(&self.cases, id, &seen, self.now).filter(CaseState::is_open)?,
@@ -443,11 +473,13 @@ impl Day {
                         .any(|task| task.duty == Duty::ReadMessage && task.message == Some(case))
             })
         };
+
         let unanswered = self
             .courts
             .orders
             .iter()
             .filter(|order| order.is_unanswered());
+
         unanswered
             .filter_map(|order| order.case)
             .all(is_listed)
@@ -468,6 +500,7 @@ impl Day {
         {
             return Err(Fault::Unanswered);
         }
+
         if self
             .vaults
             .0
@@ -476,6 +509,7 @@ impl Day {
         {
             return Err(Fault::StrayRequest);
         }
+
         self.tally.insert("order answered", standing.len());
         Ok(self.tally)
     }

@@ -115,10 +115,12 @@ fn thousands_of_days_have_no_fault_and_every_kind_of_event() {
             first.join().expect("days without a fault"),
         ]
     });
+
     let mut tally = Tally::new();
     for (kind, count) in days.into_iter().flatten().flatten() {
         *tally.entry(kind).or_default() += count;
     }
+
     for kind in [
         "order",
         "order answered",
@@ -154,6 +156,7 @@ fn thousands_of_days_have_no_fault_and_every_kind_of_event() {
             "{kind} is too rare: {tally:#?}"
         );
     }
+
     assert!(tally["order answered"] * 3 > tally["order"], "{tally:#?}");
 }
 

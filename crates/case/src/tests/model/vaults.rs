@@ -45,6 +45,7 @@ impl Request {
             }
             _ => None,
         };
+
         RequestStanding {
             of: OfRequest {
                 jurisdiction: self.place,
@@ -84,10 +85,12 @@ impl Vaults {
             }
             id = RequestId(sha256(&id.0).0);
         }
+
         let mut standing = self.0.values().filter(|other| !other.state.is_end());
         if standing.any(|other| (other.version, other.place) == (version, step.jurisdiction)) {
             return Err(Fault::MadeTwice);
         }
+
         let request = Request {
             version,
             place: step.jurisdiction,
@@ -97,6 +100,7 @@ impl Vaults {
             at: now,
         };
         self.0.insert(id, request);
+
         Ok((id, true))
     }
 

@@ -28,6 +28,7 @@ impl Answer {
         if records.is_empty() {
             return Ok(());
         }
+
         let shard = ShardId::home(view.request.jurisdiction);
         let read = ReadOrder {
             shard,
@@ -40,6 +41,7 @@ impl Answer {
             Err(SendError::TooOld(_)) => Vec::new(),
             deletions => deletions?,
         };
+
         let mut by_account = BTreeMap::<String, Vec<Minute>>::new();
         for (subject, minute) in deletions {
             if self.cover.is_current || self.scope.iter().any(|line| line.from <= minute) {
@@ -47,6 +49,7 @@ impl Answer {
                 by_account.entry(account).or_default().push(minute);
             }
         }
+
         for record in records {
             if let Some(deletions) = by_account.get(&self.account(&record.account)) {
                 let latest =
@@ -55,6 +58,7 @@ impl Answer {
                 *stated = stated.take().max(latest.map(|minute| minute.to_string()));
             }
         }
+
         Ok(())
     }
 }

@@ -41,17 +41,20 @@ impl Answer {
             })
             .map(|record| record.account.clone())
             .collect();
+
         let mut results = self.confirmations.clone();
         let is_open = |name: &&String| {
             let known = results.get(*name);
             known.is_none_or(|known| !known.is_complete || known.split.is_unknown)
         };
         let open: Vec<&String> = concerned.iter().filter(is_open).collect();
+
         let mut outdated = concerned.clone();
         for (name, found) in self.look_up(profile, cluster, view, &open).await {
             if self.has_id(&name) && !found.split.is_unknown {
                 outdated.remove(&name);
             }
+
             match results.get_mut(&name) {
                 Some(known) => known.update(found),
                 None => {
@@ -59,6 +62,7 @@ impl Answer {
                 }
             }
         }
+
         self.renew_traces(profile, cluster, view, &outdated, &mut results)
             .await;
         let ordered = self.cover.ordered.map(|period| (period.from, period.to));
@@ -68,11 +72,13 @@ impl Answer {
             .iter()
             .filter(|line| line.categories.contains(&Category::Phone));
         let start = for_numbers.map(|line| line.from).min();
+
         for name in &concerned {
             let mut confirmations = results.remove(name).unwrap_or_default();
             for other in &mut confirmations.elsewhere {
                 other.mark(&self.thefts.earlier);
             }
+
             let period = period(&view.request, ordered);
             if let Some(issued_at) = self.cover.issued_at
                 && self
@@ -82,6 +88,7 @@ impl Answer {
             {
                 confirmations.ignore_late(issued_at, period.start);
             }
+
             let account = CheckedAccount {
                 name,
                 found_by: self.numbers_leading_to(name),
@@ -91,6 +98,7 @@ impl Answer {
             };
             account.apply(records);
         }
+
         for record in records {
             self.blank_former_holder(record);
         }
@@ -105,6 +113,7 @@ impl Answer {
         else {
             return;
         };
+
         if other_targets(person.targets(), former).is_none()
             && !self.named.contains(&record.account)
         {
@@ -114,6 +123,7 @@ impl Answer {
         } else if !is_replaced(record.kind, &record.at, first) {
             return;
         }
+
         *record = DisclosedRecord {
             index: record.index,
             record: String::new(),
@@ -148,6 +158,7 @@ impl Answer {
         if names.is_empty() {
             return BTreeMap::new();
         }
+
         let own_keys = own_keys(profile);
         let no_trust = TrustFile {
             jurisdictions: Vec::new(),
@@ -158,10 +169,12 @@ impl Answer {
             keys: &own_keys.iter().map(|(place, key)| (*place, key)).collect(),
             case: &self.lookup_case(),
         };
+
         let here = view.request.jurisdiction;
         let is_alone = lookup.others(here).await.is_some_and(|all| all.is_empty());
         let mut accounts: Vec<String> = names.iter().map(|name| (*name).clone()).collect();
         accounts.retain(|name| is_alone || self.has_id(name));
+
         let found = lookup.find(here, &accounts).await;
         accounts.into_iter().zip(found).collect()
     }
@@ -179,6 +192,7 @@ impl Answer {
         if names.is_empty() {
             return;
         }
+
         let here = view.request.jurisdiction;
         let mut accounts = Vec::new();
         for name in names {
@@ -187,7 +201,9 @@ impl Answer {
             pseudonyms.extend(requested.filter(|subject| self.account(&unnamed(subject)) == *name));
             accounts.push(pseudonyms);
         }
+
         let found = ask_for_traces(cluster, &self.lookup_case(), here, &accounts).await;
+
         // A recipient without the pseudonym key knows of later keys only from the request.
         let has_later_keys = !self.aliases.is_empty()
             || self.has_unmatched_aliases
@@ -231,6 +247,7 @@ impl Answer {
             let Some(first) = former.first() else {
                 return true;
             };
+
             let is_kept = !record.value.is_empty() && !is_replaced(&record.kind, &record.at, first);
             record.found_by = other_targets(record.targets(), &former);
             marks.insert(record.account.clone(), former);
@@ -238,8 +255,10 @@ impl Answer {
                 removed.insert(record.account.clone());
                 return false;
             }
+
             is_kept
         });
+
         for (account, former) in &marks {
             for holder in former {
                 let links = &mut cover.links;
@@ -253,7 +272,9 @@ impl Answer {
                 }
             }
         }
+
         cover.former_holders = marks.into_values().flatten().collect();
+
         // The order must not depend on the accounts' ids, which saved records lack.
         cover
             .former_holders
@@ -285,6 +306,7 @@ impl Answer {
                     .iter()
                     .any(|target| target.kind() == Category::Phone)
         };
+
         if kept.is_from_package() && asked.iter().any(may_be_left_out) {
             return Err(Failure::usage(
                 format!("cannot write the answer again from {}", kept.file.display()),
@@ -294,6 +316,7 @@ impl Answer {
                  none, use the earlier package",
             ));
         }
+
         Ok(())
     }
 }

@@ -71,8 +71,10 @@ impl Answer {
             {
                 self.add_account(&link.subject, &link.account);
             }
+
             return Ok(());
         }
+
         for record in kept.records()? {
             let names: Vec<String> = self
                 .people
@@ -82,6 +84,7 @@ impl Answer {
                 })
                 .map(|(name, _)| name.clone())
                 .collect();
+
             if let [name] = &names[..]
                 && matches!(record.account_name(), AccountName::Known(_))
                 && self.person(&record.account).is_none()
@@ -89,6 +92,7 @@ impl Answer {
                 self.add_account(name, &record.account);
             }
         }
+
         Ok(())
     }
 

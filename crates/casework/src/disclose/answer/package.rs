@@ -97,12 +97,14 @@ impl Package<'_> {
         if self.only_for.is_some() {
             self.write(&folder.join(ENCRYPTED))?;
         }
+
         let about = PackageDetails {
             encrypted_to: self
                 .only_for
                 .map(|to| format!("{} (SHA-256 {})", to.subject, to.fingerprint)),
             has_escapes: !self.escaped.is_empty(),
         };
+
         let path = folder.join(FINDINGS);
         write_new(&path, &serde_json::to_vec(&self.findings).for_file(&path)?)?;
         let path = folder.join(ABOUT);

@@ -55,15 +55,18 @@ impl Revision {
         if declared.is_empty() {
             return Ok(None);
         }
+
         let read = |name: &str| optional(std::fs::read(kept.join(name))).for_file(kept);
         let (Some(_), Some(records)) = (read(MANIFEST)?, read(RECORDS)?) else {
             return Ok(None);
         };
+
         let mut records = separate(serde_json::from_slice(&records).for_file(kept)?);
         let findings: Option<Findings> = read(FINDINGS)?
             .map(|bytes| serde_json::from_slice(&bytes))
             .transpose()
             .for_file(kept)?;
+
         let may_lack_records = may_have_hidden(&declared, view.logged_at);
         let Some((Some(origin), mut findings)) = findings.map(|mut it| (it.origin.take(), it))
         else {
@@ -71,6 +74,7 @@ impl Revision {
             if !may_lack_records && !thefts.mark(&mut records, bailiwick_client::now()) {
                 return Ok(None);
             }
+
             return Err(Failure::refused(
                 "the answer is withheld",
                 "an earlier release wrote it, and it does not take a declared theft into account",
@@ -81,6 +85,7 @@ impl Revision {
                 ),
             ));
         };
+
         let (earlier, later) = declared
             .into_iter()
             .partition(|theft| origin.thefts.contains(theft));
@@ -90,6 +95,7 @@ impl Revision {
         let has_changed = thefts.mark(&mut records, origin.opened_by)
             || has_new_doubt
             || (may_lack_records && !findings.cover.may_lack_records);
+
         findings.cover.may_lack_records |= may_lack_records;
         Ok(has_changed.then(|| Self {
             folder: kept.join(format!("revised-{digest}")),
@@ -117,6 +123,7 @@ impl Revision {
             self.records,
         )
         .for_file(&self.folder)?;
+
         Ok(Package {
             records: made.records,
             files: made.files,
@@ -142,14 +149,17 @@ pub async fn current_package(
         .and_then(|bytes| serde_json::from_slice::<Findings>(&bytes).ok());
     let follows_search = findings.is_some_and(|found| !found.cover.links.records.is_empty());
     Retractions::for_answer(cluster, view, follows_search).await?;
+
     let declared = read_declared(cluster, view).await?;
     let Some(revision) = Revision::read(kept, view, declared)? else {
         return Ok(kept.to_owned());
     };
+
     let folder = revision.folder.clone();
     if folder.join(MANIFEST).try_exists().for_file(&folder)? {
         return Ok(folder);
     }
+
     // An interrupted attempt may have left some files.
     optional(std::fs::remove_dir_all(&folder)).for_file(&folder)?;
     let certificate = match revision.findings.certificate.clone() {
@@ -159,6 +169,7 @@ pub async fn current_package(
         )?),
         None => None,
     };
+
     let package = revision.make(view, certificate.as_ref())?;
     let jurisdiction = view.request.jurisdiction;
     try_log_answer(cluster, jurisdiction, view.id, package.manifest())
@@ -198,12 +209,14 @@ mod tests {
         let declared = vec![DeclaredTheft::new(theft, view.logged_at)];
         let mut answer =
             Answer::prepare(&profile(file), &view, &AnswerOptions::default()).expect("an answer");
+
         let saved = Kept { file, text: SAVED };
         let serve = |answer: &Answer, folder: &str| {
             let package = answer.make(&saved).expect("a package");
             package.write_served(&file.join(folder)).expect("written");
             is_marked(&package)
         };
+
         let revision = |folder: &str| Revision::read(&file.join(folder), &view, declared.clone());
 
         // A package that is kept for the console is written again.
@@ -236,6 +249,7 @@ mod tests {
         let kept = file.join("kept");
         let package = answer.make(&nothing).expect("a package");
         assert!(!package.findings.cover.may_lack_records);
+
         package.write_served(&kept).expect("written");
         let revised = Revision::read(&kept, &view, declared.clone()).expect("read");
         assert!(revised.expect("a revision").findings.cover.may_lack_records);
@@ -244,6 +258,7 @@ mod tests {
         answer.set_thefts(declared, &view);
         answer.expect_fresh_records();
         assert!(answer.theft_warning().is_some());
+
         let package = answer.make(&nothing).expect("a package");
         assert!(package.findings.cover.may_lack_records);
         Ok(())

@@ -44,6 +44,7 @@ fn package_names_accounts_and_can_be_rebuilt_from_its_records() {
     let people = [1, 2].map(|byte| SubjectPseudonym([byte; 16]));
     let profile = profile(folder);
     let view = view_about(&people);
+
     let text = people
         .iter()
         .map(|subject| line(Some(subject)))
@@ -53,9 +54,11 @@ fn package_names_accounts_and_can_be_rebuilt_from_its_records() {
     let nameless = Answer::prepare(&profile, &view, &AnswerOptions::default()).unwrap();
     let package = nameless.make(&kept(&text)).unwrap();
     assert_eq!(package.records, 2);
+
     package.write(&folder.join("first")).unwrap();
     let called = people.each_ref().map(unnamed);
     assert_eq!(accounts_in(folder, "first"), called);
+
     let again = package.write(&folder.join("first"));
     assert!(
         again.unwrap_err().what.contains("records.csv"),
@@ -68,6 +71,7 @@ fn package_names_accounts_and_can_be_rebuilt_from_its_records() {
         .collect();
     let sealed = folder.join("accounts");
     std::fs::write(&sealed, accounts::seal(&view, &known).unwrap()).unwrap();
+
     let options = AnswerOptions {
         accounts: Some(sealed),
         ..AnswerOptions::default()
@@ -88,12 +92,14 @@ fn an_encrypted_package_has_nothing_in_clear() {
     let certificate = rcgen::CertificateParams::default()
         .self_signed(&key)
         .unwrap();
+
     let file = folder.join("authority.pem");
     std::fs::write(&file, certificate.pem()).unwrap();
     let options = AnswerOptions {
         encrypt_to: Some(file),
         ..AnswerOptions::default()
     };
+
     let person = SubjectPseudonym([1; 16]);
     let answer = Answer::prepare(&profile, &view_about(&[person]), &options).unwrap();
     let text = line(None);
@@ -103,6 +109,7 @@ fn an_encrypted_package_has_nothing_in_clear() {
     };
     let package = answer.make(&kept).unwrap();
     package.write(&folder.join("answer")).unwrap();
+
     let mut names = Vec::new();
     for entry in std::fs::read_dir(folder.join("answer")).unwrap() {
         let path = entry.unwrap().path();
@@ -113,6 +120,7 @@ fn an_encrypted_package_has_nothing_in_clear() {
         );
         names.push(path.file_name().unwrap().to_owned());
     }
+
     names.sort();
     let expected = ["answer.pdf", "manifest.json", "records.csv", "records.json"];
     assert_eq!(
@@ -129,10 +137,12 @@ fn old_records_are_attributed_only_to_a_sole_subject() {
     let order = folder.join("order.json");
     let text = include_str!("../../../../../config/order.json");
     std::fs::write(&order, text).unwrap();
+
     let options = AnswerOptions {
         order: Some(order),
         ..AnswerOptions::default()
     };
+
     let people = [1, 2].map(|byte| SubjectPseudonym([byte; 16]));
     for (people, expected) in [(&people[..1], "account-4711"), (&people[..], NOT_STATED)] {
         let answer = Answer::prepare(&profile, &view_about(people), &options).unwrap();
@@ -156,6 +166,7 @@ fn unknown_account_comes_with_lookup_instructions() {
     let folder = folder.path();
     let order = folder.join("order.json");
     let text = include_str!("../../../../../config/order.json");
+
     let view = view_about(&[SubjectPseudonym([1; 16])]);
     let lacking = |accounts: &str, is_package| {
         std::fs::write(&order, text.replace("\"account-4711\"", accounts)).unwrap();
@@ -168,6 +179,7 @@ fn unknown_account_comes_with_lookup_instructions() {
     };
     assert_eq!(lacking("\"alice\"", true), None);
     assert_eq!(lacking("\"alice\", \"zoe\"", false), None);
+
     let told = lacking("\"alice\", \"zoe\"", true).unwrap();
     let request = &view.id.to_string()[..8];
     let command = format!("`bailiwick request accounts {request} --order ORDER --out FILE`");
@@ -184,6 +196,7 @@ fn a_number_is_never_shown_as_the_account() {
     let number = "+33612345678";
     let text = include_str!("../../../../../config/order.json");
     std::fs::write(&order, text.replace("account-4711", number)).unwrap();
+
     let person = SubjectPseudonym([1; 16]);
     let view = view_about(&[person]);
     let mut options = AnswerOptions {
@@ -192,10 +205,12 @@ fn a_number_is_never_shown_as_the_account() {
     };
     let answer = Answer::prepare(&profile, &view, &options).unwrap();
     assert_eq!(answer.account(&unnamed(&person)), unnamed(&person));
+
     let text = line(Some(&person));
     let kept = |text| Kept { file: folder, text };
     let package = answer.make(&kept(&text)).unwrap();
     package.write(&folder.join("unknown")).unwrap();
+
     let unknown = format!("not known ({})", unnamed(&person));
     assert_eq!(accounts_in(folder, "unknown"), [unknown]);
 
@@ -204,15 +219,18 @@ fn a_number_is_never_shown_as_the_account() {
         account: Some("alice".to_owned()),
         found_by: Some(number.to_owned()),
     };
+
     let sealed = folder.join("accounts");
     let people = People::from([(person, known)]);
     std::fs::write(&sealed, accounts::seal(&view, &people).unwrap()).unwrap();
     options.accounts = Some(sealed);
+
     let answer = Answer::prepare(&profile, &view, &options).unwrap();
     let text = std::fs::read_to_string(folder.join("unknown/records.json")).unwrap();
     let package = answer.make(&kept(&text)).unwrap();
     package.write(&folder.join("known")).unwrap();
     assert_eq!(accounts_in(folder, "known"), ["alice"]);
+
     let table = std::fs::read_to_string(folder.join("known/records.csv")).unwrap();
     assert!(table.ends_with(",'+33612345678\n"), "{table}");
 }
@@ -228,6 +246,7 @@ fn saved_records_keep_their_link_whichever_pseudonym_had_the_accounts_id() {
     let mut note = CoverNote::default();
     note.people.entry(first).or_default().found_by = Some(SHARED.to_owned());
     note.aliases.insert(alias, first);
+
     let prepare = || Answer::with_note(&profile, &view, &AnswerOptions::default(), note.clone());
     for (with_id, saved) in [(first, alias), (alias, first)] {
         let accounts = [(unnamed(&with_id), "zoe")].into_iter();
@@ -238,6 +257,7 @@ fn saved_records_keep_their_link_whichever_pseudonym_had_the_accounts_id() {
             file: folder.path(),
             text: &text,
         };
+
         let mut rebuilt = prepare().unwrap();
         rebuilt.add_kept_accounts(&kept).unwrap();
         let files = rebuilt.make(&kept).unwrap().files;
@@ -258,9 +278,11 @@ fn about_neighbour(ports: &[Option<u16>], found_by: &str, kinds: &[Category]) ->
     let subject = SubjectPseudonym([1; 16]);
     let mut view = view_about(&[subject]);
     view.request.scope[0].categories = kinds.to_vec();
+
     let mut note = CoverNote::default();
     note.period = Some((Minute(0).start(), Minute(60).start()));
     note.people.entry(subject).or_default().found_by = Some(found_by.to_owned());
+
     let noted = note.addresses.entry(SHARED.parse().unwrap()).or_default();
     noted.accounts_found = Some(2);
     noted.uses = ports
@@ -270,9 +292,11 @@ fn about_neighbour(ports: &[Option<u16>], found_by: &str, kinds: &[Category]) ->
             ..AddressUse::default()
         })
         .collect();
+
     let file = folder.path().join("accounts");
     let people = People::from([(subject, Person::named("neighbour".to_owned()))]);
     std::fs::write(&file, accounts::seal(&view, &people).unwrap()).unwrap();
+
     let options = AnswerOptions {
         language: Some(Language::English),
         accounts: Some(file),
@@ -311,6 +335,7 @@ fn an_account_that_used_another_port_is_in_no_file_and_stops_a_rebuild() {
     for secret in ["neighbour", NUMBER] {
         assert!(!made.concat().contains(secret), "{secret}: {made:?}");
     }
+
     for said in [
         "Your order names: port 52002",
         "Accounts found: 2 Of these, in this answer: 0 Of these, with other ports: 1",
@@ -321,6 +346,7 @@ fn an_account_that_used_another_port_is_in_no_file_and_stops_a_rebuild() {
     ] {
         assert!(made[2].contains(said), "{said}: {}", made[2]);
     }
+
     let file = Path::new("records.json");
     let text = made[1].as_str();
     let refused = answer.make(&Kept { file, text }).err().unwrap();
@@ -356,6 +382,7 @@ fn no_answer_is_made_from_the_records_of_an_incomplete_opening() {
     let whole = line(Some(&people[0])) + &line(Some(&people[1]));
     let marked = Kept::mark_incomplete(&whole);
     assert_eq!(marked.replace(r#""incomplete":true,"#, ""), whole);
+
     // A script may keep only some of the lines, or collect them in an array.
     let array = format!("[{}]", marked.trim_end().replace('\n', ","));
     let nothing = Kept::mark_incomplete("");
@@ -366,6 +393,7 @@ fn no_answer_is_made_from_the_records_of_an_incomplete_opening() {
         let refused = answer.make(&Kept { file, text }).err().unwrap();
         assert!(refused.why.contains("did not open"), "{refused}");
     }
+
     assert_eq!(
         answer.make(&Kept { file, text: &whole }).unwrap().records,
         2
@@ -383,6 +411,7 @@ fn an_answer_without_an_unreadable_record_says_so_and_denies_nothing() {
     };
     let answer = Answer::prepare(&profile(folder.path()), &view_about(&people), &options).unwrap();
     let note = "one record that could not be read";
+
     let [_, _, whole] = texts(&answer, &line(Some(&people[0])));
     assert!(
         whole.contains("Not held") && !whole.contains(note),
@@ -393,6 +422,7 @@ fn an_answer_without_an_unreadable_record_says_so_and_denies_nothing() {
     for said in [note, "Not readable", "192.0.2.7", "may be incomplete"] {
         assert!(letter.contains(said), "{said}: {letter}");
     }
+
     assert!(!letter.contains("Not held"), "{letter}");
     let [_, _, again] = texts(&answer, &json);
     assert!(again.contains(note), "{again}");
@@ -445,12 +475,14 @@ fn a_letter_that_names_one_user_does_not_attribute_the_address_to_the_other() {
     let mut answer = about_neighbour(&[Some(52002)], SHARED, &[Category::Ip]);
     let mut scope = answer.scope[0].clone();
     scope.subject = SubjectPseudonym([2; 16]);
+
     let suspect = Person {
         account: Some("suspect".to_owned()),
         found_by: Some(SHARED.to_owned()),
     };
     answer.people.insert(unnamed(&scope.subject), suspect);
     answer.scope.push(scope);
+
     let suspects = neighbours_records(&[Some(52002)]).replace("neighbour", "suspect");
     let text = format!("{suspects}\n{}", neighbours_records(&[Some(41001)]));
     let [_, _, letter] = texts(&answer, &text);
@@ -460,6 +492,7 @@ fn a_letter_that_names_one_user_does_not_attribute_the_address_to_the_other() {
     ] {
         assert!(letter.contains(said), "{said}: {letter}");
     }
+
     assert!(!letter.contains("neighbour"), "{letter}");
 }
 
@@ -541,11 +574,13 @@ fn an_order_with_a_certificate_is_answered_encrypted_or_not_at_all() {
         .unwrap();
     let pem = certificate.pem();
     let base64: String = pem.lines().filter(|line| !line.starts_with('-')).collect();
+
     let order = folder.join("order.xml");
     let mut options = AnswerOptions {
         order: Some(order.clone()),
         ..AnswerOptions::default()
     };
+
     let view = view_about(&[SubjectPseudonym([1; 16])]);
 
     std::fs::write(&order, order_with_certificate(&base64)).unwrap();
@@ -554,11 +589,13 @@ fn an_order_with_a_certificate_is_answered_encrypted_or_not_at_all() {
         answer.only_for().unwrap().fingerprint,
         sha256(certificate.der())
     );
+
     let text = line(None);
     let kept = Kept {
         file: folder,
         text: &text,
     };
+
     let served = folder.join("served");
     answer.make(&kept).unwrap().write_served(&served).unwrap();
     let zip = crate::disclose::kept_packages::zipped(&served).unwrap();
@@ -571,6 +608,7 @@ fn an_order_with_a_certificate_is_answered_encrypted_or_not_at_all() {
         .self_signed(&clerks_key)
         .unwrap();
     std::fs::write(&upload, clerks.pem()).unwrap();
+
     let uploaded = AnswerOptions {
         encrypt_to: Some(upload),
         is_served: true,
@@ -586,6 +624,7 @@ fn an_order_with_a_certificate_is_answered_encrypted_or_not_at_all() {
     assert_eq!(chosen(), sha256(clerks.der()));
     let stopped = Answer::prepare(&profile, &view, &options).err().unwrap();
     assert!(stopped.why.contains("no X.509 certificate"), "{stopped}");
+
     options.unencrypted = true;
     assert!(
         Answer::prepare(&profile, &view, &options)
@@ -611,11 +650,14 @@ fn an_account_without_records_is_named_only_where_that_is_certain() {
             .unwrap();
         pdf::text_of(&package.files[2].bytes).unwrap()
     };
+
     let first = line(Some(&people[0]));
+
     // The PDF's table wraps the name of a subject without a known account, so look only for the
     // digits of the pseudonym.
     let second = "02".repeat(8);
     assert!(printed(&first).contains(&second));
+
     // The records now name the account `alice`, which could be either subject, so the PDF must
     // not say that the second subject has no records.
     let renamed = printed(&first.replace(&unnamed(&people[0]), "alice"));
@@ -644,6 +686,7 @@ fn the_certificate_has_the_text_for_the_state_that_issued_the_order() {
         let mut profile = Profile::parse(sample, folder).unwrap();
         profile.recipient_key = None;
         profile.register = None;
+
         let mut view = view_about(&[SubjectPseudonym([1; 16])]);
         view.request.forum = forum.parse().unwrap();
         let answer = Answer::prepare(&profile, &view, &AnswerOptions::default()).unwrap();
@@ -656,9 +699,11 @@ fn the_certificate_has_the_text_for_the_state_that_issued_the_order() {
         let text = pdf::text_of(&file.unwrap().bytes).unwrap();
         ["Witness statement", "4. I have worked", "perjury"].map(|words| text.contains(words))
     };
+
     assert_eq!(certificate(&sample, "GB"), [true, true, false]);
     assert_eq!(certificate(&sample, "US"), [false, false, true]);
     assert_eq!(certificate(&sample, "IE"), [false, false, false]);
+
     let replaced = sample.replace("texts.GB", "texts.US");
     assert_eq!(certificate(&replaced, "US"), [true, true, false]);
     for (right, wrong) in [("texts.GB", "texts.Britain"), ("declaration =", "oath =")] {
@@ -683,6 +728,7 @@ fn the_pseudonyms_of_one_person_are_answered_as_one_account() {
         file: folder,
         text: &text,
     };
+
     let answer = |people: &[SubjectPseudonym], has_note: bool| {
         let mut view = view_about(people);
         key.cover(&mut view.request.scope, &mut view.request.salt);
@@ -692,6 +738,7 @@ fn the_pseudonyms_of_one_person_are_answered_as_one_account() {
         }
         Answer::with_note(&profile, &view, &AnswerOptions::default(), note).unwrap()
     };
+
     for (name, count, has_note) in [("noted", 2, true), ("alone", 1, false)] {
         let answer = answer(&people[..count], has_note);
         answer
@@ -700,9 +747,11 @@ fn the_pseudonyms_of_one_person_are_answered_as_one_account() {
             .write(&folder.join(name))
             .unwrap();
         assert_eq!(BTreeSet::from_iter(accounts_in(folder, name)).len(), 1);
+
         let asked = answer.lookups(&[]).into_iter().map(|lookup| lookup.account);
         assert_eq!(BTreeSet::from_iter(asked).len(), count);
     }
+
     assert!(answer(&people, false).make(&kept).is_err());
 }
 
@@ -713,16 +762,19 @@ fn a_former_holder_is_not_named_for_the_number_in_the_order() {
         "kind": "phone", "value": NUMBER,
         "former_holder": [{"number": NUMBER, "confirmed_again": "2026-02-01T09:41:00Z"}],
     });
+
     let folder = tempfile::tempdir().unwrap();
     let subject = SubjectPseudonym([1; 16]);
     let mut view = view_about(&[subject]);
     view.request.scope[0].categories = vec![Category::Phone];
+
     let mut note = CoverNote::default();
     let person = Person {
         account: None,
         found_by: Some(NUMBER.to_owned()),
     };
     note.people.insert(subject, person);
+
     let options = AnswerOptions {
         language: Some(Language::English),
         ..AnswerOptions::default()
@@ -732,10 +784,12 @@ fn a_former_holder_is_not_named_for_the_number_in_the_order() {
         .people
         .values_mut()
         .for_each(|person| person.account = Some("neighbour".to_owned()));
+
     let file = folder.path();
     let text = saved.to_string();
     let package = answer.make(&Kept { file, text: &text }).unwrap();
     assert_eq!(package.records, 0);
+
     let letter = package.files.iter().find(|file| file.name == "answer.pdf");
     let letter = pdf::text_of(&letter.unwrap().bytes)
         .unwrap()
@@ -766,16 +820,19 @@ fn a_former_holder_is_not_named_for_the_number_in_the_order() {
         subject: Some(unnamed(&subject)),
     };
     answer.blank_former_holder(&mut opened);
+
     let blank = serde_json::json!({
         "index": 0, "record": "", "kind": "phone", "value": "", "at": "",
         "account": unnamed(&subject), "subject": unnamed(&subject),
         "former_holder": saved["former_holder"],
     });
     assert_eq!(serde_json::to_value(&opened).unwrap(), blank);
+
     let manifest = package.manifest();
     let text = &blank.to_string();
     let kept = Kept { file, text };
     assert_eq!(answer.make(&kept).unwrap().manifest(), manifest);
+
     answer.people.get_mut(&unnamed(&subject)).unwrap().account = None;
     answer.add_kept_accounts(&kept).unwrap();
     assert_eq!(answer.lacking_accounts(true), None);
@@ -806,6 +863,7 @@ fn a_kept_package_is_handed_out_signed_and_without_a_second_letter() {
         assert_eq!(zip.contains("answer.pdf"), has_letter);
         assert_eq!(packed.new_manifest.is_none(), has_letter);
     }
+
     std::fs::write(kept.join("records.csv"), "changed").unwrap();
     assert!(handout.archive(&kept, true).is_err());
     assert!(handout.archive(&file.join("gone"), true).unwrap().is_none());
@@ -821,12 +879,14 @@ fn every_encrypted_file_has_the_form_that_the_register_names() {
     let key = rcgen::KeyPair::generate_for(&rcgen::PKCS_RSA_SHA256).unwrap();
     let certificate = rcgen::CertificateParams::default().self_signed(&key);
     std::fs::write(file.join("court.pem"), certificate.unwrap().pem()).unwrap();
+
     let options = AnswerOptions {
         encrypt_to: Some(file.join("court.pem")),
         ..AnswerOptions::default()
     };
     let mut view = view_about(&[SubjectPseudonym([1; 16])]);
     view.request.authority = "tribunal-paris".parse().unwrap();
+
     let mut profile = profile(file);
     profile.register = Some(file.join("register.toml"));
     let sample = include_str!("../../../../../config/register.toml");
@@ -837,9 +897,11 @@ fn every_encrypted_file_has_the_form_that_the_register_names() {
             &format!("encryption = {form:?}"),
         );
         std::fs::write(file.join("register.toml"), register).unwrap();
+
         let answer = Answer::prepare(&profile, &view, &options).unwrap();
         let package = answer.make(&Kept { file, text }).unwrap();
         package.write_served(&file.join(form)).unwrap();
+
         let written = std::fs::read(file.join(form).join("encrypted/answer.pdf.p7m")).unwrap();
         let first = answer.handout().archive(&file.join("oaep"), true).unwrap();
         let handed_out = first.unwrap().bytes;

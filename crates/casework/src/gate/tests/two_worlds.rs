@@ -113,6 +113,7 @@ impl Story {
             }
             policies.push(Policy::parse(&text).unwrap());
         }
+
         let any = [&UNCLEARED[..], &[Fate::InReview, Fate::NotYetEntered]].concat();
         let fates = [(); 2].map(|()| (dice.pick(&UNCLEARED), PLACES.map(|_| dice.pick(&any))));
         Self {
@@ -135,6 +136,7 @@ impl Story {
             AssessedDisposition::Incomplete { rule: 8 },
             AssessedDisposition::Escalate { rule: 25 },
         ];
+
         let by_rule = AssessedDisposition::Refuse {
             rule: 12,
             code: refusal,
@@ -147,6 +149,7 @@ impl Story {
             Fate::RefusedAfterPanel => ([InReview, Refused], escalate),
             Fate::InReview | Fate::NotYetEntered => ([InReview; 2], AssessedDisposition::Review),
         };
+
         let mut view = request(place, "ada", RequestState::Triage);
         view.id.0[0] = round as u8;
         view.logged_at = Timestamp(round as u64);
@@ -156,11 +159,13 @@ impl Story {
             view.refusal = (view.state == Refused).then_some(refusal);
             assess(&mut view, disposition);
         }
+
         match (fate, step) {
             (Fate::RefusedByPanel, 2) => vote(&mut view, Decision::Refuse(refusal)),
             (Fate::RefusedAfterPanel, 1..) => vote(&mut view, Decision::Approve),
             _ => {}
         }
+
         view
     }
 }
@@ -195,15 +200,18 @@ impl World<'_> {
             instrument: None,
         };
         let lead = story.leads().of(origin, &[]);
+
         let has_lead = self.product != Product::WithoutLead || self.records.is_empty();
         let options = Options {
             chosen: &[],
             home: lead.filter(|_| has_lead),
         };
+
         let demand = Demand::disclosure(story.forum, &targets);
         let plan = plan(&demand, &story.policies, &self.lookups(), options);
         let refusing = origin.refusing(&story.policies, false);
         let mut requests = Vec::new();
+
         let mut notes = notes();
         for place in plan.places(Action::Request) {
             let (of_lead, of_places) = story.fates[round];
@@ -221,10 +229,12 @@ impl World<'_> {
                 _ if refusing.contains(&place) => Fate::RefusedByRule,
                 fate => fate,
             };
+
             let mut view = story.view(place, round, fate, step);
             view.selection.count = u32::from(self.records.contains(&place));
             requests.push(view);
         }
+
         Facts {
             notes: Some(notes),
             ..Facts::new(&targets, requests, &story.leads(), Timestamp(0))
@@ -239,6 +249,7 @@ impl World<'_> {
             home: None,
         };
         let plan = plan(&demand, &self.story.policies, &self.lookups(), options);
+
         let place = |place: Jurisdiction| {
             let ends = self.product == Product::EndingEmptyHolds && !self.records.contains(&place);
             let mut hold = hold(match step {
@@ -246,12 +257,14 @@ impl World<'_> {
                 0 => PreservationPhase::Received,
                 _ => self.story.decision,
             });
+
             let view = request(place, "ada", Refused);
             hold.order.jurisdiction = place;
             hold.order.scope = view.request.scope;
             hold.origin = HoldOrigin::Authority(Box::new(view.case.unwrap().ticket));
             hold
         };
+
         plan.steps
             .iter()
             .map(|step| place(step.jurisdiction))
@@ -269,11 +282,13 @@ impl World<'_> {
             holds.retain(|hold| hold.order.jurisdiction == place);
             holds
         };
+
         let ada = [holds[0].order.scope[0].subject];
         let state = |place| (place, cover(&holds_in(place), &ada, &[Category::Ip], now));
         let held = HoldCoverage {
             subjects: vec![PLACES.map(code).map(state).into()],
         };
+
         let outline = outline_of(facts, language);
         let plain = PlainHeading {
             sender: &[],
@@ -284,12 +299,14 @@ impl World<'_> {
             written_at: now,
             language,
         };
+
         let acknowledgement = Acknowledgement {
             received_at: now,
             number: Some("01010101"),
             is_authenticated: true,
             language,
         };
+
         let interim = PlainBody::Interim {
             has_hold: !holds.is_empty(),
             needs_search: false,
@@ -299,6 +316,7 @@ impl World<'_> {
             kinds: &[Category::Ip],
             coverage: &held,
         };
+
         let letterhead = heading();
         let mut asks = vec![
             Ask::Acknowledgement(acknowledgement),
@@ -308,14 +326,17 @@ impl World<'_> {
             Ask::Outline(&outline),
         ];
         asks.extend(is_printed.then_some(Ask::Answer(&outline)));
+
         let mut all = Vec::new();
         for named in &facts.requests {
             if facts.unrelated.contains(&named.id) {
                 continue;
             }
+
             asks.push(Ask::Correction(&letterhead, language, named));
             let own = Reply::about(named, language);
             all.extend(own.map(|reply| content(&order, named, &coverage, reply, language)));
+
             // A clerk can also ask the gate without the lead's substitute, or give a reason of her own.
             for view in [Some(named), facts.substitute(named)].into_iter().flatten() {
                 let stated = [RefusalCode::Overbroad, RefusalCode::DataNotHeld].map(|code| Reply {
@@ -327,6 +348,7 @@ impl World<'_> {
                     is_preserved: false,
                     holds: Preserved::of(&view.request, &holds_in(view.request.jurisdiction), now),
                 };
+
                 for reply in stated.into_iter().chain(Reply::about(view, language)) {
                     for form in [None, Some(form)] {
                         let letter = content(&order, view, &coverage, reply.clone(), language);
@@ -335,6 +357,7 @@ impl World<'_> {
                 }
             }
         }
+
         asks.push(Ask::Letters(all));
         let mut heard = Heard::new();
         for ask in asks {
@@ -343,14 +366,18 @@ impl World<'_> {
             let Ok(statement) = say(facts, ask) else {
                 continue;
             };
+
             let mut files = statement.into_files();
+
             // The recipient prints only the parts that the outline mentions.
             if is_outline {
                 let read: Outline = serde_json::from_slice(&files[0].1).unwrap();
                 files[0].1 = serde_json::to_vec(&read.mentioned()).unwrap();
             }
+
             heard.insert((outlet, files));
         }
+
         heard
     }
 
@@ -427,6 +454,7 @@ fn the_worlds_differ_without_a_lead_and_with_holds_that_end() {
                 &play(&story, &[], product),
             ));
         }
+
         assert!(
             expected.iter().all(|outlet| found.contains(outlet)),
             "{found:?}"

@@ -82,11 +82,13 @@ pub(super) fn run(verb: &ConfigVerb, global: &GlobalOptions) -> Result<(), Failu
         format!("{} is not valid TOML", file.display()),
         "correct that line; config/ has a commented sample of each kind",
     )?;
+
     let text = complete(&text, file.parent().unwrap_or(Path::new(".")))?;
     let kind = match kind {
         Some(kind) => *kind,
         None => guess(&text).ok_or_else(|| unknown_kind(file))?,
     };
+
     let summary = check(file, &text, kind).or_usage(
         format!("{} is not a valid {}", file.display(), kind_name(kind)),
         "correct the named key; config/ has a commented sample of each kind",
@@ -96,6 +98,7 @@ pub(super) fn run(verb: &ConfigVerb, global: &GlobalOptions) -> Result<(), Failu
         ("kind", kind_name(kind).to_owned()),
         ("is", summary),
     ]);
+
     match kind {
         ConfigKind::Vault | ConfigKind::Approver | ConfigKind::Edge | ConfigKind::Desk => {
             check_service(file, output)
@@ -117,6 +120,7 @@ fn check_trust(file: &Path, text: &str, profile: Option<&Path>) -> Result<(), Fa
     for remark in trust_check::warnings(&trust) {
         note(&remark);
     }
+
     if !is_in_development(file) {
         for remark in trust_check::development_logs(&trust) {
             note(&remark);
@@ -125,13 +129,16 @@ fn check_trust(file: &Path, text: &str, profile: Option<&Path>) -> Result<(), Fa
     let Some(profile) = profile else {
         return Ok(());
     };
+
     let compared = runtime::block_on(async { Ok(trust_check::compare(profile, &trust).await) })?;
     for remark in &compared.notes {
         note(remark);
     }
+
     if compared.unknown.is_empty() {
         return Ok(());
     }
+
     Err(Failure::refused(
         format!("{} lacks members whose keys are in use", file.display()),
         compared.unknown.join("; "),
@@ -221,6 +228,7 @@ pub fn check(path: &Path, text: &str, kind: ConfigKind) -> Result<String, String
             if !obstacles.is_empty() {
                 return Err(obstacles.join("; "));
             }
+
             let codes: Vec<_> = trust
                 .jurisdictions()
                 .map(|trust| trust.jurisdiction().to_string())
@@ -232,6 +240,7 @@ pub fn check(path: &Path, text: &str, kind: ConfigKind) -> Result<String, String
             check_retention(&policy)?;
             let jurisdiction = policy.jurisdiction();
             let version = policy.version();
+
             format!(
                 "policy of {jurisdiction}, version {version}, digest {}",
                 policy.digest()
@@ -275,14 +284,17 @@ fn guess(text: &str) -> Option<ConfigKind> {
         ("authorities", ConfigKind::Register),
         ("nodes", ConfigKind::Nodes),
     ];
+
     if has("identity_key") {
         return Some(ConfigKind::Approver);
     }
+
     // Desks and profiles can have a signing key, too.
     let is_service = ["listen", "health", "data"].into_iter().any(has);
     if has("signing_key") && !has("callers") && is_service {
         return Some(ConfigKind::Edge);
     }
+
     marks
         .into_iter()
         .find(|(key, _)| has(key))
@@ -366,9 +378,11 @@ mod tests {
                 crate::commands::operator::drill::DrillPlan::parse(&text, Path::new("")).unwrap();
                 continue;
             }
+
             let kind = guess(&text).unwrap_or_else(|| panic!("{}: no kind", file.display()));
             let checked = check(&file, &text, kind);
             assert!(checked.is_ok(), "{}: {checked:?}", file.display());
+
             let spoilt = format!("no_such_key = 1\n{text}");
             if !matches!(
                 kind,

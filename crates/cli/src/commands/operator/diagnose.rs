@@ -91,6 +91,7 @@ pub(super) fn debug(options: &DebugOptions, global: &GlobalOptions) -> Result<()
         .as_ref()
         .map(|_| global.profile())
         .transpose()?;
+
     let output = global.output();
     runtime::block_on(async {
         let services = options
@@ -102,12 +103,15 @@ pub(super) fn debug(options: &DebugOptions, global: &GlobalOptions) -> Result<()
         for service in &services {
             bundle.add_service(service).await?;
         }
+
         for log in &options.logs {
             bundle.add_log(log)?;
         }
+
         if let Some(profile) = profile {
             bundle.add_cluster(&connect::cluster(&profile)?).await?;
         }
+
         output.list(
             bundle.entries(),
             &[
@@ -119,6 +123,7 @@ pub(super) fn debug(options: &DebugOptions, global: &GlobalOptions) -> Result<()
             "{} is ready; read it before you share it",
             options.out.display()
         ));
+
         Ok(())
     })
 }

@@ -152,15 +152,18 @@ pub(super) fn run(options: &DrillOptions, output: Output) -> Result<(), Failure>
             output.fields(&Drill::prepare(&plan)?.fields());
             return Ok(());
         }
+
         let held = match Drill::prepare(&plan) {
             Ok(drill) => drill.run().await,
             Err(failure) => Err(failure),
         };
+
         if let Some(path) = &plan.metrics {
             let known = std::fs::read_to_string(path).unwrap_or_default();
             let took = held.as_ref().ok().copied();
             monitor::write(path, &metrics(plan.jurisdiction, took, &known))?;
         }
+
         let took = held?;
         output.fields(&[
             ("jurisdiction", plan.jurisdiction.to_string()),
@@ -232,6 +235,7 @@ impl<'a> Drill<'a> {
         } else {
             format!("by {}, automatically", people.join(", "))
         };
+
         vec![
             ("jurisdiction", plan.jurisdiction.to_string()),
             (
@@ -270,6 +274,7 @@ impl<'a> Drill<'a> {
         output::note(&format!(
             "the drill's request {request} is waiting for decisions"
         ));
+
         let told = self.disclose(&intake, entered, &data, begun).await;
         if told.is_err() {
             // Recall the request so that reviewers do not keep working on a failed drill.
@@ -280,6 +285,7 @@ impl<'a> Drill<'a> {
                 output::note(&format!("could not recall the drill's request: {error}"));
             }
         }
+
         told
     }
 
@@ -299,6 +305,7 @@ impl<'a> Drill<'a> {
             }),
             ip: None,
         };
+
         let edge = edge(&self.backend)?;
         loop {
             let failure = match edge.put_one(&record).await {
@@ -314,6 +321,7 @@ impl<'a> Drill<'a> {
                         if status == RecordStatus::Refused {
                             return Err(failure);
                         }
+
                         failure
                     }
                 },
@@ -322,9 +330,11 @@ impl<'a> Drill<'a> {
                 }
                 Err(error) => return Err(edge_failure(&error)),
             };
+
             if Instant::now() >= self.until {
                 return Err(failure);
             }
+
             tokio::time::sleep(RETRY_DELAY).await;
         }
     }
@@ -345,6 +355,7 @@ impl<'a> Drill<'a> {
             "scope": {"subjects": [data.account], "kinds": ["phone"], "purpose": "identify",
                 "from": data.from.to_string(), "to": data.to.to_string()},
         });
+
         let file = Path::new("the drill's order");
         let key = read_signing_key(&plan.officer_key).for_file(&plan.officer_key)?;
         let recipient = RecipientCard::load(&card(&self.recipient)?)?;
@@ -363,12 +374,14 @@ impl<'a> Drill<'a> {
         let jurisdiction = self.plan.jurisdiction;
         let request = entered.id;
         self.await_approval(&intake.cluster, entered).await?;
+
         let recipient = Caller::new(self.recipient.clone(), intake.output)?.recipient()?;
         let left = self.until.saturating_duration_since(Instant::now());
         let opened = recipient
             .open(jurisdiction, request, left, false)
             .await
             .map_err(|error| disclosure_failure(&error))?;
+
         let took = begun.elapsed();
         compare(&opened, &data.number)?;
         recipient
@@ -425,6 +438,7 @@ impl<'a> Drill<'a> {
                 }
                 _ => {}
             }
+
             let watched = watch_request(intake, jurisdiction, request, view.state);
             view = match tokio::time::timeout_at(self.until, watched).await {
                 Ok(view) => view.or_fail("could not read the drill's request")?,
@@ -446,10 +460,12 @@ fn load_intake(path: &Path) -> Result<Profile, Failure> {
     let Some(config) = desk else {
         return Profile::load(path);
     };
+
     let profile: toml::Table = config
         .into_iter()
         .filter(|(key, _)| DESK_PROFILE_KEYS.contains(&key.as_str()))
         .collect();
+
     Profile::parse(&profile.to_string(), base).or_usage(
         format!("{} is not a desk's configuration", path.display()),
         "compare it with config/desk.toml",
@@ -552,18 +568,22 @@ fn metrics(jurisdiction: Jurisdiction, took: Option<Duration>, known: &str) -> S
         Some(_) => Some(bailiwick_client::now().seconds()),
         None => before,
     };
+
     let mut text = String::new();
     let mut family = |name: &str, help: &str, value: Option<String>| {
         if let Some(value) = value {
             text += &format!("# HELP {name} {help}\n# TYPE {name} gauge\n{name}{labels} {value}\n");
         }
     };
+
     let help = "1 if the last drill went from order to receipt without a fault";
     let ok = u8::from(took.is_some()).to_string();
     family("bailiwick_drill_ok", help, Some(ok));
+
     let help = "From the drill's request until its record was opened";
     let seconds = took.map(|took| format!("{:.3}", took.as_secs_f64()));
     family("bailiwick_drill_quorum_seconds", help, seconds);
+
     let help = "When a drill last succeeded (Unix time)";
     family(success, help, last.map(|last| last.to_string()));
     text

@@ -64,10 +64,12 @@ pub(super) fn run(options: &EndingsOptions, global: &GlobalOptions) -> Result<()
             )?;
             what = format!("could not accept the endings in all of {jurisdiction}");
         }
+
         let cluster = &caller.cluster;
         let count = partitions::count(cluster, jurisdiction)
             .await
             .or_fail(what.clone())?;
+
         let mut groups = Vec::new();
         for partition in 0..count {
             let shard = ShardId {
@@ -84,8 +86,10 @@ pub(super) fn run(options: &EndingsOptions, global: &GlobalOptions) -> Result<()
                 let call = calls::COUNT_UNCONFIRMED_ENDINGS;
                 cluster.send(shard, call, &shard).await
             };
+
             groups.push(summary.or_fail(what.clone())?);
         }
+
         caller.output.fields(&fields(jurisdiction, &groups, until));
         Ok(())
     })
@@ -101,11 +105,13 @@ fn fields(
         ("jurisdiction", jurisdiction.to_string()),
         ("unconfirmed", count.to_string()),
     ];
+
     let arrivals = groups.iter().filter_map(|group| group.arrived);
     if let Some((oldest, newest)) = arrivals.reduce(|a, b| (a.0.min(b.0), a.1.max(b.1))) {
         fields.push(("oldest", oldest.to_string()));
         fields.push(("newest", newest.to_string()));
     }
+
     if let Some(until) = until {
         let state = if groups.iter().all(|group| until <= group.accepted_until) {
             "accepted"
@@ -114,5 +120,6 @@ fn fields(
         };
         fields.push(("state", state.to_owned()));
     }
+
     fields
 }

@@ -107,6 +107,7 @@ async fn enrol(caller: &Caller, verb: &EnrolVerb) -> Result<(), Failure> {
             "rights panel",
         ),
     };
+
     let what = format!("could not enrol {} in {jurisdiction}", who.name());
     caller
         .operator()
@@ -117,6 +118,7 @@ async fn enrol(caller: &Caller, verb: &EnrolVerb) -> Result<(), Failure> {
         ("jurisdiction", jurisdiction.to_string()),
         ("enrolled", kind.to_owned()),
     ]);
+
     Ok(())
 }
 

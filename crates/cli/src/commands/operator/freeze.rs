@@ -46,6 +46,7 @@ pub(super) fn freeze(options: &FreezeOptions, global: &GlobalOptions) -> Result<
             caller.output.dry_run(&consequences);
             return Ok(());
         }
+
         send_freeze(&caller.operator(), &caller.profile, options).await?;
         caller.output.fields(&[
             ("jurisdiction", jurisdiction.to_string()),
@@ -66,17 +67,20 @@ async fn send_freeze(
     let code = options.code;
     let reason = &options.reason;
     let what = format!("could not freeze {code}");
+
     let unconfirmed = |why: String| {
         let remedy = format!(
             "treat {code} as not frozen. Check your trust file, and run the command again. If that \
              fails too, stop the approvers and the edges"
         );
+
         Failure::refused(
             format!("the freeze of {code} is not confirmed"),
             why,
             remedy,
         )
     };
+
     match listed_voters(profile, code) {
         Ok(voters) if !voters.is_empty() => {
             if !operator
@@ -98,6 +102,7 @@ async fn send_freeze(
             ));
         }
     }
+
     Ok(())
 }
 
@@ -130,12 +135,14 @@ pub(super) fn unfreeze(options: &FreezeOptions, global: &GlobalOptions) -> Resul
             caller.output.dry_run(&consequences);
             return Ok(());
         }
+
         ensure_yes(
             options.yes,
             &format!("This will happen: {consequences}."),
             &format!("{jurisdiction} stays frozen"),
             "check what is waiting with `bailiwick request list --open`, then run it again",
         )?;
+
         let what = format!("could not unfreeze {jurisdiction}");
         caller
             .operator()
@@ -146,6 +153,7 @@ pub(super) fn unfreeze(options: &FreezeOptions, global: &GlobalOptions) -> Resul
             ("jurisdiction", jurisdiction.to_string()),
             ("state", "open".to_owned()),
         ]);
+
         Ok(())
     })
 }

@@ -31,6 +31,7 @@ pub(super) fn run(verb: &PolicyVerb, global: &GlobalOptions) -> Result<(), Failu
         code: jurisdiction,
         file,
     } = verb;
+
     global.with_caller(async |caller| {
         let policy = read_new_policy(file, *jurisdiction)?;
         caller
@@ -43,6 +44,7 @@ pub(super) fn run(verb: &PolicyVerb, global: &GlobalOptions) -> Result<(), Failu
             ("version", policy.version().to_string()),
             ("digest", policy.digest().to_string()),
         ]);
+
         Ok(())
     })
 }

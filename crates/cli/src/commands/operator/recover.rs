@@ -83,6 +83,7 @@ fn recover(
         without_checkpoint: arguments.logs.without_checkpoint,
         new_origins: arguments.logs.new_origins.clone(),
     };
+
     let plan = plan_recovery(config, &options).map_err(|error| recovery_failure(&error))?;
     let told: Vec<_> = plan
         .continuations
@@ -96,15 +97,18 @@ fn recover(
         output.say("Dry run: nothing was changed.");
         return Ok(());
     }
+
     check(&plan)?;
     if !arguments.yes {
         note(&text(&plan.report));
         note(CONSEQUENCES);
     }
+
     print_losses(&plan);
     let question = "Recover on this node?";
     let remedy = "run it again when you are sure";
     ensure_yes(arguments.yes, question, WHAT, remedy)?;
+
     let report = plan.report.clone();
     let takes_over = plan.taken_over().next().is_some();
     plan.execute().or_refused(
@@ -113,6 +117,7 @@ fn recover(
     )?;
     print(&report, output);
     print_new_origins(&told);
+
     output.say(if takes_over {
         "Done. Start this node; then add voters with `bailiwick operator replace`."
     } else {
@@ -151,6 +156,7 @@ fn check(plan: &Recovery) -> Result<(), Failure> {
             _ => {}
         }
     }
+
     // If another surviving node has newer data, this node takes over no group. It must still be
     // told to ignore the lost nodes.
     if plan.taken_over().next().is_none() && !plan.is_behind() {
@@ -160,6 +166,7 @@ fn check(plan: &Recovery) -> Result<(), Failure> {
             "--dry-run says why for each group",
         ));
     }
+
     Ok(())
 }
 

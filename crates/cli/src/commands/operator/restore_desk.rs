@@ -45,6 +45,7 @@ pub(super) fn run(options: &RestoreDeskOptions, output: Output) -> Result<(), Fa
         ("taken at", backup.taken_at().to_string()),
         ("arrivals", backup.arrivals().to_string()),
     ];
+
     if let Some(path) = options.config.as_ref().filter(|_| !options.dry_run) {
         let config = DeskConfig::load(path).for_file(path)?;
         let restored = keeping_owner(&config.data, || {
@@ -55,6 +56,7 @@ pub(super) fn run(options: &RestoreDeskOptions, output: Output) -> Result<(), Fa
         })?;
         fields.push(("restored", restored.to_string()));
     }
+
     output.fields(&fields);
     let incomplete = backup.incomplete_arrivals();
     let mut faults = backup.skipped().to_vec();
@@ -65,9 +67,11 @@ pub(super) fn run(options: &RestoreDeskOptions, output: Output) -> Result<(), Fa
         faults.push(format!("it lacks originals of the cases {numbers}"));
         "unless the desk still has them, ask those authorities for their files again"
     };
+
     if faults.is_empty() {
         return Ok(());
     }
+
     Err(Failure::refused(
         "the backup is incomplete",
         faults.join("; "),

@@ -86,9 +86,11 @@ pub(super) fn run(verb: &RevokeVerb, global: &GlobalOptions) -> Result<(), Failu
                 ),
             ),
         };
+
         if !confirm_or_stop(who.confirm, &[consequence], caller.output)? {
             return Ok(());
         }
+
         caller
             .operator()
             .revoke(jurisdiction, kind, name.clone())
@@ -99,6 +101,7 @@ pub(super) fn run(verb: &RevokeVerb, global: &GlobalOptions) -> Result<(), Failu
             ("revoked", word.to_owned()),
             ("name", name.to_string()),
         ]);
+
         Ok(())
     })
 }

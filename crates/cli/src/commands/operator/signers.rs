@@ -20,6 +20,7 @@ pub(super) fn run(jurisdiction: Jurisdiction, global: &GlobalOptions) -> Result<
             .or_fail(format!("could not read the signers of {jurisdiction}"))?
             .root;
         let own = caller.profile.signing_key()?.as_ref().map(IdentityKey::of);
+
         let mut fields = vec![("jurisdiction", jurisdiction.to_string())];
         let Some(root) = root.as_ref().filter(|root| root.requires_signatures) else {
             fields.push(("signatures", "not required".to_owned()));
@@ -29,6 +30,7 @@ pub(super) fn run(jurisdiction: Jurisdiction, global: &GlobalOptions) -> Result<
             }
             return Ok(());
         };
+
         let names = |right| {
             let mut names: Vec<&str> = root
                 .signers
@@ -36,17 +38,20 @@ pub(super) fn run(jurisdiction: Jurisdiction, global: &GlobalOptions) -> Result<
                 .map(|it| it.name.as_str())
                 .collect();
             names.dedup();
+
             if names.is_empty() {
                 "none".to_owned()
             } else {
                 names.join(", ")
             }
         };
+
         let signs_as = match own.map(|key| root.signers.owner(Right::Operator, &key)) {
             Some(Some(name)) => format!("signs as {name}"),
             Some(None) => "has a key that is not listed".to_owned(),
             None => "has no signing_key".to_owned(),
         };
+
         fields.extend([
             ("signatures", "required".to_owned()),
             ("operators", names(Right::Operator)),
@@ -60,6 +65,7 @@ pub(super) fn run(jurisdiction: Jurisdiction, global: &GlobalOptions) -> Result<
             ("digest", root.digest().to_string()),
         ]);
         caller.output.fields(&fields);
+
         Ok(())
     })
 }
@@ -90,5 +96,6 @@ To require signatures:
             "3. Upgrade all vaults and approvers, and certify keys if there are none yet.\n",
         );
     }
+
     steps
 }

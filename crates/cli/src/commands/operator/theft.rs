@@ -149,6 +149,7 @@ pub(super) fn declare(options: &TheftOptions, global: &GlobalOptions) -> Result<
         preview
             .known_names
             .extend(names_in_roster(global, theft.sender)?);
+
         preview.check_name(&theft, options.accept)?;
         let marked = preview.marked_records();
         ensure_yes(
@@ -161,6 +162,7 @@ pub(super) fn declare(options: &TheftOptions, global: &GlobalOptions) -> Result<
             "nothing was declared",
             "check the name and the time, then run it again",
         )?;
+
         let mut is_declared = true;
         for shard in shards {
             let action = Action::DeclareTheft(theft.clone());
@@ -170,11 +172,13 @@ pub(super) fn declare(options: &TheftOptions, global: &GlobalOptions) -> Result<
                 .await
                 .or_fail(what.clone())?;
         }
+
         let state = if is_declared {
             "declared"
         } else {
             "waiting: another operator must run the same command within 72 hours"
         };
+
         caller.output.fields(&[
             ("jurisdiction", jurisdiction.to_string()),
             ("stolen", theft.to_string()),

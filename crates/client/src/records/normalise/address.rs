@@ -107,14 +107,17 @@ fn read_endpoint(field: &str, text: &str, policy: RangePolicy) -> Result<Endpoin
     let Some((address, port)) = split(text) else {
         return Err(malformed_error(field, text));
     };
+
     let address = match address {
         IpAddr::V6(v6) => embedded_ipv4(v6).map_or(address, IpAddr::V4),
         IpAddr::V4(_) => address,
     };
+
     let special = match address {
         IpAddr::V4(v4) => special_v4(v4),
         IpAddr::V6(v6) => special_v6(v6),
     };
+
     match special {
         None => Ok(Endpoint { address, port }),
         Some((Code::Documentation, _)) if policy.allow_documentation => {
@@ -203,6 +206,7 @@ fn malformed_error(field: &str, text: &str) -> FieldError {
     } else {
         malformed_octets(text)
     };
+
     fault(field, code, message)
 }
 
@@ -234,6 +238,7 @@ fn malformed_octets(text: &str) -> (Code, &'static str) {
     if !numeric {
         return (Code::Form, "not an IPv4 or IPv6 address");
     }
+
     if octets
         .iter()
         .any(|octet| octet.len() > 1 && octet.starts_with('0'))
@@ -243,12 +248,14 @@ fn malformed_octets(text: &str) -> (Code, &'static str) {
             "an octet with a leading zero may be an octal number: write it without the zero",
         );
     }
+
     if octets
         .iter()
         .any(|octet| octet.len() > 3 || octet.parse::<u16>().is_ok_and(|o| o > 255))
     {
         return (Code::Octet, "an octet must be 0 to 255");
     }
+
     (Code::Form, "not an IPv4 or IPv6 address")
 }
 

@@ -221,6 +221,7 @@ impl RecordKey {
                 .field(&subject.0)
                 .field(&minute);
         });
+
         let mut inputs = SecretDigests::new(at_once * RANK_DRAWS);
         let mut draws = SecretDigests::new(at_once * RANK_DRAWS);
         let mut ranks = Vec::with_capacity(events.len());
@@ -239,6 +240,7 @@ impl RecordKey {
                     input[31] = index;
                 }
             }
+
             self.0.mac_into(MacTag::Record, inputs, &mut draws);
             for (draws, (_, event)) in draws.chunks(RANK_DRAWS).zip(events) {
                 let [a, b, c, d, ..] = draws[0];
@@ -254,6 +256,7 @@ impl RecordKey {
                 ));
             }
         }
+
         ranks
     }
 
@@ -338,6 +341,7 @@ mod tests {
                     accuracy_ms: number.into(),
                 })
             };
+
             let plaintext = match number % 3 {
                 0 => address(IpAddr::from([number; 4])),
                 1 => address(IpAddr::from([number; 16])),
@@ -348,6 +352,7 @@ mod tests {
             };
             ("account".repeat(usize::from(number % 9)), plaintext)
         };
+
         (0..RANKS_AT_ONCE as u8 + 9).map(record).collect()
     }
 
@@ -361,6 +366,7 @@ mod tests {
                 .map(|(name, plaintext)| (name.as_str(), plaintext))
         };
         let ids = key.identify_each(named());
+
         let tags = key.number_tags(named());
         for (index, (name, plaintext)) in named().enumerate() {
             let identifier = match plaintext {
@@ -370,6 +376,7 @@ mod tests {
                     IpAddr::V6(v6) => v6.octets().to_vec(),
                 },
             };
+
             let short = keyed_hash(HashTag::Identifier, |e| e.bytes(&identifier));
             let content = keyed_hash(HashTag::Record, |e| {
                 e.text(name).text(plaintext.category().as_str());
@@ -387,6 +394,7 @@ mod tests {
             });
             assert_eq!(ids[index].0.0, content[..16]);
             assert_eq!(ids[index].1.0, content[..4]);
+
             let pad = keyed_hash(HashTag::Record, |e| e.text(name).text("number"));
             let tag = match plaintext {
                 Plaintext::Phone(_) => {
@@ -420,11 +428,13 @@ mod tests {
                 input[31] = index;
                 mac(&KEY, MacTag::Record, &input)
             };
+
             let secret: Vec<u8> = (60..=70).flat_map(draw).collect();
             let secret = secret.try_into().expect("11 times 32 bytes");
             let [a, b, c, d, ..] = draw((time.seconds() % 60) as u8);
             let rank = Rank::new(key.1, &secret, u32::from_be_bytes([a, b, c, d]), time);
             assert_eq!(key.event_time(&subject, time).rank, rank);
+
             match plaintext {
                 Plaintext::Phone(_) => rank,
                 Plaintext::Ip(_) => rank.without_mark(),

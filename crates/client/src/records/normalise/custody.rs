@@ -105,10 +105,12 @@ impl Rules {
                 CustodyBasis::Residence,
             ),
         };
+
         let is_unplanned = number.is_some_and(|number| !number.is_planned);
         if is_unplanned {
             self.check_unplanned(named.is_some())?;
         }
+
         let Some(named) = named else {
             return self.unknown(if is_unplanned {
                 CustodyBasis::Unplanned
@@ -116,6 +118,7 @@ impl Rules {
                 CustodyBasis::Unknown
             });
         };
+
         let state = self.territories.get(&named).copied();
         let jurisdiction = state.unwrap_or(named);
         if self.served.contains(&jurisdiction) {
@@ -126,6 +129,7 @@ impl Rules {
                 country: Some(named),
             });
         }
+
         match self.unserved {
             Unserved::Refuse => {
                 let message = format!("this cluster does not serve {jurisdiction}");
@@ -162,6 +166,7 @@ impl Rules {
                            unknown countries";
             return Err(fault("residence", Code::Unserved, message));
         }
+
         Ok(Custody {
             jurisdiction,
             basis,

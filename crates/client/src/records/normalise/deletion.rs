@@ -64,6 +64,7 @@ impl<'de> Visitor<'de> for BodyVisitor<'_> {
             A::Error::custom(cause)
         };
         let mut account = None;
+
         let mut deleted_at = None;
         while let Some(name) = map.next_key::<String>()? {
             match name.as_str() {
@@ -75,6 +76,7 @@ impl<'de> Visitor<'de> for BodyVisitor<'_> {
                 _ => return Err(refuse(&name, Code::UnknownField, "unknown field")),
             }
         }
+
         Ok(Body {
             account: account.ok_or_else(|| refuse("account", Code::Missing, "missing field"))?,
             deleted_at: deleted_at.flatten(),
@@ -99,6 +101,7 @@ pub fn parse_deletion(body: &[u8], now: Timestamp) -> Result<NormalisedDeletion,
         })?;
         instant::parse_past("deleted_at", &time, now)
     });
+
     let (_, deleted_at) = both(account::parse_account(&written), deleted_at)?;
     Ok(NormalisedDeletion {
         spellings: Zeroizing::new(all_spellings(&written)),

@@ -71,6 +71,7 @@ pub fn normalise_named_ending(
         .residence
         .as_deref()
         .filter(|text| !plain(text).is_empty());
+
     let custody = match (residence, &number) {
         (Some(_), _) => rules.custody(residence, None),
         (None, Some(Ok(number))) => rules.custody(None, Some(Origin::from_number(number))),
@@ -79,11 +80,13 @@ pub fn normalise_named_ending(
             Err(fault("residence", Code::Missing, message))
         }
     };
+
     let account = account::parse_account(&Zeroizing::new(input.account));
     let names = both(
         number.transpose(),
         input.id.as_deref().map(given_id).transpose(),
     );
+
     let ended_at = instant::parse_past("ended_at", &input.ended_at, now);
     let ((account, (number, record)), (custody, ended_at)) =
         both(both(account, names), both(custody, ended_at))?;
@@ -132,6 +135,7 @@ pub fn former_ending_anywhere(
         let message = "only a phone number can name a former custody";
         return Err(fault(FIELD, Code::Form, message));
     };
+
     let former = rules
         .custody(Some(former_custody), None)
         .map_err(|error| fault(FIELD, error.code, &error.message))?;

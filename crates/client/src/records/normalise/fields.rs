@@ -43,6 +43,7 @@ pub(super) fn record(raw: &RawValue) -> Result<BackendRecord, FieldError> {
     let Some(object) = faults.object("", raw, &known) else {
         return Err(faults.into_error());
     };
+
     // MongoDB's document id is not a record id.
     let is_document =
         |(name, value): &(String, &RawValue)| name == "id" && value.get().contains("$oid");
@@ -50,6 +51,7 @@ pub(super) fn record(raw: &RawValue) -> Result<BackendRecord, FieldError> {
         .text(&object, "id")
         .filter(|id| is_given(id, false) && !object.pairs.iter().any(is_document));
     faults.check(id.as_deref().map(given_id));
+
     let account = faults.account(&object);
     let residence = faults
         .text(&object, "residence")
@@ -59,6 +61,7 @@ pub(super) fn record(raw: &RawValue) -> Result<BackendRecord, FieldError> {
             .as_deref()
             .map(|text| custody::parse_residence(plain(text))),
     );
+
     let mut record = BackendRecord::default();
     (record.id, record.account, record.residence) = (id, account, residence);
     record.phone = object.get("phone").and_then(|raw| faults.phone(raw));
@@ -88,6 +91,7 @@ pub(super) fn named_ending(raw: &RawValue) -> Result<NamedEndingInput, FieldErro
     let Some(object) = faults.object("", raw, &known) else {
         return Err(faults.into_error());
     };
+
     let mut ending = NamedEndingInput::default();
     ending.account = faults.account(&object);
     ending.number = faults.text(&object, "number");
@@ -97,6 +101,7 @@ pub(super) fn named_ending(raw: &RawValue) -> Result<NamedEndingInput, FieldErro
             .filter(|text| is_given(text, true)),
         None => faults.required(&object, "residence"),
     };
+
     ending.ended_at = faults.time(&object, "ended_at");
     ending.id = faults.text(&object, "id");
     faults.finish(ending)
@@ -113,12 +118,14 @@ pub(super) fn number_row(raw: &RawValue) -> Result<NumberInput, FieldError> {
         let message = "missing field: give the number, or null if the account no longer has one";
         faults.add("number", Code::Missing, message);
     }
+
     let account = faults.account(&object);
     let residence = faults.required(&object, "residence");
     if residence.as_ref().is_some_and(|text| !is_given(text, true)) {
         let message = "missing value: give the user's country of residence";
         faults.add("residence", Code::Missing, message);
     }
+
     let mut row = NumberInput::new(
         account,
         residence.unwrap_or_default(),
@@ -128,6 +135,7 @@ pub(super) fn number_row(raw: &RawValue) -> Result<NumberInput, FieldError> {
     row.former_custody = faults
         .text(&object, "former_custody")
         .filter(|text| is_given(text, true));
+
     faults.finish(row)
 }
 
@@ -206,6 +214,7 @@ impl Faults {
             self.add(own, Code::WrongType, "expected an object");
             return None;
         };
+
         let object = Object { within, pairs };
         for (index, (name, _)) in object.pairs.iter().enumerate() {
             if !known.contains(&name.as_str()) {
@@ -214,6 +223,7 @@ impl Faults {
                 } else {
                     ""
                 };
+
                 self.add(
                     own,
                     Code::UnknownField,
@@ -226,6 +236,7 @@ impl Faults {
                 self.add(&object.path(name), Code::DuplicateField, "duplicate field");
             }
         }
+
         Some(object)
     }
 
@@ -276,6 +287,7 @@ impl Faults {
         if text.as_deref().is_some_and(|text| !is_given(text, false)) {
             return None;
         }
+
         // In a string, `51.000` may also mean 51000, because some countries use a dot to separate
         // thousands.
         if text
@@ -289,6 +301,7 @@ impl Faults {
             );
             return None;
         }
+
         let digits = text.as_deref().map_or(value.get(), plain);
         let whole = serde_json::from_str(digits)
             .ok()
@@ -302,6 +315,7 @@ impl Faults {
             };
             self.add(&object.path(name), code, expected);
         }
+
         whole
     }
 
@@ -351,6 +365,7 @@ impl Faults {
         ];
         let object = self.object("ip", raw, &known)?;
         let address = self.required(&object, "address");
+
         let port = self.number(&object, "port", PORT_RANGE);
         let any = RangePolicy {
             allow_documentation: true,
@@ -359,6 +374,7 @@ impl Faults {
             Some(address) => self.check(Some(parse_record_endpoint(address, port, any))),
             None => self.check(port.map(source_port)),
         }
+
         let transport = self.word(&object, "transport", "tcp, udp");
         let event = self.word(&object, "event", "login, session, message");
         let seen_at = self.time(&object, "seen_at");
@@ -367,6 +383,7 @@ impl Faults {
             "accuracy_ms",
             "expected a whole number from 0 to 4294967295",
         );
+
         Some(IpInput {
             address: address.unwrap_or_default(),
             port,
@@ -448,6 +465,7 @@ impl<'de: 'a, 'a> Deserialize<'de> for Pairs<'a> {
                 Ok(Pairs(pairs))
             }
         }
+
         deserializer.deserialize_map(Fields)
     }
 }

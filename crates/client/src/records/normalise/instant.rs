@@ -56,8 +56,10 @@ pub(super) fn parse_past(field: &str, text: &str, now: Timestamp) -> Result<Time
             ParseTimeError::Offset => (Code::Offset, reason.to_string()),
             ParseTimeError::BeforeEpoch => (Code::Before1970, reason.to_string()),
         };
+
         fault(field, code, &message)
     })?;
+
     // Programs write Unix time 0 for a missing time. After conversion to a local time zone, it can
     // fall anywhere on 1 January 1970.
     if instant.seconds() < 86_400 {
@@ -68,6 +70,7 @@ pub(super) fn parse_past(field: &str, text: &str, now: Timestamp) -> Result<Time
         let message = "this time is before 1990: check whether seconds were read as milliseconds";
         return Err(fault(field, Code::OutOfRange, message));
     }
+
     check_not_future(field, instant, now)?;
     Ok(instant)
 }
@@ -139,6 +142,7 @@ fn rfc3339(text: &str) -> Cow<'_, str> {
     let Some((date, rest)) = text.split_at_checked(DATE_TIME_LENGTH) else {
         return text.into();
     };
+
     let end = rest
         .find(|c: char| c != '.' && !c.is_ascii_digit())
         .unwrap_or(rest.len());
@@ -147,10 +151,12 @@ fn rfc3339(text: &str) -> Cow<'_, str> {
     if !has_space && matches!(offset.as_bytes(), b"Z" | [b'+' | b'-', _, _, b':', _, _]) {
         return text.into();
     }
+
     let mut date = date.to_owned();
     if has_space {
         date.replace_range(10..11, "T");
     }
+
     let offset = offset.trim_start();
     let offset = match (offset, offset.len()) {
         ("UTC" | "GMT" | "utc" | "z", _) => "Z".to_owned(),
@@ -162,6 +168,7 @@ fn rfc3339(text: &str) -> Cow<'_, str> {
         },
         _ => offset.to_owned(),
     };
+
     format!("{date}{fraction}{offset}").into()
 }
 

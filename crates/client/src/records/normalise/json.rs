@@ -103,11 +103,13 @@ fn list<'a>(body: &'a [u8], key: &str, form: &str) -> Result<Vec<&'a RawValue>, 
     if pairs.iter().any(|(name, _)| name != key) {
         return Err(wrong("body", Code::UnknownField));
     }
+
     let records: Records<'_> = match pairs[..] {
         [] => return Err(wrong(key, Code::Missing)),
         [(_, list)] => serde_json::from_str(list.get()).map_err(|_| wrong("body", Code::Form))?,
         _ => return Err(wrong(key, Code::DuplicateField)),
     };
+
     let wrong_count = |code| fault(key, code, &format!("a call must have 1 to 1000 {key}"));
     if records.has_too_many {
         return Err(wrong_count(Code::TooMany));
@@ -115,6 +117,7 @@ fn list<'a>(body: &'a [u8], key: &str, form: &str) -> Result<Vec<&'a RawValue>, 
     if records.texts.is_empty() {
         return Err(wrong_count(Code::Empty));
     }
+
     Ok(records.texts)
 }
 
@@ -142,6 +145,7 @@ fn envelope<'a, T: Deserialize<'a>>(body: &'a [u8]) -> Result<T, FieldError> {
             "a body can have at most 2 MiB",
         ));
     }
+
     if body.starts_with(b"\xef\xbb\xbf") {
         return Err(fault(
             "body",
@@ -149,9 +153,11 @@ fn envelope<'a, T: Deserialize<'a>>(body: &'a [u8]) -> Result<T, FieldError> {
             "JSON must not begin with a byte order mark",
         ));
     }
+
     let Ok(text) = std::str::from_utf8(body) else {
         return Err(fault("body", Code::Encoding, "JSON must be UTF-8"));
     };
+
     serde_json::from_str(text).map_err(|error| {
         if error.is_data() {
             fault("body", Code::Form, FORM)
@@ -204,9 +210,11 @@ impl<'de: 'a, 'a> Deserialize<'de> for Records<'a> {
                         records.texts.push(raw);
                     }
                 }
+
                 Ok(records)
             }
         }
+
         deserializer.deserialize_seq(RecordsVisitor)
     }
 }

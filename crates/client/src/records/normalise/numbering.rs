@@ -67,6 +67,7 @@ pub(super) fn plan_of(digits: &str) -> Plan {
     if code.trunk_zero && national.starts_with('0') {
         return Plan::TrunkPrefix;
     }
+
     if !code
         .countries
         .iter()
@@ -74,6 +75,7 @@ pub(super) fn plan_of(digits: &str) -> Plan {
     {
         return Plan::ImpossibleLength;
     }
+
     code.place(national)
 }
 
@@ -114,16 +116,19 @@ impl CallingCode {
                 .iter()
                 .find(|country| country.has_range(national))
         };
+
         if let Some(country) = led.or_else(planned) {
             return Plan::Number {
                 country: country.jurisdiction,
                 is_planned: country.has_range(national),
             };
         }
+
         let only = match self.countries.as_slice() {
             [only] => only.jurisdiction,
             _ => None,
         };
+
         Plan::Number {
             country: only,
             is_planned: false,

@@ -48,6 +48,7 @@ pub fn parse_phone(field: &str, text: &str) -> Result<E164, FieldError> {
             is_planned: true,
         });
     }
+
     let (code, message) = match plan_of_either_form(&digits) {
         Plan::Number {
             country,
@@ -70,6 +71,7 @@ pub fn parse_phone(field: &str, text: &str) -> Result<E164, FieldError> {
              missing",
         ),
     };
+
     Err(fault(field, code, message))
 }
 
@@ -96,12 +98,14 @@ pub fn may_be_phone(text: &str) -> bool {
     if !number.chars().all(is_number) || !(MIN_DIGITS..=MAX_DIGITS + 2).contains(&digits) {
         return false;
     }
+
     // A year and a number, such as 2026/1234567, is an account id. A phone number with slashes
     // starts with a plus sign or a 0.
     if text.contains(['/', '\u{ff0f}']) {
         let first = text.chars().find(|sign| sign.is_numeric());
         return number.len() < text.len() || matches!(first, Some('0' | '\u{ff10}'));
     }
+
     // Account ids that consist only of digits are common, so such a text counts as a phone number
     // only if it starts with 0 or is in a numbering plan.
     text.len() > digits
@@ -128,6 +132,7 @@ fn digits_of(text: &str) -> Result<String, (Code, &'static str)> {
     if text.len() > TEXT_BYTES {
         return Err((Code::TooLong, FORM));
     }
+
     let text = account::plain(text);
     if text.is_empty() {
         return Err((Code::Empty, FORM));
@@ -135,17 +140,20 @@ fn digits_of(text: &str) -> Result<String, (Code, &'static str)> {
     if text.chars().any(|c| c.is_numeric() && !c.is_ascii()) {
         return Err((Code::Digits, "only the digits 0 to 9 are accepted"));
     }
+
     let number = text.strip_prefix('+').unwrap_or(text);
     if is_rounded(number) {
         let message = "a spreadsheet has rounded this number and lost its last digits: export the \
                        column as text";
         return Err((Code::Rounded, message));
     }
+
     // A trailing `.0` comes from a column that was stored as floating-point numbers.
     let number = number.strip_suffix(".0").unwrap_or(number);
     if let Some(fault) = foreign(number) {
         return Err(fault);
     }
+
     let mut digits = String::with_capacity(number.len());
     digits.extend(number.chars().filter(char::is_ascii_digit));
     if digits.len() < MIN_DIGITS {
@@ -154,6 +162,7 @@ fn digits_of(text: &str) -> Result<String, (Code, &'static str)> {
             "emergency numbers and short codes do not identify a subscriber",
         ));
     }
+
     if !text.starts_with('+') {
         let message = "a number must begin with a plus and its country code, such as +33612345678";
         return Err((Code::NoPlus, message));
@@ -161,6 +170,7 @@ fn digits_of(text: &str) -> Result<String, (Code, &'static str)> {
     if digits.len() > MAX_DIGITS {
         return Err((Code::TooLong, FORM));
     }
+
     Ok(digits)
 }
 
@@ -177,6 +187,7 @@ fn foreign(number: &str) -> Option<(Code, &'static str)> {
     if rest.is_empty() {
         return None;
     }
+
     let extension = ["ext", "x", ",", ";", "#"];
     let lower = rest.to_lowercase();
     if rest.len() < number.len() && extension.iter().any(|mark| lower.starts_with(mark)) {
@@ -185,9 +196,11 @@ fn foreign(number: &str) -> Option<(Code, &'static str)> {
             "give one number, without an extension or a second number after it",
         ));
     }
+
     if lower.chars().any(char::is_alphabetic) {
         return Some((Code::Letters, "a phone number cannot contain letters"));
     }
+
     Some((
         Code::Separator,
         "only spaces, hyphens, dots and brackets are allowed between the digits",

@@ -99,10 +99,12 @@ impl<'a> RecordText<'a> {
         if body.len() > BODY_BYTES {
             return None;
         }
+
         let mut rest = skip_space(body);
         for token in ["{", "\"records\"", ":", "["] {
             rest = after(rest, token)?;
         }
+
         let mut records = Vec::with_capacity((body.len() / SHORT_RECORD_BYTES).min(BATCH_RECORDS));
         while records.len() < BATCH_RECORDS {
             let (record, length) = Self::read_usual(rest)?;
@@ -113,6 +115,7 @@ impl<'a> RecordText<'a> {
                 None => return after(after(rest, "]")?, "}")?.is_empty().then_some(records),
             }
         }
+
         None
     }
 
@@ -216,6 +219,7 @@ mod tests {
             let space = " ".repeat(length - RECORD.len());
             RECORD.replacen('{', &format!("{{{space}"), 1)
         };
+
         let single = body(&[RECORD]);
         for (body, is_usual) in [
             (single.clone(), true),
@@ -249,6 +253,7 @@ mod tests {
                 RecordText::parse_batch(body.as_bytes()) == general,
                 "{body}"
             );
+
             let fast = RecordText::read_usual_batch(body.as_bytes());
             assert_eq!(fast.is_some(), is_usual, "{body}");
         }

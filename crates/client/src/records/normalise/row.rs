@@ -51,6 +51,7 @@ impl RecordRow {
             }),
             None => Ok(None),
         };
+
         let ip = match non_empty(self.address) {
             Some(address) => both(
                 both(
@@ -77,6 +78,7 @@ impl RecordRow {
             }),
             None => Ok(None),
         };
+
         let ((phone, ip), account) = both(both(phone, ip), required("account", self.account))?;
         Ok(RecordInput {
             id: non_empty(self.id),

@@ -50,6 +50,7 @@ pub fn read_target(text: &str, country: Option<Jurisdiction>) -> Reading {
     if let Some((address, port)) = parse_address_and_port(text) {
         return Reading::Address { address, port };
     }
+
     if let Some(number) = parse_number(text, country) {
         // Many services have account ids that consist only of digits.
         return if text.bytes().all(|byte| byte.is_ascii_digit()) {
@@ -59,6 +60,7 @@ pub fn read_target(text: &str, country: Option<Jurisdiction>) -> Reading {
             Reading::Phone(number)
         };
     }
+
     let candidate = find_among_words(text, country);
     if candidate.is_some() || may_be_phone(text) {
         Reading::Ambiguous { candidate }
@@ -143,6 +145,7 @@ fn parse_number(text: &str, country: Option<Jurisdiction>) -> Option<String> {
             || matches!(sign, '-' | '.' | '/' | '(' | ')' | '\u{2010}'..='\u{2013}')
     };
     let compact = |text: &str| text.replace(is_separator, "");
+
     // A zero in brackets is dialled only within the country.
     let abroad = compact(&text.replace("(0)", ""));
     let international = abroad.strip_prefix('+').or(abroad.strip_prefix("00"));
@@ -151,17 +154,20 @@ fn parse_number(text: &str, country: Option<Jurisdiction>) -> Option<String> {
     if before_slash.chars().filter(char::is_ascii_digit).count() > area_digits {
         return None;
     }
+
     let digits = if let Some(digits) = international {
         digits.to_owned()
     } else {
         let dialled = compact(text);
         let (calling_code, trunk_prefix) = dialling_rules(country?)?;
+
         // North Americans usually leave out their trunk prefix.
         let national = dialled
             .strip_prefix(trunk_prefix)
             .or((calling_code == "1").then_some(dialled.as_str()))?;
         format!("{calling_code}{national}")
     };
+
     let (_, number) = number_or_address(&format!("+{digits}"))?;
     let plan = plan_of(number.trim_start_matches('+'));
     matches!(

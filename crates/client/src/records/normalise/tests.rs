@@ -131,11 +131,13 @@ fn phones_and_their_custody() {
         custody("+393123456789"),
         ("IT".to_owned(), CustodyBasis::PhoneRegion)
     );
+
     // Anonymous numbers belong to no country, so they go to the `unknown` jurisdiction.
     assert_eq!(
         custody("+88812345678"),
         ("US".to_owned(), CustodyBasis::Unknown)
     );
+
     // For a shared calling code, the full number decides the country. This one is Canadian, and
     // Canada is not served.
     refused(
@@ -144,6 +146,7 @@ fn phones_and_their_custody() {
         "unserved",
         "+16135550123",
     );
+
     let lenient = Rules {
         unserved: Unserved::Unknown,
         ..rules()
@@ -153,9 +156,11 @@ fn phones_and_their_custody() {
         (record.custody, record.basis),
         (jurisdiction("US"), CustodyBasis::Unserved)
     );
+
     // A declared residence takes precedence over the number's country.
     let mut moved = phone("+33612345678");
     moved.residence = Some("DE".to_owned());
+
     let record = run(moved, &rules()).expect("a residence");
     assert_eq!(
         (record.custody, record.basis),
@@ -188,6 +193,7 @@ fn an_account_that_may_be_a_phone_number() {
     ] {
         assert!(may_be_phone(number), "{number}");
     }
+
     for account in [
         "account-4711",
         "alice",
@@ -225,6 +231,7 @@ fn malformed_addresses() {
     ] {
         refused(ip(address, Some(4001)), "ip.address", code, address);
     }
+
     refused(ip("8.8.8.8:53", Some(54)), "ip.port", "two_ports", "54");
     refused(ip("8.8.8.8", Some(0)), "ip.port", "zero", "8.8.8.8");
     refused(
@@ -243,6 +250,7 @@ fn addresses_are_made_canonical() {
     };
     assert_eq!(address("::ffff:8.8.4.4", Some(1)), "8.8.4.4");
     assert_eq!(address("2600:1700:0:0::1", None), "2600:1700::1");
+
     let demo = Rules {
         ranges: RangePolicy {
             allow_documentation: true,
@@ -287,6 +295,7 @@ fn malformed_ids_accounts_and_residences() {
         };
         refused(record, "id", code, id);
     }
+
     for (residence, code) in [
         ("EU", "european_union"),
         ("UK", "united_kingdom"),
@@ -306,6 +315,7 @@ fn malformed_ids_accounts_and_residences() {
             "",
         );
     }
+
     for (account, code) in [
         ("", "empty"),
         (&"a".repeat(129)[..], "too_long"),
@@ -320,6 +330,7 @@ fn malformed_ids_accounts_and_residences() {
         };
         refused(record, "account", code, account);
     }
+
     refused(
         RecordInput {
             phone: None,
@@ -329,6 +340,7 @@ fn malformed_ids_accounts_and_residences() {
         "no_identifier",
         "",
     );
+
     let both = RecordInput {
         ip: ip("8.8.8.8", Some(1)).ip,
         ..phone("+33612345678")
@@ -343,10 +355,12 @@ fn an_id_follows_from_every_field_of_the_record() {
         let (record, tag) = identify(input, &rules(), now(), key).expect("a record");
         (record.id, tag)
     };
+
     let record = ip("8.8.8.8", Some(1));
     let (first, tag) = id(record.clone(), &key);
     assert_eq!(id(record.clone(), &key), (first, tag), "sent again");
     assert_ne!(id(record.clone(), &RecordKey::new([2; 32])).0, first);
+
     let changes: [fn(&mut RecordInput); 5] = [
         |record| record.account.push('x'),
         |record| record.ip.as_mut().expect("an address").port = Some(2),
@@ -354,11 +368,13 @@ fn an_id_follows_from_every_field_of_the_record() {
         |record| record.ip.as_mut().expect("an address").accuracy_ms = 7,
         |record| record.ip.as_mut().expect("an address").event = IpEvent::Message,
     ];
+
     for change in changes {
         let mut other = record.clone();
         change(&mut other);
         assert_ne!(id(other, &key).0, first);
     }
+
     // With an id from the caller, different content keeps the id but changes the tag.
     let named = |address: &str| RecordInput {
         id: Some("0e3f5a1c-9d2b-4c6e-8f70-123456789abc".to_owned()),
@@ -401,6 +417,7 @@ fn times_as_databases_write_them() {
     ] {
         assert_eq!(seen(text), "2026-11-24T07:00:00Z", "{text}");
     }
+
     for (text, code) in [
         ("2026-11-24 07:00:00", "no_offset"),
         ("24/11/2026 07:00", "no_offset"),
@@ -436,11 +453,13 @@ fn a_refusal_names_every_fault() {
     record.account = "NULL".to_owned();
     record.residence = Some("EU".to_owned());
     record.phone.as_mut().expect("a phone").confirmed_at = "yesterday".to_owned();
+
     let error = run(record, &rules()).expect_err("nothing is right");
     assert_eq!(error.field, "account");
     for other in ["phone.number: ", "phone.confirmed_at: ", "residence: "] {
         assert!(error.message.contains(other), "{error}");
     }
+
     let row = RecordRow {
         phone: Some("+33612345678".to_owned()),
         ..RecordRow::default()
@@ -487,6 +506,7 @@ fn malformed_json_refuses_the_call() {
             "{code}: {error}"
         );
     }
+
     let many = format!("{{\"records\":[{}]}}", vec![GOOD; 1001].join(","));
     assert_eq!(
         parse_batch(many.as_bytes()).expect_err("too many").code,
@@ -536,6 +556,7 @@ fn number_tags_compare_only_within_one_account_and_key() {
         let (record, _) = identify(input, &rules(), now(), &key).expect("a record");
         key.number_tag(&record)
     };
+
     let first = tag("alice", "+33612345678", "2026-01-01T00:00:00Z", 1);
     let later = "2026-06-01T00:00:00Z";
     for (other, is_same) in [
@@ -565,6 +586,7 @@ fn each_ending_is_read_or_refused_by_itself() {
             }
         })
         .collect();
+
     let expected = [
         "DE 2026-11-24T07:30:00Z",
         "ended_at missing",

@@ -60,6 +60,7 @@ impl WrittenTime {
         if let Some(text) = with_year_in_date(text) {
             return Self::parse(&text);
         }
+
         let is_date_character = |c: char| c.is_ascii_digit() || matches!(c, '.' | '/' | '-');
         let named_date =
             WrittenDate::with_month_name(text).or_else(|| WrittenDate::with_points(text));
@@ -73,6 +74,7 @@ impl WrittenTime {
                 (WrittenDate::parse(date)?, rest)
             }
         };
+
         if rest.is_empty() {
             return Some(Self {
                 date,
@@ -80,6 +82,7 @@ impl WrittenTime {
                 offset: None,
             });
         }
+
         let is_between = |c: char| c.is_whitespace() || matches!(c, 'T' | 't' | ',' | '@');
         let (half_before, rest) = half_of_day(rest.trim_start_matches(is_between));
         let of_clock = |c: char| c.is_ascii_digit() || matches!(c, ':' | '.' | ',');
@@ -89,6 +92,7 @@ impl WrittenTime {
             "" => None,
             rest => Some(offset_and_name(rest)?),
         };
+
         Some(Self {
             date,
             time_of_day: Some(time_of_day(clock, half_before.or(half))?),
@@ -108,10 +112,12 @@ impl WrittenDate {
             rest = after;
             word
         };
+
         let first = match word() {
             weekday if is_in(&WEEKDAYS, weekday).is_some() => word(),
             first => first,
         };
+
         let second = word();
         let year = word();
         let (month, day) = match (is_in(&MONTHS, first), is_in(&MONTHS, second)) {
@@ -119,11 +125,13 @@ impl WrittenDate {
             (None, Some(month)) => (month, number(first)?),
             _ => return None,
         };
+
         let date = match year.len() {
             4 => Self::Plain(date(year, month, day)?),
             2 => number(year).map(|_| Self::ShortYear)?,
             _ => return None,
         };
+
         // Web server logs put a colon between the date and the time.
         Some((date, rest.strip_prefix(':').unwrap_or(rest)))
     }
@@ -153,6 +161,7 @@ impl WrittenDate {
         if parts.next().is_some() {
             return None;
         }
+
         match (first.len(), third.len()) {
             (4, _) => date(first, number(second)?, number(third)?).map(Self::Plain),
             (_, 4) => Self::before_year(number(first)?, number(second)?, third),
@@ -269,15 +278,18 @@ fn time_of_day(clock: &str, half: Option<Half>) -> Option<Time> {
     let mut parts = clock.splitn(3, separator);
     let hour = number(parts.next()?)?;
     let minute = parts.next()?;
+
     // Refuse a single digit after a dot, because 8.5 may mean half past eight.
     if separator == '.' && minute.len() < 2 {
         return None;
     }
+
     let second = parts.next().unwrap_or("0");
     let (second, fraction) = second.split_once(['.', ',']).unwrap_or((second, ""));
     if !fraction.bytes().all(|byte| byte.is_ascii_digit()) {
         return None;
     }
+
     let micros = format!("{fraction:0<6}");
     let hour = match (half, hour) {
         (None, _) => hour,
@@ -286,6 +298,7 @@ fn time_of_day(clock: &str, half: Option<Half>) -> Option<Time> {
         (Some(Half::Afternoon), 1..=11) => hour + 12,
         (Some(_), _) => return None,
     };
+
     Time::from_hms_micro(
         hour,
         number(minute)?,
@@ -317,17 +330,20 @@ pub fn offset(text: &str) -> Option<UtcOffset> {
     if ["Z", "UTC", "GMT"].iter().any(is_utc) {
         return Some(UtcOffset::UTC);
     }
+
     let (sign, digits) = match text.split_at_checked(1)? {
         ("+", digits) => (1, digits),
         ("-", digits) => (-1, digits),
         _ => return None,
     };
+
     let (hours, minutes) = match digits.len() {
         2 => (digits, "0"),
         4 => digits.split_at_checked(2)?,
         5 => digits.split_once(':')?,
         _ => return None,
     };
+
     let minutes = number(minutes).filter(|minutes| *minutes < 60)?;
     let seconds = i32::from(number(hours)?) * 3600 + i32::from(minutes) * 60;
     (seconds <= OFFSET_SECONDS)
@@ -362,6 +378,7 @@ mod tests {
     #[test]
     fn every_form_is_taken_apart() {
         use WrittenDate::{DayFirst, MonthFirst, Plain, ShortYear};
+
         let hour = Some(time!(08:00));
         let second = Some(time!(08:00:05));
         let utc = Some(UtcOffset::UTC);
@@ -412,6 +429,7 @@ mod tests {
             };
             assert_eq!(WrittenTime::parse(text), Some(expected), "{text}");
         }
+
         let either = WrittenDate::Either {
             day_first: date!(2026 - 04 - 03),
             month_first: date!(2026 - 03 - 04),

@@ -55,6 +55,7 @@ pub(super) fn seal(
         })
         .collect();
     mark_late_addresses(&mut records, session.opened_at);
+
     let version = jobs.first().map_or(0, Job::pseudonym_version);
     let padding = padding.unwrap_or(AccountPadding::Short);
     let sealer = &mut session.sealer;

@@ -112,6 +112,7 @@ pub fn store_until<'a>(
             .collect();
         let mut results = vec![Ok(Appended::from(Sealed::Unknown)); records.len()];
         let mut jobs = Vec::new();
+
         let mut awaited = Vec::new();
         for ((shard, kind, _), part) in split(&groups, records, &abandoned).await {
             match admit(groups.get(&shard).copied(), kind, part.records.len()) {
@@ -125,12 +126,15 @@ pub fn store_until<'a>(
                 Err(error) => fill(&mut results, &part.places, Err(error)),
             }
         }
+
         if let Some(group) = groups.values().next() {
             group.gatherer.submit(jobs);
         }
+
         for (places, outcome) in join_all(awaited).await {
             fill(&mut results, &places, outcome);
         }
+
         results
     })
 }
@@ -170,6 +174,7 @@ async fn split<'a>(
             questions.push(session_for_numbers(group, abandoned(shard)));
         }
     }
+
     let for_numbers: BTreeMap<_, _> = join_all(questions).await.into_iter().collect();
     let mut parts = BTreeMap::<_, Part>::new();
     for (place, record) in records.into_iter().enumerate() {
@@ -177,11 +182,13 @@ async fn split<'a>(
             Some(kind) if record.is_number() => *kind,
             _ => SessionKind::Ordinary,
         };
+
         let key = (record.shard, kind, record.pseudonym_version);
         let part = parts.entry(key).or_default();
         part.places.push(place);
         part.records.push(record);
     }
+
     parts
 }
 

@@ -127,16 +127,20 @@ async fn send_waves(mut calls: UnboundedReceiver<Call>, quick: Duration) {
         let allowed = quick + PER_GROUP * groups.len() as u32 + PER_RECORD * records as u32;
         let due_at = left_at + allowed;
         let mut first_answer = due_at;
+
         for (inbox, done) in groups {
             match timeout_at(due_at, done).await {
                 Ok(done_at) => first_answer = first_answer.min(done_at.unwrap_or(left_at)),
                 Err(_) => inbox.pace.missed(allowed),
             }
         }
+
         wave.extend(std::iter::from_fn(|| calls.try_recv().ok()));
+
         // A call that came before the first answer is from a further caller.
         let further = wave.iter().filter(|call| call.queued_at < first_answer);
         let expected = callers + further.count();
+
         // Waiting for callers is worth about as much time as a further wave would take.
         let until = due_at.min(Instant::now() + left_at.elapsed().max(quick / 12));
         while wave.len() < expected
@@ -226,6 +230,7 @@ mod tests {
         let mut second = Group::new();
         gatherer.submit(vec![first.job(1)]);
         pause().await;
+
         let in_flight = first.expect(&[1]);
         gatherer.submit(vec![first.job(2)]);
         gatherer.submit(vec![second.job(3)]);
@@ -233,6 +238,7 @@ mod tests {
         finish(in_flight);
         pause().await;
         assert!(first.1.is_empty() && second.1.is_empty());
+
         gatherer.submit(vec![second.job(1)]);
         pause().await;
         finish(first.expect(&[2]));
@@ -251,10 +257,12 @@ mod tests {
         gatherer.submit(vec![stuck.job(1)]);
         gatherer.submit(vec![stuck.job(2)]);
         pause().await;
+
         let _unanswered = stuck.expect(&[1, 2]);
         gatherer.submit(vec![other.job(1)]);
         let next = tokio::time::timeout(Duration::from_secs(60), other.1.recv()).await;
         assert!(matches!(next, Ok(Some(_))));
+
         // From now on, the stuck group's calls take no part in the waves.
         gatherer.submit(vec![stuck.job(3)]);
         stuck.expect(&[3]);
@@ -263,6 +271,7 @@ mod tests {
         let allowed = QUICK + PER_GROUP + PER_RECORD * 3;
         stuck.0.pace.stored_in(allowed);
         assert!(stuck.0.pace.is_slow());
+
         stuck.0.pace.stored_in(allowed - PER_RECORD);
         gatherer.submit(vec![stuck.job(4)]);
         assert!(stuck.1.is_empty(), "the call has bypassed the waves");

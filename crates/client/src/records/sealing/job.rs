@@ -86,6 +86,7 @@ impl Job {
             };
             PreparedRecord::new(shard, record, pseudonym_version)
         };
+
         let room = std::sync::Arc::new(tokio::sync::Semaphore::new(1)).try_acquire_owned();
         let records = (0..records).map(record).collect();
         Self::new(records, false, room.expect("a permit")).0

@@ -93,6 +93,7 @@ impl Lane {
         if self.awaited.as_ref().is_some_and(JoinHandle::is_finished) {
             self.session_changes().await;
         }
+
         self.waiting.retain(|job| !job.is_withdrawn());
         loop {
             self.renew_session().await;
@@ -104,6 +105,7 @@ impl Lane {
                 self.current = Some(session);
                 continue;
             }
+
             let padding = account_padding(&self.state, &session, &jobs).await;
             let now = self.state.log_time.now();
             let is_small = count_records(&jobs) <= SEALED_IN_PLACE;
@@ -115,6 +117,7 @@ impl Lane {
             } else {
                 continue;
             };
+
             match sealed {
                 Ok(sent) => {
                     return Some(PendingBlock {
@@ -138,6 +141,7 @@ impl Lane {
             jobs,
             sent,
         } = block;
+
         let shard = self.state.shard;
         let count = count_records(&jobs);
         let results = match self.wait_out_freeze(&sent, answer, at).await {
@@ -162,6 +166,7 @@ impl Lane {
             }
             Err(AppendFailure::Final(why)) => return refuse(jobs, &SealingError::Refused(why)),
         };
+
         let mut results = results.into_iter();
         for job in jobs {
             let own = results.by_ref().take(job.records.len()).collect();
@@ -188,6 +193,7 @@ impl Lane {
                 Err(error) => error,
             };
             state.unconfirmed.note_refusal(sent, error.rejection_code());
+
             let is_frozen = error.rejection_code() == Some(&RejectionCode::Frozen);
             if is_frozen {
                 state.frozen.store(true, Ordering::Relaxed);
@@ -198,6 +204,7 @@ impl Lane {
             if !is_frozen || first_answered_at.elapsed() >= FROZEN_PATIENCE {
                 return Err(AppendFailure::from_failure(error.into()));
             }
+
             sleep(FROZEN_PAUSE).await;
             answer = append_block(&state.cluster, state.shard, block).await;
         }
@@ -219,6 +226,7 @@ impl Lane {
         let has_records = !self.waiting.is_empty();
         self.current
             .take_if(|session| session.sealer.is_exhausted(now));
+
         if has_records && let Some(session) = &self.current {
             let sealer = &session.sealer;
             let nears_end = sealer.expires_at() <= now.plus(state.session_lifetime() / 4)
@@ -231,6 +239,7 @@ impl Lane {
                 self.ahead = Some(state.start_opening());
             }
         }
+
         let is_wanted = has_records || (self.opens_when_idle() && self.reopen_at <= Instant::now());
         if is_wanted && self.current.is_none() && self.awaited.is_none() {
             for job in &mut self.waiting {
@@ -259,6 +268,7 @@ impl Lane {
                 Err(error) => {
                     tracing::debug!(shard = %self.state.shard, %error, "no session yet");
                     self.reopen_at = Instant::now() + REOPEN_PAUSE;
+
                     // Records that came during the attempt get one of their own.
                     refuse(self.waiting.extract_if(.., |job| job.has_waited), &error);
                 }
@@ -310,6 +320,7 @@ fn outcome(count: usize, stored: &RecordsStored) -> Vec<Appended> {
             }
         }
     }
+
     results
 }
 

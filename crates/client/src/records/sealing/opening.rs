@@ -233,6 +233,7 @@ impl LaneState {
                 Err(_) => return Err(SealingError::Stopped),
             }
         }
+
         Err(SealingError::NoSession(reason))
     }
 
@@ -263,11 +264,15 @@ impl LaneState {
             }
             live => live?,
         };
+
         let certificate = live.certificate.id();
+
         // If the edge failed to save which key period it used last, retry that first. Otherwise it
         // would start another session that it cannot use.
         self.mark_period()?;
+
         let period = live.certificate.body().periods.get(live.period).copied();
+
         // The saved start of the newest key period in use (the high-water mark) tracks only periods
         // that are not lasting. A lasting period, or a week of a reserve, may have begun before that
         // time, so such a period is too old only if it has also ended by then.
@@ -280,6 +285,7 @@ impl LaneState {
             .high_water
             .mark(self.shard.jurisdiction)
             .filter(|mark| !is_running(*mark));
+
         let begin = period
             .filter(|_| !self.is_lasting)
             .map(|period| period.not_before);
@@ -300,12 +306,14 @@ impl LaneState {
                 lifetime,
                 max_block: SESSION_BLOCKS,
             };
+
             if has_tokens {
                 open_searchable_session(&mut bailiwick_random::rng(), parameters)
             } else {
                 open_session(&mut bailiwick_random::rng(), parameters)
             }
         });
+
         let stopped = OpenError::NotConfirmed(SessionState::Unknown);
         let (header, sealer) = dealt.await.map_err(|_| stopped)??;
         let opened_at = header.body.opened_at;
@@ -318,10 +326,12 @@ impl LaneState {
             self.log_time.learn(&refused, &self.cluster, shard).await;
             return Err(refused.into());
         }
+
         // Save the start of this key period before anything is sealed under it, so that the edge
         // never goes back to an older period.
         self.taken_period.note(begin.unwrap_or_default());
         self.mark_period()?;
+
         let wait = Duration::from_secs(20);
         let until = tokio::time::Instant::now() + CONFIRMATION_TIMEOUT;
         loop {
@@ -334,6 +344,7 @@ impl LaneState {
                 .cluster
                 .ask_with_name(shard, calls::SESSION_STATUS, &message, wait)
                 .await?;
+
             match state {
                 SessionState::Confirmed | SessionState::Degraded => {
                     return if self.unconfirmed.is_open(sealer.sid(), &by).await {

@@ -30,11 +30,13 @@ async fn run(mut lanes: [Lane; 2], mut deliveries: UnboundedReceiver<Delivery>, 
                 lanes[usize::from(job.is_lasting)].queue(job);
             }
         }
+
         let answered_at = write(&mut lanes).await;
         for delivery in arrived.drain(..) {
             // No task waits for the jobs of a call that has bypassed the waves.
             let _ = delivery.done.send(answered_at.unwrap_or(begun_at));
         }
+
         match answered_at {
             Some(answered_at) => pace.stored_in(answered_at - begun_at),
             None if !is_open && lanes.iter().all(Lane::is_empty) => return,
@@ -50,6 +52,7 @@ async fn run(mut lanes: [Lane; 2], mut deliveries: UnboundedReceiver<Delivery>, 
                 }
             }
         }
+
         arrived.extend(std::iter::from_fn(|| deliveries.try_recv().ok()));
     }
 }

@@ -199,27 +199,32 @@ pub fn check(
     now_seconds: u64,
 ) -> Result<Checked, FolderError> {
     let checkpoint = folder.checkpoint()?.ok_or(FolderError::NoLog)?;
+
     // Another log's checkpoints say nothing about this one.
     let policy = &policy.of_log(&checkpoint.checkpoint().origin);
     let (cosigned_at, not_trusted) = match policy.verify(&checkpoint, now_seconds) {
         Ok(cosigned_at) => (cosigned_at, None),
         Err(why) => (None, Some(Finding::NotTrusted(why))),
     };
+
     let mut findings: Vec<Finding> = not_trusted.into_iter().collect();
     findings.extend(false_signatures("checkpoint", &checkpoint, policy));
     let (notes, of_notes) = notes(folder, policy)?;
     findings.extend(of_notes);
     findings.extend(check_fork_evidence(folder, policy)?);
+
     let is_signed = policy.is_signed(&checkpoint);
     let mut pass = Pass::new(folder, &checkpoint, is_signed, &notes);
     pass.read()?;
     findings.extend(pass.findings());
+
     let larger: Vec<&Note> = notes
         .iter()
         .filter(|note| note.is_signed)
         .filter(|note| note.size > checkpoint.checkpoint().size)
         .collect();
     findings.extend(check_larger_checkpoints(&larger));
+
     let mut unseen: Vec<u64> = larger.iter().map(|note| note.size).collect();
     unseen.dedup();
     let signers = policy
@@ -227,12 +232,14 @@ pub fn check(
         .filter(|key| checkpoint.verify_by(key).is_ok())
         .map(|key| key.name().to_owned())
         .collect();
+
     let strangers = checkpoint
         .signatures()
         .iter()
         .filter(|line| !policy.keys().any(|key| line.claims(key)))
         .map(|line| line.name().to_owned())
         .collect();
+
     let remembered = notes.iter().filter(|note| note.is_remembered);
     Ok(Checked {
         checkpoint,
@@ -318,6 +325,7 @@ impl<'a> Pass<'a> {
             let (Some(leaves), Some(bundle)) = (leaves, bundle) else {
                 break;
             };
+
             let told = self.read_tile_or_report(leaves)?;
             let found = match self.folder.tile(bundle)? {
                 Some(bytes) => {
@@ -329,15 +337,18 @@ impl<'a> Pass<'a> {
                     told.clone().unwrap_or_default()
                 }
             };
+
             self.compare(bundle, told.as_deref(), &found);
             missing += usize::from(found.is_empty());
             if missing == MISSING_TILES {
                 break;
             }
+
             for leaf in found {
                 self.push(leaf)?;
             }
         }
+
         let partial: Vec<_> = self
             .edge
             .partial()
@@ -346,6 +357,7 @@ impl<'a> Pass<'a> {
         for (tile, hashes) in partial {
             self.compare_tile(tile, &hashes)?;
         }
+
         Ok(())
     }
 
@@ -426,16 +438,19 @@ impl<'a> Pass<'a> {
         self.missing.dedup();
         self.tiles.sort();
         self.tiles.dedup();
+
         let mut findings: Vec<Finding> = self
             .missing
             .iter()
             .map(|tile| Finding::Missing(*tile))
             .collect();
+
         let others = self
             .notes
             .iter()
             .zip(&self.held)
             .filter(|(_, holds)| !**holds);
+
         let is_whole = self.edge.size() == self.size;
         if is_whole && self.root.is_none_or(|root| self.edge.root() == root) {
             // The leaves match the signed tree, so any other difference is not in the leaves.
@@ -445,6 +460,7 @@ impl<'a> Pass<'a> {
                 .filter(|(note, _)| !note.is_signed)
                 .map(|(note, _)| Finding::Unsigned(note.file.clone()));
             findings.extend(unsigned);
+
             let mut signed = others.filter(|(note, _)| note.is_signed).peekable();
             if self.root.is_some() {
                 findings.extend(signed.map(|(note, _)| Finding::Remembered { size: note.size }));
@@ -453,8 +469,10 @@ impl<'a> Pass<'a> {
                 // history.
                 findings.push(self.locate_difference());
             }
+
             return findings;
         }
+
         let between = self.locate_difference();
         let compared = Comparison {
             more: self.differences.len() >= DIFFERENCES,
@@ -465,6 +483,7 @@ impl<'a> Pass<'a> {
         let shifted = changes
             .iter()
             .any(|change| matches!(change, Change::Removed { .. }));
+
         findings.extend(changes.iter().copied().map(Finding::Leaves));
         if let Some(found) = self.cut.filter(|_| !shifted) {
             let signed = self.size;
@@ -473,6 +492,7 @@ impl<'a> Pass<'a> {
         if changes.is_empty() && self.cut.is_none() {
             findings.push(between);
         }
+
         findings
     }
 

@@ -253,6 +253,7 @@ impl LogFolder {
         if let Some(bytes) = self.read(&tile.to_string())? {
             return Ok(Some(bytes));
         }
+
         let full = Tile::new(tile.kind(), tile.index(), TILE_WIDTH)
             .map_err(|_| FolderError::Missing(tile))?;
         let mut names = vec![full.to_string()];
@@ -264,11 +265,13 @@ impl LogFolder {
             });
             names.extend(widths.map(|width| format!("{full}.p/{width}")));
         }
+
         for name in names {
             if let Some(bytes) = self.read(&name)? {
                 return Ok(Some(narrow_tile(tile, &bytes)));
             }
         }
+
         Ok(None)
     }
 
@@ -389,6 +392,7 @@ impl<T: Tiles> NodeReader for TileTree<T> {
         let Some(tile) = Tile::of_tree(kind, place.index, self.size) else {
             return Ok(None);
         };
+
         let mut recent = self.recent.lock().unwrap_or_else(PoisonError::into_inner);
         if !recent.contains_key(&tile) {
             if recent.len() >= CACHED_TILES {
@@ -396,6 +400,7 @@ impl<T: Tiles> NodeReader for TileTree<T> {
             }
             recent.insert(tile, self.tiles.hashes_of(tile)?);
         }
+
         Ok(recent
             .get(&tile)
             .and_then(|hashes| hashes.get(place.hashes))

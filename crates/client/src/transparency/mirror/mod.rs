@@ -134,6 +134,7 @@ pub async fn mirror(
     if folder.path(FORK).exists() {
         return Err(MirrorError::ForkKept);
     }
+
     let offered = SignedCheckpoint::parse(&source.checkpoint().await?)?;
     let policy = &policy.of_log(&offered.checkpoint().origin);
     let cosigned_at = policy.verify(&offered, now_seconds)?;
@@ -144,6 +145,7 @@ pub async fn mirror(
         let [held, offered] = [held, &offered].map(|note| note.checkpoint().origin.clone());
         return Err(MirrorError::OtherLog { held, offered });
     }
+
     // Save the checkpoint first. It binds its signers even if its leaves are never served.
     folder.offer(&offered)?;
     let before = held.as_ref().map_or(0, |held| held.checkpoint().size);
@@ -157,10 +159,12 @@ pub async fn mirror(
     round.run().await?;
     folder.withdraw(&round.offered)?;
     round.check_saved_checkpoints().await?;
+
     let falsely_signed = policy
         .falsely_signed(&round.offered)
         .map(|key| key.name().to_owned())
         .collect();
+
     Ok(Mirrored {
         before,
         cosigned_at,
@@ -195,6 +199,7 @@ impl Round<'_> {
                 Err(self.record_fork().await?)
             };
         }
+
         if size > before {
             // Reuse the files of an interrupted update of the mirror, but verify them like new
             // ones.
@@ -209,6 +214,7 @@ impl Round<'_> {
         } else if self.own_root(size)? != offered.root {
             return Err(self.record_fork().await?);
         }
+
         self.folder.keep(&self.offered)?;
         self.remove_partial_tiles()
     }
@@ -218,6 +224,7 @@ impl Round<'_> {
     /// compared with each other.
     async fn check_saved_checkpoints(&self) -> Result<(), MirrorError> {
         let size = self.offered.checkpoint().size;
+
         // Read all files first, so that a damaged one is reported before any is judged.
         let offers = self
             .folder
@@ -229,12 +236,14 @@ impl Round<'_> {
             .into_iter()
             .flatten()
             .partition(|offered| offered.checkpoint().size > size);
+
         for offered in covered {
             let earlier = offered.checkpoint();
             if root(&self.folder.tree(size), earlier.size).map_err(proof_error)? == earlier.root {
                 self.folder.withdraw(&offered)?;
                 continue;
             }
+
             let fork = Round {
                 source: self.source,
                 folder: self.folder,
@@ -244,6 +253,7 @@ impl Round<'_> {
             };
             return Err(fork.record_fork().await?);
         }
+
         self.compare_unseen(larger)
     }
 
@@ -265,6 +275,7 @@ impl Round<'_> {
                 return Err(MirrorError::Forked(Box::new(fork)));
             }
         }
+
         Ok(())
     }
 
@@ -302,11 +313,13 @@ impl Round<'_> {
         if held.is_some_and(|held| held != edge.root()) {
             return Err(MirrorError::Own);
         }
+
         let known: Vec<Hash> = edge
             .partial()
             .next()
             .filter(|(tile, _)| tile.kind() == LEAVES)
             .map_or(Vec::new(), |(_, hashes)| hashes.to_vec());
+
         let bundles = (before / TILE_WIDTH..size.div_ceil(TILE_WIDTH))
             .filter_map(|index| Tile::of_tree(TileKind::Entries, index, size));
         let mut fetched = futures::stream::iter(bundles)
@@ -317,24 +330,30 @@ impl Round<'_> {
             let Ok(hashes) = folder::entries(tile, &bytes) else {
                 return Ok(false);
             };
+
             let old = before.saturating_sub(tile.begin()) as usize;
             if old > 0 && hashes[..old] != known {
                 return Ok(false);
             }
+
             for leaf in &hashes[old..] {
                 for full in edge.push(*leaf) {
                     self.folder.write_hashes(full.tile, &full.hashes)?;
                 }
             }
+
             self.folder.write(&tile.to_string(), &bytes)?;
         }
+
         drop(fetched);
         if edge.root() != self.offered.checkpoint().root {
             return Ok(false);
         }
+
         for (tile, hashes) in edge.partial() {
             self.folder.write_hashes(tile, hashes)?;
         }
+
         Ok(true)
     }
 
@@ -372,6 +391,7 @@ impl Round<'_> {
                 }
             }
         }
+
         Ok(())
     }
 
@@ -397,6 +417,7 @@ impl Round<'_> {
             let (Some(leaves), Some(entries)) = (leaves, entries) else {
                 break;
             };
+
             let told = self.source.tile(leaves).await?;
             let found = self.source.tile(entries).await?;
             let told = bailiwick_tlog::tiles::hashes_from_bytes(leaves, &told)
@@ -407,6 +428,7 @@ impl Round<'_> {
                 return Ok(changes);
             }
         }
+
         Ok(Vec::new())
     }
 
@@ -426,14 +448,17 @@ impl Round<'_> {
         let Some(held) = self.held.clone() else {
             return Ok(MirrorError::Served(Vec::new()));
         };
+
         let before = self.before();
         let size = self.offered.checkpoint().size;
+
         // The source may withhold tiles. The two checkpoints are evidence even without a list of
         // changes.
         let changes = self
             .compare_trees()
             .await
             .map(|compared| compared.changes());
+
         let small = before.min(size);
         let proof = if size < before {
             let own_tree = self.folder.tree(before);
@@ -448,6 +473,7 @@ impl Round<'_> {
             };
             self.source.ask(size, prove).await.ok()
         };
+
         let fork = Fork {
             held,
             offered: self.offered.clone(),

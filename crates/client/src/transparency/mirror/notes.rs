@@ -43,6 +43,7 @@ pub(super) fn notes(
         .remembered_files()?
         .into_iter()
         .map(|file| (file, true));
+
     let offered = folder
         .offered_files()?
         .into_iter()
@@ -60,6 +61,7 @@ pub(super) fn notes(
             is_remembered,
         });
     }
+
     notes.sort_by_key(|note| note.size);
     Ok((notes, findings))
 }
@@ -72,6 +74,7 @@ pub(super) fn check_fork_evidence(
     if !folder.path(FORK).exists() {
         return Ok(Vec::new());
     }
+
     let mut findings = Vec::new();
     let [held, offered] = ["held", "offered"].map(|name| format!("{FORK}/{name}"));
     let first_note = readable(folder, &held, &mut findings)?;
@@ -82,16 +85,19 @@ pub(super) fn check_fork_evidence(
     };
     findings.extend(false_signatures(&held, &first_note, policy));
     findings.extend(false_signatures(&offered, &other, policy));
+
     let proof = folder
         .read(&format!("{FORK}/proof"))?
         .and_then(|bytes| ForkProof::parse(&String::from_utf8(bytes).ok()?));
     let are_signed = policy.is_signed(&first_note) && policy.is_signed(&other);
+
     let sizes = (first_note.checkpoint().size, other.checkpoint().size);
     let exclude = if sizes.0 == sizes.1 {
         first_note.checkpoint().root != other.checkpoint().root
     } else {
         proof.is_some_and(|proof| proof.holds(&first_note, &other))
     };
+
     findings.push(if exclude && are_signed {
         Finding::Forked { sizes }
     } else {

@@ -78,10 +78,12 @@ impl Source {
             let missing = || status_error(&tile.to_string(), 404);
             return folder.tile(tile)?.ok_or_else(missing);
         }
+
         let most = match tile.kind() {
             TileKind::Hashes { .. } => HASHES_BYTES,
             TileKind::Entries => BUNDLE_BYTES,
         };
+
         match self.read(&tile.to_string(), most).await {
             // A log's server may remove an incomplete tile once the full one exists, so try the
             // full one.

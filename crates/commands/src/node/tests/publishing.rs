@@ -53,6 +53,7 @@ fn a_vault_stores_only_newer_bundles_of_the_two_organisations() {
     let root = folder.path();
     set_up(root);
     set_up(strangers.path());
+
     let (_sender, accepted) = watch::channel(Some(Arc::new(signed_bundle(root, "p"))));
     let open = || Shelf::open(Some(root.to_owned()), accepted.clone());
     let shelf = open();
@@ -60,6 +61,7 @@ fn a_vault_stores_only_newer_bundles_of_the_two_organisations() {
     let mut large = Bundle::verify(&renew(root, "c"), None).unwrap();
     let twin = seal(root, "c", &sign(root, &large));
     large.register = Some("# an authority\n".repeat(100_000));
+
     let new = seal(root, "c", &sign(root, &large));
     let foreign = seal(strangers.path(), "c", &renew(strangers.path(), "c"));
     assert!(is_refused(
@@ -72,6 +74,7 @@ fn a_vault_stores_only_newer_bundles_of_the_two_organisations() {
     let mut changed = new.clone();
     changed.parts[1][0] ^= 1;
     assert!(is_refused(&upload(&shelf, &changed), "was changed"));
+
     let alone = open().receive(new.manifest.clone(), 1, new.parts[1].clone());
     assert!(is_refused(&alone, "interrupted"));
     assert!(shelf.part(&new.manifest.parts[0]).is_none());
@@ -81,6 +84,7 @@ fn a_vault_stores_only_newer_bundles_of_the_two_organisations() {
     assert!(restarted.part(&new.manifest.parts[1]).as_ref() == Some(&new.parts[1]));
     assert!(is_refused(&upload(&restarted, &old), "already has"));
     assert!(is_refused(&upload(&restarted, &twin), "already has"));
+
     let repeated = seal(root, "c", &sign(root, &large));
     assert_eq!(upload(&restarted, &repeated), UploadState::Stored);
 
@@ -102,9 +106,11 @@ fn a_machine_fetches_only_after_its_own_bundle_has_turned_publishing_on() {
     let folder = tempfile::tempdir().unwrap();
     let root = folder.path();
     set_up(root);
+
     let why = command(root, "org publish --dir @c").unwrap_err().why;
     assert!(why.contains("publishing is off"), "{why}");
     command(root, "node join @c/c.bundle --yes --dir @c1r").unwrap();
+
     let member = MemberFolder::open(&root.join("c1r")).unwrap();
     assert!(!is_subscribed(&member, &member.accepted().unwrap()));
 
@@ -120,6 +126,7 @@ fn a_machine_fetches_only_after_its_own_bundle_has_turned_publishing_on() {
         .unwrap();
     let newest = member.install(&fetched).unwrap();
     assert!(member.refresh().unwrap().is_none());
+
     command(root, "node join --dir @c1r").unwrap();
     assert!(member.install(&skipped).is_err());
     assert_eq!(member.accepted().unwrap(), newest);
@@ -127,6 +134,7 @@ fn a_machine_fetches_only_after_its_own_bundle_has_turned_publishing_on() {
     // Copying by hand still works, and a wrong file is still reported.
     std::fs::write(&member.offered, renew(root, "p")).unwrap();
     assert!(member.refresh().is_err());
+
     std::fs::write(&member.offered, renew(root, "c")).unwrap();
     assert!(member.refresh().unwrap().is_some());
 }
@@ -136,12 +144,14 @@ fn a_withheld_bundle_ends_the_confirmation_also_after_a_restart() {
     let folder = tempfile::tempdir().unwrap();
     let root = folder.path();
     set_up(root);
+
     let now = bailiwick_client::now();
     let day = |number: u32| now.plus(DAY * number);
     assert_eq!(
         Confirmation::renew(root, &signed_bundle(root, "c"), &[], now),
         None
     );
+
     turn_on(root, "c");
     let bundle = signed_bundle(root, "c");
     let daily_list = |number| {
@@ -150,9 +160,11 @@ fn a_withheld_bundle_ends_the_confirmation_also_after_a_restart() {
         folder.save().unwrap();
         Vec::from_iter(list)
     };
+
     let confirm =
         |lists: &[String], number| Confirmation::renew(root, &bundle, lists, day(number)).unwrap();
     assert!(confirm(&[], 0).has_lapsed(day(4)));
+
     let confirmed = confirm(&daily_list(2), 2);
     assert!(confirmed.warning(day(3)).is_none());
 
@@ -164,6 +176,7 @@ fn a_withheld_bundle_ends_the_confirmation_also_after_a_restart() {
     .unwrap();
     command(root, "org admit @gus.card --yes --dir @c").unwrap();
     command(root, "org remove c1r --yes --dir @c").unwrap();
+
     let behind = confirm(&daily_list(4), 4);
     assert_eq!(behind, confirmed);
     let late = day(4).plus(DAY / 2);

@@ -9,6 +9,7 @@ fn a_new_recipient_follows_its_desk_and_an_earlier_one_keeps_its_profile() {
     let folder = tempfile::tempdir().unwrap();
     let root = folder.path();
     set_up(root);
+
     let admit = |card: String| {
         for line in [
             &format!("org admit --yes --dir @p {card}"),
@@ -19,6 +20,7 @@ fn a_new_recipient_follows_its_desk_and_an_earlier_one_keeps_its_profile() {
             command(root, line).unwrap();
         }
     };
+
     let profile = root.join("answers/profile.toml");
     let desk = || Profile::load(&profile).unwrap().desk;
 

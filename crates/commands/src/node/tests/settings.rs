@@ -29,10 +29,12 @@ fn the_settings_reach_the_services_and_keep_the_digest() {
     let folder = tempfile::tempdir().unwrap();
     let root = folder.path();
     set_up(root);
+
     // The first of these bundles notes that FR has kept other countries' records.
     for _ in 0..2 {
         renew_with(root, "p", "").unwrap();
     }
+
     let join = || {
         command(root, "node join @p/p.bundle --yes --dir @v1").unwrap();
         let line = "node join @p/p.bundle --yes --dir @p1 --console https://decide.example.org";
@@ -43,12 +45,15 @@ fn the_settings_reach_the_services_and_keep_the_digest() {
             ConsoleConfig::load(&root.join("p1/console.toml")).unwrap(),
         )
     };
+
     let (vault, _, console) = join();
     assert_eq!((&*vault.health, vault.public), ("127.0.0.1:7421", None));
     assert_eq!((&*console.listen, console.tls), ("127.0.0.1:7443", None));
+
     // Earlier releases refuse a bundle that has a key which they do not know.
     let text = std::fs::read_to_string(root.join("p/p.bundle")).unwrap();
     assert!(!text.lines().any(|line| line.starts_with("[services")));
+
     let before = signed_bundle(root, "p");
     let path = root.join("p1/console.toml");
     let own_keys = std::fs::read_to_string(&path).unwrap() + "idle_minutes = 7\n";
@@ -57,10 +62,12 @@ fn the_settings_reach_the_services_and_keep_the_digest() {
     renew_with(root, "p", SETTINGS).unwrap();
     let text = std::fs::read_to_string(root.join("p/p.bundle")).unwrap();
     assert!(text.lines().any(|line| line.starts_with("[services")));
+
     let bundle = signed_bundle(root, "p");
     assert_eq!(bundle.rosters().digest(), before.rosters().digest());
     let (vault, approver, console) = join();
     assert_eq!([vault.health, approver.health], ["[::]:7421", "[::]:7431"]);
+
     let public = vault.public.unwrap();
     assert_eq!((&*public.listen, public.size_step), ("0.0.0.0:7431", 256));
     assert_eq!((&*console.listen, console.idle_minutes), ("0.0.0.0:443", 7));
@@ -81,6 +88,7 @@ fn settings_with_which_a_service_cannot_start_are_not_signed() {
     let folder = tempfile::tempdir().unwrap();
     let root = folder.path();
     set_up(root);
+
     let before = signed_bundle(root, "p");
     for (tables, reason) in [
         ("[metrics]\nlisten = '0.0.0.0:7421'", "without a port"),
@@ -105,6 +113,7 @@ fn settings_with_which_a_service_cannot_start_are_not_signed() {
         let why = renew_with(root, "p", tables).unwrap_err().why;
         assert!(why.contains(reason), "{tables}: {why}");
     }
+
     assert_eq!(signed_bundle(root, "p"), before);
     command(root, "org trust @p/p.roster --yes --dir @c").unwrap();
     let why = renew_with(root, "c", SETTINGS).unwrap_err().why;
@@ -129,11 +138,13 @@ fn a_later_jurisdiction_has_an_earlier_custody_until_the_administrator_deletes_i
     let folder = tempfile::tempdir().unwrap();
     let root = folder.path();
     set_up(root);
+
     let read = |file: &str| std::fs::read_to_string(root.join(file)).unwrap();
     let earlier = || -> Vec<String> {
         let all = signed_bundle(root, "p").earlier_custodies();
         all.iter().map(ToString::to_string).collect()
     };
+
     let first_settings = read("p/settings.toml");
     let policy = read("FR.toml").replace("\"FR\"", "\"BE\"");
     std::fs::write(root.join("BE.toml"), policy).unwrap();
@@ -149,6 +160,7 @@ fn a_later_jurisdiction_has_an_earlier_custody_until_the_administrator_deletes_i
             .unwrap();
         assert!(read("p/settings.toml").ends_with(&format!("until = {until}\n")));
     }
+
     let default = signed_bundle(root, "p").default_jurisdiction();
     assert_eq!(default, "FR".parse().ok());
 
@@ -167,6 +179,7 @@ fn a_console_can_be_set_up_before_the_first_bundle() {
             format!("--dir @c1 --out @c1.card --console {origin} --settings @settings.toml");
         command(root, &format!("node init {kind} c1 {options}"))
     };
+
     let origin = "https://c1.example.org";
     let plain = "[budget]\n[console]\nlisten = '0.0.0.0:443'\n";
     let with_tls = format!("{plain}tls = {{ certificate = 'c.pem', key = 'c.key' }}");
@@ -184,6 +197,7 @@ fn a_console_can_be_set_up_before_the_first_bundle() {
         let refused = format!("{:?}", init(kind, origin, settings).unwrap_err());
         assert!(refused.contains(reason), "{refused}");
     }
+
     init("approver", origin, &with_tls).unwrap();
     let config = ConsoleConfig::load(&root.join("c1/console.toml")).unwrap();
     assert_eq!(config.origin, origin);

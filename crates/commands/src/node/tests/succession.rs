@@ -22,12 +22,14 @@ impl RunningApprover {
             "p" => ("p", "workflow"),
             _ => ("c", "legal-review"),
         };
+
         let join = format!("node join @{side}/{side}.bundle --yes --dir @{name}");
         command(root, &join).unwrap();
         let path = root.join(format!("{name}/approver-{committee}.toml"));
         let config = ApproverConfig::load(&path).unwrap();
         let trust = TrustSource::open(&config.trust, &config.data, config.trust_signer);
         trust.load(|_| Ok(()), |()| Vec::new()).unwrap();
+
         Self {
             joined: MemberFolder::from_config(&path).unwrap().unwrap(),
             config: path,
@@ -60,6 +62,7 @@ fn machines_accept_each_other_throughout_a_planned_succession() {
     let folder = tempfile::tempdir().unwrap();
     let root = folder.path();
     set_up(root);
+
     let run = |line: &str| command(root, line).unwrap();
     let why = |line: &str| command(root, line).unwrap_err().why;
     let machines = ["p1", "p2", "c1"].map(|name| RunningApprover::start(root, name));
@@ -69,21 +72,25 @@ fn machines_accept_each_other_throughout_a_planned_succession() {
     run("org succeed @p/p.bundle --dir @next");
     assert!(why("org renew --dir @next").contains("has not taken over"));
     assert!(why("org consent @next/p.succession --code AAAAA --dir @p").contains("has the code"));
+
     run("org consent @next/p.succession --yes --dir @p");
     assert!(why("org renew --dir @p").contains("has handed over to the key"));
     assert!(why("org succeed @p/p.consent --dir @next").contains("the other organisation"));
+
     run("org consent @next/p.succession --yes --dir @c");
     for step in ["@p/p.consent @c/c.consent", "--switch", "--finish"] {
         let line = format!("org succeed {step} --dir @next");
         if step.starts_with("--") {
             assert!(why(&line).contains("can stop the service"));
         }
+
         run(&format!("{line} --accept cut-off"));
         run("org trust @next/p.roster --yes --dir @c");
         for (machine, bundle) in machines.iter().zip(["next/p", "next/p", "c/c"]) {
             machine
                 .offer(&root.join(format!("{bundle}.bundle")))
                 .unwrap();
+
             for (server, client) in machines
                 .iter()
                 .flat_map(|server| machines.iter().map(move |client| (server, client)))
@@ -95,6 +102,7 @@ fn machines_accept_each_other_throughout_a_planned_succession() {
             }
         }
     }
+
     for machine in &machines {
         assert!(
             machine
@@ -103,6 +111,7 @@ fn machines_accept_each_other_throughout_a_planned_succession() {
                 .is_err()
         );
     }
+
     assert!(
         machines[0]
             .offer(&root.join("p/p.bundle"))
@@ -115,12 +124,14 @@ fn machines_accept_each_other_throughout_a_planned_succession() {
     let config = ApproverConfig::load(&machines[0].config).unwrap();
     std::fs::write(&config.trust, &*first_trust).unwrap();
     assert!(machines[0].trust.read().is_err());
+
     std::fs::write(&config.trust, "damaged").unwrap();
     let restarted = TrustSource::open(&config.trust, &config.data, config.trust_signer);
     let loaded = restarted
         .load(|text| Ok(text.to_owned()), |_| Vec::new())
         .unwrap();
     assert_eq!(loaded.trust, *first_trust);
+
     std::fs::write(&config.trust, machines[0].joined.accepted().unwrap().trust).unwrap();
     restarted.read().unwrap();
 }
@@ -130,13 +141,16 @@ fn a_machine_that_cannot_read_its_accepted_bundle_takes_no_other() {
     let folder = tempfile::tempdir().unwrap();
     let root = folder.path();
     set_up(root);
+
     let first = root.join("first.bundle");
     let newest = root.join("c/c.bundle");
     std::fs::copy(&newest, &first).unwrap();
     command(root, "org renew --dir @c").unwrap();
+
     let machine = RunningApprover::start(root, "c1");
     let accepted = machine.joined.accepted_path();
     std::fs::write(&accepted, "damaged").unwrap();
+
     let refusal = machine.offer(&first).unwrap_err();
     assert!(refusal.contains("accepted.bundle"), "{refusal}");
     assert_eq!(std::fs::read_to_string(&accepted).unwrap(), "damaged");
@@ -145,6 +159,7 @@ fn a_machine_that_cannot_read_its_accepted_bundle_takes_no_other() {
     assert!(machine.offer(&first).unwrap_err().contains("node join"));
     let wrong = command(root, "node join @c/c.bundle --digest AAAAA --dir @c1");
     assert!(wrong.unwrap_err().why.contains("it has the digest"));
+
     let digest = signed_bundle(root, "c").rosters().digest();
     command(
         root,
@@ -167,6 +182,7 @@ fn each_machine_follows_a_recovery_after_its_own_wait_whatever_a_thief_has_signe
     let folder = tempfile::tempdir().unwrap();
     let root = folder.path();
     set_up(root);
+
     let run = |line: &str| command(root, line).unwrap();
     let why = |line: &str| command(root, line).unwrap_err().why;
     let machines = ["c1", "c2", "c3"].map(|name| RunningApprover::start(root, name));
@@ -195,6 +211,7 @@ fn each_machine_follows_a_recovery_after_its_own_wait_whatever_a_thief_has_signe
         end_wait(&root.join(name));
         run(&consent(name));
     }
+
     run("org consent @next/c.succession --yes --dir @p");
     assert!(why("org succeed @c1.consent @p/p.consent --dir @next").contains("2 of its approvers"));
     run("org succeed @c1.consent @c2.consent @p/p.consent --dir @next");
@@ -210,9 +227,11 @@ fn each_machine_follows_a_recovery_after_its_own_wait_whatever_a_thief_has_signe
                 .contains("waits for the recovery")
         );
     }
+
     let [wait] = machines[2].joined.waits()[..] else {
         panic!("the machine must have begun one wait");
     };
+
     assert!(
         wait.alert(&machines[2].joined.accepted().unwrap())
             .is_some()
@@ -236,6 +255,7 @@ fn each_machine_follows_a_recovery_after_its_own_wait_whatever_a_thief_has_signe
         machines[0].offer(&bundle).unwrap();
         run(&format!("org {step} --dir @next"));
     }
+
     machines[0].offer(&bundle).unwrap();
     let key = machines[0].joined.accepted().unwrap().own.key;
     assert_eq!(
@@ -244,6 +264,7 @@ fn each_machine_follows_a_recovery_after_its_own_wait_whatever_a_thief_has_signe
             .trust_signer,
         Some(key)
     );
+
     run("node consent @next/c.succession --wait-only --yes --dir @c1r");
     assert!(why("node join @next/c.bundle --dir @c1r").contains("waits for the recovery"));
     end_wait(&root.join("c1r"));
@@ -255,6 +276,7 @@ fn each_machine_follows_a_recovery_after_its_own_wait_whatever_a_thief_has_signe
             .organisation,
         Some(key)
     );
+
     Profile::load(&root.join("c1r/profile.toml")).unwrap();
 
     // A bundle that is merely put in the accepted one's place proves nothing.

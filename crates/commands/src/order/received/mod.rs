@@ -133,6 +133,7 @@ pub fn read(
         ),
         _ => Failure::file(file, &error),
     })?;
+
     if bailiwick_signature::unpack(&bytes).is_some() {
         return Err(Failure::usage(
             format!("cannot read {} as an order", file.display()),
@@ -140,6 +141,7 @@ pub fn read(
             "write the order out with `bailiwick order verify --out FILE`, and read that",
         ));
     }
+
     let received = match bailiwick_intake::read(&bytes) {
         Err(ReadError::Own) => {
             return super::import(file, options.policy.as_deref(), profile, output);
@@ -149,6 +151,7 @@ pub fn read(
     if let Some(folder) = &options.documents {
         write_documents(&received.documents, folder)?;
     }
+
     show(
         &received,
         &bytes,
@@ -183,11 +186,13 @@ fn show(
     } else {
         vec![sha256(bytes)]
     };
+
     let draft = received.draft(0, &originals).unwrap_or_default();
     let mut named = draft.clone();
     if let (Aim::Disclose, Some(part)) = (received.aim, received.parts.first()) {
         name_people(&mut named, part, &found::policies_at_hand(policy, profile)?);
     }
+
     let view = ReadView {
         order: received,
         missing: named.missing(),
@@ -198,6 +203,7 @@ fn show(
     if named != draft {
         found::note_search("ORDER");
     }
+
     Ok(())
 }
 
@@ -218,12 +224,14 @@ pub fn convert(
         .into_iter()
         .chain(&options.attachments)
         .collect();
+
     // An order to preserve records (a hold) cannot use a search, so pass no policies that could
     // allow one.
     let policies = match received.aim {
         Aim::Disclose => found::policies_of(profile),
         Aim::Preserve => Vec::new(),
     };
+
     let draft = draft_of(options, &received, &files, &policies)?;
     let refused = |refusal: OrderRefusal| {
         Failure::refused(
@@ -232,6 +240,7 @@ pub fn convert(
             "state the field with --set FIELD=VALUE, or refuse the order with that code",
         )
     };
+
     let (order, json) = draft.order().map_err(refused)?;
     let subjects = &order.scope.subjects;
     let needs_search = needs_search(subjects, &policies).map_err(refused)?;
@@ -242,15 +251,18 @@ pub fn convert(
         .iter()
         .map(|path| format!("--attachment {}", path.display()))
         .collect();
+
     let enter = if needs_search {
         "request search --order"
     } else {
         "order enter"
     };
+
     let next = match received.aim {
         Aim::Disclose => format!("order sign, then {enter} .. {}", attach.join(" ")),
         Aim::Preserve => "order sign, then hold place --ticket".to_owned(),
     };
+
     let mut fields = vec![("order", options.out.display().to_string()), ("next", next)];
     if received.parts.len() > 1 {
         let parts = parts_in_words(&received.parts);
@@ -262,9 +274,11 @@ pub fn convert(
             ),
         ));
     }
+
     for assumption in &draft.assumptions() {
         fields.push(("assumed", assumed_in_words(assumption)));
     }
+
     for objection in rules
         .into_iter()
         .filter_map(|tried| tried.objections)
@@ -272,12 +286,15 @@ pub fn convert(
     {
         fields.push(("rule", objection_in_words(&objection)));
     }
+
     for doubt in &received.doubts {
         fields.push(("look at", format!("{}: {}", doubt.field, doubt.reason)));
     }
+
     for unread in &received.unread {
         fields.push(("not understood", said_in_words(unread)));
     }
+
     output.fields(&fields);
     Ok(())
 }
@@ -311,6 +328,7 @@ fn draft_of(
         .with(&draft_from_settings(&options.set)?)
         .with_case_type();
     name_people(&mut draft, &received.parts[options.part - 1], policies);
+
     let missing: Vec<_> = draft
         .missing()
         .iter()
@@ -335,6 +353,7 @@ fn name_people(draft: &mut Draft, part: &Part, policies: &[Policy]) {
     if !draft.missing().iter().any(is_missing) {
         return;
     }
+
     let named = |identifier| account(identifier).or_else(|| number_or_address(identifier));
     let Some(named) = part
         .identifiers
@@ -344,6 +363,7 @@ fn name_people(draft: &mut Draft, part: &Part, policies: &[Policy]) {
     else {
         return;
     };
+
     if needs_search(&named, policies) == Ok(true) {
         for subject in &named {
             // If the draft order rejects this subject, its list of subjects is later reported as
@@ -380,6 +400,7 @@ pub fn print_template(options: &TemplateOptions) -> Result<(), Failure> {
         Some(file) => Some(files::parse(file, Policy::parse)?),
         None => None,
     };
+
     let instrument: Option<Name> = options.kind.parse().ok();
     let kind = match (options.kind.as_str(), &policy, &instrument) {
         ("epoc", ..) => Some(Template::Production),
@@ -387,11 +408,13 @@ pub fn print_template(options: &TemplateOptions) -> Result<(), Failure> {
         (_, Some(policy), Some(instrument)) => Some(Template::National { policy, instrument }),
         _ => None,
     };
+
     let form = kind.and_then(template).ok_or_else(|| {
         let known = policy.as_ref().and_then(Policy::law).map(|law| {
             let names: Vec<_> = law.instruments.keys().map(|name| name.as_str()).collect();
             format!("the policy has {}", names.join(", "))
         });
+
         Failure::usage(
             format!("no such form: {}", options.kind),
             known.unwrap_or_else(|| {
@@ -401,6 +424,7 @@ pub fn print_template(options: &TemplateOptions) -> Result<(), Failure> {
         )
     })?;
     print(form.trim_end());
+
     Ok(())
 }
 
@@ -447,6 +471,7 @@ fn write_documents(documents: &[Document], folder: &Path) -> Result<(), Failure>
             Some("application/xml" | "text/xml") => "xml",
             _ => "bin",
         };
+
         let path = folder.join(format!("document-{}.{ending}", index + 1));
         OpenOptions::new()
             .write(true)
@@ -455,6 +480,7 @@ fn write_documents(documents: &[Document], folder: &Path) -> Result<(), Failure>
             .and_then(|mut file| file.write_all(&document.contents))
             .for_file(&path)?;
     }
+
     Ok(())
 }
 
@@ -494,6 +520,7 @@ issuing = { kind = "court", date = 2026-12-21 }
         let folder = folder.path();
         std::fs::write(folder.join("certificate.toml"), CERTIFICATE).unwrap();
         std::fs::write(folder.join("certificate.pdf"), "%PDF-1.7").unwrap();
+
         let output = Output::new(OutputForm::Json);
 
         let refused = convert(&options(folder, &["officer=officer-1"]), None, output).unwrap_err();
@@ -503,6 +530,7 @@ issuing = { kind = "court", date = 2026-12-21 }
                 .starts_with("missing: offence.code (the offence"),
             "{refused}"
         );
+
         let set = [
             "officer=officer-1",
             "offence.code=fraud",
@@ -528,6 +556,7 @@ issuing = { kind = "court", date = 2026-12-21 }
         let users = r#"users = ["account-4711"]"#;
         let number = r#"phone_numbers = ["+49 30 1234567"]"#;
         std::fs::write(&file, CERTIFICATE.replace(users, number)).unwrap();
+
         let received = bailiwick_intake::read(&std::fs::read(&file).unwrap()).unwrap();
         let policy = include_str!("../../../../../config/policies/EU.toml");
         let search = "\n[search]\nkinds = [\"phone\"]\nmax_minutes = 10\n";
@@ -535,6 +564,7 @@ issuing = { kind = "court", date = 2026-12-21 }
             let policy = Policy::parse(&format!("{policy}{section}")).unwrap();
             let mut draft = received.draft(0, &[]).unwrap();
             name_people(&mut draft, &received.parts[0], &[policy]);
+
             let missing = draft.missing();
             assert_eq!(
                 missing.iter().any(|entry| entry.field == SUBJECTS),
@@ -551,18 +581,22 @@ issuing = { kind = "court", date = 2026-12-21 }
             std::fs::write(&file, text).unwrap();
             file
         };
+
         let output = Output::new(OutputForm::Json);
         let typed = keep("typed", CERTIFICATE);
         let own = keep("own", include_str!("../../../../../config/order.json"));
         let message = keep("message", "<HI1Message/>");
+
         for file in [&typed, &own] {
             read(file, &FileOptions::default(), None, output).unwrap();
         }
+
         assert!(
             import(&own, None, output).is_none(),
             "the reader of our own orders has it"
         );
         assert!(import(&typed, None, output).unwrap().is_ok());
+
         let refused = import(&message, None, output).unwrap().unwrap_err();
         assert!(
             refused.why.contains("not a message of ETSI TS 103 120"),

@@ -31,24 +31,30 @@ pub(super) fn read_in_words(view: &ReadView<'_>) -> String {
     let mut lines = Lines::default();
     say_order(view.order, &mut lines);
     say_parts(view.order, &mut lines);
+
     for doubt in &view.order.doubts {
         lines.say("look at", format!("{}: {}", doubt.field, doubt.reason));
     }
+
     for unread in &view.order.unread {
         lines.say("not understood", said_in_words(unread));
     }
+
     let part = match view.order.parts.len() {
         1 => "",
         _ => ", part 1",
     };
+
     let title = format!("\nto convert it (`bailiwick order convert`){part}");
     lines.0.push(title);
     for missing in &view.missing {
         lines.say("missing", format!("{}: {}", missing.field, missing.hint));
     }
+
     for assumption in &view.assumed {
         lines.say("assumed", assumed_in_words(assumption));
     }
+
     say_rules(view, &mut lines);
     lines.0.push("\nall values in the file".to_owned());
     lines.0.extend(view.order.said.iter().map(said_in_words));
@@ -60,14 +66,17 @@ fn say_order(order: &Received, lines: &mut Lines) {
         Aim::Disclose => "to disclose data",
         Aim::Preserve => "to preserve data without disclosing it",
     };
+
     let instrument = order
         .instrument
         .as_ref()
         .map_or("an order", |name| name.as_str());
+
     let forum = match order.forum {
         Some(forum) => forum.to_string(),
         None => "an unnamed state".to_owned(),
     };
+
     lines.say(
         "order",
         format!("{instrument} of {forum}, {}, {aim}", order.priority),
@@ -78,6 +87,7 @@ fn say_order(order: &Received, lines: &mut Lines) {
         "validated by",
         order.validating.as_ref().and_then(authority_in_words),
     );
+
     if let Some(enforcing) = &order.enforcing {
         let name = authority_in_words(enforcing);
         lines.say(
@@ -85,6 +95,7 @@ fn say_order(order: &Received, lines: &mut Lines) {
             name.unwrap_or_else(|| "the enforcing authority".to_owned()),
         );
     }
+
     lines.say_if(
         "issued at",
         order.issued_at.map(|at| order.issued_offset.format(at)),
@@ -97,6 +108,7 @@ fn say_order(order: &Received, lines: &mut Lines) {
     if order.secret {
         lines.say("secret", "the authority is not telling the person for now");
     }
+
     if order.signed {
         lines.say("signature", "in the file; nobody has verified it");
     }
@@ -113,6 +125,7 @@ fn say_parts(order: &Received, lines: &mut Lines) {
             .iter()
             .for_each(|identifier| lines.say("about", identifier));
     }
+
     for document in &order.documents {
         let name = document.name.as_deref().unwrap_or("without a name");
         let length = document.contents.len();
@@ -131,6 +144,7 @@ fn say_rules(view: &ReadView<'_>, lines: &mut Lines) {
         }
         return;
     };
+
     let jurisdiction = tried.policy;
     match &tried.objections {
         None => lines.say("rules", "not checked: too much is missing"),
@@ -180,17 +194,20 @@ fn part_in_words(part: &Part) -> String {
     } else {
         data.join(" and ")
     };
+
     let times = [
         ("from", part.from),
         ("until before", part.to),
         ("kept until", part.keep_until),
     ];
+
     let instants = part.at.iter().map(|at| ("at", Some(*at)));
     for (word, at) in times.into_iter().chain(instants) {
         if let Some(at) = at {
             text.push_str(&format!(" {word} {at}"));
         }
     }
+
     text
 }
 

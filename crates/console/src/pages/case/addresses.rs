@@ -15,6 +15,7 @@ pub(super) fn facts(language: Language, file: &CaseFile, matches: &[MatchedBy]) 
         .as_ref()
         .and_then(|sheet| Order::parse(sheet.text.as_ref()?).ok());
     let connections = order.iter().flat_map(|order| &order.scope.connections);
+
     let counts = matches.iter().map(|matched| {
         text::counts(
             language,
@@ -36,5 +37,6 @@ pub(super) fn facts(language: Language, file: &CaseFile, matches: &[MatchedBy]) 
         },
     ];
     facts.retain(|fact| !fact.values.is_empty());
+
     facts
 }

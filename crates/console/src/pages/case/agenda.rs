@@ -19,14 +19,17 @@ pub(super) fn questions(reply: &CaseReply, topic: Topic) -> Vec<Question> {
             questions.push(finding);
         }
     }
+
     let is_single = why_single(&reply.file).is_some();
     if is_single {
         questions.extend(topic.judgement().criteria());
     }
+
     // No single question asks whether the request matches the original.
     if !is_single || topic == Topic::Request {
         questions.push(topic.judgement());
     }
+
     questions
 }
 
@@ -76,12 +79,14 @@ fn findings(reply: &CaseReply) -> impl Iterator<Item = (Topic, Question)> {
     let is_reused = reply.earlier_owner == Some(EarlierOwner::Yes);
     let has_doubt = !doubts.ends.is_empty() || doubts.has_replaced_number;
     let has_link_finding = reply.links.iter().any(|link| !link.findings().is_empty());
+
     let is_unknown = mail.is_unknown
         || doubts.unknown
         || reply.earlier_owner == Some(EarlierOwner::Unknown)
         || reply.is_unasked_unknown
         || !reply.unasked.is_empty()
         || !reply.earlier_missing.is_empty();
+
     [
         (
             mail.sender.is_doubtful(),

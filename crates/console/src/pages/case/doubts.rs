@@ -17,6 +17,7 @@ pub(super) fn fact(language: Language, doubts: &Doubts) -> Option<Fact> {
     let unknown = doubts
         .unknown
         .then(|| language.of(text::UNKNOWN).to_owned());
+
     let replaced = doubts
         .has_replaced_number
         .then(|| language.of(text::REPLACED).to_owned());

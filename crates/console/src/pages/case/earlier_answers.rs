@@ -37,18 +37,22 @@ impl Questionnaire {
         let Some(reviews) = standing_reviews(visit, reply).await else {
             return full;
         };
+
         let [mut order, mut rights, mut request] = full.topics.clone();
+
         // The same finding can have a new cause, such as another unread message.
         order.retain(|question| question.is_finding());
         if !has_new_people(&reply.file, &reviews) {
             rights.retain(|question| question.is_finding());
         }
+
         request.retain(|question| *question != Question::Matches);
         request.push(Question::Stands);
         let short = Self {
             topics: [order, rights, request],
             earlier: reviews.iter().map(|review| review.of).collect(),
         };
+
         // An answer that the reviewer has already given for this request must not disappear.
         let kept = short.questions();
         let is_lost =
@@ -90,10 +94,12 @@ async fn standing_reviews(visit: &Visit, reply: &CaseReply) -> Option<Vec<Review
     if file.taken_back || !file.now.approve || file.order.as_ref()?.refusal.is_some() {
         return None;
     }
+
     let signed = visit.session.signed_reviews(order_digest(file)?);
     let last_full = signed
         .iter()
         .rposition(|(_, answers)| Question::Genuine.answer(answers).is_some())?;
+
     let questions = order_questions(reply);
     if signed[last_full..]
         .iter()
@@ -101,6 +107,7 @@ async fn standing_reviews(visit: &Visit, reply: &CaseReply) -> Option<Vec<Review
     {
         return None;
     }
+
     let checks: Vec<_> = signed
         .iter()
         .map(|(review, _)| is_standing(visit, review.of))
@@ -108,6 +115,7 @@ async fn standing_reviews(visit: &Visit, reply: &CaseReply) -> Option<Vec<Review
     if join_all(checks).await.contains(&false) {
         return None;
     }
+
     let about_people = signed
         .into_iter()
         .skip(last_full)

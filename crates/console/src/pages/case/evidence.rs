@@ -31,6 +31,7 @@ pub(super) fn take(
             );
         }
     }
+
     sections.retain(|section| !section.facts.is_empty());
     let file = &reply.file;
     match topic {
@@ -44,6 +45,7 @@ pub(super) fn take(
             evidence.extend(lookups(language, reply));
         }
     }
+
     evidence.retain(|fact| !fact.values.is_empty());
     evidence
 }
@@ -131,16 +133,19 @@ fn scope(language: Language, file: &CaseFile) -> Vec<Fact> {
     let (Some(order), Some(sheet)) = (facts::order(file), &file.order) else {
         return Vec::new();
     };
+
     let kinds = order
         .scope
         .kinds
         .iter()
         .map(|kind| words::desk::tables::kind(language, *kind).to_owned());
+
     let others = order
         .scope
         .subjects
         .iter()
         .filter(|target| !sheet.accounts.contains(target));
+
     vec![
         list(language.of(text::KINDS), kinds),
         list(language.of(text::OTHER_TARGETS), others.cloned()),
@@ -154,6 +159,7 @@ fn lookups(language: Language, reply: &CaseReply) -> Vec<Fact> {
             .is_unasked_unknown
             .then(|| language.of(case::UNASKED_UNKNOWN).to_owned())
     });
+
     let loss = reply
         .may_be_lost
         .then(|| describe_loss(language, &[reply.file.request.jurisdiction]));
@@ -161,6 +167,7 @@ fn lookups(language: Language, reply: &CaseReply) -> Vec<Fact> {
         .records
         .iter()
         .map(|account| describe_account(language, account));
+
     let mut found = addresses::facts(language, &reply.file, &reply.matches);
     found.push(list(language.of(words::desk::FOUND), records.chain(loss)));
     found.push(list(language.of(case::LAST_ADDRESS), unasked));
@@ -171,5 +178,6 @@ fn lookups(language: Language, reply: &CaseReply) -> Vec<Fact> {
             .earlier_owner
             .map(|answer| doubts::earlier_owner(language, answer)),
     );
+
     found
 }

@@ -133,6 +133,7 @@ pub(in crate::pages) fn sections(visit: &Visit, file: &CaseFile) -> Vec<Section>
     let order = order(file);
     let order = order.as_ref();
     let section = |id, heading, facts| Section { id, heading, facts };
+
     vec![
         section(
             "who",
@@ -171,6 +172,7 @@ fn authority_facts(visit: &Visit, file: &CaseFile, order: Option<&Order>) -> Vec
         fact(visit.say(case::LEGAL_BASIS), request.legal_basis.as_str()),
     ];
     facts.extend(order.and_then(|order| law(language, order)));
+
     match &request.case {
         Some(case) => {
             let kind = codes::instrument(language, &case.instrument);
@@ -179,9 +181,11 @@ fn authority_facts(visit: &Visit, file: &CaseFile, order: Option<&Order>) -> Vec
         }
         None => facts.push(fact(visit.say(case::SIGNATURE), visit.say(case::UNSIGNED))),
     }
+
     let Some(order) = order else {
         return facts;
     };
+
     facts.push(fact(
         visit.say(case::ISSUED_BY),
         codes::issuer(language, order.issuer),
@@ -191,6 +195,7 @@ fn authority_facts(visit: &Visit, file: &CaseFile, order: Option<&Order>) -> Vec
         let by = format!("{} ({kind})", visit.console.authority(&validator.authority));
         facts.push(fact(visit.say(case::VALIDATED_BY), by));
     }
+
     facts.push(fact(
         visit.say(case::ISSUED_AT),
         issued(language, order.issued_at, order.issued_offset),
@@ -199,6 +204,7 @@ fn authority_facts(visit: &Visit, file: &CaseFile, order: Option<&Order>) -> Vec
         visit.say(case::VALID_UNTIL),
         written(language, order.valid_until, order.offsets.valid_until),
     ));
+
     facts
 }
 
@@ -247,6 +253,7 @@ fn person_facts(language: Language, file: &CaseFile, order: Option<&Order>) -> V
         .order
         .as_ref()
         .map_or_else(Vec::new, |sheet| sheet.accounts.clone());
+
     // The order's own sequence is easier to compare with the original.
     accounts.sort_by_cached_key(|account| {
         order?
@@ -255,6 +262,7 @@ fn person_facts(language: Language, file: &CaseFile, order: Option<&Order>) -> V
             .iter()
             .position(|target| target == account)
     });
+
     let mut facts = subject_facts(language, &accounts);
     if facts.is_empty() {
         facts.push(fact(
@@ -262,6 +270,7 @@ fn person_facts(language: Language, file: &CaseFile, order: Option<&Order>) -> V
             language.of(case::NOT_SHOWN),
         ));
     }
+
     facts.extend(order.map(|order| {
         let mut role = fact(
             language.of(case::PART),
@@ -270,8 +279,10 @@ fn person_facts(language: Language, file: &CaseFile, order: Option<&Order>) -> V
         if order.is_victim_emergency() {
             role.values.push(language.of(case::VICTIM_HINT).into());
         }
+
         role
     }));
+
     facts
 }
 
@@ -294,6 +305,7 @@ fn purpose_facts(language: Language, file: &CaseFile, order: Option<&Order>) -> 
             facts.push(fact(language.of(case::THREAT), text));
         }
     }
+
     if let Some(until) = file.secret_until {
         let offset = order.map(|order| order.offsets.gag_until);
         facts.push(Fact {
@@ -304,6 +316,7 @@ fn purpose_facts(language: Language, file: &CaseFile, order: Option<&Order>) -> 
             ],
         });
     }
+
     facts
 }
 
@@ -321,6 +334,7 @@ fn record_facts(language: Language, file: &CaseFile, order: Option<&Order>) -> V
             .values
             .push(language.of(case::LEADS_TO_DENIAL).into());
     }
+
     facts.extend(self::request(file).map(|signed| periods::of_request(language, &signed, order)));
     facts.extend(order.map(|order| periods::of_order(language, order)));
     facts
@@ -372,6 +386,7 @@ pub(super) fn bars(language: Language, days: &[FoundDay]) -> Vec<Bar> {
     let (Some(first), Some(last)) = (numbers.clone().min(), numbers.max()) else {
         return Vec::new();
     };
+
     let together = (last - first + 1).div_ceil(MAX_BARS);
     let mut groups: BTreeMap<u64, [u32; 2]> = BTreeMap::new();
     for found in days {
@@ -380,6 +395,7 @@ pub(super) fn bars(language: Language, days: &[FoundDay]) -> Vec<Bar> {
         *addresses = addresses.saturating_add(found.addresses);
         *phones = phones.saturating_add(found.phones);
     }
+
     let length = |[addresses, phones]: &[u32; 2]| u64::from(*addresses) + u64::from(*phones);
     let longest = groups.values().map(length).max().unwrap_or_default().max(1);
     let day = |number: u64| moments::day(language, Timestamp(number * DAY));
@@ -394,6 +410,7 @@ pub(super) fn bars(language: Language, days: &[FoundDay]) -> Vec<Bar> {
             records: case::records_of(language, records[0], records[1]),
         }
     };
+
     groups.iter().map(bar).collect()
 }
 
@@ -419,6 +436,7 @@ mod tests {
             addresses: 1,
             phones: 0,
         };
+
         let bars_of = |days: &[FoundDay]| bars(Language::English, days);
         assert!(bars_of(&[]).is_empty());
         let single = bars_of(&[found(0)]);

@@ -51,6 +51,7 @@ fn policy(language: Language, state: RequestState, sheet: &PolicySheet) -> Polic
     let lines = |sheets: &[&RuleSheet]| -> Vec<Rule> {
         sheets.iter().map(|sheet| rule(language, sheet)).collect()
     };
+
     Policy {
         heading: case::policy_of(language, sheet.jurisdiction.as_str()),
         follows: match (state, Disposition::parse(&sheet.follows)) {
@@ -129,6 +130,7 @@ pub(super) fn details(language: Language, file: &CaseFile, question: Question) -
         })
         .collect();
     lines.dedup();
+
     lines
 }
 

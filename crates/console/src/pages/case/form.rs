@@ -150,6 +150,7 @@ impl Answers {
             "refuse" => self.refusal(to_panel),
             _ => return Err(PageError::Malformed),
         };
+
         Ok(decided.map(|(decision, text)| {
             (
                 decision,
@@ -191,6 +192,7 @@ pub(in crate::pages) fn form(
         let error = verdict.map_or(Some(visit.say(case::UNANSWERED)), |is_yes| {
             (!is_yes).then_some(visit.say(case::CONTRADICTS))
         });
+
         QuestionField {
             key: question.key(),
             text: question.text(visit.language),
@@ -206,6 +208,7 @@ pub(in crate::pages) fn form(
             error: error.filter(|_| matches!(open, Some(OpenInput::Questions))),
         }
     };
+
     let questions: Vec<QuestionField> = asked.iter().map(question).collect();
     Form {
         problem: open.and_then(|open| problem(visit.language, open, &questions)),

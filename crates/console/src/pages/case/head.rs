@@ -80,6 +80,7 @@ pub(in crate::pages) fn summary(
             uses.join("; ")
         }
     };
+
     let named: Vec<String> = scope
         .subjects
         .iter()
@@ -88,11 +89,13 @@ pub(in crate::pages) fn summary(
         .collect();
     let named: Vec<&str> = named.iter().map(String::as_str).collect();
     let subjects = cases::some_of(language, &named, scope.subjects.len());
+
     let kinds: Vec<_> = scope.kinds.iter().copied().collect();
     let needs_search = scope
         .subjects
         .iter()
         .any(|subject| number_or_address(subject).is_some());
+
     let period = (!scope.is_current).then(|| {
         let [from, to] = periods::bounds(language, scope.from, scope.to, order.offsets);
         cases::period(language, &from.text, &to.text)

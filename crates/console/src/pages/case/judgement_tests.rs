@@ -104,12 +104,15 @@ impl Reviewer {
             cookie,
             path,
         } = self;
+
         let page = self.page().await;
         assert_eq!(page.questions(), expected);
         assert!(!page.text.contains("\" checked"), "nothing is preselected");
+
         world
             .sign_here(path, &self.say_yes(expected).await, cookie)
             .await;
+
         let text = world.get(&format!("{path}/answers"), cookie).await.text;
         let logged = world.approver.decisions.lock().expect("unpoisoned").pop();
         assert_eq!(
@@ -141,6 +144,7 @@ async fn three_judgements_follow_their_evidence_and_are_signed_as_asked() {
     ] {
         rest = rest.split_once(text).expect(text).1;
     }
+
     let signed = ada.approve(&THREE).await;
     let asked = "Is the order genuine and lawful? yes\n\
         Does the order respect the person's rights? yes\n\
@@ -158,6 +162,7 @@ async fn each_open_finding_needs_its_own_answer() {
         |ada| ada.open_rule(2, Reason::SealMayBeRevoked),
         |ada| ada.open_rule(20, Reason::AskedElsewhere),
     ];
+
     for add in findings {
         let ada = Reviewer::new();
         add(&ada);
@@ -191,13 +196,16 @@ async fn an_order_is_judged_once_and_each_found_person_once() {
     let mut ada = Reviewer::new();
     ada.approve(&THREE).await;
     ada.show(2, Purpose::Search, 1);
+
     let signed = ada.approve(&["q-stands"]).await;
     assert!(signed.contains(&format!("Earlier approval: DE {}\n", "01".repeat(32))));
     assert!(!signed.contains("genuine"), "{signed}");
+
     ada.show(3, Purpose::Identify, 7);
     ada.approve(&["q-rights", "q-stands"]).await;
     ada.show(4, Purpose::Identify, 7);
     assert!(ada.approve(&["q-stands"]).await.contains(&"03".repeat(32)));
+
     ada.show(5, Purpose::Identify, 8);
     assert_eq!(ada.say_yes(&["q-stands"]).await.status, 422);
 
@@ -230,11 +238,13 @@ async fn a_change_or_a_decision_taken_back_brings_all_judgements_back() {
         },
         |ada| ada.log(&[("decided", "ben", "approve")]),
     ];
+
     for (number, change) in changes.into_iter().enumerate() {
         let mut ada = Reviewer::new();
         ada.approve(&THREE).await;
         ada.show(2, Purpose::Search, 0);
         change(&ada);
+
         let asked = ada.say_yes(&["q-stands"]).await.questions();
         assert!(
             THREE
@@ -243,6 +253,7 @@ async fn a_change_or_a_decision_taken_back_brings_all_judgements_back() {
             "{number}"
         );
     }
+
     let mut ada = Reviewer::new();
     ada.say_yes(&THREE).await;
     ada.show(2, Purpose::Search, 0);
@@ -271,6 +282,7 @@ async fn a_finding_is_asked_for_every_request_and_its_no_outlasts_it() {
     ada.set("mail", json!({}));
     let mut fields = THREE.map(|name| (name, "yes")).to_vec();
     fields.extend([(finding, "no"), ("decision", "approve")]);
+
     let path = format!("{}/review", ada.path);
     assert_eq!(
         ada.world.post(&path, &fields, &ada.cookie).await.status,

@@ -30,18 +30,21 @@ pub(super) fn fact(language: Language, links: &[LinkReport]) -> Option<Fact> {
         LinkFinding::Rivals(count) => text::rivals(language, target, count),
         LinkFinding::MissingSearch => text::missing_search(language, target),
     };
+
     let mut values = Vec::new();
     for link in links {
         let findings = link.findings();
         if findings.is_empty() {
             values.push(text::covered(language, &link.target).into());
         }
+
         values.extend(
             findings
                 .into_iter()
                 .map(|finding| describe(&link.target, finding).into()),
         );
     }
+
     (!values.is_empty()).then(|| Fact {
         name: language.of(text::HEADING),
         values,
@@ -71,6 +74,7 @@ mod tests {
             rivals: 0,
             has_missing_search: false,
         };
+
         for (links, asked) in [(vec![], 0), (vec![link(false)], 1), (vec![link(true)], 2)] {
             assert_eq!(questions_asked(Purpose::Identify, &links), asked);
             for given in 0..=2 {
@@ -78,6 +82,7 @@ mod tests {
                 for number in 1..=CHECKLIST.len() + given {
                     form[format!("q{number}")] = "yes".into();
                 }
+
                 let answers: Answers = serde_json::from_value(form).expect("a form");
                 let is_signed = matches!(
                     answers.decided(false, &Question::checklist(asked), ""),
@@ -86,6 +91,7 @@ mod tests {
                 assert_eq!(is_signed, given >= asked, "{given} of {asked}");
             }
         }
+
         let shown = fact(Language::English, &[link(true)]).expect("a fact");
         assert!(shown.values[0].text.contains("on or after the order"));
     }

@@ -19,6 +19,7 @@ impl MailBanner {
         } else {
             "soft"
         };
+
         let is_mailed = note.sender != SenderCheck::Uploaded;
         let lines = [
             (note.has_unread, "problem", w::REVIEWER_UNREAD),
@@ -26,6 +27,7 @@ impl MailBanner {
             (note.is_corrected, "note", w::REVIEWER_CORRECTED),
             (is_mailed, sender_class, w::sender(note.sender)),
         ];
+
         Self {
             lines: lines
                 .into_iter()

@@ -147,8 +147,10 @@ fn parts(
         field
             .hints
             .extend(findings::details(language, &reply.file, *question));
+
         Some(field)
     };
+
     Topic::ALL
         .into_iter()
         .zip([judgement::ORDER, judgement::PERSON, judgement::REQUEST])
@@ -207,10 +209,12 @@ fn case_page(
         agenda::why_single(file),
         has_new_people.then_some(judgement::NEW_PEOPLE),
     ];
+
     let cite = |of: &OfRequest| {
         let name = format!("{} ({})", case_number(of.request), of.jurisdiction);
         (visit.case_link(of.jurisdiction, of.request), name)
     };
+
     CasePage {
         shell: Shell::for_visit(visit, language.of(case::TITLE)),
         head: Head {
@@ -349,6 +353,7 @@ mod tests {
             "Intake could not ask FR",
             "It is not known whether intake could ask",
         ];
+
         for (field, value, expected) in [
             ("earlier_missing", json!([]), &[0][..]),
             ("earlier_missing", json!(["DE"]), &[1]),
@@ -359,6 +364,7 @@ mod tests {
             let world = World::new();
             *world.approver.fields.lock().expect("unpoisoned") =
                 vec![("earlier", json!([])), (field, value)];
+
             let page = world.get(CASE, &world.cookie()).await.text;
             for (index, sentence) in sentences.iter().enumerate() {
                 assert_eq!(
@@ -402,6 +408,7 @@ mod tests {
         ] {
             assert!(first.contains(text), "{text}: {first}");
         }
+
         assert_eq!(
             first.matches("value=\"yes\"").count(),
             4,
@@ -433,6 +440,7 @@ mod tests {
                 let order = case.order.as_mut().expect("it came with its order");
                 order.policies[0].follows = "review".to_owned();
             }
+
             let page = world.get(CASE, &world.cookie()).await.text;
             assert!(page.contains(follows), "{state}: {page}");
         }

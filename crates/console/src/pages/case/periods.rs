@@ -65,16 +65,19 @@ pub(super) fn of_request(
             .map(|kind| tables::kind(language, *kind))
             .collect::<Vec<_>>()
             .join(", ");
+
         match line.from.0 {
             0 => case::kinds_until(language, &kinds, &to.text).into(),
             _ => case::kinds_from_to(language, &kinds, &from.text, &to.text).into(),
         }
     };
+
     let mut seen = BTreeSet::new();
     let distinct = request
         .scope
         .iter()
         .filter(|line| seen.insert((line.from, line.to, line.categories.clone())));
+
     Fact {
         name: language.of(case::REQUEST_PERIOD),
         values: distinct.map(describe).collect(),
@@ -94,6 +97,7 @@ mod tests {
         order["issued_at"] = "2026-11-23T00:00:00+05:30".into();
         order["scope"]["from"] = "2026-10-31T18:30:00Z".into();
         order["scope"]["to"] = "2026-11-20T18:30:00Z".into();
+
         let order = Order::parse(&order.to_string()).expect("an order");
         let line = |subject, kind, from| ScopeLine {
             subject: SubjectPseudonym([subject; 16]),
@@ -101,6 +105,7 @@ mod tests {
             from,
             to: order.scope.to.minute(),
         };
+
         let part = Timestamp::parse_rfc3339("2026-11-10T12:00:00Z")
             .expect("a time")
             .minute();
@@ -110,6 +115,7 @@ mod tests {
             line(2, Category::Ip, part),
             line(3, Category::Phone, Minute(0)),
         ];
+
         let texts = |fact: Fact| Vec::from_iter(fact.values.into_iter().map(|value| value.text));
         assert_eq!(
             texts(of_order(Language::English, &order)),

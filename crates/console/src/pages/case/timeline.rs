@@ -37,6 +37,7 @@ pub(in crate::pages) async fn timeline(
         let reason = rules::refusal_of_request(language, &file.request);
         return entries(language, purpose, reason, &history.events);
     }
+
     let objections: Vec<CaseEvent> = file.objections.iter().map(objection_event).collect();
     let notice = Event {
         who: String::new(),
@@ -97,6 +98,7 @@ fn entry(
                 "review" => language.of(cases::NO_OBJECTION).to_owned(),
                 _ => rules::disposition(language, outcome, event.rule.as_deref(), None),
             });
+
             let colour = match outcome {
                 "review" => "",
                 "refuse" => "no",
@@ -124,16 +126,20 @@ fn entry(
         "sent" => (language.of(cases::SENT).to_owned(), "yes"),
         _ => return None,
     };
+
     let mut who = actor(language, event);
+
     // These two sentences have their own subject, so the sender's name follows them.
     if matches!(event.what.as_str(), "replaced" | "lapsed") && !who.is_empty() {
         what = format!("{what} ({})", std::mem::take(&mut who));
     }
+
     // A desk appends the name of its clerk to the reason for a withdrawal.
     if let Some(AttributedText { text, author }) = attribution(event) {
         who = format!("{author} ({who})");
         note = Some(text.to_owned());
     }
+
     Some(Event {
         who,
         what,

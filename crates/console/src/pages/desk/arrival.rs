@@ -60,6 +60,7 @@ pub(super) async fn add(
         let files = with_attachments(files);
         let draft = draft_of(&files)?;
         let mut new = NewArrival::default();
+
         let title = mail
             .as_ref()
             .map_or(name, |mail| format!("{}: {}", mail.sender, mail.subject));
@@ -69,20 +70,25 @@ pub(super) async fn add(
             .iter()
             .map(|file| BASE64_STANDARD.encode(file))
             .collect();
+
         Ok((new, draft))
     });
+
     let (new, draft) = match read.await? {
         Ok(read) => read,
         Err(error) => return Ok(Err(error)),
     };
+
     let kept: ArrivalDetail = visit.post("/v1/arrivals", &new).await?;
     let id = kept.arrival;
+
     // If the same files were uploaded earlier in a different sequence, the desk returns that
     // earlier arrival. Its sequence of files applies, so the draft order that was built from this
     // upload must not be cached.
     if kept.files == draft.dropped {
         visit.session.keep_order(id, draft);
     }
+
     retype(visit, id, |_| ()).await?;
     Ok(Ok(id))
 }
@@ -90,6 +96,7 @@ pub(super) async fn add(
 /// Loads the draft of the arrival `id`, including the fields that any clerk has typed so far.
 pub(super) async fn load(visit: &Visit, id: Digest) -> Result<Arc<OrderDraft>, PageError> {
     let kept: ArrivalDetail = visit.get(&path(id)).await?;
+
     // A correction gives the case other files.
     let known = visit
         .session
@@ -103,6 +110,7 @@ pub(super) async fn load(visit: &Visit, id: Digest) -> Result<Arc<OrderDraft>, P
                 let (_, contents) = fetch(visit, &path(id), file).await?;
                 files.push(contents.ok_or(PageError::Away)?);
             }
+
             // Another program may have added files to the inbox that are not an order.
             reading(move || {
                 draft_of(&files).unwrap_or_else(|error| OrderDraft::unreadable(&files, &error))
@@ -110,6 +118,7 @@ pub(super) async fn load(visit: &Visit, id: Digest) -> Result<Arc<OrderDraft>, P
             .await?
         }
     };
+
     let typed: Vec<_> = kept
         .notes
         .typed
@@ -119,17 +128,20 @@ pub(super) async fn load(visit: &Visit, id: Digest) -> Result<Arc<OrderDraft>, P
         .collect();
     draft.first_entry = form_times::read(&kept.notes, FIRST_ENTRY)
         .filter(|at| kept.entered_order.is_some() || clock::now() < at.plus(ENTRY_TIME));
+
     let mut searched = None;
     if typed != draft.typed {
         draft.lookup = None;
         searched = draft.stand().whole().cloned();
     }
+
     draft.typed = typed;
     draft.arrival = Some(kept);
     draft.lists = Arc::new(Lists::read(visit, &draft).await?);
     if searched.is_some_and(|order| !draft.is_served_by(&order)) {
         draft.found = Arc::default();
     }
+
     visit.session.keep_order(id, draft.clone());
     Ok(Arc::new(draft))
 }
@@ -175,12 +187,14 @@ async fn save(visit: &Visit, id: Digest, mut draft: OrderDraft) -> Result<(), Pa
         .iter()
         .map(|(name, value)| TypedField::new(name.clone(), value.clone()))
         .collect();
+
     form_times::add(&mut notes, OWN_DEADLINE, draft.own_deadline());
     form_times::add(&mut notes, FIRST_ENTRY, draft.first_entry);
     notes.forum = stand.forum();
     notes.instrument = stand.instrument();
     notes.emergency = stand.is_emergency() || draft.awaits_urgency(&stand);
     notes.preservation = draft.is_preservation();
+
     let _: ArrivalDetail = visit.post(&format!("{}/notes", path(id)), &notes).await?;
     Ok(())
 }

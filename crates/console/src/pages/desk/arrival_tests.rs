@@ -53,6 +53,7 @@ pub(super) async fn type_in(
         ("subject_role", "suspect"),
         ("terms_violation", "true"),
     ];
+
     let fields: Vec<_> = fields
         .into_iter()
         .filter(|(key, _)| more.iter().all(|(other, _)| other != key))
@@ -109,6 +110,7 @@ async fn an_outdated_page_enters_and_preserves_nothing() {
     let outdated = type_in(&world, &order, &[], &mila).await;
     let (_, entry_form) = outdated.text.split_once("/enter\"").expect("a form");
     assert!(entry_form.contains("name=\"seen\""));
+
     let seen = outdated.value("name=\"seen\" value");
     type_in(&world, &order, &[("scope.subjects", "Иван\nada")], &mila).await;
     for action in ["enter", "preserve"] {
@@ -169,6 +171,7 @@ async fn a_clerk_takes_a_case_and_hands_it_over() {
     let ada = world.cookie();
     let (order, page) = dropped(&world, &[SCAN], &ada).await;
     assert_says(&page, &["No clerk has taken", "name=\"to\" value=\"ada\""]);
+
     for (from, to, said, listed) in [
         ("", "ada", "You are in charge", "ada"),
         ("ada", "noah", "noah is in charge", "noah"),
@@ -198,6 +201,7 @@ async fn an_e_mail_is_a_case_from_the_day_it_arrived() {
         &world.get("/", &mila).await,
         &[title, &order, "2020-12-31T09:30:00Z"],
     );
+
     let original = world.get(&format!("{order}/original"), &mila).await;
     assert_says(&original, &["Anbei der Beschluss.", "Beschluss.pdf"]);
     assert_eq!(
@@ -205,11 +209,13 @@ async fn an_e_mail_is_a_case_from_the_day_it_arrived() {
         1,
         "the scan, once"
     );
+
     let (scan, mail) = original.text.split_once("<iframe").expect("the scan");
     assert!(
         scan.contains("href=\"#item-2\">Text of the e-mail"),
         "{scan}"
     );
+
     let download = format!("Text of the e-mail</b> <a href=\"{order}/original/1/0\"");
     assert!(
         mail.contains(&download) && mail.contains("Anbei der Beschluss."),
@@ -289,6 +295,7 @@ async fn a_clerk_chooses_from_lists_and_types_only_what_the_order_needs() {
             r#"id="issued_at-error""#,
         ],
     );
+
     for field in [
         "forum",
         "issuer",
@@ -320,6 +327,7 @@ async fn a_clerk_chooses_from_lists_and_types_only_what_the_order_needs() {
     world
         .post(&format!("{order}/enter"), &fields, &world.cookie())
         .await;
+
     let (_, ask) = desk
         .entered
         .lock()
@@ -357,9 +365,11 @@ async fn a_scan_cannot_be_entered_without_evidence_that_the_policy_accepts() {
         let page = type_in(&world, &order, more, &mila).await;
         assert_says(&page, &[text]);
         assert!(!asks_for(&page, "recipient"), "{accepts}");
+
         let arrivals = desk.inbox.arrivals.lock().expect("unpoisoned");
         assert_eq!(arrivals[0].0.notes.emergency, !more.is_empty());
     }
+
     let world = World::at(&desk(
         "accepts_call_backs = true\nemergency_by_call_back = true",
     ));
@@ -377,6 +387,7 @@ async fn a_preservation_needs_no_offence_and_no_period() {
     let (order, _) = dropped(&world, &[SCAN], &mila).await;
     let fields = [("aim", "preserve"), ("authority", "amtsgericht-berlin")];
     world.post(&order, &fields, &mila).await;
+
     let page = world.get(&order, &mila).await;
     assert!(asks_for(&page, "reference") && asks_for(&page, "scope.subjects"));
     assert!(!asks_for(&page, "offence.label") && !asks_for(&page, "scope.from"));
@@ -399,6 +410,7 @@ async fn a_preservation_needs_no_offence_and_no_period() {
         &world.get(&order, &mila).await,
         &[Language::English.of(arrival::PRESERVATION_READY)],
     );
+
     let page = world.post(&format!("{order}/preserve"), &[], &mila).await;
     assert_says(
         &page,
@@ -407,6 +419,7 @@ async fn a_preservation_needs_no_offence_and_no_period() {
             "href=\"/holds/DE/0707",
         ],
     );
+
     let hold = desk
         .holds
         .lock()
@@ -448,10 +461,12 @@ async fn no_original_is_served_as_a_page() {
     let (order, _) = dropped(&world, &[SCAN, script], &mila).await;
     let frame = world.get(&format!("{order}/original"), &mila).await;
     assert!(frame.text.contains("&#60;script&#62;") && !frame.text.contains("<script"));
+
     let policy = frame.headers["content-security-policy"]
         .to_str()
         .expect("text");
     assert!(policy.starts_with("default-src 'none'") && !policy.contains("script-src"));
+
     for (file, media_type, disposition) in [
         (0, "application/pdf", "inline"),
         (1, "application/octet-stream", "attachment"),
@@ -465,6 +480,7 @@ async fn no_original_is_served_as_a_page() {
         assert!(header("content-disposition").starts_with(disposition));
         assert!(header("content-security-policy").starts_with("sandbox;"));
     }
+
     let stranger = world.get(&format!("{order}/original/0/0"), "").await;
     assert_eq!(stranger.status, 303, "to the page for signing in");
 }
@@ -486,9 +502,11 @@ async fn a_p7m_original_shows_the_document_that_was_signed() {
             frame.text
         );
     }
+
     let (order, _) = dropped(&world, &[wrapped], &mila).await;
     let served = world.get(&format!("{order}/original/0/0"), &mila).await;
     assert_eq!(served.bytes, wrapped);
+
     let disposition = served.headers["content-disposition"]
         .to_str()
         .expect("text");
@@ -526,6 +544,7 @@ async fn an_e_mailed_preservation_stays_a_task_until_its_hold_exists() {
         ("scope.kinds", "phone"),
     ];
     world.post(&order, &fields, &mila).await;
+
     let page = world.get(&order, &mila).await;
     assert_says(
         &page,
@@ -547,6 +566,7 @@ async fn an_e_mailed_preservation_stays_a_task_until_its_hold_exists() {
         *desk.hold_refusal.lock().expect("unpoisoned") = Some(code);
         let page = world.post(&format!("{order}/preserve"), &[], &mila).await;
         assert_says(&page, &[title]);
+
         let tasks = world.get("/", &mila).await;
         assert_eq!(
             tasks
@@ -565,6 +585,7 @@ async fn a_sealed_original_is_entered_without_a_call() {
     const CERTIFICATE: &[u8] =
         include_bytes!("../../../../disclosure/src/tests/case/seals/certificate.der");
     const FORM: &[u8] = b"account-1, please";
+
     let mail = mail_with(&[FORM, SEAL]);
     for (files, is_registered, is_sealed) in [
         (&[FORM, SEAL][..], true, true),
@@ -575,6 +596,7 @@ async fn a_sealed_original_is_entered_without_a_call() {
         let desk = desk("accepts_seals = true");
         let registered = is_registered.then(|| sha256(CERTIFICATE));
         *desk.inbox.seals.lock().expect("unpoisoned") = Vec::from_iter(registered);
+
         let world = World::at(&desk);
         let mila = world.cookie();
         let (order, _) = dropped(&world, files, &mila).await;
@@ -587,9 +609,11 @@ async fn a_sealed_original_is_entered_without_a_call() {
             page.text
         );
         assert_eq!(asks_for(&page, "recipient"), is_sealed);
+
         if !is_sealed {
             continue;
         }
+
         let fields = [
             ("place", "DE"),
             ("recipient", "desk-1"),
@@ -597,6 +621,7 @@ async fn a_sealed_original_is_entered_without_a_call() {
             ("kind", "phone"),
         ];
         world.post(&format!("{order}/enter"), &fields, &mila).await;
+
         let entered = desk.entered.lock().expect("unpoisoned").pop();
         let (_, ask) = entered.expect("entered");
         assert_eq!(ask.attachments[..2], [sha256(FORM), sha256(SEAL)]);
@@ -627,6 +652,7 @@ async fn an_order_in_a_text_file_is_shown_in_the_usual_encodings() {
         .encode_utf16()
         .flat_map(u16::to_le_bytes)
         .collect();
+
     for (file, is_text) in [
         (text.as_bytes(), true),
         (&b"Beschluss vom 3. M\xe4rz"[..], true),
@@ -661,6 +687,7 @@ async fn the_page_says_for_each_target_whether_it_has_records() {
             page.text.contains("+491713920077 needs a search."),
             more[0] == with_number
         );
+
         // Each of the two jurisdictions is asked once, however often the page is loaded.
         world.get(&order, &mila).await;
         assert_eq!(desk.looked.lock().expect("unpoisoned").len(), 2);
@@ -683,6 +710,7 @@ async fn the_page_says_if_only_the_lower_case_form_of_an_account_has_records() {
         ],
     );
     assert_eq!(page.text.matches("but the order names").count(), 1);
+
     world.get(&order, &mila).await;
     assert_eq!(desk.looked.lock().expect("unpoisoned").len(), 4);
 }
@@ -708,6 +736,7 @@ async fn a_reload_asks_only_the_jurisdiction_that_did_not_answer() {
             &["There are records in DE."],
         );
     }
+
     assert_eq!(desk.looked.lock().expect("unpoisoned").len(), 1);
 }
 

@@ -97,6 +97,7 @@ async fn the_clerk_chooses_the_law_and_the_citation_stays() {
     let page = clerk.types(&[cited]).await;
     assert!(page.text.contains("Another law") && !page.text.contains("/enter\""));
     assert_says(&clerk.types(&[cited, ("law", LAW)]).await, &[READY]);
+
     let order = clerk.order().await;
     assert_eq!(
         (&*order.legal_basis, order.law.as_deref()),
@@ -124,6 +125,7 @@ async fn an_order_of_the_last_release_keeps_its_bytes() {
         ("scope.extent", "stated"),
     ];
     clerk.types(&choices).await;
+
     let entered = clerk.opens("order.json").await.text;
     assert!(!entered.contains("\"law\"") && !entered.contains("extent"));
     clerk
@@ -151,6 +153,7 @@ async fn an_open_period_ends_at_the_issue() {
         clerk
             .types_history(&[zone, issued, ("scope.extent", "to-date"), from])
             .await;
+
         let scope = clerk.order().await.scope;
         assert_eq!((scope.to, scope.unsearched_before()), (at(end), None));
 
@@ -158,6 +161,7 @@ async fn an_open_period_ends_at_the_issue() {
             .types_history(&[zone, issued, ("scope.extent", "all")])
             .await;
         assert_says(&page, &["the time before it is not searched"]);
+
         let scope = clerk.order().await.scope;
         let start = at(end).minus(Duration::from_secs(266_400 * 60));
         assert_eq!(
@@ -180,6 +184,7 @@ async fn the_form_says_at_once_whether_a_victim_gets_an_exception() {
         ("terms_violation", "false"),
     ];
     let threat = [("threat.victim", "child"), ("threat.statement", "missing")];
+
     let settings =
         "accepts_call_backs = true\nemergency_by_call_back = true\nemergency_for_victims = true";
     for (settings, is_on) in [(settings, true), ("accepts_call_backs = true", false)] {
@@ -192,6 +197,7 @@ async fn the_form_says_at_once_whether_a_victim_gets_an_exception() {
             !is_on,
             "{unfinished}"
         );
+
         let whole = type_in(&world, &path, &[&missing[..], &threat].concat(), &cookie)
             .await
             .text;
@@ -245,6 +251,7 @@ async fn a_period_until_today_ends_at_the_first_entry() {
             end,
         ];
         assert_says(&clerk.types_history(&typed).await, &[READY]);
+
         let requests = clerk.enters(&[]).await;
         let entry = clerk.saved_time(FIRST_ENTRY).expect("a first entry");
         let order = Order::parse(&requests[0].package.order).expect("an order");
@@ -258,10 +265,12 @@ async fn a_period_until_today_ends_at_the_first_entry() {
             notes.typed.retain(|field| field.name != FIRST_ENTRY);
             form_times::add(notes, FIRST_ENTRY, Some(entry.minus(hour)));
         }
+
         assert!(
             clerk.order().await.scope.to >= order.scope.to,
             "a failed attempt ends nothing"
         );
+
         clerk.desk.inbox.arrivals.lock().expect("unpoisoned")[0]
             .0
             .entered_order = Some(sha256(requests[0].package.order.as_bytes()));
@@ -277,6 +286,7 @@ async fn an_unstated_sentence_is_no_number_and_matters_only_for_a_threshold() {
     let unstated = ("offence.maximum_years", "");
     let page = clerk.types(&[unstated]).await;
     assert_says(&page, &[READY, "maximum sentence not stated"]);
+
     let page = clerk
         .types_history(&[unstated, ("scope.extent", "all")])
         .await;
@@ -285,6 +295,7 @@ async fn an_unstated_sentence_is_no_number_and_matters_only_for_a_threshold() {
         &clerk.opens("question").await,
         &["Mit welcher Höchststrafe"],
     );
+
     let page = clerk
         .types_history(&[(unstated.0, "0"), ("scope.extent", "all")])
         .await;
@@ -343,6 +354,7 @@ async fn an_order_that_cannot_be_expressed_leads_to_the_last_address_or_a_questi
         &clerk.opens("question").await,
         &["Wir können die Datensätze"],
     );
+
     let page = clerk.types_history(&[other, last]).await;
     assert_says(&page, &[READY, "a selection that we cannot make"]);
 
@@ -374,6 +386,7 @@ async fn a_needless_field_is_hidden_while_it_is_empty_and_its_value_is_never_dro
     let extent = |word| ("scope.extent", word);
     let threat = [("threat.victim", "child"), ("threat.statement", "taken")];
     let fields = ["scope.extent", "scope.from", "scope.to", "threat.statement"];
+
     for (typed, hidden, refused) in [
         (&[last][..], [true, true, true, true], None),
         (&[last, extent("other")], [false, true, true, true], None),
@@ -408,10 +421,13 @@ async fn a_needless_field_is_hidden_while_it_is_empty_and_its_value_is_never_dro
             refused.is_none()
         );
     }
+
     assert!(clerk.order().await.threat.is_some());
     let page = clerk.types(&[("priority", "emergency")]).await;
     assert!(!hides(&page, "threat.victim") && !page.text.contains("\"fold\" open"));
+
     let page = clerk.types(&[("gag_until", "2099-01-01T00:00")]).await;
+
     // A click on "preserve" must not erase the saved date.
     let field = "<div class=\"field\">\n<label for=\"gag_until\">";
     assert_says(&page, &["\"fold\" open", field]);

@@ -36,6 +36,7 @@ impl AssignmentForm {
             .filter(|clerk| Some(*clerk) != assignee)
             .cloned()
             .partition(|clerk| *clerk == visit.person);
+
         Self {
             sentence: match assignee {
                 None => visit.say(team::NOT_TAKEN).to_owned(),

@@ -42,6 +42,7 @@ pub(super) async fn notes(visit: &Visit, of: &OfRequest) -> CallNotes {
             true => ("note", w::confirmed_to_colleague(language, person, &time)),
         }
     };
+
     let mut links = Vec::new();
     for call in waiting {
         let jurisdiction = call.jurisdiction;
@@ -59,6 +60,7 @@ pub(super) async fn notes(visit: &Visit, of: &OfRequest) -> CallNotes {
             .map(|kept| kept.map_or_else(|| case_number(request), |kept| kept.arrival.short()));
         let mut details = Vec::from_iter(number);
         details.push(jurisdiction.to_string());
+
         details.extend(
             call.is_same_order
                 .then(|| visit.say(w::SAME_ORDER).to_owned()),
@@ -67,9 +69,11 @@ pub(super) async fn notes(visit: &Visit, of: &OfRequest) -> CallNotes {
             call.is_emergency
                 .then(|| visit.say(queue::EMERGENCY).to_owned()),
         );
+
         let label = format!("{} ({})", call.reference, details.join(", "));
         links.push((visit.case_link(jurisdiction, request), label));
     }
+
     CallNotes {
         is_made: earlier.as_ref().is_some_and(is_own),
         earlier: earlier.as_ref().map(note),
@@ -145,11 +149,13 @@ mod tests {
             let ada = world.cookie();
             let page = world.get(&path(1), &ada).await;
             assert!(page.text.contains(&path(10)), "{}", page.text);
+
             let fields = [("contact", "+49 30 1234567"), ("what", "confirmed")];
             let form = format!("{}/state", path(1));
             let page = world.upload(&form, &fields, &[], &ada).await;
             let signed = world.sign_here(&path(1), &page, &ada).await;
             assert_eq!(signed.location(), path(9));
+
             let page = world.get(&path(9), &ada).await;
             assert!(page.text.contains(sentence), "{}", page.text);
             let taken = desk.statements.lock().expect("unpoisoned").clone();
@@ -193,6 +199,7 @@ mod tests {
             assert!(page.contains(note), "{page}");
             assert_eq!(page.contains("Take the number from"), must_call, "{note}");
             assert_eq!(page.contains("data-passkey"), confirmed, "{note}");
+
             if confirmed {
                 world.sign_here(&path(1), &shown, &ada).await;
                 let taken = desk.statements.lock().expect("unpoisoned").pop();

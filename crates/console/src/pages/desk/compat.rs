@@ -29,11 +29,13 @@ pub(super) fn as_entered(
             guess
                 .typed
                 .push((DATE_ORDER.to_owned(), reading.to_owned()));
+
             let stand = guess.build(lists);
             if matches!(&stand.order, Some(Ok((_, json))) if sha256(json.as_bytes()) == entered) {
                 return Some(stand);
             }
         }
     }
+
     None
 }

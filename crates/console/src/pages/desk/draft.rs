@@ -248,6 +248,7 @@ impl OrderDraft {
             Source::Received(received) => received.draft(0, &self.files).unwrap_or_default(),
             Source::Paper => self.scan_only(),
         };
+
         let (typed, mut wrong) = self.typed(&stated);
         let known = self.prefilled().with(&stated).with(&typed);
         let mut filled = lists.complete(known.with_case_type());
@@ -255,6 +256,7 @@ impl OrderDraft {
         let zone = self.zone();
         let issue = self.issue(&filled, zone.as_ref());
         let mut ends_now = false;
+
         let contradictions = applies::contradictions(&filled, &typed);
         if !contradictions.is_empty() {
             let refuse = |key: &str| (key.to_owned(), "it does not apply".to_owned());
@@ -270,12 +272,14 @@ impl OrderDraft {
                 ends_now = ends_at_entry && first_entry.is_none();
             }
         }
+
         if self.typed_text(ANSWER_BY).is_some()
             && self.own_deadline().is_none()
             && !self.has_unread_zone()
         {
             wrong.push((ANSWER_BY.to_owned(), "not a time".to_owned()));
         }
+
         let choices = [DATE_ORDER, ZONE_MEANING].map(|key| self.typed_text(key));
         let instant = |key| Timestamp::parse_rfc3339(filled.value(key)?).ok();
         let period = instant(until::PERIOD_START).zip(instant(until::PERIOD_END));
@@ -290,6 +294,7 @@ impl OrderDraft {
         if targets.iter().any(TypedTarget::awaits_reading) {
             wrong.push((DATE_ORDER.to_owned(), "a date is ambiguous".to_owned()));
         }
+
         let mut filled = filled.with(&scope_of(&targets));
         if let Some(issue) =
             issue.filter(|issue| issue.has_only_date && filled.asks_for_last_address())
@@ -297,10 +302,12 @@ impl OrderDraft {
             // A clerk who has typed the field keeps her value.
             let _ = filled.set("scope.day_end", &issue.day_end.to_string());
         }
+
         // A preservation becomes an order only so that its numbers and addresses can be searched for.
         let is_order = !self.is_preservation() || preservation::needs_search(&filled);
         let has_authority = filled.value("authority") != Some(NOT_LISTED);
         let is_whole = filled.missing().is_empty() && wrong.is_empty() && is_order && has_authority;
+
         self.with_known_zones(DraftStatus {
             order: is_whole.then(|| self.finish(&filled)),
             stated: Some(stated),
@@ -399,6 +406,7 @@ impl OrderDraft {
         if filled.stated("case_type").is_none() {
             imply(&mut unspecified, "case_type", CaseType::NotSpecified);
         }
+
         for mut earlier in [filled.clone(), filled.clone().with(&unspecified)] {
             earlier.adopt_offsets(std::iter::empty());
             for offset in [filled.issued_offset(), UtcOffset::default()] {
@@ -410,6 +418,7 @@ impl OrderDraft {
                 }
             }
         }
+
         filled.order()
     }
 
@@ -473,6 +482,7 @@ impl OrderDraft {
             .map(|(_, text)| text.as_str())
             .or(stated.value(until::PERIOD_START))
             .and_then(until::parse_start);
+
         let mut draft = Draft::default();
         let mut wrong = Vec::new();
         let zone = self.zone();
@@ -480,6 +490,7 @@ impl OrderDraft {
         if self.has_unread_zone() && !self.typed_zone().is_some_and(awaits_meaning) {
             wrong.push((ZONE.to_owned(), "not a time zone".to_owned()));
         }
+
         for (key, text) in self.typed.iter().filter(|(key, _)| !is_only_in_form(key)) {
             let is_local = matches!(input(key), Some(Input::Instant)) && until::is_local(text);
             for mut value in values(key, text, start) {
@@ -496,11 +507,13 @@ impl OrderDraft {
                     value = UtcOffset::between(local, instant).format(instant);
                     value = value.replace('Z', "+00:00");
                 }
+
                 if let Err(error) = draft.set(key, &value) {
                     wrong.push((key.clone(), error.to_string()));
                 }
             }
         }
+
         (draft, wrong)
     }
 
@@ -572,6 +585,7 @@ fn values(key: &str, text: &str, start: Option<Timestamp>) -> Vec<String> {
     {
         return vec![end.to_string()];
     }
+
     let is_given = |value: &&str| !value.is_empty();
     match input(key) {
         Some(Input::Texts) => text
@@ -640,6 +654,7 @@ mod tests {
         draft.typed = pairs(&TYPED);
         let stand = draft.stand();
         assert_eq!(stand.wrong, []);
+
         let (order, json) = stand.order.expect("whole").expect("accepted");
         assert_eq!(order.scope.subjects, ["account-4711", "account-4712"]);
         assert_eq!(order.documents, attachments_digest(&draft.files));
@@ -648,6 +663,7 @@ mod tests {
         draft
             .typed
             .push(("scope.to".to_owned(), "tomorrow".to_owned()));
+
         let stand = draft.stand();
         assert!(stand.order.is_none());
         assert_eq!(stand.wrong[0].0, "scope.to");
@@ -680,6 +696,7 @@ mod tests {
                 !["issued_at", "scope.from", "scope.to"].contains(&key.as_str())
             });
             typed.extend(pairs(further));
+
             let draft = OrderDraft {
                 files: vec![Digest([1; 32])],
                 typed,
@@ -687,6 +704,7 @@ mod tests {
             };
             draft.stand().order.expect("whole").expect("accepted")
         };
+
         for (issued, day_end) in [
             ("2026-11-23T09:00", None),
             ("2026-11-23T00:00", Some("2026-11-23T23:00:00Z")),
@@ -701,6 +719,7 @@ mod tests {
             let end = order.scope.last_address.expect("a cut-off").day_end();
             assert_eq!(end.map(|end| end.to_string()).as_deref(), day_end);
         }
+
         let [issued, from, to] = [TYPED[14], TYPED[20], TYPED[21]];
         let (_, declined) = order(&[issued, from, to, (LAST_ADDRESS, "false")]);
         assert_eq!(declined, order(&[issued, from, to]).1);
@@ -720,6 +739,7 @@ mod tests {
             let mut typed = pairs(&TYPED);
             typed.retain(|(key, _)| key != "issued_at");
             typed.extend(pairs(&[(ZONE, zone), ("issued_at", time)]));
+
             let draft = OrderDraft {
                 files: vec![Digest([1; 32])],
                 typed,
@@ -738,6 +758,7 @@ mod tests {
         let mut typed = pairs(&TYPED);
         typed.retain(|(key, _)| !until::FIELDS.contains(&key.as_str()));
         typed.extend(pairs(&until::FIELDS.map(|key| (key, "2026-12-31T23:59"))));
+
         let draft = OrderDraft {
             files: vec![Digest([1; 32])],
             typed,
@@ -768,6 +789,7 @@ mod tests {
             ("scope.from", "2026-11-20T21:14:30"),
             ("scope.to", "2026-11-20"),
         ]));
+
         let draft = OrderDraft {
             files: vec![Digest([1; 32])],
             typed,
@@ -780,17 +802,20 @@ mod tests {
                 .expect("an address")
                 .contains("2026-11-20 20:14:50 (UTC)")
         );
+
         let (order, _) = stand.order.expect("whole").expect("accepted");
         assert_eq!(
             order.scope.subjects,
             ["+491713920077", "203.0.113.70", "ada"]
         );
+
         let uses: Vec<_> = order
             .scope
             .connections
             .iter()
             .map(|used| (used.port, used.at))
             .collect();
+
         let at = Timestamp::parse_rfc3339("2026-11-20T20:14:50Z").ok();
         assert_eq!(uses, [(Some(52002), at), (Some(443), None)]);
         assert_eq!(order.scope.from.to_string(), "2026-11-20T20:14:30Z");
@@ -812,6 +837,7 @@ mod tests {
             }),
             ..OrderDraft::default()
         };
+
         // A browser would send a prefilled kind back as if the clerk had typed it.
         for (offence, kind, is_asked) in [
             (None, "not-specified", false),
@@ -821,6 +847,7 @@ mod tests {
             draft.typed = pairs(offence.map(|code| ("offence.code", code)).as_slice());
             let stand = draft.stand();
             assert_eq!(stand.filled.value("case_type"), Some(kind));
+
             let form = OrderForm {
                 language: bailiwick_answer::Language::English,
                 draft: &draft,
@@ -835,6 +862,7 @@ mod tests {
         let text = |draft: &OrderDraft| draft.package().expect("whole").order;
         let old = text(&draft).replace(r#"type": "hate-speech"#, r#"type": "not-specified"#);
         assert_ne!(old, text(&draft));
+
         let now = clock::now().into();
         let mut arrival = ArrivalDetail::new(Digest([1; 32]), String::new(), now, now, Vec::new());
         arrival.entered_order = Some(sha256(old.as_bytes()));
@@ -848,11 +876,13 @@ mod tests {
         let Source::Received(kept) = Source::from_received(received) else {
             panic!("it was received");
         };
+
         assert!(
             kept.documents
                 .iter()
                 .all(|document| document.contents.is_empty())
         );
+
         let draft = OrderDraft {
             source: Arc::new(Source::Received(kept)),
             ..OrderDraft::default()

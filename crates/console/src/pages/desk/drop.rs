@@ -80,6 +80,7 @@ pub(crate) async fn read(
         let shown = page(&drop_page(&visit, replaced, Some(problem)));
         Ok((StatusCode::UNPROCESSABLE_ENTITY, shown).into_response())
     };
+
     let (found, files): (Vec<_>, Vec<_>) = sent
         .files
         .into_iter()
@@ -87,6 +88,7 @@ pub(crate) async fn read(
     if files.is_empty() {
         return unreadable(errors::no_order(visit.language, !found.is_empty()));
     }
+
     let received_at = sent
         .fields
         .get("received_at")
@@ -107,6 +109,7 @@ pub(crate) async fn read(
         }
         Err(error) => return unreadable(errors::explain_read_error(visit.language, &error)),
     };
+
     let mut draft = OrderDraft::clone(&*arrival::load(&visit, id).await?);
     draft.found = Arc::default();
     if let Some(Ok((order, _))) = draft.stand().order {
@@ -115,18 +118,22 @@ pub(crate) async fn read(
             Err(error) => return unreadable(errors::explain_read_error(visit.language, &error)),
         }
     }
+
     draft.follows = follows(&sent.fields)?;
     draft.replaces = match replaced {
         None => None,
         Some(of) => Some(earlier(&visit, of).await?),
     };
+
     let counted = draft.arrival.as_ref().map(|it| it.received_at.0.minute());
     let is_time_ignored = received_at.is_some_and(|given| Some(given.0.minute()) != counted);
     visit.session.keep_order(id, draft);
+
     let mut next = visit.console.address(&format!("/orders/{id}"));
     if is_time_ignored {
         next = format!("{next}?{TIME_IGNORED}");
     }
+
     Ok(Redirect::to(&next).into_response())
 }
 

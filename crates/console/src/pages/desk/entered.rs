@@ -142,6 +142,7 @@ pub(super) async fn send(
     let Some(&jurisdiction) = places.first() else {
         return Ok(Ok(Vec::new()));
     };
+
     let plan = EntryPlan {
         clerk: None,
         requests,
@@ -179,6 +180,7 @@ pub(super) async fn take_over(
         let form = visit.console.address(&format!("/orders/{id}"));
         return Ok(Redirect::to(&form).into_response());
     }
+
     let mut entered = requests.iter().filter_map(|sent| sent.entered.as_ref());
     let is_search = entered.any(|reply| reply.detail.purpose == Purpose::Search);
     let mut report = Report {
@@ -187,9 +189,11 @@ pub(super) async fn take_over(
         is_takeover: true,
         ..Report::default()
     };
+
     for sent in requests {
         report.add(&visit, sent.into(), None).await;
     }
+
     Ok(Box::pin(report.show(&visit, &[])).await)
 }
 
@@ -246,6 +250,7 @@ impl Report {
                 self.failure(visit, jurisdiction, error, attempt.part.is_none())
             }
         };
+
         if attempt.is_planned {
             result.lines = vec![visit.say(words::case_page::ENTERING).to_owned()];
         }
@@ -253,6 +258,7 @@ impl Report {
             let period = over_cap::describe_period(visit.language, from.0, to.0);
             result.lines.insert(0, period);
         }
+
         self.results.push(result);
     }
 
@@ -269,11 +275,13 @@ impl Report {
         let Some((matched, Limits { allowed, period })) = matched.zip(self.limits) else {
             return result;
         };
+
         let parts = period
             .filter(|_| matched > allowed && is_whole)
             .and_then(|period| period.divide(matched.div_ceil(allowed.max(1))));
         let reason = over_cap::explain(visit.language, matched, allowed, parts.is_some());
         result.reason = Some(reason);
+
         if let Some(parts) = parts {
             self.proposed = parts;
             self.raisable.push((jurisdiction, matched));
@@ -282,6 +290,7 @@ impl Report {
             result.link_text = visit.say(words::arrival::RAISE_CAP);
             self.raisable.push((jurisdiction, matched));
         }
+
         result
     }
 
@@ -292,6 +301,7 @@ impl Report {
             Warning::Nobody(jurisdiction) => (*jurisdiction, &[][..]),
             _ => return,
         };
+
         let is_there = |result: &&mut EntryResult| result.jurisdiction == jurisdiction.as_str();
         if let Some(result) = self.results.iter_mut().find(is_there) {
             if result.is_new {
@@ -300,6 +310,7 @@ impl Report {
             }
             return;
         }
+
         let lines = match subjects {
             [] => vec![visit.say(found::NOBODY_SELECTED).to_owned()],
             _ => vec![
@@ -307,6 +318,7 @@ impl Report {
                 visit.say(found::CHOOSE).to_owned(),
             ],
         };
+
         self.results.push(EntryResult {
             link: Some(visit.console.address(&format!("/orders/{}/case", self.id))),
             link_text: visit.say(words::office::order_case::TITLE),
@@ -325,6 +337,7 @@ impl Report {
             (false, true) => desk::SEARCH_ENTERED_AGAIN,
             (false, false) => desk::ENTERED_AGAIN,
         });
+
         let raise = self.limits.and_then(|Limits { allowed, .. }| {
             RaiseForm::new(
                 visit.language,
@@ -334,6 +347,7 @@ impl Report {
                 &self.proposed,
             )
         });
+
         if self.is_entered && raise.is_none() {
             let entered = Entered {
                 title,
@@ -342,6 +356,7 @@ impl Report {
             };
             return case_page::after_entry(visit, self.id, entered).await;
         }
+
         page(&EnteredPage {
             shell: Shell::for_visit(visit, title),
             requests: self.results,
@@ -359,6 +374,7 @@ fn with_warnings(visit: &Visit, reply: &EntryReply) -> EntryResult {
         let text = visit.say(words::office::mail::REPLACES_REQUEST);
         result.lines.push(text.to_owned());
     }
+
     let lead = warnings.iter().find(|it| it.code == "lead_missing");
     if let Some(lead) = lead.and_then(|it| it.jurisdiction) {
         let text = desk::lead_missing(visit.language, lead.as_str());
@@ -373,12 +389,14 @@ fn with_warnings(visit: &Visit, reply: &EntryReply) -> EntryResult {
         result.lines.insert(0, text.to_owned());
         result.colour = "problem";
     }
+
     if has("panel_refused") {
         result
             .lines
             .insert(0, visit.say(desk::PANEL_REFUSED_PART).to_owned());
         result.colour = "problem";
     }
+
     if has("before_restore") {
         let text = if has("answered_before") {
             desk::ANSWERED_BEFORE
@@ -388,6 +406,7 @@ fn with_warnings(visit: &Visit, reply: &EntryReply) -> EntryResult {
         result.lines.insert(0, visit.say(text).to_owned());
         result.colour = "problem";
     }
+
     result
 }
 
@@ -397,6 +416,7 @@ fn success_result(visit: &Visit, detail: &RequestDetail, is_dropped: bool) -> En
     let standing = RequestStatus::new(&Reader::new(visit, None), detail);
     let records = describe_selection(language, detail);
     let is_search = detail.purpose == Purpose::Search;
+
     let before = match detail.entered_by == visit.person {
         _ if is_dropped => Some(visit.say(desk::NOT_APPLIED).to_owned()),
         false => Some(desk::entered_before(
@@ -408,11 +428,13 @@ fn success_result(visit: &Visit, detail: &RequestDetail, is_dropped: bool) -> En
         }
         true => None,
     };
+
     let elsewhere = detail
         .elsewhere
         .as_ref()
         .map_or(0, |others| others.requests.len());
     let elsewhere = (elsewhere > 0).then(|| desk::asked_elsewhere(visit.language, elsewhere));
+
     let unchecked = detail.elsewhere.as_ref().and_then(|others| {
         crate::pages::jurisdiction_sentence(language, &others.missing, case::earlier_missing)
     });
@@ -420,6 +442,7 @@ fn success_result(visit: &Visit, detail: &RequestDetail, is_dropped: bool) -> En
         .records
         .as_ref()
         .map(|places| place_lines(visit.language, places));
+
     let first = [format!("{}: {records}", visit.say(case::FOUND))];
     let link = format!("/requests/{}/{}", detail.jurisdiction, detail.id);
     EntryResult {

@@ -65,6 +65,7 @@ async fn each_period_has_its_result_and_a_failed_vault_is_tried_again() {
         {"jurisdiction": "DE", "from": middle, "to": end, "status": 409, "problem": problem("request-over-cap")},
         {"jurisdiction": "FR", "status": 503, "problem": problem("unavailable")},
     ]}));
+
     let page = enter(&desk, &[("divide", "DE"), ("periods", "2")]).await;
     assert_says(
         &page,
@@ -86,6 +87,7 @@ async fn a_takeover_shows_its_requests_or_else_the_form() {
     let form = format!("/orders/{id}/takeover");
     let route = format!("/v1/arrivals/{id}/takeover");
     world.office.answer(&route, &json!({"requests": []}));
+
     let reply = world.post(&form, &[], &ada).await;
     assert_eq!(reply.location(), format!("/orders/{id}"));
 
@@ -98,6 +100,7 @@ async fn a_takeover_shows_its_requests_or_else_the_form() {
     world
         .office
         .answer_with(conflict, &route, &problem("not_unsigned"));
+
     let refused = world.post(&form, &[], &ada).await;
     assert!(refused.text.contains("No request of this case waits"));
 }

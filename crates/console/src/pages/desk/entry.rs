@@ -62,6 +62,7 @@ impl EntryForm {
             "account",
             "kind",
         ];
+
         let has_choice = self
             .fields
             .iter()
@@ -69,6 +70,7 @@ impl EntryForm {
         if self.kind != Some(FOUND) || has_choice {
             return None;
         }
+
         let mut values = vec![(FOUND, true.to_string())];
         for name in NAMES {
             let fields = self.fields.iter().chain(&self.less);
@@ -78,6 +80,7 @@ impl EntryForm {
                 .filter(|option| option.is_chosen);
             values.extend(chosen.map(|option| (name, option.word.clone())));
         }
+
         Some(values)
     }
 }
@@ -97,6 +100,7 @@ pub(super) fn entry_form(
     if order.scope.is_current {
         less.retain(|field| !["from", "to"].contains(&field.name.as_str()));
     }
+
     // A prefilled time would narrow a period that has moved on by the time of the entry.
     if draft.stand().ends_now {
         for field in less
@@ -106,6 +110,7 @@ pub(super) fn entry_form(
             field.value.clear();
         }
     }
+
     let searches = plan.places(Action::Search);
     let is_search = !searches.is_empty();
     let (kind, title, likely) = if is_search {
@@ -117,6 +122,7 @@ pub(super) fn entry_form(
         let kind = (!people.is_empty()).then_some(FOUND);
         (kind, desk::ENTER, plan.places(Action::Request))
     };
+
     let title = language.of(title);
     let mut places = &likely;
     if kind.is_none() {
@@ -128,6 +134,7 @@ pub(super) fn entry_form(
                 .collect();
         }
     }
+
     // A request that replaces an earlier one stays in that request's jurisdiction, so the form
     // offers no choice of jurisdiction.
     if draft.replaces.is_none() {
@@ -147,16 +154,19 @@ pub(super) fn entry_form(
             ..field
         });
     }
+
     let [label, hint] = if is_search {
         [desk::SEARCHER, desk::SEARCHER_HINT]
     } else {
         [desk::RECIPIENT, desk::RECIPIENT_HINT]
     }
     .map(|text| language.of(text));
+
     let recipient = |(at, name): (usize, _)| Choice::new(name, name, at == 0);
     let recipients = office.recipients.iter().enumerate().map(recipient);
     fields.push(Field::chosen("recipient", label, hint, recipients, false));
     fields.extend(findings(language, &draft.findings));
+
     EntryForm {
         kind,
         title,
@@ -181,6 +191,7 @@ fn findings(language: Language, earlier: &IntakeFindings) -> [Field; 3] {
         let text = tables::dual(language, custody, establishment);
         Choice::new(word, text, answer == Some((custody, establishment)))
     });
+
     let conflicts = Conflict::ALL.iter().map(|conflict| {
         let text = tables::conflict(language, *conflict);
         Choice::new(conflict, text, earlier.conflict == Some(*conflict))
@@ -191,6 +202,7 @@ fn findings(language: Language, earlier: &IntakeFindings) -> [Field; 3] {
         tables::unprotected(language),
         is_unprotected,
     );
+
     let protected = ProtectedSubject::ALL.iter().map(|class| {
         let text = tables::protected(language, *class);
         Choice::new(
@@ -200,6 +212,7 @@ fn findings(language: Language, earlier: &IntakeFindings) -> [Field; 3] {
         )
     });
     let protected = [nobody].into_iter().chain(protected);
+
     let hint = language.of(desk::UNCHECKED_HINT);
     [
         Field::chosen("dual", language.of(desk::DUAL), hint, dual, false),
@@ -226,22 +239,26 @@ fn less(language: Language, order: &Order) -> Vec<Field> {
         .subjects
         .iter()
         .map(|account| Choice::new(account, account, true));
+
     let is_number = |subject: &String| number_or_address(subject).is_some();
     let whom = if scope.subjects.iter().any(is_number) {
         language.of(case::WHOM)
     } else {
         language.of(case::ACCOUNTS)
     };
+
     let kinds = scope.kinds.iter().map(|kind| {
         let text = tables::kind(language, *kind);
         Choice::new(kind, text, true)
     });
     let field = |name| tables::field(language, name).unwrap_or_default();
+
     let instant = |name, label, hint: Text, value| {
         Field::typed(name, label, language.of(hint), "datetime-local", value)
     };
     let from = local(&scope.from.to_string());
     let to = until::format_end(scope.to, Some(scope.from));
+
     vec![
         Field::chosen(
             "account",
@@ -297,6 +314,7 @@ impl EntryFields {
         if let Some(conflict) = self.first_value("conflict") {
             findings.insert("conflict".to_owned(), conflict.into());
         }
+
         if self.first_value("protected").is_some() {
             let protected: Vec<Value> = self
                 .all("protected")
@@ -305,6 +323,7 @@ impl EntryFields {
                 .collect();
             findings.insert("protected".to_owned(), protected.into());
         }
+
         Value::Object(findings).to_string()
     }
 
@@ -340,6 +359,7 @@ impl EntryFields {
             // interpret an empty list as all kinds.
             return Err(PageError::Malformed);
         }
+
         let from = self
             .changed_value("from", &local(&scope.from.to_string()))
             .map(typed_instant)
@@ -349,6 +369,7 @@ impl EntryFields {
             .changed_value("to", &until::format_end(scope.to, Some(scope.from)))
             .map(|given| until::parse_end(given, Some(start)).ok_or(PageError::Malformed))
             .transpose()?;
+
         Ok(EnterRequest {
             package: package.clone(),
             attachments: draft.files.clone(),
@@ -383,6 +404,7 @@ pub(crate) async fn enter(
     if let Some(outdated) = reject_outdated(&visit, &draft, &given) {
         return Ok(outdated);
     }
+
     let given = EntryFields(given);
     if let Some(earlier) = draft.replaces.as_ref().filter(|earlier| earlier.is_partial)
         && given.first_value("was-narrowed").is_none()
@@ -396,12 +418,14 @@ pub(crate) async fn enter(
             vec![problem],
         ));
     }
+
     let package = draft.package().ok_or(PageError::Malformed)?;
     let order = Order::parse(&package.order).map_err(|_| PageError::Malformed)?;
     let ask = given.request(&draft, &package, &order)?;
     if draft.is_preservation() && ask.search.is_none() {
         return Err(PageError::Malformed);
     }
+
     let (requests, warnings) = Box::pin(planned(&visit, &draft, &order, &ask, &given)).await?;
     let attempts = match entered::send(&visit, id, requests).await? {
         Ok(attempts) => attempts,
@@ -413,23 +437,28 @@ pub(crate) async fn enter(
             ));
         }
     };
+
     let is_search = ask.search.is_some();
     if !attempts.is_empty() && attempts.iter().all(|attempt| attempt.outcome.is_ok()) {
         visit.optional(Box::pin(voided::finish(&visit, id, &draft, is_search)).await);
     }
+
     let policy = draft.lists.policy.as_ref();
     let limits = Limits {
         allowed: policy.map_or(u32::MAX, |policy| policy.limits().max_records),
         period: policy.and_then(|policy| Period::of(&order, &ask, policy)),
     };
     let mut report = Report::new(id, is_search, limits);
+
     let hold = draft.follows.as_ref().filter(|_| !is_search);
     for attempt in attempts {
         report.add(&visit, attempt, hold).await;
     }
+
     for warning in &warnings {
         report.add_warning(&visit, warning);
     }
+
     Ok(Box::pin(report.show(&visit, &given.0)).await)
 }
 
@@ -451,27 +480,32 @@ async fn planned(
     if places.is_empty() {
         return Err(PageError::Malformed);
     }
+
     let people = match given.first_value(FOUND) {
         Some(_) => found::people(visit, draft).await?,
         None => Vec::new(),
     };
+
     let subjects = ask.subjects.as_ref().unwrap_or(&order.scope.subjects);
     let demand = Demand::disclosure(order.forum, subjects);
     let lookups = Lookups {
         searches: search_findings(&people, Some(&given.0)),
         ..Lookups::default()
     };
+
     let options = Options {
         chosen: &places,
         home: None,
     };
     let plan = plan(&demand, draft.lists.policy.as_slice(), &lookups, options);
+
     let mut requests = Vec::new();
     for step in &plan.steps {
         let mut ask = ask.clone();
         if step.action == Action::Request && step.subjects.len() < subjects.len() {
             ask.subjects = Some(step.subjects.clone());
         }
+
         let found = step
             .uses_search
             .then(|| about_found(draft, step.jurisdiction, &ask, &given.0));
@@ -482,6 +516,7 @@ async fn planned(
             periods: given.periods(step.jurisdiction)?,
         });
     }
+
     Ok((requests, plan.warnings))
 }
 
@@ -536,6 +571,7 @@ mod tests {
                     .collect(),
             );
             assert_eq!(IntakeFindings::parse(&sent.findings()), Ok(earlier));
+
             form.fields
                 .push(Field::chosen("person-0", "", "", [], true));
             assert!(form.as_it_stands().is_none());
@@ -549,6 +585,7 @@ mod tests {
             order: ORDER.to_owned(),
             ..OrderPackage::default()
         };
+
         let draft = OrderDraft::default();
         let all = [
             ("recipient", "desk-1"),
@@ -576,9 +613,11 @@ mod tests {
             .expect("a request");
         let from = ask.from.map(|from| from.to_string());
         assert_eq!(from.as_deref(), Some("2026-11-20T18:30:00Z"));
+
         let to = ask.to.map(|to| to.to_string());
         assert_eq!(to.as_deref(), Some("2026-11-20T18:45:00Z"));
         assert_eq!(ask.subjects, Some(Vec::new()), "nobody was left");
+
         let nothing = given(&later[..1]).request(&draft, &package, &order);
         assert!(nothing.is_err());
     }

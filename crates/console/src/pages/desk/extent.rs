@@ -50,12 +50,14 @@ pub(super) fn period(
         }
         Extent::Other => return None,
     };
+
     let end = latest.min(after(entry));
     imply(&mut period, PERIOD_END, end);
     if order.extent() == Extent::All {
         let start = end.minus(MINUTE * longest_minutes(order, lists)?);
         imply(&mut period, PERIOD_START, start);
     }
+
     Some((period, end < latest))
 }
 

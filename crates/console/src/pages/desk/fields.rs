@@ -236,16 +236,19 @@ impl OrderForm<'_> {
         if self.stand.stated.is_none() {
             return Vec::new();
         }
+
         let preserves = self.draft.is_preservation();
         let aims = [
             Choice::new("disclose", self.language.of(arrival::DISCLOSE), !preserves),
             Choice::new(PRESERVE, self.language.of(arrival::PRESERVE), preserves),
         ];
+
         let is_paper = matches!(*self.draft.source, Source::Paper);
         let aim = is_paper.then(|| Field {
             kind: RADIO,
             ..Field::chosen(AIM, self.language.of(arrival::AIM), "", aims, false)
         });
+
         let asked = ASKED
             .into_iter()
             .chain([GAG])
@@ -254,6 +257,7 @@ impl OrderForm<'_> {
             .into_iter()
             .chain(asked.flat_map(|key| self.search_field(key).into_iter().chain(self.field(key))))
             .collect();
+
         // Times that come from an authority's message are prefilled in UTC, so only paper has a zone.
         let is_time = |field: &Field| field.kind == "datetime-local";
         if is_paper && let Some(first) = fields.iter().position(is_time) {
@@ -264,15 +268,18 @@ impl OrderForm<'_> {
             }
             fields.insert(first, self.zone_field());
         }
+
         if is_paper && !preserves {
             asked::offer(self.language, &self.draft.typed, &mut fields);
         }
+
         for field in &mut fields {
             if !field.is_hidden && !field.is_settled() {
                 self.hide_if_needless(field);
             }
             field.fold = self.fold(&field.name).filter(|_| !preserves);
         }
+
         fields
     }
 
@@ -280,6 +287,7 @@ impl OrderForm<'_> {
         let name = field.name.as_str();
         let is_needless = applies::is_needless(&self.stand.filled, name);
         field.is_needless = is_needless && field.is_blank();
+
         if is_needless && !field.is_blank() {
             // The clerk must be able to clear it, which a radio button does not allow.
             field.kind = if field.kind == RADIO {
@@ -289,14 +297,17 @@ impl OrderForm<'_> {
             };
             return;
         }
+
         let mut selectors = applies::selectors(name);
         let is_for_order = ASKED.contains(&name) || [GAG, VALIDATOR_NAME].contains(&name);
         let is_shared =
             ["priority", "issuer", DATE_ORDER].contains(&name) || serves_preservation(name);
+
         // A saved value stays, because the clerk may go back to a disclosure.
         if is_for_order && !is_shared && field.is_blank() && !self.draft.is_preservation() {
             selectors.push(applies::selector(&(AIM, &[PRESERVE])));
         }
+
         field.hidden_if = selectors.join(",");
     }
 
@@ -334,11 +345,13 @@ impl OrderForm<'_> {
         let options = meanings(word)
             .into_iter()
             .map(|(text, label)| Choice::new(text, label, chosen == Some(text)));
+
         let is_open = self
             .stand
             .wrong
             .iter()
             .any(|(name, _)| name == ZONE_MEANING);
+
         let label = self.language.of(typing::ZONE_MEANING);
         Some(Field {
             kind: RADIO,
@@ -357,15 +370,18 @@ impl OrderForm<'_> {
         if !(is_large || (is_issuer && self.stand.is_unregistered())) {
             return None;
         }
+
         let label = if is_issuer {
             waiting::AUTHORITY_NAME
         } else {
             waiting::VALIDATOR_NAME
         };
+
         let (hint, kind) = match is_large {
             true => (self.language.of(waiting::SEARCH_HINT), "search"),
             false => ("", "text"),
         };
+
         let typed = self.draft.typed_text(name).unwrap_or_default().to_owned();
         Some(Field::typed(
             name,
@@ -400,6 +416,7 @@ impl OrderForm<'_> {
         if dates.is_empty() {
             return None;
         }
+
         let labels = [typing::day_first, typing::month_first];
         let options = DATE_ORDERS.into_iter().enumerate().map(|(index, word)| {
             let days: Vec<String> = dates
@@ -409,6 +426,7 @@ impl OrderForm<'_> {
             let text = labels[index](language, &days.join(", "));
             Choice::new(word, text, self.draft.typed_text(DATE_ORDER) == Some(word))
         });
+
         let is_open = targets.iter().any(|target| target.awaits_reading());
         let [label, hint] =
             [typing::DATE_ORDER, typing::DATE_ORDER_HINT].map(|text| language.of(text));
@@ -451,6 +469,7 @@ impl OrderForm<'_> {
         let file = self.stand.stated.as_ref();
         let is_stated = file.is_some_and(|file| file.stated(key).is_some());
         let issuer = lists.authority(order.value("authority"));
+
         // A field that the clerk has typed stays on the page, so that it can be corrected.
         if !self.typed(key).is_empty() {
             return true;
@@ -458,12 +477,14 @@ impl OrderForm<'_> {
         if self.lacks_authority() {
             return key == "authority" || (key == "priority" && !is_stated);
         }
+
         let is_for_other_kind = self.draft.is_preservation()
             && !serves_preservation(key)
             && !preservation::needs_search(order);
         if is_for_other_kind || is_stated {
             return false;
         }
+
         match key {
             "forum" | "issuer" => issuer.is_none(),
             "validator.kind" => {
@@ -516,6 +537,7 @@ impl OrderForm<'_> {
                 capitalised(&name.as_str().replace('-', " ")),
             )
         };
+
         let not_listed = |text| (NOT_LISTED.to_owned(), self.language.of(text).to_owned());
         match (key, lists.authority(order.value("authority"))) {
             ("authority" | "validator.authority", ..) if !lists.authorities.is_empty() => {
@@ -562,6 +584,7 @@ impl OrderForm<'_> {
             ZONE_MEANING => return self.zone_meaning_field(),
             _ => {}
         }
+
         let label = tables::field(language, key)?;
         let awaits_urgency = key == "priority" && self.draft.awaits_urgency(self.stand);
         let hint = match key {
@@ -580,8 +603,10 @@ impl OrderForm<'_> {
             }
             _ => "",
         };
+
         let typed = self.typed(key);
         let assumption = self.assumption(key).filter(|_| !awaits_urgency);
+
         // Do not prefill a value that is derived from other fields. It would be submitted as typed,
         // and would then no longer be updated with them.
         let is_prefilled =
@@ -591,12 +616,14 @@ impl OrderForm<'_> {
         } else {
             typed.join("\n")
         };
+
         let wrong = self.stand.wrong.iter().find(|(name, _)| name == key);
         let advice = match (key, self.stand.filled.extent()) {
             (EXTENT, Extent::Other) => language.of(typing::INEXPRESSIBLE),
             _ if applies::is_needless(&self.stand.filled, key) => language.of(typing::NEEDLESS),
             _ => errors::field_advice(language, key),
         };
+
         let mut field = Field {
             error: wrong.map(|_| advice.to_owned()),
             ..Field::typed(key, label, hint, "text", String::new())
@@ -610,11 +637,13 @@ impl OrderForm<'_> {
                 .map(|word| choice(word, tables::option(language, key, word)))
                 .collect()
         };
+
         field.options = self
             .listed(key)
             .iter()
             .map(|(word, text)| choice(word, text))
             .collect();
+
         if let Some(law) = self.draft.lists.law().filter(|_| key == "offence.code") {
             field.kind = RADIO;
             field.groups = offences::groups(language, law);
@@ -623,6 +652,7 @@ impl OrderForm<'_> {
                 .map(|code| choice(code, &offences::label(language, code)))
                 .collect();
         }
+
         match input(key).or((key == ANSWER_BY).then_some(Input::Instant))? {
             Input::Choice(words) => field.options = options(words),
             Input::Choices(words) => {
@@ -660,6 +690,7 @@ impl OrderForm<'_> {
             }
             Input::Text => field.value = value,
         }
+
         // A radio button cannot be cleared, and the script fills the lists of authorities.
         if !field.is_many
             && (1..=MAX_RADIO_BUTTONS).contains(&field.options.len())
@@ -667,6 +698,7 @@ impl OrderForm<'_> {
         {
             field.kind = RADIO;
         }
+
         // The script fills this list, so it must be one even before anything has matched.
         if key == "validator.authority"
             && self.draft.lists.matches.is_some()
@@ -674,6 +706,7 @@ impl OrderForm<'_> {
         {
             field.options.push(Choice::new("", "", false));
         }
+
         if let Some(why) = assumption {
             // The file parser gives its reasons in English only.
             field.hint = match language {
@@ -681,6 +714,7 @@ impl OrderForm<'_> {
                 _ => language.of(cases::ASSUMED).to_owned(),
             };
         }
+
         if until::FIELDS.contains(&key) {
             let hint = if key == until::PERIOD_END {
                 arrival::PERIOD_END_HINT
@@ -689,6 +723,7 @@ impl OrderForm<'_> {
             };
             field.hint = format!("{} {}", field.hint, language.of(hint));
         }
+
         Some(field)
     }
 }
@@ -718,10 +753,12 @@ mod tests {
             draft: &draft,
             stand: &draft.stand(),
         };
+
         let fields = form.fields();
         assert_eq!(named(&fields, "issued_at").kind, "datetime-local");
         assert!(named(&fields, "scope.kinds").is_many);
         assert!(named(&fields, "scope.subjects").is_list);
+
         // An emergency order has additional fields, which keep their submitted values.
         assert!(fields.iter().any(|field| field.name == "threat.statement"));
         let chosen: Vec<&str> = named(&fields, "threat.victim")

@@ -46,11 +46,13 @@ pub(super) fn draft_of(files: &[Vec<u8>]) -> Result<OrderDraft, ReadError> {
             .map(|at| paper.dropped[at])
             .collect()
     };
+
     if let Some(own) = read
         .iter()
         .position(|result| matches!(result, Err(ReadError::Own)))
     {
         let package = package(&files[own]);
+
         // The e-mail in which an order arrived cannot be one of the attachments that the order
         // lists, and neither can the files of an earlier version.
         let is_present = |at: usize| at != own && !superseded::is_wrapped(&files[at]);
@@ -58,6 +60,7 @@ pub(super) fn draft_of(files: &[Vec<u8>]) -> Result<OrderDraft, ReadError> {
         let files = match_file_order(digests(&is_present), &package)
             .or_else(|| match_file_order(digests(&is_listed), &package))
             .unwrap_or_else(|| digests(&|at| at != own));
+
         let source = Arc::new(Source::Own(package));
         return Ok(OrderDraft {
             files,
@@ -65,6 +68,7 @@ pub(super) fn draft_of(files: &[Vec<u8>]) -> Result<OrderDraft, ReadError> {
             ..paper
         });
     }
+
     if let Some((message, received)) = read
         .iter()
         .enumerate()
@@ -80,17 +84,21 @@ pub(super) fn draft_of(files: &[Vec<u8>]) -> Result<OrderDraft, ReadError> {
             ..paper
         });
     }
+
     let errors = || read.iter().filter_map(|result| result.as_ref().err());
+
     // An authority's message with an invalid field is still an order, and the deadline for
     // answering it is running.
     if let Some(error) = errors().find(|error| matches!(error, ReadError::Field { .. })) {
         return Ok(OrderDraft::unreadable(files, error));
     }
+
     // If one file withdraws an earlier order, a letter that comes with it must not be taken for a
     // new order on paper.
     if let Some(error) = errors().find(|error| matches!(error, ReadError::Withdrawal { .. })) {
         return Err(error.clone());
     }
+
     // A file that is not UTF-8 text is taken to be a scanned image.
     let is_paper = errors().any(|error| matches!(error, ReadError::Pdf | ReadError::Mail))
         || files.iter().any(|file| std::str::from_utf8(file).is_err())
@@ -190,16 +198,20 @@ mod tests {
         let typed = dropped(&[paper, FORM]).expect("a form");
         assert!(matches!(&*typed.source, Source::Received(_)));
         assert_eq!(typed.files, [digest(paper)], "the form is the clerk's");
+
         let scanned = dropped(&[paper]).expect("a person reads it");
         assert!(matches!(&*scanned.source, Source::Paper));
         assert_eq!(scanned.files, [digest(paper)]);
+
         let own = dropped(&[FORM, ORDER]).expect("an order");
         assert_eq!(own.package().map(|own| own.order).as_deref(), Some(ORDER));
         let other = dropped(&["<HI1Message/>"]).err().expect("no order");
         assert!(other.to_string().contains("ETSI"), "{other}");
+
         let holiday = r#"{"name": "Christmas", "date": "2026-12-25"}"#;
         let other = dropped(&[holiday]).err().expect("no order");
         assert!(other.to_string().contains("JSON without"), "{other}");
+
         // An order with a mistake is accepted here, so that the clerk is later told which field is
         // wrong.
         assert!(dropped(&[r#"{"forum": "Germany"}"#]).is_ok());

@@ -101,11 +101,13 @@ pub(super) async fn people(
     let Some(package) = draft.package() else {
         return Ok(Vec::new());
     };
+
     let jurisdictions: BTreeSet<Jurisdiction> = draft
         .found
         .iter()
         .map(|(jurisdiction, _)| *jurisdiction)
         .collect();
+
     let mut people = Vec::new();
     for jurisdiction in jurisdictions {
         let ask = AskedFound {
@@ -121,6 +123,7 @@ pub(super) async fn people(
             failed: told.failed,
         });
     }
+
     Ok(people)
 }
 
@@ -167,6 +170,7 @@ pub(super) fn lines(
             if search.is_outranked {
                 return outranked(language, &search.subject, jurisdiction);
             }
+
             let listed = search.people.len();
             let mut line = desk::people_found(language, &search.subject, jurisdiction, listed);
             if search.accounts_found as usize > listed {
@@ -177,10 +181,13 @@ pub(super) fn lines(
                 let result = not_attributed(language, &search.subject);
                 line = format!("{line} {result}");
             }
+
             line
         };
+
         place.searched.iter().map(line).collect()
     };
+
     let places = people.first().filter(|_| !is_preservation);
     let warnings = places
         .into_iter()
@@ -213,6 +220,7 @@ pub(super) fn choices(language: Language, people: &[SearchResults]) -> Vec<Field
                     rivals(language, &search.subject),
                 ),
             ];
+
             for (_, people, hint) in offers.into_iter().filter(|(applies, ..)| *applies) {
                 let name = format!("{PERSON}{}", fields.len());
                 let options = people
@@ -225,6 +233,7 @@ pub(super) fn choices(language: Language, people: &[SearchResults]) -> Vec<Field
             }
         }
     }
+
     fields
 }
 

@@ -77,13 +77,16 @@ pub(crate) async fn write(
         kind: wanted.kind,
         language: language.clone(),
     };
+
     let reason = if wanted.nobody_found {
         "/nobody-found"
     } else {
         ""
     };
+
     let path = format!("/v1/letters/{}/{}{reason}", of.jurisdiction, of.request);
     let letter: LetterText = visit.post(&path, &part).await?;
+
     // The letter can still be downloaded if the desk has no mail service, or lacks the order.
     let mail = visit.get::<CaseMail>(&case_mail::path(&visit, &of)).await;
     let address = visit.optional(mail).and_then(|mail| mail.address);
@@ -184,10 +187,12 @@ async fn print(
             )
         })
         .collect();
+
     let unprintable = described.join(", ");
     if unprintable.is_empty() || unprintable == edited.warned {
         return Ok(Ok(printed.bytes));
     }
+
     let back = own_path(&edited.back);
     let shown = page(&LetterPage {
         shell: Shell {
@@ -238,24 +243,28 @@ mod tests {
         let send = format!("{request}/mail");
         let page = world.post(&write, &[("kind", "letter")], &mila).await;
         assert!(!page.text.contains(&send), "the desk has no mail service");
+
         let mail = CaseMail {
             address: Some("post@ag.example".to_owned()),
             ..CaseMail::default()
         };
         let upstream = format!("/v1{send}");
         world.office.answer(&upstream, &mail);
+
         let page = world.post(&write, &[("kind", "letter")], &mila).await;
         assert_eq!(page.value("formaction"), send);
         let [id, to] = ["id", "to"].map(|name| page.value(&format!("name=\"{name}\" value")));
         let mut fields = [("text", "𓀀"), ("back", &request), ("id", &id), ("to", &to)];
         let page = world.post(&send, &fields, &mila).await;
         assert!(page.status == 422 && page.text.contains(&id), "a warning");
+
         fields[0].1 = "Дело-7";
         world.post(&send, &fields, &mila).await;
         let [sent] = &world.office.posted::<NewMail>(&upstream)[..] else {
             panic!("one e-mail");
         };
         assert_eq!(sent.shown_address, "post@ag.example");
+
         let pdf = BASE64_STANDARD.decode(&sent.file).expect("base64");
         assert!(text_of(&pdf).is_some_and(|text| text.starts_with("Дело-7")));
     }
@@ -277,6 +286,7 @@ mod tests {
         let edited = [("text", "Дело-7\r\n===\r\n王伟 & <Łukasz>")];
         let file = world.post("/letter.pdf", &edited, &mila).await;
         assert_eq!(file.headers["content-type"], "application/pdf");
+
         let text = text_of(&file.bytes).expect("a PDF");
         assert!(text.starts_with("Дело-7\n王伟 & <Łukasz>\n"), "{text}");
 
@@ -285,6 +295,7 @@ mod tests {
         let is_kept = page.text.contains("Account 𓀀</textarea>")
             && page.text.contains(&format!("{request}/sent"));
         assert!(page.status == 422 && is_kept, "{}", page.text);
+
         let warned = page.value(r#"name="warned" value"#);
         let file = world
             .post("/letter.pdf", &[fields[0], ("warned", &warned)], &mila)

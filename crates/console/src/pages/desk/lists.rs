@@ -62,6 +62,7 @@ impl Lists {
         ]);
         let cards: AuthorityCards = visit.get(&format!("/v1/register{named}")).await?;
         visit.console.add_titles(&cards.authorities);
+
         let mut lists = Self {
             authorities: cards.authorities,
             matches: cards.more.then(BTreeMap::new),
@@ -73,9 +74,11 @@ impl Lists {
                 matches.insert(key, authority_search::find(visit, words).await?);
             }
         }
+
         if let Some(forum) = draft.stand_with(&lists).forum() {
             lists.policy = policy(visit, forum).await?;
         }
+
         Ok(lists)
     }
 
@@ -151,15 +154,18 @@ impl Lists {
         {
             imply(&mut usual, "officer", NOT_LISTED);
         }
+
         if let [(only, _)] = self.instruments().collect::<Vec<_>>()[..] {
             imply(&mut usual, "instrument", only);
         }
+
         if self
             .law()
             .is_some_and(|law| !law.safeguards.require_terms_violation)
         {
             imply(&mut usual, "terms_violation", false);
         }
+
         if let Some(issued) = order
             .value("issued_at")
             .and_then(|at| Timestamp::parse_rfc3339(at).ok())
@@ -167,6 +173,7 @@ impl Lists {
             imply(&mut usual, "valid_from", issued);
             imply(&mut usual, "valid_until", issued.plus(REQUEST_LIFETIME));
         }
+
         if asks_for_numbers_only(&order) {
             imply(&mut usual, "scope.purpose", "identify");
             if order
@@ -178,6 +185,7 @@ impl Lists {
                 usual = usual.without_period();
             }
         }
+
         let order = usual.with(&order).with(&known);
         match self.instrument(order.value("instrument")) {
             Some(instrument) => order.under_laws(&instrument.legal_bases),

@@ -57,6 +57,7 @@ impl Lookup {
         if ask.accounts.is_empty() {
             return Self::default();
         }
+
         let mut lookup = match draft.lookup.clone() {
             None => Self::everywhere(visit, office, &ask, last_address).await,
             Some(mut known) => {
@@ -67,6 +68,7 @@ impl Lookup {
             }
         };
         lookup.hints = lower_case::hints(visit, office, ask, last_address, &lookup).await;
+
         let known = OrderDraft {
             lookup: Some(lookup.clone()),
             ..draft.clone()
@@ -123,12 +125,14 @@ impl Lookup {
         is_searched: bool,
     ) -> Vec<String> {
         let places = self.places();
+
         // "No records in DE" would seem to cover the numbers and addresses too.
         let mut lines = if targets.iter().all(|target| is_account(target)) {
             place_lines(language, &places)
         } else {
             Vec::new()
         };
+
         // The first lines say everything about a single account that has records.
         let is_described = targets.len() == 1 && !places.found.is_empty();
         for target in targets {
@@ -138,10 +142,12 @@ impl Lookup {
                 lines.push(arrival::needs_search(language, target));
             }
         }
+
         lines.extend(self.hints.iter().map(|hint| {
             let places = join_places(&hint.places);
             arrival::lower_case_has_records(language, &hint.account, &hint.lower_case, &places)
         }));
+
         let lost: Vec<Jurisdiction> = self
             .replies
             .iter()

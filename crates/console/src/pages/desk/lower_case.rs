@@ -32,6 +32,7 @@ pub(super) async fn hints(
     if forms.is_empty() {
         return Vec::new();
     }
+
     ask.accounts = forms.iter().map(|(_, lower)| lower.clone()).collect();
     let found = Lookup::everywhere(visit, office, &ask, last_address).await;
     forms

@@ -56,11 +56,13 @@ pub(super) fn merge(
         .filter_map(|pair| pair.rsplit_once(':'))
         .collect();
     let mut merged = Merged::default();
+
     let mut done = BTreeSet::new();
     for (name, _) in submitted.iter().chain(saved) {
         if !done.insert(name) {
             continue;
         }
+
         let before = seen.get(name.as_str()).copied();
         let theirs = fingerprint(saved, name);
         let ours = fingerprint(submitted, name);
@@ -68,6 +70,7 @@ pub(super) fn merge(
             merged.typed.extend(pairs_named(submitted, name).cloned());
             continue;
         }
+
         merged.typed.extend(pairs_named(saved, name).cloned());
         if ours.as_deref() != before && ours != theirs {
             let values: Vec<&str> = pairs_named(submitted, name)
@@ -76,6 +79,7 @@ pub(super) fn merge(
             merged.unsaved.push((name.clone(), values.join(", ")));
         }
     }
+
     merged
 }
 

@@ -87,6 +87,7 @@ use crate::Console;
 /// Returns the routes of an intake desk's console.
 pub(crate) fn routes() -> Router<Arc<Console>> {
     let request = |form: &str| format!("/requests/{{jurisdiction}}/{{request}}{form}");
+
     // An oversized upload is read and discarded up to this limit, so that the browser receives the
     // error page.
     let files = DefaultBodyLimit::max(upload::DISCARDED);

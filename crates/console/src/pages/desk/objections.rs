@@ -42,6 +42,7 @@ pub(super) async fn read(
     if !visit.is_on_panel() || !is_before_panel {
         return Ok(Vec::new());
     }
+
     let path = format!("{}/objections", visit.upstream_path(of));
     let list: ObjectionList = match visit.get(&path).await {
         // The desk is of an earlier release, or the visitor sits on another jurisdiction's panel.
@@ -54,6 +55,7 @@ pub(super) async fn read(
     if file.order.is_none() {
         file.order = list.order.and_then(sheet);
     }
+
     let shown = |opened: &OpenedObjection| objection(visit.language, opened);
     Ok(list.objections.iter().map(shown).collect())
 }
@@ -82,6 +84,7 @@ fn objection(language: Language, opened: &OpenedObjection) -> Objection {
         };
         Some((question.text(language), said))
     };
+
     Objection {
         who: match &opened.person {
             Some(person) => format!("{person} ({seat})"),

@@ -26,11 +26,13 @@ pub(super) fn groups(language: Language, law: &Law) -> Vec<OptionGroup> {
         .map(Name::as_str)
         .collect();
     protected.extend([CaseType::Defamation.as_str(), CaseType::HateSpeech.as_str()]);
+
     let ordinary: Vec<&str> = CaseType::ALL
         .iter()
         .filter(|kind| **kind != CaseType::NotSpecified)
         .map(|kind| kind.as_str())
         .collect();
+
     let listed: Vec<&str> = law
         .instruments
         .values()
@@ -42,6 +44,7 @@ pub(super) fn groups(language: Language, law: &Law) -> Vec<OptionGroup> {
         .flat_map(|terms| &terms.listed_offences)
         .map(Name::as_str)
         .collect();
+
     let mut seen = BTreeSet::new();
     [
         (w::SPEECH_OFFENCES, protected, false),

@@ -181,6 +181,7 @@ impl Evidence {
         let Some(instrument) = instrument.filter(|_| !draft.files.is_empty()) else {
             return Ok(Self::Missing);
         };
+
         let (by_seal, by_call_back) = if order.priority == Priority::Emergency {
             (
                 instrument.emergency_by_seal,
@@ -189,11 +190,13 @@ impl Evidence {
         } else {
             (instrument.accepts_seals, instrument.accepts_call_backs)
         };
+
         let card = draft.lists.authority(Some(order.authority.as_str()));
         let signers: BTreeSet<Digest> = card
             .filter(|_| by_seal)
             .map(|card| card.seals.iter().copied().collect())
             .unwrap_or_default();
+
         let files = draft.small.clone();
         let seal = tokio::task::spawn_blocking(move || {
             let files: Vec<&[u8]> = files.iter().map(Vec::as_slice).collect();
@@ -201,6 +204,7 @@ impl Evidence {
             let at = Timestamp::from_seconds(clock::now().seconds().next_multiple_of(step));
             find_seal(&files, &signers, at, SEAL_WAIT)
         });
+
         match seal.await.map_err(|_| PageError::Away)? {
             Ok(Some(_)) => Ok(Self::Seal),
             Err(SealFailure::Pending) => Err(PageError::Away),
@@ -262,6 +266,7 @@ impl<'a> OrderCheck<'a> {
         {
             search.clear();
         }
+
         let mut problems = problems(visit, draft, stand, &evidence);
         if let Some(order) = stand.whole().filter(|_| !search.is_empty()) {
             problems.extend(
@@ -270,6 +275,7 @@ impl<'a> OrderCheck<'a> {
                     .map(problem),
             );
         }
+
         let wait = Wait::of(draft, stand)
             .filter(|wait| wait.is_known() || evidence != Evidence::Signature);
         let obstacle =
@@ -277,6 +283,7 @@ impl<'a> OrderCheck<'a> {
         if !draft.is_preservation() || stand.is_unregistered() {
             problems.extend(obstacle(&search));
         }
+
         let rules = rules::try_rules(visit, draft, stand, !search.is_empty()).unwrap_or_else(
             |jurisdiction| {
                 problems.push(problem(desk::no_policy(
@@ -286,15 +293,18 @@ impl<'a> OrderCheck<'a> {
                 None
             },
         );
+
         let people = if search.is_empty() || !problems.is_empty() {
             Vec::new()
         } else {
             people(visit, draft, &search, &mut problems).await?
         };
+
         let order = match &stand.order {
             Some(Ok((order, _))) if problems.is_empty() => Some(order),
             _ => None,
         };
+
         // What prevents a search does not prevent preserving the accounts.
         let can_preserve =
             draft.is_preservation() && (problems.is_empty() || stand.order.is_some());
@@ -309,6 +319,7 @@ impl<'a> OrderCheck<'a> {
             }
             None => plan::Preview::default(),
         };
+
         let is_waiting = wait.is_some();
         Ok(Self {
             evidence,
@@ -363,6 +374,7 @@ pub(super) async fn section(
     let mut warnings = warnings(visit, &draft, &stand, query);
     let asked = [&check.search[..], &check.preview.with_records].concat();
     warnings.extend(rules::victim_warning(visit, &draft, &stand, &asked).await);
+
     let is_for_current_number = !is_entered
         && !draft.is_preservation()
         && stand.whole().is_some_and(asks_for_current_number);
@@ -446,6 +458,7 @@ fn warnings(
     let is_early = arrival.zip(whole).is_some_and(|(arrival, (order, _))| {
         arrival.received_at.0.minute() < order.issued_at.minute()
     });
+
     [
         (query == TIME_IGNORED, team::TIME_NOT_SAVED),
         (query == ENTRY_IGNORED, team::ORDER_CHANGED),
@@ -489,11 +502,13 @@ async fn people(
         }
         people => people?,
     };
+
     let waits = found::waits(visit.language, &people);
     if !waits.is_empty() && !draft.is_preservation() {
         problems.extend(waits.into_iter().map(problem));
         return Ok(people);
     }
+
     let has_result = |place: &Jurisdiction| people.iter().any(|found| found.jurisdiction == *place);
     let goes_on = draft.is_preservation() && !searchable.iter().all(has_result);
     if !people.is_empty() && !goes_on && !people.iter().any(SearchResults::has_people) {
@@ -502,6 +517,7 @@ async fn people(
             ..problem(visit.say(desk::NOBODY_FOUND))
         }));
     }
+
     Ok(people)
 }
 
@@ -518,6 +534,7 @@ async fn evidence(
     let Some(package) = draft.package() else {
         return Ok((Evidence::Missing, Vec::new()));
     };
+
     let checked: Result<OrderSummary, PageError> = visit.post("/v1/orders/check", &package).await;
     match (checked, &stand.order) {
         (Ok(summary), _) if summary.signed => Ok((Evidence::Signature, summary.search)),
@@ -544,6 +561,7 @@ fn problems(
     if let Evidence::Refused(reason) = evidence {
         return vec![refusal_banner(reason.clone())];
     }
+
     let missing = draft.missing(stand);
     match &stand.order {
         Some(Ok((order, _))) => problems_of(visit, draft, order, evidence),
@@ -556,6 +574,7 @@ fn problems(
             let open = missing.iter().filter(|gap| is_typed(gap.field)).count();
             let open = open + stand.wrong.len();
             let lacks_paper = missing.iter().any(|gap| !is_typed(gap.field));
+
             (open > 0)
                 .then(|| problem(desk::missing(visit.language, open)))
                 .into_iter()
@@ -576,6 +595,7 @@ fn problems_of(
         Priority::Emergency => visit.say(words::arrival::EMERGENCY),
         Priority::Routine | Priority::High => visit.say(desk::UNSIGNED),
     };
+
     let has_files = attachments_digest(&draft.files) == order.documents;
     let is_same =
         |earlier: &ReplacedRequest| is_same_reference(&earlier.reference, &order.reference);
@@ -633,6 +653,7 @@ pub(crate) async fn fill_in(
     if !unsaved.is_empty() {
         return order_page(visit, id, &unsaved, "").await;
     }
+
     let next = format!("/orders/{id}{query}");
     Ok(Redirect::to(&visit.console.address(&next)).into_response())
 }

@@ -78,6 +78,7 @@ impl RaiseForm {
             .iter()
             .filter(|(_, matched)| *matched > allowed)
             .map(|(jurisdiction, _)| (DIVIDE_FIELD.to_owned(), jurisdiction.to_string()));
+
         let count = (cap > allowed).then(|| (PERIODS_FIELD.to_owned(), periods.len().to_string()));
         Some(Self {
             title: language.of(if cap > allowed {

@@ -121,6 +121,7 @@ pub(crate) async fn take(
     PathParameters(request): PathParameters<RequestId>,
 ) -> Result<Response, PageError> {
     let upstream = upstream(&visit.console)?;
+
     // A package does not name its jurisdiction.
     let office: OfficeDetail = visit.get("/v1/office?titles=false").await?;
     for jurisdiction in office.jurisdictions {
@@ -132,6 +133,7 @@ pub(crate) async fn take(
             return Ok(refusal);
         }
     }
+
     let path = format!("/v1/packages/{request}");
     let file = upstream.download(&visit.person, &path).await?;
     let disposition = format!("attachment; filename=\"{}\"", name(&request));

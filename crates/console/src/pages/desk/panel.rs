@@ -81,13 +81,16 @@ pub(crate) async fn review(
     visit.session.keep_draft(of.request, answers.text());
     let detail: RequestDetail = visit.read(&of).await?;
     let signer = signer(&visit, of.jurisdiction).await?;
+
     // This member of the rights panel may no longer be able to decide, because another member has
     // decided meanwhile, or this member has in another tab.
     let seat = open_seat(&visit, &detail, &signer).ok_or(PageError::Expired)?;
+
     let (decision, text) = match answers.decided(false, &Question::checklist(0), "")? {
         Ok(decided) => decided,
         Err(open) => return incomplete(&visit, of, detail, &open).await,
     };
+
     let unsigned = PanelDecision {
         request: of.request,
         selection: selection(&of, &detail)?.id(),
@@ -98,6 +101,7 @@ pub(crate) async fn review(
         key: IdentityKey([0; 32]),
         signature: DecisionSignature::MISSING,
     };
+
     let shown = SigningPrompt {
         title: visit.say(decide::TITLE),
         sentence: sentence(&visit, &detail, decision),
@@ -172,14 +176,17 @@ mod tests {
         let desk = desk(true);
         let world = World::at(&desk);
         let ada = world.cookie();
+
         // The member's start page links to the request, and the request's page says how to see the
         // order.
         let hers = "Decide whether the request goes on";
         let clerks = "Decision of the rights panel";
+
         for path in ["/", "/?show=panel"] {
             let list = world.get(path, &ada).await.text;
             assert!(list.contains(hers) && list.contains(REQUEST), "{list}");
         }
+
         let page = world.get(REQUEST, &ada).await;
         assert!(page.text.contains("ask a reviewer to show it to you"));
         let is_asked = page.text.contains("Let the request go on</button>");
@@ -188,6 +195,7 @@ mod tests {
             "{}",
             page.text
         );
+
         let page = world.review(REQUEST, 12, CLEAR, &ada).await;
         let is_open = page.status == 422 && page.text.contains("2 are missing.");
         assert!(is_open, "{}", page.text);
@@ -199,20 +207,24 @@ mod tests {
         ] {
             assert!(page.text.contains(text), "{text}: {}", page.text);
         }
+
         assert_eq!(
             world.sign_here(REQUEST, &page, &ada).await.location(),
             REQUEST
         );
+
         let taken = desk.decisions.lock().expect("unpoisoned").clone();
         let [decided] = &taken[..] else {
             panic!("{} decisions", taken.len());
         };
         assert_eq!(decided.verify(), Ok(()));
+
         let selection = Selection::of(RequestId([3; 32]), []);
         assert_eq!(
             (decided.seat.number(), decided.decision, decided.selection),
             (2, Decision::Approve, selection.id())
         );
+
         let logged = "Your decision is logged";
         assert!(world.get(REQUEST, &ada).await.text.contains(logged));
 
@@ -229,6 +241,7 @@ mod tests {
                 assert!(!page.contains(text), "{text}: {page}");
             }
         }
+
         let list = world.get("/", &ada).await.text;
         let (tasks, waiting) = list.split_once("id=\"going-on\"").expect("two lists");
         assert!(!tasks.contains(REQUEST) && waiting.contains(REQUEST));

@@ -68,6 +68,7 @@ pub(super) async fn disclosure(
         to: to.into(),
         reference: order.reference.clone(),
     };
+
     let last_address = scope.last_address.map(|cutoff| {
         format!(
             "?last_address_before={}&forum={}&authority={}&instrument={}",
@@ -80,6 +81,7 @@ pub(super) async fn disclosure(
     let lookup = Lookup::for_order(visit, &office, id, draft, ask, last_address.as_deref())
         .await
         .without_replaced();
+
     let mut demand = Demand::disclosure(order.forum, &scope.subjects);
     demand.identifiers.retain(|_| !searchable.is_empty());
     let lookups = Lookups {
@@ -87,11 +89,13 @@ pub(super) async fn disclosure(
         searchable: searchable.to_vec(),
         searches: search_findings(people, None),
     };
+
     let served = &office.jurisdictions;
     let mut policies = Vec::from_iter(draft.lists.policy.clone());
     for place in served.iter().filter(|place| **place != order.forum) {
         policies.extend(lists::policy(visit, *place).await?);
     }
+
     let options = Options {
         chosen: &[],
         home: Leads::new(&policies, served.clone()).of_order(order),
@@ -101,6 +105,7 @@ pub(super) async fn disclosure(
     if !lookup.places().unknown.is_empty() {
         lines.push(visit.say(crate::words::arrival::LOOK_AGAIN).to_owned());
     }
+
     let with_records = lookup.places().found;
     let places = plan.places(Action::Request);
     if let Some(lead) = options.home.filter(|lead| places.contains(lead))
@@ -109,9 +114,11 @@ pub(super) async fn disclosure(
     {
         lines.push(crate::words::desk::leads(visit.language, lead.as_str()));
     }
+
     if last_address.is_some() && !demand.accounts.is_empty() {
         lines.push(visit.say(crate::words::desk::ONLY_NEWEST).to_owned());
     }
+
     lines.extend(found::lines(visit.language, people, false));
     let entry = entry_form(visit.language, draft, order, &office, &plan, people);
     Ok(Preview {
@@ -137,9 +144,11 @@ pub(super) async fn preservation(
         lookup,
         plan,
     } = Preservation::new(visit, id, draft, stand, searchable, people).await?;
+
     let targets = stand.filled.texts("scope.subjects");
     let mut lines = lookup.lines(visit.language, targets, !people.is_empty());
     lines.extend(found::lines(visit.language, people, true));
+
     let mut unprotected = Vec::new();
     for warning in &plan.warnings {
         let line = preservation::describe(visit.language, warning);
@@ -148,6 +157,7 @@ pub(super) async fn preservation(
             _ => lines.extend(line),
         }
     }
+
     let path = format!("/v1/arrivals/{id}/tasks");
     let tasks = visit.get::<CaseTasks>(&path).await;
     let has_holds = visit.optional(tasks).is_some_and(|case| {
@@ -155,6 +165,7 @@ pub(super) async fn preservation(
             .iter()
             .any(|task| task.duty == Duty::ConfirmHolds)
     });
+
     let entry = order
         .filter(|_| !plan.places(Action::Search).is_empty())
         .map(|order| entry_form(visit.language, draft, order, &office, &plan, &[]));

@@ -90,6 +90,7 @@ impl Preservation {
             searchable: searchable.to_vec(),
             searches: search_findings(people, None),
         };
+
         let plan = plan_holds(visit, &office, &demand, &lookups).await?;
         Ok(Self {
             office,
@@ -160,12 +161,14 @@ fn hold(order: &Draft, stated: Option<&Draft>, arrival: Digest) -> Result<PlaceH
         priority: TicketPriority::Routine,
         signature: None,
     };
+
     // A hold takes ids without an order's mark. If the clerk has marked every subject, the desk need
     // not check that they are accounts. Any other subject could be a phone number, even one that the
     // authority states as a user id.
     let names = order.texts("scope.subjects");
     let are_accounts =
         stated("scope.subjects").is_none() && names.iter().all(|name| has_mark(name));
+
     Ok(PlaceHold {
         subjects: names.iter().map(|name| account_id(name)).collect(),
         kinds: Some(kinds(order)?),
@@ -188,10 +191,12 @@ pub(crate) async fn enter(
     if let Some(outdated) = reject_outdated(&visit, &draft, &form) {
         return Ok(outdated);
     }
+
     let stand = draft.stand();
     let ask = hold(&stand.filled, stand.stated.as_ref(), id)?;
     let people = found::people(&visit, &draft).await?;
     let mut searchable = Vec::new();
+
     let mut searches = BTreeMap::new();
     if let Some(package) = draft.package().filter(|_| !people.is_empty()) {
         let summary: OrderSummary = visit.post("/v1/orders/check", &package).await?;
@@ -202,17 +207,21 @@ pub(crate) async fn enter(
             searches.insert(place, AskedFound { package, found });
         }
     }
+
     let Preservation { mut plan, .. } =
         Preservation::new(&visit, id, &draft, &stand, &searchable, &people).await?;
+
     // The desk accepts a hold on numbers alone only if they are account ids, which need no search.
     let names = stand.filled.texts("scope.subjects");
     if people.is_empty() && accounts_of(names).is_empty() {
         plan.warnings
             .retain(|warning| *warning != Warning::Unsearched);
     }
+
     for subject in plan.steps.iter_mut().flat_map(|step| &mut step.subjects) {
         *subject = account_id(subject);
     }
+
     let (results, is_taken) = carry_out(&visit, &plan, ask, &searches).await;
     let title = if is_taken && !plan.warnings.contains(&Warning::Unsearched) {
         arrival::settle(&visit, id).await?;
@@ -259,6 +268,7 @@ async fn carry_out(
         };
         ask.days = days;
         ask.subjects.clone_from(&step.subjects);
+
         let searches = searches.get(&jurisdiction).filter(|_| step.uses_search);
         let mut result = match place(visit, jurisdiction, ask.clone(), searches).await {
             Ok(hold) => {
@@ -278,12 +288,15 @@ async fn carry_out(
                 not_done(visit, jurisdiction, page_error)
             }
         };
+
         if searches.is_none() && plan.warnings.contains(&Warning::Unsearched) {
             let line = describe(visit.language, &Warning::Unsearched);
             result.lines.extend(line);
         }
+
         results.push(result);
     }
+
     for warning in &plan.warnings {
         if let Warning::Unprotected(place, _) | Warning::NoHolds(place) = warning {
             let lines = Vec::from_iter(describe(visit.language, warning));
@@ -293,6 +306,7 @@ async fn carry_out(
             }
         }
     }
+
     (results, is_taken)
 }
 
@@ -339,6 +353,7 @@ async fn place_once(
                 .await?
         }
     };
+
     if ENDED.contains(&hold.state.as_str()) {
         let code = RejectionCode::HoldReplayed;
         return Err(PageError::Refused {
@@ -346,6 +361,7 @@ async fn place_once(
             error: FieldError::new("subjects", code.as_str(), "the same hold has ended").into(),
         });
     }
+
     Ok(hold)
 }
 

@@ -37,6 +37,7 @@ async fn a_large_register_is_searched_and_never_listed() {
         found.text,
         r#"[["ag-471","Amtsgericht <471> [ag-471] (DE)"]]"#
     );
+
     world
         .post(&order, &[("authority_name", "gericht")], &mila)
         .await;
@@ -61,6 +62,7 @@ async fn an_order_is_typed_preserved_and_answered_while_its_authority_waits() {
         ("scope.subjects", "ada"),
     ];
     let page = type_in(&world, &order, &typed, &mila).await;
+
     let waiting = format!("{order}/waiting");
     assert_says(&page, &["not active in the register", "Дело-7", &waiting]);
     assert!(!can_enter(&page));
@@ -68,19 +70,23 @@ async fn an_order_is_typed_preserved_and_answered_while_its_authority_waits() {
     // The letter speaks of a hold only once there is one, and cannot be e-mailed yet.
     let upstream = format!("{}/letter", order.replace("/orders", "/v1/arrivals"));
     world.office.answer(&upstream, &Stationery::default());
+
     let mut holds = HoldCases::default();
     world.office.answer("/v1/preservations", &holds);
     let is_preserved = |page: &Page| page.text.contains("zu einer Sicherung geführt");
     let page = world.get(&waiting, &mila).await;
     assert_says(&page, &["Amtsgericht Kiel", "Ihr Zeichen: Дело-7"]);
     assert!(!is_preserved(&page) && !page.text.contains("formaction"));
+
     let case = page.value("name=\"case\" value");
     world.post(&waiting, &[("case", "outdated")], &mila).await;
     world.post(&waiting, &[("case", &case)], &mila).await;
+
     let placed = desk.holds.lock().expect("unpoisoned").clone();
     assert!(
         matches!(&placed[..], [it] if it.subjects == ["ada"] && it.ticket.is_none() && it.case == Some(case.clone()))
     );
+
     // Only a hold with records can be rejected, so the letter must not show that.
     for state in ["rejected", "not-available", "received"] {
         holds.holds = vec![hold(state, 60, &[])];
@@ -94,19 +100,23 @@ async fn an_order_is_typed_preserved_and_answered_while_its_authority_waits() {
     card.awaited_in = vec![card.forum];
     *desk.inbox.others.lock().expect("unpoisoned") = vec![card];
     (typed[0].1, typed[4].1) = ("ag-1", "ida");
+
     let page = type_in(&world, &order, &typed, &mila).await;
     assert_says(&page, &["has not taken effect in the register of DE"]);
     assert!(!can_enter(&page));
+
     let stationery = Stationery {
         address: Some("post@ag.example".to_owned()),
         ..Stationery::default()
     };
     world.office.answer(&upstream, &stationery);
+
     let page = world.get(&waiting, &mila).await;
     assert!(!is_preserved(&page), "the hold is about another account");
     let [id, to] = ["id", "to"].map(|name| page.value(&format!("name=\"{name}\" value")));
     let letter = [("text", "Дело-7"), ("id", &id), ("to", &to)];
     world.post(&page.value("formaction"), &letter, &mila).await;
+
     let sent = world.office.posted::<NewMail>(&upstream);
     assert!(matches!(&sent[..], [it] if it.shown_address == "post@ag.example"));
 

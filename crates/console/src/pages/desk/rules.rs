@@ -56,12 +56,14 @@ pub(super) fn try_rules(
     let Some(forum) = stand.forum().filter(|_| !draft.is_preservation()) else {
         return Ok(None);
     };
+
     let policy = draft.lists.policy.as_ref().ok_or(forum)?;
     let mut objections = match &stand.order {
         Some(Ok((order, text))) => assess_order(order, text, policy, clock::now()),
         Some(Err(_)) => None,
         None => assess(&stand.filled, policy, clock::now()),
     };
+
     if let Some(objections) = objections.as_mut().filter(|_| can_search) {
         objections.retain(|objection| {
             !matches!(
@@ -70,6 +72,7 @@ pub(super) fn try_rules(
             )
         });
     }
+
     let text = match &objections {
         None => visit.say(desk::UNTRIED).to_owned(),
         Some(objections) if objections.is_empty() => {
@@ -77,6 +80,7 @@ pub(super) fn try_rules(
         }
         Some(_) => desk::objections(visit.language, forum.as_str()),
     };
+
     let objections = objections.unwrap_or_default();
     Ok(Some(RuleTrial {
         text,
@@ -89,11 +93,13 @@ pub(super) fn try_rules(
                         .stated
                         .as_ref()
                         .is_some_and(|it| it.stated("valid_until").is_none());
+
                 let mut described = describe_objection(visit.language, objection);
                 if is_default {
                     described.reason = visit.say(typing::DEFAULT_END_PASSED);
                     described.limit = None;
                 }
+
                 described
             })
             .collect(),
@@ -113,6 +119,7 @@ pub(super) async fn victim_warning(
     if !is_victim || !stand.is_emergency() || draft.is_preservation() {
         return None;
     }
+
     let own = draft.lists.policy.as_ref()?;
     let chosen = stand.instrument();
     let forum = own.jurisdiction();
@@ -123,6 +130,7 @@ pub(super) async fn victim_warning(
     let Some(instrument) = own.law()?.instruments.keys().find(allows) else {
         return Some(visit.say(advice::NO_VICTIM_EXCEPTION));
     };
+
     for place in places.iter().filter(|place| **place != forum) {
         if let Some(Some(theirs)) = visit.optional(policy(visit, *place).await)
             && !allows_victim_exception(&theirs, forum, instrument)
@@ -130,6 +138,7 @@ pub(super) async fn victim_warning(
             return Some(visit.say(advice::NO_VICTIM_EXCEPTION_ABROAD));
         }
     }
+
     None
 }
 
@@ -141,10 +150,12 @@ fn describe_objection(language: Language, objection: Objection) -> RuleObjection
         Some(_) => (language.of(desk::WOULD_REFUSE), "no"),
         None => (language.of(desk::WOULD_ASK), "open"),
     };
+
     let (field, advice) = objection
         .code
         .map(|_| advice::for_reason(language, objection.reason))
         .unzip();
+
     RuleObjection {
         field: field.unwrap_or_default(),
         advice,
@@ -167,6 +178,7 @@ pub(super) async fn explain_cited_rules(visit: &Visit, file: &CaseFile) -> Vec<R
         request.state,
         RequestState::Refused | RequestState::Incomplete
     );
+
     let text = file.order.as_ref().and_then(|order| order.text.as_deref());
     let (Some(text), Some(case)) = (
         text.filter(|_| has_failed && visit.is_clerk()),
@@ -174,13 +186,16 @@ pub(super) async fn explain_cited_rules(visit: &Visit, file: &CaseFile) -> Vec<R
     ) else {
         return Vec::new();
     };
+
     let Some(Some(policy)) = visit.optional(policy(visit, request.forum).await) else {
         return Vec::new();
     };
+
     let is_cited = |objection: &Objection| {
         let mut cited = case.assessments.iter();
         objection.code.is_some() && cited.any(|said| said.rule.as_ref() == Some(&objection.rule))
     };
+
     Order::parse(text)
         .ok()
         .and_then(|order| assess_order(&order, text, &policy, request.received_at.0))

@@ -111,6 +111,7 @@ fn order_facts(visit: &Visit, order: &Order) -> Vec<Fact> {
     ];
     facts.extend(law(language, order));
     facts.extend(subject_facts(language, &scope.subjects));
+
     facts.extend([
         fact(
             language.of(case::PART),
@@ -121,6 +122,7 @@ fn order_facts(visit: &Visit, order: &Order) -> Vec<Fact> {
             codes::purpose(language, scope.purpose),
         ),
     ]);
+
     facts.extend(offence(language, order));
     facts.push(fact(
         language.of(case::URGENCY),
@@ -129,6 +131,7 @@ fn order_facts(visit: &Visit, order: &Order) -> Vec<Fact> {
     if let Some(threat) = &order.threat {
         facts.push(fact(language.of(case::THREAT), threat.statement.as_str()));
     }
+
     let kinds = scope.kinds.iter().map(|kind| tables::kind(language, *kind));
     facts.push(texts(
         language.of(desk::ASKED_DATA),
@@ -162,6 +165,7 @@ fn received_facts(language: Language, received: &Received) -> Vec<Fact> {
             codes::priority(language, received.priority),
         )),
     ];
+
     let part = received.parts.first();
     let asked = part.map(|part| part_facts(language, part));
     known
@@ -179,6 +183,7 @@ fn part_facts(language: Language, part: &Part) -> Vec<Fact> {
     } else {
         language.of(case::WHOM)
     };
+
     let people = part
         .identifiers
         .iter()
@@ -187,6 +192,7 @@ fn part_facts(language: Language, part: &Part) -> Vec<Fact> {
         .data
         .iter()
         .map(|category| remarks::data(language, *category).to_owned());
+
     [
         Some(texts(whom, people)),
         Some(texts(language.of(desk::ASKED_DATA), data)),
@@ -211,12 +217,14 @@ pub(super) fn remarks(language: Language, draft: &OrderDraft) -> Vec<LocalisedRe
         };
         return draft.fault.iter().flat_map(explain).collect();
     };
+
     let count = received.parts.len();
     let parts = (count > 1).then(|| remarks::parts(language, count));
     let doubts = received
         .doubts
         .iter()
         .map(|doubt| remarks::doubt(language, doubt));
+
     let unread = received
         .unread
         .iter()

@@ -55,10 +55,12 @@ pub(super) fn state_form(
         };
         signer.ready && is_named && is_theirs
     };
+
     let facts: Vec<Fact> = facts.iter().filter(can_state).copied().collect();
     let is_call = facts.contains(&Fact::Confirmed);
     let has_file = facts.contains(&Fact::Validated);
     let button = |fact: &Fact| (fact.value(), fact.text(visit.language));
+
     (!facts.is_empty()).then(|| StateForm {
         contact: is_call.then(|| detail.contact.clone().unwrap_or_default()),
         is_offered: false,
@@ -101,12 +103,15 @@ pub(super) fn facts_in(detail: &RequestDetail) -> Vec<Fact> {
         state if state.is_disclosed() => &[Fact::NoticeSettled, Fact::Annulled, Fact::Objected],
         _ => &[Fact::NoticeSettled],
     };
+
     let is_told = detail
         .case
         .iter()
         .flat_map(|case| &case.statements)
         .any(|said| said.what == Fact::NoticeSettled.word());
+
     let is_secret = |step: &PendingStep| matches!(step, PendingStep::Action(Awaited::Secrecy(_)));
+
     // A search discloses nothing to the authority, so there is no user to notify.
     let is_search = detail.purpose == Purpose::Search;
     let is_over = is_search || is_told || steps.iter().any(is_secret);
@@ -187,6 +192,7 @@ fn parse_statement(
             confirmed,
         }),
     };
+
     Ok(match fact {
         Fact::Confirmed => called(true)?,
         Fact::Denied => called(false)?,
@@ -249,6 +255,7 @@ fn sentence(
         }
         _ => text.to_owned(),
     };
+
     let authority = visit.console.authority(&detail.authority);
     desk::you_state(visit.language, &authority, &detail.reference, &text)
 }
@@ -270,6 +277,7 @@ fn consequences(language: Language, fact: Fact, detail: &RequestDetail) -> Vec<S
             return Vec::new();
         }
     };
+
     vec![line.to_owned()]
 }
 
@@ -325,23 +333,27 @@ mod tests {
             "{}",
             page.text
         );
+
         let fields = [("contact", CONTACT), ("what", "confirmed")];
         let form = format!("{REQUEST}/state");
         let page = world.upload(&form, &fields, &[], &ada).await;
         let sentence = "For the request from Amtsgericht Berlin (2026/4711), you state: “The authority has confirmed the order by phone (+49 30 1234567).”";
         assert!(page.text.contains(sentence), "{}", page.text);
+
         let signed = world.sign_here(REQUEST, &page, &ada).await;
         let next = world.get(signed.location(), &ada).await.text;
         assert!(
             signed.location() != REQUEST && next.contains("your next task"),
             "{next}"
         );
+
         let taken = desk.statements.lock().expect("unpoisoned").clone();
         let [statement] = &taken[..] else {
             panic!("{} statements", taken.len());
         };
         assert_eq!(statement.verify(), Ok(()));
         assert_eq!(statement.by, name("ada"));
+
         let logged = "Your statement is logged";
         assert!(world.get(REQUEST, &ada).await.text.contains(logged));
     }
@@ -356,6 +368,7 @@ mod tests {
         let called = |confirmed| Stated::CalledBack { contact, confirmed };
         let order = request().case.expect("an order").order;
         let on_paper = paper_validation(name("landgericht-berlin"), order, contact);
+
         for (button, stated) in [
             ("validated-on-paper", Stated::Validated(Box::new(on_paper))),
             ("confirmed", called(true)),
@@ -375,11 +388,13 @@ mod tests {
                 ("validator", "landgericht-berlin"),
                 ("what", button),
             ];
+
             let form = format!("{REQUEST}/state");
             let page = world
                 .upload(&form, &fields, &[signed.as_bytes()], &ada)
                 .await;
             world.sign_here(REQUEST, &page, &ada).await;
+
             let taken = desk.statements.lock().expect("unpoisoned").pop();
             assert_eq!(taken.map(|taken| taken.what), Some(stated));
         }

@@ -31,6 +31,7 @@ pub(super) fn scope_of(targets: &[TypedTarget]) -> Draft {
     let mut connections: Vec<Connection> = Vec::new();
     for target in targets {
         let connection = target.connection();
+
         // An address may have several lines, each with its own port or time.
         let is_repeated = connection
             .is_some_and(|new| connections.iter().any(|known| known.address == new.address));
@@ -39,8 +40,10 @@ pub(super) fn scope_of(targets: &[TypedTarget]) -> Draft {
                 .set(SUBJECTS, &target.subject())
                 .expect("a typed subject is not empty");
         }
+
         connections.extend(connection);
     }
+
     // A line without a port asks for every user, so it is kept beside the address's other lines.
     for connection in &connections {
         let has_details = |other: &Connection| {
@@ -50,6 +53,7 @@ pub(super) fn scope_of(targets: &[TypedTarget]) -> Draft {
             scope.add_connection(*connection);
         }
     }
+
     scope
 }
 
@@ -95,12 +99,14 @@ impl TypedTarget {
             (_, Some((word, meaning))) => TargetLine::read(&typed.replace(word, meaning), forum),
             _ => TargetLine::read(typed, forum),
         };
+
         let readings = line.time.as_ref().and_then(|time| time.readings());
         if let Some(time) = &mut line.time
             && let Some(word) = date_order.filter(|word| DATE_ORDERS.contains(word))
         {
             time.choose_reading(word == DATE_ORDERS[1]);
         }
+
         let time = line.time.as_ref().map(|time| time.instant(zone, period));
         let zone = line.time.as_ref().and_then(|time| time.zone(zone));
         Self {
@@ -190,6 +196,7 @@ impl TypedTarget {
         if self.awaits_zone {
             return None;
         }
+
         if let Some(Err(problem)) = self.time
             && !self.awaits_reading()
         {
@@ -199,9 +206,11 @@ impl TypedTarget {
                 TimeProblem::OutsidePeriod => arrival::time_outside_period(language, &self.typed),
             });
         }
+
         let Reading::Ambiguous { candidate } = &self.reading else {
             return None;
         };
+
         Some(match candidate {
             Some(subject) if subject.parse::<IpAddr>().is_ok() => {
                 arrival::account_or_address(language, &self.typed, subject)

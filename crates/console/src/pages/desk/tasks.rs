@@ -67,19 +67,23 @@ pub(crate) async fn show(
     let Query(asked) = asked.map_err(|_| PageError::Malformed)?;
     let is_panel = asked.show == "panel";
     let list: TodoList = visit.get("/v1/todo").await?;
+
     let (reminders, incomplete) = if is_panel {
         (Vec::new(), None)
     } else {
         reminders(&visit).await
     };
+
     let mut mailbox = None;
     if visit.is_clerk() && !is_panel {
         mailbox = visit.optional(visit.get::<Mailbox>("/v1/mail").await);
     }
+
     let kept = match asked.filter {
         Filter::Answers => packages::kept(&visit).await,
         _ => Vec::new(),
     };
+
     let lister = Lister {
         visit: &visit,
         seats: seats(&visit, &list).await,
@@ -91,6 +95,7 @@ pub(crate) async fn show(
             .into_iter()
             .map(|reminder| lister.reminder_row(reminder)),
     );
+
     rows.sort_by_key(|row| row.rank);
     rows.retain(|row| asked.finds(&row.searched));
     let views = asked.views(&visit, &rows);
@@ -104,6 +109,7 @@ pub(crate) async fn show(
     let is_cut = more || rows.len() > ROWS;
     let is_narrowed = asked.filter != Filter::All || !asked.q.trim().is_empty();
     let (orders, order_counts) = waiting_for_others(&lister, &list, &asked);
+
     Ok(page(&TasksPage {
         shell: if is_panel {
             Shell::in_section(&visit, visit.say(desk::PANEL), "/?show=panel")
@@ -186,6 +192,7 @@ pub(in crate::pages) async fn next_for_clerk(
         seats: Seats::new(),
         is_panel: false,
     };
+
     let mut tasks = Vec::new();
     for case in &list.cases {
         let is_other = case.requests.iter().all(|detail| detail.id != signed);
@@ -198,6 +205,7 @@ pub(in crate::pages) async fn next_for_clerk(
                 Duty::Transcription | Duty::CallBack => request != Some(signed),
                 _ => true,
             };
+
             if is_ready && lister.is_mine(case, &step) {
                 let (urgency, due) = task.rank();
                 tasks.push((
@@ -209,6 +217,7 @@ pub(in crate::pages) async fn next_for_clerk(
             }
         }
     }
+
     let (_, case, task, request) = tasks.into_iter().min_by_key(|(rank, ..)| *rank)?;
     let enters = matches!(task.duty, Duty::Enter | Duty::Preserve);
     request
@@ -226,6 +235,7 @@ async fn seats(visit: &Visit, list: &TodoList) -> Seats {
         .filter(|task| task.duty == Duty::Panel)
         .filter_map(|task| Some(task.request?.jurisdiction))
         .collect();
+
     let mut seats = BTreeMap::new();
     for jurisdiction in jurisdictions {
         let own = visit.optional(signer(visit, jurisdiction).await);
@@ -234,5 +244,6 @@ async fn seats(visit: &Visit, list: &TodoList) -> Seats {
                 .map(|seat| (jurisdiction, seat)),
         );
     }
+
     seats
 }

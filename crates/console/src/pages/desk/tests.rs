@@ -87,6 +87,7 @@ async fn a_clerk_enters_an_order_from_its_file() {
             r#"value="DE" checked"#,
         ],
     );
+
     // Every lookup is logged with its case, so reloading the page must not repeat it.
     world.get(&order, &mila).await;
     assert_eq!(desk.looked.lock().expect("unpoisoned").len(), 2);
@@ -107,6 +108,7 @@ async fn a_clerk_enters_an_order_from_its_file() {
         let page = world.post(&format!("{order}/enter"), &fields, &mila).await;
         assert_says(&page, &texts);
     }
+
     let entered = desk.entered.lock().expect("unpoisoned");
     let [(jurisdiction, ask), _, _] = &entered[..] else {
         panic!("{} were entered", entered.len());
@@ -138,6 +140,7 @@ async fn an_order_about_a_phone_number_begins_with_a_search() {
         !page.text.contains(Language::English.of(desk::CAP))
             && !page.text.contains(Language::English.of(desk::READY))
     );
+
     let elsewhere = r#"value="FR""#;
     assert!(!page.text.contains(elsewhere), "no policy allows it there");
     let [numbers, accounts] = [
@@ -160,6 +163,7 @@ async fn an_order_about_a_phone_number_begins_with_a_search() {
         &page,
         &[REQUEST, Language::English.of(desk::SEARCH_ENTERED)],
     );
+
     let entered = desk.entered.lock().expect("unpoisoned");
     let [(_, ask)] = &entered[..] else {
         panic!("{} were entered", entered.len());
@@ -186,6 +190,7 @@ async fn an_approved_search_says_what_comes_next() {
             Language::English.of(desk::FOUND_FILES),
         ],
     );
+
     for text in [
         Language::English.of(desk::OPEN_ANSWER),
         "open the records",
@@ -193,6 +198,7 @@ async fn an_approved_search_says_what_comes_next() {
     ] {
         assert!(!page.text.contains(text), "{text}: {}", page.text);
     }
+
     assert_says(
         &world.get("/", &mila).await,
         &[Language::English.of(desk::FIND), SEARCHED],
@@ -226,6 +232,7 @@ async fn clerk_chooses_a_found_subject_and_enters_the_order() {
     let mila = world.cookie();
     let number = "+33612345678";
     let order = signed(&ORDER.replace("account-4711", number));
+
     // The last person got the number only after the order's time window.
     let people = [
         ("1", "2026-11-19T08:00:00Z"),
@@ -234,6 +241,7 @@ async fn clerk_chooses_a_found_subject_and_enters_the_order() {
     ];
     let files = [found(&people), order.clone()];
     let (path, page) = dropped(&world, &files.each_ref().map(String::as_bytes), &mila).await;
+
     let [first, second, third] = ["1", "2", "3"].map(|digit| digit.repeat(32));
     let button = format!("{}</button>", Language::English.of(desk::ENTER));
     let told = desk::people_found(Language::English, number, "DE", 2);
@@ -267,6 +275,7 @@ async fn clerk_chooses_a_found_subject_and_enters_the_order() {
     let page = world.post(&format!("{path}/enter"), &unchosen, &mila).await;
     assert_says(&page, &["Nothing was entered."]);
     assert!(desk.found.lock().expect("unpoisoned").is_empty());
+
     let page = world.post(&format!("{path}/enter"), &fields, &mila).await;
     assert_says(&page, &[REQUEST, Language::English.of(desk::ENTERED)]);
     let entered = desk.found.lock().expect("unpoisoned").pop();
@@ -283,6 +292,7 @@ async fn clerk_chooses_a_found_subject_and_enters_the_order() {
         ],
     );
     assert!(!page.text.contains(&button), "{}", page.text);
+
     let alone = world
         .drop("/orders", &[found(&people).as_bytes()], &mila)
         .await;
@@ -304,6 +314,7 @@ async fn missing_finding_becomes_a_task_for_the_clerk() {
             Language::English.of(desk::FINDINGS_HINT),
         ],
     );
+
     for text in [
         Language::English.of(desk::LETTER),
         "Ask the authority for a correction",
@@ -323,6 +334,7 @@ async fn an_order_without_its_signature_goes_back_to_its_officer() {
         &["officer has not signed it", "Download the order to sign"],
     );
     assert!(!page.text.contains("Enter the order</button>"));
+
     let taken = world.get(&format!("{order}/order.json"), &mila).await;
     assert_eq!(taken.text, ORDER);
     assert!(
@@ -340,6 +352,7 @@ async fn an_order_without_its_signature_goes_back_to_its_officer() {
             "of another order",
         ],
     );
+
     let german = format!("{mila}; language=de");
     let (_, page) = dropped(&world, &[forged.as_bytes()], &german).await;
     assert_says(&page, &["Die Unterschrift passt nicht zu dieser Anordnung"]);
@@ -393,6 +406,7 @@ async fn every_page_of_the_desk_is_small_and_in_every_language() {
     let signed = signed_order();
     let (order, _) = dropped(&world, &[signed.as_bytes()], &mila).await;
     let (paper, _) = dropped(&world, &[b"%PDF-1.7"], &mila).await;
+
     let replacing = format!("/orders?jurisdiction=DE&request={}", "01".repeat(32));
     for language in Language::ALL {
         let cookie = format!("{mila}; language={language}");
@@ -408,6 +422,7 @@ async fn every_page_of_the_desk_is_small_and_in_every_language() {
             (OPENED, language.of(case_page::BY_HAND)),
         ] {
             let page = world.get(path, &cookie).await;
+
             // Templates escape apostrophes.
             let text = text.replace('\'', "&#39;");
             assert_says(
@@ -435,6 +450,7 @@ async fn a_clerk_is_told_that_records_wait_to_be_opened() {
         "{tasks}"
     );
     assert!(tasks.contains("A colleague of clerk-1") && tasks.contains("+49 30 1234567"));
+
     let is_listed = in_progress.contains("<small>09090909") && !in_progress.contains(DISCLOSED);
     assert!(is_listed, "{in_progress}");
     let panel = world.get("/?show=panel", &mila).await;
@@ -451,6 +467,7 @@ async fn a_clerk_is_told_that_records_wait_to_be_opened() {
             secret,
         ],
     );
+
     let idle = Language::English.of(desk::NOTHING_TO_DO);
     assert!(!page.text.contains(idle), "{}", page.text);
 }
@@ -491,11 +508,13 @@ async fn a_request_says_what_to_do_and_whom_to_call() {
             "called-back --contact NUMBER",
         ],
     );
+
     let fields = [("kind", "letter"), ("language", "")];
     let page = world
         .post(&format!("{REQUEST}/letter"), &fields, &mila)
         .await;
     assert_says(&page, &["Dear Sir or Madam, []"]);
+
     let page = world.post(&format!("{REQUEST}/sent"), &[], &mila).await;
     assert_eq!(page.location(), "/");
     let reason = [("reason", "the child was found")];
@@ -509,25 +528,30 @@ async fn a_request_says_what_to_do_and_whom_to_call() {
         .drop(&format!("{REQUEST}/answer"), &[b""], &mila)
         .await;
     assert_eq!(page.location(), REQUEST);
+
     let asked = desk.opened.lock().expect("unpoisoned").pop();
     assert!(asked.is_some_and(|asked| asked.order.is_none() && asked.accounts.is_none()));
+
     // The files are recognised in any sequence.
     let accounts = r#"{"format": "bailiwick-accounts-2", "sealed": "00"}"#;
     let files = [accounts.as_bytes(), b"\x30\x82\xff", ORDER.as_bytes()];
     world
         .drop(&format!("{REQUEST}/answer"), &files, &mila)
         .await;
+
     let asked = desk.opened.lock().expect("unpoisoned").pop();
     let asked = asked.expect("asked for again");
     assert_eq!(asked.order.as_deref(), Some(ORDER));
     assert_eq!(asked.accounts.as_deref(), Some(accounts));
     assert_eq!(asked.certificate.as_deref(), Some("3082ff"));
+
     let escapes = Language::English.of(desk::HAS_ESCAPES);
     assert_says(&world.get(OPENED, &mila).await, &["CN=Registry", escapes]);
     let file = world
         .get(&REQUEST.replace("/requests/DE", "/packages"), &mila)
         .await;
     assert_eq!((file.status.as_u16(), file.text.as_str()), (200, "PK"));
+
     let name = file.headers["content-disposition"].to_str().expect("text");
     assert_eq!(name, r#"attachment; filename="answer-01010101.zip""#);
 }
@@ -557,6 +581,7 @@ async fn an_emergency_keeps_its_mark_and_deadline_until_its_answer_is_sent() {
         .iter()
         .position(|row| row.contains(&opened))
         .expect("a task");
+
     for said in [
         deadline,
         Language::English.of(queue::EMERGENCY),
@@ -564,12 +589,14 @@ async fn an_emergency_keeps_its_mark_and_deadline_until_its_answer_is_sent() {
     ] {
         assert!(rows[at].contains(said), "{said}: {}", rows[at]);
     }
+
     // Routine tasks come later, although they are due earlier.
     assert!(
         rows[2..at]
             .iter()
             .all(|row| row.contains(Language::English.of(queue::EMERGENCY)))
     );
+
     let mark = format!("action=\"{opened}/sent\"");
     let page = world.get(&opened, &mila).await;
     assert_says(
@@ -605,6 +632,7 @@ async fn the_to_do_list_is_filtered_and_searched() {
             .collect();
         assert_eq!(found, listed, "{query}");
     }
+
     assert_eq!(world.get("/?filter=lost", &mila).await.status, 400);
 
     // The address of the former list of answers leads to those that are still to be sent.
@@ -627,6 +655,7 @@ async fn a_task_is_the_next_step_on_its_requests_page() {
         ("08", "Reply to the authority"),
         ("06", Language::English.of(desk::ENTER_AGAIN)),
     ];
+
     for (role, is_clerk) in [(AccessRole::Clerk, true), (AccessRole::Panel, false)] {
         world.give_roles(&[role]);
         let list = world.get("/", &mila).await.text;
@@ -658,6 +687,7 @@ async fn an_order_over_the_limit_leads_to_the_field_that_raises_it() {
     let mila = world.cookie();
     let (order, _) = dropped(&world, &[signed_order().as_bytes()], &mila).await;
     let enter = format!("{order}/enter");
+
     let fields = [
         ("place", "DE"),
         ("place", "FR"),
@@ -667,6 +697,7 @@ async fn an_order_over_the_limit_leads_to_the_field_that_raises_it() {
         ("kind", "ip"),
         ("cap", "100"),
     ];
+
     *desk.matches.lock().expect("unpoisoned") = 150;
     let page = world.post(&enter, &fields, &mila).await;
     assert_says(
@@ -680,6 +711,7 @@ async fn an_order_over_the_limit_leads_to_the_field_that_raises_it() {
             r#"name="place" value="DE""#,
         ],
     );
+
     // The order was entered in France, and must not be entered there again.
     for text in [r#"value="FR""#, r#"value="100""#] {
         assert!(!page.text.contains(text), "{text}: {}", page.text);

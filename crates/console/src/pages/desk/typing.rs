@@ -143,6 +143,7 @@ impl TypingForm {
         let mut fields = form.fields();
         let id = draft.arrival.as_ref()?.arrival;
         let action = visit.console.address(&format!("/orders/{id}"));
+
         let lacks_authority = form.lacks_authority();
         let step_of = |field: &str| Step::of(field, lacks_authority);
         let last = fields.iter().map(|field| step_of(&field.name)).max()?;
@@ -151,6 +152,7 @@ impl TypingForm {
             Some(START) => lacks_authority.then_some(Step::Authority),
             word => word.and_then(Step::from_word),
         };
+
         let gaps = gaps(&form, &fields);
         for field in &mut fields {
             if Some(step_of(&field.name)) <= after && gaps.contains(&field.name) {
@@ -158,6 +160,7 @@ impl TypingForm {
                 field.error.get_or_insert_with(|| advice.to_owned());
             }
         }
+
         // A preservation is complete without the fields for a search, but the clerk sees them once.
         let unanswered = stand.filled.missing();
         let has_new_step = fields
@@ -168,6 +171,7 @@ impl TypingForm {
             || !gaps.is_empty()
             || !unsaved.is_empty()
             || parameter(query, STEP).is_some();
+
         let errors = error_texts(&form, &fields, unsaved)
             .into_iter()
             .map(|(name, text)| {
@@ -176,6 +180,7 @@ impl TypingForm {
                 FieldError { link, text }
             })
             .collect();
+
         let mut steps = Vec::new();
         for step in Step::ALL {
             let own: Vec<Field> = fields
@@ -184,6 +189,7 @@ impl TypingForm {
             if own.is_empty() {
                 continue;
             }
+
             steps.push(StepFields {
                 word: step.word(),
                 title: step.title(language),
@@ -196,6 +202,7 @@ impl TypingForm {
                 fields: own,
             });
         }
+
         Some(Self {
             seen: merge::fingerprints(&draft.typed),
             steps,
@@ -259,6 +266,7 @@ fn gaps(form: &OrderForm<'_>, fields: &[Field]) -> Vec<String> {
         PERIOD_END if extent != Extent::Stated => false,
         _ => is_missing(name),
     };
+
     fields
         .iter()
         .filter(|field| field.error.is_some() || (!field.is_hidden && is_gap(&field.name)))
@@ -290,6 +298,7 @@ fn error_texts(
             desk::changed_meanwhile(language, label, value),
         ));
     }
+
     let questions: Vec<String> = form
         .stand
         .targets
@@ -304,6 +313,7 @@ fn error_texts(
         };
         errors.extend(texts.into_iter().map(|text| (field.name.clone(), text)));
     }
+
     errors
 }
 
@@ -312,12 +322,14 @@ fn answer(form: &OrderForm<'_>, field: &Field) -> Option<Answer> {
     if is_search(&field.name) && !(field.name == AUTHORITY_NAME && form.stand.is_unregistered()) {
         return None;
     }
+
     // Without these choices, the citation and the period speak for themselves.
     if ["law", EXTENT].contains(&field.name.as_str())
         && form.draft.typed_text(&field.name).is_none()
     {
         return None;
     }
+
     // Later pages show the end of validity that the desk assumes, so the clerk must see it here.
     let implied_end = Some(field.name.as_str())
         .filter(|name| *name == "valid_until" && field.value.is_empty())
@@ -332,6 +344,7 @@ fn answer(form: &OrderForm<'_>, field: &Field) -> Option<Answer> {
     } else {
         field.value.lines().map(str::to_owned).collect()
     };
+
     Some(Answer {
         name: field.name.clone(),
         label: field.label,

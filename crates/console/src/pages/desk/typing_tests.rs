@@ -31,6 +31,7 @@ async fn one_form_leads_to_the_answers_and_names_every_missing_field() {
     let world = World::at(&desk("accepts_call_backs = true"));
     let (order, mut page) = dropped(&world, &[b"%PDF-1.7"], &world.cookie()).await;
     assert!(step(&page) == FORM && !page.text.contains("id=\"errors\""));
+
     let mut typed = Vec::new();
     for (more, next, errors) in [
         (&[][..], FORM, &["authority"][..]),
@@ -63,15 +64,19 @@ async fn one_form_leads_to_the_answers_and_names_every_missing_field() {
         page = save(&world, &order, &page, &typed).await;
         assert_eq!(step(&page), next, "{more:?}");
         assert_eq!(page.text.matches("class=\"error\"").count(), errors.len());
+
         for field in errors {
             assert_says(&page, &[&format!("<li><a href=\"#{field}\">")]);
         }
+
         assert_eq!(page.text.contains("/enter\""), next.is_empty());
     }
+
     assert_says(
         &page,
         &["2022, 08:00 UTC</bdi><small>The order names no end"],
     );
+
     let change = format!("{order}?step=data#scope.subjects");
     assert_says(
         &page,
@@ -108,6 +113,7 @@ async fn one_choice_sets_the_records_and_the_single_fields_still_do() {
     let (order, _) = dropped(&world, &[b"%PDF-1.7"], &mila).await;
     let ip = ("scope.kinds", "ip");
     let history = ("scope.purpose", "history");
+
     let last = ("scope.last_address", "true");
     for (sent, saved, shown) in [
         (&[][..], "phone", Some("number")),
@@ -147,6 +153,7 @@ async fn one_choice_sets_the_records_and_the_single_fields_still_do() {
             .typed
             .clone();
         typed.retain(|field| super::asked::FIELDS.contains(&field.name.as_str()));
+
         let values: Vec<&str> = typed.iter().map(|field| field.value.as_str()).collect();
         assert_eq!(values.join(" "), saved);
         match shown {
@@ -170,6 +177,7 @@ async fn offences_of_speech_come_first_and_listed_ones_are_folded_unless_chosen(
             .split_once(">The order names an offence")
             .expect("a group");
         assert_eq!(ordinary.ends_with("<summary"), is_folded);
+
         for (group, code) in [
             (speech, "insulting-the-state"),
             (speech, "defamation"),
@@ -192,15 +200,18 @@ async fn a_verified_sender_is_filled_in_and_can_be_changed() {
     let forum = "DE".parse().expect("a state");
     let card = AuthorityCard::new(sender.clone(), forum, "prosecutor".to_owned());
     *desk.inbox.others.lock().expect("unpoisoned") = vec![card];
+
     let world = World::at(&desk);
     let mila = world.cookie();
     let (order, _) = dropped(&world, &[b"%PDF-1.7"], &mila).await;
     desk.inbox.arrivals.lock().expect("unpoisoned")[0].0.sender = Some(sender);
+
     let title = format!(
         "[{}] StA <post@sta.example>: <7>",
         &order["/orders/".len()..][..8]
     );
     desk.inbox.arrivals.lock().expect("unpoisoned")[0].0.title = title;
+
     let page = world.get(&order, &mila).await;
     assert_eq!(step(&page), FORM);
     assert_says(
@@ -212,6 +223,7 @@ async fn a_verified_sender_is_filled_in_and_can_be_changed() {
             "name=\"officer\" value=\"not-listed\" checked",
         ],
     );
+
     let page = type_in(&world, &order, &[], &mila).await;
     assert_says(&page, &["value=\"amtsgericht-berlin\" selected"]);
     assert!(!page.text.contains("id=\"prefilled\""));

@@ -58,11 +58,13 @@ async fn parts(mut form: Multipart) -> Result<UploadedForm, PageError> {
         _ => PageError::Malformed,
     };
     let mut sent = UploadedForm::default();
+
     let mut length = 0;
     while let Some(mut part) = form.next_field().await.map_err(broken)? {
         let name = part.name().unwrap_or_default().to_owned();
         let mut bytes = Vec::new();
         let file_name = part.file_name().map(str::to_owned);
+
         while let Some(chunk) = part.chunk().await.map_err(broken)? {
             length += chunk.len();
             // Past the size limit, keep reading but discard the data, so that the browser receives
@@ -71,6 +73,7 @@ async fn parts(mut form: Multipart) -> Result<UploadedForm, PageError> {
                 bytes.extend_from_slice(&chunk);
             }
         }
+
         if name != "files" && file_name.is_some() {
             sent.other_files
                 .extend((!bytes.is_empty()).then_some((name, bytes)));
@@ -83,6 +86,7 @@ async fn parts(mut form: Multipart) -> Result<UploadedForm, PageError> {
             sent.name = sent.name.or(file_name);
         }
     }
+
     if length <= ORIGINALS_BYTES && sent.files.len() <= ATTACHMENTS {
         Ok(sent)
     } else {

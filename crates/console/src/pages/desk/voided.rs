@@ -41,22 +41,27 @@ pub(super) async fn renew(visit: Visit, CasePath(of): CasePath) -> Result<Respon
     else {
         return Ok(Redirect::to(&visit.console.address(&visit.path)).into_response());
     };
+
     let id = kept.arrival;
     let (case, outline) = order_case::read(&visit, id, None).await?;
+
     // A case no longer lists the requests of a corrected order.
     let is_current = case.requests.iter().any(|other| other.id == of.request);
     if !is_current || Messages::read(&visit, id).await?.is_withdrawn() {
         return Ok(Redirect::to(&visit.console.address(&visit.path)).into_response());
     }
+
     let is_whole = outline.parts.iter().any(|part| {
         let has_all = !part.is_narrowed && part.targets.len() == outline.targets.len();
         part.request == of.request && has_all
     });
+
     // The outline calls a narrowed request whole if another one, even a refused one, has the rest.
     let has_sibling = case.requests.iter().any(|other| {
         other.id != of.request
             && (other.jurisdiction, other.purpose) == (of.jurisdiction, detail.purpose)
     });
+
     let mut draft = OrderDraft::clone(&*arrival::load(&visit, id).await?);
     let findings = kept.findings.as_deref().map(IntakeFindings::parse);
     draft.findings = findings.and_then(Result::ok).unwrap_or_default();
@@ -68,6 +73,7 @@ pub(super) async fn renew(visit: Visit, CasePath(of): CasePath) -> Result<Respon
         is_voided: true,
         is_partial: !is_whole || has_sibling,
     });
+
     visit.session.keep_order(id, draft);
     let mut path = format!("/orders/{id}");
     if detail.purpose != Purpose::Search {
@@ -84,8 +90,10 @@ pub(super) async fn renew(visit: Visit, CasePath(of): CasePath) -> Result<Respon
             };
             return Box::pin(search::run(visit, CasePath(searched))).await;
         }
+
         path.push_str("?only=accounts");
     }
+
     Ok(Redirect::to(&visit.console.address(&path)).into_response())
 }
 
@@ -110,6 +118,7 @@ pub(super) async fn finish(
     let Some(of) = draft.voided() else {
         return Ok(());
     };
+
     visit.session.keep_order(
         id,
         OrderDraft {
@@ -117,10 +126,12 @@ pub(super) async fn finish(
             ..draft.clone()
         },
     );
+
     let detail: RequestDetail = visit.read(&of).await?;
     if !is_voided(&detail) || is_search != (detail.purpose == Purpose::Search) {
         return Ok(());
     }
+
     if !detail.state.is_end() {
         let path = format!("{}/withdrawal", visit.upstream_path(&of));
         let reason = "it was entered again under a new policy".to_owned();
@@ -129,5 +140,6 @@ pub(super) async fn finish(
         let path = format!("/v1/letters/{}/{}/sent", of.jurisdiction, of.request);
         let _: Nothing = visit.post(&path, &Nothing {}).await?;
     }
+
     Ok(())
 }

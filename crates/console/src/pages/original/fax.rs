@@ -25,6 +25,7 @@ impl FaxRoom {
         if !Fax::is_tiff(&file) || max_pages == 0 || self.bytes >= Fax::MAX_BYTES {
             return None;
         }
+
         let drawn =
             tokio::task::spawn_blocking(move || bailiwick_sandbox::draw_fax(&file, max_pages));
         let Ok(Some(fax)) = drawn.await else {
@@ -32,6 +33,7 @@ impl FaxRoom {
             self.pages = MAX_PAGES;
             return None;
         };
+
         let pictures = fax.pages.iter().filter_map(FaxPage::picture);
         let bytes: usize = pictures.map(<[u8]>::len).sum();
         self.pages += u8::try_from(fax.pages.len()).ok()?;
@@ -99,6 +101,7 @@ mod tests {
         // The rows are those of Group 4, so they are damaged as Group 3. The code 7 means JPEG.
         let page = mailed(&white_pages(&[4, 7, 3])).await;
         assert_eq!(pictures(&page), 2);
+
         for line in [
             "<p>Fax page 1</p>".to_owned(),
             format!("Fax page 2 · {}", mail::UNREADABLE_PAGE[0]),
@@ -106,6 +109,7 @@ mod tests {
         ] {
             assert!(page.text.contains(&line), "{line}: {}", page.text);
         }
+
         assert!(!page.text.contains(arrival::NOT_SHOWN[0]));
         let policy = page.headers["content-security-policy"].to_str();
         assert!(policy.expect("text").contains("img-src 'self' data:;"));

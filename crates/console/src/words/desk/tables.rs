@@ -115,6 +115,7 @@ pub(crate) fn field(language: Language, key: &str) -> Option<&'static str> {
         "scope.to" => FIELD_SCOPE_TO,
         _ => return None,
     };
+
     Some(language.of(texts))
 }
 
@@ -144,6 +145,7 @@ pub(crate) fn option(language: Language, key: &str, word: &'static str) -> &'sta
         let value = serde_json::from_value(word.into()).ok()?;
         Some(text(language, value))
     }
+
     let text = match key {
         "issuer" | "validator.kind" => text_of(language, word, codes::issuer),
         "case_type" => text_of(language, word, codes::case_type),
@@ -159,6 +161,7 @@ pub(crate) fn option(language: Language, key: &str, word: &'static str) -> &'sta
         "terms_violation" => Some(language.of(OPTION_TERMS_VIOLATION_NO)),
         _ => None,
     };
+
     text.unwrap_or(word)
 }
 
@@ -237,6 +240,7 @@ mod tests {
         let mut urgent = Draft::default();
         urgent.set("priority", "emergency").expect("a word");
         urgent.set("validator.kind", "court").expect("a word");
+
         for key in urgent
             .missing()
             .into_iter()
@@ -247,12 +251,15 @@ mod tests {
             if key == "documents" {
                 continue;
             }
+
             let names = Language::ALL.map(|language| field(language, key));
             assert!(names[0].is_some(), "{key}");
             assert!(names[0] != names[1] && names[0] != names[2], "{names:?}");
+
             let Some(Input::Choice(words) | Input::Choices(words)) = input(key) else {
                 continue;
             };
+
             for word in words {
                 let texts = Language::ALL.map(|language| option(language, key, word));
                 assert!(texts[0] != texts[1] && texts[0] != texts[2], "{texts:?}");

@@ -157,6 +157,7 @@ fn only_verified_mail_of_the_cases_authority_joins_it() -> io::Result<()> {
         is_authenticated: false,
         ..about(&[case], COURT)
     };
+
     for (mail, case, state, acknowledgements) in [
         (about(&[case], COURT), case, Unread, 0),
         (forged, case, Suggested, 0),
@@ -171,6 +172,7 @@ fn only_verified_mail_of_the_cases_authority_joins_it() -> io::Result<()> {
             sent.iter()
                 .all(|sent| sent.subject.ends_with(message.short().as_str()))
         );
+
         let is_told = room
             .inbox
             .look(Cases::mail_notes)
@@ -190,6 +192,7 @@ fn only_verified_mail_of_the_cases_authority_joins_it() -> io::Result<()> {
         assert_eq!(file(&room, Discard, message, message), Ok(()));
         compare(&room, message, &[]);
     }
+
     assert!(post_answer(&room, case, 1));
     Ok(())
 }
@@ -246,20 +249,24 @@ fn a_statement_about_one_order_releases_no_other_and_hides_no_new_one() -> io::R
             received_at: MONDAY.minus(DAY),
             ..from(COURT)
         };
+
         let forged = Incoming {
             is_authenticated: false,
             ..from(COURT)
         };
         state(&room, deliver(&room, &earlier), ChangeStatement::No);
+
         for mail in [forged, from(STRANGER)] {
             deliver(&room, &mail);
         }
+
         assert!(post_answer(&room, case, 1));
 
         let message = deliver(&room, &from(COURT));
         assert_eq!(file(&room, action, message, other), Ok(()));
         let is_listed = !matches!(action, Move | Discard);
         assert_eq!(stored(&room, message).is_waiting(), is_listed, "{action:?}");
+
         expire(&room, DAY, MONDAY.plus(DAY * 2))?;
         let room = open(&data);
         send_all(&room);
@@ -272,6 +279,7 @@ fn a_statement_about_one_order_releases_no_other_and_hides_no_new_one() -> io::R
         assert!(is_answered(&room));
         assert_eq!(stored(&room, message).is_waiting(), is_listed);
     }
+
     Ok(())
 }
 
@@ -281,14 +289,17 @@ fn an_entered_order_can_also_correct_one_case_and_withdraw_another() -> io::Resu
     let room = open(&data);
     let cases = two_cases(&room);
     assert!(post_answer(&room, cases[0], 1));
+
     let message = deliver(&room, &from(COURT));
     enter_another(&room, message, 9);
     assert!(cases.iter().all(|case| is_held(&room, *case)));
+
     let own = compare_with(&room, message, &[], &[message]);
     assert_eq!(own, refused(Refused::NO_CASE));
 
     compare(&room, message, &cases);
     assert_eq!(delivery(&room, 1), Delivery::Failed);
+
     // A colleague's form does not undo the marks.
     assert_eq!(compare_with(&room, message, &cases, &[]), Ok(()));
     for (case, action) in cases.into_iter().zip([Correct, Withdraw]) {
@@ -296,6 +307,7 @@ fn an_entered_order_can_also_correct_one_case_and_withdraw_another() -> io::Resu
         assert_eq!(file(&room, action, message, case), Ok(()));
         assert_eq!(to_stop(&stored(&room, case)).len(), 1);
     }
+
     assert_eq!(stored(&room, message).due_requests().count(), 1);
     Ok(())
 }
@@ -306,6 +318,7 @@ fn a_comparison_covers_only_the_entered_orders_that_the_clerk_has_seen() -> io::
     let room = open(&data);
     let answered = entered_case(&room);
     room.inbox.change_part(request(), PartChange::Settled)?;
+
     let fax = room
         .inbox
         .add(String::new(), MONDAY, &[b"fax".to_vec()])?
@@ -313,6 +326,7 @@ fn a_comparison_covers_only_the_entered_orders_that_the_clerk_has_seen() -> io::
     let message = deliver(&room, &from(COURT));
     assert_eq!(compare_with(&room, message, &[fax], &[]), Ok(()));
     assert!(is_held(&open(&data), answered));
+
     compare(&room, message, &[]);
     assert!(!is_held(&room, answered));
 
@@ -320,6 +334,7 @@ fn a_comparison_covers_only_the_entered_orders_that_the_clerk_has_seen() -> io::
     enter_another(&room, fax, 8);
     let holds = || [answered, fax].map(|case| is_held(&room, case));
     assert_eq!(holds(), [false, true]);
+
     compare(&room, message, &[]);
     assert_eq!(holds(), [false; 2]);
     Ok(())
@@ -335,6 +350,7 @@ fn a_reply_to_a_correction_holds_the_corrected_case_back() -> io::Result<()> {
         let before = deliver(&room, &about(&[correction], STRANGER));
         assert_eq!(file(&room, Correct, correction, case), Ok(()));
         assert_eq!(file(&room, action, correction, case), Ok(()));
+
         let after = deliver(&room, &about(&[correction], STRANGER));
         for reply in [before, after] {
             assert!(
@@ -343,6 +359,7 @@ fn a_reply_to_a_correction_holds_the_corrected_case_back() -> io::Result<()> {
             );
         }
     }
+
     Ok(())
 }
 
@@ -358,15 +375,18 @@ fn the_withdrawal_of_a_correction_holds_the_corrected_case_back() -> io::Result<
         if is_withdrawn_first {
             steps.reverse();
         }
+
         for (action, message, target) in steps {
             assert_eq!(file(&room, action, message, target), Ok(()));
         }
+
         let further = deliver(&room, &about(&[reply], STRANGER));
         assert!(stored(&room, further).unread_in().contains(&case));
         assert!(stored(&room, reply).unread_in().contains(&case));
         assert_eq!(file(&room, Move, correction, case), Ok(()));
         assert!(stored(&room, reply).unread_in().contains(&case));
     }
+
     Ok(())
 }
 
@@ -395,6 +415,7 @@ fn an_e_mail_without_a_stored_reading_holds_only_what_it_held_before() -> io::Re
         if state == "entered" {
             enter_another(&room, message, 8);
         }
+
         let mut old = stored(&room, message);
         old.mail.reading = None;
         old.mail.is_explained = state == "explained";
@@ -409,11 +430,13 @@ fn an_e_mail_without_a_stored_reading_holds_only_what_it_held_before() -> io::Re
         assert_eq!(is_held(&room, case), state == "waiting", "{state}");
         enter_another(&room, message, 8);
         assert_eq!(is_held(&open(&data), case), state == "waiting");
+
         // A desk without a console has no clerk who could read it.
         room.inbox.set_unattended(true);
         enter_another(&room, message, 9);
         assert!(!is_held(&room, case));
     }
+
     Ok(())
 }
 
@@ -423,6 +446,7 @@ fn later_mail_holds_a_copy_of_an_answer_only_until_its_receipt_is_confirmed() ->
     let room = open(&data);
     let case = entered_case(&room);
     assert!(post_answer(&room, case, 1));
+
     send_all(&room);
     deliver(&room, &from(COURT));
     let (_, mut copy) = room.find_dispatch(Dispatch::has_result).expect("an answer");
@@ -434,6 +458,7 @@ fn later_mail_holds_a_copy_of_an_answer_only_until_its_receipt_is_confirmed() ->
     room.advance(case, Digest([1; 32]), Delivery::Confirmed, MONDAY)?;
     assert!(!post_answer(&room, case, 3), "a new answer still waits");
     assert!(outcome(room.post(case, copy.clone(), b"PK")).is_ok());
+
     send_all(&room);
     assert_eq!(delivery(&room, 2), Delivery::Sent);
 
@@ -453,6 +478,7 @@ fn an_emergency_waits_for_all_mail_that_came_after_it_was_issued() -> io::Result
         .expect("an order")
         .issued_at;
     record(&room, case, entry(request(), Some(order)));
+
     let deliver_at = |received_at| {
         deliver(
             &room,
@@ -462,12 +488,14 @@ fn an_emergency_waits_for_all_mail_that_came_after_it_was_issued() -> io::Result
             },
         )
     };
+
     let old = deliver_at(issued_at.minus(DAY));
     assert!(page(&room, case).is_emergency && post_answer(&room, case, 1));
 
     let overtaking = deliver_at(MONDAY.minus(DAY));
     assert_eq!(later(&room, case), [overtaking]);
     assert!(!post_answer(&room, case, 2));
+
     read_as(&room, old, Content::Change);
     assert_eq!(later(&room, case), [old, overtaking]);
     Ok(())
@@ -479,6 +507,7 @@ fn a_servers_report_goes_into_the_history_only_if_it_answers_the_desks_e_mail() 
     let room = open(&data);
     let case = entered_case(&room);
     assert!(post_answer(&room, case, 1));
+
     let report = |references| Incoming {
         is_report: true,
         is_automatic: true,
@@ -486,6 +515,7 @@ fn a_servers_report_goes_into_the_history_only_if_it_answers_the_desks_e_mail() 
         references,
         ..about(&[case], "mailer-daemon@example.org")
     };
+
     let delay = deliver(&room, &report(vec![Digest([1; 32])]));
     assert_eq!(states(&open(&data), case), [MessageState::Read]);
     assert!(!stored(&room, delay).is_open_mail() && kinds(&room).is_empty());
@@ -520,6 +550,7 @@ fn one_e_mail_starts_several_cases_and_its_follow_up_holds_them_all() -> io::Res
     let room = open(&data);
     let first = deliver(&room, &with_reference(COURT));
     assert_eq!(file(&room, FurtherOrder, first, first), Ok(()));
+
     let second = room.start_further_case(first)?.expect("room");
     assert_eq!(
         room.start_further_case(first)?,
@@ -531,6 +562,7 @@ fn one_e_mail_starts_several_cases_and_its_follow_up_holds_them_all() -> io::Res
     let room = open(&data);
     let own = page(&room, second).own;
     assert!(own.sender == SenderCheck::Verified && own.at == MONDAY && own.id != first);
+
     let original = stored(&room, first).files[0];
     assert_eq!(sha256(&room.inbox.file(second, &original)?), original);
     enter(&room, second, 0, request(), "tribunal-paris");
@@ -574,6 +606,7 @@ fn an_e_mail_with_only_the_authoritys_reference_holds_the_case_back() -> io::Res
         assert!(!stored(&room, message).is_waiting());
         assert_eq!(is_held(&room, case), action == Dismiss);
     }
+
     Ok(())
 }
 
@@ -584,6 +617,7 @@ fn an_e_mail_with_an_open_orders_reference_gets_no_second_number() -> io::Result
         let room = open(&data);
         let case = deliver(&room, &from(COURT));
         send_all(&room);
+
         if is_entered {
             enter(&room, case, 0, request(), "tribunal-paris");
         } else {
@@ -591,14 +625,17 @@ fn an_e_mail_with_an_open_orders_reference_gets_no_second_number() -> io::Result
             room.inbox
                 .update(case, |case| case.notes.typed = vec![typed])?;
         }
+
         let message = deliver(&room, &with_reference(COURT));
         let sent = send_all(&room);
         assert!(sent.len() == 1 && sent[0].subject == "Votre message");
         assert!(!sent[0].text.contains(message.short().as_str()));
         assert_eq!(states(&room, case), [Suggested]);
+
         let own = page(&room, message);
         assert_eq!(own.unread_in, [case]);
     }
+
     Ok(())
 }
 
@@ -611,6 +648,7 @@ fn a_reply_to_a_waiting_order_holds_an_entered_one_with_its_reference() -> io::R
     let typed = TypedField::new("reference".to_owned(), "26/0808".to_owned());
     room.inbox
         .update(waiting, |case| case.notes.typed = vec![typed])?;
+
     let reply = Incoming {
         case_numbers: vec![waiting.short()],
         ..with_reference(COURT)
@@ -630,15 +668,18 @@ fn a_damaged_message_holds_its_case_back_unless_it_was_read() -> io::Result<()> 
         let case = entered_case(&room);
         let other = deliver(&room, &from(COURT));
         compare(&room, other, &[]);
+
         let message = deliver(&room, &about(&[case], COURT));
         if is_read {
             assert_eq!(file(&room, Read, message, case), Ok(()));
         }
+
         std::fs::write(data.path().join(format!("inbox/{message}/case")), "damage")?;
 
         let room = open(&data);
         assert_eq!(post_answer(&room, case, 1), is_read);
         assert_eq!(has_unread(&room, case), !is_read);
+
         let shown = page(&room, case);
         assert_eq!(shown.has_damaged_message, !is_read);
         assert!(post_answer(&room, other, 2));
@@ -648,6 +689,7 @@ fn a_damaged_message_holds_its_case_back_unless_it_was_read() -> io::Result<()> 
             .add_missing(message, &Case::default(), MONDAY, |_| None)?;
         assert_eq!(has_unread(&open(&data), case), !is_read);
     }
+
     Ok(())
 }
 
@@ -690,6 +732,7 @@ fn a_follow_up_stays_with_the_message_that_it_is_about() -> io::Result<()> {
     let data = tempfile::tempdir()?;
     let room = open(&data);
     let case = entered_case(&room);
+
     // The court sends a new order in the old thread, and then corrects that order.
     let second_order = deliver(&room, &about(&[case], COURT));
     let correction = deliver(&room, &about(&[second_order], COURT));
@@ -705,6 +748,7 @@ fn a_follow_up_stays_with_the_message_that_it_is_about() -> io::Result<()> {
     let third_order = deliver(&room, &from(COURT));
     assert_eq!(file(&room, Move, second_order, third_order), Ok(()));
     assert_eq!(states(&room, third_order), [Unread; 2]);
+
     for (message, target, error) in [
         (case, third_order, Refused::ENTERED),
         (third_order, third_order, Refused::OWN_CASE),
@@ -712,6 +756,7 @@ fn a_follow_up_stays_with_the_message_that_it_is_about() -> io::Result<()> {
     ] {
         assert_eq!(file(&room, Move, message, target), refused(error));
     }
+
     Ok(())
 }
 
@@ -756,6 +801,7 @@ fn a_correction_replaces_the_order_in_its_case() -> io::Result<()> {
     room.inbox.update(case, |case| {
         case.notes.typed = vec![field("scope.subjects"), field("law"), field("reference")];
     })?;
+
     let message = deliver(&room, &about(&[case], COURT));
     room.inbox
         .update(message, |message| message.received_at = MONDAY.plus(DAY))?;
@@ -764,6 +810,7 @@ fn a_correction_replaces_the_order_in_its_case() -> io::Result<()> {
         1,
         "only a clerk applies it"
     );
+
     for _ in 0..2 {
         assert_eq!(file(&room, Correct, message, case), Ok(()));
     }
@@ -773,15 +820,18 @@ fn a_correction_replaces_the_order_in_its_case() -> io::Result<()> {
     assert!(corrected.is_waiting() && corrected.current_entries().next().is_none());
     assert!(corrected.notes.typed == [field("reference")]);
     assert_eq!(to_stop(&corrected), [request()]);
+
     let files = stored(&room, message).files;
     assert_eq!(corrected.order_files(), files);
     let [present, wrapped] = corrected.files_to_enter()[..] else {
         panic!("each version has one file");
     };
+
     let first = room.inbox.file(case, &corrected.files[0])?;
     let shown = room.inbox.file(case, &wrapped)?;
     assert!(present == files[0] && sha256(&shown) == wrapped);
     assert!(shown.is_ascii() && superseded::original(&shown) == Some(first));
+
     let original = room.inbox.file(case, &files[0])?;
     assert_eq!(
         room.inbox.add(String::new(), MONDAY, &[original])?,
@@ -807,11 +857,13 @@ fn a_correction_replaces_the_order_in_its_case() -> io::Result<()> {
     let [late, new] = [8, 9].map(|number| (request().0, RequestId([number; 32])));
     enter(&room, case, 0, late, "tribunal-paris");
     assert!(stored(&room, case).is_waiting());
+
     enter(&room, case, 1, new, "tribunal-lyon");
     let entered = stored(&room, case);
     assert!(!entered.is_waiting() && entered.entries.len() == 3);
     assert_eq!(to_stop(&entered), [request(), late]);
     assert!(!post_answer(&room, case, 1), "it answers the old version");
+
     let notes = Vec::from_iter(room.inbox.look(Cases::mail_notes));
     assert!(matches!(notes[..], [(key, note)]
         if key == new && note.is_corrected && note.sender == SenderCheck::OtherAuthority));
@@ -857,10 +909,12 @@ fn a_failed_lookup_is_retried_and_any_other_result_stays() -> io::Result<()> {
     };
     let first = unchecked(COURT);
     let case = deliver(&room, &first);
+
     deliver(&room, &unchecked(STRANGER));
     let sent = send_all(&room);
     assert!(sent.len() == 1 && sent[0].to == COURT && sent[0].text.contains("DNS"));
     assert_eq!(sender(case), SenderCheck::LookupFailed);
+
     deliver(&room, &about(&[case], COURT));
     assert_eq!(states(&room, case), [Unread], "the court's confirmation");
     let again = |first: &Incoming| Incoming {
@@ -883,6 +937,7 @@ fn a_failed_lookup_is_retried_and_any_other_result_stays() -> io::Result<()> {
         room.inbox.look(Cases::mail_notes)[&request()].sender,
         SenderCheck::Unverified
     );
+
     // Earlier releases have only the title.
     room.inbox.update(case, |case| case.mail.check = None)?;
     assert_eq!(sender(case), SenderCheck::Unverified);
@@ -899,6 +954,7 @@ fn entering_a_changed_order_replaces_the_requests_for_its_earlier_text() {
     };
     let order = |subjects| bailiwick_policy::Order::parse(&text(subjects)).expect("an order");
     let typed = r#""user-7", "+33612345678""#;
+
     let [search, records] = [1, 2].map(|byte| (request().0, RequestId([byte; 32])));
     for (key, is_search) in [(search, true), (records, false)] {
         let mut entry = Entry {
@@ -908,6 +964,7 @@ fn entering_a_changed_order_replaces_the_requests_for_its_earlier_text() {
         entry.order.as_mut().expect("an order").is_search = is_search;
         record(&room, case, entry);
     }
+
     let other_account = order(r#""user-1", "+33612345678""#);
     let other_number = order(r#""user-7", "+33612345679""#);
     let before = stored(&room, case);
@@ -915,6 +972,7 @@ fn entering_a_changed_order_replaces_the_requests_for_its_earlier_text() {
     assert_eq!(before.outdated_by(&order(typed), false, false), []);
     assert_eq!(before.outdated_by(&other_number, false, false), both);
     assert_eq!(before.outdated_by(&other_account, true, false), both);
+
     let outdated = before.outdated_by(&other_account, false, false);
     assert_eq!(outdated, [(records, false)]);
 
@@ -924,6 +982,7 @@ fn entering_a_changed_order_replaces_the_requests_for_its_earlier_text() {
     assert_eq!(before.outdated_by(&second, false, false), both);
     assert_eq!(before.outdated_by(&second, false, true), []);
     assert_eq!(before.outdated_by(&other_number, false, true), both);
+
     let mut signed = before.clone();
     signed.mail.versions.signed.extend([search.1, records.1]);
     assert_eq!(signed.outdated_by(&second, false, false), []);
@@ -938,6 +997,7 @@ fn entering_a_changed_order_replaces_the_requests_for_its_earlier_text() {
         };
         room.inbox.change(case, retyped, MONDAY).expect("a disk");
     }
+
     let after = stored(&room, case);
     assert_eq!(to_stop(&after), [records]);
     assert!(after.mail.versions.retyped.iter().eq([&records.1]));
@@ -947,8 +1007,10 @@ fn entering_a_changed_order_replaces_the_requests_for_its_earlier_text() {
             .map(|entry| entry.request)
             .eq([search.1])
     );
+
     let version = after.version_of(&other_account, false, false);
     assert_eq!(version, before.version_of(&other_account, false, false));
+
     // Changing the order back must not lead to the request that was stopped.
     assert_ne!(
         after.version_of(&order(typed), false, false),

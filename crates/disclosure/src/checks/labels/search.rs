@@ -24,6 +24,7 @@ impl LabelVerifier<'_> {
         let index = record.index;
         let label = &record.label;
         self.check_index(partition, index)?;
+
         let session = self
             .sessions
             .get(&label.sid)
@@ -31,10 +32,12 @@ impl LabelVerifier<'_> {
         if session.erase_by < self.request.request().kept_until() {
             return Err(LabelRefusal::EndsBeforeSearch(label.sid));
         }
+
         let shard = session.header.body().shard;
         if shard.partition != partition {
             return Err(LabelRefusal::Partition(partition));
         }
+
         let outside = LabelRefusal::OutOfScope { index };
         let jurisdiction = shard.jurisdiction;
         let edge = session.header.body().edge.clone();
@@ -48,6 +51,7 @@ impl LabelVerifier<'_> {
         if !is_of_search {
             return Err(outside);
         }
+
         let position = label.position(partition);
         self.check_order(position, index)?;
         Ok(VerifiedRecord {

@@ -102,11 +102,13 @@ fn a_clerk_alone_gets_nothing_released() {
         let mut story = story_accepting_unsigned_orders();
         let mut filing = as_typed_in(story.filing(1));
         filing.request.entered_by = name(entered_by);
+
         let case = story.submit_filing(filing);
         story.log_statement(&case, CLERK, Stated::Transcribed);
         if calls {
             story.log_statement(&case, CLERK, callback_statement(CONTACT, true));
         }
+
         assert_eq!(story.assess(&case), WAITS, "{entered_by}");
         assert_refused_by_r02(&mut story, &case);
     }
@@ -132,10 +134,12 @@ fn a_clerk_with_the_leading_vault_cannot_invent_the_call() {
             ..signed_statement(RequestId([9; 32]), story, COLLEAGUE, COLLEAGUE)
         },
     ];
+
     for forge in forgeries {
         let mut story = story_accepting_unsigned_orders();
         let case = enter_typed_order(&mut story);
         story.log_statement(&case, CLERK, Stated::Transcribed);
+
         let forged = forge(case.request.id(), &story);
         story
             .world
@@ -232,6 +236,7 @@ fn the_validator_of_a_typed_order_is_called_at_its_own_contact() {
     let (mut story, case) = begin();
     story.log_statement(&case, COLLEAGUE, callback_statement(CONTACT, true));
     assert_eq!(story.assess(&case), waits_for_validator);
+
     story.log_statement(&case, CLERK, callback_statement(VALIDATOR, true));
     assert_eq!(story.assess(&case), waits_for_validator);
     story.log_statement(&case, COLLEAGUE, callback_statement(VALIDATOR, true));
@@ -240,6 +245,7 @@ fn the_validator_of_a_typed_order_is_called_at_its_own_contact() {
     let (mut story, case) = begin();
     story.log_statement(&case, COLLEAGUE, callback_statement(VALIDATOR, true));
     assert_eq!(story.assess(&case), WAITS, "nobody has called the issuer");
+
     story.log_statement(&case, COLLEAGUE, callback_statement(VALIDATOR, false));
     assert_eq!(story.assess(&case), refusing_disposition(2, FORGED));
 }

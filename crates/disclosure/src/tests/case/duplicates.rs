@@ -25,6 +25,7 @@ fn order_shopping_is_seen() {
     filing.request.authority = name("parquet-paris");
     filing.officer = "officer-petit";
     filing.key = signing_key("officer-petit");
+
     let shopped = [
         ("tribunal-paris", "parquet-paris"),
         ("officer-martin", "officer-petit"),
@@ -33,16 +34,19 @@ fn order_shopping_is_seen() {
     for (from, to) in shopped {
         filing.order = filing.order.replace(from, to);
     }
+
     let second = story.submit_filing(filing);
     story.world.earlier = Default::default();
     let unread = AssessedDisposition::Incomplete { rule: 20 };
     assert_eq!(story.assess(&second), unread);
+
     // A vault sends a different request in place of the one that would reveal the order shopping.
     let asked_id = first.request.id();
     let received_id = second.request.id();
     let lie = story.world.earlier.add_fetched(asked_id, &second.request);
     assert_eq!(lie.unwrap_err().shown, received_id);
     assert_eq!(story.assess(&second), unread);
+
     let place = story
         .world
         .follower
@@ -51,6 +55,7 @@ fn order_shopping_is_seen() {
         .unwrap()
         .logged()
         .unwrap();
+
     let follower = &story.world.follower;
     assert_eq!(story.world.earlier.unread(follower, place), [asked_id]);
     story
@@ -67,6 +72,7 @@ fn order_shopping_is_seen() {
         .earlier
         .add_fetched(received_id, &second.request)
         .unwrap();
+
     let again = story.submit_filing(filing);
     assert_eq!(
         story.assess(&again),
@@ -83,9 +89,11 @@ fn a_forgotten_request_stops_no_later_order() {
     let filing = story.filing(1);
     let first = story.submit_filing(filing);
     let id = first.request.id();
+
     // The request was still open when an approver released it.
     let released_at = NOON.plus(24 * HOUR);
     story.world.now = released_at;
+
     let seat = seat(Role::Workflow, 1);
     story.world.log_leaf(LeafContent::Release(ReleaseIntent {
         request: id,
@@ -96,11 +104,13 @@ fn a_forgotten_request_stops_no_later_order() {
         recipient: first.request.recipient.key.recipient_hash(),
         signature: Signature([0; 64]),
     }));
+
     let forgotten_at = released_at.plus(CASES_KEPT);
     story.world.now = forgotten_at.minus(HOUR);
     let filing = story.filing(2);
     let again = story.submit_filing(filing).request;
     story.world.sync();
+
     let place = story
         .world
         .follower
@@ -128,6 +138,7 @@ fn a_forgotten_request_stops_no_later_order() {
     assert!(earlier.note_missing(&story.world.follower, id));
     assert!(earlier.unread(&story.world.follower, place).is_empty());
     assert_eq!(before(&earlier, &story.world), Some(0));
+
     // If a vault still has the request and sends it, the request counts.
     earlier.add_fetched(id, &first.request).unwrap();
     assert_eq!(before(&earlier, &story.world), Some(1));
@@ -146,9 +157,11 @@ fn later_generation_of_a_refused_request_is_a_second_attempt() {
             let code = RefusalCode::Overbroad;
             story.world.log_leaf(LeafContent::Refusal { request, code });
         }
+
         let mut filing = story.filing(2);
         filing.request.generation = 2;
         let again = story.submit_filing(filing);
+
         // This makes the approver read the log to its end.
         story.assess(&again);
         let again = again.request;
@@ -159,6 +172,7 @@ fn later_generation_of_a_refused_request_is_a_second_attempt() {
             .unwrap()
             .logged()
             .unwrap();
+
         let mut earlier = EarlierRequests::default();
         earlier.add(&first.request);
         let answered: Vec<bool> = earlier
@@ -185,6 +199,7 @@ fn an_order_that_has_ended_without_records_makes_no_duplicate() {
         if is_empty {
             first.selection.count = 0;
         }
+
         story.submit_selection(&first, ticket);
         let filing = story.filing(2);
         let again = story.submit_filing(filing);
@@ -195,10 +210,12 @@ fn an_order_that_has_ended_without_records_makes_no_duplicate() {
             let history = follower.facts().request(again.request.id()).unwrap();
             earlier.to_fetch(follower, history.logged().unwrap(), &again.request)
         };
+
         let id = request.id();
         story.world.earlier.note_state(id, RequestState::Triage);
         assert_eq!(story.assess(&again), duplicate);
         assert_eq!(to_fetch(&story) == [id], is_empty);
+
         story.world.earlier.note_state(id, RequestState::NoData);
         assert_eq!(story.assess(&again), after_end);
         assert_eq!(to_fetch(&story), []);
@@ -250,10 +267,12 @@ fn only_a_corrected_order_may_repeat_a_recalled_release() {
         if is_recalled {
             log_recall(&mut story, &first);
         }
+
         let mut filing = story.filing(2);
         if is_corrected {
             filing.attachments = vec![Digest([9; 32])];
         }
+
         let again = story.submit_filing(filing);
         assert_eq!(story.assess(&again), expected, "{row}");
         let (_, known_case) = story
@@ -281,15 +300,18 @@ fn an_emergency_that_was_recalled_late_stays_a_duplicate() {
         story
             .world
             .use_policy(|_| POLICY.replace("validate_within_hours = 48", &setting));
+
         let filing = story.emergency_filing();
         let first = story.submit_filing(filing);
         log_release(&mut story, &first);
         story.world.now = NOON.plus(hours * HOUR);
         log_recall(&mut story, &first);
+
         let mut filing = story.emergency_filing();
         filing.attachments = vec![Digest([9; 32])];
         let again = story.submit_filing(filing);
         story.world.sync();
+
         let (_, known_case) = story
             .world
             .assemble_case(&again, seat(Role::Workflow, 1))
@@ -311,6 +333,7 @@ fn a_signed_order_is_no_duplicate_of_its_unsigned_version() {
         let mut story = Story::new();
         let mut typed = story.filing(1).request;
         typed.reference = "2026-1".to_owned();
+
         let typed = story.world.with_document(typed);
         let unsigned = story.world.submit(&typed);
         story.world.earlier.add(&typed);
@@ -319,9 +342,11 @@ fn a_signed_order_is_no_duplicate_of_its_unsigned_version() {
             story.run_release_checks(&unsigned).is_err(),
             "it has no order"
         );
+
         if released {
             log_release(&mut story, &unsigned);
         }
+
         let filing = story.filing(2);
         let signed = story.submit_filing(filing);
         let expected = if released {
@@ -330,6 +355,7 @@ fn a_signed_order_is_no_duplicate_of_its_unsigned_version() {
             AssessedDisposition::Review
         };
         assert_eq!(story.assess(&signed), expected);
+
         // Entering the signed order a second time is a duplicate.
         let filing = story.filing(3);
         let again = story.submit_filing(filing);

@@ -27,6 +27,7 @@ fn a_forged_emergency_is_refused() {
     let mut story = Story::new();
     let mut filing = story.emergency_filing();
     filing.key = signing_key("mailbox");
+
     let case = story.submit_filing(filing);
     assert_eq!(story.assess(&case), refusing_disposition(2, FORGED));
 
@@ -35,17 +36,21 @@ fn a_forged_emergency_is_refused() {
     let filing = story.emergency_filing();
     let case = story.submit_filing(filing);
     assert_eq!(story.assess(&case), waiting);
+
     // A call-back does not count if the trust file does not list the caller, or allows them only
     // other statements.
     story.log_statement(&case, "mallory", called(CONTACT, true));
     story.log_statement(&case, "vera", called(CONTACT, true));
     assert_eq!(story.assess(&case), waiting);
+
     // A call to a number from the order itself does not count. The real authority then denies the
     // order.
     story.log_statement(&case, "otto", called("+33 6 66 66 66 66", true));
     assert_eq!(story.assess(&case), waiting);
+
     story.log_statement(&case, "otto", called(CONTACT, false));
     assert_eq!(story.assess(&case), refusing_disposition(21, FORGED));
+
     // An officer's first order goes to the rights panel if it is an emergency, even after it was
     // confirmed.
     story.log_statement(&case, "otto", called(CONTACT, true));
@@ -53,18 +58,22 @@ fn a_forged_emergency_is_refused() {
         story.assess(&case),
         AssessedDisposition::Escalate { rule: 21 }
     );
+
     story.approve(&case);
     assert!(matches!(
         story.run_release_checks(&case),
         Err(ReleaseRefusal::Policy(_))
     ));
+
     story.log_panel_decision(&case, "rita", 1, Decision::Approve);
+
     // The same person cannot clear it a second time from another person's seat.
     story.log_panel_decision(&case, "rita", 2, Decision::Approve);
     assert!(matches!(
         story.run_release_checks(&case),
         Err(ReleaseRefusal::Policy(_))
     ));
+
     // A decision about a different selection does not count.
     let other = SelectionId([9; 32]);
     story.panel_about(&case, other, "rosa", 2, Decision::Approve);
@@ -72,6 +81,7 @@ fn a_forged_emergency_is_refused() {
         story.run_release_checks(&case),
         Err(ReleaseRefusal::Policy(_))
     ));
+
     story.log_panel_decision(&case, "rosa", 2, Decision::Approve);
     story.run_release_checks(&case).unwrap();
 }
@@ -91,6 +101,7 @@ fn an_emergency_counts_once() {
         filing.request.reference = reference;
         filing
     };
+
     let claimed = |story: &mut Story, case: &Case| {
         story.world.sync();
         let (_, known_case) = story
@@ -100,6 +111,7 @@ fn an_emergency_counts_once() {
         let officer = known_case.facts().unwrap().officer.clone();
         officer.unwrap().emergencies_today
     };
+
     for (salt, wording) in [
         (1, "a child is missing"),
         (2, "a child is missing"),
@@ -108,6 +120,7 @@ fn an_emergency_counts_once() {
         let filing = urgent(&story, salt, 1, wording);
         story.submit_filing(filing);
     }
+
     let filing = urgent(&story, 4, 2, "a man is missing");
     let first = story.submit_filing(filing);
     assert_eq!(claimed(&mut story, &first), 1);
@@ -116,6 +129,7 @@ fn an_emergency_counts_once() {
     filing.request.generation = 2;
     let mut narrower = urgent(&story, 6, 9, "a boat is missing");
     narrower.request.scope[0].to.0 -= 10;
+
     let other = story.submit_filing(narrower);
     assert_eq!(claimed(&mut story, &other), 2);
     story.world.log_leaf(LeafContent::Recall {
@@ -124,6 +138,7 @@ fn an_emergency_counts_once() {
         by: name("clerk"),
     });
     filing.request.scope[0].to.0 -= 10;
+
     let corrected = story.submit_filing(filing);
     assert_eq!(claimed(&mut story, &corrected), 2, "cases 1 and 9");
     let filing = urgent(&story, 7, 8, "a bus is missing");
@@ -141,6 +156,7 @@ fn emergencies_that_share_a_part_count_separately() {
         request.scope[0].to.0 -= shorter;
         request
     };
+
     let mut earlier = EarlierRequests::default();
     let mut orders = Vec::new();
     for number in 1..=3 {
@@ -151,6 +167,7 @@ fn emergencies_that_share_a_part_count_separately() {
             orders.push((Digest([number; 32]), entered.id()));
         }
     }
+
     let follower = story.world.case_sources().follower;
     for own_request in [request(8, 8), request(9, 0)] {
         assert_eq!(earlier.count_claims(follower, &orders, &own_request), 3);
@@ -168,6 +185,7 @@ fn a_police_emergency_is_validated_in_time_or_not_released() {
         let mut filing = story.emergency_filing();
         filing.request.not_after = NOON.plus(80 * HOUR);
         filing.order = filing.order.replace("investigating-judge", "police");
+
         let case = story.submit_filing(filing);
         let contact = contact_digest(CONTACT);
         let confirmed = true;
@@ -176,18 +194,22 @@ fn a_police_emergency_is_validated_in_time_or_not_released() {
         story.log_panel_decision(&case, "rosa", 2, Decision::Approve);
         case
     };
+
     let mut story = Story::new();
     let case = police(&mut story);
     assert_eq!(story.assess(&case), AssessedDisposition::Review);
+
     story.world.now = NOON.plus(49 * HOUR);
     let invalid = RefusalCode::InvalidIssuingAuthority;
     assert_eq!(story.assess(&case), refusing_disposition(22, invalid));
+
     let ticket = story.world.documents[&case.request.documents].case.clone();
     let order = ticket.unwrap().ticket.order;
     let signed = |authority: &str, key: &str, at: Timestamp| {
         let validation = OrderValidation::sign(name(authority), order, at, &signing_key(key));
         Stated::Validated(Box::new(validation))
     };
+
     // Neither a validation with an unregistered key nor one by the police themselves counts.
     story.log_statement(&case, "otto", signed("parquet-paris", "mailbox", NOON));
     story.log_statement(
@@ -196,8 +218,10 @@ fn a_police_emergency_is_validated_in_time_or_not_released() {
         signed("tribunal-paris", "officer-martin", NOON),
     );
     assert_eq!(story.assess(&case), refusing_disposition(22, invalid));
+
     let mut story = Story::new();
     let case = police(&mut story);
+
     // An earlier validation by the police does not hide a later one that counts.
     for (authority, officer) in [
         ("tribunal-paris", "officer-martin"),
@@ -205,13 +229,16 @@ fn a_police_emergency_is_validated_in_time_or_not_released() {
     ] {
         story.log_statement(&case, "otto", signed(authority, officer, NOON));
     }
+
     story.world.now = NOON.plus(49 * HOUR);
     assert_eq!(story.assess(&case), AssessedDisposition::Review);
+
     // Another state's prosecutor cannot validate the order.
     let register = register().replace("\"investigating-judge\"", "\"police\"");
     let home = "\"parquet-paris\"\nforum = \"FR\"";
     let abroad = home.replace("FR", "DE");
     assert!(register.contains(home));
+
     story.world.register = Register::parse(&register.replace(home, &abroad)).unwrap();
     assert_eq!(story.assess(&case), refusing_disposition(22, invalid));
 }

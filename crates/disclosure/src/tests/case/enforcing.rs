@@ -22,10 +22,12 @@ fn the_enforcing_authoritys_consent_takes_another_person() {
         let mut story = Story::new();
         let mut filing = story.filing(1);
         filing.request.entered_by = name(entered_by);
+
         let case = story.submit_filing(filing);
         for (person, stated) in statements {
             story.log_statement(&case, person, stated);
         }
+
         story.world.sync();
         let (_, known_case) = story
             .world
@@ -34,6 +36,7 @@ fn the_enforcing_authoritys_consent_takes_another_person() {
         let notification = known_case.facts().unwrap().notification;
         notification.map(|notification| notification.answer)
     };
+
     let by = |notifies, clears| {
         let notified = Stated::Notified;
         let cleared = Stated::EnforcingCleared;
@@ -51,10 +54,12 @@ fn the_enforcing_authoritys_consent_takes_another_person() {
         answer("clerk", by("otto", "otto")),
         Some(EnforcingAnswer::None)
     );
+
     // The notification is from a person who is not in the trust file, so the time to object has not
     // begun and consent does not count.
     assert_eq!(answer("otto", by("mallory", "otto")), None);
     assert_eq!(answer("clerk", by("mallory", "otto")), None);
+
     let [notified, cleared] = by("vera", "otto");
     assert_eq!(
         answer("clerk", [cleared, notified]),
@@ -75,6 +80,7 @@ fn a_window_from_receipt_holds_back_the_release() {
             .replace("[\"notified\"]", "[\"notified\", \"enforcing-cleared\"]");
         let trust = TrustFile::parse(&trust).unwrap();
         story.world.trust = trust.jurisdiction(france()).unwrap().clone();
+
         let of_addresses = "max_window_minutes = 60\n";
         let notify = "[instruments.requisition.identification.notify]\n\
                       by = \"issuing-authority\"\nwindow_hours = 2\nobjection_hours = 4\n";
@@ -82,15 +88,18 @@ fn a_window_from_receipt_holds_back_the_release() {
         story
             .world
             .use_policy(|_| POLICY.replace(of_addresses, &notified));
+
         let mut filing = story.filing(1);
         let secret = "\"gag_until\": \"2026-12-01T00:00:00Z\", \"issued_at\"";
         filing.order = filing.order.replace("\"issued_at\"", secret);
+
         let case = story.submit_filing(filing);
         assert_eq!(story.assess(&case), AssessedDisposition::Review);
         let (_, known_case) = story
             .world
             .assemble_case(&case, seat(Role::Workflow, 1))
             .unwrap();
+
         let sources = story.world.case_sources();
         let now = story.world.now;
         let judgement = Judgement::evaluate(&known_case, &case.request, &sources, now).unwrap();
@@ -101,13 +110,16 @@ fn a_window_from_receipt_holds_back_the_release() {
             secret_until: Timestamp::parse_rfc3339("2026-12-01T00:00:00Z").unwrap(),
         };
         assert_eq!(judgement.notice(), terms);
+
         story.approve(&case);
         for person in clearing {
             story.log_statement(&case, person, Stated::EnforcingCleared);
         }
+
         story.world.now = NOON.plus(hours * HOUR);
         story.run_release_checks(&case)
     };
+
     let waiting = ReleaseRefusal::Policy(PolicyRefusal::EnforcingAuthority(france()));
     assert!(waiting.may_pass_later());
     assert_eq!(released(&[], 1), Err(waiting.clone()));

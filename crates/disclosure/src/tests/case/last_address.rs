@@ -88,10 +88,12 @@ fn a_policy_decides_whether_it_is_identification_or_allowed_at_all() {
         let mut story = Story::new();
         let policy = POLICY.replace("last_address = \"identification\"", setting);
         story.world.use_policy(|_| policy.clone());
+
         let mut register = super::story::register();
         if setting.is_empty() {
             register = register.replace("\"identification\"", "\"identification\", \"traffic\"");
         }
+
         story.world.register = bailiwick_policy::Register::parse(&register).unwrap();
         let case = enter(&mut story, 1, 10, 55);
         let findings = findings(&mut story, &case);
@@ -124,6 +126,7 @@ fn an_earlier_minute_is_released_neither_with_the_last_nor_in_its_place() {
     let mut story = Story::new();
     let both = enter(&mut story, 1, 10, 60);
     assert_eq!(both.selection.count, 2);
+
     story.approve(&both);
     let refusal = story.run_release_checks(&both).unwrap_err();
     assert_eq!(
@@ -140,9 +143,11 @@ fn an_earlier_minute_is_released_neither_with_the_last_nor_in_its_place() {
     });
     story.submit_selection(&hiding, ticket);
     story.approve(&hiding);
+
     let mut honest = story.world.find(&request);
     story.world.second_voter = SecondVoter::Outvoted(honest.selection.id());
     story.world.second_vault_page = Some(honest.pages.remove(0));
+
     let refusal = story.run_release_checks(&hiding).unwrap_err();
     assert!(
         matches!(
@@ -163,6 +168,7 @@ fn a_request_has_the_cutoff_and_the_kind_of_its_order() {
         let case = story.submit_filing(filing);
         story.case_refusal(&case)
     };
+
     let moved = CaseRefusal::Differs("cut-off");
     assert_eq!(
         refusal(|filing| filing.request.scope[0].to = before_noon(56)),
@@ -172,6 +178,7 @@ fn a_request_has_the_cutoff_and_the_kind_of_its_order() {
         refusal(|filing| filing.request.scope[0].to = before_noon(8)),
         moved
     );
+
     let for_period = refusal(|filing| filing.order = ORDER.to_owned());
     assert_eq!(for_period, CaseRefusal::Differs("scope.last_address"));
     let unmarked = refusal(|filing| {
@@ -189,6 +196,7 @@ fn an_order_with_only_a_date_ends_at_its_first_entry() {
         let day_end = r#"true, "day_end": "2026-11-25T00:00:00Z"}"#;
         filing.order = filing.order.replace("true}", day_end);
         filing.request.scope[0].to = to.minute();
+
         let case = story.submit_filing(filing);
         story.world.sync();
         story
@@ -196,9 +204,11 @@ fn an_order_with_only_a_date_ends_at_its_first_entry() {
             .assemble_case(&case, seat(Role::Workflow, 1))
             .err()
     };
+
     let moved = Some(ReleaseRefusal::Case(CaseRefusal::Differs("cut-off")));
     assert_eq!(enter(&mut story, 1, NOON), None);
     assert_eq!(enter(&mut story, 2, NOON.minus(HOUR / 2)), moved);
+
     story.world.now = NOON.plus(2 * HOUR);
     assert_eq!(enter(&mut story, 3, NOON.plus(2 * HOUR)), moved);
     assert_eq!(enter(&mut story, 4, NOON), None);
@@ -212,12 +222,15 @@ fn one_order_never_opens_a_second_minute() {
     let first = enter(&mut story, 1, 10, 55);
     let while_open = enter(&mut story, 2, 57, 60);
     assert_eq!(story.case_refusal(&while_open), CaseRefusal::SecondMinute);
+
     log_recall(&mut story, &while_open);
     log_release(&mut story, &first);
     log_recall(&mut story, &first);
+
     let mut other_reference = filing(&story, 3, 57, 60);
     other_reference.request.reference = "2026/3".to_owned();
     other_reference.order = other_reference.order.replace("2026/1", "2026/3");
+
     let corrected = story.submit_filing(other_reference);
     assert_eq!(story.case_refusal(&corrected), CaseRefusal::SecondMinute);
 
@@ -232,6 +245,7 @@ fn one_order_never_opens_a_second_minute() {
     let mut story = Story::new();
     let mistyped = enter(&mut story, 1, 57, 60);
     log_recall(&mut story, &mistyped);
+
     let corrected = enter(&mut story, 2, 10, 55);
     assert_eq!(story.assess(&corrected), AssessedDisposition::Review);
 }
@@ -259,12 +273,15 @@ fn reviewers_see_that_a_new_order_follows_an_earlier_one() {
         let mut story = Story::new();
         let first = enter(&mut story, 1, 10, 55);
         log_release(&mut story, &first);
+
         let later = NOON.plus(HOUR / 4);
         story.world.write(&[(1, 1, NOON.minute().0)]);
         story.world.now = later;
+
         let mut next = filing(&story, 2, 0, 0);
         next.order = next.order.replace(&NOON.to_string(), &later.to_string());
         next.request.generation = generation;
+
         let line = &mut next.request.scope[0];
         (line.from, line.to) = (NOON.minute(), Minute(later.minute().0 + 1));
         let next = story.submit_filing(next);
@@ -272,6 +289,7 @@ fn reviewers_see_that_a_new_order_follows_an_earlier_one() {
             assert_eq!(story.case_refusal(&next), CaseRefusal::SecondMinute);
             continue;
         }
+
         let reason = Reason::LastAddressAskedBefore;
         assert!(
             findings(&mut story, &next).contains(&(RuleId::R20, Outcome::NeedsHuman { reason }))
@@ -295,6 +313,7 @@ fn all_spellings_of_an_account_share_one_minute() {
         request.scope[0].subject = pseudonym(&key, uuid);
         request.scope[1].subject = pseudonym(&key, &other);
         request.scope[1].from = before_noon(from);
+
         let subjects = request.scope.iter().map(|line| line.subject).collect();
         let verified = LastAddresses::verify(&request, &[uuid.to_owned()], &subjects, &key);
         let refusal = (!is_accepted).then_some(SubjectRefusal::SeveralLastAddresses);

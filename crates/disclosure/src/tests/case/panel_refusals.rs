@@ -89,19 +89,24 @@ fn a_refused_order_goes_to_the_panel_under_any_reference_or_authority() {
                 .replace("tribunal-paris", "parquet-paris")
                 .replace("officer-martin", "officer-petit")
                 .replace("investigating-judge", "prosecutor");
+
             filing
         },
     ];
+
     for change in changes {
         let mut story = Story::new();
         let refused = story.submit_filing(story.filing(1));
         panel_refuses(&mut story, &refused);
+
         let again = story.submit_filing(change(&story));
         assert_eq!(story.assess(&again), TO_PANEL);
+
         // The vaults show it to the reviewers all the same.
         story.approve(&again);
         let refusal = story.run_release_checks(&again).unwrap_err().to_string();
         assert!(refusal.contains("R25"), "{refusal}");
+
         panel_clears(&mut story, &again);
         assert_eq!(story.assess(&again), TO_REVIEWERS);
         story.run_release_checks(&again).unwrap();
@@ -179,12 +184,14 @@ fn a_search_does_not_lead_around_a_refusal() {
         let (mut story, proof) = searched();
         let refused = enter(&mut story, 2, target);
         panel_refuses(&mut story, &refused);
+
         let following = follow_search(&mut story, &proof);
         assert_eq!(story.assess(&following), expected, "{target}");
 
         let (mut story, proof) = searched();
         let refused = follow_search(&mut story, &proof);
         panel_refuses(&mut story, &refused);
+
         let later = enter(&mut story, 2, target);
         assert_eq!(story.assess(&later), expected, "{target}");
     }
@@ -210,6 +217,7 @@ fn only_the_panels_own_refusal_counts() {
             story.world.log_leaf(LeafContent::Panel(vote));
         },
     ];
+
     for ending in endings {
         let mut story = Story::new();
         let first = story.submit_filing(story.filing(1));
@@ -258,17 +266,21 @@ fn an_order_that_was_entered_meanwhile_is_assessed_again() {
         let meanwhile = story.submit_filing(story.other_case(2));
         assert_eq!(story.assess(&meanwhile), TO_REVIEWERS);
         assert!(entered_meanwhile(&story.world.follower, refused.request.id()).is_empty());
+
         if is_approved_first {
             story.approve(&meanwhile);
         }
+
         panel_refuses(&mut story, &refused);
         story.submit_filing(story.other_case(3));
         assert_eq!(story.assess(&meanwhile), TO_PANEL);
+
         let listed = entered_meanwhile(&story.world.follower, refused.request.id());
         assert_eq!(listed, [meanwhile.request.id()]);
         if !is_approved_first {
             story.approve(&meanwhile);
         }
+
         let released = story.run_release_checks(&meanwhile);
         assert_eq!(released.is_ok(), is_approved_first, "{released:?}");
     }
@@ -315,6 +327,7 @@ fn a_consent_needs_the_policys_quorum() {
         story
             .world
             .use_policy(|_| POLICY.replace("rights-panel = 2", quorum));
+
         let first = story.submit_filing(story.filing(1));
         story.log_panel_decision(&first, "rolf", 3, Decision::Refuse(CODE));
         panel_clears(&mut story, &first);
@@ -323,6 +336,7 @@ fn a_consent_needs_the_policys_quorum() {
             reason: "withdrawn".to_owned(),
             by: name("clerk"),
         });
+
         let second = story.submit_filing(story.other_case(2));
         assert_eq!(is_known_as_refused(&mut story, &second), is_refused);
     }
@@ -361,9 +375,11 @@ fn only_different_members_of_the_trust_file_make_a_consent() {
         let mut story = Story::new();
         let first = story.submit_filing(story.filing(1));
         story.log_panel_decision(&first, "rolf", 3, Decision::Refuse(CODE));
+
         for (person, seat) in consents {
             story.log_panel_decision(&first, person, seat, Decision::Approve);
         }
+
         end_as_refused(&mut story, &first);
         let second = story.submit_filing(story.other_case(2));
         let is_known = is_known_as_refused(&mut story, &second);

@@ -74,14 +74,18 @@ fn release_waits_after_a_panel_decision_by_passkey() {
         log_decision(&mut story, wrong);
         assert_eq!(story.assess(&case), ESCALATED, "{description}");
     }
+
     let signature = answer(unsigned.challenge());
     log_decision(&mut story, PanelDecision::by_passkey(unsigned, signature));
+
     // The review can proceed during the wait.
     assert_eq!(story.assess(&case), AssessedDisposition::Review);
     story.approve(&case);
+
     let until = story.world.now.plus(WAIT);
     let refused = story.run_release_checks(&case).unwrap_err();
     assert!(refused.may_pass_later());
+
     let expected = ReleaseRefusal::Policy(PolicyRefusal::SecondLook { until });
     assert_eq!(refused, expected);
     story.world.now = until;
@@ -114,17 +118,20 @@ fn a_statement_by_passkey_counts_if_every_field_is_right() {
         is_passkey: true,
         states: ["called-back".to_owned()].into(),
     });
+
     let filing = story.emergency_filing();
     let case = story.submit_filing(filing);
     let called = Stated::CalledBack {
         contact: contact_digest(CONTACT),
         confirmed: true,
     };
+
     let by = name("otto");
     let unsigned = CaseStatement::unsigned(case.request.id(), called, by, story.world.now);
     let waiting = AssessedDisposition::Incomplete { rule: 21 };
     let mut wrong = wrong_signatures(unsigned.challenge());
     wrong.push(("none", DecisionSignature::Key(Signature([0; 64]))));
+
     for (description, signature) in wrong {
         let statement = CaseStatement {
             key: passkey().identity(),
@@ -135,9 +142,11 @@ fn a_statement_by_passkey_counts_if_every_field_is_right() {
         story.world.log_leaf(leaf);
         assert_eq!(story.assess(&case), waiting, "{description}");
     }
+
     let signature = answer(unsigned.challenge());
     let mut of_another = CaseStatement::by_passkey(unsigned.clone(), signature.clone());
     of_another.key = IdentityKey([1; 32]);
+
     for (statement, expected) in [
         (of_another, waiting),
         (

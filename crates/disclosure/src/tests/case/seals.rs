@@ -58,6 +58,7 @@ fn a_seal_can_stand_for_an_officers_signature() {
     story.world.register = register.clone();
     let case = enter_unsigned_order(&mut story, &files);
     assert_eq!(story.assess(&case), refusing_disposition(2, FORGED));
+
     // The order also counts as unsigned under another jurisdiction's policy, which leaves the
     // choice to the issuing state.
     let (_, known_case) = story
@@ -70,12 +71,14 @@ fn a_seal_can_stand_for_an_officers_signature() {
     let instrument = "[instruments.requisition]\n";
     let accepting = POLICY.replace(instrument, &format!("{instrument}accepts_seals = true\n"));
     story.world.use_policy(|_| accepting.clone());
+
     let case = enter_unsigned_order(&mut story, &files);
     assert_eq!(
         story.assess(&case),
         refusing_disposition(2, FORGED),
         "anybody's seal"
     );
+
     story.world.register = register;
     assert_eq!(story.assess(&case), AssessedDisposition::Review);
     let files = std::mem::take(&mut story.world.files);
@@ -84,6 +87,7 @@ fn a_seal_can_stand_for_an_officers_signature() {
         refusing_disposition(2, FORGED),
         "no file, no seal"
     );
+
     story.world.files = files;
     story.approve(&case);
     story.run_release_checks(&case).unwrap();
@@ -108,6 +112,7 @@ fn a_failed_verification_is_not_taken_for_a_missing_seal() {
         story
             .world
             .use_policy(|_| POLICY.replace(instrument, &terms));
+
         let case = enter_unsigned_order(&mut story, &[file.into()]);
         story.world.sync();
         let assembled = story.world.assemble_case(&case, seat(Role::Workflow, 1));

@@ -86,6 +86,7 @@ fn a_search_and_what_follows_are_one_order() {
     let searched = enter_search(&mut story, filing);
     assert_eq!(searched.selection.count, 1);
     assert_eq!(story.assess(&searched), AssessedDisposition::Review);
+
     story.approve(&searched);
     let tokens = story.world.search_tokens(&searched);
     let found_record = story.world.proof_for_token(&tokens[0]);
@@ -96,6 +97,7 @@ fn a_search_and_what_follows_are_one_order() {
     story
         .world
         .store_search_results(&request, &[(NUMBER, &found_record)]);
+
     let case = story.submit(request, ticket);
     assert_eq!(story.assess(&case), AssessedDisposition::Review);
     let facts = assemble_case(&mut story, &case).facts().unwrap().clone();
@@ -110,6 +112,7 @@ fn a_search_and_what_follows_are_one_order() {
         .officer
         .clone();
     assert_eq!(officer.unwrap().earlier_orders, 0);
+
     story.approve(&case);
     story.run_release_checks(&case).unwrap();
 
@@ -120,6 +123,7 @@ fn a_search_and_what_follows_are_one_order() {
         .assemble_case(&case, seat(Role::Workflow, 1))
         .unwrap();
     let issued_at = subjects.issued_at().unwrap();
+
     for (has_findings, cutoff, refusal) in [
         (false, None, Some(SubjectRefusal::FindingsNotStated)),
         (true, None, None),
@@ -131,6 +135,7 @@ fn a_search_and_what_follows_are_one_order() {
         let mut rules = CarryRules::default();
         rules.ended_late.extend(cutoff.map(|_| subject(1)));
         rules.issued_at = cutoff.unwrap_or_default();
+
         let mut request = case.request.clone();
         let list = properties.bind_with_rules(&mut request, [1; 32], &rules);
         let verified = DoubtfulRecords::verify(&subjects, &request, list.as_ref());
@@ -188,14 +193,17 @@ fn each_address_is_searched_at_its_own_time() {
         filing.order = format!("{head}{scope}");
         filing.request.purpose = Purpose::Search;
         filing.request.scope = story.world.search_request(&[ADDRESS]).scope;
+
         let minute = NOON.minute().0 - minutes_ago;
         let line = &mut filing.request.scope[0];
         (line.from, line.to) = (Minute(minute), Minute(minute + 1));
+
         let (mut request, ticket) = story.seal(filing);
         let mut document = story.world.documents[&request.documents].clone();
         document.accounts = vec![ADDRESS.to_owned()];
         request.documents = document.digest();
         story.world.documents.insert(request.documents, document);
+
         let case = submit_search(&mut story, &request, ticket);
         story.world.sync();
         let assembled = story.world.assemble_case(&case, seat(Role::Workflow, 1));
@@ -211,10 +219,12 @@ fn an_order_by_address_opens_only_the_login_with_its_port() {
     let other_port =
         ReleaseRefusal::Subjects(SubjectRefusal::Found(SearchResultRefusal::OtherPort));
     let too_wide = ReleaseRefusal::from(CaseRefusal::Beyond("scope.kinds"));
+
     let other_time = || {
         let refusal = SubjectRefusal::Found(SearchResultRefusal::OutsideWindow);
         Some(ReleaseRefusal::Subjects(refusal))
     };
+
     // An order with `time` has no period.
     for (port, minutes, time, refusal) in [
         (443, 1, None, None),
@@ -235,6 +245,7 @@ fn an_order_by_address_opens_only_the_login_with_its_port() {
         let search = world.select_sessions(&search);
         world.submit_case(&search);
         world.approve_by_quorums(&search);
+
         let tokens = world.search_tokens(&search);
         let login = world.proof_for_token(&tokens[0]);
         let mut story = Story { world };
@@ -248,13 +259,16 @@ fn an_order_by_address_opens_only_the_login_with_its_port() {
             let period = r#""from": "2026-11-24T10:50:00Z", "to": "2026-11-24T11:20:00Z""#;
             filing.order = filing.order.replace(period, r#""from": null"#);
         }
+
         filing.order = filing
             .order
             .replace("account-1", ADDRESS)
             .replace(r#"["phone", "ip"]"#, &scope);
+
         let line = &mut filing.request.scope[0];
         line.categories = vec![Category::Ip];
         (line.from, line.to) = (Minute(minute), Minute(minute + minutes));
+
         let (mut request, ticket) = story.seal(filing);
         let mut document = story.world.documents[&request.documents].clone();
         document.accounts = vec![ADDRESS.to_owned()];
@@ -263,6 +277,7 @@ fn an_order_by_address_opens_only_the_login_with_its_port() {
         story
             .world
             .store_search_results(&request, &[(ADDRESS, &login)]);
+
         let case = story.submit(request, ticket);
         story.world.sync();
         let assembled = story.world.assemble_case(&case, seat(Role::Workflow, 1));

@@ -49,6 +49,7 @@ pub(super) fn register() -> String {
             key(name)
         )
     };
+
     let authority = |name: &str, kind: &str| {
         format!(
             "[[authorities]]\nname = \"{name}\"\nforum = \"FR\"\nkind = \"{kind}\"\n\
@@ -57,6 +58,7 @@ pub(super) fn register() -> String {
             key(name)
         )
     };
+
     let paris = authority("tribunal-paris", "investigating-judge");
     let officers = officer("officer-martin") + &officer("officer-roux");
     paris + &officers + &authority("parquet-paris", "prosecutor") + &officer("officer-petit")
@@ -93,6 +95,7 @@ impl Story {
         let noon = NOON.minute().0;
         let line = &mut request.scope[0];
         (line.from, line.to) = (Minute(noon - 70), Minute(noon - 40));
+
         Filing {
             order: ORDER.to_owned(),
             officer: "officer-martin",
@@ -143,11 +146,13 @@ impl Story {
             priority: filing.priority,
             signature: None,
         };
+
         let ticket = if filing.is_signed {
             ticket.sign(&filing.key, filing.signed_at)
         } else {
             ticket
         };
+
         let mut request = filing.request;
         let document = OrderDocument {
             reference: request.reference.clone(),
@@ -173,6 +178,7 @@ impl Story {
         };
         request.documents = document.digest();
         self.world.documents.insert(request.documents, document);
+
         (request, ticket)
     }
 
@@ -244,6 +250,7 @@ impl Story {
         let seat = seat(Role::LegalReview, 2);
         let now = self.world.now;
         self.world.sync();
+
         let id = case.request.id();
         let judgement = match self.world.assemble_case(case, seat) {
             Ok((_, known_case)) => {
@@ -254,6 +261,7 @@ impl Story {
             Err(ReleaseRefusal::Case(refusal)) => Judgement::from_case_refusal(id, &refusal),
             Err(other) => panic!("{other}"),
         };
+
         let keys = &self.world.member(seat).keys;
         let assessment = keys.assess(&judgement, seat, now);
         assessment.verify(&keys.identity()).unwrap();

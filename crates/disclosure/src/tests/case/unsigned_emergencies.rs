@@ -72,6 +72,7 @@ fn a_paper_emergency_needs_the_call_the_panel_and_both_committees() {
         let mut story = story_with(BY_CALL_BACK);
         let case = enter(&mut story, 1);
         assert_eq!(story.assess(&case), Says::Incomplete { rule: 2 });
+
         call(&mut story, &case, COLLEAGUE, CONTACT, true);
         assert_eq!(story.assess(&case), TO_PANEL);
         if is_cleared {
@@ -81,6 +82,7 @@ fn a_paper_emergency_needs_the_call_the_panel_and_both_committees() {
         if is_approved {
             story.approve(&case);
         }
+
         let released = story.run_release_checks(&case);
         assert_eq!(released.is_ok(), is_cleared && is_approved, "{released:?}");
     }
@@ -100,16 +102,19 @@ fn a_missing_person_needs_the_setting_and_the_panel() {
         filing.order = filing
             .order
             .replace(r#""suspect", "terms_violation": true"#, truth);
+
         let case = transcribe(&mut story, filing);
         call(&mut story, &case, COLLEAGUE, CONTACT, true);
         let is_on = setting == FOR_VICTIMS;
         let code = RefusalCode::OffenceNotCovered;
         let refused = Says::Refuse { rule: 13, code };
         assert_eq!(story.assess(&case), if is_on { TO_PANEL } else { refused });
+
         if is_cleared {
             clear(&mut story, &case);
             assert_eq!(story.assess(&case) == Says::Review, is_on);
         }
+
         story.approve(&case);
         let released = story.run_release_checks(&case);
         assert_eq!(released.is_ok(), is_on && is_cleared, "{released:?}");
@@ -143,13 +148,16 @@ fn a_sealed_emergency_needs_the_call_but_not_the_panel() {
         let mut story = story_with(setting);
         story.world.register =
             Register::parse(&register().replacen("callback_contact", &seals, 1)).unwrap();
+
         let filing = filing(&story, 1);
         let case = enter_with_files(&mut story, filing, &files);
         (story, case)
     };
+
     let (mut story, case) = sealed(BY_SEAL);
     call(&mut story, &case, COLLEAGUE, FORGERS_CONTACT, true);
     assert_eq!(story.assess(&case), Says::Incomplete { rule: 21 });
+
     call(&mut story, &case, COLLEAGUE, CONTACT, true);
     assert_eq!(story.assess(&case), Says::Review);
     story.approve(&case);
@@ -199,25 +207,30 @@ fn two_people_can_state_a_validation_on_paper() {
         let mut story = story_with(BY_CALL_BACK);
         let police = register().replace("\"investigating-judge\"", "\"police\"");
         story.world.register = Register::parse(&police).unwrap();
+
         let mut filing = story.emergency_filing();
         filing.is_signed = is_signed;
         filing.request.entered_by = name(CLERK);
         filing.request.not_after = NOON.plus(80 * HOUR);
         filing.order = filing.order.replace("investigating-judge", "police");
+
         let case = transcribe(&mut story, filing);
         call(&mut story, &case, COLLEAGUE, CONTACT, true);
         clear(&mut story, &case);
+
         let document = story.world.documents[&case.request.documents].case.clone();
         let order = if is_this_order {
             document.unwrap().ticket.order
         } else {
             Digest([1; 32])
         };
+
         for person in people {
             let validation =
                 paper_validation(name("parquet-paris"), order, contact_digest(contact));
             story.log_statement(&case, person, Stated::Validated(Box::new(validation)));
         }
+
         story.world.now = NOON.plus(49 * HOUR);
         assert_eq!(story.assess(&case), expected, "{people:?} at {contact}");
     }

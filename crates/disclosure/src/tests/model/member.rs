@@ -106,18 +106,21 @@ impl Member {
         if bug == Some(Bug::SkipsCosignatures) {
             self.cosigned = Some(world.checkpoint());
         }
+
         let end = RequestEnd::from_history(world.follower.facts().request(case.request.id()));
         let mut event: RecordedEvent = Rc::new(move |world: &World| ReleaseEvent::Woken {
             end,
             at: Instant::now(),
             now: world.now,
         });
+
         let mut state = self.restore(world);
         let mut sent = None;
         for _ in 0..MAX_ACTIONS {
             let (Some(next), Some(action)) = self.apply_and_record(state, event, world) else {
                 return sent;
             };
+
             event = match (action, &next) {
                 (ReleaseAction::Check, _) => check(world, case),
                 (ReleaseAction::PostIntent, ReleaseState::Intended(intended)) => {
@@ -132,6 +135,7 @@ impl Member {
                         Some(earlier) if bug == Some(Bug::ResendsUnchecked) => earlier,
                         _ => &world.follower,
                     };
+
                     match outbox.partials(None, follower, world.now) {
                         Ok(partials) => {
                             sent = partials.first().cloned();
@@ -149,6 +153,7 @@ impl Member {
             };
             state = next;
         }
+
         panic!("the release does not come to rest");
     }
 
@@ -156,6 +161,7 @@ impl Member {
         let Some(cosigned) = &self.cosigned else {
             return Rc::new(|_: &World| ReleaseEvent::NotYet);
         };
+
         let follower = &world.follower;
         let sizes = LogSizes {
             folded: follower.size(),

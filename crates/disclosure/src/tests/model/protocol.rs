@@ -189,6 +189,7 @@ impl Protocol {
         world.trust.roster.workflow.members[0]
             .reviewers
             .push(own_reviewer);
+
         let in_both_roles = TrustedReviewer {
             person: world.member(seat(Role::Workflow, 2)).person.clone(),
             key: IdentityKey::of(&signing_key("second role")),
@@ -196,10 +197,12 @@ impl Protocol {
         let last = world.trust.roster.legal_review.members.last_mut().unwrap();
         last.reviewers.push(in_both_roles);
         world.certify_again();
+
         let mut request = world.request(1);
         if setup.is_empty {
             request.scope[0].subject = subject(9);
         }
+
         let case = world.submit(&world.with_document(request));
         assert_eq!(case.selection.count == 0, setup.is_empty);
         let initial = State {
@@ -209,6 +212,7 @@ impl Protocol {
             follower: world.follower.clone(),
             other_follower: None,
         };
+
         let protocol = Self {
             by_passkey: signer::decide(&world.statement(&case, observed_seat())),
             released_under: BTreeSet::new(),
@@ -234,12 +238,14 @@ impl Protocol {
         if truth.approvals[0] < quorum - 1 {
             steps.push(Step::Approve(Role::Workflow));
         }
+
         if matches!(
             truth.own_approval,
             OwnApproval::Missing | OwnApproval::TakenBack
         ) {
             steps.push(Step::ApproveOwn);
         }
+
         if truth.approvals[1] < quorum && truth.false_approval.is_none() {
             steps.push(Step::Approve(Role::LegalReview));
             if truth.approvals[1] == quorum - 1 && self.setup.leader == Leader::OneHistory {
@@ -253,6 +259,7 @@ impl Protocol {
                 steps.extend(false_ones.map(Step::ApproveFalsely));
             }
         }
+
         steps
     }
 
@@ -265,6 +272,7 @@ impl Protocol {
         } else if !truth.is_recalled {
             steps.extend([Step::Recall, Step::Freeze]);
         }
+
         if truth.own_approval == OwnApproval::ByPasskey {
             steps.push(Step::TakeBack);
         }
@@ -275,6 +283,7 @@ impl Protocol {
         if state.member.phase != Phase::Due {
             steps.extend([Step::NewLeader, Step::Crash]);
         }
+
         steps
     }
 
@@ -292,6 +301,7 @@ impl Protocol {
         if self.setup.bug == Some(Bug::Counts(kind)) {
             return world.approve(&self.case, member_seat);
         }
+
         let mut statement = world.statement(&self.case, member_seat);
         let key = world.member(member_seat).reviewer.clone();
         match kind {
@@ -370,6 +380,7 @@ impl Protocol {
             } else {
                 other
             };
+
             let leaves = world.leaves.get(follower.size() as usize..);
             let checkpoint =
                 world.verify_leader_checkpoint(&world.leader_checkpoint(&world.leaves));
@@ -377,6 +388,7 @@ impl Protocol {
                 .advance(leaves.unwrap_or_default(), &checkpoint, world.now)
                 .is_err()
         };
+
         let refusing = state
             .truth
             .forked
@@ -462,6 +474,7 @@ impl Model for Protocol {
         if has_posted && !is_current {
             steps.push(Step::Cosign([self.quorum(); 2]));
         }
+
         if self.have_others_approved(&truth) && truth.own_approval != OwnApproval::Missing {
             if self.setup.leader == Leader::OneHistory {
                 steps.extend(self.stop_steps(state));
@@ -469,6 +482,7 @@ impl Model for Protocol {
                 steps.extend(self.fork_steps());
             }
         }
+
         steps
     }
 
@@ -478,6 +492,7 @@ impl Model for Protocol {
         if self.setup.liars.iter().all(|liars| *liars >= self.quorum()) {
             return Err(Violation::NotApproved);
         }
+
         let mut state = state.clone();
         self.lend_log(&state);
         match *step {
@@ -534,6 +549,7 @@ impl Model for Protocol {
             }
             Step::Crash => state.member.crash(),
         }
+
         state.leaves = std::mem::take(&mut self.world.leaves);
         state.follower = self.world.follower.clone();
         Ok(state)

@@ -124,6 +124,7 @@ impl World {
         let (subjects, known_case) = self.assemble_case(case, seat)?;
         let policies = &self.policies;
         let trust = &self.trust;
+
         let follower = &self.follower;
         let now = self.now;
         let policy = PolicyPassed::verify(
@@ -135,6 +136,7 @@ impl World {
             &known_case,
             now,
         )?;
+
         let labels = self.verify_labels(case, &checkpoint, &request, &quorum)?;
         let leader = name("vault-1");
         let omitted = ListedRecords::new((&labels, 0), &request, follower, trust, policies)
@@ -144,12 +146,15 @@ impl World {
         let own_sources = (trust, policies);
         let mut indexed =
             IndexVerifier::new((&checkpoint, follower), &request, &labels, own_sources, now)?;
+
         while !indexed.next_subjects().is_empty() {
             indexed.verify_page(&self.indexed)?;
         }
+
         while !indexed.next_retracted().is_empty() {
             indexed.verify_retracted(&self.find(&case.request).pages[0], trust)?;
         }
+
         let compared = (&confirmed, &indexed.finish()?);
         let selection =
             VerifiedSelection::verify(&checkpoint, follower, &request, &labels, compared)?;
@@ -184,6 +189,7 @@ impl World {
                 });
             };
             say("vault-1", logged);
+
             match self.second_voter {
                 SecondVoter::Agrees => say("vault-2", logged),
                 SecondVoter::Found(other) => say("vault-2", other),
@@ -194,6 +200,7 @@ impl World {
                 SecondVoter::Silent => {}
             }
         }
+
         answers
     }
 

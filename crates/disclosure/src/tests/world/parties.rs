@@ -73,6 +73,7 @@ pub(super) fn trust_text(
         Digest([6; 32]),
     );
     append_people(&mut text);
+
     let needed = threshold(members).needed();
     for role in Role::ALL {
         write!(text, "[jurisdictions.roster.{role}]\nneeded = {needed}\n").unwrap();
@@ -91,6 +92,7 @@ pub(super) fn trust_text(
             .unwrap();
         }
     }
+
     text
 }
 
@@ -106,6 +108,7 @@ fn append_people(text: &mut String) {
         )
         .unwrap();
     }
+
     for (person, states) in [
         ("vera", &["notified"][..]),
         ("otto", Stated::KNOWN_WORDS),
@@ -144,6 +147,7 @@ pub(crate) fn certify_as(
         .collect();
     let mut body = offered_body(members, &drafts, trust, draft);
     change(&mut body);
+
     let signatures = members
         .iter()
         .zip(&drafts)
@@ -152,9 +156,11 @@ pub(crate) fn certify_as(
     let certificate = KeyCertificate { body, signatures }
         .verify(trust.roster())
         .unwrap();
+
     for (member, keys) in members.iter_mut().zip(drafts) {
         member.keys.adopt(&certificate, trust, keys).unwrap();
     }
+
     certificate
 }
 
@@ -169,12 +175,14 @@ pub(crate) fn offered_body(
         .zip(drafts)
         .map(|(member, keys)| member.keys.offer(draft, trust, keys).unwrap())
         .collect();
+
     let day = Duration::from_secs(86_400);
     let period = Period {
         not_before: NOON.minus(day),
         not_after: NOON.plus(day),
         erase_by: NOON.plus(30 * day),
     };
+
     let committee = |role: Role| Committee {
         threshold: threshold(members),
         members: offers
@@ -183,6 +191,7 @@ pub(crate) fn offered_body(
             .map(|offer| offer.member.clone())
             .collect(),
     };
+
     CertificateBody {
         suite: SUITE,
         jurisdiction: france(),

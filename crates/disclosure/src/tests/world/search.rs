@@ -71,6 +71,7 @@ impl World {
             };
             (record, Some(identifier))
         };
+
         let (records, identifiers): (Vec<_>, Vec<_>) = (0u8..).zip(records).map(to_seal).unzip();
         let accounts = AccountsToSeal {
             ids: &vec![has_details.then_some("account"); records.len()],
@@ -94,6 +95,7 @@ impl World {
             .map(|account| (*account).to_owned())
             .collect();
         accounts.sort();
+
         let document = OrderDocument {
             reference: request.reference.clone(),
             pseudonym_version: 1,
@@ -104,6 +106,7 @@ impl World {
         };
         request.documents = document.digest();
         self.documents.insert(request.documents, document);
+
         request
     }
 
@@ -121,6 +124,7 @@ impl World {
                 to: Minute(now + 1),
             }
         };
+
         // Use a new salt, so that a repeated search is a different request.
         let mut request = self.request(self.leaves.len() as u8);
         request.purpose = Purpose::Search;
@@ -134,6 +138,7 @@ impl World {
         let body = &self.header.body;
         let lasted = (body.opened_at, body.expires_at);
         let entries = SearchEntry::of_session(&request.scope, &sid, lasted);
+
         let to_evidence = |(index, entry): (u32, &SearchEntry)| EvidenceRecord {
             index,
             label: entry.label(sid, france(), body.edge.clone()),
@@ -141,11 +146,13 @@ impl World {
             ciphertext_hash: Digest::default(),
             proof: Vec::new(),
         };
+
         let page = EvidencePage {
             sessions: vec![self.header.clone()],
             blocks: Vec::new(),
             records: (0..).zip(&entries).map(to_evidence).collect(),
         };
+
         let inputs = entries.iter().map(|entry| (entry.input, entry.category));
         Case {
             request: request.clone(),
@@ -174,6 +181,7 @@ impl World {
                 partials.push(open_partial(&self.recipient, &partial, &identity).unwrap());
             }
         }
+
         let kid = self.certificate.kid(0).unwrap();
         let certificates = BTreeMap::from([(kid, &self.certificate)]);
         let entries: Vec<SearchedSession> = case
@@ -187,6 +195,7 @@ impl World {
                 identifier: record.label.subject,
             })
             .collect();
+
         let request = case.request.id();
         let selection = &case.selection;
         find_tokens(&certificates, request, selection, &entries, &partials).unwrap()
@@ -205,6 +214,7 @@ impl World {
             .unwrap();
         let place = block.place(france(), &self.header.body.edge);
         let tree = MerkleTree::from_leaves(block_leaves(&place, &block.records));
+
         let record = &block.records[index];
         FoundRecord {
             header: self.header.clone(),

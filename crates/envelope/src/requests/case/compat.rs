@@ -48,10 +48,12 @@ impl Awaited {
         let role = parts()
             .find_map(|part| part.parse().ok())
             .unwrap_or(Role::Workflow);
+
         let number: u8 = parts()
             .find_map(|part| part.parse().ok())
             .unwrap_or_default();
         let slot = Slot::new(number).ok();
+
         [
             Self::Correction(by),
             Self::Notification,
@@ -199,6 +201,7 @@ mod tests {
                 format!("{words} by {SOON}"),
             )
         });
+
         let actions = [
             (Awaited::Assessment(role, slot), "legal-review 2 to assess"),
             (
@@ -228,6 +231,7 @@ mod tests {
             ),
         ]
         .map(|(action, words)| (action.into(), words.replace("TIME", &SOON.to_string())));
+
         let comparison = "a second person to compare the order with its original";
         let mut steps = vec![(PendingStep::Comparison, comparison.to_owned())];
         steps.extend(corrections.into_iter().chain(actions));

@@ -44,10 +44,12 @@ impl Certificates {
         let Some(checkpoint) = connection.fresh_checkpoint()? else {
             return Ok(false);
         };
+
         self.attested_erasures = self.read_attestations(connection, &member).await?;
         let Some(resting) = self.unverified_keys.take() else {
             return Ok(false);
         };
+
         let keystore = &self.member.approver.keystore;
         let lifecycle = connection.log().key_lifecycle();
         let served = resting.serve(&checkpoint, lifecycle, &self.attested_erasures, |kid| {
@@ -55,6 +57,7 @@ impl Certificates {
                 .destroy_period_key(jurisdiction, kid)
                 .map_err(FollowerError::Disk)
         });
+
         let (served, to_erase_again) = match served {
             Ok(served) => served,
             Err(error) => {
@@ -63,6 +66,7 @@ impl Certificates {
             }
         };
         self.member.approver.keys.lock().await.resume(served);
+
         if !to_erase_again.is_empty() {
             self.member
                 .approver
@@ -76,6 +80,7 @@ impl Certificates {
                  destroyed again"
             );
         }
+
         Ok(true)
     }
 
@@ -89,6 +94,7 @@ impl Certificates {
     ) -> Result<OwnErasures, FollowerError> {
         let mut own_erasures = OwnErasures::default();
         let mut after = 0;
+
         // The log names every certificate, but one more may have become valid since it was folded.
         let certificates = connection.log().facts().certificates().count() + 1;
         let mut periods = certificates * CERTIFICATE_PERIODS;
@@ -103,17 +109,20 @@ impl Certificates {
                 Err(LinkError::NotServed) => return Ok(own_erasures),
                 page => page?,
             };
+
             // Limit the pages. Otherwise a leader could send them endlessly, and the keys would
             // never be activated.
             periods = periods
                 .checked_sub(page.periods.len().max(1))
                 .ok_or(LinkError::Malformed)?;
+
             let attestations: Vec<ErasureAttestation> = page
                 .periods
                 .into_iter()
                 .flat_map(|period| period.attested)
                 .collect();
             own_erasures.append(OwnErasures::from_attestations(member, &attestations));
+
             match page.next {
                 Some(next) if next > after => after = next,
                 _ => return Ok(own_erasures),
@@ -148,6 +157,7 @@ impl Certificates {
         if keystore.has_certificate(jurisdiction, id) {
             return Ok(());
         }
+
         let own_member = certificate
             .body()
             .committee(member.seat.role)
@@ -161,6 +171,7 @@ impl Certificates {
         if draft.is_none() {
             draft = keystore.find_unlinked_draft(jurisdiction, id, is_own)?;
         }
+
         let Some(draft) = draft else {
             if !self.adopt_reserved_keys(follower, certificate).await? {
                 tracing::error!(shard = %member.shard, certificate = %id, "this member has no keys for a certificate");
@@ -168,13 +179,16 @@ impl Certificates {
             return Ok(());
         };
         keystore.keep_certificate(certificate.certificate(), &draft)?;
+
         let lifecycle = follower.key_lifecycle();
+
         // A successor's public keys are in the roster update, which may not be in force yet.
         let seated = lifecycle.seated_at(certificate.clone(), Timestamp(u64::MAX));
         let mut keys = member.approver.keys.lock().await;
         if let Err(error) = keys.adopt(&seated, &member.trust, draft) {
             tracing::error!(shard = %member.shard, %error, "the keys for a certificate do not belong to this member");
         }
+
         member
             .approver
             .erase_again(&mut keys, certificate, lifecycle, &self.attested_erasures)?;
@@ -197,11 +211,13 @@ impl Certificates {
         else {
             return Ok(false);
         };
+
         let keystore = &member.approver.keystore;
         let Some(seeds) = keystore.reserved_seeds(&original.body, &own.documents)? else {
             return Ok(false);
         };
         keystore.keep_seeds(original, &seeds)?;
+
         let mut keys = member.approver.keys.lock().await;
         insert_seeds(&mut keys, original, &seeds);
         let lifecycle = follower.key_lifecycle();
@@ -230,8 +246,10 @@ impl Certificates {
                 self.adopt_certificate(connection.log(), &certificate)
                     .await?;
             }
+
             self.adopted_seats.insert(id);
         }
+
         Ok(())
     }
 
@@ -245,6 +263,7 @@ impl Certificates {
         if !self.are_keys_active() {
             return Ok(());
         }
+
         self.fetch_logged_certificates(connection).await?;
         let jurisdiction = self.member.shard.jurisdiction;
         let kid = self.current_sealing_period(connection.log(), clock::now());
@@ -252,17 +271,20 @@ impl Certificates {
         let places = self.places(connection.log(), &keys.identity());
         let disk_check = &self.member.approver.disk_check;
         disk_check.expect(jurisdiction, places, connection.log());
+
         let has_key = kid.is_none_or(|kid| keys.has_period_key(jurisdiction, kid));
         drop(keys);
         let before = self.keys_held.replace(has_key);
         if before == Some(has_key) {
             return Ok(());
         }
+
         self.member
             .approver
             .metrics
             .keyless
             .set(jurisdiction, !has_key);
+
         match (has_key, kid) {
             (false, Some(period)) => {
                 tracing::error!(
@@ -278,6 +300,7 @@ impl Certificates {
             }
             _ => {}
         }
+
         Ok(())
     }
 
@@ -316,12 +339,14 @@ impl Certificates {
     /// whose keys protect any record that can still be opened.
     pub(crate) fn report_thresholds(&self, follower: &LogFollower) {
         let now = follower.log_time();
+
         // Count only certificates for which this approver still has private keys, because keys that
         // were destroyed early are no longer a risk. If the keys are locked, skip this update of
         // the metric and wait for the next one.
         let Ok(keys) = self.member.approver.keys.try_lock() else {
             return;
         };
+
         let jurisdiction = self.member.shard.jurisdiction;
         let readable = self.verified.values().filter(|certificate| {
             certificate
@@ -336,6 +361,7 @@ impl Certificates {
                             .is_some_and(|kid| keys.has_period_key(jurisdiction, kid))
                 })
         });
+
         let mut lowest = BTreeMap::new();
         for thresholds in
             readable.map(|certificate| self.member.trust.effective_thresholds(certificate))
@@ -345,6 +371,7 @@ impl Certificates {
                 *effective = of_role.effective.min(*effective);
             }
         }
+
         let metrics = &self.member.approver.metrics;
         for (role, effective) in lowest {
             metrics.set_effective_threshold(self.member.shard.jurisdiction, role, effective);

@@ -146,10 +146,12 @@ fn next_to_index(
     for (number, statistics) in statistics(store)? {
         let period = certificates::period(store, number)?;
         let to = period.not_after.plus(MINUTE_LEAD).minute();
+
         // The last blocks of the period's sessions arrive well before this time.
         if now < to.start() {
             continue;
         }
+
         let depth = (statistics.records / BUCKET_RECORDS)
             .checked_ilog2()
             .unwrap_or(0);
@@ -162,10 +164,12 @@ fn next_to_index(
             if records == 0 || store.get(INDEXES, &row_key(number, category))?.is_some() {
                 continue;
             }
+
             let retention = match retention {
                 Some(retention) => retention,
                 None => *retention.insert(policy_terms(store)?.retention),
             };
+
             let from = period.not_before.minus(MAX_INDEXED_LATENESS).minute();
             let until = retention.map_or(period.erase_by, |terms| {
                 terms.due_at(category, from).min(period.erase_by)
@@ -183,6 +187,7 @@ fn next_to_index(
                 });
             }
         }
+
         if !indexes.is_empty() {
             return Ok(Some(BuildProgress {
                 period: number,
@@ -191,6 +196,7 @@ fn next_to_index(
             }));
         }
     }
+
     Ok(None)
 }
 
@@ -217,6 +223,7 @@ fn build_buckets(machine: &mut Machine<'_>, mut building: BuildProgress) -> Resu
         if looked >= RECORDS_PER_STEP {
             return write(machine.store, INDEXING, &[], &building);
         }
+
         let at = building.buckets;
         let bounds = bucket_bounds(&building.indexes[0], at);
         let rows = rows_within(machine.reader(), period, &bounds, &mut sids)?;
@@ -227,16 +234,20 @@ fn build_buckets(machine: &mut Machine<'_>, mut building: BuildProgress) -> Resu
             } else {
                 None
             };
+
             let (bucket, records) = told.unwrap_or_else(|| (vec![BucketEntry::CROWDED], 0));
             index.records += records;
             let nodes = index_nodes(period, index.category);
             append_hash(machine.store, nodes, at, bucket_leaf(&bucket))?;
         }
+
         building.buckets += 1;
+
         // Add one so that index buckets without records also count towards the limit on one
         // command's work.
         looked += rows.len() + 1;
     }
+
     machine.store.delete(INDEXING, &[])?;
     for mut index in building.indexes {
         let nodes = TreeNodes(machine.store, index_nodes(period, index.category));
@@ -246,6 +257,7 @@ fn build_buckets(machine: &mut Machine<'_>, mut building: BuildProgress) -> Resu
         let key = row_key(period, index.category);
         write(machine.store, INDEXES, &key, &IndexRow::Whole(index))?;
     }
+
     Ok(())
 }
 
@@ -345,9 +357,11 @@ pub(crate) fn capture_entries(
             let sid = session_id(store, period, place.session, &mut sids)?;
             entries.push(indexed_record(record.minute, sid, *place).entry());
         }
+
         if entries.is_empty() {
             continue;
         }
+
         let table = index_erased(period, index.category);
         let row = read(store, table, &erased_key(&index, subject))?;
         let row = match row {
@@ -364,6 +378,7 @@ pub(crate) fn capture_entries(
                 }
             }
         };
+
         known.push(CapturedEntries {
             period,
             index,
@@ -371,6 +386,7 @@ pub(crate) fn capture_entries(
             gone: entries,
         });
     }
+
     Ok(known)
 }
 
@@ -384,6 +400,7 @@ pub(crate) fn log_tombstones(
     if known.is_empty() {
         return Ok(());
     }
+
     let salt = hash(HashTag::Salt, |e| {
         e.bytes(&machine.salt).text("tombstones");
     });
@@ -397,6 +414,7 @@ pub(crate) fn log_tombstones(
         records: leaves.len() as u32,
         root: Digest(MerkleTree::from_leaves(leaves.clone()).root()),
     }))?;
+
     let mut first = 0;
     for CapturedEntries {
         period,
@@ -416,12 +434,15 @@ pub(crate) fn log_tombstones(
                 path: path.map(Digest).collect(),
                 leaf,
             });
+
             let table = index_erased(period, index.category);
             let row = row.to_bytes().map_err(|_| corrupt(table))?;
             machine.store.put(table, &key, &row)?;
         }
+
         first += count;
     }
+
     Ok(())
 }
 
@@ -520,12 +541,14 @@ fn bucket_entries(
         .chunk_by(|indexed, next| indexed.subject == next.subject)
         .map(of_subject)
         .collect();
+
     let table = index_erased(period, index.category);
     for (key, row) in store.scan_prefix(table, &at.to_be_bytes(), usize::MAX)? {
         let row: ErasedRow = parse(table, &row)?;
         if row.is_crowded() {
             return Ok(None);
         }
+
         let owner = Digest(array(table, &key[8..])?);
         bucket.retain(|(indexed, _)| indexed.owner != owner);
         bucket.push((
@@ -533,6 +556,7 @@ fn bucket_entries(
             row.entries.len() as u64,
         ));
     }
+
     bucket.sort_unstable();
     let records = bucket.iter().map(|(_, records)| records).sum();
     let bucket = bucket.into_iter().map(|(indexed, _)| indexed).collect();

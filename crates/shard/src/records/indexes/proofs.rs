@@ -33,10 +33,12 @@ pub(crate) fn prove_entries(
     let Some((period, _)) = find_period(store, &asked.kid)? else {
         return Ok(None);
     };
+
     let row = read(store, INDEXES, &row_key(period, asked.category))?;
     let Some(IndexRow::Whole(index)) = row else {
         return Ok(None);
     };
+
     // Approvers also check whether a later phone number replaced the one that was selected as being
     // in force at a window's start.
     let may_carry = |line: &ScopeLine| {
@@ -49,6 +51,7 @@ pub(crate) fn prove_entries(
     if !scope.iter().any(is_asked) {
         return Ok(None);
     }
+
     let at = index.bucket_of(&asked.subject);
     let nodes = TreeNodes(store, index_nodes(period, asked.category));
     let proof =
@@ -62,6 +65,7 @@ pub(crate) fn prove_entries(
     if is_crowded(&nodes, at)? {
         return Ok(Some((shown, 0)));
     }
+
     let bounds = bucket_bounds(&index, at);
     let rows = rows_within(store, period, &bounds, &mut Sids::new())?;
     let records = rows_covered_by(&index, &rows);
@@ -69,11 +73,13 @@ pub(crate) fn prove_entries(
         return Ok(None);
     };
     shown.bucket = bucket;
+
     let own: Vec<IndexedRecord> = records
         .iter()
         .filter(|row| row.subject == asked.subject)
         .map(|row| row.record)
         .collect();
+
     let table = index_erased(period, asked.category);
     match read(store, table, &erased_key(&index, &asked.subject))? {
         None => shown.records = own.into_iter().map(ShownRecord::Kept).collect(),
@@ -85,6 +91,7 @@ pub(crate) fn prove_entries(
             None => return Ok(None),
         },
     }
+
     Ok(Some((shown, rows.len())))
 }
 
@@ -112,11 +119,13 @@ fn prove_erasures(
     if size > state.leaves {
         return Ok(None);
     }
+
     let mut erasures = Vec::with_capacity(row.erasures.len());
     for erasure in &row.erasures {
         let Some(ProvenLeaf { index, leaf, proof }) = prove(store, erasure.leaf, size)? else {
             return Ok(None);
         };
+
         erasures.push(ProvenErasure {
             entries: erasure.entries.clone(),
             salt: erasure.salt,
@@ -127,5 +136,6 @@ fn prove_erasures(
             proof,
         });
     }
+
     Ok(Some(erasures))
 }

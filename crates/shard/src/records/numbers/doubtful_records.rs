@@ -53,14 +53,17 @@ impl<'a> SortedRecords<'a> {
             doubtful: Vec::new(),
             reports: Vec::new(),
         };
+
         let records = History::read_records(store, periods, subject, last)?;
         if records.is_empty() {
             return Ok(sorted);
         }
+
         let mut declared = Vec::new();
         if has_feature(store, Feature::DoubtfulRecords)? {
             declared = thefts::declared(store)?;
         }
+
         let is_late = |at: Timestamp| cutoff.is_some_and(|cutoff| at.seconds() > cutoff.seconds());
         for record in records {
             if thefts::is_suspect(store, &declared, record.place())?
@@ -71,6 +74,7 @@ impl<'a> SortedRecords<'a> {
                 sorted.sound.push(record);
             }
         }
+
         sorted.reports = reports::read(store, subject, last)?;
         sorted.reports.retain(|report| !is_late(report.stored_at));
         Ok(sorted)
@@ -145,6 +149,7 @@ impl<'a> SortedRecords<'a> {
         let Some(own) = records.find(|record| record.place() == place).copied() else {
             return Ok(Vec::new());
         };
+
         let end_by = |records: Vec<Confirmation>, reports: &[Report]| {
             let spans = History::of(self.store, records, reports)?
                 .without_doubts()
@@ -152,6 +157,7 @@ impl<'a> SortedRecords<'a> {
             Ok::<_, StoreError>(spans.get(&place).and_then(|(span, _)| span.end.minute()))
         };
         let mut events = vec![(Timestamp(0), end_by(vec![own], &[])?)];
+
         for next in &self.sound {
             if own.minute <= next.minute
                 && next.place() != place
@@ -160,10 +166,12 @@ impl<'a> SortedRecords<'a> {
                 events.push((sealed_at(self.store, next.place())?, Some(end)));
             }
         }
+
         for report in &self.reports {
             let end = end_by(vec![own], std::slice::from_ref(report))?;
             events.push((report.stored_at, end));
         }
+
         events.sort();
         let mut ends: Vec<StoredEnd> = Vec::new();
         for (stored_at, end) in events {
@@ -173,6 +181,7 @@ impl<'a> SortedRecords<'a> {
                 ends.push(StoredEnd::new(minute, stored_at));
             }
         }
+
         Ok(ends)
     }
 }

@@ -33,14 +33,17 @@ pub(super) fn note(
     if !has_numbers(machine.reader(), periods, subject)? {
         return Ok(None);
     }
+
     let at = note.at;
     let noted = note.cause;
     let history = History::read(machine.reader(), periods, subject, LAST_MINUTE)?;
     let next = history.since(at.minute).first().map(Confirmation::time);
     let mut known = reports::read(machine.reader(), subject, LAST_MINUTE)?;
     known.extend(unconfirmed::read(machine.reader(), subject, LAST_MINUTE)?);
+
     let is_later_ending = |row: &Report| row.is_backends_ending() && at.minute <= row.at.minute;
     let is_late = next.is_some() || known.iter().any(is_later_ending);
+
     // A repeated note keeps its sender and its time of arrival.
     if is_late
         && known.iter().all(|other| other.cause != note.cause)
@@ -48,6 +51,7 @@ pub(super) fn note(
     {
         reports::store(machine, &history, subject, note)?;
     }
+
     // This read follows the note, which gives its tag to the endings that name the record.
     let mut waiting = unconfirmed::read(machine.reader(), subject, LAST_MINUTE)?;
     waiting.retain(|ending| {
@@ -58,6 +62,7 @@ pub(super) fn note(
     if waiting.is_empty() {
         return Ok(None);
     }
+
     let may_compare = next_event::may_compare(machine)?;
     let is_concealed = tag == NumberTag::NONE && machine.has(Feature::UntaggedEndings)?;
     let concerns = |ending: &Report| match ending.cause {
@@ -68,9 +73,11 @@ pub(super) fn note(
         }
         cause => may_compare && cause.ends(tag, at.minute) == Some(true),
     };
+
     let Some(ending) = waiting.into_iter().find(concerns) else {
         return Ok(None);
     };
+
     // The vaults refuse a stolen backend's name, and this ending is from before the theft.
     let backend = match ending.backend {
         Some(name) if thefts::is_stolen(machine.reader(), Sender::Backend, &name)? => None,
@@ -101,6 +108,7 @@ pub(super) fn repeated_by(
     let mut events = reports::read(store, subject, first.minute)?;
     events.extend(unconfirmed::read(store, subject, first.minute)?);
     events.retain(|event| !event.at.is_after(first.time()));
+
     let notes = events
         .iter()
         .filter(|event| matches!(event.cause, Cause::EarlierRecord(..)));
@@ -112,6 +120,7 @@ pub(super) fn repeated_by(
     else {
         return Ok(None);
     };
+
     let is_unbroken = events
         .iter()
         .all(|event| at.is_after(event.at) || event.cause.ends(tag, at.minute) == Some(false));

@@ -73,6 +73,7 @@ pub(crate) fn end(
         let history = History::read(machine.reader(), &periods, subject, *minute)?;
         let records = history.last_before(*minute);
         let erased = tombstones::read(machine.reader(), subject)?;
+
         // Answer as if an erased number were gone, because a hold may be what keeps it.
         if records
             .first()
@@ -82,6 +83,7 @@ pub(crate) fn end(
             outcomes.push(EndingOutcome::NoNumber);
             continue;
         }
+
         let known = records
             .first()
             .map(|confirmation| history.end_after(confirmation.minute));
@@ -96,6 +98,7 @@ pub(crate) fn end(
             }
         });
     }
+
     Ok(Outcome::NumbersEnded(outcomes))
 }
 
@@ -156,11 +159,13 @@ pub(super) fn pass_on(
         if record.category != Category::Phone {
             continue;
         }
+
         let key = subject_key(&record.subject, record.minute, Category::Phone, *position);
         let row: Option<NumberRow> = read(machine.reader(), numbers(period), &key)?;
         let Some(RowEnd::At(end)) = row.map(|row| row.end) else {
             continue;
         };
+
         let periods = known
             .take()
             .map_or_else(|| number_periods(machine.reader()), Ok)?;
@@ -173,12 +178,14 @@ pub(super) fn pass_on(
             .copied()
             .collect();
         record_end(machine, &record.subject, &heirs, RowEnd::At(end))?;
+
         // A new row in the table of numbers can make its period complete.
         known = heirs
             .iter()
             .all(|confirmation| confirmation.stored.is_some())
             .then_some(periods);
     }
+
     Ok(())
 }
 
@@ -193,9 +200,11 @@ pub(crate) fn after_deletion(
     if deleted.is_empty() || !machine.has(Feature::NumberStates)? {
         return Ok(());
     }
+
     let all = number_periods(machine.reader())?;
     let mut some = all.clone();
     some.retain(|period| may_have_older(period.number));
+
     for (subject, minutes) in deleted {
         let is_held = is_named(machine.reader(), subject)?;
         end_before(
@@ -205,6 +214,7 @@ pub(crate) fn after_deletion(
             minutes,
         )?;
     }
+
     Ok(())
 }
 
@@ -215,12 +225,14 @@ pub(crate) fn before_dropping(machine: &mut Machine<'_>, period: u32) -> Result<
     if !machine.has(Feature::NumberStates)? {
         return Ok(());
     }
+
     let (dropped, others): (Vec<_>, Vec<_>) = number_periods(machine.reader())?
         .into_iter()
         .partition(|candidate| candidate.number == period);
     if dropped.is_empty() {
         return Ok(());
     }
+
     for subject in held_subjects(machine.reader())? {
         let history = History::read(machine.reader(), &dropped, &subject, Minute(u32::MAX))?;
         let is_inside = |record: &Confirmation| record.time().rank.is_inside_minute();
@@ -230,6 +242,7 @@ pub(crate) fn before_dropping(machine: &mut Machine<'_>, period: u32) -> Result<
             .collect();
         end_before(machine, &others, &subject, &minutes)?;
     }
+
     Ok(())
 }
 
@@ -242,11 +255,13 @@ fn end_before(
     let Some((last, _)) = deleted.last_key_value() else {
         return Ok(());
     };
+
     let history = History::read(machine.reader(), periods, subject, *last)?;
     let is_exact = machine.has(Feature::ExactEndsOfDeletions)?;
     let mut ended = None;
     for (minute, is_inside) in deleted {
         let records = history.last_before(*minute);
+
         // Only the first deleted record after a number ends it. An equal tag does not prove a repetition.
         let Some(first) = records
             .first()
@@ -255,6 +270,7 @@ fn end_before(
             continue;
         };
         ended = Some(first.minute);
+
         let known = history.end_after(first.minute).minute();
         if known.is_none_or(|known| *minute < known) {
             let end = if is_exact && *is_inside {
@@ -265,6 +281,7 @@ fn end_before(
             record_end(machine, subject, records, end)?;
         }
     }
+
     Ok(())
 }
 
@@ -282,6 +299,7 @@ fn record_end(
         };
         write(machine.store, numbers(record.period), &key, &row)?;
         change_row_count(machine, record.period, i64::from(record.stored.is_none()))?;
+
         if let Some(minute) = end.minute()
             && record.row().end != end
             && checks::are_used(machine.reader())?
@@ -289,5 +307,6 @@ fn record_end(
             checks::schedule(machine, minute, (record.period, record.position))?;
         }
     }
+
     Ok(())
 }

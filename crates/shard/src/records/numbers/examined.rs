@@ -33,6 +33,7 @@ impl ExaminedSessions {
         search: &DisclosureRequest,
     ) -> Result<Self, StoreError> {
         let mut numbers = BTreeMap::new();
+
         // Without this feature, voters of release 1.4.0 must get the same spans.
         if has_feature(store, Feature::SearchTrustsTokens)? {
             let id = search.id();
@@ -45,6 +46,7 @@ impl ExaminedSessions {
                 }
             }
         }
+
         let lines = search
             .scope
             .iter()

@@ -42,12 +42,14 @@ pub fn count(store: &dyn ReadStore) -> Result<Vec<ExpiringNumbers>, StoreError> 
             ordinary.push((period, row.erase_by));
         }
     }
+
     let size = (LOOKUPS / (all.len() * ordinary.len()).max(1)).max(MIN_SAMPLE);
     let mut counts = Vec::new();
     for (period, lost_at) in ordinary {
         let mut sample = sample_subjects(store, period, size)?;
         let sampled = sample.len() as u64;
         sample.dedup();
+
         let mut lost: u64 = 0;
         for subject in &sample {
             let history = number_records(store, &all, subject)?;
@@ -60,8 +62,10 @@ pub fn count(store: &dyn ReadStore) -> Result<Vec<ExpiringNumbers>, StoreError> 
             });
             lost += u64::from(is_lost);
         }
+
         let statistics: PeriodStatistics =
             read_required(store, STATISTICS, &period.number.to_be_bytes())?;
+
         // If the sample found no phone record, all of them may be lost.
         let count = (lost * statistics.phones)
             .checked_div(sampled)
@@ -74,6 +78,7 @@ pub fn count(store: &dyn ReadStore) -> Result<Vec<ExpiringNumbers>, StoreError> 
             ));
         }
     }
+
     Ok(counts)
 }
 
@@ -88,6 +93,7 @@ fn sample_subjects(
     } else {
         subjects(period.number)
     };
+
     let mut sample = Vec::new();
     for row in rows_between(store, table, Vec::new(), None, PAGE).take(ROWS_PER_PERIOD) {
         let (key, _) = row?;
@@ -101,5 +107,6 @@ fn sample_subjects(
             break;
         }
     }
+
     Ok(sample)
 }

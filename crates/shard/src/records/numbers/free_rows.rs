@@ -28,10 +28,12 @@ pub(super) fn admit(
     let free = rows
         .iter()
         .filter(|known| is_free(known) && !thieves.may_have_sent(known));
+
     let is_replaced = |known: &Report| (known.at, known.cause) == (row.at, row.cause);
     if free.count() < ROWS_PER_SUBJECT || rows.iter().any(is_replaced) {
         return Ok(true);
     }
+
     // The one mark has the latest time, so that an erasure removes it only if it covers all lost rows.
     if let Some(mark) = rows.iter().find(|known| known.cause == Cause::Overflow) {
         if !row.at.is_after(mark.at) {
@@ -39,6 +41,7 @@ pub(super) fn admit(
         }
         machine.store.delete(NUMBER_REPORTS, &mark.key(subject))?;
     }
+
     let mut mark = row.clone();
     mark.cause = Cause::Overflow;
     write(machine.store, NUMBER_REPORTS, &mark.key(subject), &mark)?;

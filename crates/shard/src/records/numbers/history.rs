@@ -220,6 +220,7 @@ impl History {
             } else {
                 subjects(period.number)
             };
+
             let first = subject.0.to_vec();
             let end = Some(end.to_vec());
             for row in rows_between(store, table, first, end, PAGE) {
@@ -232,6 +233,7 @@ impl History {
                 {
                     continue;
                 }
+
                 let rank = if period.is_complete {
                     Rank::from_bytes(
                         &store
@@ -241,6 +243,7 @@ impl History {
                 } else {
                     Rank::from_bytes(&value)
                 };
+
                 confirmations.push(Confirmation {
                     rank,
                     step: 0,
@@ -260,10 +263,12 @@ impl History {
                 });
             }
         }
+
         confirmations.sort_by_key(|confirmation| (confirmation.minute, confirmation.place()));
         for minute in confirmations.chunk_by_mut(|a, b| a.minute == b.minute) {
             sort_by_rank(minute);
         }
+
         Ok(confirmations)
     }
 
@@ -311,6 +316,7 @@ impl History {
             | Cause::KeptUntil(..) => (None, None),
             Cause::EarlierRecord(..) | Cause::PassedOver(_) | Cause::Overflow => return Ok(false),
         };
+
         // A lasting period can have a copy of the named record, which no tag ties to it.
         let mut named_places = Vec::from_iter(named_place);
         if let (Cause::Record(id, _), Some(NumberTag::NONE)) = (report.cause, named_tag)
@@ -320,6 +326,7 @@ impl History {
                 named_places.extend((record.id(store)? == Some(id)).then(|| record.place()));
             }
         }
+
         // Whether the ending concerns a record's number, or `None` if that cannot be told.
         let concerns = |record: &Confirmation| match (named_tag, report.cause) {
             (Some(tag), _) if !named_places.contains(&record.place()) => {
@@ -330,6 +337,7 @@ impl History {
             }
             _ => Some(true),
         };
+
         let is_deletion = report.cause == Cause::Deletion;
         let is_before = |record: &Confirmation| match record.time().compare(report.at) {
             Some(order) => order == Ordering::Less || (is_deletion && order == Ordering::Equal),
@@ -338,6 +346,7 @@ impl History {
         let last = self.last_where(minute, is_before).copied();
         let first_minute = last.map_or(minute, |last| last.minute);
         let range = self.0.len() - self.since(first_minute).len()..self.until(minute).len();
+
         for record in &mut self.0[range] {
             let is_last = is_before(record) && last.is_some_and(|last| last.is_same_moment(record));
             let is_unordered = record.time().compare(report.at).is_none();
@@ -347,6 +356,7 @@ impl History {
                 _ => false,
             };
         }
+
         Ok(has_changed)
     }
 
@@ -361,6 +371,7 @@ impl History {
         let Cause::Record(id, tag) = report.cause else {
             return Ok(false);
         };
+
         let mut has_changed = false;
         for record in &mut self.0 {
             // An ending has a tag only if its record is not from a later minute.
@@ -375,6 +386,7 @@ impl History {
                 has_changed |= record.note_doubt(record.minute, doubt);
             }
         }
+
         Ok(has_changed)
     }
 
@@ -518,12 +530,14 @@ impl History {
             .next_back()?;
         let later = self.since(from);
         let first_minute = &later[..later.partition_point(|next| next.minute == from)];
+
         let continues = |next: &Confirmation| {
             last.iter().all(|record| {
                 record.reported.is_none()
                     && record.row().tag.is_same_number(next.row().tag) == Some(true)
             })
         };
+
         let first_moment = first_minute.chunk_by(Confirmation::is_same_moment).next();
         let is_unnecessary = first_minute
             .iter()
@@ -553,6 +567,7 @@ impl History {
             })
             .map(|three| ((three[1][0].minute, three[1][0].step), three[2][0].minute))
             .collect();
+
         self.0
             .iter()
             .map(|record| NumberRecord {
@@ -587,6 +602,7 @@ impl History {
             {
                 *end = gone_from.unwrap_or(*end);
             }
+
             let is_unbroken = |record: &Confirmation, next: &Confirmation| {
                 record.doubted_at.is_none_or(|minute| next.minute <= minute)
             };
@@ -609,12 +625,14 @@ impl History {
                 spans.extend(part.iter().map(|record| (record.place(), stated)));
             }
         }
+
         spans
     }
 
     fn runs(&self) -> Vec<Run> {
         let moments = self.moments();
         let mut runs: Vec<Run> = Vec::new();
+
         // The runs that last up to the current moment, by their number tags.
         let mut open: BTreeMap<[u8; 4], usize> = BTreeMap::new();
         let mut ends: BTreeMap<Minute, RowEnd> = BTreeMap::new();
@@ -623,11 +641,13 @@ impl History {
             let recorded = records.iter().map(|confirmation| confirmation.row().end);
             ends.extend(recorded.filter_map(|end| Some((end.minute()?, end))));
             ends = ends.split_off(&Minute(minute.0.saturating_add(1)));
+
             let next = moments.get(at + 1).copied().unwrap_or_default();
             let recorded = ends
                 .first_key_value()
                 .filter(|(end, _)| next.first().is_none_or(|next| **end < next.minute))
                 .map(|(_, end)| *end);
+
             let mut current = BTreeMap::new();
             let mut reaching = BTreeMap::new();
             open.retain(|tag, _| {
@@ -635,6 +655,7 @@ impl History {
                     |record: &Confirmation| record.row().tag.0 == *tag && !record.is_examined;
                 records.iter().any(may_repeat)
             });
+
             for record in *records {
                 let tag = record.row().tag;
                 let is_tagged = tag.is_same_number(tag).is_some();
@@ -649,6 +670,7 @@ impl History {
                     runs.len() - 1
                 });
                 current.insert(tag.0, index);
+
                 let reported = record.reported.map(|(end, by)| {
                     // A lower bound becomes exact if another number follows in the same minute.
                     let replaced = end_by(record, next);
@@ -662,11 +684,13 @@ impl History {
                 if ending.is_none() {
                     reaching.insert(tag.0, index);
                 }
+
                 let run = &mut runs[index];
                 (run.span.end, run.ended_by) = ending.unwrap_or_else(|| {
                     let by = next.first().map(|next| EndedBy::Record(next.place()));
                     (end_by(record, next), by)
                 });
+
                 let recorded_minute = recorded.and_then(RowEnd::gone_from);
                 let replaced_from = next.first().map(|next| next.time().rounded_up());
                 run.gone_from = [record.gone_from, recorded_minute, replaced_from]
@@ -675,8 +699,10 @@ impl History {
                     .min();
                 run.records.push(*record);
             }
+
             open = reaching;
         }
+
         runs
     }
 }

@@ -155,6 +155,7 @@ pub(crate) fn store(
     if phones.peek().is_none() || (tags.is_empty() && !machine.has(Feature::NumberStates)?) {
         return Ok(());
     }
+
     let is_checked = checks::are_used(machine.reader())?;
     let mut added = 0;
     for (index, record) in phones {
@@ -164,6 +165,7 @@ pub(crate) fn store(
             index,
         };
         let key = subject_key(&record.subject, record.minute, Category::Phone, position);
+
         let row = NumberRow {
             tag: tags.get(usize::from(index)).copied().unwrap_or_default(),
             end: RowEnd::Open,
@@ -172,8 +174,10 @@ pub(crate) fn store(
         if is_checked {
             checks::schedule(machine, record.minute, (period, position))?;
         }
+
         added += 1;
     }
+
     change_row_count(machine, period, added)
 }
 
@@ -195,14 +199,17 @@ pub(crate) fn erase(
             let subject = &record.subject;
             let minute = record.minute;
             let place = (period, *position);
+
             // The true record may have the same id, and another number.
             if !retracted.has_record(machine.reader(), subject, Category::Phone, minute, place)? {
                 reports::keep_tag(machine, subject, record.record, minute, row.tag)?;
             }
+
             machine.store.delete(numbers(period), &key)?;
             removed += 1;
         }
     }
+
     change_row_count(machine, period, -removed)
 }
 
@@ -321,6 +328,7 @@ fn add_numbers_in_force(
     if !has_feature(store, Feature::NumberStates)? {
         return Ok(lines);
     }
+
     let periods = periods_until(store, last)?;
     for line in asking {
         let cutoff = rules.cutoff(&line.subject);
@@ -331,5 +339,6 @@ fn add_numbers_in_force(
         let carried = records.carried(rule, line.from)?;
         lines.extend(carried.map(|confirmed| line.carried_from(confirmed)));
     }
+
     Ok(lines)
 }

@@ -48,6 +48,7 @@ pub(super) fn find(
             records.push(record);
         }
     }
+
     // An ending concerns only its own jurisdiction, because backends also send one when a user moves.
     let mut endings = Vec::new();
     if confirmed.is_other_case {
@@ -59,6 +60,7 @@ pub(super) fn find(
             endings.push(ending);
         }
     }
+
     // A concealed number has no tag, so only the note of its record shows which endings name it.
     let mut own_ids = Vec::new();
     if tag == NumberTag::NONE && machine.has(Feature::UntaggedEndings)? {
@@ -67,11 +69,13 @@ pub(super) fn find(
             _ => None,
         }));
     }
+
     // A confirmation counts even if it was too old to store, or has been deleted since.
     endings.retain(|ending| {
         let is_dropped = matches!(ending.cause, Cause::Refused(_) | Cause::DeletedRecord);
         (is_dropped || ending.is_backends_ending()) && at.minute <= ending.at.minute
     });
+
     let has_events = !records.is_empty() || !endings.is_empty();
     let may_compare = has_events && may_compare(machine)?;
     let is_later = |time: EventTime| at.minute < time.minute || (may_compare && time.is_after(at));
@@ -80,6 +84,7 @@ pub(super) fn find(
         .iter()
         .find(|next| is_later(next.time()))
         .map(|next| Successor::confirmation(next.time(), is_same(next.row().tag) == Some(false)));
+
     let endings = endings
         .iter()
         .filter(|ending| is_later(ending.at))
@@ -96,8 +101,10 @@ pub(super) fn find(
                 }
                 _ => Some(false),
             };
+
             (concerns != Some(false)).then(|| Successor::ending(ending.at, concerns.is_some()))
         });
+
     // A doubtful ending leaves the number in force, so any other event is preferred to it.
     let next = endings.chain(replacement).min_by_key(|event| {
         let is_doubtful = event.is_ending && !event.is_certain;
@@ -105,5 +112,6 @@ pub(super) fn find(
     });
     let replied = next.map(|event| event.minute);
     traces::mark_passed_over(machine, confirmed, may_compare.then_some(tag), replied)?;
+
     Ok(next)
 }

@@ -306,12 +306,14 @@ pub(super) fn read_table(
         }
         Ok::<_, StoreError>(reports)
     };
+
     let mut reports = unretracted(table)?;
     let lacks_tag = |report: &Report| matches!(report.cause, Cause::Record(_, None));
     if reports.iter().any(lacks_tag) {
         let notes = without_void(store, unretracted(NUMBER_REPORTS)?)?;
         earlier_records::add_tags(&mut reports, &notes);
     }
+
     Ok(reports)
 }
 
@@ -370,6 +372,7 @@ pub(crate) fn record(
             EndingKind::ConfirmedElsewhere(tag) => {
                 let history =
                     History::read(machine.reader(), &periods, &ending.subject, LAST_MINUTE)?;
+
                 // This jurisdiction has refused the number, so there is no record that needs an end.
                 let is_refused = is_erased && ending.is_other_case;
                 if !is_refused {
@@ -378,10 +381,12 @@ pub(crate) fn record(
                     receipts.push(EndingReceipt::new(EndingOutcome::Ended, None));
                     continue;
                 }
+
                 replacement(&history, ending.at, tag)
             }
             _ => Cause::AnyNumber,
         };
+
         let report = Report {
             is_copy: ending.is_other_case,
             ..Report::new(machine, backend, ending.at, cause)
@@ -396,8 +401,10 @@ pub(crate) fn record(
             store_if_effective(machine, &periods, &ending.subject, report)?;
             EndingOutcome::Ended
         };
+
         receipts.push(EndingReceipt::new(outcome, next));
     }
+
     Ok(Outcome::EndingsRecorded(receipts))
 }
 
@@ -433,6 +440,7 @@ pub(crate) fn keep(
             EndingKind::KeptUntil(minute, tag) => Cause::KeptUntil(minute, tag),
             _ => Cause::AnyNumber,
         };
+
         let report = Report {
             is_copy: ending.is_other_case,
             ..Report::new(machine, backend, at, cause)
@@ -446,6 +454,7 @@ pub(crate) fn keep(
             _ => unconfirmed::add(machine, subject, &report)?,
         }
     }
+
     Ok(Outcome::EndingsKept(waiting))
 }
 
@@ -507,6 +516,7 @@ fn record_backends_ending(
     charge: Charge,
 ) -> Result<EndingOutcome, StoreError> {
     let at = report.at;
+
     // The endings of an erased subject stay only while a hold keeps its records, so they must not
     // decide the reply.
     let is_erased = tombstones::covers(tombstones::read(machine.reader(), subject)?, at);
@@ -516,12 +526,14 @@ fn record_backends_ending(
             return Ok(EndingOutcome::Repeated);
         }
     }
+
     let mut same_instant = read(machine.reader(), subject, at.minute)?;
     same_instant.retain(|known| known.at == at && known.is_backends_ending());
     let is_repeat = !is_erased && !same_instant.is_empty();
     if !is_repeat && !charge.pay(machine)? {
         return Ok(EndingOutcome::OverBudget);
     }
+
     let is_known = |known: &Report| known.cause.key() == report.cause.key();
     if is_erased {
         store_if_effective(machine, periods, subject, report)?;
@@ -529,6 +541,7 @@ fn record_backends_ending(
         let history = History::read(machine.reader(), periods, subject, at.minute)?;
         store(machine, &history, subject, report)?;
     }
+
     Ok(if is_repeat {
         EndingOutcome::Repeated
     } else {
@@ -576,6 +589,7 @@ fn record_late_number(
         (report.cause, report.is_copy) = (Cause::Number(NumberTag::NONE), true);
         return store_if_awaited(machine, &history, subject, report);
     }
+
     // If the tags cannot be compared, the late number may only repeat the stored one.
     let is_uncertain = report.is_copy && report.cause == Cause::Elsewhere(NumberTag::NONE);
     if is_uncertain || !spend_on_late_number(machine)? {
@@ -586,6 +600,7 @@ fn record_late_number(
         }
         (report.cause, report.is_copy) = (Cause::Number(NumberTag::NONE), true);
     }
+
     store_if_effective(machine, periods, subject, report)
 }
 
@@ -610,17 +625,21 @@ fn record_old_number(
     if history.apply(machine.reader(), &report)? {
         return record_late_number(machine, periods, subject, report);
     }
+
     let terms = retention_terms(machine.reader(), machine.stamp)?;
     let accepts_earlier = terms.is_ok_and(|terms| terms.keeps_numbers_in_use);
     if !accepts_earlier || history.since(Minute(0)).is_empty() {
         return Ok(());
     }
+
     let known = read(machine.reader(), subject, report.at.minute)?;
+
     // A repeated report keeps its sender and its time of arrival.
     let is_repeat = |other: &Report| (other.at, other.cause) == (report.at, report.cause);
     if known.iter().any(is_repeat) || !free_rows::admit(machine, subject, &report)? {
         return Ok(());
     }
+
     store(machine, &history, subject, report)
 }
 
@@ -642,6 +661,7 @@ pub(crate) fn keep_starts(
         {
             continue;
         }
+
         for record in minute
             .iter()
             .filter(|record| places.contains(&record.place()))
@@ -657,6 +677,7 @@ pub(crate) fn keep_starts(
             write(machine.store, NUMBER_REPORTS, &report.key(subject), &report)?;
         }
     }
+
     Ok(())
 }
 
@@ -746,6 +767,7 @@ pub(crate) fn forget(
     let mut waiting = read_rows(machine.reader(), UNCONFIRMED_REPORTS, subject, LAST_MINUTE)?;
     reports.retain(|report| tombstones::covers(erased, report.at));
     waiting.retain(|report| tombstones::covers(erased, report.at));
+
     let minutes = reports
         .iter()
         .chain(&waiting)
@@ -753,6 +775,7 @@ pub(crate) fn forget(
     let Some(last) = minutes.max() else {
         return Ok(());
     };
+
     let periods = number_periods(machine.reader())?;
     let history = History::read(machine.reader(), &periods, subject, last)?;
     let first = history.since(Minute(0)).first();
@@ -764,5 +787,6 @@ pub(crate) fn forget(
             unconfirmed::remove(machine, subject, &report)?;
         }
     }
+
     Ok(())
 }

@@ -60,6 +60,7 @@ pub(crate) fn spans(
             spans.push(None);
             continue;
         };
+
         let of_subject = match known.entry(record.subject) {
             Entry::Occupied(entry) => entry.into_mut(),
             Entry::Vacant(entry) => entry.insert(stated_spans(
@@ -72,6 +73,7 @@ pub(crate) fn spans(
         };
         spans.push(of_subject.get(&(period, position)).map(|(span, _)| *span));
     }
+
     Ok(spans)
 }
 
@@ -92,6 +94,7 @@ pub(crate) fn ends(
             ends.push(Vec::new());
             continue;
         };
+
         let records = match known.entry(record.subject) {
             Entry::Occupied(entry) => entry.into_mut(),
             Entry::Vacant(entry) => entry.insert(SortedRecords::read_for_search(
@@ -104,6 +107,7 @@ pub(crate) fn ends(
         };
         ends.push(records.ends((period, position))?);
     }
+
     Ok(ends)
 }
 
@@ -120,6 +124,7 @@ pub(crate) fn links(
     let Some(first) = phones.first() else {
         return Ok(Vec::new());
     };
+
     let earlier = earlier_records::repeated_by(store, subject, first)?;
     let stated = stated_spans(store, periods, subject, last, SpanUse::Answer)?;
     let mut found = Vec::new();
@@ -132,6 +137,7 @@ pub(crate) fn links(
             found.push(NumberLink::new(id, own.0, earlier.filter(|_| is_first)));
         }
     }
+
     Ok(found)
 }
 
@@ -147,6 +153,7 @@ pub(crate) fn doubts(
     let carried = records.carried(History::carried, line.from)?;
     let concerned = carried.unwrap_or(line.from)..line.to;
     let stated = stated_spans(store, periods, &line.subject, last, SpanUse::Answer)?;
+
     let mut found = Vec::new();
     for phone in History::read_records(store, periods, &line.subject, last)? {
         if concerned.contains(&phone.minute)
@@ -161,9 +168,11 @@ pub(crate) fn doubts(
             if let Some(NumberEnd::At(certain)) = own.map(|own| own.span.end) {
                 ending.ended_by = Some(certain);
             }
+
             found.push(ending);
         }
     }
+
     Ok(found)
 }
 
@@ -185,6 +194,7 @@ fn stated_spans(
                 history.apply_doubtful(store, &report, Doubt::Theft)?;
             }
         }
+
         for report in unconfirmed::read_all(store, subject, last)? {
             let doubt = if thieves.may_have_sent(&report) {
                 Doubt::Theft
@@ -194,12 +204,14 @@ fn stated_spans(
             history.apply_doubtful(store, &report, doubt)?;
         }
     }
+
     // Without this feature, voters of release 1.1.0 must get the same spans.
     let is_upgraded = has_feature(store, Feature::DoubtfulRecords)?;
     let is_search = matches!(span_use, SpanUse::Search(_));
     if is_search && is_upgraded {
         history = history.without_doubts();
     }
+
     let mut spans = history.stated_spans(is_search);
     let mut replaced = Vec::new();
     for phone in history.number_records() {
@@ -207,6 +219,7 @@ fn stated_spans(
             replaced.push(((phone.period, phone.position), phone.span.end));
         }
     }
+
     if let SpanUse::Search(search) = span_use
         && is_upgraded
         && !replaced.is_empty()
@@ -219,8 +232,10 @@ fn stated_spans(
                 .stated_spans(true);
             spans.extend(sound.get(&place).map(|stated| (place, *stated)));
         }
+
         return Ok(spans);
     }
+
     for (place, end) in replaced {
         if let Some((span, doubt)) = spans.get_mut(&place)
             && (doubt.is_none() || !is_upgraded)
@@ -231,6 +246,7 @@ fn stated_spans(
             *doubt = Some(Doubt::Theft);
         }
     }
+
     Ok(spans)
 }
 

@@ -34,6 +34,7 @@ pub(crate) fn of_subject(
             traces.extend(kind.map(|kind| trace(record.minute, kind)));
         }
     }
+
     let rows = read_both_tables(store, subject)?;
     let handovers: Vec<Minute> = rows
         .iter()
@@ -45,9 +46,11 @@ pub(crate) fn of_subject(
         })
         .map(|row| row.at.minute)
         .collect();
+
     for minute in &handovers {
         traces.push(trace(*minute, TraceKind::Handover));
     }
+
     let thieves = Thieves::read(store)?;
     for row in &rows {
         let doubt = if thieves.may_have_sent(row) {
@@ -55,6 +58,7 @@ pub(crate) fn of_subject(
         } else {
             Doubt::Unmatched
         };
+
         let kind = match row.cause {
             Cause::Overflow => Some(TraceKind::Overflow),
             Cause::PassedOver(confirmed) => Some(TraceKind::EndingOfMinute(confirmed, doubt)),
@@ -63,6 +67,7 @@ pub(crate) fn of_subject(
                     Some(_) => known,
                     None => history.tag_of_record(store, id, row.at.minute)?,
                 };
+
                 match tag {
                     None => Some(TraceKind::EndingOfRecord(id, doubt)),
                     Some(tag) => handover_before(&history, &handovers, row, tag)
@@ -71,8 +76,10 @@ pub(crate) fn of_subject(
             }
             _ => None,
         };
+
         traces.extend(kind.map(|kind| trace(row.at.minute, kind)));
     }
+
     Ok(traces)
 }
 
@@ -104,6 +111,7 @@ pub(super) fn mark_passed_over(
     if !confirmed.is_other_case || !machine.has(Feature::UnconfirmedEndings)? {
         return Ok(());
     }
+
     let subject = &confirmed.subject;
     let at = confirmed.at;
     let first = read_both_tables(machine.reader(), subject)?
@@ -116,6 +124,7 @@ pub(super) fn mark_passed_over(
             })
         })
         .min_by_key(|ending| ending.at.minute);
+
     // The mark keeps the ending's sender and time of arrival, so that a theft concerns both.
     if let Some(mut mark) = first {
         mark.cause = Cause::PassedOver(at.minute);
@@ -123,6 +132,7 @@ pub(super) fn mark_passed_over(
             write(machine.store, NUMBER_REPORTS, &mark.key(subject), &mark)?;
         }
     }
+
     Ok(())
 }
 

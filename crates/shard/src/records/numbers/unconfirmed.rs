@@ -136,10 +136,12 @@ pub(super) fn remove(
 pub(crate) fn accept(machine: &mut Machine<'_>, until: Timestamp) -> Result<Outcome, Stop> {
     let by = machine.by.clone();
     let now = machine.stamp;
+
     // Nobody can have examined endings that have not arrived yet.
     if until > now {
         return Err(Rejection::Malformed.into());
     }
+
     let acceptance = EndingAcceptance::new(by.clone(), until);
     let leaf = machine.log(acceptance.leaf())?;
     write(
@@ -148,10 +150,12 @@ pub(crate) fn accept(machine: &mut Machine<'_>, until: Timestamp) -> Result<Outc
         &(!leaf).to_be_bytes(),
         &acceptance,
     )?;
+
     QueueRow::change(machine, |queue| {
         let proposals = &mut queue.proposals;
         proposals.retain(|_, (_, at)| now < at.plus(CONFIRM_WITHIN));
         proposals.insert(by, (until, now));
+
         if proposals
             .values()
             .filter(|(time, _)| *time == until)
@@ -162,6 +166,7 @@ pub(crate) fn accept(machine: &mut Machine<'_>, until: Timestamp) -> Result<Outc
             queue.accepted_until = queue.accepted_until.max(until);
         }
     })?;
+
     Ok(Outcome::Accepted)
 }
 
@@ -172,25 +177,30 @@ pub(crate) fn confirm(machine: &mut Machine<'_>) -> Result<Outcome, Stop> {
     let periods = number_periods(machine.reader())?;
     let (oldest, mut more) =
         page_after(machine.reader(), UNCONFIRMED_QUEUE, &[], CONFIRMED_PER_STEP)?;
+
     let mut deleted = 0;
     for (place, value) in oldest {
         let (arrived, key) = key_parts(&place)?;
         let subject = SubjectPseudonym(array(UNCONFIRMED_QUEUE, &value)?);
         let report: Report = read_required(machine.reader(), UNCONFIRMED_REPORTS, key)?;
+
         let charge = if arrived <= accepted_until {
             Charge::Free
         } else {
             Charge::Budget
         };
+
         if !reports::confirm(machine, &periods, &subject, report.clone(), charge)? {
             let day = today(machine);
             QueueRow::change(machine, |queue| queue.spent_day = Some(day))?;
             more = false;
             break;
         }
+
         remove(machine, &subject, &report)?;
         deleted += 1;
     }
+
     Ok(Outcome::Swept { deleted, more })
 }
 

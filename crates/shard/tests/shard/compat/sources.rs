@@ -33,16 +33,19 @@ fn lines_with_version_numbers(source: &str) -> Vec<usize> {
         .filter(|(start, word)| {
             let before = source[..*start].trim_end_matches(is_separator);
             let mut after = &source[start + word.len()..];
+
             // A sentence may continue on the next line, but a name such as `CommandVersion` does not.
             if !source[..*start].ends_with(char::is_whitespace) {
                 after = after.lines().next().unwrap_or_default();
             }
+
             let after = after
                 .trim_start_matches('s')
                 .trim_start_matches(is_separator);
             let operand = ["<=", ">=", "==", "<", ">"]
                 .iter()
                 .find_map(|comparison| after.strip_prefix(comparison));
+
             operand
                 .map_or(after, str::trim_start)
                 .starts_with(|letter: char| letter.is_ascii_digit())
@@ -79,6 +82,7 @@ fn only_compat_has_command_version_numbers() {
             );
         }
     }
+
     assert!(
         places.is_empty(),
         "name a `Feature` instead of a version, or move the code to `compat`: {places:#?}"

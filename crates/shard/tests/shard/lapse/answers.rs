@@ -42,15 +42,18 @@ impl Lapse {
         self.world.assess_all(request, AssessedDisposition::Review);
         self.approve(request);
         self.world.disclose(request);
+
         let count = 6;
         let manifest = Digest([7; 32]);
         let delivery = CommandBody::RecordDelivery { request, count };
         let delivered = self.world.by("desk", delivery);
         let state = self.world.view(request).state;
         assert_eq!(state, RequestState::Delivered, "{delivered:?}");
+
         let answer = CommandBody::LogAnswer { request, manifest };
         assert_eq!(self.world.by("desk", answer), Outcome::Accepted);
         self.answers.all.push((day, request));
+
         if self.answers.all.len().is_multiple_of(2) {
             let later = self.answers.untold.entry(day + TOLD_LATE_DAYS);
             later.or_default().push(request);
@@ -98,6 +101,7 @@ impl Lapse {
             .map(|(_, request)| request.0)
             .collect();
         assert!(!old.is_empty(), "no order was answered long enough ago");
+
         let store = &self.world.store;
         let tables = store.tables().unwrap().into_iter();
         for table in tables.filter(|table| !LASTING.contains(&table.kind)) {

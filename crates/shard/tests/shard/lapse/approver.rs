@@ -130,12 +130,14 @@ impl Approver {
             .due_periods()
             .map(|closed| closed.kid)
             .collect();
+
         for kid in due {
             // The approver has no keys for the test world's first certificate.
             let own = |candidate: &&VerifiedCertificate| candidate.period_of(&kid).is_some();
             let Some(certificate) = self.certificates.iter().find(own).cloned() else {
                 continue;
             };
+
             let found = query::closing(&world.store, &kid).unwrap().unwrap();
             let answer = ClosingAnswer {
                 voter: other.name.clone(),
@@ -152,6 +154,7 @@ impl Approver {
             );
             self.destroy(&certificate, &confirmed.unwrap(), world, leader);
         }
+
         let keys = &self.keys;
         let here = jurisdiction();
         self.certificates.retain(|certificate| {
@@ -178,6 +181,7 @@ impl Approver {
             let next = self
                 .keys
                 .next_erasure(certificate, confirmed, life, &self.trust, when);
+
             let step = match next.unwrap() {
                 ErasureAction::Announce(intent) => ErasureStep::Intent(intent),
                 ErasureAction::Destroy => {
@@ -187,6 +191,7 @@ impl Approver {
                 ErasureAction::Attest(attestation) => ErasureStep::Erased(attestation),
                 ErasureAction::Wait(decision) => panic!("due keys are kept: {decision:?}"),
             };
+
             let said = world.by("member", CommandBody::RecordErasure { step });
             assert_eq!(said, Outcome::Accepted);
             self.follow(world, leader);

@@ -75,6 +75,7 @@ impl VaultDisk {
             .collect();
         durably(|done| self.log.group(GROUP).append(entries, done));
         self.next += commands.len() as u64;
+
         self.records
             .write(|rows| {
                 for (stamp, command) in commands {

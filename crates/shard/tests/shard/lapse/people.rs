@@ -68,6 +68,7 @@ impl People {
             };
             ((role, at), person)
         };
+
         let machine = |(role, at): (Role, Slot)| ((role, at), identity(role, at));
         Self {
             machines: members().into_iter().map(machine).collect(),
@@ -123,6 +124,7 @@ impl People {
             let key = IdentityKey::of(&voter.key);
             text += &format!("[[jurisdictions.voters]]\nname = \"{name}\"\nkey = \"{key}\"\n");
         }
+
         for committee in Role::ALL {
             text += &format!("[jurisdictions.roster.{committee}]\nneeded = 2\n");
             for (role, at) in members().into_iter().filter(|(role, _)| *role == committee) {
@@ -130,6 +132,7 @@ impl People {
                 text += &format!("[[jurisdictions.roster.{role}.members]]\n{seated}");
             }
         }
+
         text += &self.former;
         let file = TrustFile::parse(&text).unwrap();
         file.jurisdiction(jurisdiction()).unwrap().clone()
@@ -233,6 +236,7 @@ impl Lapse {
                 order: Box::new(hold.clone()),
                 origin: HoldOrigin::Authority(Box::new(ticket)),
             };
+
             let taken = self.world.by("intake-1", CommandBody::Enter(entry));
             let is_taken = matches!(taken, Outcome::HoldChanged { .. });
             assert_eq!(is_taken, at == last, "{officer}: {taken:?}");
@@ -246,9 +250,11 @@ impl Lapse {
         let at = slot(3);
         self.people.replace_machine((role, at));
         self.believe();
+
         let now = self.world.now;
         self.certificates
             .retain(|(_, erase_by)| now < erase_by.plus(DAY));
+
         for (certificate, _) in self.certificates.clone() {
             let update = RosterUpdate {
                 certificate,

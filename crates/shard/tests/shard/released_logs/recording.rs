@@ -28,14 +28,17 @@ pub fn record_vault(data_folder: &Path) {
         if !records.keys().copied().eq(0..records.len() as u64) {
             continue;
         }
+
         let path = format!("groups/{}/records.redb", group.0);
         let store = RecordStore::open(&disk, &path, &RecordStoreOptions::default()).unwrap();
         let mut tables = summarise_tables(&store.read());
         tables.retain(|summary| summary.table != RAFT_TABLE);
+
         let machine = match group.0 {
             0 => Machine::Directory,
             _ => Machine::Shard,
         };
+
         let log = Log {
             name: format!("group {}", group.0),
             machine,

@@ -97,9 +97,11 @@ fn check_quarter(run: &Run, model: &Model, quarter: Quarter, seed: u64) -> BTree
     while (log.len() as u64) < log_size {
         log.extend(query::leaves(store, log.len() as u64, usize::MAX).unwrap());
     }
+
     let openings = Openings::of_log((jurisdiction(), quarter), ("", ""), &log).unwrap();
     let leaves = log.iter().skip(openings.heading.first as usize);
     assert_eq!(check_totals(leaves.take(openings.leaves.len())), Ok(()));
+
     let part = Part {
         counts: openings.counts().unwrap(),
         log_size,
@@ -107,6 +109,7 @@ fn check_quarter(run: &Run, model: &Model, quarter: Quarter, seed: u64) -> BTree
     };
     let tables = Tables::of(quarter, &[part], &Rules::new());
     assert!(tables.closed);
+
     let files = tables.files();
 
     let mut report = rows(&files["report.csv"]);
@@ -114,6 +117,7 @@ fn check_quarter(run: &Run, model: &Model, quarter: Quarter, seed: u64) -> BTree
     let classes: Vec<String> = report.iter().map(|row| row[2..6].join(" ")).collect();
     let expected = Vec::from_iter(model.classes(quarter));
     assert_eq!(classes, expected, "seed {seed}, {quarter}");
+
     let mut used = BTreeSet::new();
     let mut differences = Vec::new();
     for (class, row) in classes.iter().zip(&report) {
@@ -128,6 +132,7 @@ fn check_quarter(run: &Run, model: &Model, quarter: Quarter, seed: u64) -> BTree
             }
         }
     }
+
     assert!(
         differences.is_empty(),
         "seed {seed}, {quarter}: {differences:#?}"
@@ -148,6 +153,7 @@ fn check_year(run: &Run, model: &Model, year: u32, seed: u64) {
     let template = rows(TEMPLATE);
     assert_eq!((template.len(), template[0].len()), (92, 20));
     assert_eq!(sheet[0], template[0]);
+
     let scopes = model.scopes(year);
     assert_eq!(sheet.len() - 1, 91 * scopes.len(), "seed {seed}, {year}");
     for (scope, block) in scopes.iter().zip(sheet[1..].chunks(91)) {
@@ -156,9 +162,11 @@ fn check_year(run: &Run, model: &Model, year: u32, seed: u64) {
             expected[1] = "Chat, Inc.".to_owned();
             expected[2] = format!("{year}-01-01/{year}-12-31");
             expected[5] = (*scope).to_owned();
+
             let figures = model.yearly_figures(year, scope, index + 1);
             let is_described = blank[3] == "KEYWORD_OTHER" && figures[0] != "0";
             assert_eq!(!row[4].is_empty(), is_described, "{row:?}");
+
             expected[4].clone_from(&row[4]);
             expected[10..13].clone_from_slice(&figures);
             assert_eq!(
@@ -169,6 +177,7 @@ fn check_year(run: &Run, model: &Model, year: u32, seed: u64) {
             );
         }
     }
+
     for (context, count) in sheet[1][17..].iter().zip(model.yearly_context(year)) {
         let stated = context.rsplit_once(": ").map_or("0.", |(_, end)| end);
         assert_eq!(stated, format!("{count}."), "seed {seed}: {context}");
@@ -191,24 +200,29 @@ fn every_figure_of_both_reports_equals_the_tests_own_count() {
         ] {
             script.add_busy_days(middle);
         }
+
         let (steps, model) = script.finish();
         let mut run = Run::new(begin.minus(DAY * 6));
         for (at, step) in steps {
             run.wait_until(at);
             step(&mut run);
         }
+
         run.wait_until(quarters[2].end().plus(Duration::from_secs(1)));
         for number in Vec::from_iter(run.requests.keys().copied()) {
             run.refresh(number);
         }
+
         for quarter in quarters {
             used.extend(check_quarter(&run, &model, quarter, seed));
         }
+
         assert_eq!(model.scopes(2027), ["TOTAL", "DE", "EL", "FR"]);
         for year in [2027, 2028] {
             check_year(&run, &model, year, seed);
         }
     }
+
     // `affected_users_distinct` has had no figure since quarters are published as totals.
     assert_eq!(
         used.len(),
@@ -227,6 +241,7 @@ fn a_typed_order_with_a_lead_and_a_further_part_counts_once() {
             (ticket.order, ticket.signature) = (Digest([number; 32]), None);
             let mut request = world.request(number, number);
             request.reference = "one case".to_owned();
+
             let id = request.id();
             let order = Box::new(world.order_of(request, Some(ticket)));
             world.by("intake-1", CommandBody::Enter(Entry::Order(order)));
@@ -234,6 +249,7 @@ fn a_typed_order_with_a_lead_and_a_further_part_counts_once() {
         });
         parts[1].custody = custody.parse().unwrap();
         parts[1].logged_at = parts[0].logged_at.plus(Duration::from_secs(seconds_later));
+
         let year = world.now.to_string()[..4].parse().unwrap();
         let sheet = rows(&YearlySheet::new(year, &parts).csv("Chat, Inc.", world.now, &[]));
         assert_eq!(sheet[1][10], expected, "{custody}, {seconds_later}");

@@ -99,6 +99,7 @@ impl Model {
                 Fact::TimeToDecide(seconds) => to_decide.push(*seconds),
             }
         }
+
         let refused = |code: &str| refusals.get(code).copied().unwrap_or(0);
         match column {
             "pending_end" | "gagged_end" | "preservation_active_end" => {
@@ -145,6 +146,7 @@ impl Model {
                     users.extend(subjects);
                 }
             }
+
             let distinct = BTreeSet::from_iter(&users).len();
             let users = if distinct < 10 { users.len() } else { distinct };
             vec![
@@ -154,6 +156,7 @@ impl Model {
                 users.to_string(),
             ]
         };
+
         STATES
             .into_iter()
             .filter(|(code, ..)| classes.iter().any(|class| class.starts_with(code)))
@@ -184,6 +187,7 @@ impl Model {
             .filter(|order| scope == "TOTAL" || order.scope == Some(scope))
             .filter(|order| row == 1 || template_rows(order.case_type).contains(&row))
             .collect();
+
         [
             orders.len().to_string(),
             median(

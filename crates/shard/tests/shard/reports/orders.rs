@@ -121,16 +121,19 @@ fn store_records(world: &mut World, first_user: u8) {
         ciphertext: vec![user; SealedRecord::ciphertext_length(category)],
         ..world.record(user, minute)
     };
+
     let mut records = Vec::new();
     for user in first_user..first_user + USERS {
         for kind in Category::ALL {
             records.extend((0..records_of(user, kind)).map(|_| record(world, user, kind)));
         }
     }
+
     let mut session = world.open("edge-1", first_user);
     world.append(&mut session, records);
     let mut searchable = record(world, NOBODY - 1, Category::Ip);
     searchable.ciphertext.extend([8; TOKEN_BYTES]);
+
     let block = world
         .open("edge-1", first_user + 1)
         .block(world.now, vec![searchable]);
@@ -151,6 +154,7 @@ fn submit(run: &mut Run, case: &Case, stored: Minute) {
         from: Minute(stored.0 - 5),
         to: Minute(stored.0 - 5 + case.window_minutes),
     };
+
     let mut request = world.request(1, 1);
     request.forum = case.ticket.forum;
     request.scope = case.subjects.iter().map(line).collect();
@@ -162,9 +166,11 @@ fn submit(run: &mut Run, case: &Case, stored: Minute) {
         "traffic" => Purpose::History,
         _ => Purpose::Identify,
     };
+
     if !case.is_search {
         keys().cover(&mut request.scope, &mut request.salt);
     }
+
     let aliases = keys().aliases_in(&request.scope);
     let mut signed = case
         .ticket
@@ -173,6 +179,7 @@ fn submit(run: &mut Run, case: &Case, stored: Minute) {
     if case.is_transcribed {
         signed.signature = None;
     }
+
     let order = world.order_of(request, case.is_signed.then_some(signed));
     let files = Vec::new();
     let body = if case.is_search {
@@ -180,10 +187,12 @@ fn submit(run: &mut Run, case: &Case, stored: Minute) {
     } else {
         CommandBody::Enter(Entry::Order(Box::new(order)))
     };
+
     let id = match world.by("intake-1", body) {
         Outcome::RequestLogged { request, .. } => request,
         other => panic!("{other:?}"),
     };
+
     if !case.is_search && world.view(id).state.is_open() {
         // Intake cannot name a user outside the scope, or speak for another service.
         let stranger = aliases.keys().map(|alias| (*alias, subject(0))).collect();
@@ -196,6 +205,7 @@ fn submit(run: &mut Run, case: &Case, stored: Minute) {
             assert_eq!(outcome == Outcome::Accepted, is_accepted, "{outcome:?}");
         }
     }
+
     let mut facts = RequestFacts::new(&world.view(id), world.now);
     facts.case_type = case.case_type.map(|case_type| case_type.to_string());
     facts.order_ids.extend(case.arrival.map(|(id, _)| id));
@@ -228,6 +238,7 @@ impl Script {
         let start = middle.minus(HOUR * 20);
         self.first_user += 20;
         self.stored = start.minute();
+
         let first_user = self.first_user;
         self.at(start, move |run| store_records(&mut run.world, first_user));
         for order in 0..ORDERS {
@@ -238,10 +249,12 @@ impl Script {
             };
             self.add_order(entered_at);
         }
+
         for hold in 0..3 {
             let placed_at = start.plus(self.minutes(32 * 60));
             self.add_hold(placed_at, hold);
         }
+
         for agreed in 0..4 {
             self.add_retraction(middle.minus(HOUR * (1 + agreed)), agreed);
         }
@@ -255,6 +268,7 @@ impl Script {
         self.at(entered_at, move |run| {
             retractions::enter(&mut run.world, &entered)
         });
+
         let story = [
             (1, RetractionAction::Agree, &Role::ALL[..1], vec![]),
             (
@@ -270,6 +284,7 @@ impl Script {
                 vec![Fact::Event("recalled")],
             ),
         ];
+
         for (hours, action, roles, facts) in story.into_iter().take(steps as usize) {
             let at = entered_at.plus(HOUR * hours);
             let retraction = retraction.clone();
@@ -277,6 +292,7 @@ impl Script {
             self.at(at, move |run| {
                 retractions::act(&mut run.world, &retraction, action, &roles)
             });
+
             let facts = facts
                 .into_iter()
                 .map(|fact| (at, "FR retraction  ".to_owned(), fact));
@@ -331,6 +347,7 @@ impl Script {
         } else {
             format!("{forum}  {} ", case.category)
         };
+
         self.model
             .facts
             .push((case.counted_at.unwrap_or(case.now), class, fact));
@@ -347,22 +364,26 @@ impl Script {
         order.scope[0].to = Minute(self.stored.0 + 1);
         order.placed_at = placed_at;
         order.expires_at = placed_at.plus(DAY * 60);
+
         let id = order.id();
         let until = order.expires_at;
         let mut facts = vec![(placed_at, Fact::Event("preservation_received"))];
         self.at(placed_at, move |run| {
             drop(holds::place(&mut run.world, &order))
         });
+
         if kind > 0 {
             let agreed_at = placed_at.plus(self.minutes(300));
             self.at(agreed_at, move |run| {
                 drop(holds::agree(&mut run.world, id, HoldAction::Place, until))
             });
+
             let ended_at = if kind == 1 {
                 agreed_at.plus(self.minutes(30 * 1440))
             } else {
                 until
             };
+
             self.at(ended_at, move |run| {
                 match kind {
                     1 => holds::agree(&mut run.world, id, HoldAction::Release, until),
@@ -372,6 +393,7 @@ impl Script {
             facts.push((agreed_at, Fact::Open("preservation_active_end", 1)));
             facts.push((ended_at, Fact::Open("preservation_active_end", -1)));
         }
+
         let facts = facts
             .into_iter()
             .map(|(at, fact)| (at, "FR moderation  ".to_owned(), fact));
@@ -410,12 +432,14 @@ impl Script {
             }
             _ => self.handle(&mut case),
         }
+
         let arrived_at = first.arrival.map(|(_, at)| at);
         let since_arrival = |at: Timestamp| Some(at.seconds() - arrived_at?.seconds());
         let automatic = first
             .acknowledged_at
             .and_then(since_arrival)
             .map(|seconds| if seconds > 3600 { seconds } else { 0 });
+
         let by_clerks = case.messages.iter().filter_map(|at| since_arrival(*at));
         let is_answered = !case.answers.contains(&None);
         let last_answer = case.answers.iter().flatten().max().filter(|_| is_answered);
@@ -438,7 +462,9 @@ impl Script {
         let number = self.model.orders.len();
         let mut ticket = ticket(TicketPriority::Routine);
         ticket.order = sha256(format!("order {number}").as_bytes());
+
         let mut category = "traffic";
+
         // Many orders are alike, so that their row has enough disclosures to show users and records.
         if !self.one_in(3) {
             ticket.forum = self.pick(&STATES).0.parse().unwrap();
@@ -447,13 +473,16 @@ impl Script {
             ticket.priority = self.pick(&[TicketPriority::Routine, TicketPriority::Emergency]);
             category = self.pick(&["subscriber", "identification", "traffic"]);
         }
+
         // An order comes through the inbox, from a program, or from the command line.
         let way = self.pick(&["inbox", "inbox", "inbox", "program", "command"]);
+
         // The odd seconds keep every deadline apart from the other times, which are whole minutes.
         let wait = self.pick(&[60, 60, 600]);
         let arrived_at = entered_at.minus(self.minutes(wait) + SECOND * 30);
         let arrival =
             (way == "inbox").then(|| (sha256(format!("arrival {number}").as_bytes()), arrived_at));
+
         let delay = self.pick(&[
             None,
             None,
@@ -463,6 +492,7 @@ impl Script {
             Some(HOUR + SECOND),
             Some(HOUR * 9),
         ]);
+
         let user = self.first_user + self.rng.random_range(0..USERS - 1);
         Case {
             ticket,
@@ -531,6 +561,7 @@ impl Script {
                 );
             }
         });
+
         let is_genuine = roles == Role::ALL
             && !case.is_transcribed
             && !matches!(
@@ -541,6 +572,7 @@ impl Script {
                 } | Says::Refuse { rule: ..=7, .. }
                     | Says::Incomplete { rule: ..=7 }
             );
+
         if is_genuine && !std::mem::replace(&mut case.is_authenticated, true) {
             self.count(case, "authenticated");
             self.note(
@@ -587,10 +619,12 @@ impl Script {
     /// Takes a new request to one of the ends that it can have.
     fn handle(&mut self, case: &mut Case) {
         let fate = self.rng.random_range(0..18);
+
         // A request without records can be refused or left incomplete too.
         if fate < 2 || (matches!(fate, 2..=4 | 9) && self.one_in(3)) {
             case.subjects = vec![NOBODY];
         }
+
         self.receive(case);
         match fate {
             0 => {
@@ -615,6 +649,7 @@ impl Script {
                     (10, RefusalCode::PoliticalOffence),
                     (18, RefusalCode::NotReachableUseMla),
                 ][fate - 2];
+
                 // The approvers were down, perhaps until after the deadline.
                 case.now = case.now.plus(self.minutes(600));
                 self.assess(case, Says::Refuse { rule, code });
@@ -644,6 +679,7 @@ impl Script {
                 if rule == 9 {
                     self.count(case, "returned_incomplete");
                 }
+
                 case.now = case.now.plus(HOUR * 2);
                 self.check_deadline(case);
                 self.end(case, "lapsed");
@@ -660,16 +696,19 @@ impl Script {
         let cause = self.pick(&["no call-back", "denied", "one committee"]);
         case.is_transcribed = cause == "no call-back";
         self.receive(case);
+
         let (rule, code) = match cause {
             "denied" => (21, RefusalCode::Authenticity),
             _ => (10, RefusalCode::PoliticalOffence),
         };
+
         let roles = if cause == "one committee" {
             &[Role::Workflow][..]
         } else {
             &Role::ALL
         };
         self.assess_by(case, roles, Says::Refuse { rule, code });
+
         // An order counts as overdue at its entry once the other committee has read it too.
         if roles != Role::ALL && case.entered_at > case.due {
             let mut read = case.clone();
@@ -681,6 +720,7 @@ impl Script {
             self.check_deadline(&read);
             case.due = Timestamp(u64::MAX);
         }
+
         self.refuse(case, code);
     }
 
@@ -709,6 +749,7 @@ impl Script {
         } else {
             self.assess(case, Says::Escalate { rule: 12 });
         }
+
         self.count(case, "escalated");
         let is_refused = is_objection || self.one_in(2);
         let decision = if is_refused {
@@ -716,10 +757,12 @@ impl Script {
         } else {
             Decision::Approve
         };
+
         self.then(case, 60, move |world, id| {
             world.panel(id, 1, decision);
             world.panel(id, 2, decision);
         });
+
         if is_refused {
             self.count(case, "escalated_refused");
             self.refuse(case, code);
@@ -733,6 +776,7 @@ impl Script {
         self.receive(case);
         self.assess(case, Says::Incomplete { rule: 9 });
         self.count(case, "returned_incomplete");
+
         let number = case.request;
         let at = case.now;
         self.at(at, move |run| {
@@ -814,6 +858,7 @@ impl Script {
         if is_narrowed {
             self.count(case, "approved_narrowed");
         }
+
         self.then(case, 30, |world, id| world.disclose(id));
         self.end(
             case,
@@ -823,18 +868,21 @@ impl Script {
                 "disclosed_full"
             },
         );
+
         let users: Vec<u8> = case
             .subjects
             .iter()
             .copied()
             .filter(|user| *user != NOBODY)
             .collect();
+
         let kinds = case.kinds();
         let records = users
             .iter()
             .flat_map(|user| kinds.iter().map(|kind| records_of(*user, *kind)));
         self.note(case, Fact::Disclosure(users.clone(), records.sum()));
         self.note(case, Fact::Open("gagged_end", 1));
+
         if !self.one_in(10) {
             self.then(case, 20, |world, request| {
                 world.by("desk", CommandBody::RecordDelivery { request, count: 1 });
@@ -842,6 +890,7 @@ impl Script {
             let sent_at = self.reply(case);
             case.answers.push(sent_at);
         }
+
         // The register has only a French judge. Other emergencies are recalled after twelve hours.
         let is_validated = case.is_emergency() && case.ticket.forum.as_str() == "FR";
         if is_validated {
@@ -850,6 +899,7 @@ impl Script {
                 world.stated(id, "intake-2", validation);
             });
         }
+
         case.now = case.entered_at.plus(HOUR * 12);
         if case.is_emergency() && !is_validated {
             self.count(case, "recalled");
@@ -859,6 +909,7 @@ impl Script {
             });
             self.count(case, "recalled");
         }
+
         if self.one_in(2) {
             self.then(case, 3 * 1440, |world, id| {
                 world.stated(id, "intake-2", Stated::NoticeSettled);

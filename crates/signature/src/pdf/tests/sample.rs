@@ -72,11 +72,13 @@ impl Sample {
         let mut places = String::new();
         let mut contents = Vec::new();
         let mut rows = Vec::new();
+
         let row = |kind: u8, place: u32, index: u16| {
             let place = place.to_be_bytes();
             let index = index.to_be_bytes();
             [&[kind][..], &place[..], &index[..]].concat()
         };
+
         let mut count = 0;
         for (number, text) in objects {
             let text = text.as_ref();
@@ -91,10 +93,12 @@ impl Sample {
                 count += 1;
             }
         }
+
         let first = places.len();
         let packed = pack(&[places.as_bytes(), &contents[..]].concat());
         let offset = u32::try_from(self.bytes.len()).unwrap();
         rows.push((container, row(1, offset, 0)));
+
         let head = format!("/Type /ObjStm /N {count} /First {first}");
         self.add_compressed_stream(container, &head, &packed);
 
@@ -102,6 +106,7 @@ impl Sample {
         let offset = u32::try_from(start).unwrap();
         rows.push((container + 1, row(1, offset, 0)));
         self.size = container + 2;
+
         let mut index = String::new();
         let mut table = Vec::new();
         let mut above = vec![0; 7];
@@ -115,6 +120,7 @@ impl Sample {
             );
             above = row;
         }
+
         let form = "/W [1 4 2] /DecodeParms << /Predictor 12 /Columns 7 >>";
         let head = format!("/Type /XRef {form} /Index [{index}] {}", self.trailer());
         self.add_compressed_stream(container + 1, &head, &pack(&table));
@@ -131,12 +137,14 @@ impl Sample {
                 .rposition(|window| window == word);
             place.unwrap() + word.len()
         };
+
         let range = last(b"/ByteRange [0 ");
         let open = last(b"/Contents <");
         let before = open - 1;
         let after = open + DIGITS + 1;
         let numbers = format!("{before:09} {after:09} {:09}", self.bytes.len() - after);
         self.bytes[range..range + numbers.len()].copy_from_slice(numbers.as_bytes());
+
         let message = sign(&[&self.bytes[..before], &self.bytes[after..]].concat());
         let digits = hex::encode(message);
         self.bytes[open..open + digits.len()].copy_from_slice(digits.as_bytes());

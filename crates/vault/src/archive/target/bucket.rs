@@ -60,12 +60,14 @@ impl Bucket {
         } else {
             UrlStyle::Path
         };
+
         let signer = rusty_s3::Bucket::new(
             section.endpoint.parse()?,
             style,
             section.name.clone(),
             section.signing_region.clone(),
         )?;
+
         Ok(Self {
             web: Web::new(signer.base_url().as_str())?,
             signer,
@@ -81,6 +83,7 @@ impl Bucket {
     pub(super) async fn put(&self, name: &str, bytes: Bytes) -> anyhow::Result<()> {
         let credentials = self.read_credentials().await?;
         let mut action = self.signer.put_object(Some(&credentials), name);
+
         // A bucket with Object Lock refuses an upload without a checksum.
         let content = bytes.clone();
         let checksum = tokio::task::spawn_blocking(move || Md5::digest(&content)).await?;
@@ -88,9 +91,11 @@ impl Bucket {
         let is_conditional = self.is_conditional.load(Ordering::Relaxed);
         let mut headers = vec![("content-md5", checksum.as_str())];
         headers.extend(is_conditional.then_some(("if-none-match", "*")));
+
         for (name, value) in &headers {
             action.headers_mut().insert(*name, (*value).to_owned());
         }
+
         let path = self.signed_path(&action)?;
         match self.web.put(&path, &headers, bytes, PAGE_BYTES).await? {
             // 412 says that the object exists.
@@ -138,6 +143,7 @@ impl Bucket {
                 .contents
                 .first()
                 .is_none_or(|first| Some(&first.key) > start.as_ref());
+
             entries.extend(page.contents.into_iter().map(|object| {
                 Entry {
                     name: object.key,
@@ -147,15 +153,18 @@ impl Bucket {
                         .map(|etag| etag.trim_matches('"').to_ascii_lowercase()),
                 }
             }));
+
             token = page.next_continuation_token;
             if token.is_none() {
                 return Ok(entries);
             }
+
             let next_start = entries.last().and_then(|entry| skip(&entry.name));
             if can_skip && next_start > start {
                 (start, token) = (next_start, None);
             }
         }
+
         bail!("the listing has more than {MAX_PAGES} pages; check the bucket's lifecycle rule")
     }
 
@@ -193,6 +202,7 @@ impl Bucket {
         let path = self.credentials.display();
         let text = tokio::fs::read_to_string(&self.credentials).await;
         let text = Zeroizing::new(text.with_context(|| format!("cannot read {path}"))?);
+
         // The parser's own message would quote the secret.
         let file: CredentialsFile = toml::from_str(&text).map_err(|_| {
             LastingFault(format!(
@@ -201,6 +211,7 @@ impl Bucket {
             ))
         })?;
         let id = file.access_key_id;
+
         let secret = file.secret_access_key;
         Ok(match file.session_token {
             Some(token) => Credentials::new_with_token(id, secret, token),
@@ -221,6 +232,7 @@ fn refusal(status: u16, body: &[u8]) -> anyhow::Error {
         .take(MESSAGE_CHARACTERS)
         .collect();
     let message = format!("the server answered with status {status}{reason}");
+
     // S3 answers 409 to two uploads of one name at once, and 400 to an upload that has stalled.
     let may_pass = matches!(status, 408 | 409 | 429 | 500 | 502..)
         || element(body, "Code") == Some("RequestTimeout");

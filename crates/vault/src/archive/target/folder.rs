@@ -67,6 +67,7 @@ impl Folder {
             if lock(&durable).contains(parent) {
                 return files::sync_folder(parent);
             }
+
             // The folders between the root and the file may be new too.
             parent
                 .ancestors()
@@ -113,6 +114,7 @@ impl Folder {
                     }
                 }
             }
+
             Ok(names)
         })
         .await
@@ -130,6 +132,7 @@ impl Folder {
             {
                 let file = file?;
                 let name = format!("{prefix}{}", file.file_name().display());
+
                 // An unfinished file may have been renamed since it was listed.
                 if name > start
                     && let Some(metadata) = files::optional(file.metadata())?
@@ -141,6 +144,7 @@ impl Folder {
                     });
                 }
             }
+
             Ok(entries)
         })
         .await

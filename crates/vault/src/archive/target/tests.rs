@@ -49,6 +49,7 @@ async fn answer(
     if !query["X-Amz-Credential"].starts_with("vault/") {
         return error(StatusCode::FORBIDDEN, "AccessDenied");
     }
+
     let mut objects = objects.lock().expect("not poisoned");
     if let Some(further) = objects.remove(BUSY) {
         if !further.is_empty() {
@@ -56,10 +57,12 @@ async fn answer(
         }
         return error(StatusCode::SERVICE_UNAVAILABLE, "SlowDown");
     }
+
     if method == Method::PUT {
         if !headers.contains_key("content-length") {
             return error(StatusCode::LENGTH_REQUIRED, "MissingContentLength");
         }
+
         let checksum = BASE64_STANDARD.encode(Md5::digest(&body));
         if headers
             .get("content-md5")
@@ -67,24 +70,29 @@ async fn answer(
         {
             return error(StatusCode::BAD_REQUEST, "InvalidRequest");
         }
+
         if headers.contains_key("if-none-match") && objects.contains_key(UNCONDITIONAL) {
             return error(StatusCode::NOT_IMPLEMENTED, "NotImplemented");
         }
         if headers.contains_key("if-none-match") && objects.contains_key(name) {
             return error(StatusCode::PRECONDITION_FAILED, "PreconditionFailed");
         }
+
         objects.insert(name.to_owned(), body);
         return (StatusCode::OK, Bytes::new());
     }
+
     if name == "huge" {
         return (StatusCode::OK, vec![0; OBJECT_BYTES + 1].into());
     }
+
     if !name.is_empty() {
         return match objects.get(name) {
             Some(bytes) => (StatusCode::OK, bytes.clone()),
             None => error(StatusCode::NOT_FOUND, "NoSuchKey"),
         };
     }
+
     let after = query
         .get("continuation-token")
         .or(query.get("start-after"))
@@ -101,6 +109,7 @@ async fn answer(
                  <NextContinuationToken>{name}</NextContinuationToken>"
             )
         });
+
     let listing = format!(
         "<ListBucketResult xmlns=\"http://doc.s3.amazonaws.com/2006-03-01\">{}</ListBucketResult>",
         page.unwrap_or_default()
@@ -143,14 +152,17 @@ async fn a_target_never_overwrites_and_lists_everything() -> anyhow::Result<()> 
             target.put(name, "other".into()).await?;
             assert_eq!(target.get(name).await?, Some(name.into()), "{target}");
         }
+
         assert_eq!(target.get("a/2").await?, None);
         assert_eq!(target.get("huge").await?, None);
         assert_eq!(target.list("a/").await?, ["a/1", "a/b/2"]);
         assert_eq!(target.list("").await?, ["a/1", "a/b/2", "ab/3"]);
+
         for name in ["a/../1", "/a/1", ""] {
             assert!(target.put(name, "other".into()).await.is_err(), "{name}");
         }
     }
+
     Ok(())
 }
 
@@ -179,12 +191,14 @@ async fn a_survey_skips_the_rest_of_each_group_and_of_the_parts() -> anyhow::Res
         "b/directory/1",
         "b/parts/FR/1.0",
     ];
+
     for name in listed
         .into_iter()
         .chain(["a/FR/2", "a/parts/FR/1.1", "b/parts/US/1.0"])
     {
         target.put(name, Bytes::new()).await?;
     }
+
     assert_eq!(target.survey().await?, listed);
     Ok(())
 }
@@ -216,6 +230,7 @@ async fn a_refusal_is_not_a_missing_object_and_shows_no_secret() -> anyhow::Resu
         assert!(!text.contains("X-Amz") && !text.contains("hush"), "{text}");
         text
     };
+
     let missing = bucket("us", &credentials).await;
     assert!(failure(&missing).await.contains("404: NoSuchBucket"));
     let target = bucket("eu", &credentials).await;
@@ -231,5 +246,6 @@ async fn a_refusal_is_not_a_missing_object_and_shows_no_secret() -> anyhow::Resu
         assert!(target.put("a", "a".into()).await.is_err());
         assert!(target.list("").await.is_err());
     }
+
     Ok(())
 }

@@ -53,6 +53,7 @@ impl Vault {
         self.check_seat(peer, attend.shard, attend.role, attend.slot)
             .await?;
         self.check_log_size(peer, &attend).await?;
+
         let cosigning = self.cosigning(attend.shard);
         let seat = (attend.role, attend.slot);
         let ended = ApproverStream::new(self, &cosigning, attend, sender)

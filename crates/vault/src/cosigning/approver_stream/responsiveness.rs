@@ -58,6 +58,7 @@ impl Responsiveness {
             self.answered = answered;
             self.is_unresponsive = false;
         }
+
         for (sid, end) in unanswered {
             let (_, told) = *self.awaited.entry(*sid).or_insert((*end, now));
             let is_late = now.duration_since(told) >= ANSWER_DEADLINE && Some(told) > self.answered;
@@ -65,6 +66,7 @@ impl Responsiveness {
                 self.is_unresponsive = is_opened(*sid)?;
             }
         }
+
         Ok(())
     }
 }
@@ -90,12 +92,14 @@ mod tests {
                 .expect("a read");
             responsiveness.is_unresponsive()
         };
+
         assert!(!look(&[1], &[1], 0, 0), "it was told a moment ago");
         assert!(!look(&[], &[1], 1, 0));
         assert!(!look(&[2], &[], 10, 0));
         assert!(!look(&[2], &[], 40, 0), "nobody has opened it");
         assert!(look(&[2], &[2], 45, 0));
         assert!(look(&[], &[], 50, END.0), "it has ended, unanswered");
+
         let mut look = |sessions: &[u8], seconds| {
             let unanswered = sessions.iter().map(|sid| (SessionId([*sid; 32]), END));
             let now = begun + Duration::from_secs(seconds);

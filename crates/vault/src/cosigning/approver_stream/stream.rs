@@ -133,6 +133,7 @@ impl<'a> ApproverStream<'a> {
             if !self.push().await? {
                 return Ok(());
             }
+
             tokio::select! {
                 changed = news.changed() => if changed.is_err() { return Ok(()) },
                 answer = receiver.recv() => match answer {
@@ -171,14 +172,17 @@ impl<'a> ApproverStream<'a> {
         if !self.send(events).await? {
             return Ok(false);
         }
+
         let state = Some(self.cosigning.state().state_version);
         if self.sent.state == state {
             return Ok(true);
         }
+
         let mut events = Vec::new();
         self.state_events(&mut events).await?;
         self.sent.state = state;
         self.sent.state_at = Some(Instant::now());
+
         if is_idle && !events.is_empty() {
             // The work that the approver is about to be given refers to leaves of the log, so send
             // any skipped checkpoints first.
@@ -186,6 +190,7 @@ impl<'a> ApproverStream<'a> {
             self.checkpoint_events(false, &mut events).await?;
             events.extend(asked);
         }
+
         self.send(events).await
     }
 
@@ -220,20 +225,24 @@ impl<'a> ApproverStream<'a> {
         if is_idle {
             rounds.clear();
         }
+
         for OpenRound { number, size, note } in rounds {
             if size < self.sent.leaves {
                 continue;
             }
+
             while let Some(step) = self.intermediate_size(size).await? {
                 let event = self.intermediate(step).await?;
                 events.push(encode_message(&event)?);
                 self.sent.leaves = step;
             }
+
             events.push(self.round(number, size, note).await?);
             self.sent.leaves = size;
             self.sent.round = number;
             self.sent.round_at = Some(Instant::now());
         }
+
         if let Some((size, note)) = self.cosigning.latest_complete()
             && (size > self.sent.cosigned || note != self.sent.cosigned_note)
             && size <= self.sent.leaves
@@ -243,11 +252,13 @@ impl<'a> ApproverStream<'a> {
                 self.is_delayed = true;
                 return Ok(());
             }
+
             self.sent.cosigned = size;
             self.sent.cosigned_at = Some(Instant::now());
             self.sent.cosigned_note.clone_from(&note);
             events.push(encode_message(&Event::Cosigned { note })?);
         }
+
         Ok(())
     }
 
@@ -333,12 +344,14 @@ impl<'a> ApproverStream<'a> {
             let triage = query::awaiting_assessment(&store, role, slot, EVENT_LEAVES)?;
             Ok((sessions, drafts(&store, shard)?, approved, triage))
         };
+
         let begun = Instant::now();
         let (sessions, drafts, approved, triage) = if self.is_short {
             read_inline(look)?
         } else {
             read_in_place(look)?
         };
+
         self.is_short = begun.elapsed() < SHORT_READ;
         if !approved.is_empty() {
             self.cosigning
@@ -346,6 +359,7 @@ impl<'a> ApproverStream<'a> {
                 .busy
                 .insert((role, slot), Instant::now());
         }
+
         let unanswered = sessions
             .iter()
             .map(|header| (header.id(), header.body.expires_at))
@@ -353,6 +367,7 @@ impl<'a> ApproverStream<'a> {
         let is_opened = |sid| {
             Ok(query::session(&store, sid, now)?.is_some_and(|session| !session.oks.is_empty()))
         };
+
         let responsiveness = &mut self.responsiveness;
         read_inline(|| responsiveness.record(&unanswered, now, Instant::now(), is_opened))?;
         let sessions: Vec<_> = sessions
@@ -362,6 +377,7 @@ impl<'a> ApproverStream<'a> {
         if !sessions.is_empty() {
             events.push(encode_message(&Event::Sessions(sessions))?);
         }
+
         let drafts: Vec<_> = drafts
             .into_iter()
             .filter(|draft| {
@@ -371,6 +387,7 @@ impl<'a> ApproverStream<'a> {
                 } else {
                     &draft.offered
                 };
+
                 let due = !answered.contains(&(role, slot));
                 due && self.sent.drafts.insert(draft.draft, has_body) != Some(has_body)
             })
@@ -378,6 +395,7 @@ impl<'a> ApproverStream<'a> {
         if !drafts.is_empty() {
             events.push(encode_message(&Event::Drafts(drafts))?);
         }
+
         let mut approved: Vec<_> = approved
             .into_iter()
             .filter(|request| self.sent.approved.insert(*request))
@@ -387,6 +405,7 @@ impl<'a> ApproverStream<'a> {
             let is_own = |release: &(Role, Slot, u64)| (release.0, release.1) == (role, slot);
             Ok(view.is_some_and(|view| view.releases.iter().any(is_own)))
         };
+
         let wanted = self.cosigning.state().wanted().clone();
         for (request, since) in &wanted {
             if self.sent.wanted.get(request) != Some(since)
@@ -396,10 +415,12 @@ impl<'a> ApproverStream<'a> {
                 approved.push(*request);
             }
         }
+
         self.sent.wanted = wanted;
         if !approved.is_empty() {
             events.push(encode_message(&Event::Approved(approved))?);
         }
+
         // A request whose assessment is needed again in a later turn is sent again. Requests that
         // no longer need one are forgotten.
         let news: Vec<RequestId> = triage
@@ -408,9 +429,11 @@ impl<'a> ApproverStream<'a> {
             .map(|(request, _)| *request)
             .collect();
         self.sent.triage = triage.into_iter().collect();
+
         if !news.is_empty() {
             events.push(encode_message(&Event::Triage(news))?);
         }
+
         Ok(())
     }
 }

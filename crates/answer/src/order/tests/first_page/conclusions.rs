@@ -92,6 +92,7 @@ fn the_last_use_has_its_zone_and_port_and_the_search_is_dated_once() {
             "up to and including the minute 2026-12-19 23:59 UTC.",
         ],
     );
+
     for language in Language::ALL {
         let pages = whole_order("last", &cover, language, &records, |_| {});
         assert_says(&pages[0], &["10:00:42 UTC", "51234", "Zoë Example"]);
@@ -201,6 +202,7 @@ fn disclosed_replaces_only_not_held() {
         });
         assert_says(&pages[0], &["kim ", "Disclosed", said]);
         assert_lacks(&pages[0], &["Not held", "US"]);
+
         for of_denial in ["FR", "10:07", DELETION, OLDER] {
             assert_eq!(
                 pages[0].contains(of_denial),
@@ -220,6 +222,7 @@ fn the_newer_of_two_last_addresses_comes_first_and_only_another_person_has_anoth
         let (mut outline, first) =
             single::describe(&heading(), &cover, Language::English, &[german], &[]);
         add_part(&mut outline, "FR", Status::Opened);
+
         let second = Enclosure {
             request: outline.parts[1].request,
             cover: last_cover(&[other], &[Category::Ip]),
@@ -244,6 +247,7 @@ fn consecutive_periods_begin_with_the_newest_and_each_speaks_only_of_its_annex()
     let (mut outline, first) =
         single::describe(&heading(), &cover, Language::English, &[older], &[]);
     add_part(&mut outline, "DE", Status::Opened);
+
     let second = Enclosure {
         request: outline.parts[1].request,
         records: vec![newer],
@@ -265,6 +269,7 @@ fn two_holders_of_a_number_have_separate_lines() {
         holder("ida", "07-12", json!({ "until": "2026-08-20T16:40:00Z" })),
         holder("tom", "11-05", json!({ "from": "2026-11-05T10:00:00Z" })),
     ];
+
     let mut cover = cover(&["ida", "tom"], &[Category::Phone]);
     cover
         .links
@@ -272,6 +277,7 @@ fn two_holders_of_a_number_have_separate_lines() {
         .entry(NUMBER.to_owned())
         .or_default()
         .successive_holders = 2;
+
     let said = [
         "Results for ida: Phone number",
         "Results for tom: Phone number",
@@ -287,6 +293,7 @@ fn a_general_sentence_appears_only_where_it_can_matter() {
         number,
         found_by(NUMBER, login("lea", "192.0.2.140", "12-19", 13, 28444)),
     ];
+
     let [last, history] = [last_cover, cover].map(|make| make(&["lea"], &Category::ALL));
     for (name, cover, records, expected) in [
         ("by-number", &last, &both[..], &[KINDS][..]),
@@ -300,6 +307,7 @@ fn a_general_sentence_appears_only_where_it_can_matter() {
         said.retain(|sentence| page.contains(sentence));
         assert_eq!(said, expected, "{page}");
         assert_says(page, &["2026-12-20 10:05 UTC"]);
+
         // The account may have older addresses here, so the letter denies only its last one.
         assert_eq!(page.contains("period searched"), !cover.is_current);
     }
@@ -354,6 +362,7 @@ fn all_on_record_says_what_was_not_searched_unless_it_is_refused() {
                 "no time after the period",
             ],
         );
+
         for sentence in ["not search the time before 2026-05-01 00:00 UTC", KINDS] {
             assert_eq!(
                 pages[0].contains(sentence),
@@ -370,6 +379,7 @@ fn a_matched_login_keeps_its_second_and_port_among_others() {
     let (mut cover, mut records) = found_by_address();
     cover.addresses[0].ordered[0].port = Some(52030);
     records.truncate(1);
+
     let at_second = |second: u8| login("ada", ADDRESS, "12-01", second, 52000 + u16::from(second));
     records.extend((20..40).map(|second| found_by(ADDRESS, at_second(second))));
     let pages = english("matched", &cover, &records);
@@ -405,12 +415,14 @@ fn a_history_of_three_devices_has_three_rows_and_its_files_have_every_record() {
             json!({ "at": at, "stored_from": from, "stored_until": until, "port": 30000 + number });
         record("noa", addresses[usize::from(number % 3)], "12-01", fields)
     };
+
     let records: Vec<AnswerRecord> = (0..2160).map(session).collect();
     let cover = cover(&["noa"], &[Category::Ip]);
     let answer = printed("history", &cover, Language::English, &records);
     assert_eq!((answer.pages.len(), answer.csv.lines().count()), (2, 2161));
     assert_eq!(answer.records, records);
     assert_eq!(answer.pages[1].matches("last of 720 ").count(), 3);
+
     let said = [
         "192.0.2.14 2026-12-01 10:00:11 30000",
         "last of 720 2026-12-02 09:58:11 32157",

@@ -87,6 +87,7 @@ fn passages(answer: &Answer) -> Vec<String> {
     let facts = crate::readable::order_facts(&outline.heading, &answer.cover, Language::English);
     let greeting = Language::English.of(crate::heading::GREETING);
     let mut passages: Vec<String> = Vec::new();
+
     let mut continues = false;
     for line in letter_lines(&print(outline, &enclosures).bytes) {
         match passages.last_mut() {
@@ -94,10 +95,12 @@ fn passages(answer: &Answer) -> Vec<String> {
             Some(passage) if continues => passage.extend([" ", &line]),
             _ => passages.push(line.clone()),
         }
+
         continues = facts.iter().any(|(label, _)| *label == line)
             || (line.ends_with(',') && line != greeting)
             || (line.len() >= FULL_LINE && !line.ends_with(['.', ':']));
     }
+
     passages
 }
 

@@ -145,10 +145,12 @@ impl Admin<'_> {
         let view = self.view().await?;
         let shard = choice.shard();
         let group = group_of(&view, shard)?;
+
         let to = match to {
             Some(text) => Some(node_of(&view, text)?.id),
             None => None,
         };
+
         let former = match to {
             Some(_) => None,
             None => self
@@ -157,10 +159,12 @@ impl Admin<'_> {
                 .get(&group)
                 .map(|report| report.leader),
         };
+
         let what = format!(
             "could not transfer the leadership of {}",
             group_name(&view, group)
         );
+
         let message = TransferGroup { shard, to };
         let transfer = async || {
             let Transferred { leader } = self
@@ -170,6 +174,7 @@ impl Admin<'_> {
                 .or_fail(&what)?;
             Ok(leader)
         };
+
         let leader = transfer_away(former, transfer).await?.ok_or_else(|| {
             Failure::new(
                 FailureKind::Refused,
@@ -182,6 +187,7 @@ impl Admin<'_> {
             ("group", group_name(&view, group)),
             ("leader", name_of(&view, leader)),
         ]);
+
         Ok(())
     }
 
@@ -200,6 +206,7 @@ impl Admin<'_> {
                 let view = self.view().await?;
                 let group = group_of(&view, group.shard())?;
                 let add = node_of(&view, node)?.id;
+
                 let remove = match instead_of {
                     Some(text) => node_of(&view, text)?.id,
                     None => most_loaded(&view, group).ok_or_else(|| no_candidate(&view, group))?,
@@ -216,6 +223,7 @@ impl Admin<'_> {
                 let view = self.view().await?;
                 let group = group_of(&view, group.shard())?;
                 let remove = node_of(&view, node)?.id;
+
                 let add = match in_favour_of {
                     Some(text) => node_of(&view, text)?.id,
                     None => least_loaded(&view, group).ok_or_else(|| no_candidate(&view, group))?,
@@ -244,6 +252,7 @@ impl Admin<'_> {
         if !self.confirm(confirm, &consequences)? {
             return Ok(());
         }
+
         let body = DirectoryCommandBody::ReplaceVoter { group, remove, add };
         let what = format!("could not change the voters of {group_name}");
         self.change(&what, body).await?;
@@ -253,6 +262,7 @@ impl Admin<'_> {
             ("goes", go),
             ("state", "on its way".to_owned()),
         ]);
+
         Ok(())
     }
 
@@ -265,6 +275,7 @@ impl Admin<'_> {
         let only = selected_groups(&view, jurisdiction, partition)?;
         let reports = self.reports(&view).await;
         let mut rows = Vec::new();
+
         let is_shown = |group: GroupId| only.as_ref().is_none_or(|groups| groups.contains(&group));
         for report in reports.values().filter(|report| is_shown(report.group)) {
             let wanted = |node: NodeId| match report.group {
@@ -274,6 +285,7 @@ impl Admin<'_> {
                     .iter()
                     .any(|group| group.id == id && group.voters.contains(&node)),
             };
+
             rows.extend(report.members.iter().map(|member| PeerRow {
                 group: group_name(&view, report.group),
                 node: member.node.0,
@@ -288,6 +300,7 @@ impl Admin<'_> {
                 last_contact_ms: member.silent_ms,
             }));
         }
+
         self.output.list(
             &rows,
             &[
@@ -300,6 +313,7 @@ impl Admin<'_> {
                 ("last contact", |row| seconds(row.last_contact_ms)),
             ],
         );
+
         for group in view
             .groups
             .iter()
@@ -307,6 +321,7 @@ impl Admin<'_> {
         {
             self.output.say(&format!("{}: no leader", group.shard));
         }
+
         Ok(())
     }
 
@@ -328,7 +343,9 @@ impl Admin<'_> {
             if !self.confirm(options.confirm, &describe_changes(known, &changed))? {
                 return Ok(());
             }
+
             let what = "could not change the autopilot's settings";
+
             // All settings are written together, so a concurrent change by another operator would
             // be lost.
             if self.view().await?.autopilot != *known {
@@ -338,9 +355,11 @@ impl Admin<'_> {
                     "check them with `operator autopilot config`, then run it again",
                 ));
             }
+
             let body = DirectoryCommandBody::ConfigureAutopilot(changed);
             self.change(what, body).await?;
         }
+
         self.output.fields(&settings(&changed));
         Ok(())
     }
@@ -357,6 +376,7 @@ impl Admin<'_> {
                 let has_log = row
                     .trailing
                     .is_some_and(|lacks| lacks <= settings.max_trailing_logs);
+
                 HealthRow {
                     node: row.node,
                     name: row.name,
@@ -380,6 +400,7 @@ impl Admin<'_> {
                 ("groups", |row| row.groups.to_string()),
             ],
         );
+
         Ok(())
     }
 }
@@ -394,6 +415,7 @@ fn selected_groups(
     let Some(jurisdiction) = code else {
         return Ok(None);
     };
+
     let first = ShardId {
         jurisdiction,
         partition: partition.unwrap_or(0),
@@ -402,6 +424,7 @@ fn selected_groups(
     if partition.is_some() {
         return Ok(Some(vec![first]));
     }
+
     let groups = view
         .groups
         .iter()

@@ -126,12 +126,14 @@ impl GroupChoice {
 /// [`Failure`] when an input is wrong, or the cluster refuses or does not answer.
 pub(super) fn run(verb: &ClusterVerb, global: &GlobalOptions) -> Result<(), Failure> {
     let output = global.output();
+
     // Checking the data folders of stopped vault nodes needs no connection to the cluster.
     if let ClusterVerb::Placement(PlacementVerb::Check { data }) = verb
         && !data.is_empty()
     {
         return placement::check_folders(data, output);
     }
+
     global.with_caller(async |caller| match verb {
         ClusterVerb::Members => Admin(caller).members().await,
         ClusterVerb::Join(options) => Admin(caller).join(options).await,
@@ -193,6 +195,7 @@ impl Admin<'_> {
             .nodes
             .iter()
             .map(|node| self.cluster.send_to_node(&node.address, REPORT_GROUPS, &()));
+
         let mut reports: BTreeMap<GroupId, GroupReport> = BTreeMap::new();
         for report in futures::future::join_all(asked)
             .await
@@ -205,6 +208,7 @@ impl Admin<'_> {
                 reports.insert(report.group, report);
             }
         }
+
         reports
     }
 

@@ -99,6 +99,7 @@ fn drain_consequences(view: &ClusterView, node: &VaultNode, groups: &[String]) -
             needed.join(", ")
         )];
     }
+
     vec![
         format!(
             "{} replicas move off {}: {}",
@@ -141,6 +142,7 @@ pub(super) fn node_rows(view: &ClusterView, directory: Option<&GroupReport>) -> 
             trailing: member.and_then(|member| member.trailing),
         }
     };
+
     view.nodes.iter().map(row).collect()
 }
 
@@ -170,10 +172,12 @@ impl Admin<'_> {
                 ("last contact", |row| seconds(row.last_contact_ms)),
             ],
         );
+
         for gone in &view.removed {
             self.output
                 .say(&format!("removed: node {}, {}", gone.id, gone.name));
         }
+
         Ok(())
     }
 
@@ -212,6 +216,7 @@ impl Admin<'_> {
                 format!("first run `bailiwick operator drain {}`", node.name),
             ));
         }
+
         let consequences = [
             format!(
                 "node {} ({}) leaves the cluster for good;",
@@ -222,6 +227,7 @@ impl Admin<'_> {
         if !self.confirm(confirm, &consequences)? {
             return Ok(());
         }
+
         let body = DirectoryCommandBody::RemoveNode { node: node.id };
         self.change(&format!("could not remove {}", node.name), body)
             .await?;
@@ -229,6 +235,7 @@ impl Admin<'_> {
             ("node", node.id.to_string()),
             ("state", "removed".to_owned()),
         ]);
+
         Ok(())
     }
 
@@ -247,12 +254,14 @@ impl Admin<'_> {
         if !self.confirm(confirm, &consequences)? {
             return Ok(());
         }
+
         let id = node.id;
         let address = address.to_owned();
         let body = DirectoryCommandBody::ChangeAddress {
             node: id,
             address: address.clone(),
         };
+
         let what = format!("could not change the address of {}", node.name);
         self.change(&what, body).await?;
         self.output
@@ -278,10 +287,12 @@ impl Admin<'_> {
         } else {
             drain_consequences(&view, node, &groups)
         };
+
         // `--undo` can be reversed at any time, so it needs no confirmation.
         if (!undo || confirm.dry_run) && !self.confirm(confirm, &consequences)? {
             return Ok(());
         }
+
         let id = node.id;
         let draining = !undo;
         let body = DirectoryCommandBody::DrainNode { node: id, draining };
@@ -291,6 +302,7 @@ impl Admin<'_> {
             self.wait_until_empty(node, Duration::from_secs(wait_seconds))
                 .await?;
         }
+
         let state = if undo { "active" } else { "drained" };
         self.output
             .fields(&[("node", id.to_string()), ("state", state.to_owned())]);
@@ -317,9 +329,11 @@ impl Admin<'_> {
                 shown = left.len();
                 note(&format!("still on node {id}: {}", left.join(", ")));
             }
+
             if Instant::now() >= until {
                 return Err(still_draining(node, &left));
             }
+
             tokio::time::sleep(DRAIN_POLL_INTERVAL).await;
         }
     }
@@ -337,6 +351,7 @@ impl Admin<'_> {
                 Some(_) => silent = 0,
                 None => silent += 1,
             }
+
             if silent == MAX_UNANSWERED_POLLS
                 || (silent > 0 && is_late)
                 || has_placeholder_address(node)
@@ -347,6 +362,7 @@ impl Admin<'_> {
                 ));
                 return Ok(());
             }
+
             tokio::time::sleep(DRAIN_POLL_INTERVAL).await;
         }
     }
@@ -400,6 +416,7 @@ impl Admin<'_> {
                 "say where the new node listens with --address host:port",
             ));
         }
+
         let address = given.unwrap_or_else(|| old.address.clone());
         if address == old.address && self.is_reachable(old).await {
             return Err(Failure::refused(
@@ -408,6 +425,7 @@ impl Admin<'_> {
                 "stop it for good, or say where the new node listens with --address host:port",
             ));
         }
+
         Ok(VaultNode {
             id: next_id(view),
             name: options.new.clone(),
@@ -456,11 +474,13 @@ impl Admin<'_> {
                 "issue the new node a certificate with another name",
             ));
         }
+
         let joined = view.nodes.iter().find(|node| node.name == options.new);
         let entry = match joined {
             Some(joined) => joined.clone(),
             None => self.choose_replacement(&view, &old, options).await?,
         };
+
         let groups = groups_on(&view, old.id);
         let consequences = [
             format!(
@@ -481,15 +501,18 @@ impl Admin<'_> {
         if !self.confirm(options.confirm, &consequences)? {
             return Ok(());
         }
+
         if joined.is_none() {
             self.add_in_place_of(&mut old, &entry).await?;
         }
+
         let body = DirectoryCommandBody::DrainNode {
             node: old.id,
             draining: true,
         };
         let what = format!("could not replace {}", old.name);
         self.change(&what, body).await?;
+
         let patience = Duration::from_secs(options.wait_seconds);
         self.wait_until_empty(&old, patience).await?;
         self.change(&what, DirectoryCommandBody::RemoveNode { node: old.id })
@@ -499,6 +522,7 @@ impl Admin<'_> {
             ("new", entry.id.to_string()),
             ("state", "replaced".to_owned()),
         ]);
+
         Ok(())
     }
 }

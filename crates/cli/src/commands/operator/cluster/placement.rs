@@ -70,6 +70,7 @@ impl Admin<'_> {
                 rows.extend(replicas(&view, group, reports.get(&group.id)));
             }
         }
+
         self.output.list(
             &rows,
             &[
@@ -80,6 +81,7 @@ impl Admin<'_> {
                 ("why", |row| row.why.clone()),
             ],
         );
+
         Ok(())
     }
 
@@ -93,6 +95,7 @@ impl Admin<'_> {
                 .map_err(|error| format!("{}: {}", node.name, chain(&error)))
         });
         let answers = futures::future::join_all(asked).await;
+
         let mut nodes = Vec::new();
         let mut unreachable = Vec::new();
         for answer in answers {
@@ -101,6 +104,7 @@ impl Admin<'_> {
                 Err(reason) => unreachable.push(reason),
             }
         }
+
         conclude(nodes, unreachable, self.output)
     }
 }
@@ -114,6 +118,7 @@ pub(super) fn check_folders(folders: &[PathBuf], output: Output) -> Result<(), F
         "could not check the placement",
         "give the data folder of each stopped vault node with --data",
     )?;
+
     // A stopped node is not writing, so an unreadable store is a real error rather than a transient
     // state.
     let unread = reports
@@ -144,6 +149,7 @@ fn conclude(
     } else {
         print(&document, output);
     }
+
     if violations > 0 {
         return Err(Failure::refused(
             format!("{violations} files are on nodes where they are not allowed"),
@@ -158,9 +164,11 @@ fn conclude(
              how the files got there, then delete them",
         ));
     }
+
     if document.clean {
         return Ok(());
     }
+
     Err(Failure::refused(
         "not everything could be checked",
         document.unreachable.join("; "),
@@ -186,16 +194,19 @@ fn print(document: &CheckDocument, output: Output) {
             ("violations", |node| node.violations.len().to_string()),
         ],
     );
+
     for node in &document.nodes {
         for line in violations_of(node) {
             output.say(&format!("violation: {line}"));
         }
+
         for unread in &node.unread {
             let file = &unread.file;
             let reason = &unread.reason;
             output.say(&format!("not read: {}: {file}: {reason}", node.name));
         }
     }
+
     if document.clean {
         output.say("clean: every file is on a node that its jurisdiction allows");
     }
@@ -214,6 +225,7 @@ fn replicas(
             .flat_map(|report| &report.members)
             .map(|m| m.node),
     );
+
     nodes.sort();
     nodes.dedup();
     let row = |node: NodeId| {
@@ -232,6 +244,7 @@ fn replicas(
             why: explain_replica(view, group, node, report),
         }
     };
+
     nodes.into_iter().map(row).collect()
 }
 
@@ -247,10 +260,12 @@ fn explain_replica(
     let Some(entry) = view.node(node) else {
         return "the node has left the cluster; the replica is being removed".to_owned();
     };
+
     let state = state_of(view, node);
     let is_allowed = rules.allowed_regions.contains(&entry.region);
     let member = report.and_then(|report| report.member(node));
     let votes = member.map(|m| m.voter);
+
     let lacks = member.and_then(|m| m.trailing);
     match (group.voters.contains(&node), is_allowed, votes) {
         (true, _, Some(true)) if state == "active" => {

@@ -115,6 +115,7 @@ impl Admin<'_> {
         for group in groups(&view, only) {
             replicas.extend(self.compare(&view, &group, wait).await);
         }
+
         if replicas.is_empty() {
             return Err(Failure::usage(
                 "nothing was compared",
@@ -122,6 +123,7 @@ impl Admin<'_> {
                 "`bailiwick status` lists them",
             ));
         }
+
         let same = replicas.iter().all(|replica| replica.state == "same");
         let document = CheckDocument { same, replicas };
         if self.output.is_json() {
@@ -140,6 +142,7 @@ impl Admin<'_> {
                 ],
             );
         }
+
         conclude(&document)
     }
 
@@ -160,11 +163,13 @@ impl Admin<'_> {
                 None
             }
         };
+
         let until = Instant::now() + wait;
         let digest = |found: &ReplicaComparison| {
             let content = found.content.filter(|content| Some(content.index) == index);
             content.and_then(|content| content.digest)
         };
+
         // Wait only for replicas that are still computing the digest of their content. A replica
         // that missed the Raft log entry which started the comparison, or has restarted since, will
         // never produce a digest.
@@ -172,6 +177,7 @@ impl Admin<'_> {
             let content = found.content.filter(|content| Some(content.index) == index);
             content.is_some_and(|content| content.digest.is_none())
         };
+
         let found = loop {
             let found = self.read_replica_states(view, group).await;
             if !found.values().any(is_digesting) || Instant::now() >= until {
@@ -179,6 +185,7 @@ impl Admin<'_> {
             }
             tokio::time::sleep(POLL_INTERVAL).await;
         };
+
         let digests: Vec<Option<Digest>> = found.values().map(digest).collect();
         let are_same = digests
             .iter()
@@ -187,6 +194,7 @@ impl Admin<'_> {
             let known = found.get(node);
             let agreement = known.map(|known| known.agreement);
             let content = known.and_then(digest);
+
             let (state, entry) = match agreement {
                 Some(Agreement::Differs { index }) => ("differs", Some(index)),
                 Some(Agreement::Disputed { index }) => ("disputed", Some(index)),
@@ -195,6 +203,7 @@ impl Admin<'_> {
                 // The comparison has not finished, or this replica was not compared.
                 Some(Agreement::Agrees) | None => ("unknown", index),
             };
+
             ReplicaRow {
                 group: group_name(view, group.id),
                 node: node.0,
@@ -204,6 +213,7 @@ impl Admin<'_> {
                 digest: content,
             }
         };
+
         group.members.iter().map(row).collect()
     }
 
@@ -226,6 +236,7 @@ impl Admin<'_> {
                     .into_iter();
                 Some((node.id, found.find(|found| found.group == group.id)?))
             });
+
         futures::future::join_all(asked)
             .await
             .into_iter()
@@ -259,9 +270,11 @@ impl Admin<'_> {
                 ),
             ),
         };
+
         if !self.confirm(replica.confirm, &[consequences])? {
             return Ok(());
         }
+
         let message = MendReplica { shard, mend };
         let Accepted = self
             .cluster
@@ -273,6 +286,7 @@ impl Admin<'_> {
             ("node", name.to_string()),
             ("state", state.to_owned()),
         ]);
+
         Ok(())
     }
 }
@@ -285,6 +299,7 @@ fn groups(view: &ClusterView, only: Option<Jurisdiction>) -> Vec<Group> {
         shard: None,
         members: view.directory_members.clone(),
     };
+
     let shards = view
         .groups
         .iter()
@@ -294,6 +309,7 @@ fn groups(view: &ClusterView, only: Option<Jurisdiction>) -> Vec<Group> {
             shard: Some(group.shard),
             members: group.members.clone(),
         });
+
     only.is_none()
         .then_some(directory)
         .into_iter()
@@ -309,6 +325,7 @@ fn conclude(document: &CheckDocument) -> Result<(), Failure> {
                 .map_or(String::new(), |at| format!(" at entry {at}"));
             format!("{} on {}: {}{entry}", row.group, row.name, row.state)
         };
+
         document
             .replicas
             .iter()
@@ -317,6 +334,7 @@ fn conclude(document: &CheckDocument) -> Result<(), Failure> {
             .map(line)
             .collect::<Vec<_>>()
     };
+
     let differing = lines(true);
     let unknown = lines(false);
     if !differing.is_empty() {
@@ -327,6 +345,7 @@ fn conclude(document: &CheckDocument) -> Result<(), Failure> {
              docs/runbooks.md, BailiwickReplicaDiffers, before you change anything",
         ));
     }
+
     if !unknown.is_empty() {
         return Err(Failure::refused(
             "not all replicas were compared",
@@ -334,5 +353,6 @@ fn conclude(document: &CheckDocument) -> Result<(), Failure> {
             "start the nodes that do not answer, or allow more time with --wait-seconds",
         ));
     }
+
     Ok(())
 }

@@ -119,6 +119,7 @@ impl RemainingData {
         if self.frozen != Some(true) {
             return Err(DeletionRefusal::NotFrozen(code));
         }
+
         let jurisdiction = code;
         let records = self.records();
         match named {
@@ -167,6 +168,7 @@ mod tests {
             leaves: 1,
             frozen: *frozen,
         };
+
         NodeStatus {
             node: NodeId(id),
             name: format!("vault-{id}").parse().expect("a name"),
@@ -188,11 +190,13 @@ mod tests {
     #[test]
     fn deletion_requires_a_freeze_and_the_exact_record_count() {
         let both = [shard(0), shard(1)];
+
         // For each group, the highest count of any node is used.
         let frozen = [
             node(1, &[(0, 7, true), (1, 2, true)]),
             node(2, &[(0, 5, true)]),
         ];
+
         let jurisdiction = french();
         let records = 9;
         let refused = checked(&frozen, &both, None);
@@ -203,6 +207,7 @@ mod tests {
                 records
             })
         );
+
         let refused = checked(&frozen, &both, Some(7));
         assert_eq!(
             refused,
@@ -213,12 +218,15 @@ mod tests {
             })
         );
         assert_eq!(checked(&frozen, &both, Some(9)), Ok(()));
+
         // A single node that does not know about the freeze blocks the deletion.
         let half = [node(1, &[(0, 0, true)]), node(2, &[(0, 0, false)])];
         let refused = checked(&half, &both[..1], None);
         assert_eq!(refused, Err(DeletionRefusal::NotFrozen(jurisdiction)));
+
         let empty = [node(1, &[(0, 0, true)])];
         assert_eq!(checked(&empty, &both[..1], None), Ok(()));
+
         // A group for which no node answered might still hold records.
         let refused = checked(&empty, &both, None);
         assert_eq!(refused, Err(DeletionRefusal::Unknown(shard(1))));

@@ -33,6 +33,7 @@ impl Admin<'_> {
         let entry = entry_of(&view, jurisdiction)?;
         let groups = view.group_count(jurisdiction);
         let home = ShardId::home(jurisdiction);
+
         // A restored home group repeats its growths one by one, so only its own number is a limit.
         let is_lower = count < groups
             && self
@@ -40,6 +41,7 @@ impl Admin<'_> {
                 .send(home, calls::READ_LAYOUT, &home)
                 .await
                 .is_ok_and(|history| count < history.latest().count());
+
         if is_lower || count <= entry.partitions || count > PARTITIONS {
             return Err(Failure::usage(
                 what,
@@ -47,11 +49,13 @@ impl Admin<'_> {
                 format!("give a number above {groups}, and at most {PARTITIONS}"),
             ));
         }
+
         if count == groups {
             note(&format!(
                 "{jurisdiction} already has {count} groups, so this only completes that growth and prints its start"
             ));
         }
+
         let consequences = [
             format!(
                 "new IP addresses of {jurisdiction} are spread over {count} partitions; this cannot be undone"
@@ -61,6 +65,7 @@ impl Admin<'_> {
         if !self.confirm(confirm, &consequences)? {
             return Ok(());
         }
+
         if groups < count {
             // The home group would refuse to grow, and unused groups make some look-ups wait.
             let status = self.cluster.send(home, READ_RESIDENCY, &home).await;
@@ -72,6 +77,7 @@ impl Admin<'_> {
                     "try again once that change has taken effect or is cancelled",
                 ));
             }
+
             let expected = expected.unwrap_or(entry.version);
             self.change(
                 &what,
@@ -83,6 +89,7 @@ impl Admin<'_> {
             )
             .await?;
         }
+
         let until = Instant::now() + READY_WITHIN;
         loop {
             match self
@@ -94,6 +101,7 @@ impl Admin<'_> {
                 Ok(false) | Err(SendError::Failed(CallFailure::Deadline { .. })) => {}
                 Err(error) => return Err(error).or_fail(what),
             }
+
             if until < Instant::now() {
                 return Err(Failure::refused(
                     what,
@@ -101,8 +109,10 @@ impl Admin<'_> {
                     "check them with `bailiwick status`, then run the same command again",
                 ));
             }
+
             tokio::time::sleep(POLL_INTERVAL).await;
         }
+
         let last = ShardId {
             partition: count - 1,
             ..home
@@ -120,6 +130,7 @@ impl Admin<'_> {
             ("partitions", history.latest().count().to_string()),
             ("from", start.unwrap_or_default()),
         ]);
+
         Ok(())
     }
 }

@@ -173,6 +173,7 @@ impl Admin<'_> {
                     Some(path) => Some(read_new_policy(path, *jurisdiction)?.digest()),
                     None => None,
                 };
+
                 let allowed_regions = (!regions.is_empty()).then(|| regions.clone());
                 let change = ChangeJurisdiction {
                     jurisdiction: *jurisdiction,
@@ -221,6 +222,7 @@ impl Admin<'_> {
             .send(None, calls::CREATE_JURISDICTION, &command)
             .await
             .or_fail(format!("could not create {jurisdiction}"))?;
+
         self.output.fields(&[
             ("jurisdiction", jurisdiction.to_string()),
             ("regions", texts(&options.regions).join(", ")),
@@ -249,6 +251,7 @@ impl Admin<'_> {
                 ("version", |row| row.version.to_string()),
             ],
         );
+
         Ok(())
     }
 
@@ -262,6 +265,7 @@ impl Admin<'_> {
         let view = self.view().await?;
         let entry = entry_of(&view, jurisdiction)?;
         change.expected = expected.unwrap_or(entry.version);
+
         let mut consequences = Vec::new();
         if let Some(regions) = &change.allowed_regions {
             let left: Vec<String> = entry
@@ -274,6 +278,7 @@ impl Admin<'_> {
                 "records of {jurisdiction} may be stored in {} and nowhere else",
                 texts(regions).join(", ")
             ));
+
             if !left.is_empty() {
                 consequences.push(format!(
                     "its replicas leave {} step by step; each is deleted there once another has it",
@@ -281,18 +286,21 @@ impl Admin<'_> {
                 ));
             }
         }
+
         if let Some(replicas) = change.replicas {
             consequences.push(format!(
                 "each group of {jurisdiction} has {replicas} voters instead of {}",
                 entry.replicas
             ));
         }
+
         if change.policy.is_some() {
             consequences.push(format!(
                 "new groups of {jurisdiction} start with this policy; change the existing ones with \
                  `bailiwick policy propose`"
             ));
         }
+
         if consequences.is_empty() {
             return Err(Failure::usage(
                 format!("could not change {jurisdiction}"),
@@ -300,6 +308,7 @@ impl Admin<'_> {
                 "give --region, --replicas, --policy or --partitions",
             ));
         }
+
         let what = format!("could not change {jurisdiction}");
         let mut rules = None;
         if (change.allowed_regions.is_some() || change.replicas.is_some())
@@ -314,9 +323,11 @@ impl Admin<'_> {
             consequences.extend(new.needs_consent(&kept).then(|| TWO_OPERATORS.to_owned()));
             rules = Some(new);
         }
+
         if !self.confirm(confirm, &consequences)? {
             return Ok(());
         }
+
         let mut waiting = None;
         if let Some(rules) = rules {
             waiting = self
@@ -327,6 +338,7 @@ impl Admin<'_> {
             }
             change.expected = entry_of(&self.view().await?, jurisdiction)?.version;
         }
+
         self.change(&what, DirectoryCommandBody::ChangeJurisdiction(change))
             .await?;
         self.show(jurisdiction, waiting).await
@@ -347,6 +359,7 @@ impl Admin<'_> {
              readable, and approved requests are still released."
         )];
         consequences.extend(kept.is_some().then(|| TWO_OPERATORS.to_owned()));
+
         if !self.confirm(confirm, &consequences)? {
             return Ok(());
         }
@@ -355,6 +368,7 @@ impl Admin<'_> {
             let waiting = self.ask_for_rules(&what, &view, entry, expected, rules);
             return self.show(jurisdiction, waiting.await?).await;
         }
+
         let body = DirectoryCommandBody::RetireJurisdiction {
             jurisdiction,
             expected: expected.unwrap_or(entry.version),
@@ -382,16 +396,19 @@ impl Admin<'_> {
                 format!("first run `bailiwick operator jurisdiction retire {jurisdiction}`"),
             ));
         }
+
         let groups: Vec<_> = view
             .groups
             .iter()
             .map(|group| group.shard)
             .filter(|shard| shard.jurisdiction == jurisdiction)
             .collect();
+
         let remaining = RemainingData::from_statuses(jurisdiction, &self.statuses(&view).await);
         remaining
             .check(jurisdiction, &groups, force)
             .map_err(|refusal| Failure::refused(&what, refusal.to_string(), refusal.remedy()))?;
+
         let consequences = [format!(
             "ALL data of {jurisdiction} is deleted on every node: {} records, the requests and the log. \
              Only a snapshot can bring it back, and its code cannot be used again. Two operators \
@@ -401,6 +418,7 @@ impl Admin<'_> {
         if !self.confirm(confirm, &consequences)? {
             return Ok(());
         }
+
         self.consent(&what, &groups).await?;
         let body = DirectoryCommandBody::DeleteJurisdiction {
             jurisdiction,
@@ -426,6 +444,7 @@ impl Admin<'_> {
                 consented => consented.or_fail(what)?,
             }
         }
+
         match pending {
             Some(message) => Err(Failure::refused(
                 what,

@@ -70,6 +70,7 @@ impl Admin<'_> {
             let remedy = "read the version with `bailiwick operator jurisdiction list`";
             return Err(Failure::refused(what, stale.to_string(), remedy));
         }
+
         let mut waiting = Vec::new();
         for partition in 0..view.group_count(jurisdiction) {
             let shard = ShardId {
@@ -77,10 +78,12 @@ impl Admin<'_> {
                 partition,
             };
             let status = self.cluster.send(shard, READ_RESIDENCY, &shard);
+
             // A partition that is not in use yet copies its home group's rules.
             if partition > 0 && !status.await.or_fail(what)?.has_keys {
                 continue;
             }
+
             let action = Action::ChangeResidency(rules.clone());
             let row: ResidencyRow = self
                 .cluster
@@ -94,15 +97,18 @@ impl Admin<'_> {
                 );
             }
         }
+
         if waiting.contains(&None) {
             note(
                 "nothing has changed yet: another operator must run the same command within three days",
             );
             return Ok(Some(("awaits", "a second operator".to_owned())));
         }
+
         if waiting.is_empty() {
             self.update_directory(what, jurisdiction, &rules).await?;
         }
+
         let due_at = waiting
             .into_iter()
             .flatten()

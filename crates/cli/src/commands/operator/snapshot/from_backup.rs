@@ -159,6 +159,7 @@ fn add_other_regions(source: &mut Source, folder: &Path) -> Result<(), Failure> 
             paths.push(entry.path());
         }
     }
+
     paths.sort();
     block_on(async {
         for path in paths {
@@ -166,11 +167,13 @@ fn add_other_regions(source: &mut Source, folder: &Path) -> Result<(), Failure> 
                 Ok(section) => source.add_region(section).await,
                 Err(error) => Err(error.into()),
             };
+
             if let Err(error) = added {
                 let path = path.display();
                 note(&format!("warning: {path} is left out: {error:#}"));
             }
         }
+
         Ok(())
     })
 }
@@ -184,6 +187,7 @@ pub(super) fn verify(options: &VerifyOptions, output: Output) -> Result<(), Fail
     if let (Some(source), Some(folder)) = (&mut source, &options.other_regions) {
         add_other_regions(source, folder)?;
     }
+
     let region = source
         .as_ref()
         .and_then(|source| source.sections.first())
@@ -192,6 +196,7 @@ pub(super) fn verify(options: &VerifyOptions, output: Output) -> Result<(), Fail
         print(&verify_files(&options.files)?, output);
         return Ok(());
     };
+
     let temporary;
     let work = match &options.out {
         Some(out) => out,
@@ -201,10 +206,12 @@ pub(super) fn verify(options: &VerifyOptions, output: Output) -> Result<(), Fail
             &temporary.0
         }
     };
+
     let what = "the backup could not be read";
     let retrieval = retrieve(source, Scope::Region(region), &options.files, work, what)?;
     let files = [options.files.as_slice(), &retrieval.files].concat();
     print(&verify_files(&files)?, output);
+
     match retrieval.faults.first() {
         None if options.record => block_on(async {
             source.record_rehearsal(&retrieval).await.map_err(|error| {

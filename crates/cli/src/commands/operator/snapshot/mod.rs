@@ -126,6 +126,7 @@ impl SnapshotLine {
             // This cannot fail: the checkpoint was already parsed when the file was verified.
             let _ = known.add(note);
         }
+
         let origin = snapshot.origin.as_deref().unwrap_or_default();
         let length = path.metadata().for_file(path)?;
         Ok(Self {
@@ -201,20 +202,24 @@ pub fn save<'a>(
             .map(|group| group.shard)
             .filter(wanted)
             .collect();
+
         for jurisdiction in &options.jurisdictions {
             if described.group(ShardId::home(*jurisdiction)).is_none() {
                 let why = format!("the cluster has no jurisdiction {jurisdiction}");
                 return Err(Failure::refused(what, why, "`bailiwick status` lists them"));
             }
         }
+
         // Each download adds a leaf to its home group's log. The home groups come last, so that their
         // snapshots have all those leaves.
         let mut shards: Vec<_> = shards.into_iter().enumerate().collect();
         shards.sort_by_key(|(_, shard)| shard.is_some_and(|shard| shard.partition == 0));
+
         let mut lines = BTreeMap::new();
         for (place, shard) in shards {
             lines.insert(place, save_one(cluster, options, shard).await?);
         }
+
         Ok(lines.into_values().collect())
     })
 }
@@ -257,13 +262,16 @@ async fn save_one(
         linearizable: options.node.is_none(),
         checkpoint: checkpoint_of(cluster, shard).await,
     };
+
     let part = options
         .out
         .join(format!(".{}.part", subject.replace(['/', ' '], "-")));
+
     // Make the file readable only by its owner, because a snapshot contains every order and every
     // pseudonym.
     let mut private = OpenOptions::new();
     private.write(true).create(true).truncate(true).mode(0o600);
+
     let mut writer = BufWriter::new(private.open(&part).for_file(&part)?);
     let _unfinished = Unfinished(&part);
     let node = options.node.map(NodeId);
@@ -280,9 +288,11 @@ async fn save_one(
         asked.checkpoint = None;
         received = receive(cluster, &asked, Some(node), |bytes| writer.write_all(bytes)).await;
     }
+
     received.map_err(|error| transfer_failure(&what, &part, &error))?;
     let file = writer.into_inner().for_file(&part)?;
     file.sync_all().for_file(&part)?;
+
     let header = backup::verify(&part)
         .map_err(|error| snapshot_failure(&what, &error))?
         .header;
@@ -290,6 +300,7 @@ async fn save_one(
     let named =
         std::fs::rename(&part, &path).and_then(|()| std::fs::File::open(&options.out)?.sync_all());
     named.for_file(&path)?;
+
     let verified = backup::verify(&path).map_err(|error| snapshot_failure(&what, &error))?;
     SnapshotLine::from_snapshot(&verified)
 }
@@ -338,14 +349,17 @@ fn compare(files: [&PathBuf; 2], output: Output) -> Result<(), Failure> {
             more += 1;
             return;
         }
+
         let (kind, id) = match kept {
             RowId::Record(id) => ("record", id.to_string()),
             RowId::Request(id) => ("request", id.to_string()),
             RowId::Hold(id) => ("hold", id.to_string()),
         };
+
         let only_in = if is_first { first } else { second }.clone();
         lines.push(OnlyLine { only_in, kind, id });
     };
+
     backup::difference::differences([first, second], found)
         .map_err(|error| snapshot_failure("could not compare the files", &error))?;
     output.list(
@@ -356,9 +370,11 @@ fn compare(files: [&PathBuf; 2], output: Output) -> Result<(), Failure> {
             ("id", |line| line.id.clone()),
         ],
     );
+
     if more > 0 {
         note(&format!("and {more} more, which are not listed"));
     }
+
     Ok(())
 }
 
@@ -372,10 +388,12 @@ fn checkpoint(
     let note = crate::read_approver_checkpoint(&config.data, jurisdiction)
         .map_err(|error| checkpoint_file_failure("could not write a checkpoint", &error))?;
     write_new(out, note.as_bytes())?;
+
     let mut known = KnownCheckpoints::default();
     known
         .add(&note)
         .or_refused("invalid checkpoint", "check the approver's disk")?;
+
     let size = note.lines().nth(1).unwrap_or_default().to_owned();
     let root = note
         .lines()
@@ -389,6 +407,7 @@ fn checkpoint(
         ("root", root.unwrap_or_default()),
         ("file", out.display().to_string()),
     ]);
+
     Ok(())
 }
 

@@ -187,12 +187,15 @@ fn restore(
         output.say("Dry run: nothing was changed.");
         return Ok(());
     }
+
     if !arguments.yes {
         note(&plan_text(&report));
     }
+
     let question = "Restore this into the folder of this stopped node?";
     let remedy = "run it again when you are sure";
     ensure_yes(arguments.yes, question, what, remedy)?;
+
     plan.execute().or_refused(
         "the restore stopped half-way",
         "empty this node's data folder and restore again; the node will not start with a partial \
@@ -201,6 +204,7 @@ fn restore(
     report.done = true;
     print_plan(&report, output);
     output.say("Restored and checked. Start this node when all listed nodes are restored.");
+
     Ok(())
 }
 
@@ -228,6 +232,7 @@ fn report_of(config: &VaultConfig, plan: &RestorePlan) -> RestoreReport {
             lost_from: planned.lost_from.map(|from| from.to_string()),
         }
     };
+
     RestoreReport {
         cluster: plan.cluster.to_string(),
         node: config.node,
@@ -260,21 +265,26 @@ fn plan_text(report: &RestoreReport) -> String {
             group.taken_at,
             voters.join(", ")
         ));
+
         if let Some(from) = &group.lost_from {
             text.push_str(&format!("    {}\n", describe_loss(from)));
         }
     }
+
     for subject in &report.elsewhere {
         text.push_str(&format!(
             "  {subject}: left out; it belongs on other nodes\n"
         ));
     }
+
     for warning in &report.warnings {
         text.push_str(&format!("  warning: {warning}\n"));
     }
+
     for anew in &report.new_origins {
         text.push_str(&format!("\n{anew}\n"));
     }
+
     text.push_str(
         "What was acknowledged after these times is lost. The old nodes must never start again.",
     );
@@ -321,5 +331,6 @@ fn restore_failure(what: &str, error: &RestoreError) -> Failure {
         RestoreError::Mark { .. } => "empty the data folder and start again",
         _ => "give the files of exactly those groups that belong on this node",
     };
+
     Failure::refused(what, chain(error), remedy)
 }

@@ -109,10 +109,12 @@ fn numbers_out_of_spreadsheets() {
     ] {
         assert_eq!(digits(number), Ok("33199001234".to_owned()), "{number:?}");
     }
+
     for mexican in ["+52 1 55 1234 5678", "+52 55 1234 5678"] {
         let number = parse_phone("phone.number", mexican).expect(mexican);
         assert_eq!(number.digits, "525512345678");
     }
+
     for (number, code) in [
         ("3.3199E+10", "rounded"),
         ("+3,3199e+10", "rounded"),
@@ -150,6 +152,7 @@ fn territories_are_in_their_states_custody() {
             .into(),
         ..rules()
     };
+
     let residence = |residence: &str, number| RecordInput {
         residence: Some(residence.to_owned()),
         ..phone(number)
@@ -175,6 +178,7 @@ fn territories_are_in_their_states_custody() {
         assert_eq!(record.territory, Some(jurisdiction(territory)));
         assert_eq!(record.basis, basis, "{territory}");
     }
+
     // Without the table of territories, the territory is treated like any country that is not
     // served.
     let refused = run(phone("+17875550123"), &super::rules());
@@ -193,6 +197,7 @@ fn a_number_of_no_known_range_goes_where_the_operator_says() {
         residence: Some("FR".to_owned()),
         ..phone("+18615550123")
     };
+
     for number in ["+18615550123", "+17645550123", "+447700900123"] {
         for rule in [Unplanned::Refuse, Unplanned::WithCustody] {
             let refused = run(phone(number), &by(rule));
@@ -202,10 +207,12 @@ fn a_number_of_no_known_range_goes_where_the_operator_says() {
         assert_eq!(record.basis, CustodyBasis::Unplanned, "{number}");
         assert!(record.is_unplanned && record.custody == jurisdiction("US"));
     }
+
     let record = run(french(), &by(Unplanned::WithCustody)).expect("its residence decides");
     assert!(record.is_unplanned && record.custody == jurisdiction("FR"));
     let refused = run(french(), &by(Unplanned::Refuse));
     assert_eq!(refusal(refused), "phone.number unplanned");
+
     // Only France uses +33, so the number is French even though its range is unknown.
     let record = run(phone("+33700123456"), &rules()).expect("a code of one country");
     assert!(record.is_unplanned && record.custody == jurisdiction("FR"));

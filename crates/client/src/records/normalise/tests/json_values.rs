@@ -45,6 +45,7 @@ fn every_unambiguous_form_of_a_value_gives_the_same_record() {
             "{other}"
         );
     }
+
     for (usual, other, kept) in [
         (
             r#""4711""#,

@@ -72,6 +72,7 @@ fn every_plans_own_examples_are_its_countrys() {
         for example in kinds {
             let number = format!("+{}{example}", plan.country_code());
             let parsed = parse_phone("phone.number", &number).expect(&number);
+
             // The examples are older than our plans, and Zimbabwe has since given up this range.
             assert_eq!(
                 parsed.is_planned,
@@ -79,6 +80,7 @@ fn every_plans_own_examples_are_its_countrys() {
                 "{} {number}",
                 plan.id()
             );
+
             // Some islands share their mobile ranges with the main country of their calling code,
             // and Saint Martin shares its landline ranges with Saint Barthélemy.
             let main = DATABASE.by_code(&plan.country_code()).expect("a code")[0];
@@ -131,6 +133,7 @@ fn every_special_range_has_its_code() {
             "{address}"
         );
     }
+
     // The addresses just outside each special range are accepted.
     for address in [
         "9.255.255.255",

@@ -50,12 +50,14 @@ impl Answer {
         if whole.is_none() && kept.is_empty() {
             return None;
         }
+
         let [mut summary, mut by_hand] = [(); 2].map(|()| Sheet::new(visit, case_page::ANSWER));
         let is_mixed =
             whole.is_some_and(|whole| order_case::mixes_orders(&whole.case, &whole.outline));
         if is_mixed {
             summary.note(visit.say(mail::SHARES_CASE));
         }
+
         let whole = whole.filter(|_| !is_mixed);
         let rows = || {
             whole
@@ -63,6 +65,7 @@ impl Answer {
                 .flat_map(|whole| &whole.rows)
                 .filter(|row| row.is_ready)
         };
+
         // A letter about an unmentioned part alone would show that it exists.
         let is_due = rows().any(|row| !row.is_unmentioned);
         let settled: Vec<RequestId> = rows().map(|row| row.of.request).collect();
@@ -74,6 +77,7 @@ impl Answer {
             add_summary(visit, &mut summary, whole, &ready);
             add_letter(visit, &mut by_hand, whole);
         }
+
         add_packages(visit, &mut by_hand, &kept, requests.len() > 1);
         if let Some(whole) =
             whole.filter(|whole| is_due || (whole.has_sent() && !settled.is_empty()))
@@ -85,6 +89,7 @@ impl Answer {
             form.buttons[0].colour = "";
             by_hand.add(Part::Form(form));
         }
+
         Some(Self {
             can_mail: summary.last_form().is_some(),
             summary: summary.into_parts(),
@@ -107,6 +112,7 @@ fn add_summary(visit: &Visit, sheet: &mut Sheet, whole: &WholeCase, ready: &[Req
         };
         sheet.text(format!("{}. {}", visit.say(name), visit.say(meaning)));
     }
+
     add_targets(visit, sheet, whole);
     if has_outcome(&whole.outline, &Outcome::NotSearched) {
         sheet.note(visit.say(w::NOT_ENTERED));
@@ -114,10 +120,12 @@ fn add_summary(visit: &Visit, sheet: &mut Sheet, whole: &WholeCase, ready: &[Req
         let enter = link(visit, &path, visit.say(search::ENTER));
         sheet.add(Part::Links(vec![enter]));
     }
+
     let mut requests = whole.case.requests.iter();
     if requests.any(|detail| order_case::needs_annex_iii(&whole.outline, detail)) {
         sheet.text(visit.say(w::ANNEX_III));
     }
+
     if let Some(mail) = whole
         .mail
         .as_ref()
@@ -129,6 +137,7 @@ fn add_summary(visit: &Visit, sheet: &mut Sheet, whole: &WholeCase, ready: &[Req
 
 fn add_targets(visit: &Visit, sheet: &mut Sheet, whole: &WholeCase) {
     let language = visit.language;
+
     // The console has not read the opened records, so it cannot say whether a target has some.
     let label = |outcome: &Outcome| match outcome {
         Outcome::NotEnclosed => visit.say(w::OPENED),
@@ -190,15 +199,18 @@ pub(super) fn sending_form(visit: &Visit, of: &OfRequest, whole: &WholeCase) -> 
     {
         return None;
     }
+
     let settled: Vec<RequestId> = whole
         .rows
         .iter()
         .filter(|row| row.is_ready || row.of == *of)
         .map(|row| row.of.request)
         .collect();
+
     let mut sheet = Sheet::new(visit, case_page::ANSWER);
     let mail = whole.mail.as_ref()?;
     case_mail::add_form(visit, &mut sheet, &whole.case, mail, &part_fields(&settled));
+
     let form = sheet.last_form()?;
     form.action = format!("{}/send", visit.case_link(of.jurisdiction, of.request));
     form.buttons[0].text = visit.say(case_page::OPEN_AND_SEND);
@@ -221,10 +233,12 @@ pub(in crate::pages::desk) async fn open_and_send(
         accounts: None,
         certificate: None,
     };
+
     let opened = match packages::try_open(&visit, &asked).await? {
         Ok(list) => list.packages,
         Err(refusal) => return Ok(refusal),
     };
+
     let (_, outline) = order_case::read(&visit, id, None).await?;
     let is_complete = outline.opened().any(|part| part.request == of.request)
         && Standing::of_outline(&outline, false).is_final()
@@ -235,5 +249,6 @@ pub(in crate::pages::desk) async fn open_and_send(
     if !is_complete || needs_look {
         return Ok(Redirect::to(&visit.console.address(&visit.path)).into_response());
     }
+
     Box::pin(case_mail::send(visit, PathParameters(id), form)).await
 }

@@ -18,6 +18,7 @@ pub(super) fn section(language: Language, order: &Order, findings: Option<&str>)
     let dual = findings
         .dual_criminality
         .map(|it| tables::dual(language, it.custody, it.establishment));
+
     let conflict = findings.conflict.map(|it| tables::conflict(language, it));
     let groups = findings.protected.iter().flatten();
     let nobody = findings
@@ -28,12 +29,14 @@ pub(super) fn section(language: Language, order: &Order, findings: Option<&str>)
     let protected = groups
         .map(|it| tables::protected(language, *it))
         .chain(nobody);
+
     let points = findings.points.iter().map(|point| Connection {
         port: point.port,
         at: point.at,
         ..Connection::any(point.address)
     });
     let uses = order.scope.connections.iter().copied().chain(points);
+
     let terms = language.of(if order.terms_violation {
         desk_tables::OPTION_TERMS_VIOLATION
     } else {
@@ -46,6 +49,7 @@ pub(super) fn section(language: Language, order: &Order, findings: Option<&str>)
         (desk::CONFLICT, values(conflict)),
         (desk::PROTECTED, values(protected)),
     ];
+
     let facts = facts.into_iter().filter(|(_, values)| !values.is_empty());
     Section {
         id: "answers-given",

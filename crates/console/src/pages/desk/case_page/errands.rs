@@ -37,12 +37,14 @@ impl Errand {
         {
             return None;
         }
+
         let mail = whole.and_then(|whole| whole.mail.as_ref());
         let contact = mail
             .map(|mail| &mail.contact)
             .filter(|contact| !contact.is_empty());
         let call = contact.map(|contact| desk::call(visit.language, contact) + " ");
         let [open, lost] = [mail::PASSPHRASE_OPEN, mail::SHOWN_ONCE].map(|text| visit.say(text));
+
         Some(Self {
             id: PASSPHRASE_BUTTON,
             task: visit.say(mail::CALL),

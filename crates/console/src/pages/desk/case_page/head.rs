@@ -69,6 +69,7 @@ impl CaseHead {
             meaning: "",
             colour: "open",
         };
+
         Self {
             logged: None,
             previous: visit.session.previous(None),
@@ -147,7 +148,9 @@ impl CaseHead {
         let arrived = whole.map_or(detail.received_at.0, |whole| {
             whole.outline.heading.received_at
         });
+
         let authority = visit.console.authority(&detail.authority);
+
         // The vaults call every typed order incomplete until two people have vouched for it.
         let mut state = status.state;
         let duties = || status.steps.iter().map(|step| step.duty);
@@ -155,6 +158,7 @@ impl CaseHead {
         if duties().next().is_some() && duties().all(is_vouching) {
             (state.name, state.meaning) = (visit.say(cases::OPEN), visit.say(w::UNCONFIRMED));
         }
+
         Self {
             logged: confirmation_texts(visit, detail.id),
             previous: visit.session.previous(detail.id),

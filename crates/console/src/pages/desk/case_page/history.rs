@@ -76,6 +76,7 @@ pub(super) async fn of_case(
         if requests.iter().any(|detail| detail.id == request) {
             continue;
         }
+
         let of = OfRequest {
             jurisdiction,
             request,
@@ -92,6 +93,7 @@ pub(super) async fn of_case(
             }),
         }
     }
+
     all.extend_from_slice(requests);
     let label = |detail: &RequestDetail| {
         if replaced.contains(&(detail.jurisdiction, detail.id)) {
@@ -104,6 +106,7 @@ pub(super) async fn of_case(
             (requests.len() > 1).then(|| part_name(visit, detail))
         }
     };
+
     let reads: Vec<_> = all
         .iter()
         .map(|detail| of_request(visit, detail, label(detail)))
@@ -119,6 +122,7 @@ pub(super) async fn of_case(
             None => entries.push(entry),
         }
     }
+
     entries.extend(desk_entries(visit, messages));
     entries.sort_by_key(|entry| entry.at);
     entries
@@ -156,11 +160,13 @@ fn desk_entries(visit: &Visit, messages: &Messages) -> Vec<Entry> {
         } else {
             format!("{delivery}, {}", moments::at(language, sent.changed_at))
         };
+
         Entry {
             note: Some(note),
             ..Entry::new(visit, sent.at, what)
         }
     });
+
     let received = conversation.messages.iter().map(|message| {
         let line = MessageLine::new(visit, message);
         let note = if message.is_bounce {
@@ -168,12 +174,14 @@ fn desk_entries(visit: &Visit, messages: &Messages) -> Vec<Entry> {
         } else {
             format!("{}. {}", visit.say(w::state(message.state)), line.sender)
         };
+
         Entry {
             link: Some(line.link),
             note: Some(note),
             ..Entry::new(visit, message.at, line.title)
         }
     });
+
     let changes = conversation
         .corrections
         .iter()
@@ -190,6 +198,7 @@ fn desk_entries(visit: &Visit, messages: &Messages) -> Vec<Entry> {
             colour: "open",
             ..Entry::new(visit, change.at, visit.say(what).to_owned())
         });
+
     let holds = conversation.holds.iter().map(|hold| {
         let path = format!("/holds/{}/{}", hold.jurisdiction, hold.id);
         Entry {
@@ -199,6 +208,7 @@ fn desk_entries(visit: &Visit, messages: &Messages) -> Vec<Entry> {
             ..Entry::new(visit, hold.at, visit.say(w::EVENT_HOLD).to_owned())
         }
     });
+
     let remarks = remarks(visit, conversation);
     received
         .chain(sent)

@@ -27,6 +27,7 @@ pub(super) fn links(visit: &Visit, case: &CaseTasks, part: Option<OfRequest>) ->
             task.request.is_none() || (part.is_some() && task.request != part && !duty.is_reply())
         }
     };
+
     let link = |task: &CaseTask| {
         let id = task.request.map(|of| of.request);
         let request = case.requests.iter().find(|detail| Some(detail.id) == id);
@@ -42,6 +43,7 @@ pub(super) fn links(visit: &Visit, case: &CaseTasks, part: Option<OfRequest>) ->
             },
         })
     };
+
     case.tasks
         .iter()
         .filter(is_elsewhere)

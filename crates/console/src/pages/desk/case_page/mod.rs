@@ -132,12 +132,14 @@ impl DeskFacts {
         let Some(kept) = kept else {
             return Ok(Self::default());
         };
+
         if !visit.is_clerk() {
             if kept.has_unread_mail == Some(true) {
                 alerts.note(visit.say(words::office::mail::UNREAD));
             }
             return Ok(Self::default());
         }
+
         Ok(Self {
             id: Some(kept.arrival),
             messages: Messages::read(visit, kept.arrival).await?,
@@ -228,6 +230,7 @@ pub(super) async fn with_order(
         Err(PageError::Away | PageError::Refused { .. }) => None,
         whole => whole?,
     };
+
     let is_folded = whole.as_ref().is_some_and(|whole| {
         let goes_on =
             section.has_found && !parts::has_followed_searches(&whole.case, &whole.outline);
@@ -236,6 +239,7 @@ pub(super) async fn with_order(
     if is_folded || whole.as_ref().is_some_and(WholeCase::has_sent) {
         section.note_entered(visit);
     }
+
     let shown = match whole {
         Some(whole) if is_folded => CasePage {
             order: Some(section),
@@ -289,11 +293,13 @@ async fn at_order(
     } else {
         history::of_case(visit, &[], &messages).await
     };
+
     let mut head = CaseHead::of_order(visit, id, &section.head, whole.as_ref());
     let tasks = leads::read(visit, id).await;
     if let Some(tasks) = tasks.as_ref().filter(|_| whole.is_none()) {
         head.note_closing(visit, &section.head, tasks);
     }
+
     head.note_changes(visit, &messages);
     Ok(CasePage {
         shell: Shell::in_section(visit, visit.say(case::TITLE), "/cases"),
@@ -345,6 +351,7 @@ async fn at_part(
             None
         });
     }
+
     let assignee = facts
         .assignment
         .as_ref()
@@ -356,6 +363,7 @@ async fn at_part(
     if facts.is_held_back {
         head.note_hold(visit);
     }
+
     head.note_changes(visit, &facts.messages);
     let answerable = whole
         .as_ref()
@@ -364,11 +372,13 @@ async fn at_part(
     let has_original = request.has_original();
     let mut part = PartView::new(visit, request, open).await;
     part.add_answer(visit, &of, &mut answer);
+
     let passphrase = facts.passphrase(visit, whole.as_ref());
     let is_held_back = facts.holds_back(part.uses_records() || passphrase.is_some());
     let errands = passphrase
         .into_iter()
         .chain(facts.takeover(visit, &requests));
+
     let mut missing = None;
     if let Some(whole) = whole.as_ref().filter(|_| !is_held_back) {
         if !part.lead_to_order(visit, whole) {
@@ -376,6 +386,7 @@ async fn at_part(
         }
         part.offer_sending(visit, &of, whole);
     }
+
     Ok(CasePage {
         shell: Shell {
             here: visit.case_link(of.jurisdiction, of.request),

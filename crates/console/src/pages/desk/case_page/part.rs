@@ -58,6 +58,7 @@ impl ShownRequest {
         let signer = signer(visit, of.jurisdiction).await?;
         let mut status = RequestStatus::new(&Reader::new(visit, signer.seat), &detail);
         assign_steps(&mut status, assignee);
+
         let mut file = as_case(detail);
         file.order = kept.as_ref().and_then(|kept| {
             Some(OrderSheet {
@@ -68,6 +69,7 @@ impl ShownRequest {
                 policies: Vec::new(),
             })
         });
+
         Ok(Self {
             objections: objections::read(visit, &of, &mut file).await?,
             arrival: kept.as_ref().map(|kept| kept.arrival),
@@ -159,6 +161,7 @@ impl PartView {
                     .any(|subject| number_or_address(subject).is_some())
             }),
         };
+
         let mut steps: Vec<Step> = Vec::new();
         let mut waiting: Vec<Step> = Vec::new();
         for next in &request.status.steps {
@@ -168,12 +171,14 @@ impl PartView {
                 waiting.push(context.others_step(next));
             }
         }
+
         // A second clerk compares the order before the authority is told that there are no records.
         steps.sort_by_key(|step| !matches!(step.duty, Duty::Compare | Duty::Panel));
         let replace = format!(
             "/orders?jurisdiction={}&request={}",
             of.jurisdiction, of.request
         );
+
         let instrument = detail.case.as_ref().map(|case| &case.instrument);
         let authority = visit.console.authority(&detail.authority);
         let given = order(file)
@@ -181,6 +186,7 @@ impl PartView {
             .map(|order| {
                 answers_given::section(visit.language, &order, request.findings.as_deref())
             });
+
         Self {
             not_released: (detail.state == RequestState::Failed).then(|| {
                 detail
@@ -229,6 +235,7 @@ impl PartView {
             Duty::Letter | Duty::Find => is_ready,
             _ => false,
         };
+
         if let Some(step) = self.steps.iter_mut().find(sends) {
             step.answer = answer.take();
             let has_siblings = step.answer.iter().any(|answer| answer.ready.len() > 1);

@@ -88,6 +88,7 @@ impl WholeCase {
             }
             read => read?,
         };
+
         let assignment = assignment::read(visit, id).await?;
         let assignee = assignment.and_then(|taken| taken.assignee);
         let reader = Reader::new(visit, None);
@@ -97,6 +98,7 @@ impl WholeCase {
             assignment::assign_steps(&mut status, assignee.as_ref());
             rows.push(row(visit, &outline, detail, &status));
         }
+
         Ok(Some(Self {
             id,
             rows,
@@ -138,12 +140,14 @@ impl WholeCase {
         let missing = || self.outline.missing();
         let mut places: Vec<&str> = missing().map(|part| part.jurisdiction.as_str()).collect();
         places.dedup();
+
         // The people whom a search found are entered from that search's own step.
         let query = if missing().any(|part| part.is_search) {
             ""
         } else {
             "?only=accounts"
         };
+
         let order = visit.console.address(&format!("/orders/{}", self.id));
         let leave_out =
             |place: &&str| ((*place).to_owned(), desk::leave_out(visit.language, place));
@@ -196,6 +200,7 @@ impl WholeCase {
             .requests
             .iter()
             .any(|detail| detail.unsent == Some(true));
+
         let goes_on = awaits_entry(&self.outline) && self.rows.iter().any(|row| row.has_work);
         let ([name, meaning], colour) = if self.is_partial() || goes_on {
             (w::OPEN, "open")
@@ -204,6 +209,7 @@ impl WholeCase {
         } else {
             (w::READY, "yes")
         };
+
         State {
             name: visit.say(name),
             meaning: visit.say(meaning),
@@ -223,6 +229,7 @@ fn row(
     let is_ready = status.asks(Duty::Send)
         || (status.asks(Duty::Letter) && stage.is_none_or(Stage::is_finished))
         || (status.asks(Duty::Find) && names_nobody(outline, detail) && !awaits_entry(outline));
+
     let is_unmentioned = outline
         .parts
         .iter()
@@ -230,6 +237,7 @@ fn row(
     let comparison = status.steps.iter().find(|step| step.duty == Duty::Compare);
     let own = status.steps.iter().find(|step| step.can_take);
     let step = comparison.or(own).or(status.steps.first());
+
     PartRow {
         of: OfRequest {
             jurisdiction: detail.jurisdiction,

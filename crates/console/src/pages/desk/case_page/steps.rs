@@ -142,6 +142,7 @@ impl StepContext<'_> {
         let detail = self.detail;
         let language = visit.language;
         let mut step = Step::new(next);
+
         let how = |text| language.of(text).to_owned();
         match next.duty {
             Duty::Panel => {
@@ -183,6 +184,7 @@ impl StepContext<'_> {
                 }
             }
         }
+
         step.mark = match next.duty {
             Duty::Send | Duty::Letter => Some(visit.say(desk::SENT)),
             Duty::EnterAgain if !detail.state.is_end() => None,
@@ -190,6 +192,7 @@ impl StepContext<'_> {
             Duty::Find if detail.state != RequestState::Disclosed => Some(visit.say(desk::DONE)),
             _ => None,
         };
+
         if let Some(form) = &mut step.stating
             && let Some(contact) = form.contact.clone()
         {
@@ -197,6 +200,7 @@ impl StepContext<'_> {
             let is_usual =
                 step.call.is_made || (next.duty == Duty::CallBack && !step.call.is_denied);
             form.is_offered = is_usual && !contact.is_empty();
+
             if form.is_offered {
                 step.signing = Some(statement::offer_here(
                     visit,
@@ -206,6 +210,7 @@ impl StepContext<'_> {
                 ));
             }
         }
+
         step
     }
 
@@ -220,6 +225,7 @@ impl StepContext<'_> {
         );
         let contact = detail.contact.as_deref().filter(|_| calls);
         let call = contact.map(|contact| desk::call(visit.language, contact));
+
         // A seal proves who sent an order, but only the clerk has typed that it is an emergency.
         let is_emergency = detail
             .case
@@ -238,6 +244,7 @@ impl StepContext<'_> {
         step.shows_order = calls || kind == TaskKind::Transcription;
         step.has_letter =
             self.has_letter && matches!(kind, TaskKind::Letter | TaskKind::Correction);
+
         if kind == TaskKind::Transcription && step.stating.is_some() {
             step.signing = Some(statement::offer_here(visit, self.of, detail, None));
         }

@@ -67,15 +67,18 @@ async fn changed_case(
             unsent: Some(true),
             ..request()
         });
+
         parts.push(json!({
             "jurisdiction": "DE", "request": part, "is_search": false, "targets": [0], "status": status,
             "is_narrowed": false, "is_narrower_repeat": false, "is_compared": true,
         }));
+
         let kept = KeptOrder::new(ORDER.to_owned(), id);
         world
             .office
             .answer(&format!("/v1{}/order", path(part)), &kept);
     }
+
     let heading = json!({
         "sender": [], "signatory": [], "authority": "", "reference": "", "case": "",
         "received_at": clock::now(), "written_at": clock::now(),
@@ -87,9 +90,11 @@ async fn changed_case(
     let mut outline = serde_json::from_str(&outline.to_string()).expect("an outline");
     change(&mut case, &mut outline);
     case.outline = serde_json::to_string(&outline).expect("JSON");
+
     world
         .office
         .answer(&format!("/v1/arrivals/{id}/case"), &case);
+
     let mail = CaseMail {
         arrival: id,
         address: Some("post@ag.example".to_owned()),
@@ -98,6 +103,7 @@ async fn changed_case(
     world
         .office
         .answer(&format!("/v1{}/mail", path(APPROVED)), &mail);
+
     id
 }
 
@@ -114,13 +120,16 @@ async fn a_voided_request_is_offered_again_with_its_findings_and_a_refused_one_i
     .await;
     let mut kept = KeptOrder::new(ORDER.to_owned(), id);
     kept.findings = Some(r#"{"protected": ["lawyer"]}"#.to_owned());
+
     world
         .office
         .answer(&format!("/v1{}/order", path(VOIDED)), &kept);
+
     for (request, is_offered) in [(REFUSED, false), (APPROVED, false), (VOIDED, true)] {
         let renew = format!("{}/renew", path(request));
         let page = world.get(&path(request), &ada).await.text;
         assert_eq!(page.contains(&renew), is_offered, "{page}");
+
         let opened = world.post(&renew, &[], &ada).await;
         let form = world.get(opened.location(), &ada).await.text;
         assert_eq!(form.contains("was-narrowed"), is_offered, "{form}");
@@ -130,6 +139,7 @@ async fn a_voided_request_is_offered_again_with_its_findings_and_a_refused_one_i
             "{form}"
         );
     }
+
     let form = [
         ("recipient", "desk-1"),
         ("kind", "ip"),
@@ -173,9 +183,11 @@ async fn every_address_of_a_case_shows_its_state_its_next_step_and_its_history()
             let found = rest.split_once(text);
             (_, rest) = found.unwrap_or_else(|| panic!("{address} lacks {text}: {page}"));
         }
+
         assert_eq!(page.matches(r#"id="next""#).count(), 1, "{page}");
         assert!(!page.contains("This order can be entered"), "{page}");
     }
+
     let refused = world.get(&path(REFUSED), &ada).await;
     assert_says(
         &refused,
@@ -199,10 +211,12 @@ async fn two_orders_of_one_arrival_get_no_common_letter() {
         })
         .await;
         let letter = format!("/orders/{id}/answer");
+
         let page = world.get(&path(REFUSED), &ada).await.text;
         assert_eq!(page.contains(&letter), has_letter, "{page}");
         assert_eq!(page.contains("requests of another order"), !has_letter);
         assert!(page.contains(&format!("{}/letter\"", path(REFUSED))));
+
         let download = world.get(&letter, &ada).await;
         assert_eq!(download.status.is_success(), has_letter);
     }
@@ -225,6 +239,7 @@ async fn the_history_has_the_earlier_version_and_the_holds() {
         }],
         ..Conversation::default()
     };
+
     let messages = format!("/v1/arrivals/{}/messages", &order["/orders/".len()..]);
     world.office.answer(&messages, &conversation);
     assert_says(
@@ -245,6 +260,7 @@ async fn one_button_opens_and_sends_only_a_whole_answer() {
         let world = World::at(&desk);
         let ada = world.cookie();
         two_parts(&world, &ada, second).await;
+
         let page = world.get(&path(APPROVED), &ada).await.text;
         let button = Language::English.of(case_page::OPEN_AND_SEND);
         assert_eq!(
@@ -266,6 +282,7 @@ async fn one_button_opens_and_sends_only_a_whole_answer() {
             path(APPROVED)
         );
         assert_eq!(desk.opened.lock().expect("unpoisoned").len(), 1);
+
         let mail = format!("/v1{}/mail", path(APPROVED));
         assert!(world.office.posted::<NewMail>(&mail).is_empty());
     }
@@ -279,6 +296,7 @@ async fn a_clerk_signs_her_transcription_on_the_page_of_the_case() {
         seat: None,
         states: vec!["transcribed".to_owned()],
     });
+
     let world = World::at(&desk);
     let ada = world.cookie();
     let address = path(RequestId([1; 32]));
@@ -287,15 +305,18 @@ async fn a_clerk_signs_her_transcription_on_the_page_of_the_case() {
         json!({"protected": ["journalist"], "points": [{"address": "192.0.2.7", "port": 4711}]});
     kept.findings = Some(findings.to_string());
     world.office.answer(&format!("/v1{address}/order"), &kept);
+
     for (clerk, is_offered) in [("noah", false), ("ada", true)] {
         let mut typed = RequestDetail {
             state: RequestState::Incomplete,
             entered_by: name(clerk),
             ..request()
         };
+
         let lacking = Correction::Transcription(name(clerk));
         typed.set_steps(&[PendingStep::Correction(lacking, clock::now())]);
         *desk.changed.lock().expect("unpoisoned") = Some(typed);
+
         let page = world.get(&address, &ada).await;
         assert_eq!(
             page.text.contains("data-challenge"),
@@ -309,6 +330,7 @@ async fn a_clerk_signs_her_transcription_on_the_page_of_the_case() {
                 .text
                 .contains(Language::English.of(desk::NOTHING_TO_DO))
         );
+
         if is_offered {
             assert_says(
                 &page,
@@ -317,6 +339,7 @@ async fn a_clerk_signs_her_transcription_on_the_page_of_the_case() {
             world.sign_here(&address, &page, &ada).await;
         }
     }
+
     let signed = desk.statements.lock().expect("unpoisoned");
     let stated: Vec<_> = signed.iter().map(|statement| &statement.what).collect();
     assert_eq!(stated, [&Stated::Transcribed]);
@@ -330,21 +353,25 @@ async fn the_order_is_folded_below_the_signature_only_directly_after_its_entry()
         seat: None,
         states: vec!["transcribed".to_owned()],
     });
+
     let mut typed = RequestDetail {
         id: APPROVED,
         state: RequestState::Incomplete,
         entered_by: name("ada"),
         ..request()
     };
+
     let lacking = Correction::Transcription(name("ada"));
     typed.set_steps(&[PendingStep::Correction(lacking, clock::now())]);
     *desk.changed.lock().expect("unpoisoned") = Some(typed.clone());
+
     let world = World::at(&desk);
     let ada = world.cookie();
     let id = changed_case(&world, &ada, Status::Open, |case, _| {
         case.requests[0] = typed
     })
     .await;
+
     let fields = [
         ("place", "DE"),
         ("recipient", "desk-1"),
@@ -354,6 +381,7 @@ async fn the_order_is_folded_below_the_signature_only_directly_after_its_entry()
     let entered = world
         .post(&format!("/orders/{id}/enter"), &fields, &ada)
         .await;
+
     let later = world.get(&format!("/orders/{id}/case"), &ada).await;
     for (page, is_folded) in [(entered.text, true), (later.text, false)] {
         let (above, below) = page.split_once("data-challenge").expect("a signature");
@@ -368,6 +396,7 @@ async fn the_order_is_folded_below_the_signature_only_directly_after_its_entry()
             is_folded,
             "{page}"
         );
+
         let table = if is_folded { below } else { above };
         assert!(table.contains("your terms of service"), "{page}");
         assert_eq!(page.matches("your terms of service").count(), 1, "{page}");
@@ -393,6 +422,7 @@ async fn a_clerk_learns_whom_to_ask_about_a_request_above_a_budget() {
             reason: reason.to_owned(),
         });
         *desk.changed.lock().expect("unpoisoned") = Some(stuck);
+
         let page = world.get(&path(RequestId([1; 32])), &ada).await;
         let says = |text| page.text.contains(Language::English.of(text));
         let has_failed = state == RequestState::Failed;
@@ -431,6 +461,7 @@ async fn a_clerk_leaves_a_missing_part_out_on_purpose() {
         &world.get(&path(APPROVED), &ada).await,
         &[&form, "Leave FR out of the answer"],
     );
+
     world.office.answer(&upstream, &json!({}));
     world.post(&form, &[], &ada).await;
     world.post(&form, &[("leave_out", "FR")], &ada).await;
@@ -455,9 +486,11 @@ async fn unread_mail_holds_back_the_download_of_a_denial() {
         let id = changed_parts(&world, &ada, empty, |outline| drop(outline.parts.remove(0))).await;
         let mut kept = KeptOrder::new(ORDER.to_owned(), id);
         kept.has_unread_mail = Some(has_mail);
+
         world
             .office
             .answer(&format!("/v1{}/order", path(APPROVED)), &kept);
+
         let download = world.get(&format!("/orders/{id}/answer"), &ada).await;
         assert_eq!(download.status, if has_mail { 409 } else { 200 });
     }
@@ -516,6 +549,7 @@ async fn a_search_is_followed_once_the_request_about_its_people_is_entered() {
                 is_closed,
                 ..SearchReport::default()
             });
+
             let mut case = OrderCase::default();
             case.requests
                 .extend(state.map(|state| RequestDetail { state, ..request() }));

@@ -30,6 +30,7 @@ fn form(visit: &Visit, typed: &FormInput, line: Option<u64>) -> Response {
             line.to_string(),
         )]));
     }
+
     let file = |name: &str, texts: [Text; 2]| Field {
         kind: "file",
         ..typed.field(visit, name, texts)
@@ -43,6 +44,7 @@ fn form(visit: &Visit, typed: &FormInput, line: Option<u64>) -> Response {
             ..typed.choice(visit, "anyway", [w::IF_MISSING, NO_HINT], anyway)
         },
     ];
+
     let mut form = Form::new(visit, &format!("{}/accounts", visit.path), fields, NO_HINT);
     form.buttons[0].text = visit.say(desk::OPEN_ANSWER);
     sheet.add(Part::Form(form));
@@ -68,6 +70,7 @@ pub(super) async fn open(
         typed.reject("list", error);
         Ok(form(&visit, &typed, line))
     };
+
     let accounts = match sent.other_files.remove("list") {
         // An empty file tells the recipient that the clerk accepts unknown accounts.
         None if may_lack => Some(String::new()),
@@ -93,6 +96,7 @@ pub(super) async fn open(
             }
         }
     };
+
     let asked = ToOpen {
         jurisdiction: of.jurisdiction,
         request: of.request,

@@ -45,18 +45,23 @@ fn input_from_entry(entry: &AuthorityEntry) -> FormInput {
     typed.set("kind", entry.kind.as_str());
     typed.set("status", entry.status.as_str());
     typed.set("contact", &entry.callback_contact);
+
     for category in &entry.competences {
         typed.set("competences", category.as_str());
     }
+
     for key in &entry.keys {
         typed.set("keys", key);
     }
+
     for seal in &entry.seals {
         typed.set("seals", seal);
     }
+
     for officer in &entry.officers {
         typed.set(&officer_field(officer), officer.status.as_str());
     }
+
     typed
 }
 
@@ -66,17 +71,20 @@ fn form(visit: &Visit, before: Option<&AuthorityEntry>, typed: &FormInput) -> Re
         if before.is_some() { w::CHANGE } else { w::ADD },
         "/authorities",
     );
+
     let statuses = || {
         AuthorityStatus::ALL
             .iter()
             .map(|state| (state.as_str(), visit.say(status(*state))))
     };
+
     let kinds = IssuerKind::ALL
         .iter()
         .map(|kind| (kind.as_str(), codes::issuer(visit.language, *kind)));
     let competences = DataCategory::ALL
         .iter()
         .map(|category| (category.as_str(), visit.say(competence(*category))));
+
     let mut fields = Vec::new();
     let mut hidden = Vec::new();
     match before {
@@ -92,6 +100,7 @@ fn form(visit: &Visit, before: Option<&AuthorityEntry>, typed: &FormInput) -> Re
             ];
         }
     }
+
     fields.extend([
         typed.field(visit, "forum", [w::FORUM, w::FORUM_HINT]),
         typed.choice(visit, "kind", [w::KIND, NO_HINT], kinds),
@@ -105,6 +114,7 @@ fn form(visit: &Visit, before: Option<&AuthorityEntry>, typed: &FormInput) -> Re
         typed.list(visit, "keys", [w::KEYS, w::HEX_HINT]),
         typed.list(visit, "seals", [w::SEALS, w::HEX_HINT]),
     ]);
+
     fields.extend(
         before
             .iter()
@@ -119,6 +129,7 @@ fn form(visit: &Visit, before: Option<&AuthorityEntry>, typed: &FormInput) -> Re
                 )
             }),
     );
+
     fields.extend([
         typed.field(visit, "officer", [w::OFFICER_NAME, w::OFFICER_HINT]),
         typed.field(visit, "officer_key", [w::OFFICER_KEY, NO_HINT]),
@@ -127,6 +138,7 @@ fn form(visit: &Visit, before: Option<&AuthorityEntry>, typed: &FormInput) -> Re
             ..typed.field(visit, "officer_until", [w::OFFICER_UNTIL, NO_HINT])
         },
     ]);
+
     sheet.add(Part::Form(Form {
         hidden,
         ..Form::new(visit, &visit.path, fields, forms::CONTINUE)
@@ -197,12 +209,14 @@ fn officers(
     for officer in &mut officers {
         officer.status = chosen_status(typed, &officer_field(officer)).unwrap_or(officer.status);
     }
+
     if ["officer", "officer_key", "officer_until"]
         .iter()
         .all(|name| typed.text(name).is_empty())
     {
         return officers;
     }
+
     let name: Option<Name> = value(typed, "officer", w::NAME_ERROR);
     let key = value(typed, "officer_key", w::OFFICER_KEY_ERROR);
     let until = typed.check("officer_until", w::OFFICER_UNTIL_ERROR, |day| {
@@ -210,6 +224,7 @@ fn officers(
             .ok()
             .filter(|until| *until > now)
     });
+
     if officers
         .iter()
         .any(|officer| Some(&officer.name) == name.as_ref())
@@ -226,6 +241,7 @@ fn officers(
         });
         officers.sort_by(|a, b| a.name.cmp(&b.name));
     }
+
     officers
 }
 
@@ -243,6 +259,7 @@ fn entry(
     {
         typed.reject("name", w::NAME_TAKEN);
     }
+
     let forum = typed.check("forum", w::FORUM_ERROR, |text| {
         text.to_uppercase().parse().ok()
     });
@@ -251,6 +268,7 @@ fn entry(
     let contact = typed.check("contact", w::CONTACT_ERROR, short_text);
     let keys = hex_lines(typed, "keys", w::KEYS_ERROR);
     let seals = hex_lines(typed, "seals", w::SEALS_ERROR);
+
     let officers = officers(typed, before, clock::now());
     Some(AuthorityEntry {
         name: name?,
@@ -288,11 +306,13 @@ pub(super) async fn review(
                 .ok_or(PageError::Expired)?,
         ),
     };
+
     let entry = entry(&mut typed, &register, before);
     let needs_call = match (&entry, before) {
         (Some(entry), Some(before)) => !entry.restricts(before),
         _ => before.is_none(),
     };
+
     let has_call = !typed.text("call").is_empty();
     let call = (needs_call || has_call)
         .then(|| typed.check("call", w::CALL_ERROR, short_text))
@@ -303,6 +323,7 @@ pub(super) async fn review(
     let Some(entry) = entry.filter(|_| typed.is_valid()) else {
         return Ok(form(&visit, before, &typed));
     };
+
     let mut sheet = Sheet::below(&visit, w::PROPOSE, "/authorities");
     sheet.text(visit.say(w::PROPOSE_EFFECT));
     sheet.add(Part::Facts(vec![fact(
@@ -310,6 +331,7 @@ pub(super) async fn review(
         jurisdiction.as_str(),
     )]));
     add_proposal(&visit, &mut sheet, &entry, before, call.as_deref());
+
     let now = clock::now();
     let change = change(
         &entry,
@@ -317,6 +339,7 @@ pub(super) async fn review(
         call.map(|notes| (visit.person.clone(), now, notes)),
     );
     let consent = PasskeyConsent::unsigned(jurisdiction, change.id(), ChangeStep::Propose, now);
+
     Ok(signing::ask(
         &visit,
         sheet,

@@ -90,6 +90,7 @@ pub(in crate::pages::desk) fn add_form(
         return sheet.text(visit.say(w::NO_ADDRESS));
     };
     sheet.add(Part::Strong(w::send_answer(visit.language, address)));
+
     let file = certificate_file(visit, case);
     match certificate(file.as_deref()) {
         Some(usable) => sheet.text(w::for_certificate(visit.language, &usable.subject)),
@@ -100,12 +101,14 @@ pub(in crate::pages::desk) fn add_form(
             sheet.text(visit.say(w::WITH_PASSPHRASE));
         }
     }
+
     sheet.text(visit.say(w::GOES_UNSIGNED));
     let button = if ready.is_empty() {
         w::SEND_AGAIN
     } else {
         w::SEND
     };
+
     let action = format!("/orders/{}/mail", mail.arrival);
     let mut form = Form::new(visit, &action, Vec::new(), button);
     let id = Digest(bailiwick_random::bytes());
@@ -114,6 +117,7 @@ pub(in crate::pages::desk) fn add_form(
     if ready.is_empty() {
         form.buttons[0].colour = "";
     }
+
     sheet.add(Part::Form(form));
 }
 
@@ -129,11 +133,13 @@ async fn files(
     if order_case::mixes_orders(&case, &outline) {
         return Ok(Err(w::SHARES_CASE));
     }
+
     let mut forms = Vec::new();
     for detail in &case.requests {
         if !order_case::needs_annex_iii(&outline, detail) {
             continue;
         }
+
         let asked = LetterPart {
             kind: LetterKind::AnnexIii,
             language: None,
@@ -144,16 +150,19 @@ async fn files(
         let name = format!("annex-iii-{}.pdf", case_number(detail.id));
         forms.push((name, printed.await.map_err(|_| PageError::Away)?));
     }
+
     let mut asked = AskedAnswer::default();
     asked.outline = case.outline;
     let encode = |(name, pdf): &(String, Vec<u8>)| {
         AnswerFile::new(name.clone(), BASE64_STANDARD.encode(pdf))
     };
     asked.forms = Some(forms.iter().map(encode).collect());
+
     let answer: Result<OrderAnswer, PageError> = match &visit.console.packages {
         Some(recipient) => recipient.post(&visit.person, "/v1/answers", &asked).await,
         None => Err(PageError::NotFound),
     };
+
     let opened: Vec<RequestId> = outline.opened().map(|part| part.request).collect();
     let packed = match answer {
         Ok(answer) => answer.files,
@@ -170,17 +179,20 @@ async fn files(
         }
         Err(page_error) => return Err(page_error),
     };
+
     for request in opened {
         let name = format!("records-{}.zip", case_number(request));
         let is_sent = case
             .requests
             .iter()
             .any(|it| it.id == request && it.unsent == Some(false));
+
         // The letter says of a part that was sent before that it is not enclosed.
         if packed.iter().all(|file| file.name != name) && (is_repeated || !is_sent) {
             return Ok(Err(w::NO_RECORDS));
         }
     }
+
     let decode = |file: AnswerFile| Some((file.name, BASE64_STANDARD.decode(file.contents).ok()?));
     let files: Option<Vec<_>> = packed.into_iter().map(decode).collect();
     files.map(Ok).ok_or(PageError::Away)
@@ -199,6 +211,7 @@ pub(in crate::pages::desk) async fn send(
         sheet.note(visit.say(why));
         Ok((StatusCode::CONFLICT, sheet.show()).into_response())
     };
+
     let (case, outline) = order_case::read(&visit, id, None).await?;
     let path = path_of_case(&visit, &case)?;
     let mail: CaseMail = visit.get(&path).await?;
@@ -206,10 +219,12 @@ pub(in crate::pages::desk) async fn send(
     let certificate = certificate(certificate_file(&visit, &case).as_deref())
         .map(|certificate| certificate.in_form(encryption));
     let language = outline.language;
+
     let files = match files(&visit, case, outline, form.lines(PART).is_empty()).await? {
         Ok(files) => files,
         Err(why) => return refuse(why),
     };
+
     let seal = move || Parcel::seal(&files, certificate.as_ref(), language);
     let Ok(Ok(parcel)) = tokio::task::spawn_blocking(seal).await else {
         return Err(PageError::Away);
@@ -217,6 +232,7 @@ pub(in crate::pages::desk) async fn send(
     if parcel.file.len() > MAILED_FILE_BYTES {
         return refuse(w::TOO_LARGE);
     }
+
     let new = NewMail {
         id: parse_field(&form.text("id"))?,
         shown_address: form.text("to"),
@@ -229,10 +245,12 @@ pub(in crate::pages::desk) async fn send(
             .map(parse_field::<RequestId>)
             .collect::<Result<_, _>>()?,
     };
+
     let _: Nothing = visit.post(&path, &new).await?;
     let Some(passphrase) = parcel.passphrase else {
         return Ok(Redirect::to(&visit.console.address(&page)).into_response());
     };
+
     let mut sheet = Sheet::below(&visit, w::CALL, &page);
     sheet.text(visit.say(w::CALL_HINT));
     sheet.add(Part::Facts(vec![
@@ -245,6 +263,7 @@ pub(in crate::pages::desk) async fn send(
         action: visit.console.address(&format!("/orders/{id}/passphrase")),
         button: visit.say(w::PASSPHRASE_GIVEN),
     });
+
     Ok(sheet.show())
 }
 

@@ -54,6 +54,7 @@ impl OpenChange {
             is_changed: mail.changed.contains(&case.id),
             case: case.clone(),
         };
+
         is_open_change(mail).then(|| Self {
             orders: mail.earlier.iter().map(line).collect(),
             changed: mail.changed.clone(),
@@ -131,6 +132,7 @@ pub(super) async fn state(
         Some(case) => format!("/orders/{case}/case"),
         None => "/".to_owned(),
     };
+
     Ok(match statement {
         ChangeStatement::Read { content } => match content {
             Content::NewOrder => format!("/orders/{id}"),

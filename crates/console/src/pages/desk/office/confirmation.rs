@@ -31,6 +31,7 @@ pub(super) async fn show(
     let Some(authority) = stand.id("authority").filter(|_| is_typed) else {
         return Ok(Redirect::to(&visit.console.address(&order)).into_response());
     };
+
     // The letter's form is posted below the path of its page.
     visit.path = format!("{order}/confirmation");
     let subjects = stand.filled.texts("scope.subjects");
@@ -39,6 +40,7 @@ pub(super) async fn show(
         subjects: subjects.iter().map(|name| account_id(name)).collect(),
         kinds: kinds(&stand.filled)?,
     };
+
     let path = format!("/v1/arrivals/{id}/coverage");
     let coverage: HoldCoverage = visit.post(&path, &asked).await?;
     let confirmation = Confirmation::of(subjects, &coverage);
@@ -53,15 +55,18 @@ pub(super) async fn show(
         )]));
         return Ok(sheet.show());
     }
+
     sheet.text(visit.say(w::INTRO));
     let doubtful = [confirmation.partly_protected, confirmation.unprotected].concat();
     if !doubtful.is_empty() {
         sheet.note(w::unprotected(visit.language, &doubtful.join(", ")));
     }
+
     let stationery: Stationery = visit.get(&letter_path(id, &stand)).await?;
     if stationery.address.is_none() {
         sheet.note(visit.say(NO_ADDRESS));
     }
+
     let body = |_| PlainBody::Confirmation {
         subjects,
         kinds: &asked.kinds,
@@ -69,6 +74,7 @@ pub(super) async fn show(
     };
     let editor = letter(&visit, id, &draft, &stationery, body);
     sheet.add(Part::Letter(editor.map_err(|_| PageError::NotFound)?));
+
     let mut form = Form::new(&visit, &visit.path, Vec::new(), w::SENT);
     form.buttons[0].colour = "";
     sheet.add(Part::Form(form));

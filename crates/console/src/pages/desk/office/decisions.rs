@@ -119,11 +119,13 @@ impl Subject<'_> {
         let is_aside = mail.own.case.is_some() || mail.own.state == MessageState::Unsorted;
         let can_be_order = is_aside && !self.message.is_bounce && mail.changed.is_empty();
         let is_open = changes::is_open_change(mail);
+
         let withdraw = if self.is_about_other_case() {
             WITHDRAW
         } else {
             WITHDRAW_OWN
         };
+
         let is_present_order = !is_withdrawn && self.case.order().id == mail.own.id;
         let buttons = [
             (is_about_order && !is_withdrawn, withdraw),
@@ -163,6 +165,7 @@ impl Subject<'_> {
         } else {
             w::decide_for(visit.language, &format!("{} ({reference})", id.short()))
         };
+
         let choice = |button| Choice::new(visit, button, self.case_id());
         Decisions {
             question,

@@ -69,6 +69,7 @@ fn form(visit: &Visit, typed: &FormInput) -> Response {
         fields,
         forms::CONTINUE,
     )));
+
     sheet.show()
 }
 
@@ -91,9 +92,11 @@ pub(super) async fn review(
     typed.check("verified", w::VERIFIED_ERROR, |text| {
         (text == "yes").then_some(())
     });
+
     let Some(id) = id.filter(|_| typed.is_valid()) else {
         return Ok(form(&visit, &typed));
     };
+
     let office: OfficeDetail = visit.get("/v1/office?titles=false").await?;
     let now = clock::now();
     let ask = AskedHoldings {
@@ -106,11 +109,13 @@ pub(super) async fn review(
     let looked = Lookup::everywhere(&visit, &office, &ask, None)
         .await
         .places();
+
     // Erasing a phone number as if it were an account would erase nothing, and yet yield a letter.
     if looked.found.is_empty() && account::number_or_address(&id).is_some() {
         typed.reject("account", w::IS_NUMBER);
         return Ok(form(&visit, &typed));
     }
+
     let mut sheet = Sheet::below(&visit, w::TITLE, "/erasure");
     let mut facts = vec![fact(visit.say(w::ACCOUNT), id.as_str())];
     for (name, jurisdictions) in [
@@ -123,24 +128,29 @@ pub(super) async fn review(
                 .then(|| fact(visit.say(name), join_jurisdictions(jurisdictions))),
         );
     }
+
     sheet.add(Part::Facts(facts));
     if looked.found.is_empty() {
         sheet.note(visit.say(w::NOWHERE));
     }
+
     sheet.note(visit.say(w::EFFECT));
     let mut places = [looked.found, looked.unknown].concat();
     if places.is_empty() {
         // One jurisdiction's log still records that the request was carried out.
         places.extend(office.jurisdictions.first());
     }
+
     let mut request = SignedErasure::default();
     request.account = id;
     request.jurisdictions = places;
     request.signed_at = now.minute().0;
+
     let language = typed
         .text("letter_language")
         .parse()
         .unwrap_or(visit.language);
+
     Ok(signing::ask(
         &visit,
         sheet,
@@ -170,9 +180,11 @@ pub(super) async fn erase(
             }
         }
     }
+
     let Some((_, first)) = done.first() else {
         return Err(page_error);
     };
+
     let mut sheet = Sheet::below(visit, w::TITLE, "/erasure");
     let mut rows = Vec::new();
     let mut all: Vec<ErasureReceipt> = Vec::new();
@@ -195,6 +207,7 @@ pub(super) async fn erase(
         });
         all.extend(receipts);
     }
+
     sheet.add(Part::Facts(vec![
         fact(visit.say(w::ACCOUNT), erasure.request.account.as_str()),
         Fact {
@@ -205,6 +218,7 @@ pub(super) async fn erase(
                 .collect(),
         },
     ]));
+
     sheet.table(
         visit,
         &[forms::JURISDICTION, w::ERASED, w::OWED, w::HELD],
@@ -213,6 +227,7 @@ pub(super) async fn erase(
     if all.iter().any(|receipt| receipt.held > 0) {
         sheet.note(visit.say(w::SECRET));
     }
+
     if failed.is_empty() {
         sheet.banner = Some([visit.say(w::DONE), visit.say(w::DONE_HINT)]);
         sheet.subheading(visit.say(w::LETTER));
@@ -228,6 +243,7 @@ pub(super) async fn erase(
             join_jurisdictions(&failed)
         ));
     }
+
     Ok(sheet.show())
 }
 
@@ -272,6 +288,7 @@ mod tests {
             request.account = "zoë".to_owned();
             let text = letter(&Erasure { request, language }, &sender, &[]).text;
             assert!(text.contains(language.of(said)), "{text}");
+
             let printed = print_letter(&text);
             assert!(printed.escaped.is_empty(), "{text}");
             if let Some(folder) = std::env::var_os("BAILIWICK_TESTS_LETTERS") {

@@ -102,6 +102,7 @@ pub(super) async fn list(
             Reverse(hold.received_at.0),
         )
     });
+
     let mut sheet = Sheet::new(&visit, w::HOLDS);
     sheet.text(visit.say(w::INTRO));
     if visit.is_clerk() {
@@ -110,6 +111,7 @@ pub(super) async fn list(
             link(&visit, "/moderation", visit.say(w::FOR_MODERATION)),
         ]));
     }
+
     let search = typed.field(&visit, "q", [w::SEARCH_LABEL, NO_HINT]);
     sheet.add(Part::Form(Form {
         method: "get",
@@ -121,6 +123,7 @@ pub(super) async fn list(
     if listed.holds.len() > ROWS {
         sheet.note(visit.say(w::MORE));
     }
+
     let row = |case: &HoldCase| Row {
         first: link(&visit, &path(&case.hold), title(&visit, case)),
         values: vec![
@@ -129,6 +132,7 @@ pub(super) async fn list(
             instant(visit.language, case.hold.until.0),
         ],
     };
+
     let rows: Vec<Row> = listed.holds.iter().take(ROWS).map(row).collect();
     if rows.is_empty() {
         sheet.text(visit.say(w::NONE));
@@ -139,6 +143,7 @@ pub(super) async fn list(
             rows,
         );
     }
+
     let title = visit.say(retractions::RETRACTIONS);
     sheet.add(Part::Links(vec![link(&visit, "/retractions", title)]));
     Ok(sheet.show())
@@ -167,6 +172,7 @@ fn facts(visit: &Visit, case: &HoldCase, until: Timestamp) -> Vec<Fact> {
             .iter()
             .map(|name| fact(visit.say(w::OFFICER), name.as_str())),
     );
+
     if let Ok(order) = decode_canonical::<HoldOrder>(&hold.to_sign) {
         let pseudonyms: BTreeSet<_> = order.scope.iter().map(|line| line.subject).collect();
         let keys = order.pseudonym_keys();
@@ -180,6 +186,7 @@ fn facts(visit: &Visit, case: &HoldCase, until: Timestamp) -> Vec<Fact> {
             .into_iter()
             .map(|kind| tables::kind(language, *kind))
             .collect();
+
         facts.push(fact(visit.say(w::ACCOUNT_COUNT), accounts.to_string()));
         let with_records = visit.say(crate::words::arrival::SUBJECTS_WITH_RECORDS);
         facts.extend(
@@ -191,6 +198,7 @@ fn facts(visit: &Visit, case: &HoldCase, until: Timestamp) -> Vec<Fact> {
             kinds.join(", "),
         ));
     }
+
     facts.extend([
         fact(visit.say(w::ENTERED_BY), hold.entered_by.as_str()),
         fact(
@@ -204,6 +212,7 @@ fn facts(visit: &Visit, case: &HoldCase, until: Timestamp) -> Vec<Fact> {
         ),
         fact(visit.say(w::PERSONS), hold.persons.to_string()),
     ]);
+
     facts
 }
 
@@ -223,11 +232,13 @@ fn hold_page(visit: &Visit, case: &HoldCase, typed: &FormInput) -> Result<Sheet,
     let hold = &case.hold;
     let mut sheet = Sheet::below(visit, w::HOLD, "/holds");
     sheet.heading = title(visit, case);
+
     let (colour, meaning) = match hold.state.as_str() {
         WAITING => ("open", w::WAITING_MEANS),
         _ if is_active(hold) => ("yes", w::ACTIVE_MEANS),
         _ => ("", w::ENDED_MEANS),
     };
+
     sheet.add(Part::State {
         colour,
         name: visit.say(state_name(hold)),
@@ -239,12 +250,14 @@ fn hold_page(visit: &Visit, case: &HoldCase, typed: &FormInput) -> Result<Sheet,
     if hold.state == WAITING && case.officer.is_none() && case.moderation_case.is_none() {
         sheet.note(visit.say(w::UNSIGNED));
     }
+
     sheet.add(Part::Facts(facts(visit, case, hold.until.0)));
     if let Some(request) = hold.request {
         let pages = match visit.console.config.serves {
             Serves::Approver => "cases",
             Serves::Desk => "requests",
         };
+
         let path = format!("/{pages}/{}/{request}", hold.jurisdiction);
         sheet.add(Part::Links(vec![link(
             visit,
@@ -252,11 +265,13 @@ fn hold_page(visit: &Visit, case: &HoldCase, typed: &FormInput) -> Result<Sheet,
             visit.say(w::SEE_REQUEST),
         )]));
     }
+
     add_decisions(visit, case, &mut sheet);
     match visit.console.config.serves {
         Serves::Approver => add_reviewers_form(visit, case, &mut sheet)?,
         Serves::Desk => add_clerks_forms(visit, case, typed, &mut sheet),
     }
+
     Ok(sheet)
 }
 
@@ -271,6 +286,7 @@ fn add_decisions(visit: &Visit, case: &HoldCase, sheet: &mut Sheet) {
                 .into_iter()
                 .find(|action| action.as_str() == signed.step)?;
             let seat = codes::seat(visit.language, signed.role, signed.slot);
+
             Some(Row {
                 first: Link::plain(format!("{signer} ({seat})")),
                 values: vec![
@@ -307,6 +323,7 @@ fn add_reviewers_form(visit: &Visit, case: &HoldCase, sheet: &mut Sheet) -> Resu
             value: action.as_str(),
         }
     };
+
     let buttons: Vec<Button> = offers(case)?.iter().map(button).collect();
     sheet.subheading(visit.say(w::YOUR_DECISION));
     if buttons.is_empty() {
@@ -318,6 +335,7 @@ fn add_reviewers_form(visit: &Visit, case: &HoldCase, sheet: &mut Sheet) -> Resu
             ..Form::new(visit, &action, Vec::new(), NO_HINT)
         }));
     }
+
     Ok(())
 }
 
@@ -335,13 +353,16 @@ fn add_clerks_forms(visit: &Visit, case: &HoldCase, typed: &FormInput, sheet: &m
         form.buttons[0].colour = "no";
         sheet.add(Part::Form(form));
     }
+
     if !is_active(hold) {
         return;
     }
+
     sheet.text(visit.say(w::BY_REVIEWERS));
     if hold.request.is_some() {
         return;
     }
+
     sheet.subheading(visit.say(w::PRODUCTION));
     let files = Field {
         kind: "file",
@@ -354,6 +375,7 @@ fn add_clerks_forms(visit: &Visit, case: &HoldCase, typed: &FormInput, sheet: &m
         ],
         ..Form::new(visit, "/orders", vec![files], forms::CONTINUE)
     }));
+
     let requests = case
         .requests
         .iter()
@@ -368,6 +390,7 @@ fn add_clerks_forms(visit: &Visit, case: &HoldCase, typed: &FormInput, sheet: &m
                 ),
             )
         });
+
     let field = typed.choice(
         visit,
         "request",
@@ -407,6 +430,7 @@ pub(super) async fn review(
     let mut sheet = Sheet::below(&visit, name, &visit.path);
     sheet.text(visit.say(effect));
     sheet.add(Part::Facts(facts(&visit, &case, offer.statement.until)));
+
     Ok(signing::ask(
         &visit,
         sheet,

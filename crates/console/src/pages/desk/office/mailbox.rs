@@ -68,6 +68,7 @@ fn row(visit: &Visit, number: usize, item: &MailItem) -> Row {
     let failed_case = case.clone().filter(|_| item.kind == ItemKind::Failure);
     let id = item.arrival;
     let link = failed_case.unwrap_or_else(|| visit.console.address(&format!("/mail/{id}")));
+
     Row {
         number,
         arrival: id,
@@ -93,6 +94,7 @@ pub(super) async fn show(visit: Visit) -> Result<Response, PageError> {
         .iter()
         .enumerate()
         .partition(|(_, item)| item.kind == ItemKind::Unknown);
+
     let list = |items: Vec<(usize, &MailItem)>, [heading, hint]: [Text; 2], dismiss: Text| List {
         heading: visit.say(heading),
         hint: visit.say(hint),
@@ -104,11 +106,13 @@ pub(super) async fn show(visit: Visit) -> Result<Response, PageError> {
             .map(|(number, item)| row(&visit, number, item))
             .collect(),
     };
+
     let mut lists = vec![
         list(of_cases, w::OF_CASES, w::NOTED),
         list(strangers, w::OF_STRANGERS, w::DISCARD),
     ];
     lists.retain(|list| !list.rows.is_empty());
+
     Ok(page(&MailboxPage {
         shell: Shell::in_section(&visit, visit.say(w::TITLE), "/"),
         discarded: mailbox
@@ -170,6 +174,7 @@ pub(in crate::pages::desk) async fn refuse_while_held_back(
     let Some(kept) = kept_order(visit, of).await? else {
         return Ok(None);
     };
+
     let reason = if kept.has_unread_mail == Some(true) {
         Some(w::UNREAD)
     } else {
@@ -178,6 +183,7 @@ pub(in crate::pages::desk) async fn refuse_while_held_back(
             .has_lost_order(of.request)
             .then_some(w::ORDER_CHANGED)
     };
+
     let case = format!("/orders/{}/case", kept.arrival);
     let mut sheet = Sheet::below(visit, w::HELD_BACK, &case);
     if let Some(reason) = reason {
@@ -187,6 +193,7 @@ pub(in crate::pages::desk) async fn refuse_while_held_back(
     if let Some(taken_at) = kept.restored_from {
         restored::add_check(visit, &mut sheet, kept.arrival, taken_at);
     }
+
     let is_held_back = reason.is_some() || kept.restored_from.is_some();
     Ok(is_held_back.then(|| (StatusCode::CONFLICT, sheet.show()).into_response()))
 }

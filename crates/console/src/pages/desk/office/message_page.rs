@@ -64,16 +64,19 @@ impl MessagePage {
                 || subject.case_id() == Some(*case)
                 || mail.earlier.iter().any(|listed| listed.id == *case)
         };
+
         let line = |comment: &Comment| CommentLine {
             by: comment.by.clone(),
             at: instant(visit.language, comment.at),
             text: comment.text.clone(),
         };
+
         let state = match subject.message.state {
             _ if changes::is_unread(mail) => w::STATE_UNREAD,
             _ if change.is_some() => w::OPEN_CHANGE,
             state => w::state(state),
         };
+
         let is_aside = [MessageState::Unsorted, MessageState::Discarded].contains(&mail.own.state);
         let unread_in = mail.unread_in.iter().copied();
         Self {
@@ -147,6 +150,7 @@ async fn render(
     for case in from.into_iter().chain(home).filter(|case| *case != id) {
         let case = conversation(visit, case).await?;
         let listed = case.messages.iter().find(|message| message.id == id);
+
         // An open change can correct or withdraw a case that does not list it.
         if listed.is_some() || changes::is_open_change(mail) {
             let subject = Subject {
@@ -157,6 +161,7 @@ async fn render(
             return Ok(page(&MessagePage::new(visit, &subject, from)));
         }
     }
+
     let subject = Subject {
         mail,
         case: mail,
@@ -179,6 +184,7 @@ fn parse_filing(form: &FormInput) -> Option<Filing> {
 fn after_filing(mail: &Conversation, action: FilingAction, case: Digest) -> String {
     let id = mail.own.id;
     let is_listed = matches!(mail.own.state, MessageState::Order | MessageState::Unsorted);
+
     // An upload that has changed an order stays listed until the clerk moves it into the case.
     let may_be_order = mail.answer.is_none() && is_listed && !mail.is_entered && id != case;
     let stays = may_be_order || changes::is_open_change(mail);

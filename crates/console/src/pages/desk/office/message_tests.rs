@@ -39,6 +39,7 @@ fn serve(world: &World, state: MessageState, change: impl FnOnce(&mut Conversati
     world
         .office
         .answer(&format!("/v1/arrivals/{MESSAGE}/messages"), &own);
+
     let mut case = Conversation::default();
     (case.own.id, case.own.sender) = (CASE, SenderCheck::Unverified);
     case.messages.push(message);
@@ -46,6 +47,7 @@ fn serve(world: &World, state: MessageState, change: impl FnOnce(&mut Conversati
     world
         .office
         .answer(&format!("/v1/arrivals/{CASE}/messages"), &case);
+
     let mut kept = KeptOrder::new(ORDER.to_owned(), CASE);
     kept.has_unread_mail = Some(state != MessageState::Read);
     let path = format!("/requests/DE/{REQUEST}");
@@ -71,6 +73,7 @@ async fn no_route_gives_out_records_until_a_message_is_settled() {
         let page = world.get(&request, &ada).await.text;
         assert!(page.contains("Unverified sender") && !page.contains("<b>Wrong"));
         assert!(part.is_none_or(|part| page.contains(part)), "{state:?}");
+
         for reply in [
             world.drop(&format!("{request}/answer"), &[], &ada).await,
             world.post(&format!("{request}/search"), &[], &ada).await,
@@ -100,6 +103,7 @@ async fn a_case_shows_its_first_arrival_and_what_its_messages_call_for() {
         case.unread_in.push(other);
         case.has_damaged_message = true;
     });
+
     let page = world.get(&request, &ada).await.text;
     let link = format!("/orders/{other}/case");
     for text in [
@@ -149,6 +153,7 @@ async fn an_unread_e_mail_asks_one_question_in_the_place_of_its_form() {
         ("both", Content::Both, mail.as_str()),
         ("neither", Content::Neither, "/"),
     ];
+
     serve_mail(&world, ChangeAnswer::Open, |_| {});
     for path in [&mail, &form, &format!("{form}/case")] {
         let page = world.get(path, &ada).await.text;
@@ -158,6 +163,7 @@ async fn an_unread_e_mail_asks_one_question_in_the_place_of_its_form() {
         );
         assert!(!page.contains(r#"id="typing""#) && !has_button(&page, "withdraw"));
     }
+
     assert_eq!(statements(&world), []);
     for (action, content, next) in answers {
         let path = format!("{mail}?case={MESSAGE}");
@@ -185,6 +191,7 @@ async fn a_change_offers_its_orders_and_is_done_only_when_all_are_typed() {
             mail.untyped.extend(has_untyped.then(Message::default));
             mail.changed.extend(has_changed.then_some(CASE));
         });
+
         let page = world.get(&format!("/orders/{MESSAGE}"), &ada).await.text;
         assert!(
             has_button(&page, "withdraw-1") && page.contains("account-4711"),
@@ -194,9 +201,11 @@ async fn a_change_offers_its_orders_and_is_done_only_when_all_are_typed() {
         assert_eq!(has_button(&page, "done"), !has_untyped);
         assert_eq!(page.contains("say why"), !has_untyped && !has_changed);
     }
+
     let fields = [("changes", "close"), ("changes-note", " by telephone ")];
     let reply = world.post(&format!("/mail/{MESSAGE}"), &fields, &ada).await;
     assert_eq!(reply.location(), "/");
+
     let note = "by telephone".to_owned();
     assert_eq!(statements(&world), [ChangeStatement::Close { note }]);
 }
@@ -218,10 +227,12 @@ async fn a_case_asks_about_each_open_e_mail_without_a_default() {
         assert!(later.contains(&format!("/orders/{MESSAGE}/original")));
         assert!(later.contains("account-4711") && !later.contains("checked"));
         assert!(!page.contains(r#"id="next""#), "{page}");
+
         for id in ["about-1", "not-about-1"] {
             assert_eq!(has_button(later, id), is_entered);
         }
     }
+
     serve_mail(&world, ChangeAnswer::Open, |_| {});
     let path = format!("/mail/{MESSAGE}?case={CASE}");
     for (name, value, next) in [
@@ -234,6 +245,7 @@ async fn a_case_asks_about_each_open_e_mail_without_a_default() {
             .await;
         assert_eq!(reply.location(), next);
     }
+
     // A page of an earlier release must not release anything.
     for garbled in [
         ("changes", "mark"),
@@ -243,6 +255,7 @@ async fn a_case_asks_about_each_open_e_mail_without_a_default() {
         let refused = world.post(&path, &[garbled, ("changed", "x")], &ada).await;
         assert!(refused.status.is_client_error());
     }
+
     let mark = |changed, cleared| ChangeStatement::Mark { changed, cleared };
     assert_eq!(
         statements(&world),
@@ -272,6 +285,7 @@ async fn a_comment_is_sent_as_typed_and_shown_as_text() {
         .post(&format!("/orders/{CASE}/comments"), &fields, &ada)
         .await;
     assert_eq!(reply.location(), request);
+
     let posted: Vec<NewComment> = world.office.posted(&route);
     assert!(matches!(&posted[..], [comment] if comment.text == "One\nTwo"));
 }
@@ -291,10 +305,12 @@ async fn the_passphrase_stays_a_task_until_it_is_ticked() {
         world
             .office
             .answer(&format!("/v1/arrivals/{CASE}/tasks"), &case);
+
         let page = world.get(&request, &ada).await.text;
         assert_eq!(has_button(&page, "passphrase-given"), !is_given);
         assert_eq!(page.contains("gave the authority the passphrase"), is_given);
     }
+
     let route = format!("/v1/arrivals/{CASE}/passphrase");
     world.office.answer(&route, &Nothing {});
     let reply = world
@@ -317,6 +333,7 @@ async fn only_a_colleague_can_take_over_an_unsigned_transcription() {
             entered_by: name(clerk),
             ..request()
         };
+
         let missing = if is_signed {
             Correction::CallBack(name(clerk))
         } else {
@@ -324,6 +341,7 @@ async fn only_a_colleague_can_take_over_an_unsigned_transcription() {
         };
         detail.set_steps(&[PendingStep::Correction(missing, detail.lapses.0)]);
         *desk.changed.lock().expect("unpoisoned") = Some(detail);
+
         let page = world.get(&path, &ada).await.text;
         assert_eq!(
             has_button(&page, "take-over"),
@@ -345,6 +363,7 @@ async fn a_message_offers_only_the_decisions_that_fit_it() {
         "dismiss",
         "move",
     ];
+
     for (state, is_order, offered) in [
         (MessageState::Unread, false, &all[..]),
         (MessageState::Read, false, &all[1..]),
@@ -357,16 +376,19 @@ async fn a_message_offers_only_the_decisions_that_fit_it() {
                 at: clock::now(),
             }));
         });
+
         let page = world.get(&path, &ada).await.text;
         for action in all {
             let is_offered = page.contains(&format!(r#"<button id="{action}""#));
             assert_eq!(is_offered, offered.contains(&action), "{state:?} {action}");
         }
     }
+
     let filing = format!("/v1/arrivals/{MESSAGE}/filing");
     world
         .office
         .answer(&filing, &FilingResult { case: Some(CASE) });
+
     let reply = world.post(&path, &[("action", "correct")], &ada).await;
     assert_eq!(reply.location(), format!("/orders/{CASE}"));
     let posted: Vec<Filing> = world.office.posted(&filing);

@@ -86,6 +86,7 @@ impl Messages {
             Err(PageError::NotFound) => return Ok(Self::default()),
             conversation => conversation?,
         };
+
         let in_state = |state: MessageState| -> Vec<MessageLine> {
             conversation
                 .messages
@@ -95,6 +96,7 @@ impl Messages {
                 .map(|message| MessageLine::new(visit, message))
                 .collect()
         };
+
         let order = conversation.order();
         let notes = [
             (conversation.awaits_entry, "note", w::CORRECTED),
@@ -107,11 +109,13 @@ impl Messages {
                 w::NO_ORDER,
             ),
         ];
+
         let own_task = if changes::is_unread(&conversation) {
             Some(todo::READ_MAIL)
         } else {
             changes::is_open_change(&conversation).then_some(todo::FINISH_CHANGE)
         };
+
         Ok(Self {
             unread: in_state(MessageState::Unread),
             suggested: in_state(MessageState::Suggested),

@@ -54,6 +54,7 @@ pub(super) async fn enter(
     {
         typed.reject("accounts", w::ACCOUNTS_ERROR);
     }
+
     let given = |text: String| (!text.is_empty()).then_some(text);
     let case = typed.check("case", w::CASE_ERROR, given);
     let Some(basis) = typed
@@ -62,6 +63,7 @@ pub(super) async fn enter(
     else {
         return Ok(form(&visit, &typed));
     };
+
     let hold = PlaceHold {
         subjects,
         kinds: None,
@@ -72,6 +74,7 @@ pub(super) async fn enter(
         accounts_as_written: None,
     };
     let (results, is_taken) = place_everywhere(&visit, hold).await?;
+
     Ok(entered_page(
         &visit,
         if is_taken {

@@ -93,6 +93,7 @@ pub(super) async fn download(
     if mixes_orders(&case, &outline) {
         return Err(PageError::NotFound);
     }
+
     // The desk is asked about mail only if mail could hold this letter back.
     if waits_for_mail(&outline)
         && let Some(refusal) =
@@ -100,9 +101,11 @@ pub(super) async fn download(
     {
         return Ok(refusal);
     }
+
     if !has_letter(&case, &Messages::read(&visit, id).await?) {
         return Err(PageError::NotFound);
     }
+
     let (name, kind, file) = letter(&visit, case, outline).await?;
     Ok(attachment(name, kind, file))
 }
@@ -121,12 +124,14 @@ pub(super) async fn letter(
         let file = printed.await.map_err(|_| PageError::Away)?;
         return Ok(("answer.pdf", "application/pdf", file));
     };
+
     let mut asked = AskedAnswer::default();
     asked.outline = case.outline;
     let answer: OrderAnswer = recipient.post(&visit.person, "/v1/answers", &asked).await?;
     let file = BASE64_STANDARD
         .decode(answer.file)
         .map_err(|_| PageError::Away)?;
+
     Ok(if answer.is_encrypted {
         ("answer.pdf.p7m", "application/pkcs7-mime", file)
     } else {

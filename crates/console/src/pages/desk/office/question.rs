@@ -38,6 +38,7 @@ fn questions(
     if stand.targets.iter().any(|target| target.awaits_reading()) {
         return vec![language.of(w::DATE)];
     }
+
     let mut fields = Vec::new();
     if stand.order.is_none() {
         fields.extend(draft.missing(stand).iter().map(|gap| gap.field));
@@ -45,6 +46,7 @@ fn questions(
     if let Ok(Some(trial)) = rules::try_rules(visit, draft, stand, true) {
         fields.extend(trial.objections.iter().map(|objection| objection.field));
     }
+
     let about = |field| match field {
         "legal_basis" | "law" => question(8, language),
         "reference" => Some(language.of(w::REFERENCE)),
@@ -54,11 +56,13 @@ fn questions(
         "scope.from" | "scope.to" => question(15, language),
         _ => None,
     };
+
     let mut questions: Vec<&str> = fields.into_iter().filter_map(about).collect();
     questions.dedup();
     if !questions.is_empty() {
         return questions;
     }
+
     if stand.whole().is_some_and(asks_for_current_number) {
         vec![language.of(w::EARLIER_NUMBERS)]
     } else {

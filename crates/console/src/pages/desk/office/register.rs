@@ -112,6 +112,7 @@ impl Register {
         let Change::Authority(statement) = change else {
             return Err(PageError::NotFound);
         };
+
         let entry = AuthorityEntry::from_bytes(&statement.entry).map_err(|_| PageError::Away)?;
         Ok(Proposal {
             detail,
@@ -161,11 +162,13 @@ fn entry_facts(visit: &Visit, entry: &AuthorityEntry) -> Vec<Fact> {
         if values.is_empty() {
             values.push(visit.say(w::NOTHING).into());
         }
+
         Fact {
             name: visit.say(name),
             values,
         }
     };
+
     let officer = |officer: &OfficerEntry| {
         let [from, until] =
             [officer.valid_from, officer.valid_until].map(|at| moments::day(visit.language, at));
@@ -176,6 +179,7 @@ fn entry_facts(visit: &Visit, entry: &AuthorityEntry) -> Vec<Fact> {
             officer.key
         )
     };
+
     vec![
         fact(visit.say(w::NAME), entry.name.as_str()),
         fact(visit.say(w::FORUM), entry.forum.as_str()),
@@ -224,6 +228,7 @@ pub(super) fn add_proposal(
         .filter(|(old, new)| texts(old) != texts(new))
         .map(|(old, _)| old)
         .collect();
+
     facts.extend(call.map(|call| fact(visit.say(w::CALL), call)));
     sheet.subheading(visit.say(w::PROPOSED_ENTRY));
     sheet.add(Part::Facts(facts));
@@ -262,14 +267,17 @@ pub(super) async fn list(
         .replace(' ', "-")
         .parse()
         .ok();
+
     let pending: Pending = visit.get("/v1/pending").await?;
     let mut sheet = Sheet::new(&visit, w::AUTHORITIES);
     sheet.text(visit.say(w::INTRO));
+
     let mut registers = Vec::new();
     for jurisdiction in pending.jurisdictions {
         let register = Register::page(&visit, jurisdiction, from.as_ref(), ROWS).await;
         registers.push((jurisdiction, register));
     }
+
     let is_cut = registers
         .iter()
         .any(|(_, it)| it.as_ref().is_ok_and(|it| it.next.is_some()));
@@ -281,6 +289,7 @@ pub(super) async fn list(
             ..Form::new(&visit, "/authorities", vec![field], forms::CONTINUE)
         }));
     }
+
     for (jurisdiction, register) in registers {
         sheet.subheading(format!("{} {jurisdiction}", visit.say(forms::JURISDICTION)));
         match register {
@@ -292,6 +301,7 @@ pub(super) async fn list(
             ),
         }
     }
+
     Ok(sheet.show())
 }
 
@@ -308,6 +318,7 @@ fn add_register(visit: &Visit, jurisdiction: Jurisdiction, register: &Register, 
             visit.say(status(entry.status)).into(),
         ],
     };
+
     if register.entries.is_empty() {
         sheet.text(visit.say(w::NONE));
     } else {
@@ -317,10 +328,12 @@ fn add_register(visit: &Visit, jurisdiction: Jurisdiction, register: &Register, 
             register.entries.iter().map(row).collect(),
         );
     }
+
     if let Some(next) = &register.next {
         let page = format!("/authorities?from={next}");
         sheet.add(Part::Links(vec![link(visit, &page, visit.say(w::MORE))]));
     }
+
     let changes: Vec<Row> = register
         .changes
         .iter()
@@ -342,6 +355,7 @@ fn add_register(visit: &Visit, jurisdiction: Jurisdiction, register: &Register, 
     if !changes.is_empty() {
         sheet.table(visit, &[w::CHANGES, w::PROPOSED_BY, w::STATUS], changes);
     }
+
     if visit.is_on_panel() {
         let text = format!("{} ({jurisdiction})", visit.say(w::ADD));
         sheet.add(Part::Links(vec![link(
@@ -396,10 +410,12 @@ fn add_download(visit: &Visit, sheet: &mut Sheet, register: &Register, name: &Na
     sheet.note(visit.say(w::FILES_HINT));
     let steps = w::REMAINING.map(|[who, step]| fact(visit.say(who), visit.say(step)));
     sheet.add(Part::Facts(steps.into()));
+
     let (title, form) = LocalKeys::default().complete(register, name);
     let mut typed = FormInput::default();
     typed.set("title", title);
     typed.set("encryption", form);
+
     let forms = EncryptionForm::ALL
         .iter()
         .map(|form| (form, visit.say(form_name(*form))));
@@ -412,6 +428,7 @@ fn add_download(visit: &Visit, sheet: &mut Sheet, register: &Register, name: &Na
             forms,
         ),
     ];
+
     let path = format!("{}/entry.toml", visit.path);
     sheet.add(Part::Form(Form {
         method: "get",
@@ -430,6 +447,7 @@ pub(super) async fn show(
     let mut sheet = Sheet::below(&visit, w::AUTHORITY, "/authorities");
     sheet.heading = visit.console.authority(&entry.name);
     sheet.banner = done.banner(&visit);
+
     let mut facts = entry_facts(&visit, entry);
     facts.extend(
         record
@@ -437,6 +455,7 @@ pub(super) async fn show(
             .as_deref()
             .map(|call| fact(visit.say(w::CALL), call)),
     );
+
     let (_, form) = LocalKeys::default().complete(&register, &entry.name);
     facts.extend([
         fact(visit.say(w::ENCRYPTION), visit.say(form_name(form))),
@@ -445,10 +464,12 @@ pub(super) async fn show(
         fact(visit.say(w::SINCE), instant(visit.language, record.since.0)),
     ]);
     sheet.add(Part::Facts(facts));
+
     if visit.is_on_panel() {
         let form = format!("/register/{}?authority={}", of.jurisdiction, entry.name);
         sheet.add(Part::Links(vec![link(&visit, &form, visit.say(w::CHANGE))]));
     }
+
     add_download(&visit, &mut sheet, &register, &entry.name);
     Ok(sheet.show())
 }
@@ -468,6 +489,7 @@ pub(super) async fn show_change(
         visit.say(w::A_CHANGE),
         visit.console.authority(&proposal.entry.name)
     );
+
     sheet.banner = done.banner(&visit);
     let is_confirmed = detail.confirmed_by.is_some();
     sheet.add(Part::State {
@@ -475,6 +497,7 @@ pub(super) async fn show_change(
         name: visit.say(change_state(detail)),
         meaning: "",
     });
+
     let mut facts = vec![
         fact(visit.say(forms::JURISDICTION), of.jurisdiction.as_str()),
         fact(visit.say(w::PROPOSED_BY), detail.proposed_by.as_str()),
@@ -485,6 +508,7 @@ pub(super) async fn show_change(
             .iter()
             .map(|name| fact(visit.say(w::CONFIRMED_BY), name.as_str())),
     );
+
     let due = if is_confirmed {
         w::TAKES_EFFECT
     } else {
@@ -493,6 +517,7 @@ pub(super) async fn show_change(
     facts.push(fact(visit.say(due), instant(visit.language, detail.due.0)));
     sheet.add(Part::Facts(facts));
     proposal.describe(&visit, &mut sheet);
+
     if is_confirmed {
         add_download(&visit, &mut sheet, &register, &proposal.entry.name);
     } else if detail.proposed_by == visit.person {
@@ -505,6 +530,7 @@ pub(super) async fn show_change(
             w::CONFIRM,
         )));
     }
+
     Ok(sheet.show())
 }
 
@@ -522,6 +548,7 @@ pub(super) async fn review(
             [w::OWN_PROPOSAL, NO_HINT],
         ));
     }
+
     let mut sheet = Sheet::below(&visit, w::CONFIRM, &visit.path);
     sheet.note(visit.say(w::CONFIRM_EFFECT));
     sheet.add(Part::Facts(vec![fact(
@@ -529,12 +556,14 @@ pub(super) async fn review(
         of.jurisdiction.as_str(),
     )]));
     proposal.describe(&visit, &mut sheet);
+
     let consent = PasskeyConsent::unsigned(
         of.jurisdiction,
         of.change,
         ChangeStep::Confirm,
         clock::now(),
     );
+
     Ok(signing::ask(
         &visit,
         sheet,

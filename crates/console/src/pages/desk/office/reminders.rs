@@ -43,6 +43,7 @@ fn task(serves: Serves, case: &HoldCase, now: Timestamp) -> Option<(Text, Timest
     if matches!(serves, Serves::Desk) {
         return ending.or((is_waiting && agreed_by <= now).then_some((w::UNAGREED, agreed_by)));
     }
+
     let offers = offers(case).ok().filter(|offers| !offers.is_empty())?;
     let is_begun = offers.iter().map(|offer| offer.statement).any(|offer| {
         hold.signed.iter().any(|signature| {
@@ -50,6 +51,7 @@ fn task(serves: Serves, case: &HoldCase, now: Timestamp) -> Option<(Text, Timest
                 && signature.until.0.seconds() == offer.until.seconds()
         })
     });
+
     if is_waiting {
         Some((w::TO_DECIDE, agreed_by))
     } else if is_begun {
@@ -66,6 +68,7 @@ pub(crate) async fn reminders(visit: &Visit) -> (Vec<Reminder>, Option<String>) 
     let Ok(pending) = visit.get::<Pending>("/v1/pending").await else {
         return (Vec::new(), Some(unread.to_owned()));
     };
+
     let console = &visit.console;
     let holds = pending.holds.iter().filter_map(|case| {
         let (task, due) = task(console.config.serves, case, clock::now())?;
@@ -83,6 +86,7 @@ pub(crate) async fn reminders(visit: &Visit) -> (Vec<Reminder>, Option<String>) 
             due,
         })
     });
+
     let changes = pending
         .changes
         .iter()
@@ -101,6 +105,7 @@ pub(crate) async fn reminders(visit: &Visit) -> (Vec<Reminder>, Option<String>) 
                 due: proposal.change.due.0,
             })
         });
+
     let awaited = pending
         .retractions
         .iter()
@@ -114,6 +119,7 @@ pub(crate) async fn reminders(visit: &Visit) -> (Vec<Reminder>, Option<String>) 
         in_charge: visit.say(w::FOR_REVIEWERS).to_owned(),
         due: case.entered_at.0.plus(PATIENCE),
     });
+
     let letters = pending.corrections.iter().map(|task| Reminder {
         link: console.address(&format!(
             "/corrections/{}/{}",
@@ -126,12 +132,14 @@ pub(crate) async fn reminders(visit: &Visit) -> (Vec<Reminder>, Option<String>) 
         in_charge: visit.say(cases::ANY_CLERK).to_owned(),
         due: task.due.0,
     });
+
     let mut reminders: Vec<Reminder> = holds
         .chain(changes)
         .chain(decisions)
         .chain(letters)
         .collect();
     reminders.sort_by_key(|reminder| reminder.due);
+
     let missing: Vec<&str> = pending
         .missing
         .iter()

@@ -33,6 +33,7 @@ pub(super) async fn show(
         .filter_map(|back| Quarter::from_number(current - back))
         .collect();
     let is_submitted = !query.is_empty();
+
     let mut typed = FormInput::new(query);
     let chosen: Option<Quarter> = if is_submitted {
         typed.check("quarter", w::QUARTER_ERROR, |text| text.parse().ok())
@@ -40,6 +41,7 @@ pub(super) async fn show(
         typed.set("quarter", quarters[1]);
         None
     };
+
     let mut sheet = Sheet::new(&visit, w::TITLE);
     sheet.text(visit.say(w::INTRO));
     let field = typed.choice(
@@ -52,9 +54,11 @@ pub(super) async fn show(
         method: "get",
         ..Form::new(&visit, "/report", vec![field], w::BUILD)
     }));
+
     if let Some(quarter) = chosen {
         add_report(&visit, quarter, &build(&visit, quarter).await?, &mut sheet);
     }
+
     let yearly = link(&visit, super::yearly_report::PATH, visit.say(w::YEARLY));
     sheet.add(Part::Links(vec![yearly]));
     Ok(sheet.show())
@@ -70,6 +74,7 @@ fn add_report(visit: &Visit, quarter: Quarter, report: &QuarterReport, sheet: &m
         sheet.note(visit.say(w::NO_COUNTS));
         return;
     };
+
     for (is_so, warning) in [
         (!report.closed, w::UNFINISHED),
         (report.has_tags, w::HAS_TAGS),
@@ -78,6 +83,7 @@ fn add_report(visit: &Visit, quarter: Quarter, report: &QuarterReport, sheet: &m
             sheet.note(visit.say(warning));
         }
     }
+
     let mut facts = vec![fact(
         visit.say(w::COVERS),
         join_jurisdictions(&report.jurisdictions),
@@ -86,6 +92,7 @@ fn add_report(visit: &Visit, quarter: Quarter, report: &QuarterReport, sheet: &m
         (!report.left_out.is_empty())
             .then(|| fact(visit.say(w::LEFT_OUT), join_jurisdictions(&report.left_out))),
     );
+
     sheet.add(Part::Facts(facts));
     let figure = |cell: &str| -> Value {
         match cell {
@@ -93,6 +100,7 @@ fn add_report(visit: &Visit, quarter: Quarter, report: &QuarterReport, sheet: &m
             cell => cell.into(),
         }
     };
+
     // Only a country's name can contain a comma.
     let row = |line: &str| match line.rsplitn(4, ',').collect::<Vec<_>>()[..] {
         [users, requests, _period, country] => Some(Row {
@@ -101,12 +109,14 @@ fn add_report(visit: &Visit, quarter: Quarter, report: &QuarterReport, sheet: &m
         }),
         _ => None,
     };
+
     let rows: Vec<Row> = summary.text.lines().skip(1).filter_map(row).collect();
     if rows.is_empty() {
         sheet.text(visit.say(w::NO_ROWS));
     } else {
         sheet.table(visit, &[w::COUNTRY, w::FULFILLED, w::USERS], rows);
     }
+
     sheet.text(visit.say(w::DOWNLOAD_HINT));
     sheet.add(Part::Links(vec![link(
         visit,
@@ -124,6 +134,7 @@ pub(super) async fn download(
     if report.files.is_empty() {
         return Err(PageError::NotFound);
     }
+
     let entries: Vec<Entry<'_>> = report
         .files
         .iter()
@@ -133,6 +144,7 @@ pub(super) async fn download(
         })
         .collect();
     let zip = archive(&entries).ok_or(PageError::TooLarge)?;
+
     Ok(attachment(
         &format!("report-{quarter}.zip"),
         "application/zip",

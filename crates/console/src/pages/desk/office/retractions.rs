@@ -65,6 +65,7 @@ pub(super) async fn list(visit: Visit) -> Result<Response, PageError> {
     if !pending.missing.is_empty() {
         sheet.note(visit.say(cases::NO_REMINDERS));
     }
+
     let row = |case: &RetractionCase| Row {
         first: link(&visit, &path(case), case.reason.clone()),
         values: vec![
@@ -73,6 +74,7 @@ pub(super) async fn list(visit: Visit) -> Result<Response, PageError> {
             instant(visit.language, case.entered_at.0),
         ],
     };
+
     let rows: Vec<Row> = pending.retractions.iter().rev().map(row).collect();
     if !rows.is_empty() {
         let columns = [
@@ -83,6 +85,7 @@ pub(super) async fn list(visit: Visit) -> Result<Response, PageError> {
         ];
         sheet.table(&visit, &columns, rows);
     }
+
     Ok(sheet.show())
 }
 
@@ -102,11 +105,13 @@ fn facts(visit: &Visit, case: &RetractionCase) -> Vec<Fact> {
         .iter()
         .map(|kind| tables::kind(language, *kind))
         .collect();
+
     let at_least = if case.has_more { "≥ " } else { "" };
     let accounts = match case.accounts {
         0 => visit.say(w::ALL_ACCOUNTS).to_owned(),
         count => count.to_string(),
     };
+
     let mut facts = vec![
         fact(visit.say(w::REASON), case.reason.as_str()),
         fact(visit.say(forms::JURISDICTION), case.jurisdiction.as_str()),
@@ -117,6 +122,7 @@ fn facts(visit: &Visit, case: &RetractionCase) -> Vec<Fact> {
             kinds.join(", "),
         ),
     ];
+
     for (name, moment) in [
         (w::STORED_FROM, Some(case.stored_from)),
         (w::STORED_UNTIL, Some(case.stored_until)),
@@ -125,6 +131,7 @@ fn facts(visit: &Visit, case: &RetractionCase) -> Vec<Fact> {
     ] {
         facts.extend(moment.map(|at| fact(visit.say(name), instant(language, at.0))));
     }
+
     for (name, people) in [
         (holds::ENTERED_BY, std::slice::from_ref(&case.entered_by)),
         (w::AGREED_BY, &case.agreed_by[..]),
@@ -133,6 +140,7 @@ fn facts(visit: &Visit, case: &RetractionCase) -> Vec<Fact> {
         let names: Vec<&str> = people.iter().map(Name::as_str).collect();
         facts.extend((!names.is_empty()).then(|| fact(visit.say(name), names.join(", "))));
     }
+
     facts
 }
 
@@ -145,6 +153,7 @@ pub(super) async fn show(
     let case = read(&visit, &of).await?;
     let mut sheet = Sheet::below(&visit, w::RETRACTION, "/retractions");
     sheet.banner = done.banner(&visit);
+
     let [name, meaning] = state(&case).map(|text| visit.say(text));
     let colour = if case.state == "waiting" { "open" } else { "" };
     sheet.add(Part::State {
@@ -153,6 +162,7 @@ pub(super) async fn show(
         meaning,
     });
     sheet.add(Part::Facts(facts(&visit, &case)));
+
     let button = |offer: &SignedHoldDecision| Button {
         text: visit.say(describe(offer)[0]),
         colour: if offer.statement.action == HoldAction::Place {
@@ -162,6 +172,7 @@ pub(super) async fn show(
         },
         value: offer.statement.action.as_str(),
     };
+
     let buttons: Vec<Button> = offers(&case)?.iter().map(button).collect();
     if !buttons.is_empty() {
         sheet.subheading(visit.say(holds::YOUR_DECISION));
@@ -171,6 +182,7 @@ pub(super) async fn show(
             ..Form::new(&visit, &action, Vec::new(), NO_HINT)
         }));
     }
+
     Ok(sheet.show())
 }
 

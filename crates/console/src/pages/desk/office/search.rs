@@ -37,6 +37,7 @@ pub(in crate::pages::desk) async fn run(
     if let Some(refusal) = mailbox::refuse_while_held_back(&visit, &of).await? {
         return Ok(refusal);
     }
+
     let kept: KeptOrder = visit
         .get(&format!("{}/order", visit.upstream_path(&of)))
         .await?;
@@ -46,6 +47,7 @@ pub(in crate::pages::desk) async fn run(
     if !draft.is_served_by(&order) {
         return Ok(Redirect::to(&visit.console.address(&order_path)).into_response());
     }
+
     let is_preservation = draft.is_preservation();
     let (own, mut has_more) = fetch(&visit, of, &order).await?;
     let mut results = vec![(of.jurisdiction, own.clone())];
@@ -58,6 +60,7 @@ pub(in crate::pages::desk) async fn run(
             }
         }
     }
+
     let mut note = SearchToNote::default();
     note.found = own;
     note.others = (results.len() > 1).then(|| {
@@ -66,12 +69,14 @@ pub(in crate::pages::desk) async fn run(
             .map(|(_, found)| found.clone())
             .collect()
     });
+
     let path = format!("/v1/arrivals/{}/searches", kept.arrival);
     match visit.post(&path, &note).await {
         // A desk of an earlier release keeps no results.
         Ok(Nothing {}) | Err(PageError::NotFound) => {}
         Err(page_error) => return Err(page_error),
     }
+
     let known = Arc::make_mut(&mut draft.found);
     known.retain(|(place, _)| results.iter().all(|(fetched, _)| fetched != place));
     known.extend(results);
@@ -80,26 +85,31 @@ pub(in crate::pages::desk) async fn run(
         let findings = kept.findings.as_deref().map(IntakeFindings::parse);
         draft.findings = findings.and_then(Result::ok).unwrap_or_default();
     }
+
     let people = found::people(&visit, &draft).await?;
     visit.session.keep_order(kept.arrival, draft);
 
     let has_people = people.iter().any(found::SearchResults::has_people);
     let mut waits = found::waits(visit.language, &people);
     waits.retain(|_| !is_preservation);
+
     let mut confirmation = None;
     if has_people && !has_more && !is_preservation && waits.is_empty() {
         // The order's own page reports any error.
         let section = Box::pin(section(&visit, kept.arrival, &[], "")).await;
         confirmation = section.ok().and_then(OrderSection::confirmation);
     }
+
     let (lines, fields) = confirmation.unzip();
     let mut sheet = Sheet::below(&visit, w::RESULT, &visit.path);
     for line in lines.unwrap_or_else(|| found::lines(visit.language, &people, is_preservation)) {
         sheet.text(line);
     }
+
     if has_more {
         sheet.note(visit.say(w::HAS_MORE));
     }
+
     if let Some(hidden) = fields {
         sheet.text(visit.say(w::SAME_FINDINGS));
         let form = Form::new(
@@ -110,6 +120,7 @@ pub(in crate::pages::desk) async fn run(
         );
         sheet.add(Part::Form(Form { hidden, ..form }));
     }
+
     if !waits.is_empty() {
         sheet.note(waits.join(" "));
     } else if has_people {
@@ -128,11 +139,13 @@ pub(in crate::pages::desk) async fn run(
             sheet.add(Part::Links(vec![link(&visit, &path, visit.say(w::ENTER))]));
         }
     }
+
     if !is_preservation {
         let case = format!("/orders/{}/case", kept.arrival);
         let title = visit.say(order_case::TITLE);
         sheet.add(Part::Links(vec![link(&visit, &case, title)]));
     }
+
     Ok(sheet.show())
 }
 
@@ -171,6 +184,7 @@ fn letter_form(visit: &Visit, order: &Order) -> Form {
     } else {
         "letter"
     };
+
     let options = languages().map(|(tag, name)| Choice::new(tag, name, false));
     let language = Field::chosen(
         "language",
@@ -190,5 +204,6 @@ fn letter_form(visit: &Visit, order: &Order) -> Form {
         ("nobody_found", true.to_string()),
     ];
     form.buttons[0].text = visit.say(desk::WRITE);
+
     form
 }

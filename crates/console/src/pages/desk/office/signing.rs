@@ -63,6 +63,7 @@ pub(super) fn ask(visit: &Visit, mut sheet: Sheet, unsigned: SignableItem) -> Re
         sheet.note(visit.say(forms::NO_PASSKEY));
         return sheet.show();
     }
+
     let console = &visit.console;
     sheet.add(Part::Sign {
         asked: console.ask_passkey(
@@ -77,6 +78,7 @@ pub(super) fn ask(visit: &Visit, mut sheet: Sheet, unsigned: SignableItem) -> Re
         }),
         button: visit.say(decide::SIGN),
     });
+
     sheet.show()
 }
 
@@ -100,13 +102,16 @@ pub(super) async fn decide(
         .take(&form.ticket)
         .filter(|waiting| waiting.person == visit.person && waiting.path == visit.path)
         .ok_or(PageError::Expired)?;
+
     let (signer, assertion) = console.assertion(PasskeyUse::Decide, &form.signed)?;
     if signer != visit.person {
         return Err(PageError::UnknownPasskey);
     }
+
     assertion
         .verify(&unsigned.challenge())
         .map_err(PageError::NotVerified)?;
+
     match unsigned {
         SignableItem::Hold(jurisdiction, decision) => {
             let path = format!(
@@ -115,6 +120,7 @@ pub(super) async fn decide(
             );
             let signed = hex::encode(decision.by_passkey(assertion).to_bytes());
             let _: HoldCase = send(&visit, &path, &SignedObject { signed }).await?;
+
             Ok(redirect_with_banner(
                 &visit,
                 &visit.path,
@@ -140,6 +146,7 @@ pub(super) async fn decide(
             let taken: ChangeTaken =
                 send(&visit, &format!("/v1/changes/{jurisdiction}"), &proposed).await?;
             let next = format!("/changes/{jurisdiction}/{}", taken.change);
+
             Ok(redirect_with_banner(
                 &visit,
                 &next,
@@ -154,6 +161,7 @@ pub(super) async fn decide(
             let signed = hex::encode(consent.clone().by_passkey(assertion).to_bytes());
             let _: ChangeTaken = send(&visit, &path, &SignedObject { signed }).await?;
             let next = page_after(&visit, &consent, &authority).await;
+
             Ok(redirect_with_banner(
                 &visit,
                 &next,

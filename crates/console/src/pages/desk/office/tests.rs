@@ -56,6 +56,7 @@ pub(in crate::pages::desk) fn hold(state: &str, days: u32, offers: &[HoldAction]
         request: None,
         to_sign: String::new(),
     });
+
     let offer = |action: &HoldAction| {
         let statement = HoldStatement {
             hold: ID,
@@ -67,6 +68,7 @@ pub(in crate::pages::desk) fn hold(state: &str, days: u32, offers: &[HoldAction]
         hex::encode(SignedHoldDecision::unsigned(statement, Role::ALL[0], slot).to_bytes())
     };
     case.offers = offers.iter().map(offer).collect();
+
     case
 }
 
@@ -97,6 +99,7 @@ async fn a_reviewer_signs_only_a_decision_that_the_hold_allows() {
     );
     assert!(says(&world.get("/", &ada).await, holds::TO_DECIDE));
     assert!(says(&world.get(&path, &ada).await, holds::UNSIGNED));
+
     let review = format!("{path}/review");
     assert_eq!(
         world
@@ -117,10 +120,12 @@ async fn a_reviewer_signs_only_a_decision_that_the_hold_allows() {
         holds::DECIDED
     ));
     assert_eq!(world.sign_here(&path, &asked, &ada).await.status, 410);
+
     let sent: Vec<SignedObject> = world
         .office
         .posted(&format!("/v1/preservations/DE/{ID}/decisions"));
     assert_eq!(sent.len(), 1);
+
     let decision: SignedHoldDecision = decode_canonical(&sent[0].signed).expect("a decision");
     assert_eq!(decision.statement.action, HoldAction::Refuse);
     assert!(decision.is_by_passkey() && decision.verify().is_ok());
@@ -142,6 +147,7 @@ async fn a_hold_is_on_the_to_do_list_in_its_last_week() {
                 "{state} {days}"
             );
         }
+
         assert!(
             world
                 .get("/holds?q=p-1", &ada)
@@ -160,9 +166,11 @@ async fn a_clerk_is_offered_to_cancel_a_hold_only_before_it_starts() {
     let path = serve_hold(&world, &hold("active", 60, &[]));
     let cancel = format!("{path}/cancel");
     assert!(!world.get(&path, &ada).await.text.contains(&cancel));
+
     let waiting = hold("received", 60, &[]);
     serve_hold(&world, &waiting);
     assert!(world.get(&path, &ada).await.text.contains(&cancel));
+
     // The desk does not know the hold yet, so the page must not claim that it was cancelled.
     assert_eq!(world.post(&cancel, &[], &ada).await.status, 404);
 
@@ -170,6 +178,7 @@ async fn a_clerk_is_offered_to_cancel_a_hold_only_before_it_starts() {
     let cancelled = hold("cancelled", 60, &[]);
     world.office.answer(&cancellation, &cancelled.hold);
     serve_hold(&world, &cancelled);
+
     let done = world.post(&cancel, &[], &ada).await;
     let page = world.get(done.location(), &ada).await;
     assert!(says(&page, holds::CANCELLED) && !page.text.contains(&cancel));
@@ -208,6 +217,7 @@ fn serve_register(world: &World, proposer: &str) -> Digest {
         due: now,
         to_sign: hex::encode(proposed.to_bytes()),
     };
+
     let mut register = RegisterDetail::default();
     register.authorities = vec![AuthorityRecord::new(
         hex::encode(police().to_bytes()),
@@ -216,11 +226,13 @@ fn serve_register(world: &World, proposer: &str) -> Digest {
         now,
     )];
     register.changes = vec![detail.clone()];
+
     let mut pending = Pending::default();
     pending.changes = vec![PendingChange::new(germany(), detail)];
     pending.jurisdictions = vec![germany()];
     world.office.answer("/v1/register/DE", &register);
     world.office.answer("/v1/pending", &pending);
+
     let taken = ChangeTaken {
         change: proposed.id(),
         due: now,
@@ -230,6 +242,7 @@ fn serve_register(world: &World, proposer: &str) -> Digest {
         &format!("/v1/changes/DE/{}/confirmations", taken.change),
         &taken,
     );
+
     taken.change
 }
 
@@ -238,6 +251,7 @@ async fn only_a_restriction_is_proposed_without_a_call() {
     let world = World::at(&Arc::default());
     let ada = world.cookie();
     serve_register(&world, "gina");
+
     let shown = police().digest().to_string();
     let submit = async |replaces: &str, more: &[(&str, &str)]| {
         let known = [
@@ -251,6 +265,7 @@ async fn only_a_restriction_is_proposed_without_a_call() {
             .post("/register/DE", &[&known[..], more].concat(), &ada)
             .await
     };
+
     let wider = [
         ("status", "active"),
         ("competences", "traffic"),
@@ -273,6 +288,7 @@ async fn only_a_restriction_is_proposed_without_a_call() {
         world.sign_here("/register/DE", &asked, &ada).await.status,
         303
     );
+
     let sent: Vec<ProposedChange> = world.office.posted("/v1/changes/DE");
     let proposed: Change = decode_canonical(&sent[0].change).expect("a change");
     let consent: PasskeyConsent = decode_canonical(&sent[0].signed).expect("a consent");
@@ -287,9 +303,11 @@ async fn a_new_officer_needs_a_key_an_expiry_date_and_a_call() {
     let world = World::at(&Arc::default());
     let ada = world.cookie();
     serve_register(&world, "gina");
+
     let shown = police().digest().to_string();
     let key = IdentityKey::of(&SigningKey::from_bytes(&[9; 32]));
     let written = key.to_string();
+
     let submit = async |key: &str, until: &str, call: &str| {
         let fields = [
             ("name", "polizei-berlin"),
@@ -306,6 +324,7 @@ async fn a_new_officer_needs_a_key_an_expiry_date_and_a_call() {
         ];
         world.post("/register/DE", &fields, &ada).await
     };
+
     let call = "The registry read out the key.";
     for (key, until, call, error) in [
         ("12", "2099-01-01", call, register::OFFICER_KEY_ERROR),
@@ -324,10 +343,12 @@ async fn a_new_officer_needs_a_key_an_expiry_date_and_a_call() {
     let asked = submit(written.as_str(), "2099-01-01", call).await;
     assert!(asked.text.contains(&written), "the signer must see the key");
     world.sign_here("/register/DE", &asked, &ada).await;
+
     let sent: Vec<ProposedChange> = world.office.posted("/v1/changes/DE");
     let Ok(Change::Authority(statement)) = decode_canonical(&sent[0].change) else {
         panic!("the change is not about an authority");
     };
+
     let mut entry = AuthorityEntry::from_bytes(&statement.entry).expect("an entry");
     let officer = entry.officers.remove(0);
     assert_eq!(entry, police());
@@ -347,6 +368,7 @@ async fn only_a_second_person_is_asked_to_confirm_a_change() {
             says(&world.get("/", &ada).await, register::TO_CONFIRM),
             is_asked
         );
+
         let page = world.get(&path, &ada).await;
         assert!(page.text.contains("+49 30 11111") && page.text.contains("+49 30 46640"));
         assert_eq!(says(&page, register::CONFIRM), is_asked);
@@ -354,6 +376,7 @@ async fn only_a_second_person_is_asked_to_confirm_a_change() {
             world.get(&format!("{path}/entry.toml"), &ada).await.status,
             404
         );
+
         let asked = world.post(&format!("{path}/review"), &[], &ada).await;
         assert_eq!(asked.text.contains("data-challenge"), is_asked);
     }
@@ -364,6 +387,7 @@ async fn an_entry_comes_with_the_steps_that_approvers_still_need() {
     let world = World::at(&Arc::default());
     let ada = world.cookie();
     serve_register(&world, "gina");
+
     let path = "/authorities/DE/polizei-berlin";
     let page = world.get(path, &ada).await;
     assert!(
@@ -371,6 +395,7 @@ async fn an_entry_comes_with_the_steps_that_approvers_still_need() {
             .iter()
             .all(|[_, step]| says(&page, *step))
     );
+
     let file = world.get(&format!("{path}/entry.toml"), &ada).await.text;
     assert!(file.contains("org admit --register"));
     let read = bailiwick_policy::Register::parse(&file).expect("a register");
@@ -395,6 +420,7 @@ async fn a_change_is_not_shown_under_the_id_of_another() {
     let world = World::at(&Arc::default());
     let ada = world.cookie();
     serve_register(&world, "gina");
+
     let mut register = RegisterDetail::default();
     let id = Digest([9; 32]);
     register.changes = vec![ChangeDetail {
@@ -407,6 +433,7 @@ async fn a_change_is_not_shown_under_the_id_of_another() {
         due: clock::now().into(),
         to_sign: hex::encode(change(&police(), None, None).to_bytes()),
     }];
+
     world.office.answer("/v1/register/DE", &register);
     assert_eq!(
         world
@@ -444,6 +471,7 @@ async fn the_letter_about_an_erasure_does_not_reveal_a_hold() {
     let ada = world.cookie();
     let unchecked = world.post("/erasure", &ERASE[..1], &ada).await;
     assert!(unchecked.status == 422 && says(&unchecked, erasure::VERIFIED_ERROR));
+
     let mut letters = Vec::new();
     for held in [0, 3] {
         serve_erasure(&world, held);
@@ -455,6 +483,7 @@ async fn the_letter_about_an_erasure_does_not_reveal_a_hold() {
                 .len(),
             letters.len()
         );
+
         let page = world.sign_here("/erasure", &asked, &ada).await;
         assert_eq!(says(&page, erasure::SECRET), held > 0);
         let (_, letter) = page.text.split_once("<textarea").expect("a letter");
@@ -466,6 +495,7 @@ async fn the_letter_about_an_erasure_does_not_reveal_a_hold() {
                 .to_owned(),
         );
     }
+
     assert!(letters[0].contains(Language::German.of(erasure::SUBJECT)));
     assert_eq!(letters[0], letters[1]);
     assert!(
@@ -481,20 +511,24 @@ async fn the_desk_accepts_a_signed_erasure_only_as_signed_and_for_a_short_time()
     let world = World::at(&Arc::default());
     let ada = world.cookie();
     serve_erasure(&world, 0);
+
     let asked = world.post("/erasure", &ERASE, &ada).await;
     world.sign_here("/erasure", &asked, &ada).await;
     let mut sent: SignedErasure = world.office.posted("/v1/erasures/DE").remove(0);
     let is_accepted = |sent: &SignedErasure, jurisdiction, at| {
         signer(sent, (jurisdiction, "example.org/log"), at).is_some()
     };
+
     let now = clock::now();
     assert!(is_accepted(&sent, germany(), now));
     assert!(!is_accepted(&sent, germany(), now.plus(DAY)));
+
     let france = "FR".parse().expect("a state");
     assert!(!is_accepted(&sent, france, now));
     let mut widened = sent.clone();
     widened.jurisdictions.push(france);
     assert!(!is_accepted(&widened, france, now));
+
     sent.account.push('2');
     assert!(!is_accepted(&sent, germany(), now));
 }
@@ -523,10 +557,12 @@ async fn the_report_warns_before_it_is_published() {
         &world.get("/report?quarter=2026-Q3", &ada).await,
         report::NO_COUNTS
     ));
+
     built.has_tags = true;
     let table = "country,period,fulfilled_requests,affected_users\nDE,2026-Q3,17,23\n";
     built.files = vec![ReportFile::new("short.csv".to_owned(), table.to_owned())];
     world.office.answer("/v1/reports/2026-Q3", &built);
+
     let page = world.get("/report?quarter=2026-Q3", &ada).await;
     assert!(
         says(&page, report::UNFINISHED)
@@ -554,6 +590,7 @@ async fn the_yearly_sheet_says_what_it_lacks_before_it_is_downloaded() {
         ..Default::default()
     };
     world.office.answer("/v1/yearly-reports", &built);
+
     let year = bailiwick_types::Quarter::of(bailiwick_daemon::clock::now()).year();
     let path = format!("/report/yearly?year={year}&service=%3Cb%3EChat");
     let page = world.get(&path, &ada).await;
@@ -564,10 +601,12 @@ async fn the_yearly_sheet_says_what_it_lacks_before_it_is_downloaded() {
     ] {
         assert!(says(&page, text), "{}", text[0]);
     }
+
     assert!(!says(&page, report::COMPLETE_SINCE));
     assert!(page.text.contains("4711") && !page.text.contains("<b>Chat"));
     let file = world.get(&format!("{path}&download=csv"), &ada).await;
     assert_eq!(file.text, built.csv);
+
     for query in [
         format!("year={year}&service="),
         "year=1999&service=Chat".to_owned(),
@@ -584,6 +623,7 @@ async fn records_do_not_open_while_the_list_lacks_an_account() {
     let ada = world.cookie();
     let request = format!("/requests/DE/{}", RequestId([2; 32]));
     let path = format!("{request}/accounts");
+
     let mut order: serde_json::Value =
         serde_json::from_str(include_str!("../../../../../../config/order.json")).expect("JSON");
     for (subject, needs_list) in [("account-4711", false), ("+4915112345678", true)] {
@@ -606,6 +646,7 @@ async fn records_do_not_open_while_the_list_lacks_an_account() {
     };
     assert!(says(&submit(&[(list.0, "")], 0).await, accounts::NO_LIST));
     assert!(says(&submit(&[list], 1).await, accounts::MISSING));
+
     for (cause, text, shows_line) in [
         (Some("no_account_column"), accounts::NO_COLUMN, false),
         (None, accounts::UNREADABLE, true),
@@ -617,13 +658,16 @@ async fn records_do_not_open_while_the_list_lacks_an_account() {
         world
             .office
             .answer_with(status, &format!("/v1{path}"), &body);
+
         let page = world.upload(&path, &[list], &[], &ada).await;
         assert!(says(&page, text), "{}", page.text);
         assert_eq!(page.text.contains("70707"), shows_line);
     }
+
     assert!(desk.opened.lock().expect("unpoisoned").is_empty());
     assert_eq!(submit(&[list], 0).await.status, 303);
     assert_eq!(submit(&[list, ("anyway", "yes")], 1).await.status, 303);
+
     let opened = desk.opened.lock().expect("unpoisoned");
     let sealed: Vec<_> = opened.iter().map(|call| call.accounts.as_deref()).collect();
     assert_eq!(sealed, [Some("sealed without 0"), Some("sealed without 1")]);

@@ -54,6 +54,7 @@ fn facts(visit: &Visit, notice: &NoticeCase) -> Vec<Fact> {
     let order = format!("{}, {}", notice.authority, notice.reference);
     let [assignee, confirmed_by] =
         [&notice.assignee, &notice.confirmed_by].map(|it| it.as_ref().map(ToString::to_string));
+
     [
         text(queue::CASE, (!notice.authority.is_empty()).then_some(order)),
         time(case::SECRET, notice.secret_until),
@@ -88,9 +89,11 @@ fn add_confirmation(
             values: notice.accounts.iter().cloned().map(Value::from).collect(),
         });
     }
+
     if notice.unnamed > 0 {
         preview.push(fact(visit.say(w::UNNAMED), notice.unnamed.to_string()));
     }
+
     let language = visit.language.to_string();
     if let Some(text) = notice.texts.iter().find(|it| it.language == language) {
         preview.push(fact(visit.say(w::SUBJECT), text.subject.as_str()));
@@ -99,12 +102,14 @@ fn add_confirmation(
             values: text.text.split("\n\n").map(Value::from).collect(),
         });
     }
+
     sheet.add(Part::Facts(preview));
 
     let check_box = |name: &str, label: Text, text: Text| Field {
         is_many: true,
         ..typed.choice(visit, name, [label, NO_HINT], [("yes", visit.say(text))])
     };
+
     let mut fields = Vec::new();
     if notice.unnamed > 0 {
         fields.push(Field {
@@ -113,6 +118,7 @@ fn add_confirmation(
         });
         fields.push(check_box("anyway", accounts::IF_MISSING, w::ANYWAY));
     }
+
     fields.push(check_box("checked", w::CHECK, w::CHECKED));
     sheet.add(Part::Form(Form::new(visit, &path(id), fields, w::CONFIRM)));
 }
@@ -133,6 +139,7 @@ fn add_settlement(
         });
         sheet.add(Part::Links(links.collect()));
     }
+
     if !notice.lost.is_empty() {
         sheet.text(visit.say(w::LOST_HINT));
         let told = Field {
@@ -161,6 +168,7 @@ fn add_secrecy(
     let action = format!("/orders/{id}/secrecy");
     sheet.subheading(visit.say(w::EXTEND));
     sheet.text(visit.say(w::EXTEND_HINT));
+
     let rows = notice.extensions.iter().map(|extension| Row {
         first: Link::plain(&extension.basis),
         values: vec![
@@ -182,6 +190,7 @@ fn add_secrecy(
         let columns = [w::BASIS, case::SECRET, w::RECORDED_BY, w::CANCELLED_BY];
         sheet.table(visit, &columns, rows.collect());
     }
+
     let fields = vec![
         Field {
             kind: "date",
@@ -200,6 +209,7 @@ fn add_secrecy(
         .filter(|(_, it)| it.cancelled_by.is_none() && it.by != visit.person)
         .map(|(place, it)| (place, moments::at(language, it.until.0)))
         .collect();
+
     if !of_colleagues.is_empty() {
         sheet.subheading(visit.say(w::CANCEL));
         let texts = [w::EXTENSION, w::CANCEL_HINT];
@@ -219,12 +229,14 @@ async fn page(visit: &Visit, id: Digest, typed: &FormInput) -> Result<Response, 
         name: visit.say(name),
         meaning: visit.say(meaning),
     });
+
     if let Some(taken_at) = notice.restored_from {
         restored::add_check(visit, &mut sheet, id, taken_at);
     }
     if notice.stopped > 0 {
         sheet.note(visit.say(w::STOPPED));
     }
+
     let facts = facts(visit, &notice);
     if !facts.is_empty() {
         sheet.add(Part::Facts(facts));
@@ -235,6 +247,7 @@ async fn page(visit: &Visit, id: Digest, typed: &FormInput) -> Result<Response, 
     if matches!(notice.stage, NoticeStage::Due | NoticeStage::Reported) {
         add_settlement(visit, &mut sheet, id, &notice, typed);
     }
+
     add_secrecy(visit, &mut sheet, id, &notice, typed);
     Ok(sheet.show())
 }
@@ -263,6 +276,7 @@ pub(super) async fn confirm(
         let Fields(values) = Fields::<Vec<(String, String)>>::from_request(request, &()).await?;
         (values, None)
     };
+
     let mut typed = FormInput::new(values);
     let settle_lost = typed.text("action") == "settle";
     let (check_box, error) = if settle_lost {
@@ -270,14 +284,17 @@ pub(super) async fn confirm(
     } else {
         ("checked", w::CHECK_ERROR)
     };
+
     if typed.text(check_box) != "yes" {
         typed.reject(check_box, error);
         return page(&visit, id, &typed).await;
     }
+
     let mut asked = ConfirmNotice::default();
     asked.settle_lost = settle_lost;
     asked.list = list.map(|list| BASE64_STANDARD.encode(list));
     asked.skip_unknown = typed.text("anyway") == "yes";
+
     let upstream = format!("/v1/arrivals/{id}/notice");
     match visit.post(&upstream, &asked).await {
         Ok(Nothing {}) => return Ok(to_page(&visit, id)),
@@ -287,6 +304,7 @@ pub(super) async fn confirm(
         }
         Err(page_error) => return Err(page_error),
     }
+
     page(&visit, id, &typed).await
 }
 
@@ -303,6 +321,7 @@ pub(super) async fn change_secrecy(
         let Some(place) = typed.check("extension", w::EXTENSION_ERROR, place) else {
             return page(&visit, id, &typed).await;
         };
+
         let mut asked = CancelExtension::default();
         asked.extension = place;
         let upstream = format!("{upstream}/cancellation");
@@ -315,9 +334,11 @@ pub(super) async fn change_secrecy(
         let Some((until, basis)) = until.zip(basis) else {
             return page(&visit, id, &typed).await;
         };
+
         let asked = ExtendSecrecy::new(until.into(), basis);
         visit.post(&upstream, &asked).await
     };
+
     match sent {
         Ok(Nothing {}) => return Ok(to_page(&visit, id)),
         Err(PageError::Refused { error, .. }) if error.basic.code == "range" => {
@@ -328,6 +349,7 @@ pub(super) async fn change_secrecy(
         }
         Err(page_error) => return Err(page_error),
     }
+
     page(&visit, id, &typed).await
 }
 
@@ -346,6 +368,7 @@ mod tests {
         (notice.stage, notice.can_confirm, notice.unnamed) = (NoticeStage::Due, true, 1);
         notice.accounts = vec!["<b>zoe".to_owned()];
         world.office.answer(&upstream, &notice);
+
         let page = world.get(&path(id), &ada).await;
         assert!(page.text.contains(r#"name="list""#) && page.text.contains("zoe"));
         assert!(!page.text.contains("<b>zoe"));
@@ -355,6 +378,7 @@ mod tests {
             .await;
         assert_eq!(page.status, 422);
         assert!(world.office.posted::<ConfirmNotice>(&upstream).is_empty());
+
         let fields = [("anyway", "yes"), ("checked", "yes")];
         world.upload(&path(id), &fields, &[], &ada).await;
         let posted: Vec<ConfirmNotice> = world.office.posted(&upstream);
@@ -373,11 +397,13 @@ mod tests {
             jurisdiction: "DE".parse().expect("a state"),
             request: bailiwick_types::RequestId([4; 32]),
         });
+
         world.office.answer(&upstream, &notice);
         let fields = [("action", "settle"), ("told", "yes")];
         let page = world.upload(&path(id), &fields[..1], &[], &ada).await;
         assert_eq!(page.status, 422);
         assert!(page.text.contains(r#"value="settle""#));
+
         world.upload(&path(id), &fields, &[], &ada).await;
         let posted: Vec<ConfirmNotice> = world.office.posted(&upstream);
         assert!(matches!(&posted[..], [asked] if asked.settle_lost));

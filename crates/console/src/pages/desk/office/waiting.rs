@@ -56,6 +56,7 @@ impl Wait {
                 places: card.awaited_in.clone(),
             });
         }
+
         let would_be_admitted = |id: Name, kind: IssuerKind| {
             let reach = lists.policy.as_ref()?.reach();
             Some(!reach.authorities.contains(&id) && reach.admits(&id, stand.forum()?, kind))
@@ -158,6 +159,7 @@ pub(super) fn letter<'a>(
         .and_then(|card| Language::spoken(card.language.as_deref()?))
         .or(stand.forum().map(Language::of_state))
         .unwrap_or(Language::English);
+
     let named = stand.authority().filter(|_| !stand.is_unregistered());
     let addressee = match named.and_then(|name| name.parse().ok()) {
         Some(name) => visit.console.addressee(&name),
@@ -166,6 +168,7 @@ pub(super) fn letter<'a>(
             .unwrap_or_default()
             .to_owned(),
     };
+
     let reference = stand.whole().map(|order| order.reference.as_str());
     let case = id.short();
     let heading = PlainHeading {
@@ -180,6 +183,7 @@ pub(super) fn letter<'a>(
     let text = say(&Facts::default(), Ask::Plain(heading, body(language)))?
         .into_letter()
         .text;
+
     Ok(Editor {
         mail: stationery
             .address
@@ -214,17 +218,20 @@ pub(super) async fn show(
     if Wait::of(&draft, &stand).is_none() {
         return Ok(Redirect::to(&visit.console.address(&order)).into_response());
     }
+
     // The letter's form is posted below the path of its page.
     visit.path = format!("{order}/waiting");
     let own = OwnCase::of(id, &stand);
     let mut placed = own.holds(&visit).await?;
     let has_hold = !placed.is_empty();
+
     if placed
         .iter()
         .any(|hold| ENDED.contains(&hold.state.as_str()))
     {
         placed.clear();
     }
+
     let stationery: Stationery = visit.get(&letter_path(id, &stand)).await?;
 
     let mut sheet = Sheet::below(&visit, w::TITLE, &order);
@@ -233,6 +240,7 @@ pub(super) async fn show(
     if own.has_others {
         sheet.note(visit.say(w::ONLY_ACCOUNTS));
     }
+
     if own.accounts.is_empty() {
         sheet.text(visit.say(w::NO_ACCOUNTS));
     } else {
@@ -246,6 +254,7 @@ pub(super) async fn show(
             w::PLACED
         }));
     }
+
     let see = |hold: &HoldDetail| {
         let text = format!("{} ({})", visit.say(SEE_HOLD), hold.jurisdiction);
         link(&visit, &holds::path(hold), text)
@@ -265,6 +274,7 @@ pub(super) async fn show(
     };
     let editor = letter(&visit, id, &draft, &stationery, body);
     sheet.add(Part::Letter(editor.map_err(|_| PageError::NotFound)?));
+
     Ok(sheet.show())
 }
 
@@ -284,6 +294,7 @@ pub(super) async fn preserve(
     if !is_shown || own.accounts.is_empty() {
         return Ok(Redirect::to(&page).into_response());
     }
+
     let are_marked = own.accounts.iter().all(|name| has_mark(name));
     let hold = PlaceHold {
         subjects: own.accounts.iter().map(|name| account_id(name)).collect(),
@@ -295,6 +306,7 @@ pub(super) async fn preserve(
         accounts_as_written: (are_marked && draft.typed_text("scope.subjects").is_some())
             .then_some(true),
     };
+
     Ok(match place_everywhere(&visit, hold).await? {
         (_, true) => Redirect::to(&page).into_response(),
         (results, false) => entered_page(&visit, visit.say(words::arrival::NOT_PRESERVED), results),

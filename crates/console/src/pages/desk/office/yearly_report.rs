@@ -35,6 +35,7 @@ pub(super) async fn show(
         typed.set("year", years[1]);
         None
     };
+
     let mut sheet = Sheet::below(&visit, w::YEARLY, "/report");
     sheet.text(visit.say(w::YEARLY_INTRO));
     let options = years.iter().map(|year| (year, year));
@@ -46,6 +47,7 @@ pub(super) async fn show(
         method: "get",
         ..Form::new(&visit, PATH, fields, w::BUILD)
     }));
+
     if let Some(wanted) = wanted {
         let report: YearlyReport = visit.post("/v1/yearly-reports", &wanted).await?;
         if !typed.text(DOWNLOAD).is_empty() {
@@ -56,8 +58,10 @@ pub(super) async fn show(
                 report.csv.into_bytes(),
             ));
         }
+
         add_summary(&visit, wanted, &report, &mut sheet);
     }
+
     Ok(sheet.show())
 }
 
@@ -80,6 +84,7 @@ fn add_summary(visit: &Visit, wanted: WantedYear, report: &YearlyReport, sheet: 
     if !report.closed {
         sheet.note(visit.say(w::YEAR_UNFINISHED));
     }
+
     let if_any = |count: u32| (count > 0).then(|| count.to_string());
     let left_out = (!report.left_out.is_empty()).then(|| join_jurisdictions(&report.left_out));
     let facts = [
@@ -94,6 +99,7 @@ fn add_summary(visit: &Visit, wanted: WantedYear, report: &YearlyReport, sheet: 
         .filter_map(|(label, value)| Some(fact(visit.say(label), value?)));
     sheet.add(Part::Facts(facts.collect()));
     sheet.note(visit.say(w::SMALL_NUMBERS));
+
     sheet.add(Part::Form(Form {
         method: "get",
         hidden: vec![

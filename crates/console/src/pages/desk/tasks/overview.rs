@@ -97,6 +97,7 @@ impl Counter<'_> {
             counts[column(order.due, self.now)] += 1;
             counts[TOTAL] += 1;
         }
+
         let address = self.visit.console.address("/overview");
         let cell = |at: usize| {
             let (due, _) = COLUMNS[at];
@@ -109,6 +110,7 @@ impl Counter<'_> {
                     && self.asked.due == due,
             }
         };
+
         Line {
             class: "",
             name,
@@ -123,6 +125,7 @@ impl Counter<'_> {
             class: "total",
             ..self.line(visit.say(overview::ALL).to_owned(), "", "", &orders)
         };
+
         let unsorted = Line {
             class: "apart",
             ..self.line(
@@ -132,11 +135,13 @@ impl Counter<'_> {
                 &mail,
             )
         };
+
         let steps = grouped(&orders, |order| order.step).map(|(step, orders)| {
             self.line(step.name(visit).to_owned(), &step.word(), "", &orders)
         });
         let clerks = grouped(&orders, |order| order.clerk)
             .map(|(clerk, orders)| self.line(clerk.name(visit), "", clerk.word(), &orders));
+
         [
             Table {
                 id: "by-step",
@@ -205,17 +210,20 @@ pub(crate) async fn show(
         now: clock::now(),
     };
     let tables = counter.tables(&all);
+
     let has_list = asked != Selection::default();
     let mut chosen: Vec<_> = all
         .iter()
         .filter(|order| has_list && counter.selects(order))
         .collect();
     chosen.sort_by_key(|order| order.due);
+
     let orders: Vec<_> = chosen
         .iter()
         .take(ROWS)
         .map(|order| order.row(&visit))
         .collect();
+
     Ok(page(&OverviewPage {
         shell: Shell::for_visit(&visit, visit.say(overview::TITLE)),
         notes: doubts(&visit, &list),

@@ -54,16 +54,19 @@ fn team() -> World {
     cases[0].tasks[0].due = Some(in_hours(4).into());
     cases[1].assignee = Some(name("noah"));
     cases[3].requests = vec![request()];
+
     cases[4].tasks[0].request = Some(OfRequest {
         jurisdiction: request().jurisdiction,
         request: request().id,
     });
+
     for (case, phase) in cases[7..]
         .iter_mut()
         .zip([Phase::ToSend, Phase::Sent, Phase::Message])
     {
         (case.due, case.phase) = (None, Some(phase));
     }
+
     cases[7].assignee = Some(name("mila"));
     world_with(TodoList::new(cases))
 }
@@ -89,6 +92,7 @@ async fn every_number_leads_to_exactly_its_cases() {
         assert!(rest.starts_with(&format!("{}<", cases.len())), "{link}");
         shown.push((link, Vec::from_iter(cases)));
     }
+
     for (query, cases) in [
         ("step=read-message&due=day", vec![1]),
         ("step=enter&due=overdue", vec![2]),
@@ -107,6 +111,7 @@ async fn every_number_leads_to_exactly_its_cases() {
         let expected = (format!("/overview?{query}"), cases);
         assert!(shown.contains(&expected), "{expected:?}: {shown:?}");
     }
+
     assert!(!page.contains("role=\"status\"") && !page.contains("id=\"cases\""));
     assert!("*any".parse::<bailiwick_types::Name>().is_err());
 }

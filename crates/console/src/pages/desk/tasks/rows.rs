@@ -94,6 +94,7 @@ pub(in crate::pages::desk) fn task_link(
         (_, Some(id), _) if is_unentered => format!("/orders/{id}"),
         (_, Some(id), _) => format!("/orders/{id}/case"),
     };
+
     visit.console.address(&path)
 }
 
@@ -182,8 +183,10 @@ impl Lister<'_> {
             if is_own_mail(case, task) {
                 step.name = self.visit.say(own_mail_task(task));
             }
+
             (task, step)
         };
+
         let is_listed = |step: &NextStep| {
             if self.is_panel {
                 step.duty == Duty::Panel
@@ -191,6 +194,7 @@ impl Lister<'_> {
                 step.is_yours
             }
         };
+
         let steps = case.tasks.iter().map(describe);
         steps.filter(|(_, step)| is_listed(step)).collect()
     }
@@ -214,6 +218,7 @@ impl Lister<'_> {
         let title = format!("{} ({})", self.visit.say(mail::TITLE), strangers.len());
         let searched: Vec<&str> = strangers.iter().map(|row| row.searched.as_str()).collect();
         let searched = searched.join(" ");
+
         let most_urgent = strangers.into_iter().min_by_key(|row| row.rank);
         rows.extend(most_urgent.map(|row| Row {
             title,
@@ -222,6 +227,7 @@ impl Lister<'_> {
             searched,
             ..row
         }));
+
         rows
     }
 
@@ -234,18 +240,21 @@ impl Lister<'_> {
             .find(|(_, step)| step.can_take)
             .or(steps.first())?;
         let (urgency, due) = steps.iter().map(|(task, _)| task.rank()).min()?;
+
         let has_deadline = steps.iter().any(|(task, _)| task.due.is_some());
         let is_kept = |line: &&PackageLine| {
             case.tasks
                 .iter()
                 .any(|task| task.request.is_some_and(|of| of.request == line.request))
         };
+
         let download = |line: &PackageLine| {
             let link = visit
                 .console
                 .address(&format!("/packages/{}", line.request));
             (link, packages::name(&line.request))
         };
+
         Some(Row {
             link: task_link(visit, case, task),
             title: title_of(visit, case),
@@ -321,6 +330,7 @@ mod tests {
             tasks: [2, 3, 1].map(reading).into(),
             ..CaseTasks::new(clock::now().into())
         };
+
         let desk = crate::testing::desk::Desk::default();
         let change = CaseTasks {
             arrival: Some(Digest([4; 32])),
@@ -335,6 +345,7 @@ mod tests {
             ],
             ..change.clone()
         };
+
         let unread = CaseTasks {
             arrival: Some(Digest([6; 32])),
             tasks: vec![CaseTask {
@@ -343,12 +354,14 @@ mod tests {
             }],
             ..change.clone()
         };
+
         let flooded = CaseTasks {
             arrival: Some(Digest([7; 32])),
             tasks: (100..).take(LISTED_MAILS).map(reading).collect(),
             ..change.clone()
         };
         *desk.listed.lock().expect("unpoisoned") = vec![case, change, unentered, unread, flooded];
+
         let world = World::at(&std::sync::Arc::new(desk));
         let page = world.get("/", &world.cookie()).await.text;
         let next = format!("/mail/{}?case={id}\">Waits for 2 e-mails", Digest([2; 32]));
@@ -356,6 +369,7 @@ mod tests {
         for text in [">1 Gs 8/26 · Order 7</a>", "<td>Amtsgericht Berlin</td>"] {
             assert!(row.is_some_and(|row| row.contains(text)), "{text}: {page}");
         }
+
         for (task, count) in [
             ("Read the message", 2),
             ("Read the e-mail</b>", 1),

@@ -123,12 +123,14 @@ impl<'a> Unanswered<'a> {
             Some(Phase::ToSend) => case.due.or_else(last_due)?.0,
             _ => case.due?.0,
         };
+
         // Until it has been read, any e-mail may be an emergency.
         let read_by = case
             .tasks
             .first()
             .filter(|task| matches!(task.duty, Duty::ReadMessage | Duty::SortMail))
             .and_then(|task| task.due);
+
         Some(Self {
             case,
             step: Step::of(case),

@@ -51,11 +51,13 @@ fn an_e_mail_holds_earlier_and_later_orders_until_it_is_read() -> io::Result<()>
         let data = tempfile::tempdir()?;
         let room = open(&data);
         room.inbox.set_unattended(!has_console);
+
         let earlier = order_at(&room, MONDAY.minus(DAY));
         enter_another(&room, earlier, 8);
         let message = deliver(&room, &with_reference(COURT));
         let later = order_at(&room, MONDAY.plus(DAY));
         enter_another(&room, later, 9);
+
         let holds = || [earlier, later].map(|id| is_held(&open(&data), id));
         assert_eq!(holds(), [true, has_console]);
         read_as(&room, message, Content::NewOrder);
@@ -65,6 +67,7 @@ fn an_e_mail_holds_earlier_and_later_orders_until_it_is_read() -> io::Result<()>
         assert_eq!(file(&room, Move, message, later), Ok(()));
         assert_eq!(file(&room, Withdraw, message, later), Ok(()));
         assert_eq!(holds(), [true, false]);
+
         let finished = Change::Stated(done(""), name("mila"));
         room.inbox.change(message, finished, MONDAY.plus(DAY))?;
         assert_eq!(holds(), [false; 2]);
@@ -77,6 +80,7 @@ fn an_e_mail_holds_earlier_and_later_orders_until_it_is_read() -> io::Result<()>
             .change(overtaken, entered, MONDAY.plus(DAY * 2))?;
         assert!(is_held(&open(&data), overtaken));
     }
+
     Ok(())
 }
 
@@ -88,6 +92,7 @@ fn a_change_is_not_done_before_its_senders_mail_is_read_and_typed() -> io::Resul
     let order = deliver(&room, &from(COURT));
     let finish = || state_as(&room, "mila", message, done("It names no order of ours."));
     assert_eq!(finish(), refused(Refused::UNTYPED));
+
     read_as(&room, order, Content::NewOrder);
     assert_eq!(finish(), refused(Refused::UNTYPED));
     assert!(matches!(&page(&room, message).untyped[..], [only] if only.id == order));
@@ -118,6 +123,7 @@ fn a_clearance_covers_only_the_version_that_a_clerk_can_see() -> io::Result<()> 
             (count, count)
         );
     }
+
     let form = clearing(&room, case);
     state(&room, message, form.clone());
     assert!(!is_held(&open(&data), case));
@@ -132,6 +138,7 @@ fn a_clearance_covers_only_the_version_that_a_clerk_can_see() -> io::Result<()> 
     state(&room, message, form);
     assert!(is_held(&room, case));
     assert_eq!(page(&room, message).earlier[0].orders.len(), 2);
+
     state(&room, message, clearing(&room, case));
     assert!(!is_held(&room, case));
     Ok(())
@@ -156,6 +163,7 @@ fn an_older_correction_makes_the_later_changes_unread_again() -> io::Result<()> 
         assert_eq!(file(&room, action, newer, case), Ok(()));
         assert!(!has_unread(&room, case));
     }
+
     Ok(())
 }
 
@@ -165,6 +173,7 @@ fn a_change_stays_until_it_is_explained_or_two_clerks_give_it_up() -> io::Result
     let room = open(&data);
     let message = deliver(&room, &from(COURT));
     assert_eq!(file(&room, Discard, message, message), Ok(()));
+
     let yes = |note: &str| Yes { note: note.into() };
     for (statement, result) in [
         (GiveUp, refused(Refused::NOT_ASKED)),
@@ -178,10 +187,12 @@ fn a_change_stays_until_it_is_explained_or_two_clerks_give_it_up() -> io::Result
     ] {
         assert_eq!(state_as(&room, "mila", message, statement), result);
     }
+
     expire(&room, DAY, MONDAY.plus(DAY * 9))?;
     assert!(stored(&room, message).is_open_mail());
     assert_eq!(state_as(&room, "noah", message, GiveUp), Ok(()));
     assert!(!stored(&room, message).is_open_mail());
+
     expire(&room, DAY, MONDAY.plus(DAY * 9))?;
     assert!(room.inbox.get(message).is_none());
     Ok(())
@@ -194,6 +205,7 @@ fn a_statement_that_release_1_4_0_stored_keeps_its_scope() -> io::Result<()> {
     let times = [MONDAY, MONDAY, MONDAY, MONDAY.plus(DAY)];
     let cases @ [typed, untyped, unlisted, later] = times.map(|at| order_at(&room, at));
     enter_another(&room, typed, 7);
+
     let message = deliver(&room, &from(COURT));
     let mut old = serde_json::to_value(stored(&room, message))?;
     old["mail"]["reading"] = serde_json::Value::Null;
@@ -206,6 +218,7 @@ fn a_statement_that_release_1_4_0_stored_keeps_its_scope() -> io::Result<()> {
     for (case, number) in [(untyped, 8), (unlisted, 9), (later, 10)] {
         enter_another(&room, case, number);
     }
+
     assert_eq!(
         cases.map(|case| is_held(&room, case)),
         [false, true, true, false]

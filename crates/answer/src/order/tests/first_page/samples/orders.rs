@@ -82,12 +82,14 @@ impl Answer {
             }),
             ..november_cover(&Category::ALL)
         };
+
         for lookup in &mut cover.asked {
             lookup.period = match lookup.kind {
                 Category::Phone => between("12-20T10:05", "12-20T10:06"),
                 Category::Ip => between("12-17T10:00", "12-19T09:01"),
             };
         }
+
         Self::new(cover, vec![number(json!({})), login("12-17", 51234)])
     }
 
@@ -106,10 +108,12 @@ impl Answer {
             other_ports: 0,
             other_logins: Vec::new(),
         });
+
         let mut records = vec![number(json!({})), login("11-23", 51234)];
         for record in &mut records {
             record.found_by = Some(ADDRESS.to_owned());
         }
+
         Self::new(cover, records)
     }
 
@@ -147,6 +151,7 @@ impl Answer {
             period,
             is_complete: true,
         };
+
         let part = &mut self.outline.parts[0];
         part.is_search = true;
         part.is_narrowed = period.is_some();

@@ -25,6 +25,7 @@ pub(super) fn add_numbers(page: &mut Page, usual: &Usual) {
                 .push(record(ACCOUNT, NUMBER, "11-09", json!({})))
         },
     );
+
     for (when, doubt) in [
         (
             "The reported end was [over the daily budget](phone-rules.md#endings-over-the-budget).",
@@ -43,6 +44,7 @@ pub(super) fn add_numbers(page: &mut Page, usual: &Usual) {
             json!({ "at_least_until": end, "doubtful_end": end, "doubtful_because": doubt });
         page.sample(usual, when, |answer| answer.records[0] = number(fields));
     }
+
     page.sample(
         usual,
         "The account was deleted, and [its id was used again](answers.md#several-users-of-one-id).",
@@ -70,6 +72,7 @@ pub(super) fn add_last_addresses(page: &mut Page, account: &Usual) {
     page.sample(usual, "The account has no current number.", |answer| {
         answer.records.retain(|record| !record.is_phone());
     });
+
     page.sample(
         usual,
         "The jurisdiction discloses no last address, because it has none or another one has a newer address.",
@@ -97,6 +100,7 @@ pub(super) fn add_denials(page: &mut Page, usual: &Usual) {
         "The account has a number, but no address in the period.",
         |answer| answer.records.retain(AnswerRecord::is_phone),
     );
+
     page.sample(
         usual,
         "A second jurisdiction has no records. The row's result is still \"Disclosed\".",
@@ -121,6 +125,7 @@ pub(super) fn add_address_searches(page: &mut Page, account: &Usual) {
         "No login has both the order's port and its second, so the letter quotes the closest one.",
         |answer| answer.cover.addresses[0].ordered[0].at = Some(at("2026-11-23T10:01:10Z")),
     );
+
     page.sample(
         usual,
         "Several accounts fit equally well, and the clerk has chosen one.",
@@ -129,6 +134,7 @@ pub(super) fn add_address_searches(page: &mut Page, account: &Usual) {
             counts.or_default().chosen_among = 2;
         },
     );
+
     let several = Matches {
         accounts: 7,
         is_ambiguous: true,
@@ -143,6 +149,7 @@ pub(super) fn add_address_searches(page: &mut Page, account: &Usual) {
             answer.end_with_search(several, None);
         },
     );
+
     let others = Matches {
         other_ports: 3,
         ..Matches::default()
@@ -152,6 +159,7 @@ pub(super) fn add_address_searches(page: &mut Page, account: &Usual) {
         "The address was used only with other ports than the order's.",
         |answer| answer.end_with_search(others, None),
     );
+
     page.sample(
         usual,
         "The search covered [only a part of the order's period](answers.md#a-search-of-less-than-the-period), and found nobody.",
@@ -172,6 +180,7 @@ pub(super) fn add_number_searches(page: &mut Page, account: &Usual) {
     page.sample(usual, "No account had the number.", |answer| {
         answer.end_with_search(Matches::default(), None);
     });
+
     page.sample(
         usual,
         "Two accounts had the number one after another.",
@@ -185,6 +194,7 @@ pub(super) fn add_number_searches(page: &mut Page, account: &Usual) {
             counts.or_default().successive_holders = 2;
         },
     );
+
     page.sample(
         usual,
         "The record that links the number, or an address, to the account was stored after [the order's date](selection.md#the-orders-date).",
@@ -197,6 +207,7 @@ pub(super) fn add_number_searches(page: &mut Page, account: &Usual) {
             });
         },
     );
+
     page.sample(
         usual,
         "A reported end would rule the account out, but was stored after the order's date.",
@@ -209,6 +220,7 @@ pub(super) fn add_number_searches(page: &mut Page, account: &Usual) {
             });
         },
     );
+
     let rivals = FitCounts {
         rivals: 1,
         ..FitCounts::default()
@@ -218,6 +230,7 @@ pub(super) fn add_number_searches(page: &mut Page, account: &Usual) {
         "Another account fits the number or address only by a record that was stored after the order, or may be forged.",
         |answer| answer.cover.links.fits = [(NUMBER.to_owned(), rivals)].into(),
     );
+
     let Period { from, to } = between("03-01T00:00", "06-01T00:00");
     let gap = SearchGap::new(
         Category::Phone,
@@ -246,6 +259,7 @@ pub(super) fn add_missing_records(page: &mut Page, usual: &Usual) {
             });
         },
     );
+
     page.sample(
         usual,
         "The order asks for everything on record, and the policy allows only a shorter period.",
@@ -254,6 +268,7 @@ pub(super) fn add_missing_records(page: &mut Page, usual: &Usual) {
             answer.outline.unsearched_before = answer.cover.unsearched_before;
         },
     );
+
     page.sample(
         usual,
         "A record's time of storage overlaps [a declared theft](../operators/theft.md#a-stolen-backend-or-edge).",
@@ -264,6 +279,7 @@ pub(super) fn add_missing_records(page: &mut Page, usual: &Usual) {
         "A thief may have hidden records of the period.",
         |answer| answer.cover.may_lack_records = true,
     );
+
     page.sample(
         usual,
         "[A loss of records](selection.md#after-records-were-lost) can affect the result.",
@@ -274,6 +290,7 @@ pub(super) fn add_missing_records(page: &mut Page, usual: &Usual) {
                 .push(between("11-14T02:00", "11-14T06:30"))
         },
     );
+
     page.sample(
         usual,
         "Records of the order's kinds and period were [retracted](../clerks/retract.md), whether or not they belong to its accounts.",
@@ -293,6 +310,7 @@ pub(super) fn add_unfinished_parts(page: &mut Page, usual: &Usual) {
         "A second jurisdiction has not decided yet.",
         |answer| answer.add_french_part(Status::Open),
     );
+
     let reasons = refusal_reasons(
         &Grounds::default(),
         RefusalCode::Overbroad,
@@ -303,6 +321,7 @@ pub(super) fn add_unfinished_parts(page: &mut Page, usual: &Usual) {
         "A second jurisdiction has refused the order, here because it asks for too much.",
         |answer| answer.add_french_part(Status::Refused(reasons)),
     );
+
     page.sample(
         usual,
         "The clerk has left out a jurisdiction that accepts the order.",
