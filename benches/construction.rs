@@ -1,6 +1,6 @@
-//! Measures the cryptography on one core (docs/explanation/cryptography.md sections 5 to 9): starting a
-//! session, sealing records, computing an approver's shares, opening records, and verifying a
-//! block's manifest.
+//! Measures the cryptography on one core (docs/explanation/cryptography.md sections 5 to 9):
+//! starting a session, sealing records, computing an approver's shares, opening records, and
+//! verifying a block's manifest.
 
 use std::time::Instant;
 

@@ -1,5 +1,6 @@
-//! Checks the drawing of the crates in docs/internals/architecture.md against `cargo metadata`, and other rules for the sources:
-//! pure crates use no clock, socket or file, and openraft stays in one crate.
+//! Checks the drawing of the crates in docs/internals/architecture.md against `cargo metadata`, and
+//! other rules for the sources: pure crates use no clock, socket or file, and openraft stays in one
+//! crate.
 #![allow(
     clippy::unwrap_used,
     reason = "a test that cannot read its own workspace must fail"
@@ -251,7 +252,8 @@ fn libraries_with_features(selection: &str) -> BTreeSet<String> {
         .collect()
 }
 
-/// One differing feature makes Cargo build most of the workspace a second time, which takes minutes.
+/// One differing feature makes Cargo build most of the workspace a second time, which takes
+/// minutes.
 #[test]
 fn one_package_is_built_with_the_features_of_the_workspace() {
     let workspace = libraries_with_features("--workspace");
@@ -297,7 +299,8 @@ fn the_modules_of_the_shard_keep_their_layers() {
     assert_layers("shard");
 }
 
-/// A group's cosigners depend on its seats and on its leader, and both of those ask who the cosigners are.
+/// A group's cosigners depend on its seats and on its leader, and both of those ask who the
+/// cosigners are.
 #[test]
 fn only_a_vaults_cosigning_is_part_of_an_import_cycle() {
     let arrows = module_imports("vault");
@@ -418,7 +421,8 @@ fn module_imports(package: &str) -> Arrows {
     arrows
 }
 
-/// Returns each path in the code that begins with one of our crates. It expands lists such as `a::{b, c}`.
+/// Returns each path in the code that begins with one of our crates. It expands lists such as
+/// `a::{b, c}`.
 fn crate_paths(code: &str) -> Vec<String> {
     let mut paths = Vec::new();
     for (start, _) in code.match_indices("bailiwick_") {
@@ -453,7 +457,8 @@ fn crate_paths(code: &str) -> Vec<String> {
     paths
 }
 
-/// Returns the code of a module such as `bailiwick_service::config`, unless it is reached through a re-export.
+/// Returns the code of a module such as `bailiwick_service::config`, unless it is reached through a
+/// re-export.
 fn module_code(path: &[&str]) -> Option<String> {
     let name = path[0].strip_prefix("bailiwick_")?.replace('_', "-");
     let module = [&["crates", &name, "src"], &path[1..]].concat().join("/");
@@ -487,8 +492,8 @@ fn reexported(code: &str, name: &str) -> Option<String> {
         .find(|path| path.rsplit([':', ' ']).next() == Some(name))
 }
 
-/// Re-exports of another crate's items are for other programs. The exception is `client`, through which the
-/// crates above it use `calls`.
+/// Re-exports of another crate's items are for other programs. The exception is `client`, through
+/// which the crates above it use `calls`.
 #[test]
 fn items_are_imported_from_the_crate_that_defines_them() {
     let service = module_code(&["bailiwick_service"]).unwrap();
@@ -681,8 +686,8 @@ fn production_code(package: &str) -> BTreeMap<String, String> {
     files
 }
 
-/// The desk's cases are behind a private lock, and their files have one writer. That writer stores only what
-/// `apply` returns, and the crate `case` offers no other way to change a case.
+/// The desk's cases are behind a private lock, and their files have one writer. That writer stores
+/// only what `apply` returns, and the crate `case` offers no other way to change a case.
 #[test]
 fn only_apply_changes_a_case() {
     let desk = production_code("desk");
@@ -732,7 +737,8 @@ fn only_apply_changes_a_case() {
     }
 }
 
-/// `casework` also has code that calls the vaults, so the pure crate `case` may use only these of its modules.
+/// `casework` also has code that calls the vaults, so the pure crate `case` may use only these of
+/// its modules.
 #[test]
 fn the_state_machine_uses_only_pure_parts_of_casework() {
     let pure = [

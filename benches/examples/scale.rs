@@ -258,8 +258,8 @@ fn read_field(file: &str, field: &str) -> f64 {
 }
 
 /// Measures the records per second that reach a majority's disks, alternately for a single group
-/// and for all groups in `jurisdictions`, with the same number of blocks in flight. Each round picks a
-/// different single group, so that its store is no larger than the others.
+/// and for all groups in `jurisdictions`, with the same number of blocks in flight. Each round
+/// picks a different single group, so that its store is no larger than the others.
 async fn measure_block_rates(
     mut committee: Committee,
     operator: &Operator,
@@ -311,8 +311,8 @@ async fn measure_block_rates(
 async fn print_trickle_writes(lanes: &mut [Lane]) -> anyhow::Result<()> {
     let (records, pause) = TRICKLE;
 
-    // This counts the whole machine's writes. A process's own figure includes every cached page that
-    // it touches, and such a page can have a megabyte.
+    // This counts the whole machine's writes. A process's own figure includes every cached page
+    // that it touches, and such a page can have a megabyte.
     let written = || read_field("vmstat", "pgpgout") * 1024.0 / NODES as f64;
     rustix::fs::sync();
 

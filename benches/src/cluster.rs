@@ -66,9 +66,9 @@ impl BenchCluster {
         Self::start_from(program, parent, &codes, |_| Ok(())).await
     }
 
-    /// Starts a cluster like [`BenchCluster::start`], with `program` as its servers.
-    /// `prepare` can change the files in the cluster's folder before any process starts. It must add
-    /// those of `jurisdictions` that a development cluster lacks.
+    /// Starts a cluster like [`BenchCluster::start`], with `program` as its servers. `prepare` can
+    /// change the files in the cluster's folder before any process starts. It must add those of
+    /// `jurisdictions` that a development cluster lacks.
     ///
     /// # Errors
     /// Returns the error of the first step that fails.
@@ -127,7 +127,8 @@ impl BenchCluster {
             .collect()
     }
 
-    /// Stops a server and starts it again. Returns how long it took from its start until it was ready.
+    /// Stops a server and starts it again. Returns how long it took from its start until it was
+    /// ready.
     ///
     /// # Errors
     /// Fails if the cluster has no such server, or if it does not become ready.
@@ -179,7 +180,8 @@ impl BenchCluster {
         Profile::load(&self.layout.profile(person)).map_err(|failure| anyhow::anyhow!("{failure}"))
     }
 
-    /// Creates all jurisdictions in the first one's region, with their enrolments, policies and keys.
+    /// Creates all jurisdictions in the first one's region, with their enrolments, policies and
+    /// keys.
     async fn set_up_jurisdictions(&self, codes: &[&str]) -> anyhow::Result<()> {
         let cluster = self.as_operator()?;
         let operator = Operator::new(cluster.clone());

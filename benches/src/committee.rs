@@ -79,7 +79,8 @@ impl Committee {
         })
     }
 
-    /// Returns the trust file entry for `jurisdiction`, which is a copy of the first jurisdiction's entry.
+    /// Returns the trust file entry for `jurisdiction`, which is a copy of the first jurisdiction's
+    /// entry.
     fn jurisdiction_trust(&self, jurisdiction: Jurisdiction) -> anyhow::Result<JurisdictionTrust> {
         let first = JURISDICTIONS[0].0;
         let file: toml::Table = toml::from_str(&self.trust)?;

@@ -12,7 +12,8 @@ pub const BATCH: usize = 1000;
 /// The number of subjects of the records from [`to_seal`].
 const SUBJECTS: u32 = 100_000;
 
-/// Returns `count` records in the form that an edge seals: three IP addresses for each phone number.
+/// Returns `count` records in the form that an edge seals: three IP addresses for each phone
+/// number.
 pub fn to_seal(count: usize, now: Timestamp) -> Vec<RecordToSeal> {
     let mut rng = rand::rng();
     let record = |number: usize| {

@@ -19,8 +19,8 @@ pub fn serve_if_asked() -> Option<ExitCode> {
         .then(|| bailiwick_cli::main_with(std::env::args_os()))
 }
 
-/// Limits a development cluster's configurations to [`NODES`] vaults, which publish their audit logs
-/// hourly, as real clusters do.
+/// Limits a development cluster's configurations to [`NODES`] vaults, which publish their audit
+/// logs hourly, as real clusters do.
 ///
 /// # Errors
 /// Fails if a file cannot be read or written.

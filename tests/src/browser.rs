@@ -31,7 +31,8 @@ const ELEMENT_TIMEOUT_MS: u32 = 10_000;
 /// The timeout for scripts and page loads, in milliseconds.
 const SCRIPT_TIMEOUT_MS: u32 = 120_000;
 /// How often Tab is pressed on a page before a control counts as unreachable. Each part of a date
-/// field is a stop, and so is each control of a PDF viewer, which also misses keys while it is busy.
+/// field is a stop, and so is each control of a PDF viewer, which also misses keys while it is
+/// busy.
 pub const MAX_TABS: usize = 400;
 /// How often Tab is pressed between two looks at the controls that it has not reached yet.
 const MORE_TABS: usize = 4;

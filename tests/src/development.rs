@@ -112,8 +112,8 @@ impl Development {
         })
     }
 
-    /// Adds the new court to the register of each approver and of the desk, while they run. The vaults
-    /// have had its entry from the start, because logging it now would take a day.
+    /// Adds the new court to the register of each approver and of the desk, while they run. The
+    /// vaults have had its entry from the start, because logging it now would take a day.
     ///
     /// # Errors
     /// Fails if a register cannot be read or written.

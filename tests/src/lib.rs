@@ -75,7 +75,8 @@ pub use crate::size::Size;
 const SPAN: u16 = 70;
 /// How long to wait for a release that must not happen.
 pub const NOTHING: Duration = Duration::from_millis(600);
-/// The timeout for something that must happen. It outlasts an election and the services' own ten-second timers.
+/// The timeout for something that must happen. It outlasts an election and the services' own
+/// ten-second timers.
 pub const PATIENCE: Duration = Duration::from_secs(60);
 
 /// Converts a command's three-line `Failure` into a test error.
@@ -195,7 +196,8 @@ pub async fn prepared_partitioned_cluster(
     cluster_with_partitions_in(Size::Full, binary, 0, partitions, prepare).await
 }
 
-/// Works like [`prepared_partitioned_cluster`], for the jurisdiction at index `place` of the layout.
+/// Works like [`prepared_partitioned_cluster`], for the jurisdiction at index `place` of the
+/// layout.
 ///
 /// # Errors
 /// Fails in the same cases as [`cluster`], or with the error of `prepare`.
@@ -751,7 +753,8 @@ pub async fn eventually<T, F: Future<Output = anyhow::Result<Option<T>>>>(
             _ => {}
         }
 
-        // A look that loads a page or starts a program must leave the processors to the awaited work.
+        // A look that loads a page or starts a program must leave the processors to the awaited
+        // work.
         let pause = (begun.elapsed() * 3).clamp(Duration::from_millis(50), Duration::from_secs(1));
         tokio::time::sleep(pause).await;
     }
@@ -776,8 +779,8 @@ pub fn files(folder: &Path) -> anyhow::Result<Vec<PathBuf>> {
 
 /// Returns every offset at which `bytes` contains `wanted`, which must not be empty.
 pub fn offsets_of(wanted: &[u8], bytes: &[u8]) -> Vec<usize> {
-    // The stories are not optimised, but the standard library's search for a byte is. Files have long
-    // runs of zeros, so it looks for another byte if there is one.
+    // The stories are not optimised, but the standard library's search for a byte is. Files have
+    // long runs of zeros, so it looks for another byte if there is one.
     let place = wanted.iter().position(|byte| *byte != 0).unwrap_or(0);
     let mut rest = bytes.get(place..).unwrap_or_default();
     let mut offsets = Vec::new();

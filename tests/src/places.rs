@@ -33,7 +33,8 @@ thread_local! {
     static TAKEN: RefCell<Option<Taken>> = const { RefCell::new(None) };
 }
 
-/// The places that one story has. The test runner's own time for a story includes the wait for them.
+/// The places that one story has. The test runner's own time for a story includes the wait for
+/// them.
 struct Taken {
     places: SemaphorePermit<'static>,
     story: String,
@@ -74,7 +75,8 @@ fn take(count: u32) {
             return;
         }
 
-        // A test gives its place back before it waits for more. Otherwise two tests could wait for each other.
+        // A test gives its place back before it waits for more. Otherwise two tests could wait for
+        // each other.
         *taken = None;
 
         // The thread may be inside a Tokio task, whose budget must not make this future yield.

@@ -63,8 +63,8 @@ pub fn ending(program: impl AsRef<OsStr>) -> Command {
 
 /// Writes an executable script.
 ///
-/// A child process writes the file. If this process did, a child that another test is starting could
-/// inherit the open file, and running the script would fail with "Text file busy".
+/// A child process writes the file. If this process did, a child that another test is starting
+/// could inherit the open file, and running the script would fail with "Text file busy".
 ///
 /// # Errors
 /// Fails if the file cannot be written.

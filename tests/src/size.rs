@@ -12,7 +12,8 @@ pub enum Size {
     France,
     /// France and Germany, on three vaults.
     Europe,
-    /// Three jurisdictions, on six vaults in two regions. Stories of residency or isolation need it.
+    /// Three jurisdictions, on six vaults in two regions. Stories of residency or isolation need
+    /// it.
     Full,
 }
 

@@ -24,7 +24,8 @@ fn the_models_rule_answers_no_changed_order_on_a_busy_day() -> anyhow::Result<()
     Ok(())
 }
 
-/// The conversations of many days take place on one, which would exceed the daily limit on emergencies.
+/// The conversations of many days take place on one, which would exceed the daily limit on
+/// emergencies.
 fn allow_many_emergencies(root: &Path) -> anyhow::Result<()> {
     let usual = fs::read_to_string(root.join("policies/DE.toml"))?;
     let changed = usual.replace(

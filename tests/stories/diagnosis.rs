@@ -100,8 +100,8 @@ fn write_changed_config(
     Ok(copy)
 }
 
-/// Returns the first diagnosis that does not find the service waiting to become ready. A service waits
-/// during each election, which an earlier story or a stall of the machine can cause.
+/// Returns the first diagnosis that does not find the service waiting to become ready. A service
+/// waits during each election, which an earlier story or a stall of the machine can cause.
 async fn diagnose_when_ready(cluster: &Running, name: &str) -> anyhow::Result<Vec<Line>> {
     eventually("a ready service", PATIENCE, || async {
         let diagnosis = diagnose(&config_of(cluster, name)).map(|(_, lines)| lines);

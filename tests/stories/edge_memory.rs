@@ -82,8 +82,8 @@ fn replay_generators(memory: &[u8]) -> Vec<u8> {
 }
 
 /// Opens a session's parts with the approvers' private keys. Returns each session key `kap`, with
-/// its search key and its chain and block keys for the first blocks (docs/explanation/cryptography.md sections
-/// 5 and 6).
+/// its search key and its chain and block keys for the first blocks
+/// (docs/explanation/cryptography.md sections 5 and 6).
 fn session_keys(header: &SessionHeader, private: &[DecapsulationKey]) -> anyhow::Result<Vec<Key>> {
     let body = &header.body;
     let mut keys = Vec::new();

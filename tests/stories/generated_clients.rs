@@ -63,7 +63,8 @@ fn call(cluster: &Running, folder: &Path, program: &Path, client: &Path) -> anyh
     Ok(())
 }
 
-/// Generates a Python package from the document `SERVICE.json`, and returns the interpreter that can run it.
+/// Generates a Python package from the document `SERVICE.json`, and returns the interpreter that
+/// can run it.
 fn generate_python(folder: &Path, service: &str) -> anyhow::Result<PathBuf> {
     let bin = tools("python").join("bin");
     let generate = format!(
@@ -88,7 +89,8 @@ fn python(cluster: &Running, folder: &Path) -> anyhow::Result<()> {
     )
 }
 
-/// Takes scanned orders through the cluster's running desk. `account` has one phone number, in Germany.
+/// Takes scanned orders through the cluster's running desk. `account` has one phone number, in
+/// Germany.
 pub(crate) fn desk(cluster: &Running, binary: &str, account: &str) -> anyhow::Result<()> {
     let folder = cluster.root().join("desk-client");
     std::fs::create_dir_all(&folder)?;

@@ -1,6 +1,6 @@
-//! Follows docs/install.md on separate hosts, from nothing to an opened disclosure, and then through
-//! its changes. It then destroys all vaults under load, and follows the manual to restore them
-//! from a real S3 server. `install/follow.py` runs those pages' commands and makes the checks.
+//! Follows docs/install.md on separate hosts, from nothing to an opened disclosure, and then
+//! through its changes. It then destroys all vaults under load, and follows the manual to restore
+//! them from a real S3 server. `install/follow.py` runs those pages' commands and makes the checks.
 //! `install/incidents.py` then follows the runbooks and recovery guides on the restored cluster.
 
 use std::process::Command;

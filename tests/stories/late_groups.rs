@@ -1,4 +1,5 @@
-//! Tests how an edge treats a partition that has missed a declaration, and a region that goes silent.
+//! Tests how an edge treats a partition that has missed a declaration, and a region that goes
+//! silent.
 
 use std::time::{Duration, Instant};
 

@@ -153,8 +153,8 @@ async fn refused(people: &People<'_>, window: Window) -> anyhow::Result<()> {
     people.is_refused(request, expression).await
 }
 
-/// Checks that the panel's refusal sends an ordinary order about the same account to the panel, although
-/// that order had already reached the reviewers.
+/// Checks that the panel's refusal sends an ordinary order about the same account to the panel,
+/// although that order had already reached the reviewers.
 async fn refusal_lasts(people: &People<'_>, window: Window) -> anyhow::Result<()> {
     let to = window.from.plus(Duration::from_secs(30 * 60));
     let order = people.order(&OrderParameters {

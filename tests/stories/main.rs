@@ -1,8 +1,9 @@
 //! The stories: tests of the whole system, most of them on a cluster of real processes.
 //!
-//! All stories are in this one program, so that several can run at once; [`bailiwick_tests::places`] decides how many.
-//! Stories that need another program, or Linux's namespaces, are behind the feature `tools`. `.ci/tools` installs those
-//! programs, and a story fails if its program is missing.
+//! All stories are in this one program, so that several can run at once;
+//! [`bailiwick_tests::places`] decides how many. Stories that need another program, or Linux's
+//! namespaces, are behind the feature `tools`. `.ci/tools` installs those programs, and a story
+//! fails if its program is missing.
 
 #[path = "../architecture.rs"]
 mod architecture;

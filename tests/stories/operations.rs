@@ -1,6 +1,6 @@
-//! Tests that the operators' guides are accurate. The `sh` blocks of the practice cluster are run on
-//! the loopback interface, and the story `install` runs the other commands. Every log message that
-//! they explain must exist in the code.
+//! Tests that the operators' guides are accurate. The `sh` blocks of the practice cluster are run
+//! on the loopback interface, and the story `install` runs the other commands. Every log message
+//! that they explain must exist in the code.
 
 use std::path::Path;
 

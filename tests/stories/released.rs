@@ -290,8 +290,8 @@ async fn the_cluster_of_b9bd521f_opens_whole() -> anyhow::Result<()> {
     continues_where_it_stopped(&released, 3069)
 }
 
-/// The desk of 1.5.0 has an unread reply, an unanswered e-mail that holds all cases of its authority back,
-/// and a note of which a clerk has cleared all cases but one.
+/// The desk of 1.5.0 has an unread reply, an unanswered e-mail that holds all cases of its
+/// authority back, and a note of which a clerk has cleared all cases but one.
 async fn holds_back_the_same(released: &ReleasedCluster) -> anyhow::Result<()> {
     let socket = released.path("dev/clerk/console.sock");
     let call = async |line: String, body: &str| {

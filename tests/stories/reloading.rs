@@ -1,5 +1,5 @@
-//! Changes a running cluster by handing out bundles, and restarts no service. `reloading/changes.sh`
-//! has the steps and the checks.
+//! Changes a running cluster by handing out bundles, and restarts no service.
+//! `reloading/changes.sh` has the steps and the checks.
 
 #[test]
 fn services_follow_signed_trust_files_and_revocation_lists() -> anyhow::Result<()> {

@@ -1,7 +1,7 @@
 //! Tests a jurisdiction whose replicas diverged under an earlier release. The current release must
 //! detect and report that at its first start. Following docs/runbooks.md must repair it without
-//! losing the records that only one side had. A leader that then loses rows, under correct checksums,
-//! must neither deny those records nor fork the audit log.
+//! losing the records that only one side had. A leader that then loses rows, under correct
+//! checksums, must neither deny those records nor fork the audit log.
 
 use std::path::Path;
 use std::process::{Command, Stdio};
@@ -172,8 +172,8 @@ async fn a_split_jurisdiction_is_named_at_the_first_start_and_mended() -> anyhow
     wrong_leader_makes_nothing_final(&mut cluster).await
 }
 
-/// The leader lacks an account's row in its subject index, which no comparison has found yet. Clerks
-/// get an error or the truth, and approvers never see the leader's empty selection.
+/// The leader lacks an account's row in its subject index, which no comparison has found yet.
+/// Clerks get an error or the truth, and approvers never see the leader's empty selection.
 async fn wrong_leader_makes_nothing_final(cluster: &mut Running) -> anyhow::Result<()> {
     const WRONG: &str = "vault-2";
     let record = ip("hidden", "FR", "192.0.2.171", 4171, &inside(window(), 2));

@@ -13,8 +13,8 @@ fn vectors(name: &str) -> PathBuf {
     repository().join("docs/vectors").join(name)
 }
 
-/// Checks that a script accepts a file of vectors, and that it refuses the file when the last digit of any of these values
-/// is changed.
+/// Checks that a script accepts a file of vectors, and that it refuses the file when the last digit
+/// of any of these values is changed.
 fn compares(script: &str, file: &str, pointers: &[&str]) -> anyhow::Result<()> {
     let (holds, said) = second_opinion(script, [&vectors(file)])?;
     ensure!(holds, "{said}");

@@ -1,7 +1,7 @@
-//! Tests the process of docs/reference/legal-process.md, from an authority's order to the user's notice, by
-//! running deploy/local/orders.sh on a development cluster with the program that was just built.
-//! The same cluster then runs a day's work of the response team, and the checks that outsiders can
-//! make of it.
+//! Tests the process of docs/reference/legal-process.md, from an authority's order to the user's
+//! notice, by running deploy/local/orders.sh on a development cluster with the program that was
+//! just built. The same cluster then runs a day's work of the response team, and the checks that
+//! outsiders can make of it.
 
 use bailiwick_tests::pages;
 

@@ -151,7 +151,8 @@ fn may_refuse(world: &World, event: &Event, reason: &str) -> bool {
             holding.confirmations.contains(&event.at)
                 && is_too_old(holding.place, next.copied().unwrap_or(holding.until()))
         }),
-        // A development cluster has that jurisdiction's empty group from the start. The others have deleted the account.
+        // A development cluster has that jurisdiction's empty group from the start. The others have
+        // deleted the account.
         _ if world.awaits_country && event.route == Route::Deletions => {
             let reply: Value = serde_json::from_str(reason).unwrap_or_default();
             let results = reply["jurisdictions"].as_array().into_iter().flatten();

@@ -12,8 +12,9 @@ pub(crate) type Fields = Vec<(String, String)>;
 
 type Cookies = BTreeMap<String, String>;
 
-/// Each person's cookies, which all threads share as a browser's tabs do. A fifth sign-in ends a person's
-/// oldest session, so one for every order would sign out a thread that is still working on a long order.
+/// Each person's cookies, which all threads share as a browser's tabs do. A fifth sign-in ends a
+/// person's oldest session, so one for every order would sign out a thread that is still working on
+/// a long order.
 static SESSIONS: Mutex<BTreeMap<&str, Cookies>> = Mutex::new(BTreeMap::new());
 
 /// The session of one person.

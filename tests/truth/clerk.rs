@@ -130,7 +130,8 @@ impl Clerk<'_> {
             match self.state_after(request, &passing)?.as_str() {
                 "no-data" => return Ok(false),
                 "refused" if !is_reached => return Ok(false),
-                // The panel's refusal of another order about one of these people can come at any time.
+                // The panel's refusal of another order about one of these people can come at any
+                // time.
                 "escalated" if self.refusal_mark(request).exists() => {
                     for person in ["gina", "hugo"] {
                         self.run(person, &format!("panel clear {request} {checklist} --yes"))?;
@@ -218,7 +219,8 @@ impl Clerk<'_> {
         Ok(())
     }
 
-    /// Plays the court. Returns the file of the signed order, and the options with which it is entered.
+    /// Plays the court. Returns the file of the signed order, and the options with which it is
+    /// entered.
     fn sign(&self) -> Result<(String, String)> {
         let order = self.order;
         let mut document: Value = serde_json::from_str(SAMPLE_ORDER)?;

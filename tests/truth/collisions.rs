@@ -1,5 +1,5 @@
-//! Finds phone numbers that share their 16 bits under a cluster's record key, as one pair in 65,536 does
-//! (docs/explanation/cryptography.md section 6).
+//! Finds phone numbers that share their 16 bits under a cluster's record key, as one pair in 65,536
+//! does (docs/explanation/cryptography.md section 6).
 
 use std::collections::{HashMap, HashSet};
 use std::fs;
@@ -35,7 +35,8 @@ fn keyed(key: &hmac::Key, tag: &str, field: &str) -> hmac::Tag {
 }
 
 impl Twins {
-    /// Derives the record key from the edge's signing key, and checks that the edge confuses a pair.
+    /// Derives the record key from the edge's signing key, and checks that the edge confuses a
+    /// pair.
     pub(crate) fn find(cluster: &Cluster) -> Result<Self> {
         let config: toml::Table =
             fs::read_to_string(cluster.path("dev/edge-1/edge-1.toml"))?.parse()?;

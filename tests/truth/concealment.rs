@@ -1,5 +1,5 @@
-//! Plays a provider who begins to conceal phone numbers after [`Stage::History`], and who upgrades the
-//! backend for that as the manual says.
+//! Plays a provider who begins to conceal phone numbers after [`Stage::History`], and who upgrades
+//! the backend for that as the manual says.
 
 use std::fs;
 
@@ -126,8 +126,8 @@ fn upgrade_ending(ending: &mut Event, confirmations: &[Event], account: &mut Acc
     is_sent
 }
 
-/// Divides a holding wherever the vaults cannot know that a confirmation repeats the one before it. An
-/// answer may then state the parts alone, and each has its own retention.
+/// Divides a holding wherever the vaults cannot know that a confirmation repeats the one before it.
+/// An answer may then state the parts alone, and each has its own retention.
 fn divide(holding: &Holding, is_tagged: impl Fn(i64) -> bool) -> Vec<Holding> {
     let parts: Vec<&[i64]> = holding
         .confirmations

@@ -64,8 +64,8 @@ pub(crate) fn invent(story: &Story, changed_today: &[usize], random: &mut Random
     orders
 }
 
-/// Returns two orders about some accounts: for all their numbers that are kept, and for the holders of those
-/// numbers, either now or in the past.
+/// Returns two orders about some accounts: for all their numbers that are kept, and for the holders
+/// of those numbers, either now or in the past.
 pub(crate) fn invent_about(
     story: &Story,
     accounts: Range<usize>,
@@ -100,7 +100,8 @@ pub(crate) fn invent_about(
 }
 
 impl Court<'_> {
-    /// Gives the courts their time zones in turn. Half of the orders get only a date, east or west of UTC.
+    /// Gives the courts their time zones in turn. Half of the orders get only a date, east or west
+    /// of UTC.
     fn choose_zone(&mut self, order: &mut Order, turn: usize) {
         let east = [HOUR, 330 * MINUTE, 14 * HOUR];
         let west = [-210 * MINUTE, -8 * HOUR, -10 * HOUR];
@@ -114,8 +115,8 @@ impl Court<'_> {
         if has_day || !has_only_date && self.random.percent(50) {
             order.offset = german_offset(order.issued_at);
         } else if has_only_date {
-            // The model does not know which of the first two stages stored a number, so the day of a
-            // search begins after both.
+            // The model does not know which of the first two stages stored a number, so the day of
+            // a search begins after both.
             if order.needs_search() {
                 let time = order.issued_at % DAY;
                 order.offset = if is_east || time > 12 * HOUR {
@@ -132,8 +133,8 @@ impl Court<'_> {
         }
     }
 
-    /// Lets an order without a period ask about ids that had an earlier owner, and about an account whose
-    /// newest address is abroad. They take the places of ordinary accounts.
+    /// Lets an order without a period ask about ids that had an earlier owner, and about an account
+    /// whose newest address is abroad. They take the places of ordinary accounts.
     fn add_hard_accounts(&mut self, order: &mut Order) {
         if !order.is_current {
             return;

@@ -3,11 +3,12 @@
 //!
 //! Each replica is damaged once, where it must be found:
 //!
-//! - The stopped vault's replica of DE loses a bit in every copy of one row of its redb file. One of
-//!   them is in use, and a start verifies the whole file. The vault needs a copy of the whole store.
+//! - The stopped vault's replica of DE loses a bit in every copy of one row of its redb file. One
+//!   of them is in use, and a start verifies the whole file. The vault needs a copy of the whole
+//!   store.
 //! - The running vault's replica of FR is damaged in the first page of every segment file. Some of
-//!   those files may no longer be in use, but the cluster's restart has made a checkpoint, so others
-//!   are. A check reads all their pages, and so does a merge that replaces them first.
+//!   those files may no longer be in use, but the cluster's restart has made a checkpoint, so
+//!   others are. A check reads all their pages, and so does a merge that replaces them first.
 
 use std::fs::{self, File};
 use std::io::{self, ErrorKind};

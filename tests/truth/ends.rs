@@ -17,7 +17,8 @@ pub(crate) fn reaches(stated: StatedEnd, holding: &Holding) -> bool {
 }
 
 /// Returns whether the stated end is a lower bound at a confirmation under the new pseudonym key. A
-/// hold can keep the earlier record while that one is erased, and the vaults cannot compare the two.
+/// hold can keep the earlier record while that one is erased, and the vaults cannot compare the
+/// two.
 pub(crate) fn stops_at_erased_record(
     world: &World,
     account: &Account,
@@ -33,8 +34,8 @@ pub(crate) fn stops_at_erased_record(
         })
 }
 
-/// Returns whether the stated end is a lower bound at the first confirmation under the new pseudonym
-/// key, and that is after the ordered period. The request need not name that pseudonym.
+/// Returns whether the stated end is a lower bound at the first confirmation under the new
+/// pseudonym key, and that is after the ordered period. The request need not name that pseudonym.
 pub(crate) fn stops_after_window(
     world: &World,
     order: &Order,
@@ -118,7 +119,8 @@ pub(crate) fn ends_so(
                 && may_be_doubted(world, account, holding, cause, at)
         }
         (End::Open | End::Unreported(_), StatedEnd::NotReported) => true,
-        // Only the opened records show whether a number differs from the next, if one of them is concealed.
+        // Only the opened records show whether a number differs from the next, if one of them is
+        // concealed.
         (End::Between(ended, _), StatedEnd::AtLeast(at))
             if world.conceals(account)
                 && next.is_some_and(|next| {
@@ -129,7 +131,8 @@ pub(crate) fn ends_so(
         {
             minute(ended) == at
         }
-        // The vaults cannot always tell whether a number under the new pseudonym key is another one.
+        // The vaults cannot always tell whether a number under the new pseudonym key is another
+        // one.
         (End::Between(ended, _), StatedEnd::AtLeast(at)) => {
             let new_key = world.during(Stage::History).to;
             minute(ended) == at

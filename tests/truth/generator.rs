@@ -89,7 +89,8 @@ pub(crate) struct Story {
 }
 
 impl Story {
-    /// Returns whether a held account's event is first sent after the account's deletion or erasure.
+    /// Returns whether a held account's event is first sent after the account's deletion or
+    /// erasure.
     pub(crate) fn is_overtaken(&self, event: &Event) -> bool {
         self.preserved.contains(&event.account)
             && event.stage == Stage::Present
@@ -480,7 +481,8 @@ impl Generator<'_> {
     }
 
     /// Chooses the accounts that get a hold. The backend sends enough of their past for the hold to
-    /// find them, and all that could be refused as too old later. Their deletions overtake the rest.
+    /// find them, and all that could be refused as too old later. Their deletions overtake the
+    /// rest.
     fn choose_preserved(&mut self) {
         let Story { world, events, .. } = &mut self.story;
         let first_day = world.during(Stage::History).from;

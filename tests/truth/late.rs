@@ -1,5 +1,5 @@
-//! Plays a backend that reports the ends of German numbers with old dates, after most orders have been
-//! issued. A provider could do that to keep a number's holder out of an answer.
+//! Plays a backend that reports the ends of German numbers with old dates, after most orders have
+//! been issued. A provider could do that to keep a number's holder out of an answer.
 
 use anyhow::Result;
 use serde_json::json;
@@ -28,7 +28,8 @@ impl Backend<'_> {
         for index in candidates.into_iter().take(LATE_ENDS) {
             let mut moment = *self.random.pick(&self.story.moments);
 
-            // In half of the worlds, the ends are dated further back than the retention if they can be.
+            // In half of the worlds, the ends are dated further back than the retention if they can
+            // be.
             if self.story.seed % 4 < 2 {
                 moment -= KEPT_IN_DE;
             }
@@ -77,7 +78,8 @@ impl Backend<'_> {
     }
 }
 
-/// Returns whether DE has an account's last number, and knew of no end when the first orders were issued.
+/// Returns whether DE has an account's last number, and knew of no end when the first orders were
+/// issued.
 fn may_end_late(world: &World, account: &Account) -> bool {
     let Some(holding) = account.holdings.last() else {
         return false;

@@ -360,8 +360,8 @@ impl<'b> Reader<'_, 'b> {
         Ok(())
     }
 
-    /// Checks that the last two records are the ends of a stretch of `count`, and reads the enclosed
-    /// records between them as if they were printed with the same mark.
+    /// Checks that the last two records are the ends of a stretch of `count`, and reads the
+    /// enclosed records between them as if they were printed with the same mark.
     fn check_stretch(&mut self, count: usize) -> Result<()> {
         let [first, last] = self
             .records
@@ -522,7 +522,8 @@ impl<'b> Reader<'_, 'b> {
         Ok(())
     }
 
-    /// Checks the times of the searches for the last address, and the general sentences below the table.
+    /// Checks the times of the searches for the last address, and the general sentences below the
+    /// table.
     fn check_extent(&mut self, prose: &str) -> Result<()> {
         let world = self.judge.world;
         let order = self.judge.order;

@@ -151,7 +151,8 @@ impl Order {
         iso(self.issued_at + self.offset).replace('Z', &zone(self.offset))
     }
 
-    /// Returns the words for a time since the issue. An order with only a date must not be given a time.
+    /// Returns the words for a time since the issue. An order with only a date must not be given a
+    /// time.
     pub(crate) fn since_issue(&self) -> String {
         if self.has_only_date() {
             return format!("on or after the order's date ({})", self.date());
@@ -242,8 +243,8 @@ impl Order {
     }
 
     /// Returns the logins that take the place of this one as the last address, if the provider has
-    /// them. Only the jurisdictions that answer the court count, and an account that a search found is
-    /// known only in that jurisdiction.
+    /// them. Only the jurisdictions that answer the court count, and an account that a search found
+    /// is known only in that jurisdiction.
     pub(crate) fn later_logins<'a>(
         &self,
         world: &World,
@@ -275,8 +276,9 @@ impl Order {
             .flat_map(move |account| places.iter().map(move |place| (account, *place)))
     }
 
-    /// Returns how many accounts had a target in any of `places`, with any port and at any time of the
-    /// period: from those whose records the provider must have, to those whose records it may have.
+    /// Returns how many accounts had a target in any of `places`, with any port and at any time of
+    /// the period: from those whose records the provider must have, to those whose records it may
+    /// have.
     pub(crate) fn users(
         &self,
         world: &World,
@@ -327,8 +329,8 @@ impl Order {
         count(self.certain(world, target))..=count(self.possible(world, target))
     }
 
-    /// Returns whether a target certainly fits too many accounts to name one by default. The holders
-    /// of a number may follow one another across jurisdictions.
+    /// Returns whether a target certainly fits too many accounts to name one by default. The
+    /// holders of a number may follow one another across jurisdictions.
     pub(crate) fn is_shared(&self, world: &World, target: &Target) -> bool {
         let mut places = self.places.iter();
         match target {
@@ -349,8 +351,8 @@ impl Order {
         stage == Stage::Theft || world.during(stage).from > self.issued_at
     }
 
-    /// Returns whether the order names a holding's number, and was issued while the provider knew of
-    /// the holding but not of its end. The end must then not rule the account out.
+    /// Returns whether the order names a holding's number, and was issued while the provider knew
+    /// of the holding but not of its end. The end must then not rule the account out.
     pub(crate) fn ignores_end(&self, world: &World, holding: &Holding) -> bool {
         holding.has_late_end
             && self.doubts(world, Stage::Late)
@@ -359,15 +361,16 @@ impl Order {
                 .contains(&Target::Number(holding.number.clone()))
     }
 
-    /// Returns whether a number of the account ended before the period, according to a report that was
-    /// stored after the order.
+    /// Returns whether a number of the account ended before the period, according to a report that
+    /// was stored after the order.
     pub(crate) fn has_late_end(&self, world: &World, account: &Account) -> bool {
         let mut holdings = account.holdings.iter();
         self.doubts(world, Stage::Late)
             && holdings.any(|holding| holding.has_late_end && holding.until() <= self.window.from)
     }
 
-    /// Works like [`Self::has_late_end`], but also counts a confirmation abroad that the thief has sent.
+    /// Works like [`Self::has_late_end`], but also counts a confirmation abroad that the thief has
+    /// sent.
     pub(crate) fn has_late_move(&self, world: &World, account: &Account) -> bool {
         let is_forged =
             |holding: &Holding| holding.forged_move.is_some_and(|at| at < self.window.from);

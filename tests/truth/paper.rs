@@ -243,7 +243,8 @@ impl<'a> Office<'a> {
         Ok(case)
     }
 
-    /// Follows the page's advice when a jurisdiction has not answered its look-up, as during a repair.
+    /// Follows the page's advice when a jurisdiction has not answered its look-up, as during a
+    /// repair.
     fn reload_if_advised(&mut self) -> Result<()> {
         wait_for(|| {
             if !self.mila.page.contains("Reload this page to ask again.") {

@@ -12,7 +12,8 @@ use crate::time::{Window, iso, minute};
 use crate::timeline::Stage;
 use crate::world::{Account, End, Holding, Place, World};
 
-/// A number or an address of the order, an account that the answer names for it, and the jurisdiction.
+/// A number or an address of the order, an account that the answer names for it, and the
+/// jurisdiction.
 pub(crate) type Links = BTreeSet<(String, String, Place)>;
 
 /// Compares the answer to one order with the truth.
@@ -58,8 +59,8 @@ impl Judge<'_> {
         }
     }
 
-    /// Returns whether a wrong statement concerns only numbers that the account had with the same tag. That
-    /// excuses no wrong person, because a search trusts tokens.
+    /// Returns whether a wrong statement concerns only numbers that the account had with the same
+    /// tag. That excuses no wrong person, because a search trusts tokens.
     fn is_about_twins(&self, account: &Account, class: Class, text: &str) -> bool {
         let mut twins = account
             .holdings
@@ -69,7 +70,8 @@ impl Judge<'_> {
             Class::Start | Class::End | Class::NoEnd | Class::Excess | Class::Withheld => {
                 twins.any(|holding| text.replace(' ', "").contains(&holding.number))
             }
-            // If the false denial also hides another record, a separate check reports that as `Withheld`.
+            // If the false denial also hides another record, a separate check reports that as
+            // `Withheld`.
             Class::NoData => twins.any(|holding| holding.overlaps(self.order.window)),
             _ => false,
         }
@@ -151,8 +153,8 @@ impl Judge<'_> {
         }
     }
 
-    /// Returns whether an answer may count an account's number as in force in the order's period. If it
-    /// may only because the record of a move is gone, that counts as `limit`.
+    /// Returns whether an answer may count an account's number as in force in the order's period.
+    /// If it may only because the record of a move is gone, that counts as `limit`.
     fn is_in_force(&mut self, account: &Account, number: &str, place: Place, limit: Limit) -> bool {
         let world = self.world;
         let order = self.order;
@@ -458,7 +460,8 @@ impl Judge<'_> {
         // The mark excuses no late start, and applies only across the new pseudonym key.
         if record.may_start_earlier {
             let new_key = world.during(Stage::History).to;
-            // The vaults cannot tell whether a concealed number repeats the one under the earlier key.
+            // The vaults cannot tell whether a concealed number repeats the one under the earlier
+            // key.
             let has_earlier = holdings.iter().any(|holding| {
                 (holding.place == record.place && holding.start() < new_key)
                     && (holding.number == *number || world.conceals(account))
@@ -511,8 +514,9 @@ impl Judge<'_> {
         Some(stored)
     }
 
-    /// Requires every number of an account that the order covers and the provider must have. `found`
-    /// has the links to the account. A number that was stated falsely does not count as missing too.
+    /// Requires every number of an account that the order covers and the provider must have.
+    /// `found` has the links to the account. A number that was stated falsely does not count as
+    /// missing too.
     fn require_numbers(
         &mut self,
         (account, place): Candidate<'_>,
@@ -575,8 +579,8 @@ impl Judge<'_> {
         }
     }
 
-    /// Requires every login of an account that the order covers and the provider must have. `own` has
-    /// the account's records from all of `places`.
+    /// Requires every login of an account that the order covers and the provider must have. `own`
+    /// has the account's records from all of `places`.
     fn require_logins(
         &mut self,
         (account, place): Candidate<'_>,
@@ -607,8 +611,8 @@ impl Judge<'_> {
         }
     }
 
-    /// Requires the latest deletion before each record. One from before the order's period must not be
-    /// given, unless the answer has records of the deleted account.
+    /// Requires the latest deletion before each record. One from before the order's period must not
+    /// be given, unless the answer has records of the deleted account.
     fn require_earlier_owner(&mut self, account: &Account, own: &[&Record]) {
         let order = self.order;
         let names = &[account.name.as_str()];

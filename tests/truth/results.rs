@@ -36,7 +36,8 @@ pub(crate) struct Results {
     mentions_retraction: bool,
 }
 
-/// One row, and the jurisdiction, account, user and number or address that its latest sentences have introduced.
+/// One row, and the jurisdiction, account, user and number or address that its latest sentences
+/// have introduced.
 struct Row<'a, 'b> {
     judge: &'a mut Judge<'b>,
     results: &'a mut Results,
@@ -57,7 +58,8 @@ impl Results {
         }
     }
 
-    /// Checks a row, or a further tier of it. `is_early` says that the reviewers had not yet decided.
+    /// Checks a row, or a further tier of it. `is_early` says that the reviewers had not yet
+    /// decided.
     pub(crate) fn check_row(
         &mut self,
         judge: &mut Judge<'_>,
@@ -785,8 +787,8 @@ impl<'a, 'b> Row<'a, 'b> {
         Ok(self.judge.may_deny(&self.account, place, logins) && !is_enclosed)
     }
 
-    /// Returns whether the address has a record with this time, error of the clock, port and event, and
-    /// whether that record is what the claim calls it.
+    /// Returns whether the address has a record with this time, error of the clock, port and event,
+    /// and whether that record is what the claim calls it.
     fn has_use(
         &self,
         claim: Claim,
@@ -868,8 +870,9 @@ fn has_confirmed(account: &Account, at: Time) -> bool {
     times.any(|time| minute(*time) == at)
 }
 
-/// Returns whether a holding ended with a late move in a minute for which both jurisdictions already had a
-/// confirmation. Jurisdictions tell each other only minutes, so the late record changes nothing in an answer.
+/// Returns whether a holding ended with a late move in a minute for which both jurisdictions
+/// already had a confirmation. Jurisdictions tell each other only minutes, so the late record
+/// changes nothing in an answer.
 fn moved_in_known_minute(account: &Account, holding: &Holding) -> bool {
     let End::Moved(moved) = holding.end else {
         return false;

@@ -1,9 +1,9 @@
-//! Plays a second service, which keeps one row for each account and states it with `POST /v1/numbers`.
-//! Its calls are shuffled, repeated and lost, and one of its two databases is restored from a backup. It
-//! then makes the repairs that the guide asks for.
+//! Plays a second service, which keeps one row for each account and states it with
+//! `POST /v1/numbers`. Its calls are shuffled, repeated and lost, and one of its two databases is
+//! restored from a backup. It then makes the repairs that the guide asks for.
 //!
-//! The truth about the present is the service's table. The truth about the past is made from the rows
-//! that reached the edge, because nobody can know a lost one.
+//! The truth about the present is the service's table. The truth about the past is made from the
+//! rows that reached the edge, because nobody can know a lost one.
 
 use anyhow::{Result, ensure};
 use serde_json::{Value, json};
@@ -59,7 +59,8 @@ impl Service {
         }
     }
 
-    /// Sends the earlier numbers and the changes so far. Some calls are still on their way afterwards.
+    /// Sends the earlier numbers and the changes so far. Some calls are still on their way
+    /// afterwards.
     pub(crate) fn begin(&mut self, backend: &Backend<'_>) -> Result<()> {
         self.change_until(backend.story.world.during(Stage::History).from);
         self.deliver(backend, self.in_flight.len() / 2)?;
@@ -261,8 +262,8 @@ impl User {
         }
     }
 
-    /// Takes the row back to the time `backup`, and then follows the guide: the row gets the present
-    /// time, and an account that the backup lacks gets one without a number.
+    /// Takes the row back to the time `backup`, and then follows the guide: the row gets the
+    /// present time, and an account that the backup lacks gets one without a number.
     fn restore(&mut self, backup: Time, now: Time) {
         let Some(undone) = self.versions.last().cloned() else {
             return;

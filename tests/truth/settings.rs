@@ -1,5 +1,5 @@
-//! Changes the settings of a development cluster: to those of a new installation, or for a country that
-//! is added later. They take effect at the cluster's next start.
+//! Changes the settings of a development cluster: to those of a new installation, or for a country
+//! that is added later. They take effect at the cluster's next start.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -27,7 +27,8 @@ const ORDER_BUDGETS: [&str; 4] = [
     "subjects_per_officer_day",
 ];
 
-/// Gives approvers and the edge the values that `org init` writes, except the wait for a second look.
+/// Gives approvers and the edge the values that `org init` writes, except the wait for a second
+/// look.
 pub(crate) fn use_those_of_an_installation(cluster: &Cluster) -> Result<()> {
     let init = "org init provider --committee workflow --domain example.org --dir installation";
     cluster.run("operator-1", init)?.checked()?;
@@ -52,8 +53,8 @@ pub(crate) fn use_those_of_an_installation(cluster: &Cluster) -> Result<()> {
     Ok(fs::write(edge, format!("opaque_accounts = true\n{text}"))?)
 }
 
-/// Takes out each officer's first order about accounts. An installation's budgets must answer those, but
-/// they are too small for all that a world's officers issue on one day.
+/// Takes out each officer's first order about accounts. An installation's budgets must answer
+/// those, but they are too small for all that a world's officers issue on one day.
 pub(crate) fn take_first_of_each_officer(orders: &mut Vec<Order>) -> Vec<Order> {
     let mut officers = BTreeSet::new();
     let is_first =
@@ -82,7 +83,8 @@ fn tell_approvers(cluster: &Cluster, line: &str) -> Result<()> {
     Ok(())
 }
 
-/// Has DE keep all countries that the edge does not serve, and lets every third of its users live in one.
+/// Has DE keep all countries that the edge does not serve, and lets every third of its users live
+/// in one.
 pub(crate) fn keep_later_country(cluster: &Cluster, story: &mut Story) -> Result<()> {
     let edge = cluster.path(EDGE);
     for line in ["unknown = \"DE\"", "unserved = \"unknown\""] {
@@ -106,8 +108,9 @@ pub(crate) fn keep_later_country(cluster: &Cluster, story: &mut Story) -> Result
     Ok(())
 }
 
-/// Adds that country's jurisdiction. The backend sends its remaining numbers with the custody that they had.
-/// The endings of earlier ones and the former custodies still name the country, and must reach DE.
+/// Adds that country's jurisdiction. The backend sends its remaining numbers with the custody that
+/// they had. The endings of earlier ones and the former custodies still name the country, and must
+/// reach DE.
 pub(crate) fn add_later_country(cluster: &Cluster, story: &mut Story) -> Result<()> {
     const KEYS: &str = "[pseudonym_keys]\n";
     let edge = cluster.path(EDGE);
@@ -136,9 +139,9 @@ pub(crate) fn add_later_country(cluster: &Cluster, story: &mut Story) -> Result<
 }
 
 impl Backend<'_> {
-    /// Lets some of the later country's users confirm a number there, with or without a former custody.
-    /// Those who have confirmed one in DE since the country was added get a late ending of their former
-    /// one, which names nothing and must not end the new one.
+    /// Lets some of the later country's users confirm a number there, with or without a former
+    /// custody. Those who have confirmed one in DE since the country was added get a late ending of
+    /// their former one, which names nothing and must not end the new one.
     pub(crate) fn use_later_country(&mut self) {
         let added = self.story.world.during(Stage::History).to;
         let at = self.story.moments[1];

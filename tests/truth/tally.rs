@@ -47,7 +47,8 @@ pub(crate) enum Limit {
     FormerHolder,
     /// An account that a search found lacks the records under the other letter case of its UUID.
     OtherLetterCase,
-    /// Two numbers of an account were stored with the same tag, so their dates or endings are confused.
+    /// Two numbers of an account were stored with the same tag, so their dates or endings are
+    /// confused.
     TaggedTwins,
 }
 

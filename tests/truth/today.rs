@@ -134,8 +134,8 @@ impl Backend<'_> {
         }
     }
 
-    /// Lets an account that has a number move to FR some time ago, without telling DE. The hold does
-    /// not cover FR, so the account's deletion removes the only record of the move.
+    /// Lets an account that has a number move to FR some time ago, without telling DE. The hold
+    /// does not cover FR, so the account's deletion removes the only record of the move.
     fn move_unreported(&mut self, index: usize) -> Result<()> {
         let now = self.story.world.now;
         let mut events = self.story.events.clone();

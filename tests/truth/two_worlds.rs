@@ -27,7 +27,8 @@ enum Way {
 enum Fate {
     /// The court does not confirm its scan, or its signed order lacks the maximum sentence.
     Doubtful,
-    /// The target is a journalist. The rights panel passes the order on, and the reviewers refuse it.
+    /// The target is a journalist. The rights panel passes the order on, and the reviewers refuse
+    /// it.
     Refused,
     /// The reviewers approve that order.
     Approved,
@@ -41,7 +42,8 @@ struct Case<'a> {
     /// The path of the case in the console, or at the desk.
     path: String,
     id: String,
-    /// The words of each letter that the court could get, and whether it could be called, after each step.
+    /// The words of each letter that the court could get, and whether it could be called, after
+    /// each step.
     seen: Vec<(String, Vec<String>)>,
 }
 
@@ -212,8 +214,9 @@ impl Case<'_> {
         Ok(())
     }
 
-    /// Has the authority deny its order, and e-mails the refusal. Returns whether a clerk was offered an e-mail
-    /// before that, the words of the e-mail, and the number of PDFs in its archive.
+    /// Has the authority deny its order, and e-mails the refusal. Returns whether a clerk was
+    /// offered an e-mail before that, the words of the e-mail, and the number of PDFs in its
+    /// archive.
     fn refuse_by_mail(&mut self) -> Result<(bool, Vec<String>, usize)> {
         // The register has an e-mail address only for the prosecutors.
         self.enter_typed("staatsanwaltschaft-berlin")?;

@@ -156,8 +156,9 @@ pub(crate) struct Account {
     pub(crate) erased_today: Time,
     /// The times of the endings that the backend sent after the day's budget was used up.
     pub(crate) endings_over_budget: Vec<Time>,
-    /// The times of the reports that the vaults cannot match with a number. Beside a concealed one, these are
-    /// refused confirmations and endings of a replaced number. An ending for a later country is another.
+    /// The times of the reports that the vaults cannot match with a number. Beside a concealed one,
+    /// these are refused confirmations and endings of a replaced number. An ending for a later
+    /// country is another.
     pub(crate) unmatched_reports: Vec<Time>,
     /// What the backend sent about the account, for the report of a failure.
     pub(crate) history: Vec<(Time, String)>,
@@ -181,7 +182,8 @@ impl Account {
         self.name.clone()
     }
 
-    /// Returns the next thing that a holding's jurisdiction heard after a move of which it was not told.
+    /// Returns the next thing that a holding's jurisdiction heard after a move of which it was not
+    /// told.
     pub(crate) fn report_after(&self, holding: &Holding) -> Report<'_> {
         let next = self
             .holdings
@@ -197,7 +199,8 @@ impl Account {
         }
     }
 
-    /// Returns the earliest time at which a holding's number can have left its jurisdiction's records.
+    /// Returns the earliest time at which a holding's number can have left its jurisdiction's
+    /// records.
     pub(crate) fn on_record_until(&self, holding: &Holding) -> Time {
         match (holding.end, self.report_after(holding)) {
             (End::Moved(_), Report::Deletion(deletion)) => deletion.from,
@@ -309,8 +312,8 @@ impl World {
         times.filter(|at| *at <= latest).collect()
     }
 
-    /// Returns the holding with which the account moved away from this one, if the other jurisdiction
-    /// must still have the record of that.
+    /// Returns the holding with which the account moved away from this one, if the other
+    /// jurisdiction must still have the record of that.
     pub(crate) fn proof_of_move<'a>(
         &self,
         account: &'a Account,

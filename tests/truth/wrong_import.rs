@@ -1,5 +1,5 @@
-//! Imports a file that gives German users the numbers and logins of others, and then retracts it. The
-//! world knows nothing of this file, so any trace of it in an answer is a false statement.
+//! Imports a file that gives German users the numbers and logins of others, and then retracts it.
+//! The world knows nothing of this file, so any trace of it in an answer is a false statement.
 
 use std::fs;
 

@@ -1,9 +1,9 @@
 //! Measures the processor time that a large disclosure costs for each record, from the order to the
 //! acknowledgement, in all processes together.
 //!
-//! One account's records fill whole blocks, as after an import. Another's have a block each, so that
-//! every approver checks a signature for each record. A third account has one record in each block
-//! among those of other people, as on a busy service, so that the vaults cannot read ahead.
+//! One account's records fill whole blocks, as after an import. Another's have a block each, so
+//! that every approver checks a signature for each record. A third account has one record in each
+//! block among those of other people, as on a busy service, so that the vaults cannot read ahead.
 
 use std::time::Duration;
 

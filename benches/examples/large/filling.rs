@@ -24,8 +24,8 @@ const PATIENCE: Duration = Duration::from_secs(60);
 /// The number of records between two progress messages.
 const PROGRESS_RECORDS: u64 = 1_000_000;
 
-/// Returns an id or pseudonym for `number`. Those of consecutive numbers lie far apart, as real ones
-/// do.
+/// Returns an id or pseudonym for `number`. Those of consecutive numbers lie far apart, as real
+/// ones do.
 pub(crate) fn scattered_id(number: u64) -> [u8; 16] {
     let odd = 0x9e37_79b9_7f4a_7c15_f39c_c060_5ced_c835;
     (u128::from(number) + 1).wrapping_mul(odd).to_be_bytes()

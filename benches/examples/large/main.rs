@@ -10,8 +10,8 @@
 //! `account` stores a million records of one account and one day, and then discloses, holds and
 //! erases them. It moves the clocks with a library that `bash .ci/tools` unpacks.
 //!
-//! `disclosure` measures the processor time per disclosed record, with 50,000 records in full blocks,
-//! 10,000 in a block each, and 10,000 among the records of other people.
+//! `disclosure` measures the processor time per disclosed record, with 50,000 records in full
+//! blocks, 10,000 in a block each, and 10,000 among the records of other people.
 //!
 //! `retention` measures how fast two million due records are deleted.
 //!

@@ -1,6 +1,6 @@
 //! Destroys one replica of a large group together with its disk, and replaces it with a new vault
-//! while records keep arriving, following docs/operators/replace-a-vault.md. The first replacement is as fast as
-//! the other vaults, and the second is ten times slower.
+//! while records keep arriving, following docs/operators/replace-a-vault.md. The first replacement
+//! is as fast as the other vaults, and the second is ten times slower.
 //!
 //! Before that, it takes the measurements of [`crate::at_rest`].
 
@@ -31,7 +31,8 @@ use crate::{own_binary, run_timed_step, stored_record_count};
 const LOST: &str = "vault-3";
 /// The account that is erased.
 const ERASED: &str = "leaving";
-/// The disk space per record across three vaults, including their Raft logs. `SPARE_BYTES` is the additional space that must be free.
+/// The disk space per record across three vaults, including their Raft logs. `SPARE_BYTES` is the
+/// additional space that must be free.
 const RECORD_BYTES: u64 = 1_000;
 const SPARE_BYTES: u64 = 4 << 30;
 /// The number of records per subject.

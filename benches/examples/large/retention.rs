@@ -1,9 +1,9 @@
 //! Measures how fast due records are deleted, while new ones keep arriving.
 //!
 //! The records are IP records that are almost 30 days old, so that the prepared policy makes all of
-//! them due shortly after the last one is stored. The time counts from just before the first deletion
-//! until the leader has none of them left. The vaults remove the deleted rows from their files in
-//! rounds that are five minutes apart, so the last round is not included.
+//! them due shortly after the last one is stored. The time counts from just before the first
+//! deletion until the leader has none of them left. The vaults remove the deleted rows from their
+//! files in rounds that are five minutes apart, so the last round is not included.
 
 use std::time::{Duration, Instant};
 

@@ -1,6 +1,6 @@
 //! A backend that sends new events to the edge as JSON over HTTPS. It shares the processor with the
-//! servers, so it is as lean as `pgbench`: it reuses its buffers, and knows only as much HTTP/1.1 as
-//! the edge's answers need.
+//! servers, so it is as lean as `pgbench`: it reuses its buffers, and knows only as much HTTP/1.1
+//! as the edge's answers need.
 
 use std::io::Write;
 use std::sync::Arc;

@@ -50,7 +50,8 @@ impl Bailiwick {
             prepare_policies(root, &codes)?;
             backup_key::generate(&root.join("backup.key"))?;
 
-            // With the default of a minute, most increments would be written during another system's turn.
+            // With the default of a minute, most increments would be written during another
+            // system's turn.
             configure_backups(root, 1)?;
             if let Some(cache_mib) = options.cache_mib {
                 configure_vaults(root, "cache_mib", &i64::from(cache_mib).into())?;

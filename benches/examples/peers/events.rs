@@ -1,5 +1,5 @@
-//! Generates the events that a messenger's backend sends: five IP addresses for each phone number or
-//! ending, and now and then the deletion of an account. `batch.sql` has the same shares.
+//! Generates the events that a messenger's backend sends: five IP addresses for each phone number
+//! or ending, and now and then the deletion of an account. `batch.sql` has the same shares.
 
 use std::io::{self, Write};
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};

@@ -1,5 +1,5 @@
-//! Defines the jobs, and lets the systems take turns at them, because a machine's speed changes from
-//! minute to minute.
+//! Defines the jobs, and lets the systems take turns at them, because a machine's speed changes
+//! from minute to minute.
 
 use std::collections::BTreeMap;
 use std::fs::File;

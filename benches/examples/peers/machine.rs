@@ -33,7 +33,8 @@ pub(crate) fn describe_disk(folder: &Path) -> String {
 
     let device = Path::new("/sys/class/block").join(mount[0].trim_start_matches("/dev/"));
 
-    // A partition's folder lies in that of its disk. A virtual disk has only a driver, and no model.
+    // A partition's folder lies in that of its disk. A virtual disk has only a driver, and no
+    // model.
     let model = ["device", "../device"].into_iter().find_map(|folder| {
         let folder = device.join(folder);
         fs::read_to_string(folder.join("model")).ok().or_else(|| {
@@ -45,7 +46,8 @@ pub(crate) fn describe_disk(folder: &Path) -> String {
     format!("{model} with {}", mount[2])
 }
 
-/// Returns the bytes that the files under `path` occupy. Files that vanish meanwhile count as empty.
+/// Returns the bytes that the files under `path` occupy. Files that vanish meanwhile count as
+/// empty.
 pub(crate) fn disk_bytes(path: &Path) -> u64 {
     match fs::read_dir(path) {
         Ok(entries) => entries

@@ -1,8 +1,8 @@
-//! Measures what a day's upkeep costs a vault, as one jurisdiction grows: a restart, a status, a full
-//! backup, a retention sweep and 50 erasures. No peer takes part.
+//! Measures what a day's upkeep costs a vault, as one jurisdiction grows: a restart, a status, a
+//! full backup, a retention sweep and 50 erasures. No peer takes part.
 //!
-//! The bytes are those of the vaults' calls to read and write, so they include reads from the page cache.
-//! A deletion is measured until every vault has logged that the records have left its files.
+//! The bytes are those of the vaults' calls to read and write, so they include reads from the page
+//! cache. A deletion is measured until every vault has logged that the records have left its files.
 
 use std::fs;
 use std::io::Write;
@@ -222,7 +222,8 @@ impl Upkeep {
         )
     }
 
-    /// Waits until the vaults have ended their merges, and their checks of the files and of the backup.
+    /// Waits until the vaults have ended their merges, and their checks of the files and of the
+    /// backup.
     async fn settle(&self) -> anyhow::Result<()> {
         let started_at = Instant::now();
         loop {
@@ -361,7 +362,8 @@ impl Upkeep {
         Ok(())
     }
 
-    /// Returns the lines of a vault's log that have this message, and are about the filled jurisdiction.
+    /// Returns the lines of a vault's log that have this message, and are about the filled
+    /// jurisdiction.
     fn log_lines(&self, vault: &str, message: &str) -> Vec<String> {
         fs::read_to_string(self.cluster.log_of(vault))
             .unwrap_or_default()

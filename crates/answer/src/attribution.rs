@@ -1,8 +1,8 @@
 //! Explains what links an account to an IP address in an order.
 //!
-//! Behind a carrier's NAT, a search also finds accounts that merely shared the address. Intake leaves
-//! out those whose logins show other ports. The letter compares the opened logins of the rest with
-//! the order, and says what it could not compare.
+//! Behind a carrier's NAT, a search also finds accounts that merely shared the address. Intake
+//! leaves out those whose logins show other ports. The letter compares the opened logins of the
+//! rest with the order, and says what it could not compare.
 
 use std::net::IpAddr;
 use std::time::Duration;
@@ -113,8 +113,8 @@ impl Comparison {
     }
 }
 
-/// Returns the paragraph for an address that `accounts` accounts used, none of them with a port that
-/// the order names.
+/// Returns the paragraph for an address that `accounts` accounts used, none of them with a port
+/// that the order names.
 pub fn nobody_named(language: Language, address: IpAddr, accounts: usize) -> String {
     let count = language.of(text::ACCOUNTS_WITH_OTHER_PORTS);
     let label = language.of(text::IP_ADDRESS);

@@ -1,8 +1,8 @@
 //! The general sentences that say what an answer leaves open.
 //!
 //! # Security
-//! Whether a sentence appears may depend only on the order and on what the letter says anyway. It must
-//! not show whether an account was deleted or banned, or has records in another jurisdiction.
+//! Whether a sentence appears may depend only on the order and on what the letter says anyway. It
+//! must not show whether an account was deleted or banned, or has records in another jurisdiction.
 
 use crate::language::Language;
 use crate::texts::caveats as text;
@@ -12,8 +12,8 @@ use crate::texts::caveats as text;
 pub struct Denials {
     /// Whether the letter says that any record or account was not found.
     pub records: bool,
-    /// Whether it says so of a phone number. A number can outlast its record, because a hold may keep one
-    /// confirmation and not the next.
+    /// Whether it says so of a phone number. A number can outlast its record, because a hold may
+    /// keep one confirmation and not the next.
     pub number: bool,
     /// Whether it says so of a phone number, and the order has no period.
     pub current_number: bool,

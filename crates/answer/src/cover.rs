@@ -1,4 +1,5 @@
-//! The facts with which an answer restates its order, so that a court can read it without the order at hand.
+//! The facts with which an answer restates its order, so that a court can read it without the order
+//! at hand.
 
 use std::net::IpAddr;
 
@@ -28,8 +29,8 @@ pub struct Cover {
     /// Whether the order names no period and asks for the current phone number. Each lookup then
     /// concerns the instant at which its period starts.
     pub is_current: bool,
-    /// The search for the last address, if the order asks for it. Each lookup of IP records then ends
-    /// at the order's cut-off.
+    /// The search for the last address, if the order asks for it. Each lookup of IP records then
+    /// ends at the order's cut-off.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub last_address: Option<LastAddressSearch>,
     /// The jurisdiction whose records were searched.
@@ -69,7 +70,8 @@ pub struct Cover {
     /// Whether that search may have missed some of the records that it selected.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_search_partial: bool,
-    /// The start of the period, if the order asks for everything on record and the policy allows less.
+    /// The start of the period, if the order asks for everything on record and the policy allows
+    /// less.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub unsearched_before: Option<Timestamp>,
     /// The limits of retention that can have removed records of the period.
@@ -128,7 +130,8 @@ pub struct AddressSearch {
     pub accounts: Vec<String>,
     /// How many of them the answer leaves out because they used other ports than the order names.
     pub other_ports: usize,
-    /// The ports and times of those accounts' logins, as far as they had to be opened to compare them.
+    /// The ports and times of those accounts' logins, as far as they had to be opened to compare
+    /// them.
     pub other_logins: Vec<AddressUse>,
 }
 

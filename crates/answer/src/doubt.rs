@@ -6,8 +6,9 @@ use serde::{Deserialize, Serialize};
 use crate::language::Language;
 use crate::texts::doubt as text;
 
-/// A reported end of a phone number that is unconfirmed, may be forged or may concern another number. On
-/// the record of a login, it concerns a number of an account that the order names by a phone number.
+/// A reported end of a phone number that is unconfirmed, may be forged or may concern another
+/// number. On the record of a login, it concerns a number of an account that the order names by a
+/// phone number.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct DoubtfulEnd {
     /// The minute of the reported end, in UTC.

@@ -223,8 +223,8 @@ impl Certificate {
     }
 }
 
-/// Translates the English citation of an EU regulation into `language`. Policies cite regulations in
-/// English, even for orders in other languages. Other citations are returned unchanged.
+/// Translates the English citation of an EU regulation into `language`. Policies cite regulations
+/// in English, even for orders in other languages. Other citations are returned unchanged.
 pub(crate) fn translate_citation(citation: &str, language: Language) -> String {
     match citation.strip_prefix("Regulation (EU)") {
         Some(rest) => {

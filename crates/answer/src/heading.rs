@@ -15,7 +15,8 @@ pub const BLANK: &str = "______";
 pub struct Heading {
     /// The provider's name and address, line by line. Empty if the letter paper already shows them.
     pub sender: Vec<String>,
-    /// The name and position of the person who signs, a line for each. If it is empty, they are filled in by hand.
+    /// The name and position of the person who signs, a line for each. If it is empty, they are
+    /// filled in by hand.
     pub signatory: Vec<String>,
     /// The authority's name, optionally followed by its address.
     pub authority: String,

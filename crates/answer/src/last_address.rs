@@ -45,7 +45,8 @@ impl Unasked {
     pub fn reservation(&self, is_found: bool, language: Language) -> Option<String> {
         let places = if is_found { &self.found } else { &self.named };
         let places: Vec<&str> = places.iter().map(Jurisdiction::as_str).collect();
-        // The same row can have the result of those jurisdictions' own searches, so they were not silent.
+        // The same row can have the result of those jurisdictions' own searches, so they were not
+        // silent.
         let sentence = if is_found {
             text::only_where_found
         } else {
@@ -68,8 +69,8 @@ pub(crate) fn describe_search(
 /// Says that `search` has found no last address of an account in `place`.
 ///
 /// # Security
-/// The sentence is the same if another jurisdiction has that address. If that jurisdiction refuses the
-/// order, the letter must not show that it has records.
+/// The sentence is the same if another jurisdiction has that address. If that jurisdiction refuses
+/// the order, the letter must not show that it has records.
 pub(crate) fn describe_none(search: &str, place: &str, language: Language) -> String {
     text::none(language, search, place)
 }

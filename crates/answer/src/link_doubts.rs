@@ -17,13 +17,16 @@ pub struct LinkDoubts {
     pub late_links: usize,
     /// The linking records that a thief may have sent.
     pub suspect_links: usize,
-    /// Whether an account has an unconfirmed or possibly forged ending before the end of the period.
+    /// Whether an account has an unconfirmed or possibly forged ending before the end of the
+    /// period.
     pub has_doubtful_end: bool,
-    /// The accounts that are not ruled out only because the end of their number was stored after the order.
+    /// The accounts that are not ruled out only because the end of their number was stored after
+    /// the order.
     pub late_ends: usize,
     /// The further accounts that fit only by late or suspect records.
     pub rivals: u32,
-    /// Whether there are such records whose accounts cannot be told from those of another jurisdiction.
+    /// Whether there are such records whose accounts cannot be told from those of another
+    /// jurisdiction.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub has_uncounted_rivals: bool,
 }

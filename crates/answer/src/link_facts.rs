@@ -1,4 +1,5 @@
-//! The facts about how an order's numbers and addresses led to accounts. [`crate::links`] words them.
+//! The facts about how an order's numbers and addresses led to accounts. [`crate::links`] words
+//! them.
 
 use std::collections::BTreeMap;
 
@@ -74,7 +75,8 @@ pub struct FitCounts {
     pub successive_holders: u32,
     /// The accounts that fit only by records that were stored after the order, or may be forged.
     pub rivals: u32,
-    /// Whether there are such records whose accounts cannot be told from those of another jurisdiction.
+    /// Whether there are such records whose accounts cannot be told from those of another
+    /// jurisdiction.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub has_uncounted_rivals: bool,
     /// Whether the clerk chose among the accounts of several jurisdictions. They cannot be counted,

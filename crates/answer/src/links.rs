@@ -13,8 +13,8 @@ pub use crate::link_facts::{FitCounts, IgnoredEnd, LinkingRecord, Links};
 use crate::record::AnswerRecord;
 use crate::texts::links as text;
 
-/// Returns the reservations about the link between `target` and `account`. `records` are all records
-/// of the answer.
+/// Returns the reservations about the link between `target` and `account`. `records` are all
+/// records of the answer.
 pub fn reservations(
     cover: &Cover,
     (target, account): (&str, &str),

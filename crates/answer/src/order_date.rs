@@ -8,6 +8,7 @@ use serde::{Deserialize, Serialize};
 pub struct OrderDate {
     /// A time whose digits in UTC are those of that clock. It must not be compared with an instant.
     pub local: Timestamp,
-    /// Whether the order states a time of day. Otherwise it may have been issued at any time that day.
+    /// Whether the order states a time of day. Otherwise it may have been issued at any time that
+    /// day.
     pub has_time: bool,
 }

@@ -132,7 +132,8 @@ impl Annex<'_> {
         }
     }
 
-    /// Accounts for the logins that the table of lookups lacks, because the order asks only for numbers.
+    /// Accounts for the logins that the table of lookups lacks, because the order asks only for
+    /// numbers.
     fn count_matched_logins(&self, document: &mut Document) {
         let asked = &self.cover.asked;
         if asked.is_empty() || asked.iter().any(|lookup| lookup.kind == Category::Ip) {

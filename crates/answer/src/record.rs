@@ -42,8 +42,8 @@ pub struct AnswerRecord {
     /// this field nor `at_least_until`, no end was reported.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub until: Option<String>,
-    /// Until when the number is certainly on record, if its end is not known. If the
-    /// account confirmed a number again elsewhere, this is the minute of its last confirmation here.
+    /// Until when the number is certainly on record, if its end is not known. If the account
+    /// confirmed a number again elsewhere, this is the minute of its last confirmation here.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub at_least_until: Option<String>,
     /// A reported end that is not relied on. For a phone number, it is the time `at_least_until`,
@@ -117,8 +117,9 @@ pub struct LastConfirmation {
     pub stored_until: Option<String>,
 }
 
-/// The result of looking up a record's account in the other jurisdictions and under its other pseudonyms.
-/// Times are whole minutes in UTC. An IP record has a result only if a phone number led to its account.
+/// The result of looking up a record's account in the other jurisdictions and under its other
+/// pseudonyms. Times are whole minutes in UTC. An IP record has a result only if a phone number led
+/// to its account.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Elsewhere {
@@ -128,7 +129,8 @@ pub struct Elsewhere {
     /// Whether a backend or an edge that has been declared stolen may have sent that confirmation.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub confirmed_again_suspect: bool,
-    /// Whether that confirmation or a later one would rule the account out, but was stored after the order.
+    /// Whether that confirmation or a later one would rule the account out, but was stored after
+    /// the order.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub confirmed_again_late: bool,
     /// The end that the record's own jurisdiction knows, if it is later than that confirmation.
@@ -138,8 +140,8 @@ pub struct Elsewhere {
     /// confirmation elsewhere may or may not have interrupted it before.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub unbroken_from: Option<String>,
-    /// Whether an earlier confirmation may belong to the number's period, so that `from` is only the
-    /// latest possible start.
+    /// Whether an earlier confirmation may belong to the number's period, so that `from` is only
+    /// the latest possible start.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub may_start_earlier: bool,
     /// Whether the account can have several pseudonyms, and those could not be looked up.

@@ -21,7 +21,8 @@ fn format_clock_error(record: &AnswerRecord) -> String {
     }
 }
 
-/// Gives the time, the zone and the port that a carrier needs for a use of an address, and its event.
+/// Gives the time, the zone and the port that a carrier needs for a use of an address, and its
+/// event.
 pub(crate) fn describe_use(login: &AnswerRecord, language: Language) -> String {
     let at = format_instant(&login.at);
     let error = format_clock_error(login);

@@ -1,4 +1,5 @@
-//! Lists a login once, although a backend's retry may have stored it several times under different ids.
+//! Lists a login once, although a backend's retry may have stored it several times under different
+//! ids.
 
 use std::collections::BTreeMap;
 

@@ -43,7 +43,8 @@ impl Reply {
             }
             RequestState::Refused => view.refusal.map(because),
             RequestState::Lapsed => Some(because(RefusalCode::Expired)),
-            // Otherwise only orders about people with records would be refused, and a refusal would show that.
+            // Otherwise only orders about people with records would be refused, and a refusal would
+            // show that.
             RequestState::NoData if view.rosters.is_empty() && refusal_by_rule(view).is_some() => {
                 refusal_by_rule(view).map(because)
             }
@@ -62,8 +63,8 @@ impl Reply {
         }
     }
 
-    /// Returns the reply for a search that has found nobody, or `None` if the request is not a search
-    /// that has been run.
+    /// Returns the reply for a search that has found nobody, or `None` if the request is not a
+    /// search that has been run.
     pub fn nobody_found(view: &RequestView, _: Language) -> Option<Self> {
         (view.request.purpose == Purpose::Search && view.state.is_disclosed()).then(|| Self {
             code: RefusalCode::DataNotHeld,
@@ -134,7 +135,8 @@ pub fn is_wrongly_entered(view: &RequestView) -> bool {
         && rules.iter().all(|rule| ENTRY_RULES.contains(rule))
 }
 
-/// Returns the code with which a rule refuses the order of a request, whether or not the request has records.
+/// Returns the code with which a rule refuses the order of a request, whether or not the request
+/// has records.
 pub fn refusal_by_rule(view: &RequestView) -> Option<RefusalCode> {
     let mut assessments = view.case.iter().flat_map(|case| &case.assessments);
     let by_rule = assessments.find_map(|said| match said.disposition {
@@ -148,8 +150,8 @@ pub fn refusal_by_rule(view: &RequestView) -> Option<RefusalCode> {
     by_rule.or_else(|| common_refusal(view).filter(|code| *code == RefusalCode::NotReachableUseMla))
 }
 
-/// Returns the code with which at least two approvers of each committee have refused a request before they applied any
-/// rule. A single approver may be at fault itself.
+/// Returns the code with which at least two approvers of each committee have refused a request
+/// before they applied any rule. A single approver may be at fault itself.
 pub fn common_refusal(view: &RequestView) -> Option<RefusalCode> {
     let refusals = |role: Role| {
         let assessments = view.case.iter().flat_map(|case| &case.assessments);

@@ -1,5 +1,5 @@
-//! Groups a user's IP records into the rows of the annex. An open client makes hundreds of records a
-//! day, so a row stands for consecutive records at one address.
+//! Groups a user's IP records into the rows of the annex. An open client makes hundreds of records
+//! a day, so a row stands for consecutive records at one address.
 
 use std::collections::BTreeMap;
 use std::time::Duration;

@@ -1,5 +1,6 @@
-//! Tells the users of an account id apart. Once an account is deleted, somebody else can get its id,
-//! so an answer never lists the records from before and after a deletion as those of one person.
+//! Tells the users of an account id apart. Once an account is deleted, somebody else can get its
+//! id, so an answer never lists the records from before and after a deletion as those of one
+//! person.
 
 use crate::formatting::format_briefly;
 use crate::language::Language;
@@ -15,9 +16,9 @@ pub(crate) struct User<'a> {
     pub(crate) records: &'a [AnswerRecord],
 }
 
-/// Gives all records of one user the same earlier deletion. The vaults know a deletion only under the
-/// pseudonyms and in the partitions that existed when it arrived. `records` must be sorted as a package
-/// sorts them.
+/// Gives all records of one user the same earlier deletion. The vaults know a deletion only under
+/// the pseudonyms and in the partitions that existed when it arrived. `records` must be sorted as a
+/// package sorts them.
 pub(crate) fn share_deletions(records: &mut [AnswerRecord]) {
     for account in records.chunk_by_mut(|a, b| a.account == b.account) {
         let mut previous = None;

@@ -20,9 +20,9 @@ shapes! {
     pub struct DeletionInput {
         /// The subject's account id at the service.
         pub account: String as AccountId,
-        /// When the account was deleted, RFC 3339 with an offset. Records up to this time are erased.
-        /// Without it, all records that were stored before the call are erased, so set it if the id
-        /// can be given to a new account before a repeated call arrives.
+        /// When the account was deleted, RFC 3339 with an offset. Records up to this time are
+        /// erased. Without it, all records that were stored before the call are erased, so set it
+        /// if the id can be given to a new account before a repeated call arrives.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         pub deleted_at: Option<String> as Option<Instant>,
     }
@@ -176,8 +176,8 @@ impl DeleteAccount {
     }
 }
 
-/// The arguments of `Procedure::ReadAccountDeletions`. The reply has one [`AccountDeletions`] for each
-/// of up to 1,024 released records.
+/// The arguments of `Procedure::ReadAccountDeletions`. The reply has one [`AccountDeletions`] for
+/// each of up to 1,024 released records.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct ReadAccountDeletions {

@@ -164,7 +164,8 @@ shapes! {
     pub struct OrderCase {
         /// The requests, the oldest first. Their `to_sign` is empty.
         pub requests: Vec<RequestDetail>,
-        /// The outline of the answer, as the text of a file for `bailiwick disclose package --outline`.
+        /// The outline of the answer, as the text of a file for
+        /// `bailiwick disclose package --outline`.
         pub outline: String,
     }
 
@@ -174,8 +175,8 @@ shapes! {
     pub struct OrderStatement {
         /// The subject line of the message.
         pub subject: String,
-        /// The letters. Send them all under these names, because other names or another number of files
-        /// can show where the records are.
+        /// The letters. Send them all under these names, because other names or another number of
+        /// files can show where the records are.
         pub files: Vec<StatementFile>,
     }
 
@@ -261,9 +262,9 @@ shapes! {
     pub struct CaseEvent {
         /// The time at which the event was logged.
         pub at: Moment,
-        /// `arrived`, `typed`, `entered`, `assessed`, `stated`, `panel-decided`, `decided`, `confirmed`,
-        /// `taken-back`, `released`, `not-released`, `refused`, `replaced`, `lapsed`, `stopped`,
-        /// `opened` or `sent`. Later releases may add more.
+        /// `arrived`, `typed`, `entered`, `assessed`, `stated`, `panel-decided`, `decided`,
+        /// `confirmed`, `taken-back`, `released`, `not-released`, `refused`, `replaced`, `lapsed`,
+        /// `stopped`, `opened` or `sent`. Later releases may add more.
         pub what: String,
         /// The person or service that acted, if it is known.
         pub by: Option<Name>,

@@ -18,7 +18,8 @@ use crate::queue::QueueEntry;
 pub const WARNING: &str = "warning: ";
 /// The warning of a desk that makes no backup.
 pub const NO_DESK_BACKUP: &str = "its cases have no backup";
-/// The warning of an approver that knows no authority. It follows a jurisdiction's code and a colon.
+/// The warning of an approver that knows no authority. It follows a jurisdiction's code and a
+/// colon.
 pub const EMPTY_REGISTER: &str = "its register has no active authority";
 
 /// The words of a correction that only the provider's own findings can supply.

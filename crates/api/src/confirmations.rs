@@ -1,5 +1,5 @@
-//! The look-up of the minutes in which accounts confirmed phone numbers (docs/explanation/cryptography.md
-//! section 15).
+//! The look-up of the minutes in which accounts confirmed phone numbers
+//! (docs/explanation/cryptography.md section 15).
 
 use bailiwick_types::{Minute, ShardId, SubjectPseudonym};
 use serde::{Deserialize, Serialize};
@@ -12,8 +12,8 @@ pub const TRACES_PER_SUBJECT: usize = 128;
 
 /// The arguments of `Procedure::LookUpConfirmations`, which is logged like any other look-up.
 ///
-/// The reply is a [`ConfirmationPage`]. The question names no period, so that the vaults learn nothing
-/// about the order or about other jurisdictions.
+/// The reply is a [`ConfirmationPage`]. The question names no period, so that the vaults learn
+/// nothing about the order or about other jurisdictions.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct LookUpConfirmations {

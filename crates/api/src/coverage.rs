@@ -1,5 +1,6 @@
 //! The messages with which an approver finds out whether the audit log covered a block of records
-//! before a given time (docs/explanation/cryptography.md section 14). The approver verifies both replies.
+//! before a given time (docs/explanation/cryptography.md section 14). The approver verifies both
+//! replies.
 
 use bailiwick_types::{SessionId, ShardId, Timestamp};
 use serde::{Deserialize, Serialize};

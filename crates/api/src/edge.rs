@@ -67,11 +67,13 @@ shapes! {
     #[serde(deny_unknown_fields)]
     pub struct RecordInput one of (phone: PhoneRecord, ip: IpRecord) {
         /// The record's id, a lower-case UUID. If it is omitted, the edge derives it from the
-        /// record's content, so that a record that is sent twice is stored once. An edge that conceals
-        /// the record's kind of value gives it a random id instead, so give each record a random id.
+        /// record's content, so that a record that is sent twice is stored once. An edge that
+        /// conceals the record's kind of value gives it a random id instead, so give each record a
+        /// random id.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         pub id: Option<String> as Option<Uuid>,
-        /// The subject's account id at the service, 1 to 128 bytes. It never leaves the edge in clear.
+        /// The subject's account id at the service, 1 to 128 bytes. It never leaves the edge in
+        /// clear.
         pub account: String as AccountId,
         /// The subject's declared or verified country of residence (ISO 3166-1 alpha-2). It decides
         /// which jurisdiction keeps the record. If it is omitted, the phone number's country
@@ -94,11 +96,13 @@ shapes! {
     #[non_exhaustive]
     pub struct BackendRecord as RecordInput one of (phone: PhoneRecord, ip: IpRecord) {
         /// The record's id, a lower-case UUID. If it is omitted, the edge derives it from the
-        /// record's content, so that a record that is sent twice is stored once. An edge that conceals
-        /// the record's kind of value gives it a random id instead, so give each record a random id.
+        /// record's content, so that a record that is sent twice is stored once. An edge that
+        /// conceals the record's kind of value gives it a random id instead, so give each record a
+        /// random id.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         pub id: Option<String> as Option<Uuid>,
-        /// The subject's account id at the service, 1 to 128 bytes. It never leaves the edge in clear.
+        /// The subject's account id at the service, 1 to 128 bytes. It never leaves the edge in
+        /// clear.
         pub account: String as AccountId,
         /// The subject's declared or verified country of residence (ISO 3166-1 alpha-2). It decides
         /// which jurisdiction keeps the record. If it is omitted, the phone number's country
@@ -172,7 +176,8 @@ redacted_debug!(
 );
 
 shapes! {
-    /// A statement that an account no longer has its phone number, and has no new one in the same jurisdiction.
+    /// A statement that an account no longer has its phone number, and has no new one in the same
+    /// jurisdiction.
     #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
     #[serde(deny_unknown_fields)]
     pub struct EndingInput {
@@ -185,8 +190,8 @@ shapes! {
         pub ended_at: String as Instant,
     }
 
-    /// A statement that an account no longer has a phone number. If it names the number or one of its
-    /// records, it ends no other number.
+    /// A statement that an account no longer has a phone number. If it names the number or one of
+    /// its records, it ends no other number.
     #[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
     #[serde(deny_unknown_fields)]
     #[non_exhaustive]
@@ -194,8 +199,8 @@ shapes! {
         /// The subject's account id at the service.
         pub account: String as AccountId,
         /// The residence under which the number was stored, or the `custody` that the edge returned
-        /// when it stored the number. Leave it out only if `number` is given, and was stored without
-        /// a residence.
+        /// when it stored the number. Leave it out only if `number` is given, and was stored
+        /// without a residence.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         pub residence: Option<String> as Option<CountryCode>,
         /// When the number ended, RFC 3339 with an offset.
@@ -204,7 +209,8 @@ shapes! {
         /// it with the code `concealed`.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         pub number: Option<String> as Option<PhoneText>,
-        /// The id of the latest confirmation of the number that has ended. It is not used if `number` is given.
+        /// The id of the latest confirmation of the number that has ended. It is not used if
+        /// `number` is given.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         pub id: Option<String> as Option<Uuid>,
     }
@@ -242,7 +248,8 @@ shapes! {
     #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
     #[serde(deny_unknown_fields)]
     pub struct IpInput {
-        /// The address, which may come with its port: `192.0.2.1`, `192.0.2.1:443`, `[2001:db8::7]:443`.
+        /// The address, which may come with its port: `192.0.2.1`, `192.0.2.1:443`,
+        /// `[2001:db8::7]:443`.
         pub address: String as AddressText,
         /// The subscriber's source port. Omit it if it is unknown, for example behind a proxy; the
         /// record then states that it is unknown. Many subscribers share one IPv4 address, and they
@@ -361,7 +368,8 @@ shapes! {
         /// The jurisdictions in which no search will find an IP address that is stored now.
         #[serde(default, skip_serializing_if = "Vec::is_empty")]
         pub unsearchable_addresses: Vec<Jurisdiction>,
-        /// Whether an IP address without its own id gets a random one, so that a retry stores it again.
+        /// Whether an IP address without its own id gets a random one, so that a retry stores it
+        /// again.
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         pub conceals_addresses: bool,
         /// Whether the same holds for a phone number. An ending then cannot name a number's digits.

@@ -117,8 +117,8 @@ pub struct HoldView {
     pub extensions: u32,
     /// The request that the hold is linked to, if any.
     pub request: Option<RequestId>,
-    /// The signed decisions, each with the name of its signer. A passkey's signature is left out, and
-    /// is only in the audit log.
+    /// The signed decisions, each with the name of its signer. A passkey's signature is left out,
+    /// and is only in the audit log.
     pub decisions: Vec<(HoldDecision, Name)>,
 }
 

@@ -26,14 +26,14 @@ shapes! {
     pub struct NumberInput {
         /// The account's id at the service, 1 to 128 bytes.
         pub account: String as AccountId,
-        /// The user's country of residence (ISO 3166-1 alpha-2). It decides which jurisdiction keeps
-        /// the number.
+        /// The user's country of residence (ISO 3166-1 alpha-2). It decides which jurisdiction
+        /// keeps the number.
         pub residence: String as CountryCode,
         /// The number in E.164 with its plus, or `null` if the account no longer has one.
         #[serde(deserialize_with = "Option::deserialize")]
         pub number: Option<String> as NumberOrNull,
-        /// When the number or the residence last changed, RFC 3339 with an offset. Each change needs a
-        /// later time than the one before it. Do not change it when you send the row again.
+        /// When the number or the residence last changed, RFC 3339 with an offset. Each change
+        /// needs a later time than the one before it. Do not change it when you send the row again.
         pub since: String as Instant,
         /// The user's previous residence, after a move. The number that the account had there ends.
         #[serde(default, skip_serializing_if = "Option::is_none")]

@@ -1,5 +1,5 @@
-//! Messages that track which phone number an account had at which time (docs/explanation/cryptography.md
-//! section 15). Edges and recipients send them to vaults.
+//! Messages that track which phone number an account had at which time
+//! (docs/explanation/cryptography.md section 15). Edges and recipients send them to vaults.
 
 use bailiwick_envelope::request::DisclosureRequest;
 use bailiwick_envelope::selection::RecordPosition;
@@ -20,7 +20,8 @@ pub use bailiwick_envelope::rank::{EventTime, Rank};
 /// phone number. The tags let vaults tell when an account's number changes. The reply is
 /// [`crate::session::RecordsStored`].
 ///
-/// Vaults answer `NotFound` until all of them are upgraded. The edge then sends the block without the tags.
+/// Vaults answer `NotFound` until all of them are upgraded. The edge then sends the block without
+/// the tags.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct AppendNumbers {
     /// The shard.
@@ -35,8 +36,9 @@ pub struct AppendNumbers {
     pub numbers: Vec<NumberTag>,
 }
 
-/// The arguments of `Procedure::AppendRanked`, which stores a block together with each record's place
-/// among its subject's events of the same minute. The reply is [`crate::session::RecordsStored`].
+/// The arguments of `Procedure::AppendRanked`, which stores a block together with each record's
+/// place among its subject's events of the same minute. The reply is
+/// [`crate::session::RecordsStored`].
 #[derive(Clone, Debug, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct AppendRanked {

@@ -1,6 +1,6 @@
 //! Messages about the order behind a request. Approvers read and assess the order, people sign
-//! statements about it, and the rights panel decides on it (docs/reference/legal-process.md). Vaults pass the
-//! encrypted order on, and cannot decrypt it.
+//! statements about it, and the rights panel decides on it (docs/reference/legal-process.md).
+//! Vaults pass the encrypted order on, and cannot decrypt it.
 
 use bailiwick_envelope::assessment::Assessment;
 use bailiwick_envelope::panel::PanelDecision;

@@ -49,7 +49,8 @@ pub struct ToOpen {
     /// Earlier releases refuse this field.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub accounts: Option<String>,
-    /// The file of a certificate to encrypt the answer to, in hexadecimal. Earlier releases refuse it.
+    /// The file of a certificate to encrypt the answer to, in hexadecimal. Earlier releases refuse
+    /// it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub certificate: Option<String>,
 }

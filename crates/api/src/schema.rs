@@ -49,8 +49,9 @@ impl Schemas {
 
     /// Builds the schema of an object in which exactly one of several fields is set, as a separate
     /// schema for each choice. Client generators turn each into a type. Most of them cannot handle
-    /// `oneOf` next to an object's own fields, or a field whose only type is `null`. The other fields
-    /// therefore stay optional, and an object that sets two is invalid because it matches two choices.
+    /// `oneOf` next to an object's own fields, or a field whose only type is `null`. The other
+    /// fields therefore stay optional, and an object that sets two is invalid because it matches
+    /// two choices.
     pub fn one_of(&mut self, object: &Value, choices: &[(&str, &str)]) -> Value {
         let variants: Vec<Value> = choices
             .iter()
@@ -147,8 +148,9 @@ impl Object {
 /// optional fields all come from the declaration.
 ///
 /// A field has the schema of its type, or of the type after `as`, which adds limits to a text or a
-/// number. `one of` names fields of which exactly one must be set. A struct that extends an earlier one has
-/// that one's name after `as`, because generated clients name their types after the schemas.
+/// number. `one of` names fields of which exactly one must be set. A struct that extends an earlier
+/// one has that one's name after `as`, because generated clients name their types after the
+/// schemas.
 macro_rules! shapes {
     ($(
         $(#[$($meta:tt)*])*
@@ -259,7 +261,8 @@ macro_rules! integers {
 integers!(u8, u16);
 
 impl Described for u32 {
-    // Without a format, client generators choose a signed type of 32 bits, which the maximum overflows.
+    // Without a format, client generators choose a signed type of 32 bits, which the maximum
+    // overflows.
     fn schema(_: &mut Schemas) -> Value {
         json!({ "type": "integer", "format": "int64", "minimum": 0, "maximum": Self::MAX })
     }

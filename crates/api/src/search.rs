@@ -1,6 +1,6 @@
 //! The message with which the recipient of a search finds the records that contain a phone number
-//! or an IP address (docs/explanation/cryptography.md section 14). The edges' messages for search are in
-//! [`crate::session`].
+//! or an IP address (docs/explanation/cryptography.md section 14). The edges' messages for search
+//! are in [`crate::session`].
 
 use bailiwick_envelope::request::DisclosureRequest;
 use bailiwick_types::{RequestId, ShardId};
@@ -20,8 +20,8 @@ pub struct FindRecords {
     /// The id of the search request.
     pub request: RequestId,
     /// The search tokens, which are the keyed hashes by which records with a given number or
-    /// address are found. Each comes with the index of the entry for which it was computed, within this
-    /// group's part of the selection.
+    /// address are found. Each comes with the index of the entry for which it was computed, within
+    /// this group's part of the selection.
     pub tokens: Vec<(u32, [u8; 16])>,
 }
 

@@ -1,10 +1,12 @@
-//! What services report about themselves, so that an operator can see the whole system from any vault.
+//! What services report about themselves, so that an operator can see the whole system from any
+//! vault.
 //!
-//! Edges, approvers and desks send a report to every vault every few seconds. Vaults keep the latest one in memory.
+//! Edges, approvers and desks send a report to every vault every few seconds. Vaults keep the
+//! latest one in memory.
 //!
 //! # Security
-//! Reports are not logged, and only an approver's [`KeyCheck`] is signed, so a vault can invent the rest. They inform people;
-//! nothing is released or trusted because of them.
+//! Reports are not logged, and only an approver's [`KeyCheck`] is signed, so a vault can invent the
+//! rest. They inform people; nothing is released or trusted because of them.
 
 use bailiwick_envelope::key_check::KeyCheck;
 use bailiwick_types::{
@@ -83,7 +85,8 @@ pub struct ReportAnswer {
     /// The jurisdictions in which the reporting service's trust file disagrees with those of most
     /// approvers about the audit log's name or the list of approvers.
     pub other_trust: Vec<Jurisdiction>,
-    /// For an edge, the number of the newest key certificate of each of its jurisdictions on this vault.
+    /// For an edge, the number of the newest key certificate of each of its jurisdictions on this
+    /// vault.
     pub newest_certificates: Vec<(Jurisdiction, u32)>,
 }
 

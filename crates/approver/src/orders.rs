@@ -26,8 +26,8 @@ pub fn find_order<'a>(
 }
 
 /// Decrypts the approver's copy of a request's order, and evaluates the approver's policies on it.
-/// If `jurisdiction` is `None`, searches every jurisdiction that the approver serves. The approver's access
-/// log records the login name of the reader.
+/// If `jurisdiction` is `None`, searches every jurisdiction that the approver serves. The
+/// approver's access log records the login name of the reader.
 ///
 /// # Errors
 /// Fails if one of the approver's files cannot be read, if no vault has the order, or if the

@@ -1,5 +1,5 @@
-//! Hides a court's reference from the vaults that log a lookup for its order. Most of them never get
-//! that order, and their audit logs are kept for good.
+//! Hides a court's reference from the vaults that log a lookup for its order. Most of them never
+//! get that order, and their audit logs are kept for good.
 //!
 //! ```text
 //! salt = first 16 bytes of HMAC-SHA256(pseudonym key, 1 || "case " || reference), in hexadecimal
@@ -9,8 +9,8 @@
 //! A repeated lookup has the same hash, and is therefore still logged and charged once.
 //!
 //! # Security
-//! Vaults have no pseudonym key, so they cannot test a guess of a reference. A holder of the key can.
-//! A salt opens the hash of its own reference, and of no other.
+//! Vaults have no pseudonym key, so they cannot test a guess of a reference. A holder of the key
+//! can. A salt opens the hash of its own reference, and of no other.
 
 use bailiwick_envelope::sha256;
 use bailiwick_threshold::{PseudonymKey, pseudonym};
@@ -31,14 +31,16 @@ pub struct CaseHash {
 impl CaseHash {
     /// Hashes a reference for the jurisdiction whose pseudonym key is `key`.
     pub fn new(key: &PseudonymKey, reference: &str) -> Self {
-        // No account id has a control character, and the input for a number or an address starts with 0.
+        // No account id has a control character, and the input for a number or an address starts
+        // with 0.
         let salt = pseudonym(key, &format!("\u{1}case {reference}")).to_string();
         let hash = sha256(format!("{salt} {reference}").as_bytes());
         Self { salt, hash }
     }
 }
 
-/// Returns the text that a lookup sends in place of `case`. A person's name at its end stays readable.
+/// Returns the text that a lookup sends in place of `case`. A person's name at its end stays
+/// readable.
 pub fn logged_case(key: &PseudonymKey, case: &str) -> String {
     let is_name = |rest: &str| {
         rest.strip_suffix(']')

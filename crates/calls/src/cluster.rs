@@ -137,8 +137,8 @@ impl CallFailure {
     }
 }
 
-/// Returns the operation that a [`CallFailure`] names for a procedure. A failure to send blocks must
-/// not look like a refusal, because a backend drops refused records.
+/// Returns the operation that a [`CallFailure`] names for a procedure. A failure to send blocks
+/// must not look like a refusal, because a backend drops refused records.
 fn reported_operation(procedure: Procedure) -> Option<Operation> {
     match procedure {
         Procedure::AppendBlocks | Procedure::AppendRanked => Some(Operation::AppendRecords),
@@ -256,8 +256,8 @@ impl Cluster {
         self
     }
 
-    /// Returns a clone that calls only vaults whose certificates name one of these regions. It still asks
-    /// any vault to describe the cluster.
+    /// Returns a clone that calls only vaults whose certificates name one of these regions. It
+    /// still asks any vault to describe the cluster.
     #[doc(hidden)]
     #[must_use]
     pub fn within_regions(&self, regions: Option<Vec<Region>>) -> Self {
@@ -295,8 +295,8 @@ impl Cluster {
         *lock(&self.inner.seeds) = seeds;
     }
 
-    /// Returns the cluster's description from the first node that has one. The description is that of
-    /// an uninitialised cluster only if most nodes say so, and none knows better.
+    /// Returns the cluster's description from the first node that has one. The description is that
+    /// of an uninitialised cluster only if most nodes say so, and none knows better.
     ///
     /// # Errors
     /// [`CallFailure::Deadline`] when no seed answers.
@@ -512,8 +512,8 @@ impl Cluster {
         })
     }
 
-    /// Calls one node by its address, once. Prefer [`Cluster::send_to_node`], which checks the types
-    /// of the request and the reply.
+    /// Calls one node by its address, once. Prefer [`Cluster::send_to_node`], which checks the
+    /// types of the request and the reply.
     ///
     /// # Errors
     /// [`CallFailure`]. The refusal is `NotFound` if the node does not know the operation.

@@ -1,8 +1,9 @@
 //! Finds the partition that stores a subject's records (docs/decisions/0008-partitions.md).
 //!
-//! The layout is the word of the home group's leader. A false one cannot misplace a record or shorten a
-//! disclosure: a group refuses another group's subjects, and approvers know the layout from the log. It can
-//! misdirect a look-up or an erasure (docs/explanation/threat-model.md, "A leader that lies").
+//! The layout is the word of the home group's leader. A false one cannot misplace a record or
+//! shorten a disclosure: a group refuses another group's subjects, and approvers know the layout
+//! from the log. It can misdirect a look-up or an erasure (docs/explanation/threat-model.md, "A
+//! leader that lies").
 
 use std::time::Duration;
 

@@ -64,7 +64,8 @@ impl From<CallFailure> for ProxiedReply {
     }
 }
 
-/// Creates a client that sends its calls to `proxy`. It calls only leaders, and has no TLS identity.
+/// Creates a client that sends its calls to `proxy`. It calls only leaders, and has no TLS
+/// identity.
 pub fn cluster(proxy: Proxy, deadline: Duration) -> Cluster {
     Cluster::with_proxy(proxy, deadline)
 }

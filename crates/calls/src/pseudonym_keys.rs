@@ -11,8 +11,9 @@ use crate::calls;
 use crate::cluster::{CallFailure, Cluster};
 use crate::compat::empty_if_too_old;
 
-/// Reads the later keys that a jurisdiction's vaults have scheduled. None starts before its earliest
-/// minute, which the rosters fix, because orders about earlier times do not cover that key.
+/// Reads the later keys that a jurisdiction's vaults have scheduled. None starts before its
+/// earliest minute, which the rosters fix, because orders about earlier times do not cover that
+/// key.
 ///
 /// # Errors
 /// [`CallFailure`].
@@ -36,7 +37,8 @@ fn without_early_start(entry: ScheduledKey) -> ScheduledKey {
 /// Checks that `key` includes every later key under which records may have been stored.
 ///
 /// # Errors
-/// [`CallFailure`], which is a refusal with [`RejectionCode::PSEUDONYM_KEY_MISSING`] if one is missing.
+/// [`CallFailure`], which is a refusal with [`RejectionCode::PSEUDONYM_KEY_MISSING`] if one is
+/// missing.
 pub fn check_current<'a>(
     cluster: &'a Cluster,
     jurisdiction: Jurisdiction,

@@ -151,8 +151,8 @@ impl Cluster {
         )
     }
 
-    /// Signs an ending or a deletion for a group that has asked for a signature before. Other commands
-    /// are rare, and are signed only when a vault asks.
+    /// Signs an ending or a deletion for a group that has asked for a signature before. Other
+    /// commands are rare, and are signed only when a vault asks.
     fn authorise_at_once(&self, shard: ShardId, action: &Action) -> Option<Authorisation> {
         let is_frequent = matches!(
             action,
@@ -221,8 +221,8 @@ impl Cluster {
     }
 }
 
-/// Returns whether a signature was refused because a restore has changed the log's origin, or because
-/// the log's time has moved away from this clock. The command then had no effect.
+/// Returns whether a signature was refused because a restore has changed the log's origin, or
+/// because the log's time has moved away from this clock. The command then had no effect.
 fn is_outdated(failure: &CallFailure) -> bool {
     matches!(
         failure.rejection_code(),

@@ -312,7 +312,8 @@ mod tests {
         toml::from_str(&sample.replacen(table, &format!("{table}{line}\n"), 1))
     }
 
-    /// A runbook tells operators to add this key to each trust file, and clients read the same files.
+    /// A runbook tells operators to add this key to each trust file, and clients read the same
+    /// files.
     #[test]
     fn a_key_for_approvers_is_skipped_and_an_unknown_key_is_refused() {
         sample_with("indexes_from = 1000").expect("a key of the trust file");

@@ -31,7 +31,8 @@ pub struct Case {
     pub notes: ArrivalNotes,
     /// The requests that were entered for any version of the order, oldest first.
     pub entries: Vec<EnteredOrder>,
-    /// The time from the order's issue to the first entry of its present text. Earlier releases did not record it.
+    /// The time from the order's issue to the first entry of its present text. Earlier releases did
+    /// not record it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub under_way: Option<RangeInclusive<Timestamp>>,
     /// The replies, reminders and yearly figures of the entries.
@@ -48,8 +49,8 @@ pub struct Case {
     pub assignee: Option<Name>,
     /// The time at which the arrival was closed because no work remained on it.
     pub closed_at: Option<Timestamp>,
-    /// The time by which the authority must be told of the holds for its preservation order, until it
-    /// has been. The case is kept for that long.
+    /// The time by which the authority must be told of the holds for its preservation order, until
+    /// it has been. The case is kept for that long.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub confirm_holds_by: Option<Timestamp>,
     /// The correspondence.
@@ -58,7 +59,8 @@ pub struct Case {
     /// The notice to the users.
     #[serde(default)]
     pub notice: NoticeRecord,
-    /// The time of the backup from which the arrival was restored, until a clerk has checked its case.
+    /// The time of the backup from which the arrival was restored, until a clerk has checked its
+    /// case.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub restored_from: Option<Timestamp>,
     /// The requests that have yet to be sent.
@@ -192,7 +194,8 @@ impl Case {
             && (self.entries.is_empty() || self.is_notice_over(now))
     }
 
-    /// Returns whether the desk may delete this e-mail early, to make room for another from an unknown sender.
+    /// Returns whether the desk may delete this e-mail early, to make room for another from an
+    /// unknown sender.
     pub fn may_be_evicted(&self) -> bool {
         let may_hold = self.is_open_mail() || self.done_at().is_some();
         self.mail.is_untrusted

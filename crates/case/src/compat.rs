@@ -1,5 +1,5 @@
-//! Reads what earlier desks stored only in a title, and brings the e-mails of release 1.5.0 and earlier
-//! under the present rule.
+//! Reads what earlier desks stored only in a title, and brings the e-mails of release 1.5.0 and
+//! earlier under the present rule.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -22,8 +22,8 @@ pub(crate) fn subject_of_title(title: &str) -> &str {
     title.split_once("] ").map_or(title, |(_, subject)| subject)
 }
 
-/// Returns whether an e-mail's subject has the mark, which is all that earlier releases stored about
-/// the mail server's check.
+/// Returns whether an e-mail's subject has the mark, which is all that earlier releases stored
+/// about the mail server's check.
 pub(crate) fn is_marked_unverified(subject: &str) -> bool {
     subject.starts_with(UNVERIFIED)
 }
@@ -32,7 +32,8 @@ pub(crate) fn is_marked_unverified(subject: &str) -> bool {
 #[derive(Clone, Default, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Comparison {
-    /// The cases for which a clerk has said whether the e-mail changes them. They count until it has a note.
+    /// The cases for which a clerk has said whether the e-mail changes them. They count until it
+    /// has a note.
     pub(crate) cases: BTreeSet<Digest>,
     /// Whether a clerk has confirmed that it changes none of the answered cases.
     pub(crate) is_confirmed: bool,
@@ -48,7 +49,8 @@ pub struct Comparison {
 }
 
 impl Comparison {
-    /// Returns the comparison of an e-mail that an earlier release stored, if it held cases back there.
+    /// Returns the comparison of an e-mail that an earlier release stored, if it held cases back
+    /// there.
     fn of(mail: &Case) -> Option<Self> {
         let was_waiting =
             !mail.mail.is_explained && mail.entries.is_empty() && mail.closed_at.is_none();
@@ -62,8 +64,8 @@ impl Comparison {
             .or_else(|| was_waiting.then(first))
     }
 
-    /// Returns whether the e-mail, its note or an order that it has changed has the reference or the number
-    /// of a case. An untyped order may turn out to have any reference.
+    /// Returns whether the e-mail, its note or an order that it has changed has the reference or
+    /// the number of a case. An untyped order may turn out to have any reference.
     pub(crate) fn names(&self, mail: &Case, id: Digest, case: &Case) -> bool {
         let note = words(self.answer.note().map_or("", |note| note.text.as_str()));
         let names: Vec<String> = case.references().chain([id.short().to_string()]).collect();
@@ -113,7 +115,8 @@ impl Comparison {
     }
 }
 
-/// Returns an e-mail of an earlier release with its reading. It stays open if it has held back any of the `orders`.
+/// Returns an e-mail of an earlier release with its reading. It stays open if it has held back any
+/// of the `orders`.
 pub(crate) fn upgraded(
     cases: &Cases,
     orders: &[StandingOrder],

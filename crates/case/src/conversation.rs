@@ -15,7 +15,8 @@ use crate::reference::has_reference;
 use crate::{Case, Cases, RequestKey};
 
 impl Case {
-    /// Lists the subjects of all versions, the newest first, because an e-mail may name those of any.
+    /// Lists the subjects of all versions, the newest first, because an e-mail may name those of
+    /// any.
     fn subjects(&self) -> String {
         let typed = self
             .typed("scope.subjects")
@@ -51,7 +52,8 @@ impl Case {
 }
 
 impl Cases {
-    /// Describes the arrival `id` with its messages. Only a reader who `may_see` a case gets its subjects and comments.
+    /// Describes the arrival `id` with its messages. Only a reader who `may_see` a case gets its
+    /// subjects and comments.
     pub fn conversation(
         &self,
         id: Digest,
@@ -151,8 +153,9 @@ impl Cases {
         })
     }
 
-    /// Lists the orders that a change is most likely to be about: those that its text names, and then the newest
-    /// unanswered ones. The list only saves the clerk a search, so a forged sender gets one too.
+    /// Lists the orders that a change is most likely to be about: those that its text names, and
+    /// then the newest unanswered ones. The list only saves the clerk a search, so a forged sender
+    /// gets one too.
     fn likely_orders(&self, mail: &Case, may_see: impl Fn(&Case) -> bool) -> Vec<EarlierCase> {
         let mut senders = mail.verified_senders();
         senders.extend(mail.senders().cloned().map(Sender::Authority));

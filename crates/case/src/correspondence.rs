@@ -24,7 +24,8 @@ const PATIENCE: Duration = Duration::from_secs(24 * 3600);
 #[derive(Clone, Default, Serialize, Deserialize)]
 #[serde(default)]
 pub struct MailRecord {
-    /// The digest by which a second delivery is recognised, if the arrival came from the mail service.
+    /// The digest by which a second delivery is recognised, if the arrival came from the mail
+    /// service.
     pub fingerprint: Option<Digest>,
     /// Whether the e-mail is kept apart from the orders, until a clerk takes it as one.
     pub is_aside: bool,
@@ -37,9 +38,11 @@ pub struct MailRecord {
     /// Whether it is a server's report about one of the desk's e-mails, which needs no clerk.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub is_report: bool,
-    /// Whether the e-mail is the copy for a further order, or a clerk of release 1.3.0 has said what it is.
+    /// Whether the e-mail is the copy for a further order, or a clerk of release 1.3.0 has said
+    /// what it is.
     pub is_explained: bool,
-    /// What the clerks of releases 1.4.0 and 1.5.0 have said about the e-mail, until it has a `reading`.
+    /// What the clerks of releases 1.4.0 and 1.5.0 have said about the e-mail, until it has a
+    /// `reading`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub comparison: Option<Comparison>,
     /// The clerks' answers about this e-mail. It is `None` for uploaded files.
@@ -47,7 +50,8 @@ pub struct MailRecord {
     pub reading: Option<Reading>,
     /// The arrival with which this order came, if a clerk has started a further case from that one.
     pub came_with: Option<Digest>,
-    /// Whether the e-mail quotes the receipt code of an answer, which its sender has therefore opened.
+    /// Whether the e-mail quotes the receipt code of an answer, which its sender has therefore
+    /// opened.
     pub confirms_receipt: bool,
     /// The id by which replies to the e-mail are recognised.
     pub thread_id: Option<Digest>,
@@ -71,7 +75,8 @@ pub struct MailRecord {
     pub other_cases: Vec<CaseLink>,
     /// The cases out of which a clerk has taken the message.
     pub dismissed_from: BTreeSet<Digest>,
-    /// The requests that entering the order has led to. An order can arrive twice, so they may be another case's.
+    /// The requests that entering the order has led to. An order can arrive twice, so they may be
+    /// another case's.
     pub requests: BTreeSet<RequestId>,
     /// The corrections and the withdrawal of the order.
     pub versions: Versions,

@@ -66,7 +66,8 @@ fn time_allowed<'a>(policies: impl Iterator<Item = &'a Policy>, notes: &ArrivalN
     HOUR * hours.unwrap_or(otherwise)
 }
 
-/// Returns a case's legal deadline, counted from its arrival, or the order's own if that is earlier.
+/// Returns a case's legal deadline, counted from its arrival, or the order's own if that is
+/// earlier.
 pub fn due_of<'a>(case: &Case, policies: impl Iterator<Item = &'a Policy>) -> Timestamp {
     let legal = case.deadline(time_allowed(policies, &case.notes));
     form_times::read(&case.notes, OWN_DEADLINE).map_or(legal, |own| own.min(legal))

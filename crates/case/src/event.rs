@@ -40,7 +40,8 @@ pub enum Change {
     Arrived(Box<Case>),
     /// The same files were uploaded again, with this time of arrival.
     Uploaded(Timestamp),
-    /// An e-mail whose sender could not be checked was delivered again, with this title and these facts.
+    /// An e-mail whose sender could not be checked was delivered again, with this title and these
+    /// facts.
     Redelivered(String, Box<MailRecord>),
     /// The case comes from a backup.
     Restored {
@@ -87,7 +88,8 @@ pub enum Change {
         /// Whether it was rejected for having too many records.
         is_too_large: bool,
     },
-    /// The step with this call can no longer be sent, although an earlier attempt may have reached the vaults.
+    /// The step with this call can no longer be sent, although an earlier attempt may have reached
+    /// the vaults.
     Abandoned(Digest, Name),
     /// The desk has found these requests for the cancelled step with this call.
     Traced(Digest, Vec<RequestId>),
@@ -113,7 +115,8 @@ pub enum Change {
     },
     /// The vaults have stopped a request. The flag says that it had been answered.
     Stopped(RequestKey, bool),
-    /// The look-ups after the entry of a request have found this about each jurisdiction and account.
+    /// The look-ups after the entry of a request have found this about each jurisdiction and
+    /// account.
     LookedUp(RequestId, Vec<(Jurisdiction, String, Finding)>),
     /// Jurisdictions are left out of the answer.
     LeftOut {
@@ -154,7 +157,8 @@ pub enum Change {
     LostSettled,
     /// A clerk has checked the restored case.
     Checked {
-        /// The basis with which a longer secrecy in the vaults is adopted, if the case has any extension.
+        /// The basis with which a longer secrecy in the vaults is adopted, if the case has any
+        /// extension.
         basis: Option<String>,
         /// The clerk.
         by: Name,
@@ -173,7 +177,8 @@ pub struct Decision {
     pub case: Option<Digest>,
     /// That case's deadline, unless it has been answered.
     pub due: Option<Timestamp>,
-    /// For a correction, the SHA-256 of each file of the present order, and that of its wrapped form.
+    /// For a correction, the SHA-256 of each file of the present order, and that of its wrapped
+    /// form.
     pub superseded: Vec<(Digest, Digest)>,
 }
 
@@ -238,7 +243,8 @@ pub enum PartChange {
     Listed(RequestState, bool),
 }
 
-/// Something that the desk must do. It does all effects of an event in their order, and may crash after any.
+/// Something that the desk must do. It does all effects of an event in their order, and may crash
+/// after any.
 pub enum Effect {
     /// Stores a case.
     Save(Digest, Box<Case>),
@@ -250,7 +256,8 @@ pub enum Effect {
     Discard(Digest, String),
     /// Has the vaults stop a request for this reason, and then reports [`Change::Stopped`].
     Stop(RequestKey, &'static str, OrderChange),
-    /// Looks for the requests that a cancelled step has created, and then reports [`Change::Traced`].
+    /// Looks for the requests that a cancelled step has created, and then reports
+    /// [`Change::Traced`].
     Trace(Step),
     /// Sends the next request of a step, and then reports [`Change::Submitted`].
     Submit(Step),

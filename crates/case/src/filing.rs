@@ -1,7 +1,8 @@
-//! The rules for filing a message: where it stands, who has sent it, and how it moves between cases.
+//! The rules for filing a message: where it stands, who has sent it, and how it moves between
+//! cases.
 //!
-//! Every message is stored as a [`Case`] with its own id and files. It has a case of its own only while
-//! it is an order.
+//! Every message is stored as a [`Case`] with its own id and files. It has a case of its own only
+//! while it is an order.
 
 use bailiwick_casework::mail::messages::{Message, MessageState, SenderCheck};
 use bailiwick_types::{Digest, Name, Timestamp};
@@ -55,7 +56,8 @@ impl Case {
         self.cases().any(|own| own == case)
     }
 
-    /// Returns whether this message may correct or withdraw the order of `case`, and no clerk has read it.
+    /// Returns whether this message may correct or withdraw the order of `case`, and no clerk has
+    /// read it.
     pub(crate) fn is_unread_reply(&self, case: Digest) -> bool {
         self.mail.may_change_order() && self.is_unread_in(case)
     }
@@ -208,7 +210,8 @@ impl Case {
         }
     }
 
-    /// Makes this message unread in `case`, so that only a decision about that case takes it out again.
+    /// Makes this message unread in `case`, so that only a decision about that case takes it out
+    /// again.
     pub(crate) fn mark(&mut self, case: Digest) {
         self.keep_unread_in(case);
         if let Some(reading) = &mut self.mail.reading {
@@ -216,7 +219,8 @@ impl Case {
         }
     }
 
-    /// Takes this message out of `case`. It is then unsorted, because it may be an order of its own.
+    /// Takes this message out of `case`. It is then unsorted, because it may be an order of its
+    /// own.
     pub(crate) fn take_out(&mut self, case: Digest) {
         self.mail.dismissed_from.insert(case);
         self.mail.other_cases.retain(|link| link.case != case);
@@ -226,8 +230,8 @@ impl Case {
         }
     }
 
-    /// Takes this message out of the case that it belongs to. That says nothing about the case's order,
-    /// so an unread message keeps holding it back.
+    /// Takes this message out of the case that it belongs to. That says nothing about the case's
+    /// order, so an unread message keeps holding it back.
     pub(crate) fn leave_case(&mut self) {
         let unread_in = self
             .mail
@@ -239,8 +243,8 @@ impl Case {
         }
     }
 
-    /// Puts this message into `case`. It is unread there, unless a clerk has already said what it means
-    /// for that order.
+    /// Puts this message into `case`. It is unread there, unless a clerk has already said what it
+    /// means for that order.
     pub(crate) fn move_into(&mut self, case: Digest, now: Timestamp) {
         let is_read = self.is_in(case) && !self.is_unread_in(case);
 

@@ -61,7 +61,8 @@ pub struct Findings {
     pub authority_informs: bool,
     /// The order of the latest disclosure, if there was one.
     pub disclosed: Option<Disclosure>,
-    /// Whether different orders have disclosed records, so that one text would be false for some users.
+    /// Whether different orders have disclosed records, so that one text would be false for some
+    /// users.
     pub is_mixed: bool,
     /// The disclosures for which `notice-settled` has not been stated.
     pub unsettled: Vec<OfRequest>,

@@ -1,5 +1,6 @@
-//! The state machine of the intake desk's cases. [`apply`] turns an event into effects, which the desk
-//! carries out, and [`phase`] says where a case stands. Nothing here uses a clock, a disk or the network.
+//! The state machine of the intake desk's cases. [`apply`] turns an event into effects, which the
+//! desk carries out, and [`phase`] says where a case stands. Nothing here uses a clock, a disk or
+//! the network.
 //!
 //! This crate is internal. Other programs should use `bailiwick-client`.
 //!

@@ -11,7 +11,8 @@ use crate::reference::has_reference;
 use crate::{Case, Cases, Refused};
 
 impl Case {
-    /// Returns whether this order still needs its reply, and an e-mail of `authorities` with these words names it.
+    /// Returns whether this order still needs its reply, and an e-mail of `authorities` with these
+    /// words names it.
     fn is_named_by(&self, authorities: &[Name], mail_words: &str) -> bool {
         (self.is_waiting() || self.due_requests().next().is_some())
             && self.is_of(authorities)
@@ -22,8 +23,8 @@ impl Case {
 }
 
 impl Cases {
-    /// Returns the one case that has this id or number. A request's number, and that of a message in a
-    /// case, also stand for the case.
+    /// Returns the one case that has this id or number. A request's number, and that of a message
+    /// in a case, also stand for the case.
     ///
     /// # Errors
     /// Refuses a number that no case has, or more than one.
@@ -49,9 +50,10 @@ impl Cases {
         }
     }
 
-    /// Returns the cases that the verified e-mail `own` names by their reference. Returns none if an entered one is among
-    /// `known`, because the e-mail then says which order of the investigation it means. Only a verified sender
-    /// counts, because a suspect can know the reference.
+    /// Returns the cases that the verified e-mail `own` names by their reference. Returns none if
+    /// an entered one is among `known`, because the e-mail then says which order of the
+    /// investigation it means. Only a verified sender counts, because a suspect can know the
+    /// reference.
     pub fn find_by_reference(
         &self,
         own: Digest,
@@ -124,8 +126,8 @@ impl Cases {
         cases
     }
 
-    /// Returns the cases that have the requests for the order of the arrival `id`, or else that arrival.
-    /// An e-mail about a second copy of an order must hold back the records of the first.
+    /// Returns the cases that have the requests for the order of the arrival `id`, or else that
+    /// arrival. An e-mail about a second copy of an order must hold back the records of the first.
     fn cases_of_order(&self, id: Digest) -> Vec<Digest> {
         let Some(stored) = self.get(id) else {
             return Vec::new();
@@ -156,9 +158,10 @@ impl Cases {
         self.dispatches().find(|(_, sent)| is_wanted(sent))
     }
 
-    /// Returns whether an unread e-mail keeps `dispatch` from being sent. One that confirms the receipt
-    /// of an answer does not hold up a copy of that answer. After that confirmation, neither does an
-    /// e-mail that does not match the case, because the authority already has the records.
+    /// Returns whether an unread e-mail keeps `dispatch` from being sent. One that confirms the
+    /// receipt of an answer does not hold up a copy of that answer. After that confirmation,
+    /// neither does an e-mail that does not match the case, because the authority already has the
+    /// records.
     pub fn is_held_back(&self, case: Digest, dispatch: &Dispatch) -> bool {
         let is_copy = dispatch.completes.is_empty();
         let mut unread = self.unread_messages(case);

@@ -3,8 +3,9 @@
 //!
 //! # Security
 //! Telling a user too early breaks a court's order. A notice leaves the desk only through
-//! [`Cases::offered`](crate::Cases::offered), which needs a confirmation and checks the secrecy again. An extension or a
-//! further request voids the confirmation, so a notice never goes out just because time has passed.
+//! [`Cases::offered`](crate::Cases::offered), which needs a confirmation and checks the secrecy
+//! again. An extension or a further request voids the confirmation, so a notice never goes out just
+//! because time has passed.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -79,7 +80,8 @@ impl NoticeRecord {
         self.confirmation.as_ref().map_or(&[], |it| &it.waiting)
     }
 
-    /// Forgets the findings and the confirmation, because the case has a further request or extension.
+    /// Forgets the findings and the confirmation, because the case has a further request or
+    /// extension.
     pub(crate) fn reopen(&mut self) {
         self.findings = None;
         self.confirmation = None;
@@ -306,8 +308,8 @@ impl Case {
             .take_if(|confirmed| !confirmed.waiting.is_empty());
     }
 
-    /// Ends the hold. If the case has any extension, the desk then sends that to the vaults again, so it
-    /// first adopts a longer secrecy that they know, with this `basis`.
+    /// Ends the hold. If the case has any extension, the desk then sends that to the vaults again,
+    /// so it first adopts a longer secrecy that they know, with this `basis`.
     pub(crate) fn note_check(
         &mut self,
         basis: Option<String>,

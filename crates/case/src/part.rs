@@ -11,7 +11,8 @@ use serde::{Deserialize, Serialize};
 
 /// The number of past years for which the yearly sheet can be built.
 pub const PAST_YEARS: u32 = 3;
-/// How long the desk remembers who sent a reply. Vaults delete most requests 400 days after their end.
+/// How long the desk remembers who sent a reply. Vaults delete most requests 400 days after their
+/// end.
 pub const SENDER_KEPT: Duration = Duration::from_secs(2 * 365 * 24 * 3600);
 
 /// One request of a case.
@@ -27,7 +28,8 @@ pub struct Part {
     pub reminders: BTreeSet<Digest>,
     /// The request's line for the yearly sheet.
     pub facts: Option<RequestFacts>,
-    /// The jurisdictions that could not be asked for the last address, if the request has found no records.
+    /// The jurisdictions that could not be asked for the last address, if the request has found no
+    /// records.
     #[serde(default, skip_serializing_if = "Unasked::is_empty")]
     pub unasked: Unasked,
     /// The other jurisdictions that its order needs, if it was entered without an arrival.
@@ -36,7 +38,8 @@ pub struct Part {
     /// The program that entered the request in a clerk's name.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub typed_by: Option<Name>,
-    /// The time up to which retractions have not affected the answer, or have been reported to its authority.
+    /// The time up to which retractions have not affected the answer, or have been reported to its
+    /// authority.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub corrected_at: Option<Timestamp>,
 }
@@ -84,8 +87,8 @@ impl Part {
         }
     }
 
-    /// Adds what another copy of the part knows, such as a backup's. A reply that either copy lists as
-    /// due stays due, unless the other knows that it was sent. Repeating this changes nothing.
+    /// Adds what another copy of the part knows, such as a backup's. A reply that either copy lists
+    /// as due stays due, unless the other knows that it was sent. Repeating this changes nothing.
     pub(crate) fn merge(&mut self, other: &Self) {
         if other.sent_at() > self.sent_at() {
             self.sent.clone_from(&other.sent);

@@ -1,4 +1,5 @@
-//! Works out where a case stands. Lists, tasks, deadlines, totals and the facts for the gate all come from here.
+//! Works out where a case stands. Lists, tasks, deadlines, totals and the facts for the gate all
+//! come from here.
 
 use std::time::Duration;
 
@@ -55,7 +56,8 @@ pub struct CaseState {
 }
 
 impl CaseState {
-    /// Returns whether the case belongs on the to-do list. The vaults' wait for a notice can last for years, and does not count.
+    /// Returns whether the case belongs on the to-do list. The vaults' wait for a notice can last
+    /// for years, and does not count.
     pub fn is_open(&self) -> bool {
         self.due.is_some() || self.tasks.iter().any(|task| task.duty != Duty::Notice)
     }
@@ -125,7 +127,8 @@ pub fn phase(cases: &Cases, id: Digest, seen: &Seen<'_>, now: Timestamp) -> Opti
     })
 }
 
-/// Returns whether every request that the present order needs has been entered, whatever became of it.
+/// Returns whether every request that the present order needs has been entered, whatever became of
+/// it.
 fn lacks_no_request(case: &Case) -> bool {
     case.current_entries().next().is_some()
         && !case.is_waiting()
@@ -213,7 +216,8 @@ fn uses_records(tasks: &[CaseTask], standing: &CaseStanding) -> bool {
     })
 }
 
-/// Adds the task of an open e-mail. A change can stay open for days, so the work on its own order comes first.
+/// Adds the task of an open e-mail. A change can stay open for days, so the work on its own order
+/// comes first.
 fn add_own_reading(
     cases: &Cases,
     id: Digest,
@@ -245,7 +249,8 @@ fn is_task_of_other_case(cases: &Cases, message: &Case) -> bool {
             .any(|id| cases.get(*id).is_some_and(has_row))
 }
 
-/// Returns how urgent an arrival is. Once a clerk has typed the order, its e-mail's word no longer counts.
+/// Returns how urgent an arrival is. Once a clerk has typed the order, its e-mail's word no longer
+/// counts.
 fn urgency_of(case: &Case) -> Urgency {
     if case.notes.emergency {
         Urgency::Emergency
@@ -333,8 +338,8 @@ fn entry_duty(cases: &Cases, case: &Case, requests: &[RequestStanding]) -> Optio
     is_loose.then_some(Duty::SortMail)
 }
 
-/// Returns the searches that have found nobody, and so need only the answer. Returns none while the order
-/// also names accounts that have no request yet.
+/// Returns the searches that have found nobody, and so need only the answer. Returns none while the
+/// order also names accounts that have no request yet.
 fn empty_searches(case: &Case, requests: &[RequestStanding]) -> Vec<RequestId> {
     let names_accounts = || {
         let order = case

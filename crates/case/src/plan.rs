@@ -1,4 +1,5 @@
-//! The requests of an order that have yet to be sent, and the jurisdictions that an entry brings into question.
+//! The requests of an order that have yet to be sent, and the jurisdictions that an entry brings
+//! into question.
 
 use bailiwick_casework::entry_plan::Period;
 use bailiwick_casework::mail::messages::OrderChange;
@@ -9,7 +10,8 @@ use serde::{Deserialize, Serialize};
 
 use crate::Case;
 
-/// The entry of an order in one jurisdiction. It is stored before anything is sent, and until everything has been.
+/// The entry of an order in one jurisdiction. It is stored before anything is sent, and until
+/// everything has been.
 #[derive(Clone, Serialize, Deserialize)]
 pub struct Step {
     /// The jurisdiction.
@@ -32,7 +34,8 @@ pub struct Step {
     pub periods: Vec<Period>,
     /// The number of times that a period may still be halved.
     pub halvings: u32,
-    /// The decision that has cancelled the step. A request that was sent just before must then be found and stopped.
+    /// The decision that has cancelled the step. A request that was sent just before must then be
+    /// found and stopped.
     pub cancelled: Option<OrderChange>,
 }
 
@@ -50,7 +53,8 @@ pub struct EntryPlaces {
 }
 
 impl EntryPlaces {
-    /// Records an entry in `here`. The other jurisdictions count as failed until they have answered.
+    /// Records an entry in `here`. The other jurisdictions count as failed until they have
+    /// answered.
     pub fn add_to(&self, here: Jurisdiction, whereabouts: &mut Whereabouts) {
         whereabouts.refusing = self.refusing.iter().copied().collect();
         whereabouts.searchable.extend(&self.searchable);
@@ -82,8 +86,8 @@ impl Step {
             .filter(|_| self.halvings > 0)
     }
 
-    /// Moves on from the next period, or halves it. The vaults do not say when the records are from.
-    /// Returns whether anything remains.
+    /// Moves on from the next period, or halves it. The vaults do not say when the records are
+    /// from. Returns whether anything remains.
     pub(crate) fn advance(&mut self, is_too_large: bool) -> bool {
         if self.periods.is_empty() {
             return false;
@@ -101,8 +105,8 @@ impl Case {
         self.plan.iter().filter(|step| step.cancelled.is_none())
     }
 
-    /// Cancels steps in favour of `successors`. The order then lacks each of their requests that has neither
-    /// been recorded nor been planned again.
+    /// Cancels steps in favour of `successors`. The order then lacks each of their requests that
+    /// has neither been recorded nor been planned again.
     pub(crate) fn abandon_steps(
         &mut self,
         change: &OrderChange,
@@ -137,8 +141,8 @@ impl Case {
     }
 }
 
-/// Records the results of look-ups. A failed one makes the order wait for that jurisdiction, unless it has
-/// answered before, and any other replaces a failed one.
+/// Records the results of look-ups. A failed one makes the order wait for that jurisdiction, unless
+/// it has answered before, and any other replaces a failed one.
 pub fn add_findings(whereabouts: &mut Whereabouts, findings: Vec<(Jurisdiction, String, Finding)>) {
     for (place, account, finding) in findings {
         match finding {

@@ -1,8 +1,8 @@
-//! The rule by which an open e-mail holds back the orders of its sender. The desk cannot read a scan, so
-//! any such e-mail may withdraw any of them, even one that arrives later.
+//! The rule by which an open e-mail holds back the orders of its sender. The desk cannot read a
+//! scan, so any such e-mail may withdraw any of them, even one that arrives later.
 //!
-//! A change can also overtake its order. One with which a clerk is done therefore still meets each order that
-//! existed when it arrived, and whose present text was entered only after she was done.
+//! A change can also overtake its order. One with which a clerk is done therefore still meets each
+//! order that existed when it arrived, and whose present text was entered only after she was done.
 
 use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
@@ -26,9 +26,11 @@ const LONGEST_POST: Duration = Duration::from_secs(30 * 24 * 3600);
 pub struct Reading {
     /// How far they have come.
     pub state: ReadingState,
-    /// Whether it holds back only earlier orders while it is unread, because its desk had no clerks to read it.
+    /// Whether it holds back only earlier orders while it is unread, because its desk had no clerks
+    /// to read it.
     pub spares_later_orders: bool,
-    /// The cases that it is about, according to a clerk. Closing the e-mail does not take it out of them.
+    /// The cases that it is about, according to a clerk. Closing the e-mail does not take it out of
+    /// them.
     pub marked: BTreeSet<Digest>,
     /// The clearances of the orders that it is not about.
     pub cleared: BTreeSet<Digest>,
@@ -139,7 +141,8 @@ impl Case {
             .collect()
     }
 
-    /// Returns whether a clerk must compare the order with a change before that can be closed, and cannot yet.
+    /// Returns whether a clerk must compare the order with a change before that can be closed, and
+    /// cannot yet.
     fn is_untyped(&self) -> bool {
         self.is_waiting()
             && (self.typed("reference").is_none() || self.typed("scope.subjects").is_none())
@@ -178,8 +181,8 @@ impl Case {
         })
     }
 
-    /// Returns whether this e-mail of the order's sender must be compared with `order`. A message that
-    /// is unread in the case holds it back anyway.
+    /// Returns whether this e-mail of the order's sender must be compared with `order`. A message
+    /// that is unread in the case holds it back anyway.
     pub(crate) fn meets(&self, order: &StandingOrder) -> bool {
         let is_in_question = self.is_open_mail() || self.may_have_overtaken(order);
         let Some(reading) = self.mail.reading.as_ref().filter(|_| is_in_question) else {
@@ -203,7 +206,8 @@ impl Case {
 }
 
 impl Cases {
-    /// Returns the authority of a case's order, and the verified addresses from which its versions came.
+    /// Returns the authority of a case's order, and the verified addresses from which its versions
+    /// came.
     pub(crate) fn senders_of(&self, case: &Case) -> BTreeSet<Sender> {
         let addresses = case
             .mail
@@ -246,7 +250,8 @@ impl Cases {
         })
     }
 
-    /// Returns the value with which a clerk says that an e-mail is not about the entered order of the case `id`.
+    /// Returns the value with which a clerk says that an e-mail is not about the entered order of
+    /// the case `id`.
     pub fn clearance(&self, id: Digest) -> Option<Digest> {
         self.standing_order(id)?.clearance
     }
@@ -269,8 +274,8 @@ impl Cases {
             .filter(move |(_, mail)| mail.meets(order))
     }
 
-    /// Returns the oldest e-mails that must be compared with the order of the case `id`. An order that
-    /// has not been entered cannot be cleared, so only the known changes are listed for it.
+    /// Returns the oldest e-mails that must be compared with the order of the case `id`. An order
+    /// that has not been entered cannot be cleared, so only the known changes are listed for it.
     pub(crate) fn later_mail(&self, id: Digest, limit: usize) -> Vec<(Digest, &Case)> {
         let Some(order) = self.standing_order(id) else {
             return Vec::new();
@@ -302,7 +307,8 @@ impl Cases {
             && !self.later_mail(id, 1).is_empty()
     }
 
-    /// Returns the unfinished orders that the e-mail `id` holds back, and that closing it would release.
+    /// Returns the unfinished orders that the e-mail `id` holds back, and that closing it would
+    /// release.
     pub fn held_by(&self, id: Digest) -> Vec<Digest> {
         let Some(mail) = self.get(id) else {
             return Vec::new();
@@ -317,13 +323,14 @@ impl Cases {
         })
     }
 
-    /// Returns whether any message keeps the records of the case `id` from being opened, sent or denied.
+    /// Returns whether any message keeps the records of the case `id` from being opened, sent or
+    /// denied.
     pub fn is_held_by_mail(&self, id: Digest) -> bool {
         self.has_unread_message(id) || self.waits_for_later_mail(id)
     }
 
-    /// Returns whether a request's records must not be opened. That is also so while the vaults have yet to
-    /// learn that its order has been changed.
+    /// Returns whether a request's records must not be opened. That is also so while the vaults
+    /// have yet to learn that its order has been changed.
     pub fn holds_back(&self, request: RequestId) -> bool {
         let is_stopping = |id| {
             let to_stop = self
@@ -335,7 +342,8 @@ impl Cases {
             .any(|id| self.is_held_by_mail(id) || is_stopping(id))
     }
 
-    /// Returns whether the e-mail `id` comes from somebody who has, or can get, an order to hold back.
+    /// Returns whether the e-mail `id` comes from somebody who has, or can get, an order to hold
+    /// back.
     pub(crate) fn can_hold(&self, id: Digest, mail: &Case) -> bool {
         let is_of_address = |address: Sender| {
             self.iter().any(|(other, case)| {
@@ -353,8 +361,8 @@ impl Cases {
             .is_some_and(|case| case.mail.versions.rests_on(message))
     }
 
-    /// Returns the arrivals that the change `id` may be about, and that no clerk could recognise yet. That
-    /// includes those which came after it, because closing it would release them too.
+    /// Returns the arrivals that the change `id` may be about, and that no clerk could recognise
+    /// yet. That includes those which came after it, because closing it would release them too.
     pub(crate) fn untyped(&self, id: Digest, mail: &Case) -> Vec<(Digest, &Case)> {
         let senders = mail.verified_senders();
         let changed: BTreeSet<Digest> = mail

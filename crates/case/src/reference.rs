@@ -14,7 +14,8 @@ struct OrderReference {
     reference: String,
 }
 
-/// Returns whether some consecutive [`words`] of an e-mail spell `reference`, however either is spaced.
+/// Returns whether some consecutive [`words`] of an e-mail spell `reference`, however either is
+/// spaced.
 pub(crate) fn has_reference(mail_words: &str, reference: &str) -> bool {
     let wanted = words(reference).replace(' ', "");
     let all: Vec<&str> = mail_words.split_terminator(' ').collect();

@@ -26,7 +26,8 @@ pub enum RefusalKind {
     Conflict,
 }
 
-/// Declares refusals that conflict with the present state. The reason is also the constant's documentation.
+/// Declares refusals that conflict with the present state. The reason is also the constant's
+/// documentation.
 macro_rules! conflicts {
     ($($name:ident: $field:literal, $code:literal, $reason:literal;)+) => {
         impl Refused {

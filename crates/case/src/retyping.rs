@@ -1,5 +1,5 @@
-//! Treats an order that a clerk has changed after its entry like one that the authority has corrected.
-//! The requests for its earlier text are stopped, and the answer leaves them out.
+//! Treats an order that a clerk has changed after its entry like one that the authority has
+//! corrected. The requests for its earlier text are stopped, and the answer leaves them out.
 
 use bailiwick_casework::entry::Entered;
 use bailiwick_casework::search::is_same_search;
@@ -13,9 +13,9 @@ fn is_other_order(first: &Order, second: &Order) -> bool {
 
 impl Case {
     /// Returns the requests that a new one for `order` replaces, each with whether it is a search.
-    /// A search stays if it has looked for
-    /// the same numbers and addresses, unless the new request is a search too. An officer's signature
-    /// rules out a typing error, so an order with another reference stays if either of the two is signed.
+    /// A search stays if it has looked for the same numbers and addresses, unless the new request
+    /// is a search too. An officer's signature rules out a typing error, so an order with another
+    /// reference stays if either of the two is signed.
     pub fn outdated_by(
         &self,
         order: &Order,
@@ -44,8 +44,8 @@ impl Case {
         outdated
     }
 
-    /// Returns the generation of a request, if each replaced request about one of its subjects counts as
-    /// an earlier one.
+    /// Returns the generation of a request, if each replaced request about one of its subjects
+    /// counts as an earlier one.
     pub fn generation_of(&self, entered: &Entered) -> u32 {
         let shares_subject = |order: Order| {
             order

@@ -78,7 +78,8 @@ impl Cases {
             .any(|id| self.has_unread_message(id))
     }
 
-    /// Returns the time of the backup if any arrival of the case was restored, and has not been checked.
+    /// Returns the time of the backup if any arrival of the case was restored, and has not been
+    /// checked.
     pub fn unchecked_since(&self, id: Digest) -> Option<Timestamp> {
         let others = self.of_same_case(id, |other| other.restored_from.is_some());
         std::iter::once(id)

@@ -15,7 +15,8 @@ use serde::{Deserialize, Serialize};
 
 use crate::{Case, EnteredOrder, RequestKey};
 
-/// The typed fields that a clerk must read from a corrected order again. The others keep their values.
+/// The typed fields that a clerk must read from a corrected order again. The others keep their
+/// values.
 const RETYPED: [&str; 5] = [
     "law",
     "scope.subjects",
@@ -35,8 +36,8 @@ pub struct Versions {
     /// The SHA-256 of each file of the earlier versions, and that of its wrapped form.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     superseded: Vec<(Digest, Digest)>,
-    /// The requests for earlier versions. They stay among the case's entries, because the yearly sheet
-    /// and the notices to users need them.
+    /// The requests for earlier versions. They stay among the case's entries, because the yearly
+    /// sheet and the notices to users need them.
     pub replaced: BTreeSet<RequestId>,
     /// Those of them that a clerk has replaced, by entering the order with other fields.
     #[serde(skip_serializing_if = "BTreeSet::is_empty")]
@@ -57,7 +58,8 @@ pub struct Versions {
     pub to_stop: Vec<(RequestKey, OrderChange)>,
     /// Whether a replaced request was already answered, and was therefore not stopped.
     pub has_answered_request: bool,
-    /// Whether the order was corrected before its first entry, so that the desk lacks its first date of issue.
+    /// Whether the order was corrected before its first entry, so that the desk lacks its first
+    /// date of issue.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub(crate) lacks_first_date: bool,
     /// Whether the latest correction has yet to be entered.
@@ -65,11 +67,12 @@ pub struct Versions {
     /// Whether the order has lost its requests without an answer, and must be entered again.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub is_reopened: bool,
-    /// The jurisdictions for which the present version is meant, and in which its request has yet to
-    /// be entered. The flag says whether that request is a search.
+    /// The jurisdictions for which the present version is meant, and in which its request has yet
+    /// to be entered. The flag says whether that request is a search.
     #[serde(skip_serializing_if = "BTreeSet::is_empty")]
     pub missing: BTreeSet<(Jurisdiction, bool)>,
-    /// The results of the present version's look-ups. They are kept because look-ups have a daily budget.
+    /// The results of the present version's look-ups. They are kept because look-ups have a daily
+    /// budget.
     #[serde(skip_serializing_if = "Whereabouts::is_empty")]
     pub whereabouts: Whereabouts,
 }
@@ -144,8 +147,8 @@ impl Versions {
         self.awaits_entry = false;
     }
 
-    /// Records that a request was entered from the version that had `count` corrections. The request
-    /// must be stopped if a colleague has changed the order in the meantime.
+    /// Records that a request was entered from the version that had `count` corrections. The
+    /// request must be stopped if a colleague has changed the order in the meantime.
     pub(crate) fn note_entry(&mut self, count: usize, request: Option<RequestKey>) {
         let newer = self.corrections.get(count);
         match newer {
@@ -160,7 +163,8 @@ impl Versions {
 }
 
 impl Case {
-    /// Returns whether the order has been entered in only some of the jurisdictions that it is meant for.
+    /// Returns whether the order has been entered in only some of the jurisdictions that it is
+    /// meant for.
     pub fn is_partly_entered(&self) -> bool {
         !self.mail.versions.is_withdrawn()
             && self.current_entries().next().is_some()
@@ -172,7 +176,8 @@ impl Case {
         self.standing().missing().to_vec()
     }
 
-    /// Returns the parts that the order lacks because their requests, which are among `views`, were taken back.
+    /// Returns the parts that the order lacks because their requests, which are among `views`, were
+    /// taken back.
     pub fn taken_back(&self, views: &[RequestView], now: Timestamp) -> Vec<PartStanding> {
         let versions = &self.mail.versions;
         let mut current = views.to_vec();
@@ -213,8 +218,9 @@ impl Case {
             .filter(|entry| !self.mail.versions.taken_back.contains(&entry.request))
     }
 
-    /// Returns the jurisdictions whose request was taken back without a successor, and which are not yet known to be
-    /// missing. Once a result has been sent, they are all that keeps the order on the to-do list.
+    /// Returns the jurisdictions whose request was taken back without a successor, and which are
+    /// not yet known to be missing. Once a result has been sent, they are all that keeps the order
+    /// on the to-do list.
     pub(crate) fn lost_places(&self) -> Vec<(Jurisdiction, bool)> {
         let versions = &self.mail.versions;
         let is_lost = |part: &(Jurisdiction, bool)| {
@@ -248,8 +254,8 @@ impl Case {
         latest.map_or(&self.files, |latest| &latest.files)
     }
 
-    /// Returns the SHA-256 of each file that reviewers get: those of the present version, and then the
-    /// wrapped files of earlier ones.
+    /// Returns the SHA-256 of each file that reviewers get: those of the present version, and then
+    /// the wrapped files of earlier ones.
     pub fn files_to_enter(&self) -> Vec<Digest> {
         let present = self.order_files();
         let wrapped = self
@@ -281,8 +287,8 @@ impl Case {
         }
     }
 
-    /// Returns the deadline of an order that allows this much time. A correction can bring the deadline
-    /// of an unanswered order forward, but never extends it.
+    /// Returns the deadline of an order that allows this much time. A correction can bring the
+    /// deadline of an unanswered order forward, but never extends it.
     pub fn deadline(&self, allowed: Duration) -> Timestamp {
         let own = self.version_received_at().plus(allowed);
         let latest = self.mail.versions.corrections.last();
@@ -291,8 +297,8 @@ impl Case {
             .map_or(own, |earlier| earlier.min(own))
     }
 
-    /// Makes `message` the order of this case, whose id is `id`. `earlier_due` is the case's deadline,
-    /// unless it has been answered. Repeating the call has no further effect.
+    /// Makes `message` the order of this case, whose id is `id`. `earlier_due` is the case's
+    /// deadline, unless it has been answered. Repeating the call has no further effect.
     pub(crate) fn correct(
         &mut self,
         id: Digest,
@@ -330,7 +336,8 @@ impl Case {
         self.closed_at = None;
     }
 
-    /// Records that the authority has withdrawn the order. Repeating the call has no further effect.
+    /// Records that the authority has withdrawn the order. Repeating the call has no further
+    /// effect.
     pub(crate) fn withdraw(&mut self, change: OrderChange) {
         if self.mail.versions.is_withdrawn() {
             return;

@@ -16,7 +16,8 @@ use serde_json::Value;
 pub struct CallPlan {
     /// The latest call about another request of the same order.
     pub earlier: Option<EarlierCall>,
-    /// The other requests for which the reader can call the same contact. Those of the same order come first.
+    /// The other requests for which the reader can call the same contact. Those of the same order
+    /// come first.
     pub waiting: Vec<WaitingCall>,
 }
 
@@ -71,10 +72,12 @@ pub fn awaits_call_by(waits_for: &[String], caller: &Name) -> bool {
     needs_call_by(&steps, caller)
 }
 
-/// Returns the call that a caller of `contact` must know about, given the other requests of an order.
+/// Returns the call that a caller of `contact` must know about, given the other requests of an
+/// order.
 ///
-/// A denial counts wherever it was heard, and no confirmation hides it. A confirmation counts only at
-/// `contact`, so not if it came from the order's other authority, or the register has changed since.
+/// A denial counts wherever it was heard, and no confirmation hides it. A confirmation counts only
+/// at `contact`, so not if it came from the order's other authority, or the register has changed
+/// since.
 pub fn earlier_call(parts: &[RequestView], contact: &str) -> Option<EarlierCall> {
     let cases = parts.iter().filter_map(|view| view.case.as_ref());
     latest_call(cases.flat_map(|case| &case.statements), contact)

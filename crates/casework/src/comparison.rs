@@ -1,6 +1,7 @@
 //! Decides whether a letter may say that no data are held for the targets of a request.
 //!
-//! A misspelt account has no records either. So a second person must have compared the targets with the original.
+//! A misspelt account has no records either. So a second person must have compared the targets with
+//! the original.
 
 use bailiwick_envelope::case::{PendingStep, RequestView};
 use bailiwick_envelope::statement::Stated;
@@ -14,11 +15,12 @@ pub const AWAITED: &str = PendingStep::COMPARISON;
 /// The reason why a letter cannot be written yet.
 pub const NOT_COMPARED: &str = "no records were found, and no second person has compared the order's targets with its original";
 
-/// Returns whether a second person has seen the targets of a request. `targets` are the order's subjects, as far as the
-/// caller knows them.
+/// Returns whether a second person has seen the targets of a request. `targets` are the order's
+/// subjects, as far as the caller knows them.
 ///
-/// That person is a reviewer who decided on the request, a colleague who stated the transcription or made the
-/// call-back, or the officer who signed the order. A request without an order has no original to compare.
+/// That person is a reviewer who decided on the request, a colleague who stated the transcription
+/// or made the call-back, or the officer who signed the order. A request without an order has no
+/// original to compare.
 pub fn is_compared(view: &RequestView, targets: &[String]) -> bool {
     let Some(case) = &view.case else {
         return true;
@@ -32,7 +34,8 @@ pub fn is_compared(view: &RequestView, targets: &[String]) -> bool {
         has_seen && statement.by != view.request.entered_by
     });
 
-    // An officer cannot tell that `0171 3920077` is taken for an account id. Ids that are only digits are common.
+    // An officer cannot tell that `0171 3920077` is taken for an account id. Ids that are only
+    // digits are common.
     let is_misread = |target: &String| {
         read_target(target, Some(view.request.forum)) != Reading::AsWritten
             && !target.bytes().all(|byte| byte.is_ascii_digit())

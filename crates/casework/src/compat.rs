@@ -18,7 +18,8 @@ const EXTENSIONS: u16 = 18;
 /// The first command version in which findings can demand the rights panel.
 const PANEL_MARK: u16 = 21;
 
-/// Returns whether approvers can assess a request that has ended. If the vaults do not answer, it assumes that they can.
+/// Returns whether approvers can assess a request that has ended. If the vaults do not answer, it
+/// assumes that they can.
 pub(crate) async fn reads_ended_orders(cluster: &Cluster) -> bool {
     has_reading(&cluster.send(None, calls::READ_VERSIONS, &()).await)
 }
@@ -43,8 +44,8 @@ pub(crate) async fn reads_panel_mark(cluster: &Cluster) -> Result<bool, CallFail
     has_version(reply, PANEL_MARK)
 }
 
-/// Sends a note as a file to the vaults of release 1.1.0. Earlier ones accept no notes, which came in
-/// the same version as arrivals.
+/// Sends a note as a file to the vaults of release 1.1.0. Earlier ones accept no notes, which came
+/// in the same version as arrivals.
 pub(crate) async fn send_note_as_file(
     cluster: &Cluster,
     view: &RequestView,
@@ -68,8 +69,8 @@ pub(crate) async fn accepts_extensions(
     )
 }
 
-/// Returns whether a request for phone numbers is on vaults in which a thief's number still hides the
-/// real one after the theft's declaration.
+/// Returns whether a request for phone numbers is on vaults in which a thief's number still hides
+/// the real one after the theft's declaration.
 pub(crate) async fn may_hide_numbers(
     cluster: &Cluster,
     view: &RequestView,

@@ -100,8 +100,8 @@ pub struct CoverNote {
     pub received_at: Option<Timestamp>,
     /// The order's period: its first instant, and the first one after it.
     pub period: Option<(Timestamp, Timestamp)>,
-    /// The certificates, in DER or PEM, if the answer must be encrypted. The list is empty if the order asks for encryption
-    /// without one.
+    /// The certificates, in DER or PEM, if the answer must be encrypted. The list is empty if the
+    /// order asks for encryption without one.
     pub certificates: Option<Vec<Vec<u8>>>,
     /// The random salt that the request had before it was bound to this cover note. It prevents
     /// guessing the note's contents from the note's hash.
@@ -203,7 +203,8 @@ impl CoverNote {
         Some(bound)
     }
 
-    /// Returns the exceptions with which the vaults select the numbers from before the request's windows.
+    /// Returns the exceptions with which the vaults select the numbers from before the request's
+    /// windows.
     fn carry_rules(&self, request: &DisclosureRequest) -> CarryRules {
         let mut rules = CarryRules::default();
         for line in &request.scope {
@@ -382,7 +383,8 @@ impl CoverNote {
     }
 
     /// Returns whether the recipient may have to leave out a former holder, or a number that was
-    /// replaced in another jurisdiction. An account that a search found cannot be looked up earlier.
+    /// replaced in another jurisdiction. An account that a search found cannot be looked up
+    /// earlier.
     fn may_open_former_numbers(&self, request: &DisclosureRequest) -> bool {
         request.scope.iter().any(|line| {
             let first = self.aliases.get(&line.subject).unwrap_or(&line.subject);
@@ -395,12 +397,13 @@ impl CoverNote {
         })
     }
 
-    /// Reads a request's note for its recipient. Returns `None` if the vaults have none: an earlier release entered the
-    /// request, or it ended a month ago.
+    /// Reads a request's note for its recipient. Returns `None` if the vaults have none: an earlier
+    /// release entered the request, or it ended a month ago.
     ///
     /// # Errors
-    /// [`Failure`] when the vaults do not answer, or show a note that the request is not bound to. A
-    /// request with extensions also fails without its note, because its answer would say too much.
+    /// [`Failure`] when the vaults do not answer, or show a note that the request is not bound to.
+    /// A request with extensions also fails without its note, because its answer would say too
+    /// much.
     pub async fn read(
         cluster: &Cluster,
         view: &RequestView,
@@ -569,8 +572,9 @@ fn seed_of(note: &[u8]) -> [u8; 32] {
     seed
 }
 
-/// Returns the context in which a note is sealed. A recipient of an earlier release cannot open a guarded
-/// note, and so stops before it asks for shares. Extensions have that effect too, once the vaults take them.
+/// Returns the context in which a note is sealed. A recipient of an earlier release cannot open a
+/// guarded note, and so stops before it asks for shares. Extensions have that effect too, once the
+/// vaults take them.
 fn info(request: RequestId, is_guarded: bool) -> Vec<u8> {
     let kind = if is_guarded {
         "narrowing cover note"
@@ -726,7 +730,8 @@ mod tests {
         }
     }
 
-    /// Anyone can seal a note to the recipient's public key, so a vault could swap the names of two suspects.
+    /// Anyone can seal a note to the recipient's public key, so a vault could swap the names of two
+    /// suspects.
     #[test]
     fn only_the_note_that_the_request_is_bound_to_opens() {
         let key = PseudonymKey::new(1, [1; 32]);

@@ -51,7 +51,8 @@ impl Custodies {
     }
 }
 
-/// Returns the jurisdictions that have records. Adds `home` if there are none, or if its lookup failed.
+/// Returns the jurisdictions that have records. Adds `home` if there are none, or if its lookup
+/// failed.
 fn places_or_home(holdings: &Holdings, home: Option<Jurisdiction>) -> Vec<Jurisdiction> {
     let mut places = holdings.found();
     places.extend(home.filter(|home| places.is_empty() || holdings.unknown.contains_key(home)));
@@ -163,9 +164,9 @@ pub async fn remove_replaced(
     Ok(())
 }
 
-/// Completes the lookup for an order for the last address before `end`. An account then counts where it
-/// has its newest address, and where it has its current number if `asked` is about that. If the
-/// order's `origin` is given, only the jurisdictions that accept the order are asked.
+/// Completes the lookup for an order for the last address before `end`. An account then counts
+/// where it has its newest address, and where it has its current number if `asked` is about that.
+/// If the order's `origin` is given, only the jurisdictions that accept the order are asked.
 ///
 /// # Errors
 /// Returns [`Failure`] if the profile's trust file cannot be read.
@@ -218,7 +219,8 @@ pub async fn add_last_addresses(
 }
 
 /// Rejects a command's subject if it looks like a phone number, an IP address or an order's
-/// `account(ID)`, and has no records as an account. `asked` contains the subject's marked spellings.
+/// `account(ID)`, and has no records as an account. `asked` contains the subject's marked
+/// spellings.
 ///
 /// # Errors
 /// Returns a usage [`Failure`] if the subject is not an account. Also fails if the cluster does not
@@ -252,13 +254,14 @@ pub async fn check_is_account(
     ))
 }
 
-/// Rejects an order if it names an account as `account(ID)`, and that whole text is the id of another
-/// account with records. The order could then mean either person. An order without the mark causes
-/// no lookup.
+/// Rejects an order if it names an account as `account(ID)`, and that whole text is the id of
+/// another account with records. The order could then mean either person. An order without the mark
+/// causes no lookup.
 ///
 /// # Errors
-/// Returns a refusal if a subject is ambiguous. If the lookup fails in the order's jurisdiction, the
-/// [`Failure`] is of the kind [`FailureKind::Unreachable`]; an emergency is let through instead.
+/// Returns a refusal if a subject is ambiguous. If the lookup fails in the order's jurisdiction,
+/// the [`Failure`] is of the kind [`FailureKind::Unreachable`]; an emergency is let through
+/// instead.
 pub async fn check_marks(
     cluster: &Cluster,
     keys: &BTreeMap<Jurisdiction, &PseudonymKey>,

@@ -9,8 +9,8 @@ use bailiwick_types::{RequestState, ShardId, Timestamp};
 
 use crate::compat::may_hide_numbers;
 
-/// Returns whether a thief may have hidden records from a request that was entered at `logged_at`. Its
-/// selection is fixed at entry, so a later declaration does not bring them back.
+/// Returns whether a thief may have hidden records from a request that was entered at `logged_at`.
+/// Its selection is fixed at entry, so a later declaration does not bring them back.
 pub(crate) fn may_have_hidden(declared: &[DeclaredTheft], logged_at: Timestamp) -> bool {
     declared
         .iter()

@@ -43,7 +43,8 @@ pub const CAP: u32 = 100;
 /// search.
 pub(crate) const SEARCH_DAYS: u64 = 14;
 
-/// How long one of an emergency's look-ups waits for another jurisdiction before the request is made.
+/// How long one of an emergency's look-ups waits for another jurisdiction before the request is
+/// made.
 const EMERGENCY_PATIENCE: Duration = Duration::from_secs(3);
 
 /// The number of seconds in a day.
@@ -86,13 +87,15 @@ pub struct Entered {
     pub account_counts: AccountCounts,
     /// The ends of numbers that the request does not rely on. See [`Entered::with_totals`].
     pub late_ends: Vec<LateEnd>,
-    /// What other jurisdictions' searches add about each number and address. Only the recipient is told.
+    /// What other jurisdictions' searches add about each number and address. Only the recipient is
+    /// told.
     pub elsewhere: BTreeMap<String, FitCounts>,
     /// What the order asks for, if the request has an order.
     pub ordered: Option<bailiwick_policy::order::OrderScope>,
     /// What the answer cannot cover.
     pub limits: AnswerLimits,
-    /// The jurisdictions that are not asked for the last address, because they do not accept the order.
+    /// The jurisdictions that are not asked for the last address, because they do not accept the
+    /// order.
     pub out_of_reach: BTreeSet<Jurisdiction>,
 }
 
@@ -104,7 +107,8 @@ impl Entered {
         self
     }
 
-    /// Returns how long a look-up for this request may wait for another jurisdiction, within its own limit.
+    /// Returns how long a look-up for this request may wait for another jurisdiction, within its
+    /// own limit.
     pub(crate) fn patience(&self) -> Duration {
         match self.ticket.as_ref().map(|ticket| ticket.priority) {
             Some(TicketPriority::Emergency) => EMERGENCY_PATIENCE,

@@ -1,5 +1,5 @@
-//! The requests that a caller enters for an order in one call, and the consecutive periods into which a
-//! request with too many records is divided.
+//! The requests that a caller enters for an order in one call, and the consecutive periods into
+//! which a request with too many records is divided.
 
 use bailiwick_api::desk::{EnterFound, EnterRequest};
 use bailiwick_api::schema::{Described, Object, Schemas};
@@ -93,7 +93,8 @@ pub struct Period {
     pub from: Timestamp,
     /// The end, exclusive.
     pub to: Timestamp,
-    /// The minimum length of a part. A shorter part of a history would be judged as an identification.
+    /// The minimum length of a part. A shorter part of a history would be judged as an
+    /// identification.
     pub shortest_minutes: u32,
 }
 
@@ -112,8 +113,8 @@ impl Period {
         })
     }
 
-    /// Divides the period into `count` parts, unless they would be too many or too short. They meet at
-    /// whole minutes, so no login is in two of them.
+    /// Divides the period into `count` parts, unless they would be too many or too short. They meet
+    /// at whole minutes, so no login is in two of them.
     pub fn divide(self, count: u32) -> Option<Vec<Self>> {
         let (Minute(first), Minute(end)) = Minute::around(self.from, self.to);
         let length = end.saturating_sub(first).checked_div(count)?;

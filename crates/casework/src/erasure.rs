@@ -21,8 +21,8 @@ use bailiwick_types::{Digest, Jurisdiction, Minute, Timestamp};
 /// The case reference under which the audit logs record the lookup of the user's records.
 pub const CASE: &str = "erasure at the subject's request";
 
-/// Erases an account's records in one jurisdiction, under each spelling and pseudonym key. The receipts
-/// are added to `receipts`, so that they survive a later failure.
+/// Erases an account's records in one jurisdiction, under each spelling and pseudonym key. The
+/// receipts are added to `receipts`, so that they survive a later failure.
 ///
 /// # Errors
 /// [`CallFailure`] when the cluster refuses or does not answer.
@@ -64,7 +64,8 @@ pub fn signer(
     now: Timestamp,
 ) -> Option<IdentityKey> {
     let assertion = Assertion::from_bytes(&hex::decode(&request.assertion).ok()?).ok()?;
-    // The time is that of the page that asked for the signature, which may have been open for a while.
+    // The time is that of the page that asked for the signature, which may have been open for a
+    // while.
     let at = Minute(request.signed_at).start();
     let is_valid = request.jurisdictions.contains(&jurisdiction)
         && at <= now.plus(VALID_FOR)

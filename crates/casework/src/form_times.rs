@@ -1,5 +1,6 @@
-//! The times that the console works out from an order's form, and saves at the desk. They are stored
-//! among the typed fields, because desks of earlier releases reject notes with any other key.
+//! The times that the console works out from an order's form, and saves at the desk. They are
+//! stored among the typed fields, because desks of earlier releases reject notes with any other
+//! key.
 
 use bailiwick_api::desk::{ArrivalNotes, TypedField};
 use bailiwick_types::Timestamp;

@@ -63,7 +63,8 @@ pub struct FoundFile {
     /// For how many people the policy lets one number stand. See [`Self::under`].
     #[serde(skip)]
     most_people: u32,
-    /// The people whom other jurisdictions' searches found for each number and address. See [`compare`].
+    /// The people whom other jurisdictions' searches found for each number and address. See
+    /// [`compare`].
     #[serde(skip)]
     elsewhere: BTreeMap<String, Vec<FoundPerson>>,
 }
@@ -187,8 +188,8 @@ impl FoundFile {
         }
     }
 
-    /// Lets an order mean as many successive holders of a number as the jurisdiction's policy allows.
-    /// Without this, the user must choose among them.
+    /// Lets an order mean as many successive holders of a number as the jurisdiction's policy
+    /// allows. Without this, the user must choose among them.
     #[must_use]
     pub fn under(mut self, policy: Option<&Policy>) -> Self {
         let search = policy.and_then(Policy::search);

@@ -113,8 +113,8 @@ impl LastAddresses {
         minutes.max().copied()
     }
 
-    /// Returns the indices of the `names` whose newest address is in `place`, or `None` if it could not
-    /// be asked.
+    /// Returns the indices of the `names` whose newest address is in `place`, or `None` if it could
+    /// not be asked.
     pub fn newest_in(&self, place: Jurisdiction, names: &[String]) -> Option<BTreeSet<usize>> {
         let own = self.minutes.get(&place)?;
         let is_here = |index: &usize| {
@@ -139,9 +139,9 @@ impl LastAddresses {
         }
     }
 
-    /// Returns the first minute of an account's window in `place`. Without an address there, it does
-    /// not depend on other jurisdictions. An outdated address must stay closed, so that window has
-    /// only the cut-off's own minute, in which `place` has none.
+    /// Returns the first minute of an account's window in `place`. Without an address there, it
+    /// does not depend on other jurisdictions. An outdated address must stay closed, so that window
+    /// has only the cut-off's own minute, in which `place` has none.
     fn start(&self, place: Jurisdiction, account: &str, end: Minute) -> Minute {
         match self.minute_in(place, account) {
             None => Minute(0),

@@ -1,7 +1,8 @@
-//! The letter that refuses an order or asks questions about it, and the form of Annex III of Regulation (EU) 2023/1543.
+//! The letter that refuses an order or asks questions about it, and the form of Annex III of
+//! Regulation (EU) 2023/1543.
 //!
-//! A [`Content`] says what to write, and [the gate](crate::gate) writes it. For the command line, [`content`] derives it from
-//! the state of the request and from what a clerk has stated.
+//! A [`Content`] says what to write, and [the gate](crate::gate) writes it. For the command line,
+//! [`content`] derives it from the state of the request and from what a clerk has stated.
 
 mod draft;
 #[cfg(test)]
@@ -34,7 +35,8 @@ pub use writer::Form;
 pub struct LetterRequest {
     /// The language; defaults to the authority's.
     pub language: Option<Language>,
-    /// The code for why the order is not carried out; defaults to the code with which the request was refused.
+    /// The code for why the order is not carried out; defaults to the code with which the request
+    /// was refused.
     pub code: Option<String>,
     /// Questions for the authority; default to questions about what an incomplete request lacks.
     pub questions: Vec<String>,
@@ -90,7 +92,8 @@ pub fn write(
 /// should read before sending it.
 ///
 /// # Errors
-/// [`Failure`] when the order and the request do not belong together, or there is nothing to tell the authority.
+/// [`Failure`] when the order and the request do not belong together, or there is nothing to tell
+/// the authority.
 pub fn content<'a>(
     profile: &Profile,
     request: &'a LetterRequest,

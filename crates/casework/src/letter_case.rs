@@ -1,8 +1,9 @@
 //! Extends a request to the other letter case of each UUID that its order names.
 //!
-//! Each approver derives that spelling from the order itself. Approvers of earlier releases refuse it, and limits count
-//! it as a further subject, so it is left out if a lookup shows that it has no records at all. Those of another
-//! period count too, because the rights panel's refusal lasts only for the subjects that the request names.
+//! Each approver derives that spelling from the order itself. Approvers of earlier releases refuse
+//! it, and limits count it as a further subject, so it is left out if a lookup shows that it has no
+//! records at all. Those of another period count too, because the rights panel's refusal lasts only
+//! for the subjects that the request names.
 
 use std::collections::BTreeSet;
 
@@ -16,8 +17,9 @@ use bailiwick_types::{Category, SubjectPseudonym, Timestamp};
 
 use crate::entry::Entered;
 
-/// Adds the other letter cases of the request's UUIDs to its scope, unless they are known to have no records. `case` is
-/// the reference under which the lookup is logged. Other accounts cause no lookup.
+/// Adds the other letter cases of the request's UUIDs to its scope, unless they are known to have
+/// no records. `case` is the reference under which the lookup is logged. Other accounts cause no
+/// lookup.
 pub async fn cover_other_cases(
     cluster: &Cluster,
     entered: &mut Entered,
@@ -54,7 +56,8 @@ fn whole_lives(lines: &[ScopeLine], now: Timestamp) -> Vec<ScopeLine> {
     subjects.into_iter().map(line).collect()
 }
 
-/// Copies the scope lines of each UUID for its other letter cases, unless the scope has them already.
+/// Copies the scope lines of each UUID for its other letter cases, unless the scope has them
+/// already.
 fn other_lines(accounts: &[String], scope: &[ScopeLine], key: &PseudonymKey) -> Vec<ScopeLine> {
     let mut lines = BTreeSet::new();
     for account in accounts {
@@ -75,8 +78,9 @@ fn other_lines(accounts: &[String], scope: &[ScopeLine], key: &PseudonymKey) -> 
         .collect()
 }
 
-/// Returns those of `lines` that have a UUID of mixed case in lower case. They are always added, because
-/// approvers could not otherwise recognise the account in a later order (rules R20 and R25).
+/// Returns those of `lines` that have a UUID of mixed case in lower case. They are always added,
+/// because approvers could not otherwise recognise the account in a later order (rules R20 and
+/// R25).
 fn lower_case_lines(
     accounts: &[String],
     lines: &[ScopeLine],
@@ -93,8 +97,9 @@ fn lower_case_lines(
     lines.cloned().collect()
 }
 
-/// Adds all lines of each subject that is in `with_records`, or of every subject if the lookup failed.
-/// With only some of a subject's lines, the letter would say that a part of the order was not searched.
+/// Adds all lines of each subject that is in `with_records`, or of every subject if the lookup
+/// failed. With only some of a subject's lines, the letter would say that a part of the order was
+/// not searched.
 fn extend_scope(
     scope: &mut Vec<ScopeLine>,
     lines: Vec<ScopeLine>,

@@ -68,7 +68,8 @@ impl LinkNotes {
         self.records.is_empty()
     }
 
-    /// Returns whether the answer must state a reservation because of another jurisdiction's search.
+    /// Returns whether the answer must state a reservation because of another jurisdiction's
+    /// search.
     pub(crate) fn concerns_others(&self) -> bool {
         !self.elsewhere.is_empty()
     }

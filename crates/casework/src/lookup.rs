@@ -1,4 +1,5 @@
-//! The result of looking up an order's accounts for clerks and reviewers, as services report it and the console reads it.
+//! The result of looking up an order's accounts for clerks and reviewers, as services report it and
+//! the console reads it.
 
 use std::collections::BTreeSet;
 
@@ -18,7 +19,8 @@ use crate::review::links::LinkReport;
 
 pub use bailiwick_service::review::account_records::AccountRecords;
 
-/// Says whether a jurisdiction has records of some accounts, and of which. It has no `Debug`, because it names them.
+/// Says whether a jurisdiction has records of some accounts, and of which. It has no `Debug`,
+/// because it names them.
 #[derive(Clone, Serialize, Deserialize)]
 pub struct LookupReply {
     /// The jurisdiction, under the heading that applies to all accounts together.
@@ -64,7 +66,8 @@ impl LookupReply {
 }
 
 impl Described for LookupReply {
-    /// Refers to `RecordPlaces` and adds a property, so that generated clients keep the type of this reply.
+    /// Refers to `RecordPlaces` and adds a property, so that generated clients keep the type of
+    /// this reply.
     fn schema(schemas: &mut Schemas) -> Value {
         let mut accounts = schemas.of::<Vec<String>>();
         accounts["description"] =
@@ -90,7 +93,8 @@ fn loss_schema(schemas: &mut Schemas) -> Value {
 pub struct Spellings {
     /// Each id under which records may be stored, after the name under which the reply reports it.
     ids: Vec<(String, String)>,
-    /// The number of ids that an order for the accounts names. The other letter cases of UUIDs follow them.
+    /// The number of ids that an order for the accounts names. The other letter cases of UUIDs
+    /// follow them.
     pub covered: usize,
 }
 
@@ -176,7 +180,8 @@ pub struct CaseReply {
     /// Where each account has records. It is empty once the request is no longer open.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub records: Vec<AccountRecords>,
-    /// How many accounts used each of the order's IP addresses, as intake states it. No people are listed.
+    /// How many accounts used each of the order's IP addresses, as intake states it. No people are
+    /// listed.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub matches: Vec<bailiwick_api::desk::MatchedBy>,
     /// The approver's findings about each number and address, if the request follows a search.
@@ -197,7 +202,8 @@ pub struct CaseReply {
 }
 
 impl Described for CaseReply {
-    /// Refers to `CaseFile` and adds a property, so that generated clients keep the type of this reply.
+    /// Refers to `CaseFile` and adds a property, so that generated clients keep the type of this
+    /// reply.
     fn schema(schemas: &mut Schemas) -> Value {
         let mut records = schemas.of::<Vec<AccountRecords>>();
         records["description"] =

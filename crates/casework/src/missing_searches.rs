@@ -1,5 +1,6 @@
-//! Finds the jurisdictions that allow an order's search, and whose complete result intake does not have.
-//! The best match may be there, so the people found elsewhere cannot be named without a reservation.
+//! Finds the jurisdictions that allow an order's search, and whose complete result intake does not
+//! have. The best match may be there, so the people found elsewhere cannot be named without a
+//! reservation.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -22,8 +23,8 @@ use crate::losses::READ_TIMEOUT;
 pub struct MissingSearches {
     /// Those whose search can still give a result, for which a request should wait.
     pub pending: Vec<Jurisdiction>,
-    /// Those whose search was not entered, was refused, is incomplete or cannot be read. An emergency
-    /// waits for no search, so its pending ones are listed here.
+    /// Those whose search was not entered, was refused, is incomplete or cannot be read. An
+    /// emergency waits for no search, so its pending ones are listed here.
     pub failed: Vec<Jurisdiction>,
 }
 
@@ -65,7 +66,8 @@ impl MissingSearches {
             .any(|place| *place != here)
     }
 
-    /// Notes a jurisdiction without a file. `search` is the state and the expiry of its latest search.
+    /// Notes a jurisdiction without a file. `search` is the state and the expiry of its latest
+    /// search.
     fn add(
         &mut self,
         place: Jurisdiction,
@@ -86,8 +88,8 @@ impl MissingSearches {
     }
 }
 
-/// Returns whether the files of `place` are whole, and cover every target that any file covers. Returns
-/// `None` if it has none.
+/// Returns whether the files of `place` are whole, and cover every target that any file covers.
+/// Returns `None` if it has none.
 fn is_complete(
     order: &Order,
     files: &[FoundFile],
@@ -110,8 +112,8 @@ fn is_complete(
 }
 
 /// Returns an order's latest search in `place`, or `None` if it has none or does not answer. The
-/// question has only pseudonyms, and not the order's reference. A search without records counts only if it
-/// has looked where the order's present text asks.
+/// question has only pseudonyms, and not the order's reference. A search without records counts
+/// only if it has looked where the order's present text asks.
 async fn latest_search(
     cluster: &Cluster,
     order: &Order,
@@ -133,7 +135,8 @@ async fn latest_search(
             && is_same_reference(&search.reference, &order.reference)
     })?;
 
-    // An emergency's answer does not wait, so its reservation would show whether an open search has records.
+    // An emergency's answer does not wait, so its reservation would show whether an open search has
+    // records.
     let is_empty =
         latest.state.is_open() && latest.count == 0 && order.priority != Priority::Emergency;
     if latest.state != RequestState::NoData && !is_empty {
@@ -157,8 +160,8 @@ async fn latest_search(
     })
 }
 
-/// Returns whether a search that was `entered` with these `lines` has looked for all of the order's numbers
-/// and addresses, and for each address in its whole window or at each of its times.
+/// Returns whether a search that was `entered` with these `lines` has looked for all of the order's
+/// numbers and addresses, and for each address in its whole window or at each of its times.
 fn covers(lines: &[ScopeLine], entered: Minute, order: &Order, key: &PseudonymKey) -> bool {
     let is_searched = |identifier: Identifier| {
         let subject = identifier.pseudonym(key);

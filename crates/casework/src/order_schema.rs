@@ -1,5 +1,6 @@
-//! The JSON schemas of an order and of a clerk's findings. The desk publishes them, and they name the
-//! wrong field of a text that the parser has refused. They never decide whether a text is accepted.
+//! The JSON schemas of an order and of a clerk's findings. The desk publishes them, and they name
+//! the wrong field of a text that the parser has refused. They never decide whether a text is
+//! accepted.
 
 use std::marker::PhantomData;
 
@@ -126,8 +127,8 @@ schemas! {
     FindingsProtected = |_| words(vocabulary::ProtectedSubject::ALL);
 }
 
-/// Returns the first fault of a `text` with the schema `T`, if its parser's `refusal` names no field. The
-/// fault's field is empty if it concerns the whole text.
+/// Returns the first fault of a `text` with the schema `T`, if its parser's `refusal` names no
+/// field. The fault's field is empty if it concerns the whole text.
 pub fn locate<T: Described>(text: &str, refusal: &OrderRefusal) -> Option<Fault> {
     let is_unread = text.len() > ORDER_BYTES || text.starts_with('\u{feff}');
     if is_unread || !matches!(refusal.field, "json" | "findings") {

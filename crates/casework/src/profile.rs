@@ -38,7 +38,8 @@ pub struct Profile {
     /// The address of an edge, as `https://host:port`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub edge: Option<String>,
-    /// The address of the intake desk, as `https://host:port`. `disclose` then opens no records that an unread e-mail holds back. With a bundle, `true` stands for its first desk.
+    /// The address of the intake desk, as `https://host:port`. `disclose` then opens no records
+    /// that an unread e-mail holds back. With a bundle, `true` stands for its first desk.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub desk: Option<String>,
     /// The caller's own trust file, which says whose key certificates and cosignatures it accepts.
@@ -66,11 +67,12 @@ pub struct Profile {
     /// `~/.local/state/bailiwick/access-log`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub access_log: Option<PathBuf>,
-    /// The file with a caseworker's private key, which signs statements. For reviewers and the rights panel, the
-    /// default is the key in their own section.
+    /// The file with a caseworker's private key, which signs statements. For reviewers and the
+    /// rights panel, the default is the key in their own section.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub caseworker_key: Option<PathBuf>,
-    /// The file with an operator's or intake service's private key, which signs commands that destroy or unlock data.
+    /// The file with an operator's or intake service's private key, which signs commands that
+    /// destroy or unlock data.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub signing_key: Option<PathBuf>,
     /// A reviewer's key, and the approver for which they decide.
@@ -81,12 +83,13 @@ pub struct Profile {
     pub panel: Option<PanelSection>,
     /// The TLS certificate and key, and the certificate authorities to accept.
     pub tls: TlsFiles,
-    /// A table with the path of each jurisdiction's pseudonym key. Only edges, intake, auditors, approvers and the
-    /// recipients of searches have these keys.
+    /// A table with the path of each jurisdiction's pseudonym key. Only edges, intake, auditors,
+    /// approvers and the recipients of searches have these keys.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub pseudonym_keys: BTreeMap<String, PathBuf>,
-    /// A table with a recipient's own text for the certificate of authenticity, for each state that issues orders. A
-    /// text can have a `title`, and the lists `statements`, `prompt_records` and `declaration`.
+    /// A table with a recipient's own text for the certificate of authenticity, for each state that
+    /// issues orders. A text can have a `title`, and the lists `statements`, `prompt_records` and
+    /// `declaration`.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub certificate_texts: BTreeMap<Jurisdiction, CertificateText>,
 }
@@ -249,7 +252,8 @@ impl Profile {
         Ok(crate::display_name::display_name(&id, title.as_deref()))
     }
 
-    /// Looks up the form of encryption that an authority needs. Without a register, it is the default.
+    /// Looks up the form of encryption that an authority needs. Without a register, it is the
+    /// default.
     ///
     /// # Errors
     /// Returns a usage [`Failure`] if the profile's register cannot be read.
@@ -414,8 +418,8 @@ pub fn policies(profile: &Profile) -> Vec<Policy> {
         .collect()
 }
 
-/// Works like [`policies`], and adds the policy of `forum` if the profile has no key for that state.
-/// The lead of that state's orders follows from the result.
+/// Works like [`policies`], and adds the policy of `forum` if the profile has no key for that
+/// state. The lead of that state's orders follows from the result.
 pub fn policies_for(profile: &Profile, forum: Jurisdiction) -> Vec<Policy> {
     let mut all = policies(profile);
     if all.iter().all(|policy| policy.jurisdiction() != forum) {

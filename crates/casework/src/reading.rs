@@ -1,8 +1,8 @@
 //! Waits for the approvers to read the order of a request without records.
 //!
-//! Such a request stays open until its order has passed the checks. Before command version 20 it ended
-//! at its entry, and has no roster. An early "no data" letter about it would differ from the refusal that
-//! the same order gets if there are records, and so show whether there are any.
+//! Such a request stays open until its order has passed the checks. Before command version 20 it
+//! ended at its entry, and has no roster. An early "no data" letter about it would differ from the
+//! refusal that the same order gets if there are records, and so show whether there are any.
 
 use std::time::Duration;
 
@@ -27,17 +27,19 @@ pub const NOT_READ: &str =
 const READING_TIME: Duration = Duration::from_secs(60);
 /// The pause between two looks at a request.
 const PAUSE: Duration = Duration::from_millis(250);
-/// The number of pauses for which a caller waits at most, counted from the request's entry. They make 20 seconds.
+/// The number of pauses for which a caller waits at most, counted from the request's entry. They
+/// make 20 seconds.
 const PAUSES: u32 = 80;
 
-/// Returns whether a request ended at its entry, and a committee has yet to say whether a rule refuses its order. The
-/// wait ends when the request would have lapsed.
+/// Returns whether a request ended at its entry, and a committee has yet to say whether a rule
+/// refuses its order. The wait ends when the request would have lapsed.
 pub(crate) fn awaits_reading(view: &RequestView, now: Timestamp) -> bool {
     let Some(case) = &view.case else {
         return false;
     };
 
-    // An approver that could not read the order speaks for its committee only after the others have had their time.
+    // An approver that could not read the order speaks for its committee only after the others have
+    // had their time.
     let counts = |said: &Assessment| {
         !matches!(
             said.disposition,
@@ -62,7 +64,8 @@ fn has_ended_at_entry(view: &RequestView) -> bool {
     view.state == RequestState::NoData && view.rosters.is_empty()
 }
 
-/// Returns whether a slower approver has called the rights panel, after the others had ended the request.
+/// Returns whether a slower approver has called the rights panel, after the others had ended the
+/// request.
 fn has_missed_panel(view: &RequestView) -> bool {
     let calls_panel =
         |said: &Assessment| matches!(said.disposition, AssessedDisposition::Escalate { .. });
@@ -73,8 +76,8 @@ fn has_missed_panel(view: &RequestView) -> bool {
         })
 }
 
-/// Returns whether a request has ended without the rights panel that an approver demands, or ended at
-/// its entry although its order would have needed more than a transcription and a call-back.
+/// Returns whether a request has ended without the rights panel that an approver demands, or ended
+/// at its entry although its order would have needed more than a transcription and a call-back.
 pub fn has_skipped_checks(view: &RequestView) -> bool {
     if !view.rosters.is_empty() {
         return has_missed_panel(view);
@@ -96,8 +99,9 @@ pub fn has_skipped_checks(view: &RequestView) -> bool {
             .any(is_obstacle)
 }
 
-/// Gives the approvers a moment to check a request without records, so that an ordinary signed order
-/// is `no-data` by the time its entry returns. An emergency needs a call-back first, and does not wait.
+/// Gives the approvers a moment to check a request without records, so that an ordinary signed
+/// order is `no-data` by the time its entry returns. An emergency needs a call-back first, and does
+/// not wait.
 pub fn wait_for_checks(cluster: &Cluster, view: RequestView) -> BoxFuture<'_, RequestView> {
     let is_checked_now = |view: &RequestView| {
         view.state == RequestState::Triage
@@ -110,8 +114,9 @@ pub fn wait_for_checks(cluster: &Cluster, view: RequestView) -> BoxFuture<'_, Re
     Box::pin(wait_while(cluster, view, is_checked_now))
 }
 
-/// Works like [`wait_for_checks`], and also waits for a request that has ended at its entry. Returns its latest
-/// view, and whether the approvers have yet to read it. It returns at once if the vaults are too old to ask them.
+/// Works like [`wait_for_checks`], and also waits for a request that has ended at its entry.
+/// Returns its latest view, and whether the approvers have yet to read it. It returns at once if
+/// the vaults are too old to ask them.
 pub fn wait_for_reading(
     cluster: &Cluster,
     view: RequestView,

@@ -27,8 +27,8 @@ pub fn change(
     })
 }
 
-/// Works like [`file_section`], with the keys that are not part of the logged entry. The default form
-/// of encryption is left out, because earlier releases refuse that key.
+/// Works like [`file_section`], with the keys that are not part of the logged entry. The default
+/// form of encryption is left out, because earlier releases refuse that key.
 pub fn file_section_with(entry: &AuthorityEntry, title: &str, form: EncryptionForm) -> String {
     let mut head = "[[authorities]]\n".to_owned();
     if !title.is_empty() {

@@ -64,8 +64,8 @@ pub fn open<'a>(
     })
 }
 
-/// Works like [`open`] for one jurisdiction. The inner error means that its log is valid, but has no
-/// counts for the quarter.
+/// Works like [`open`] for one jurisdiction. The inner error means that its log is valid, but has
+/// no counts for the quarter.
 ///
 /// # Errors
 /// [`Failure`] when the log is invalid or unreachable.
@@ -122,7 +122,8 @@ pub fn assemble(
     Ok((tables, files))
 }
 
-/// Puts the first line of the provider's letterhead at the top of the page among a report's `files`.
+/// Puts the first line of the provider's letterhead at the top of the page among a report's
+/// `files`.
 pub fn name_provider(files: &mut [(String, String)], tables: &Tables, letterhead: &[String]) {
     if let Some((_, page)) = files.iter_mut().find(|(name, _)| name == "index.html") {
         *page = tables.page(letterhead.first().map(String::as_str));

@@ -52,8 +52,8 @@ impl Retractions {
         }
     }
 
-    /// Adds the retractions of other jurisdictions, in which an order may have no request only because of them.
-    /// Returns whether all of these have answered.
+    /// Adds the retractions of other jurisdictions, in which an order may have no request only
+    /// because of them. Returns whether all of these have answered.
     pub async fn add_others(&mut self, cluster: &Cluster, others: &[Jurisdiction]) -> bool {
         let reads: Vec<_> = others
             .iter()
@@ -103,8 +103,8 @@ impl Retractions {
         self.0.iter().filter(|state| state.phase.hides_records())
     }
 
-    /// Returns whether a request's result must say that it leaves out retracted records. This ignores the
-    /// retractions' accounts, so it shows nothing about the request's.
+    /// Returns whether a request's result must say that it leaves out retracted records. This
+    /// ignores the retractions' accounts, so it shows nothing about the request's.
     pub fn must_mention(&self, view: &RequestView) -> bool {
         let lines = || view.request.scope.iter();
         self.in_effect()
@@ -138,7 +138,8 @@ impl Retractions {
         let request = &view.request;
         let is_search = request.purpose == Purpose::Search;
 
-        // The selection is fixed at entry, but a search's matches and a number's end are read later.
+        // The selection is fixed at entry, but a search's matches and a number's end are read
+        // later.
         let read_until = match (view.selection.phones, is_search) {
             (0, false) => view.logged_at,
             (0, true) => view.logged_at.plus(SESSION_LIFETIME_CEILING),
@@ -150,7 +151,8 @@ impl Retractions {
             let retraction = &state.retraction;
             let is_abroad = retraction.jurisdiction != request.jurisdiction;
 
-            // The stored records were wrong until the retraction, or incomplete until it was undone.
+            // The stored records were wrong until the retraction, or incomplete until it was
+            // undone.
             let (from, until) = match state.undone_at {
                 Some(undone_at) => (state.effective_at?, undone_at),
                 None if is_abroad => return None,
@@ -206,8 +208,8 @@ impl Retractions {
     }
 }
 
-/// Returns whether a retraction has a kind and a date that can affect a line. A phone number of any date
-/// can, because it lasts until the next one, and ends the one before it.
+/// Returns whether a retraction has a kind and a date that can affect a line. A phone number of any
+/// date can, because it lasts until the next one, and ends the one before it.
 fn overlaps(state: &RetractionState, line: &ScopeLine) -> bool {
     let filter = &state.retraction.filter;
     let latest = filter
@@ -252,7 +254,8 @@ mod tests {
         view
     }
 
-    /// Returns a retraction of the records of one kind that were stored on day 10. It took effect on day 20.
+    /// Returns a retraction of the records of one kind that were stored on day 10. It took effect
+    /// on day 20.
     fn retracted(kind: Category, accounts: &[SubjectPseudonym]) -> Retractions {
         let mut filter = RecordFilter::new(day(10), day(11));
         filter.kinds = [kind].into();

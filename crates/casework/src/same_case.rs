@@ -18,13 +18,15 @@ use crate::losses::READ_TIMEOUT;
 
 /// The number of requests that another jurisdiction lists at a time.
 const PAGE: u32 = 1000;
-/// The number of pages after which the list counts as incomplete, so that a vault cannot keep the caller busy.
+/// The number of pages after which the list counts as incomplete, so that a vault cannot keep the
+/// caller busy.
 const PAGES: usize = 1000;
 /// How long an entry waits for a jurisdiction that can only add a warning.
 const WARNING_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// Returns the requests in `place` that have the authority and the file number of `view`, except
-/// `view` itself. Another jurisdiction than its own lists all its requests, and they are compared here.
+/// `view` itself. Another jurisdiction than its own lists all its requests, and they are compared
+/// here.
 ///
 /// # Errors
 /// Returns [`SendError`] if the jurisdiction refuses or does not answer.
@@ -71,8 +73,8 @@ pub async fn others_of_case(
     Ok(RequestList { requests, more })
 }
 
-/// Returns whether two requests of one case may be for the same order. A court can use one file number
-/// for several orders, and only a signed order has the same digest everywhere.
+/// Returns whether two requests of one case may be for the same order. A court can use one file
+/// number for several orders, and only a signed order has the same digest everywhere.
 pub fn may_share_order(first: &RequestView, second: &RequestView) -> bool {
     let signed = |view: &RequestView| {
         let ticket = &view.case.as_ref()?.ticket;

@@ -140,7 +140,8 @@ fn matched_logins(found: &FoundAccounts) -> Vec<ScopeLine> {
 }
 
 impl Entered {
-    /// Notes what the searches have found about the request's subjects. This changes the request's id.
+    /// Notes what the searches have found about the request's subjects. This changes the request's
+    /// id.
     #[must_use]
     pub fn with_totals(mut self, totals: SearchTotals) -> Self {
         let mut late_ends = totals.late_ends;
@@ -154,8 +155,8 @@ impl Entered {
         self.with_counts(totals.counts).with_fits(totals.fits)
     }
 
-    /// Notes for the reviewers and for the answer whether the people found could not be compared with
-    /// those of every other jurisdiction. This changes the request's id. For an order's lead,
+    /// Notes for the reviewers and for the answer whether the people found could not be compared
+    /// with those of every other jurisdiction. This changes the request's id. For an order's lead,
     /// [`crate::submission::adapt_lead`] removes the reviewers' part again.
     #[must_use]
     pub fn with_missing(mut self, missing: &MissingSearches) -> Self {
@@ -200,8 +201,8 @@ impl Entered {
         self
     }
 
-    /// Notes how many accounts fitted the request's numbers and addresses, for the reviewers and for
-    /// the answer. This changes the request's id.
+    /// Notes how many accounts fitted the request's numbers and addresses, for the reviewers and
+    /// for the answer. This changes the request's id.
     #[must_use]
     pub fn with_fits(mut self, mut fits: Vec<TargetFit>) -> Self {
         fits.retain(|fit| self.document.accounts.contains(&fit.target));
@@ -285,9 +286,9 @@ impl Entry<'_> {
         Ok(line)
     }
 
-    /// Returns the search window for an IP address. If the request's window is too long for a search,
-    /// and the order gives a time for each use of the address, it is the longest allowed window
-    /// around those times.
+    /// Returns the search window for an IP address. If the request's window is too long for a
+    /// search, and the order gives a time for each use of the address, it is the longest allowed
+    /// window around those times.
     fn address_window(
         &self,
         order: &Order,
@@ -353,8 +354,8 @@ impl Entry<'_> {
     }
 
     /// Returns the search window for a phone number. By default it covers everything that was ever
-    /// stored, because the number may have been confirmed long before the order's window, or imported
-    /// after it.
+    /// stored, because the number may have been confirmed long before the order's window, or
+    /// imported after it.
     fn reach(&self, ask: &EnterRequest) -> Result<(Timestamp, Timestamp), OrderRefusal> {
         let from = ask.from.map_or(Timestamp(0), |from| from.0);
         let to = ask.to.map_or(self.now, |to| to.0);

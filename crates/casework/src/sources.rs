@@ -1,5 +1,5 @@
-//! Gathers the facts from which [the gate](crate::gate) decides. The desk and the commands both read
-//! them here, and the console asks the desk. Nothing here decides what may be said.
+//! Gathers the facts from which [the gate](crate::gate) decides. The desk and the commands both
+//! read them here, and the console asks the desk. Nothing here decides what may be said.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -63,7 +63,8 @@ pub struct Omissions<'a> {
     pub only: Option<Jurisdiction>,
     /// The jurisdictions that the statement itself names as not asked.
     pub unasked: &'a [Jurisdiction],
-    /// The jurisdictions that do not answer. The order may have a request there, so they cannot be left out.
+    /// The jurisdictions that do not answer. The order may have a request there, so they cannot be
+    /// left out.
     pub silent: &'a [Jurisdiction],
 }
 
@@ -107,8 +108,9 @@ impl Sources<'_> {
         Ok(facts)
     }
 
-    /// Reads the facts for a letter about `view`. It does without the `dispensable` jurisdictions and
-    /// those that refuse the order, if they are silent. `entries` are the requests of its case, if it has one.
+    /// Reads the facts for a letter about `view`. It does without the `dispensable` jurisdictions
+    /// and those that refuse the order, if they are silent. `entries` are the requests of its case,
+    /// if it has one.
     ///
     /// # Errors
     /// Returns [`CallFailure`] if any other jurisdiction does not answer.
@@ -188,7 +190,8 @@ impl Sources<'_> {
         })
     }
 
-    /// Describes an order for the letter that answers all its `requests`. `entries` is as in [`Self::for_letter`].
+    /// Describes an order for the letter that answers all its `requests`. `entries` is as in
+    /// [`Self::for_letter`].
     ///
     /// # Errors
     /// Returns [`CallFailure`] if the cluster does not list its jurisdictions.
@@ -204,15 +207,17 @@ impl Sources<'_> {
         Ok(facts)
     }
 
-    /// Returns the jurisdictions that accept the order of `view`. Without its targets, none can be looked up.
+    /// Returns the jurisdictions that accept the order of `view`. Without its targets, none can be
+    /// looked up.
     pub fn accepting(&self, view: &RequestView) -> BTreeSet<Jurisdiction> {
         let refusing = refusing_places(self.policies.iter().copied(), view);
         let accepts = |place: &Jurisdiction| view.case.is_some() && !refusing.contains(place);
         self.keys.keys().copied().filter(accepts).collect()
     }
 
-    /// Makes the look-ups whose results a desk would have kept, for the order of `view`. Each jurisdiction
-    /// logs them. Returns the notes, in which no mail is unread, and the standing that they follow from.
+    /// Makes the look-ups whose results a desk would have kept, for the order of `view`. Each
+    /// jurisdiction logs them. Returns the notes, in which no mail is unread, and the standing that
+    /// they follow from.
     ///
     /// # Errors
     /// Returns [`Failure`] if the cluster does not answer, or a file of the profile cannot be read.
@@ -274,8 +279,8 @@ impl Sources<'_> {
         Ok((notes, standing))
     }
 
-    /// Works like [`Self::look_up`] for a request that has disclosed records. A letter about it always
-    /// concerns only a part, so other jurisdictions do not matter.
+    /// Works like [`Self::look_up`] for a request that has disclosed records. A letter about it
+    /// always concerns only a part, so other jurisdictions do not matter.
     ///
     /// # Errors
     /// As [`Self::look_up`].
@@ -295,7 +300,8 @@ impl Sources<'_> {
 }
 
 /// Returns the requests that may be for another order. Unsigned ones are matched by their file
-/// number, which a second order can use again. Without a case, only the latest of a jurisdiction counts.
+/// number, which a second order can use again. Without a case, only the latest of a jurisdiction
+/// counts.
 fn unrelated(
     order: &OrderSaid,
     keys: &Keys<'_>,
@@ -325,8 +331,8 @@ fn unrelated(
         .collect()
 }
 
-/// Returns whether an unsigned request is known to name none of the order's targets. One that follows
-/// a search names the people found instead.
+/// Returns whether an unsigned request is known to name none of the order's targets. One that
+/// follows a search names the people found instead.
 fn names_others(order: &OrderSaid, keys: &Keys<'_>, view: &RequestView) -> bool {
     let targets = &order.targets;
     let subjects = subjects(view);
@@ -346,8 +352,9 @@ fn is_unsigned(view: &RequestView) -> bool {
     view.case.iter().any(|case| case.ticket.signature.is_none())
 }
 
-/// Returns whether an answered request has found no records of one of its accounts or kinds. Without
-/// the order's accounts, only a request for one kind of one subject is known to lack nothing.
+/// Returns whether an answered request has found no records of one of its accounts or kinds.
+/// Without the order's accounts, only a request for one kind of one subject is known to lack
+/// nothing.
 async fn lacks_some(
     profile: &Profile,
     cluster: &Cluster,

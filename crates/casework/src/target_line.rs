@@ -105,7 +105,8 @@ impl LineTime {
         self.zone.as_ref().or(order_zone)
     }
 
-    /// Returns the instant that the line means. `period` has the order's start and its exclusive end.
+    /// Returns the instant that the line means. `period` has the order's start and its exclusive
+    /// end.
     ///
     /// # Errors
     /// [`TimeProblem`] says what the clerk must add or correct.
@@ -135,7 +136,8 @@ impl LineTime {
 
         let (from, _) = period.ok_or(TimeProblem::Day)?;
 
-        // The local day differs from the day in UTC by at most one, so five days show a second match if there is one.
+        // The local day differs from the day in UTC by at most one, so five days show a second
+        // match if there is one.
         let first_day = (from.seconds() / DAY_SECONDS).saturating_sub(1);
         let mut matches = Vec::new();
         for day in first_day..first_day + 5 {
@@ -151,7 +153,8 @@ impl LineTime {
     }
 }
 
-/// Recognises a phone number that is followed by other text, which would otherwise count as an account id.
+/// Recognises a phone number that is followed by other text, which would otherwise count as an
+/// account id.
 fn number_before_remark(text: &str, forum: Option<Jurisdiction>) -> Option<Reading> {
     if number_or_address(text).is_some() {
         return None;
@@ -239,9 +242,9 @@ fn parse_with_time(text: &str, forum: Option<Jurisdiction>) -> Option<TargetLine
     matches!(reading, Reading::Address { .. }).then_some(TargetLine { reading, time })
 }
 
-/// Parses `2026-12-01`, `1.12.2026`, `01/12/2026` or `01-12-2026`. Returns the readings with the day
-/// first and with the month first, which are equal if only one is possible. The order's state does
-/// not settle that, because orders quote reports from abroad.
+/// Parses `2026-12-01`, `1.12.2026`, `01/12/2026` or `01-12-2026`. Returns the readings with the
+/// day first and with the month first, which are equal if only one is possible. The order's state
+/// does not settle that, because orders quote reports from abroad.
 fn parse_date(word: &str) -> Option<[Timestamp; 2]> {
     let date = |year: &str, month: &str, day: &str| {
         Timestamp::parse_rfc3339(&format!("{year}-{month:0>2}-{day:0>2}T00:00:00Z")).ok()

@@ -4,7 +4,8 @@ use bailiwick_client::normalise::written_time::offset;
 use bailiwick_types::{Jurisdiction, Timestamp};
 use jiff::tz::{Offset, TimeZone, TimeZoneDatabase};
 
-/// Abbreviations, each with its hours ahead of UTC, and with a place that uses it for a part of the year.
+/// Abbreviations, each with its hours ahead of UTC, and with a place that uses it for a part of the
+/// year.
 const ABBREVIATIONS: [(&[&str], i8, &str); 11] = [
     (&["WET", "WEZ"], 0, "Europe/Lisbon"),
     (&["WEST", "WESZ", "BST"], 1, "Europe/Lisbon"),
@@ -56,8 +57,8 @@ pub fn is_ambiguous(word: &str, forum: Option<Jurisdiction>) -> bool {
     }
 }
 
-/// Lists the meanings of an abbreviation that has several. Each has a text for [`Zone::parse`], and a
-/// label such as `Asia/Kolkata (UTC+05:30)`.
+/// Lists the meanings of an abbreviation that has several. Each has a text for [`Zone::parse`], and
+/// a label such as `Asia/Kolkata (UTC+05:30)`.
 pub fn meanings(word: &str) -> Vec<(&'static str, String)> {
     let word = word.trim().to_ascii_uppercase();
     let describe = |&(text, minutes): &(&'static str, i32)| {
@@ -70,7 +71,8 @@ pub fn meanings(word: &str) -> Vec<(&'static str, String)> {
     MEANINGS.iter().filter_map(describe).collect()
 }
 
-/// A time zone. A *local time* in this module is a [`Timestamp`] whose digits in UTC are those of the local clock.
+/// A time zone. A *local time* in this module is a [`Timestamp`] whose digits in UTC are those of
+/// the local clock.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Zone {
     rules: TimeZone,
@@ -79,7 +81,8 @@ pub struct Zone {
 }
 
 impl Zone {
-    /// Parses an abbreviation, one of its [`meanings`], an offset or the name of a place, in any letter case.
+    /// Parses an abbreviation, one of its [`meanings`], an offset or the name of a place, in any
+    /// letter case.
     pub fn parse(text: &str) -> Option<Self> {
         let text = text.trim().to_ascii_uppercase().replace(' ', "");
         let known = ABBREVIATIONS
@@ -120,7 +123,8 @@ impl Zone {
         Some(Self { rules, place: None })
     }
 
-    /// Converts a local time to an instant. Returns `None` if a clock change skipped or repeated it.
+    /// Converts a local time to an instant. Returns `None` if a clock change skipped or repeated
+    /// it.
     pub fn instant(&self, local: Timestamp) -> Option<Timestamp> {
         let clock = TimeZone::UTC.to_datetime(to_jiff(local)?);
         let instant = self
@@ -131,8 +135,8 @@ impl Zone {
         u64::try_from(instant.as_microsecond()).ok().map(Timestamp)
     }
 
-    /// Returns whether the zone is winter time and the instant is in summer, or the reverse. People often write `MEZ`
-    /// all year, and the time is then an hour off.
+    /// Returns whether the zone is winter time and the instant is in summer, or the reverse. People
+    /// often write `MEZ` all year, and the time is then an hour off.
     pub fn is_out_of_season(&self, instant: Timestamp) -> bool {
         self.place
             .and_then(find_place)

@@ -27,8 +27,8 @@ use crate::error::{CeremonyError, require};
 
 /// The maximum size of an organisation's certificate authorities as PEM, in bytes.
 const AUTHORITIES_BYTES: usize = 64 << 10;
-/// The maximum size of its revocation lists as PEM, in bytes. Services must be able to load the lists
-/// of both organisations from one file.
+/// The maximum size of its revocation lists as PEM, in bytes. Services must be able to load the
+/// lists of both organisations from one file.
 const LISTS_BYTES: usize = 1 << 20;
 
 /// A certificate authority with its private key.
@@ -79,8 +79,8 @@ impl Authority {
         Zeroizing::new(self.issuer.key().serialize_pem())
     }
 
-    /// Issues a certificate for the key in a signing request. Returns it as PEM, with the SHA-256 of
-    /// its DER encoding. `hosts` are the DNS names and IP addresses that other programs check.
+    /// Issues a certificate for the key in a signing request. Returns it as PEM, with the SHA-256
+    /// of its DER encoding. `hosts` are the DNS names and IP addresses that other programs check.
     ///
     /// # Errors
     /// Fails if the request is not signed by its own key, or a host name is invalid.
@@ -241,8 +241,8 @@ pub(crate) fn latest_list_date(lists: &str) -> Result<Timestamp, CeremonyError> 
 /// Parses a PEM text whose blocks must all have the given label.
 ///
 /// # Security
-/// Services read the same text with another parser, which also ends a line at a lone carriage return.
-/// The text must be plain enough that both parsers find the same blocks.
+/// Services read the same text with another parser, which also ends a line at a lone carriage
+/// return. The text must be plain enough that both parsers find the same blocks.
 fn parse_pem_blocks(text: &str, label: &str, most_bytes: usize) -> Result<Vec<Pem>, CeremonyError> {
     /// The most certificates or lists that one organisation needs, with room for a changeover.
     const MOST: usize = 16;

@@ -1,6 +1,6 @@
 //! Turns the tables `[backup.REGION]` of an organisation's settings into the section `[backup]` of
-//! that region's vaults. The settings name files with secrets, but contain none, because a bundle is
-//! public. They are in no roster, so they do not change the organisations' digest.
+//! that region's vaults. The settings name files with secrets, but contain none, because a bundle
+//! is public. They are in no roster, so they do not change the organisations' digest.
 
 use std::collections::BTreeMap;
 

@@ -35,8 +35,8 @@ use crate::succession_rule::SuccessionRule;
 pub struct Bundle {
     /// The text of the organisation's trust file.
     pub trust: String,
-    /// How long a machine may go without a confirmation that this bundle is the newest. A bundle lacks
-    /// the key while publishing is off, so that earlier releases can read it.
+    /// How long a machine may go without a confirmation that this bundle is the newest. A bundle
+    /// lacks the key while publishing is off, so that earlier releases can read it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub confirm_within_seconds: Option<u64>,
     /// The text of the organisation's register of authorities.
@@ -45,7 +45,8 @@ pub struct Bundle {
     /// key, so that earlier releases can read it.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub backups: BTreeMap<Region, String>,
-    /// The settings for metrics, consoles and the public log. A bundle without any lacks this key too.
+    /// The settings for metrics, consoles and the public log. A bundle without any lacks this key
+    /// too.
     #[serde(default, skip_serializing_if = "ServiceSettings::is_empty")]
     pub services: ServiceSettings,
     /// Each member's certificate, as PEM. It is empty if the organisation has its own issuer.
@@ -56,8 +57,8 @@ pub struct Bundle {
     pub own: Roster,
     /// The roster that it has accepted from the other organisation.
     pub peer: Roster,
-    /// The file of that roster, with the other organisation's signature. Releases up to 1.1.0 do not
-    /// enclose it.
+    /// The file of that roster, with the other organisation's signature. Releases up to 1.1.0 do
+    /// not enclose it.
     #[serde(skip)]
     pub peer_file: Option<String>,
 }
@@ -83,8 +84,9 @@ impl Bundle {
     /// the caller must compare the [organisation's code](Roster::code) before it uses the bundle.
     ///
     /// # Errors
-    /// Fails if the file is not a bundle or was changed, or if its key is neither `organisation` nor a
-    /// new key that this one has named. For the replacement of a lost key, see [`Bundle::check_succeeds`].
+    /// Fails if the file is not a bundle or was changed, or if its key is neither `organisation`
+    /// nor a new key that this one has named. For the replacement of a lost key, see
+    /// [`Bundle::check_succeeds`].
     pub fn verify(text: &str, organisation: Option<IdentityKey>) -> Result<Self, CeremonyError> {
         let mut bundle: Self = Document::Bundle.verify(text, |bundle: &Self| bundle.own.key)?;
         bundle.peer_file = Document::Bundle.enclosure(text)?;
@@ -96,7 +98,8 @@ impl Bundle {
         Ok(bundle)
     }
 
-    /// Checks that this bundle has the key of a trusted earlier one, or a rightful replacement of it.
+    /// Checks that this bundle has the key of a trusted earlier one, or a rightful replacement of
+    /// it.
     ///
     /// # Errors
     /// Fails if it has another key, or if a succession lacks a consent.
@@ -105,8 +108,8 @@ impl Bundle {
             .check(&self.own, Document::Bundle)
     }
 
-    /// Makes every check that compares this bundle with the one that a machine has accepted. The machine
-    /// must then [wait](Bundle::check_waits) for any recovery.
+    /// Makes every check that compares this bundle with the one that a machine has accepted. The
+    /// machine must then [wait](Bundle::check_waits) for any recovery.
     ///
     /// # Errors
     /// Fails as [`Bundle::check_continues`] and [`Bundle::check_follows`] do.
@@ -118,8 +121,8 @@ impl Bundle {
     /// Checks that this bundle may replace the one that a machine has accepted.
     ///
     /// # Errors
-    /// Fails if it is another bundle, and either organisation's key does not succeed, its version is
-    /// not higher, or its [dates](Self::check_dates) do not fit this machine's clock.
+    /// Fails if it is another bundle, and either organisation's key does not succeed, its version
+    /// is not higher, or its [dates](Self::check_dates) do not fit this machine's clock.
     pub fn check_follows(&self, accepted: &Self) -> Result<(), CeremonyError> {
         let seconds = UNIX_EPOCH.elapsed().unwrap_or_default().as_secs();
         self.check_follows_at(accepted, Timestamp::from_seconds(seconds))
@@ -174,7 +177,8 @@ impl Bundle {
         Some(format!("{own_list}\n{}", self.peer.revocations.as_ref()?))
     }
 
-    /// Returns a member's files. The trust file comes last, because services reload when it changes.
+    /// Returns a member's files. The trust file comes last, because services reload when it
+    /// changes.
     ///
     /// # Errors
     /// Fails if the member needs shared keys, and `key` does not open them.

@@ -188,8 +188,8 @@ pub struct Card {
 }
 
 impl Card {
-    /// Returns whether this is a reviewer without a key file, who gets no certificate and no bundle.
-    /// Such a card has no signing request, and exists only in a roster.
+    /// Returns whether this is a reviewer without a key file, who gets no certificate and no
+    /// bundle. Such a card has no signing request, and exists only in a roster.
     pub fn has_only_passkeys(&self) -> bool {
         self.kind == Kind::Reviewer && self.request.is_empty()
     }
@@ -205,8 +205,8 @@ impl Card {
         self.kind.has_pseudonym_keys() || self.searches
     }
 
-    /// Returns the key to which published bundles are encrypted. A role without an encryption key has
-    /// it after its signing request, where earlier releases ignore it and a renewal can add it.
+    /// Returns the key to which published bundles are encrypted. A role without an encryption key
+    /// has it after its signing request, where earlier releases ignore it and a renewal can add it.
     pub fn bundle_key(&self) -> Option<EncryptionKey> {
         self.encryption.clone().or_else(|| {
             let [begin, end] = BUNDLE_KEY_LINES;

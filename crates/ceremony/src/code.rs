@@ -43,8 +43,8 @@ impl Code {
         Self(groups.join("-"))
     }
 
-    /// Returns whether a person has typed this code. Case, spaces and hyphens do not matter, and the
-    /// letters O, I and L count as the digits that they look like.
+    /// Returns whether a person has typed this code. Case, spaces and hyphens do not matter, and
+    /// the letters O, I and L count as the digits that they look like.
     pub fn matches(&self, typed: &str) -> bool {
         let plain = |text: &str| -> String {
             text.to_ascii_uppercase()

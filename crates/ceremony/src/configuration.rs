@@ -1,5 +1,5 @@
-//! Generates a service's configuration, or a person's profile, from a bundle. docs/reference/configuration.md
-//! describes the keys.
+//! Generates a service's configuration, or a person's profile, from a bundle.
+//! docs/reference/configuration.md describes the keys.
 
 use std::collections::BTreeMap;
 use std::net::{Ipv4Addr, SocketAddr};
@@ -263,7 +263,8 @@ impl Generator<'_> {
 
         json!({
             "panel_key": is_first.then(|| path_text(&self.paths.encryption_key)),
-            // Without this, the inbox's key would come from a pseudonym key, which auditors have too.
+            // Without this, the inbox's key would come from a pseudonym key, which auditors have
+            // too.
             "inbox_key": path_text(&self.paths.identity_key),
             "callers": callers,
             "recipients": recipients,

@@ -146,8 +146,8 @@ fn victim_emergencies(text: &str) -> Vec<String> {
         .collect()
 }
 
-/// Gives the code of each recipient's card that is new or has a new key, so that the organisation can
-/// ask the card's owner about it.
+/// Gives the code of each recipient's card that is new or has a new key, so that the organisation
+/// can ask the card's owner about it.
 pub(crate) fn recipient_codes(roster: &Roster, earlier: Option<&Roster>) -> Vec<String> {
     roster
         .all(Kind::Recipient)

@@ -12,8 +12,8 @@ const REMEDY: &str = "its signer's folder is an older copy, so run `bailiwick or
                       there with the newest bundle that one of its machines has accepted";
 
 impl Roster {
-    /// Checks that this roster knows every change that the `earlier` one has. That includes a roster
-    /// of a former key, but not one of an unrelated key.
+    /// Checks that this roster knows every change that the `earlier` one has. That includes a
+    /// roster of a former key, but not one of an unrelated key.
     ///
     /// # Errors
     /// Fails if it lacks a departure, a member or a jurisdiction's pseudonym key.
@@ -43,7 +43,8 @@ impl Roster {
             );
         }
 
-        // A new administrator cannot keep the key of a removed jurisdiction if only the lost folder had it.
+        // A new administrator cannot keep the key of a removed jurisdiction if only the lost folder
+        // had it.
         for jurisdiction in earlier
             .pseudonym_keys
             .keys()
@@ -64,7 +65,8 @@ impl Roster {
         Ok(())
     }
 
-    /// Returns the first member that has left according to `other`, but not according to this roster.
+    /// Returns the first member that has left according to `other`, but not according to this
+    /// roster.
     pub(crate) fn first_forgotten_departure<'a>(
         &self,
         other: &'a Self,
@@ -115,8 +117,8 @@ impl Bundle {
             self.peer.organisation
         );
 
-        // A thief of the old key may have made the accepted changes, so they cannot bind a new administrator
-        // to which the other organisation has consented.
+        // A thief of the old key may have made the accepted changes, so they cannot bind a new
+        // administrator to which the other organisation has consented.
         let mut successions = self.own.successions_after(&accepted.own).iter();
         if self.own.key != accepted.own.key
             && successions.all(|succession| succession.is_agreed_by(&[accepted.peer.key]))

@@ -1,5 +1,6 @@
-//! Says which jurisdiction keeps each country's records under a bundle, and finds the countries whose
-//! custody a new bundle changes. Stored records never move, so their endings must follow them.
+//! Says which jurisdiction keeps each country's records under a bundle, and finds the countries
+//! whose custody a new bundle changes. Stored records never move, so their endings must follow
+//! them.
 
 #[cfg(feature = "full")]
 use std::collections::{BTreeMap, BTreeSet};
@@ -50,8 +51,8 @@ impl fmt::Display for EarlierCustody {
 }
 
 impl Bundle {
-    /// Returns the jurisdiction that keeps the records whose country is not known. Only the provider's
-    /// bundle names one.
+    /// Returns the jurisdiction that keeps the records whose country is not known. Only the
+    /// provider's bundle names one.
     pub fn default_jurisdiction(&self) -> Option<Jurisdiction> {
         let first = self.own.jurisdictions.first().map(|served| served.code);
         self.services
@@ -152,7 +153,8 @@ impl Bundle {
 
 #[cfg(feature = "full")]
 impl ServiceSettings {
-    /// Checks the jurisdictions that the settings name, because an edge does not start with wrong ones.
+    /// Checks the jurisdictions that the settings name, because an edge does not start with wrong
+    /// ones.
     pub(crate) fn check_custody(&self, own: &Roster) -> Result<(), CeremonyError> {
         let serves = |code: Jurisdiction| own.jurisdictions.iter().any(|it| it.code == code);
         let edge = self.edge.clone().unwrap_or_default();

@@ -1,5 +1,6 @@
 //! Finds rosters and bundles that were signed while a clock was wrong. A machine that took such a
-//! bundle would lose its working certificate, and a postdated revocation list would hide later ones.
+//! bundle would lose its working certificate, and a postdated revocation list would hide later
+//! ones.
 
 #[cfg(feature = "full")]
 use std::time::Duration;

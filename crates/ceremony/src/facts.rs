@@ -1,8 +1,8 @@
 //! The facts on which both organisations must agree. One list gives both the changes that an
 //! organisation is shown and the digest that it compares, so the digest covers no hidden change.
 //!
-//! Versions, the content of revocation lists, renewed certificates, backends and auditors are left out.
-//! They change no trust file, so they need no acceptance.
+//! Versions, the content of revocation lists, renewed certificates, backends and auditors are left
+//! out. They change no trust file, so they need no acceptance.
 
 use std::collections::BTreeSet;
 

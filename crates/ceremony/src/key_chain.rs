@@ -1,5 +1,5 @@
-//! The chain of an organisation's signing keys, which travels in its roster and so in its bundle, and
-//! the statements on quorums that a roster's file encloses.
+//! The chain of an organisation's signing keys, which travels in its roster and so in its bundle,
+//! and the statements on quorums that a roster's file encloses.
 
 use std::collections::BTreeSet;
 
@@ -55,8 +55,8 @@ impl Roster {
         self.successions[..count].iter().map(step).sum()
     }
 
-    /// Returns whether this roster comes after `other`. A key of a higher rank comes after all versions
-    /// of another, so a thief of the old key cannot get ahead with a high version.
+    /// Returns whether this roster comes after `other`. A key of a higher rank comes after all
+    /// versions of another, so a thief of the old key cannot get ahead with a high version.
     pub(crate) fn is_newer_than(&self, other: &Self) -> bool {
         (self.rank(), self.version) > (other.rank(), other.version)
     }
@@ -81,7 +81,8 @@ impl Roster {
         &self.successions[pairs.take_while(|(own, other)| own == other).count()..]
     }
 
-    /// Returns the planned successions, which lead a verifier from an earlier key to the present one.
+    /// Returns the planned successions, which lead a verifier from an earlier key to the present
+    /// one.
     #[cfg(feature = "full")]
     pub(crate) fn handovers(&self) -> Vec<Succession> {
         self.successions
@@ -90,7 +91,8 @@ impl Roster {
             .collect()
     }
 
-    /// Checks that the successions form one chain that ends at the roster's key, and repeats no key.
+    /// Checks that the successions form one chain that ends at the roster's key, and repeats no
+    /// key.
     pub(crate) fn check_chain(&self) -> Result<(), CeremonyError> {
         let signers = self.signers();
         let mut links = self.successions.iter().zip(&signers[1..]);

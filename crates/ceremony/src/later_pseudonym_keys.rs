@@ -1,5 +1,5 @@
-//! Adds later pseudonym keys (docs/explanation/cryptography.md section 20). A roster lists them in order, and
-//! never drops or changes one, because records may be stored under each.
+//! Adds later pseudonym keys (docs/explanation/cryptography.md section 20). A roster lists them in
+//! order, and never drops or changes one, because records may be stored under each.
 
 #[cfg(feature = "full")]
 use std::time::Duration;
@@ -71,9 +71,9 @@ impl Roster {
 
 #[cfg(feature = "full")]
 impl Organisation {
-    /// Gives every jurisdiction a new pseudonym key, and returns its earliest start. That
-    /// is after `delay` and the starts of the earlier keys. Removed jurisdictions get one too, because they may
-    /// return.
+    /// Gives every jurisdiction a new pseudonym key, and returns its earliest start. That is after
+    /// `delay` and the starts of the earlier keys. Removed jurisdictions get one too, because they
+    /// may return.
     ///
     /// # Errors
     /// Fails if this is not the provider, or it has no jurisdiction.

@@ -13,7 +13,8 @@
 //! other services. The other organisation runs only the legal-review committee.
 //!
 //! This crate uses no file or socket, and only [`Bundle::check_follows`] reads the clock. TLS keys
-//! and their signatures take their randomness from the TLS library, and everything else takes `rng`.
+//! and their signatures take their randomness from the TLS library, and everything else takes
+//! `rng`.
 
 pub mod authority;
 #[cfg(feature = "full")]

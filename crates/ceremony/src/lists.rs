@@ -16,8 +16,8 @@ pub(crate) struct ListContent {
     pub(crate) number: u64,
     pub(crate) made: Timestamp,
     pub(crate) ends: Option<Timestamp>,
-    /// The time of each revocation, by serial number. Only an organisation's own issuer makes longer
-    /// serial numbers, and those are left out.
+    /// The time of each revocation, by serial number. Only an organisation's own issuer makes
+    /// longer serial numbers, and those are left out.
     pub(crate) revoked: BTreeMap<u64, Timestamp>,
 }
 

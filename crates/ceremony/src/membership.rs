@@ -17,8 +17,8 @@ use crate::roster::{DepartedMember, Member, Roster, ServedJurisdiction};
 
 impl Organisation {
     /// Admits cards whose codes were compared with their owners, and issues their certificates. A
-    /// card that is already in the roster is skipped. A member's new card with the same keys replaces
-    /// the old one, so that its address or its rights can change.
+    /// card that is already in the roster is skipped. A member's new card with the same keys
+    /// replaces the old one, so that its address or its rights can change.
     ///
     /// # Errors
     /// Fails if a reviewer's approver is unknown, or no slot is free.
@@ -130,8 +130,8 @@ impl Organisation {
         self.state.roster.needed = Some(needed);
     }
 
-    /// Adds a jurisdiction, or replaces the entry of one. A new jurisdiction gets `pseudonym_key`, or
-    /// else a random key.
+    /// Adds a jurisdiction, or replaces the entry of one. A new jurisdiction gets `pseudonym_key`,
+    /// or else a random key.
     ///
     /// # Errors
     /// Fails if this is not the provider, or the change would replace a pseudonym key or the number
@@ -203,9 +203,9 @@ impl Organisation {
         Ok(())
     }
 
-    /// Removes a host or person, and revokes its certificates. An approver that is no longer trusted
-    /// takes its reviewers with it. For an edge that has already left, this corrects the reason, and
-    /// so closes its records or opens them again.
+    /// Removes a host or person, and revokes its certificates. An approver that is no longer
+    /// trusted takes its reviewers with it. For an edge that has already left, this corrects the
+    /// reason, and so closes its records or opens them again.
     ///
     /// # Errors
     /// Fails if the roster does not have the name.
@@ -258,8 +258,8 @@ impl Organisation {
         Ok(())
     }
 
-    /// Gives the theft of an edge a time, after [`Self::remove`] has removed it as stolen. Its records
-    /// then still open, once the operators have declared that theft.
+    /// Gives the theft of an edge a time, after [`Self::remove`] has removed it as stolen. Its
+    /// records then still open, once the operators have declared that theft.
     ///
     /// # Errors
     /// Fails if the name is not that of a stolen edge, or the time is in the future.
@@ -290,8 +290,8 @@ impl Organisation {
 }
 
 impl Roster {
-    /// Iterates over the thefts of edges whose records still open. Approvers release nothing until the
-    /// operators have declared each of them.
+    /// Iterates over the thefts of edges whose records still open. Approvers release nothing until
+    /// the operators have declared each of them.
     pub fn edge_thefts(&self) -> impl Iterator<Item = Theft> {
         self.retired_edges().filter_map(|edge| {
             Some(Theft::new(
@@ -391,7 +391,8 @@ impl Roster {
         departure: Departure,
     ) {
         if reviewers.is_empty() {
-            // The reviewers have left before. Their entries must now carry the approver's departure.
+            // The reviewers have left before. Their entries must now carry the approver's
+            // departure.
             let is_own = |former: &&mut FormerMember| former.identity == approver.card.identity;
             for earlier in self.former.iter_mut().filter(is_own) {
                 earlier.departure = departure;

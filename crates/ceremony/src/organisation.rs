@@ -61,7 +61,8 @@ pub struct State {
     pub(crate) last_node: u64,
     /// Whether the certificates come from the organisation's own issuer.
     pub(crate) has_own_issuer: bool,
-    /// The shared keys of the provider or of a new administrator, sealed to that organisation itself.
+    /// The shared keys of the provider or of a new administrator, sealed to that organisation
+    /// itself.
     pub(crate) sealed_keys: Option<String>,
     pub(crate) roster: Roster,
     pub(crate) peer: Option<Roster>,
@@ -258,9 +259,9 @@ impl Organisation {
     /// Checks a roster of the other organisation, and computes the digest to compare.
     ///
     /// # Errors
-    /// Fails if the roster was changed, is older than the accepted one, has a signer that does not succeed its signer, is
-    /// incomplete, changes a policy without raising its version, or claims this organisation's
-    /// committee, roles, names or keys.
+    /// Fails if the roster was changed, is older than the accepted one, has a signer that does not
+    /// succeed its signer, is incomplete, changes a policy without raising its version, or claims
+    /// this organisation's committee, roles, names or keys.
     pub fn examine(&self, text: &str) -> Result<Proposal, CeremonyError> {
         let roster = Roster::verify(text)?;
         require!(
@@ -351,8 +352,8 @@ impl Organisation {
         self.state.peer_file = Some(proposal.file);
     }
 
-    /// Signs the next version of the roster, and builds the bundle. Both have a new revocation list,
-    /// and certificates that are past half their validity, or not valid yet, are renewed.
+    /// Signs the next version of the roster, and builds the bundle. Both have a new revocation
+    /// list, and certificates that are past half their validity, or not valid yet, are renewed.
     ///
     /// # Errors
     /// Fails if the roster breaks a rule or conflicts with the other one. Once the other roster is
@@ -420,9 +421,9 @@ impl Organisation {
         })
     }
 
-    /// Begins the next version. If machines may rely on the revocation lists to confirm a bundle, all
-    /// further lists state this version. That continues after publishing is turned off, because a
-    /// machine may have missed that change.
+    /// Begins the next version. If machines may rely on the revocation lists to confirm a bundle,
+    /// all further lists state this version. That continues after publishing is turned off, because
+    /// a machine may have missed that change.
     fn raise_version(&mut self, own_files: &OwnFiles) -> Result<(), CeremonyError> {
         let is_on = limit_seconds(own_files)?.is_some();
         require!(
@@ -489,8 +490,8 @@ impl Organisation {
         })
     }
 
-    /// Signs the next revocation list, as PEM. Returns `None` if the organisation has its own issuer.
-    /// During a succession, the last lists of the former authorities follow it.
+    /// Signs the next revocation list, as PEM. Returns `None` if the organisation has its own
+    /// issuer. During a succession, the last lists of the former authorities follow it.
     ///
     /// # Errors
     /// Fails if the TLS library cannot sign.
@@ -551,9 +552,10 @@ impl Organisation {
         self.issue_certificate(&card, now, rng).map(drop)
     }
 
-    /// Returns a certificate and its private key, both as PEM, with which the organisation gives its
-    /// revocation list to the vaults. The certificate is valid for a few minutes. It has a reviewer's
-    /// role, which both organisations may issue, and which decides nothing without a listed key.
+    /// Returns a certificate and its private key, both as PEM, with which the organisation gives
+    /// its revocation list to the vaults. The certificate is valid for a few minutes. It has a
+    /// reviewer's role, which both organisations may issue, and which decides nothing without a
+    /// listed key.
     ///
     /// # Errors
     /// Fails if the organisation has its own issuer.
@@ -596,8 +598,8 @@ impl Organisation {
             .collect()
     }
 
-    /// Issues a certificate, and returns its digest. With an own issuer, or for a reviewer who has only
-    /// passkeys, nothing is issued and the digest is that of the signing request.
+    /// Issues a certificate, and returns its digest. With an own issuer, or for a reviewer who has
+    /// only passkeys, nothing is issued and the digest is that of the signing request.
     pub(crate) fn issue_certificate(
         &mut self,
         card: &Card,

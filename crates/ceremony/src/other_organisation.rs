@@ -2,8 +2,9 @@
 //! its own administrator's word for it.
 //!
 //! A bundle encloses the other organisation's roster, as that organisation has signed it. A machine
-//! pins that key with its first bundle, and follows it only through successions. Bundles of releases up
-//! to 1.1.0 enclose nothing, and a machine accepts those only until it has seen one that does.
+//! pins that key with its first bundle, and follows it only through successions. Bundles of
+//! releases up to 1.1.0 enclose nothing, and a machine accepts those only until it has seen one
+//! that does.
 
 use crate::bundle::Bundle;
 use crate::document::Document;
@@ -27,12 +28,13 @@ impl Bundle {
         Ok(())
     }
 
-    /// Checks that neither roster claims anything of the other organisation, and that the trust file
-    /// follows from the two. A bundle that encloses no roster passes, because its signer could write
-    /// both.
+    /// Checks that neither roster claims anything of the other organisation, and that the trust
+    /// file follows from the two. A bundle that encloses no roster passes, because its signer could
+    /// write both.
     ///
     /// # Errors
-    /// Fails if a roster breaks a rule, or if the trust file lists anything that the rosters do not.
+    /// Fails if a roster breaks a rule, or if the trust file lists anything that the rosters do
+    /// not.
     pub fn check_content(&self) -> Result<(), CeremonyError> {
         if self.peer_file.is_none() {
             return Ok(());

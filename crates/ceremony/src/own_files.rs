@@ -5,7 +5,8 @@ use serde_json::{Map, Value};
 
 use crate::error::{CeremonyError, invalid_input_error};
 
-/// The files that an organisation keeps for itself. The other organisation never sees the first two.
+/// The files that an organisation keeps for itself. The other organisation never sees the first
+/// two.
 #[derive(Clone, Debug, Default)]
 pub struct OwnFiles {
     /// Its budgets and other settings, in the form of [`crate::DEFAULT_SETTINGS`].

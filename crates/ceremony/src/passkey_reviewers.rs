@@ -1,8 +1,8 @@
 //! Admits reviewers who have only passkeys, and tells both organisations about them.
 //!
-//! Such a reviewer is a member like any other, so the rules on slots, names and departures apply. The
-//! organisation writes the card itself: its identity is that of one of the person's passkeys, and it
-//! has no signing request.
+//! Such a reviewer is a member like any other, so the rules on slots, names and departures apply.
+//! The organisation writes the card itself: its identity is that of one of the person's passkeys,
+//! and it has no signing request.
 
 use bailiwick_envelope::IdentityKey;
 use bailiwick_envelope::roster::Departure;
@@ -19,7 +19,8 @@ impl Organisation {
     /// [admitted](Self::admit_passkey) first.
     ///
     /// # Errors
-    /// Fails if the passkey or the approver is unknown, or the person has a key file or another approver.
+    /// Fails if the passkey or the approver is unknown, or the person has a key file or another
+    /// approver.
     pub fn admit_passkey_reviewer(
         &mut self,
         person: &Name,
@@ -58,8 +59,8 @@ impl Organisation {
 }
 
 impl Roster {
-    /// Returns a warning about the reviewers who have only passkeys, unless that was already so in the
-    /// `earlier` roster.
+    /// Returns a warning about the reviewers who have only passkeys, unless that was already so in
+    /// the `earlier` roster.
     pub fn passkey_only_warning(&self, earlier: Option<&Self>) -> Option<String> {
         let known = earlier.map(Self::passkey_reviewers).unwrap_or_default();
         let mut names = self.passkey_reviewers();
@@ -81,8 +82,8 @@ impl Roster {
             .collect()
     }
 
-    /// Puts a new passkey on the card that has the replaced one, if there is such a card. The old identity
-    /// departs, so that an older copy of the organisation's folder cannot bring it back.
+    /// Puts a new passkey on the card that has the replaced one, if there is such a card. The old
+    /// identity departs, so that an older copy of the organisation's folder cannot bring it back.
     pub(crate) fn replace_passkey_on_card(&mut self, old: IdentityKey, new: IdentityKey) {
         let mut cards = self.members.iter_mut().map(|member| &mut member.card);
         if let Some(card) = cards.find(|card| card.identity == old) {

@@ -1,5 +1,5 @@
-//! Lets a machine confirm that its bundle is its organisation's newest. docs/operators/publishing.md describes
-//! the setting.
+//! Lets a machine confirm that its bundle is its organisation's newest.
+//! docs/operators/publishing.md describes the setting.
 //!
 //! Once an organisation has turned publishing on, the number of each of its revocation lists states
 //! the newest version that it had signed at the list's date:
@@ -37,8 +37,8 @@ const COUNT_BITS: u32 = 32;
 #[cfg(feature = "full")]
 const UNITS: [(char, u64); 4] = [('d', 86_400), ('h', 3600), ('m', 60), ('s', 1)];
 
-/// The place of a bundle among those of its organisation. A later key comes after all versions of an
-/// earlier one.
+/// The place of a bundle among those of its organisation. A later key comes after all versions of
+/// an earlier one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct BundleVersion {
     /// The [rank](Roster::ranked_signers) of the signing key.
@@ -158,8 +158,8 @@ impl Bundle {
             .any(|list| stated_version(list.number) > self.version())
     }
 
-    /// Returns the bundle's own list, and those of `lists` that the same authority has signed. A former
-    /// authority does not count, because its key may be the reason for the succession.
+    /// Returns the bundle's own list, and those of `lists` that the same authority has signed. A
+    /// former authority does not count, because its key may be the reason for the succession.
     fn lists_of_own_authority(&self, lists: &[String]) -> Vec<ListContent> {
         let Some(own) = self.own.lists().into_iter().next() else {
             return Vec::new();

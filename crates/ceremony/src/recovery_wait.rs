@@ -1,5 +1,6 @@
 //! The wait before a machine consents to a recovery or follows it. Each machine times it on its own
-//! clock, from its first sight of the request or of the new key's bundle, and raises an alert meanwhile.
+//! clock, from its first sight of the request or of the new key's bundle, and raises an alert
+//! meanwhile.
 
 use bailiwick_types::Timestamp;
 use serde::{Deserialize, Serialize};
@@ -10,8 +11,9 @@ use crate::roster::organisation_code;
 use crate::succession::Terms;
 use crate::validity::days;
 
-/// How many days a machine waits, so that people can notice a recovery by an impostor. It leaves three
-/// weeks of the lost authority's last [revocation list](crate::LIST_DAYS) for the other steps.
+/// How many days a machine waits, so that people can notice a recovery by an impostor. It leaves
+/// three weeks of the lost authority's last [revocation list](crate::LIST_DAYS) for the other
+/// steps.
 pub const RECOVERY_DAYS: u64 = 7;
 
 /// A machine's own record of when it first saw a recovery.
@@ -23,8 +25,8 @@ pub struct Wait {
 }
 
 impl Wait {
-    /// Returns whether this record counts for a succession. A record from the future does not, because
-    /// a fast clock would otherwise block the recovery.
+    /// Returns whether this record counts for a succession. A record from the future does not,
+    /// because a fast clock would otherwise block the recovery.
     pub(crate) fn counts_for(&self, terms: &Terms, now: Timestamp) -> bool {
         self.terms == *terms && self.since <= now
     }
@@ -34,8 +36,8 @@ impl Wait {
         self.since.plus(days(RECOVERY_DAYS))
     }
 
-    /// Returns a line for the health report of a machine with this accepted bundle. The alert lasts for
-    /// as long as the recovery can still take effect, because the wait counts for that long.
+    /// Returns a line for the health report of a machine with this accepted bundle. The alert lasts
+    /// for as long as the recovery can still take effect, because the wait counts for that long.
     pub fn alert(&self, accepted: &Bundle) -> Option<String> {
         let Terms { from, to, .. } = self.terms;
         let rosters = accepted.rosters().both();
@@ -58,11 +60,12 @@ impl Wait {
 }
 
 impl Bundle {
-    /// Checks that a machine has waited for each recovery that this bundle has, and the `accepted` one
-    /// lacks. It adds the waits that begin now to `waits`, which the caller must save.
+    /// Checks that a machine has waited for each recovery that this bundle has, and the `accepted`
+    /// one lacks. It adds the waits that begin now to `waits`, which the caller must save.
     ///
     /// # Security
-    /// Call this only after [`Bundle::check_replaces`] has passed, so that no stranger can start a wait.
+    /// Call this only after [`Bundle::check_replaces`] has passed, so that no stranger can start a
+    /// wait.
     ///
     /// # Errors
     /// Fails with the time at which the last wait ends.

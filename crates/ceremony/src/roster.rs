@@ -70,8 +70,8 @@ pub struct Roster {
     /// All members that have left.
     #[serde(default)]
     pub departed: Vec<DepartedMember>,
-    /// The changes of the organisation's key, oldest first. A roster without any lacks the field, so
-    /// that earlier releases can read it.
+    /// The changes of the organisation's key, oldest first. A roster without any lacks the field,
+    /// so that earlier releases can read it.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub successions: Vec<Succession>,
     /// The later pseudonym keys, oldest first. A roster without any lacks the field too.
@@ -229,8 +229,8 @@ impl Roster {
         }
     }
 
-    /// Returns the committee's quorum and size. By default, any two quorums share two approvers if the
-    /// size allows it, so that one liar cannot hide a recall. That is 3 of 4.
+    /// Returns the committee's quorum and size. By default, any two quorums share two approvers if
+    /// the size allows it, so that one liar cannot hide a recall. That is 3 of 4.
     pub fn quorum(&self) -> (u8, u8) {
         let size = u8::try_from(self.all(Kind::Approver).count()).unwrap_or(u8::MAX);
         let usual = (size.div_ceil(2) + 1).min(size.saturating_sub(1));

@@ -1,5 +1,5 @@
-//! A bundle in the form in which the vaults pass it on: encrypted to its organisation's members, and
-//! cut into parts. It follows docs/explanation/cryptography.md section 18.
+//! A bundle in the form in which the vaults pass it on: encrypted to its organisation's members,
+//! and cut into parts. It follows docs/explanation/cryptography.md section 18.
 //!
 //! ```text
 //! content  = MARKER | count 4 | count x HPKE(member's key, seed) | HPKE(seed's key, bundle)
@@ -7,9 +7,9 @@
 //! manifest = the version, the digests of the bundle and of each part, and the organisation's signature
 //! ```
 //!
-//! The manifest tells a vault what it may store. A member relies only on the bundle's own signature.
-//! If the count is 0, the bundle follows without encryption, and vaults [withhold it](SealedBundle::is_offered_to)
-//! from the other organisation.
+//! The manifest tells a vault what it may store. A member relies only on the bundle's own
+//! signature. If the count is 0, the bundle follows without encryption, and vaults [withhold
+//! it](SealedBundle::is_offered_to) from the other organisation.
 
 mod first_format;
 
@@ -105,8 +105,8 @@ pub struct SealedBundle {
 }
 
 impl SealedBundle {
-    /// Encrypts a bundle's file to the members that have a [bundle key](Card::bundle_key), unless it
-    /// [must stay plain](Roster::publishes_in_plain). `key` is the organisation's key.
+    /// Encrypts a bundle's file to the members that have a [bundle key](Card::bundle_key), unless
+    /// it [must stay plain](Roster::publishes_in_plain). `key` is the organisation's key.
     ///
     /// # Errors
     /// Fails if the text is not a bundle of that key.
@@ -147,7 +147,8 @@ impl SealedBundle {
                 .all(|(index, part)| self.manifest.has_part(index, part))
     }
 
-    /// Returns whether a release up to 1.1.0 has sealed this bundle, so that only [`Self::open`] reads it.
+    /// Returns whether a release up to 1.1.0 has sealed this bundle, so that only [`Self::open`]
+    /// reads it.
     pub fn has_first_format(&self) -> bool {
         !self
             .parts
@@ -163,8 +164,9 @@ impl SealedBundle {
             .is_some_and(|rest| rest.starts_with(&0_u32.to_be_bytes()))
     }
 
-    /// Returns whether a vault may give the bundle to a caller with this role. A plain one goes to no
-    /// role for which counsel can issue certificates, and so not even to the provider's reviewers.
+    /// Returns whether a vault may give the bundle to a caller with this role. A plain one goes to
+    /// no role for which counsel can issue certificates, and so not even to the provider's
+    /// reviewers.
     pub fn is_offered_to(&self, role: PeerRole) -> bool {
         !(self.is_plain() && matches!(role, PeerRole::ApproverLegalReview | PeerRole::Reviewer))
     }
@@ -224,8 +226,8 @@ impl Roster {
             .filter(|card| card.bundle_key().is_none())
     }
 
-    /// Returns whether bundles are published without encryption, because a vault could not fetch them
-    /// otherwise. Only the provider has vaults, and they read its bundle in any case.
+    /// Returns whether bundles are published without encryption, because a vault could not fetch
+    /// them otherwise. Only the provider has vaults, and they read its bundle in any case.
     pub fn publishes_in_plain(&self) -> bool {
         self.members_without_bundle_key()
             .any(|card| card.kind == Kind::Vault)

@@ -78,7 +78,8 @@ pub struct EdgeSettings {
     /// What happens to the records of a country without a jurisdiction.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub unserved: Option<Unserved>,
-    /// The territories with a country code of their own, each with the state that keeps its records.
+    /// The territories with a country code of their own, each with the state that keeps its
+    /// records.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub territories: BTreeMap<Jurisdiction, Jurisdiction>,
 }
@@ -189,7 +190,8 @@ impl ServiceSettings {
     }
 }
 
-/// Removes and parses one table. `listen` describes the value of the key that all three tables have.
+/// Removes and parses one table. `listen` describes the value of the key that all three tables
+/// have.
 #[cfg(feature = "full")]
 fn take_table<T: DeserializeOwned>(
     settings: &mut Map<String, Value>,

@@ -25,7 +25,8 @@ use crate::error::{CeremonyError, require};
 pub struct Succession {
     pub(crate) terms: Terms,
     pub(crate) consents: Vec<Consent>,
-    /// The quorum whose consents count. Only a recovery has one, unless a release up to 1.1.0 made it.
+    /// The quorum whose consents count. Only a recovery has one, unless a release up to 1.1.0 made
+    /// it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) endorsement: Option<Endorsement>,
 }

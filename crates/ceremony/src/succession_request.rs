@@ -5,8 +5,8 @@
 //! consent   a signature on the terms, and the signer's shared keys -> the new administrator
 //! ```
 //!
-//! A consent also has the shared keys that its signer holds, sealed to the new administrator. No private key of
-//! an organisation ever travels.
+//! A consent also has the shared keys that its signer holds, sealed to the new administrator. No
+//! private key of an organisation ever travels.
 
 use bailiwick_envelope::{IdentityKey, SigningKey};
 use bailiwick_threshold::DecapsulationKey;
@@ -42,13 +42,15 @@ pub struct ConsentFile {
     pub(crate) sealed_keys: String,
     pub(crate) terms: Terms,
     pub(crate) consent: Consent,
-    /// The other organisation's endorsement. It travels as an enclosure, which earlier releases skip.
+    /// The other organisation's endorsement. It travels as an enclosure, which earlier releases
+    /// skip.
     #[serde(skip)]
     pub(crate) endorsement: Option<Endorsement>,
 }
 
 impl SuccessionRequest {
-    /// Parses a request's file. The caller must compare its [code](Self::code) with the new administrator.
+    /// Parses a request's file. The caller must compare its [code](Self::code) with the new
+    /// administrator.
     ///
     /// # Errors
     /// Fails if the file is not a request, or was changed.
@@ -63,8 +65,8 @@ impl SuccessionRequest {
         organisation_code(self.terms.to)
     }
 
-    /// Returns whether the request is to replace this roster's key, or a former key that a recovery can
-    /// still start from.
+    /// Returns whether the request is to replace this roster's key, or a former key that a recovery
+    /// can still start from.
     pub fn replaces(&self, roster: &Roster) -> bool {
         roster.replaceable_signers().contains(&self.terms.from)
     }

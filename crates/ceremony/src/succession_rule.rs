@@ -1,10 +1,10 @@
-//! The one rule for a new key of an organisation: the other organisation consents, and so does either
-//! the old key or a quorum of the organisation's approvers.
+//! The one rule for a new key of an organisation: the other organisation consents, and so does
+//! either the old key or a quorum of the organisation's approvers.
 //!
 //! Both organisations must have signed that quorum, so a thief of either key cannot appoint it. It
 //! outranks the old key: a recovery may start from a former key, and then replaces the planned
-//! successions after that key. Each verifier takes all keys from what it has accepted before, and never
-//! from the new file.
+//! successions after that key. Each verifier takes all keys from what it has accepted before, and
+//! never from the new file.
 
 use bailiwick_envelope::IdentityKey;
 
@@ -20,7 +20,8 @@ pub(crate) struct SuccessionRule<'a> {
     others: Vec<IdentityKey>,
     /// The newest quorum that the other organisation is known to have accepted.
     endorsed: Option<Quorum>,
-    /// Whether a planned succession needs the other organisation, which releases up to 1.1.0 did not ask.
+    /// Whether a planned succession needs the other organisation, which releases up to 1.1.0 did
+    /// not ask.
     needs_agreement: bool,
     /// Whether a recovery needs an endorsement, which earlier releases did not write.
     needs_endorsement: bool,
@@ -39,7 +40,8 @@ impl<'a> SuccessionRule<'a> {
         }
     }
 
-    /// Returns the rule for the other organisation's folder and machines, which have accepted `peer`.
+    /// Returns the rule for the other organisation's folder and machines, which have accepted
+    /// `peer`.
     pub(crate) fn for_peer(own: &Roster, peer: &'a Roster, peer_file: Option<&str>) -> Self {
         let attestation = peer.attestation(peer_file);
 
@@ -64,8 +66,8 @@ impl<'a> SuccessionRule<'a> {
         }
     }
 
-    /// Checks that `roster` has the accepted key, or a rightful replacement of it. `document` is the file
-    /// that the roster came in.
+    /// Checks that `roster` has the accepted key, or a rightful replacement of it. `document` is
+    /// the file that the roster came in.
     pub(crate) fn check(&self, roster: &Roster, document: Document) -> Result<(), CeremonyError> {
         let accepted = self.accepted;
         let organisation = &accepted.organisation;
@@ -109,8 +111,8 @@ impl<'a> SuccessionRule<'a> {
         Ok(())
     }
 
-    /// Returns the organisation's keys that may have signed the endorsed quorum. A key that was replaced
-    /// before the last recovery or endorsement may be in other hands.
+    /// Returns the organisation's keys that may have signed the endorsed quorum. A key that was
+    /// replaced before the last recovery or endorsement may be in other hands.
     fn keys_in_office(&self) -> Vec<IdentityKey> {
         let mut keys = self.accepted.replaceable_signers();
         let endorsed = self.endorsed.as_ref().map(|quorum| quorum.key);
@@ -155,8 +157,9 @@ impl<'a> SuccessionRule<'a> {
         Ok(())
     }
 
-    /// Returns whether the organisation itself has had this quorum, and not before the last one that is
-    /// known to be endorsed. The other organisation could otherwise name strangers or former approvers.
+    /// Returns whether the organisation itself has had this quorum, and not before the last one
+    /// that is known to be endorsed. The other organisation could otherwise name strangers or
+    /// former approvers.
     fn knows_quorum(&self, endorsement: &Endorsement, owners: &[IdentityKey]) -> bool {
         let quorum = &endorsement.quorum;
         let is_signed = endorsement

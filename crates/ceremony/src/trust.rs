@@ -162,7 +162,8 @@ impl Bundle {
 
         let mut settings = Map::new();
 
-        // Limits that all jurisdictions share must also hold for a jurisdiction that is added later.
+        // Limits that all jurisdictions share must also hold for a jurisdiction that is added
+        // later.
         for key in ["budget", "second_look", "unfreeze_signers", "cosignatures"] {
             if tables
                 .windows(2)
@@ -213,8 +214,8 @@ fn is_jurisdiction(key: &str) -> bool {
         .is_ok_and(|jurisdiction| jurisdiction.as_str() == key)
 }
 
-/// Machines compare a bundle's trust file with this result, so it must stay the same for all rosters
-/// that a release has accepted. A new key may appear only for something new in a roster.
+/// Machines compare a bundle's trust file with this result, so it must stay the same for all
+/// rosters that a release has accepted. A new key may appear only for something new in a roster.
 fn jurisdiction_section(
     rosters: Rosters<'_>,
     served: &ServedJurisdiction,
@@ -325,7 +326,8 @@ fn jurisdiction_section(
     Ok(table)
 }
 
-/// Lists a jurisdiction's own policy, and optionally those of the other served states that it answers.
+/// Lists a jurisdiction's own policy, and optionally those of the other served states that it
+/// answers.
 fn policy_entries(
     rosters: Rosters<'_>,
     served: &ServedJurisdiction,

@@ -1,4 +1,5 @@
-//! Reads an approver's last checkpoint for the restore of a vault. This is the only function that needs both services.
+//! Reads an approver's last checkpoint for the restore of a vault. This is the only function that
+//! needs both services.
 
 use std::path::Path;
 

@@ -194,8 +194,8 @@ fn version() -> String {
 
 /// Makes the help list the subcommands in groups, which clap cannot do itself.
 ///
-/// The groups stay below the one heading `Commands:`, and only commands are indented by two spaces, so that scripts
-/// which read the list of commands keep working.
+/// The groups stay below the one heading `Commands:`, and only commands are indented by two spaces,
+/// so that scripts which read the list of commands keep working.
 fn with_groups(command: Command, groups: &[(&str, &[&str])]) -> Command {
     let names = command.get_subcommands().map(Command::get_name);
     let width = names.map(str::len).max().unwrap_or_default();

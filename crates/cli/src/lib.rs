@@ -1,10 +1,12 @@
-//! The program `bailiwick`: its arguments, the start of each service, and the commands for operators.
+//! The program `bailiwick`: its arguments, the start of each service, and the commands for
+//! operators.
 //!
 //! This crate is internal. Other programs should use `bailiwick-client`.
 //!
 //! It is a library so that tests run exactly this program ([`main_with`]) without a binary that was
-//! built earlier. The other commands are in `bailiwick-commands`, and `bailiwick dev` is in `bailiwick-devcluster`.
-//! Their modules are re-exported here under the paths that earlier releases offered.
+//! built earlier. The other commands are in `bailiwick-commands`, and `bailiwick dev` is in
+//! `bailiwick-devcluster`. Their modules are re-exported here under the paths that earlier releases
+//! offered.
 
 mod approver_checkpoint;
 pub mod commands;

@@ -1,7 +1,8 @@
 //! Measures how long one core takes to turn 1,000 records from JSON into pseudonymised plaintexts.
 //!
-//! Run it with `cargo run --release -p bailiwick-client --features programs --example normalise_speed`. The goal is
-//! under 15 ms.
+//! Run it with
+//! `cargo run --release -p bailiwick-client --features programs --example normalise_speed`. The
+//! goal is under 15 ms.
 #![allow(
     clippy::print_stdout,
     reason = "an example shows its figures to whoever runs it"

@@ -5,11 +5,11 @@
 //! This crate is part of the offered library: its released items are never removed or changed.
 //!
 //! # Store a phone number
-//! A backend needs only its client certificate and the address of an edge. It saves the time of each
-//! change of an account's number, and can then send the same row again after any failure.
+//! A backend needs only its client certificate and the address of an edge. It saves the time of
+//! each change of an account's number, and can then send the same row again after any failure.
 //!
-//! A login goes to [`edge_http::EdgeClient::put`]. Give it a random id, and keep that for every retry.
-//! Without an id, an edge that conceals addresses stores each retry again.
+//! A login goes to [`edge_http::EdgeClient::put`]. Give it a random id, and keep that for every
+//! retry. Without an id, an edge that conceals addresses stores each retry again.
 //!
 //! ```no_run
 //! use std::time::Duration;

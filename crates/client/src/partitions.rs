@@ -1,4 +1,5 @@
-//! Finds the partition that stores a subject's records, and gives an edge the sealing lanes of each.
+//! Finds the partition that stores a subject's records, and gives an edge the sealing lanes of
+//! each.
 
 use std::collections::BTreeSet;
 use std::sync::{Arc, OnceLock, Weak};
@@ -26,8 +27,8 @@ const LAYOUT_INTERVAL: Duration = Duration::from_secs(10);
 /// The age up to which a layout may decide where a deletion goes.
 const LAYOUT_VALID_FOR: Duration = Duration::from_secs(5 * 60);
 
-/// A deletion also goes to the partitions that start within this time, because records may be dated ten
-/// minutes ahead. Together with [`LAYOUT_VALID_FOR`], it is less than a growth's lead time.
+/// A deletion also goes to the partitions that start within this time, because records may be dated
+/// ten minutes ahead. Together with [`LAYOUT_VALID_FOR`], it is less than a growth's lead time.
 const DELETION_LEAD: Duration = Duration::from_secs(20 * 60);
 
 /// Returns the partitions that have a part of a request's selection.
@@ -77,7 +78,8 @@ struct PartitionLanes {
     known: watch::Sender<(LayoutHistory, Option<Timestamp>)>,
 }
 
-/// Reads the layout from whichever group answers first, so that an edge can start without the home group.
+/// Reads the layout from whichever group answers first, so that an edge can start without the home
+/// group.
 async fn first_layout(cluster: &Cluster, jurisdiction: Jurisdiction) -> Option<LayoutHistory> {
     match partitions(&cluster.describe().await.ok()?, jurisdiction) {
         0 => None,
@@ -144,7 +146,8 @@ async fn follow_layout(
 
 impl CustodySealing {
     /// Starts a background task that asks the cluster until it lists the jurisdiction, and then
-    /// starts to seal for each partition, including those that are added later. `lanes` has no effect.
+    /// starts to seal for each partition, including those that are added later. `lanes` has no
+    /// effect.
     pub fn start(
         cluster: Cluster,
         jurisdiction: Jurisdiction,
@@ -171,8 +174,8 @@ impl CustodySealing {
         }
     }
 
-    /// Returns the lanes of the partitions that take records now. The list is empty until the cluster has
-    /// described the jurisdiction.
+    /// Returns the lanes of the partitions that take records now. The list is empty until the
+    /// cluster has described the jurisdiction.
     fn parts(&self) -> Vec<&Sealing> {
         let layout = self
             .shared
@@ -185,13 +188,15 @@ impl CustodySealing {
             .collect()
     }
 
-    /// Returns a subject's first shard, which has its phone numbers and accepts all its records. Until the
-    /// number of partitions is known, this is the home group, and [`CustodySealing::of`] returns no lanes.
+    /// Returns a subject's first shard, which has its phone numbers and accepts all its records.
+    /// Until the number of partitions is known, this is the home group, and [`CustodySealing::of`]
+    /// returns no lanes.
     pub fn shard_of(&self, subject: &SubjectPseudonym) -> ShardId {
         self.shard_for(subject, Category::Phone, Minute(0))
     }
 
-    /// Works like [`Self::shard_of`], but spreads addresses over the partitions that were added later.
+    /// Works like [`Self::shard_of`], but spreads addresses over the partitions that were added
+    /// later.
     pub fn shard_for(&self, subject: &SubjectPseudonym, kind: Category, minute: Minute) -> ShardId {
         ShardId {
             jurisdiction: self.jurisdiction,
@@ -247,7 +252,8 @@ impl CustodySealing {
         self.parts().into_iter().any(Sealing::is_frozen)
     }
 
-    /// Returns the reason that some partition takes no phone numbers, as given by [`Sealing::number_fault`].
+    /// Returns the reason that some partition takes no phone numbers, as given by
+    /// [`Sealing::number_fault`].
     pub fn number_fault(&self) -> Option<String> {
         self.parts().into_iter().find_map(Sealing::number_fault)
     }

@@ -1,8 +1,8 @@
 //! `bailiwick operator bootstrap`: makes a cluster match the operator's bundle. It initialises the
 //! cluster, creates jurisdictions, enrols and revokes services, and has keys certified.
 //!
-//! Every step first checks whether it is needed, or changes nothing when it is repeated. The command
-//! never deletes anything: removing a vault or a jurisdiction stays a separate decision.
+//! Every step first checks whether it is needed, or changes nothing when it is repeated. The
+//! command never deletes anything: removing a vault or a jurisdiction stays a separate decision.
 
 use std::collections::BTreeSet;
 use std::mem::discriminant;
@@ -45,7 +45,8 @@ const RETRY_PAUSE: Duration = Duration::from_secs(10);
 /// `bailiwick operator bootstrap`.
 #[derive(Clone, Debug, Args)]
 pub struct BootstrapOptions {
-    /// Keep running, and apply each new bundle that is published, or copied into the profile's folder.
+    /// Keep running, and apply each new bundle that is published, or copied into the profile's
+    /// folder.
     #[arg(long)]
     pub watch: bool,
     /// How many seconds to wait for the approvers at each step.
@@ -84,8 +85,8 @@ pub fn run(options: &BootstrapOptions, global: &GlobalOptions) -> Result<(), Fai
     })
 }
 
-/// Applies each new bundle until the process is stopped. An enrolment is made only once, because the
-/// vaults do not remember the revocations of earlier releases.
+/// Applies each new bundle until the process is stopped. An enrolment is made only once, because
+/// the vaults do not remember the revocations of earlier releases.
 fn watch(
     joined: &MemberFolder,
     options: &BootstrapOptions,
@@ -349,8 +350,8 @@ async fn set_up_jurisdiction(
     Ok(())
 }
 
-/// Returns an entry of the [`EnrolmentRecord`]. A clerk's or desk's enrolment has no key, so only the
-/// key of its `card` tells it from that of a former member with the same name.
+/// Returns an entry of the [`EnrolmentRecord`]. A clerk's or desk's enrolment has no key, so only
+/// the key of its `card` tells it from that of a former member with the same name.
 fn mark(jurisdiction: Jurisdiction, who: &Enrolment, card: &IdentityKey) -> String {
     let digest = sha256(&serde_json::to_vec(&(jurisdiction, who)).unwrap_or_default());
     format!("{digest} {card}")

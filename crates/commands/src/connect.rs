@@ -42,8 +42,8 @@ pub fn cluster(profile: &Profile) -> Result<Cluster, Failure> {
     })
 }
 
-/// Limits a client to the regions of the voters in the profile's trust file, or warns that the file is
-/// unusable. An operator is exempt, because a freeze must reach a group wherever it is.
+/// Limits a client to the regions of the voters in the profile's trust file, or warns that the file
+/// is unusable. An operator is exempt, because a freeze must reach a group wherever it is.
 pub(crate) fn trust_voters(cluster: &Cluster, profile: &Profile) {
     if cluster.tls().identity().role != PeerRole::Operator
         && let Some(path) = &profile.trust

@@ -1,5 +1,5 @@
-//! Asks each jurisdiction's leader what it knows of the members, and judges the jurisdiction with the
-//! function from which that leader makes its metrics.
+//! Asks each jurisdiction's leader what it knows of the members, and judges the jurisdiction with
+//! the function from which that leader makes its metrics.
 
 use std::time::Duration;
 

@@ -97,8 +97,9 @@ pub struct PlaceHold {
     /// Treat the subject as an account id even if it looks like a phone number or an IP address.
     #[arg(long)]
     pub accounts_as_written: bool,
-    /// The custody jurisdiction. By default a hold is placed wherever the subject has records, or where
-    /// that could not be checked; if there are none, in the profile's jurisdiction. An authority's hold is always placed in its lead instead.
+    /// The custody jurisdiction. By default a hold is placed wherever the subject has records, or
+    /// where that could not be checked; if there are none, in the profile's jurisdiction. An
+    /// authority's hold is always placed in its lead instead.
     #[arg(long)]
     pub jurisdiction: Option<Jurisdiction>,
     /// A kind of record, `phone` or `ip`; may be repeated; defaults to all kinds.
@@ -255,8 +256,8 @@ async fn place(caller: &Caller, options: &PlaceHold) -> Result<(), Failure> {
     holds::placed(wanted, missed)
 }
 
-/// Returns the jurisdiction in which an authority's hold is placed with or without records. It is the
-/// lead among those that allow holds, and for which the profile has a key.
+/// Returns the jurisdiction in which an authority's hold is placed with or without records. It is
+/// the lead among those that allow holds, and for which the profile has a key.
 async fn lead(caller: &Caller, ticket: &OrderTicket) -> Result<Option<Jurisdiction>, Failure> {
     let mut policies = policies(&caller.profile);
     policies.retain(|policy| policy.law().is_some());

@@ -17,7 +17,8 @@ const HEADING: &str = "Global options";
 /// Options of all commands.
 #[derive(Clone, Debug, Args)]
 pub struct GlobalOptions {
-    /// The profile: who you are, and where the cluster is (TOML; by default ~/.config/bailiwick/profile.toml).
+    /// The profile: who you are, and where the cluster is (TOML; by default
+    /// ~/.config/bailiwick/profile.toml).
     #[arg(long, global = true, env = "BAILIWICK_PROFILE", value_name = "FILE", help_heading = HEADING)]
     pub profile: Option<PathBuf>,
     /// The output format.

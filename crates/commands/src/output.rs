@@ -208,7 +208,8 @@ fn not_printed(error: &io::Error, what: &str, remedy: &str) -> Failure {
     Failure::refused(what, why, remedy)
 }
 
-/// Removes control characters from a text that another service wrote, so that it cannot control the terminal or forge lines.
+/// Removes control characters from a text that another service wrote, so that it cannot control the
+/// terminal or forge lines.
 pub(crate) fn printable(text: &str) -> String {
     text.replace(char::is_control, "")
 }

@@ -74,8 +74,8 @@ impl Subscription {
     }
 }
 
-/// Installs a published bundle that comes after `accepted`, and returns whether there was one. It must
-/// be called outside a runtime.
+/// Installs a published bundle that comes after `accepted`, and returns whether there was one. It
+/// must be called outside a runtime.
 fn fetch(member: &MemberFolder, accepted: &Bundle, profile: &Profile) -> Result<bool, String> {
     if !is_subscribed(member, accepted) {
         return Ok(false);

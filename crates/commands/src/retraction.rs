@@ -1,5 +1,5 @@
-//! `bailiwick retraction`: takes wrong records out of answers, and then deletes them. A clerk enters a
-//! retraction, and a reviewer of each committee signs it on their own device.
+//! `bailiwick retraction`: takes wrong records out of answers, and then deletes them. A clerk
+//! enters a retraction, and a reviewer of each committee signs it on their own device.
 
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
@@ -103,7 +103,8 @@ pub struct EnterRetraction {
     /// The earliest of the records' own dates (RFC 3339); by default there is no limit.
     #[arg(long, value_name = "TIME")]
     pub from: Option<String>,
-    /// The latest of their own dates (RFC 3339), with the rest of its minute; by default there is no limit.
+    /// The latest of their own dates (RFC 3339), with the rest of its minute; by default there is
+    /// no limit.
     #[arg(long, value_name = "TIME")]
     pub to: Option<String>,
     /// A kind of record, `phone` or `ip`; may be repeated; defaults to all kinds.
@@ -282,7 +283,8 @@ async fn read(caller: &Caller, named: Option<Jurisdiction>) -> Result<Retraction
         .or_fail(format!("could not read the retractions of {jurisdiction}"))
 }
 
-/// Finds a retraction by the id that its own content gives, because people sign what they were shown.
+/// Finds a retraction by the id that its own content gives, because people sign what they were
+/// shown.
 async fn find(caller: &Caller, name: &RetractionName) -> Result<RetractionState, Failure> {
     let start = name.retraction.to_ascii_lowercase();
     let mut found = read(caller, name.jurisdiction).await?.0;

@@ -1,5 +1,5 @@
-//! The inputs with which a cluster is set up: its nodes, policies and enrolments. The operator's commands, other commands
-//! and the development cluster read them with the same functions.
+//! The inputs with which a cluster is set up: its nodes, policies and enrolments. The operator's
+//! commands, other commands and the development cluster read them with the same functions.
 
 use std::path::Path;
 

@@ -1,9 +1,10 @@
 //! Measures how many proposals per second three Raft hosts commit. They run in one process and talk
 //! mutual TLS over the loopback interface.
 //!
-//! Run it with `cargo run --release -p bailiwick-consensus --features programs --example raft_throughput -- [seconds]`.
-//! The result is only a rough guide, because all three nodes share one process and the disk of the
-//! temporary directory.
+//! Run it with `cargo run --release -p bailiwick-consensus --features programs --example
+//! raft_throughput --
+//! [seconds]`. The result is only a rough guide, because all three nodes share one process and the
+//! disk of the temporary directory.
 #![allow(clippy::unwrap_used, clippy::print_stdout)] // A tool for the terminal.
 
 #[path = "../tests/support/mod.rs"]

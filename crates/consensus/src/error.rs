@@ -31,7 +31,8 @@ pub enum HostError {
     /// for that former member.
     #[error("group {0} was on this node before and can return once every vault runs this release")]
     CannotRejoin(GroupId),
-    /// The write-ahead log has lost entries of the group, and two other voters have not sent them yet.
+    /// The write-ahead log has lost entries of the group, and two other voters have not sent them
+    /// yet.
     #[error("group {0} waits for the other voters to send entries that its damaged log has lost")]
     LacksEntries(GroupId),
     /// The group stopped with a fatal error.

@@ -44,8 +44,8 @@ impl Drop for FurtherCopies {
 }
 
 impl FurtherCopies {
-    /// Starts tracking the replication progress of a group's members, for whenever `leadership` names
-    /// the node `own`.
+    /// Starts tracking the replication progress of a group's members, for whenever `leadership`
+    /// names the node `own`.
     pub(crate) fn watch(
         raft: &Raft,
         mut leadership: watch::Receiver<Option<NodeId>>,

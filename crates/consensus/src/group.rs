@@ -45,8 +45,8 @@ impl GroupSpec {
     }
 
     /// Returns whether the maker may create the group although its files are damaged. Other voters
-    /// must be able to show that the group has no data, and the directory is opened with its initial
-    /// voters even after it has begun.
+    /// must be able to show that the group has no data, and the directory is opened with its
+    /// initial voters even after it has begun.
     pub(crate) fn can_be_created_again(&self) -> bool {
         self.id != GroupId::DIRECTORY && self.voters.len() > 1
     }

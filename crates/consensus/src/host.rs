@@ -75,8 +75,8 @@ impl Host {
     /// The maximum size of a command in bytes: the maximum message size, less room for framing.
     pub const COMMAND_BYTES: usize = bailiwick_types::limits::MESSAGE_BYTES - (64 << 10);
 
-    /// Opens the node's write-ahead log. Blocks while it reads the log; must be called within a tokio
-    /// runtime.
+    /// Opens the node's write-ahead log. Blocks while it reads the log; must be called within a
+    /// tokio runtime.
     ///
     /// # Errors
     /// [`HostError`] when the log cannot be opened or the timings contradict each other.
@@ -325,8 +325,8 @@ impl Host {
         self.ask_member(GroupId::DIRECTORY, to, procedure, payload, deadline)
     }
 
-    /// Works like [`Host::ask`], for a message with a group's data. It reaches only a vault in one of that
-    /// group's regions.
+    /// Works like [`Host::ask`], for a message with a group's data. It reaches only a vault in one
+    /// of that group's regions.
     ///
     /// # Errors
     /// [`AskError`].
@@ -743,8 +743,8 @@ async fn maintain(host: Weak<Host>) {
         if written != log_bytes {
             (log_bytes, written_at) = (written, Instant::now());
         } else if written_at.elapsed() >= timings.checkpoint_period {
-            // A quiet group has no checkpoint soon. After a crash, its replica must still know which
-            // entries were committed, to notice a leader that has lost them.
+            // A quiet group has no checkpoint soon. After a crash, its replica must still know
+            // which entries were committed, to notice a leader that has lost them.
             host.wal.flush_commit_positions();
         }
 

@@ -111,7 +111,8 @@ pub(crate) fn configuration(id: GroupId, timings: &RaftTimings) -> Result<Config
     let suppress = heartbeat * 5 / 2 < election_min;
 
     // openraft uses the interval as the deadline of a heartbeat, so a short interval limits the
-    // distance between nodes. It gets the longest one that fits, and `idle_groups` sends the heartbeats in between.
+    // distance between nodes. It gets the longest one that fits, and `idle_groups` sends the
+    // heartbeats in between.
     let heartbeat_deadline = heartbeat.max(election_min.saturating_sub(heartbeat) / 5 * 4);
     let config = Config {
         cluster_name: format!("group {id}"),
@@ -318,8 +319,8 @@ impl HostedGroup {
         }
     }
 
-    /// Returns whether the replica cannot pass its entries on as a leader. It is no voter if it has lost
-    /// the list of members with its store, or has had to take a new member id.
+    /// Returns whether the replica cannot pass its entries on as a leader. It is no voter if it has
+    /// lost the list of members with its store, or has had to take a new member id.
     pub(crate) fn cannot_lead(&self) -> bool {
         self.refusals.abstains() || !self.raft.voter_ids().any(|voter| voter == self.member.0)
     }
@@ -396,9 +397,10 @@ impl HostedGroup {
             .map_err(|error| HostError::Stopped(self.id, error.to_string()))
     }
 
-    /// Steps down after a leadership transfer that member `to` did not complete, unless a term after
-    /// that of `from` has begun. openraft ends such a transfer by standing for election, which a
-    /// replica that does not serve must not do. Voting for `to` makes this node a follower instead.
+    /// Steps down after a leadership transfer that member `to` did not complete, unless a term
+    /// after that of `from` has begun. openraft ends such a transfer by standing for election,
+    /// which a replica that does not serve must not do. Voting for `to` makes this node a follower
+    /// instead.
     pub(crate) async fn resign(&self, from: Vote, to: MemberId) {
         let request = self.raft.with_raft_state(move |state| {
             let next = Vote::new(from.leader_id.term + 1, to.0);
@@ -415,8 +417,8 @@ impl HostedGroup {
 
     /// Builds a snapshot that covers the applied entry `index`, and waits for it.
     ///
-    /// openraft ignores a request while it is building another snapshot, and that one may end before
-    /// `index`. The request is therefore repeated until it has had its effect.
+    /// openraft ignores a request while it is building another snapshot, and that one may end
+    /// before `index`. The request is therefore repeated until it has had its effect.
     pub(crate) async fn snapshot_up_to(&self, index: u64) -> Result<(), Fatal<Types>> {
         let mut metrics = self.raft.metrics();
         loop {
@@ -487,7 +489,8 @@ impl HostedGroup {
     }
 
     /// Returns the index up to which the log can be purged now, while keeping the entries that
-    /// lagging members and the backup still need. `purge` is the index that the log's size limit calls for.
+    /// lagging members and the backup still need. `purge` is the index that the log's size limit
+    /// calls for.
     fn unneeded_log(&self, purge: Option<u64>) -> Option<u64> {
         let metrics = self.raft.metrics().borrow_watched().clone();
         let covered = index_or_zero(metrics.snapshot);

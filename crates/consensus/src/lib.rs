@@ -6,8 +6,8 @@
 //! [`Host`] runs all groups of one node. It proposes commands, serves linearizable reads, transfers
 //! leadership, changes members, and answers other nodes' Raft calls. The [`StateMachine`]s of
 //! `bailiwick-shard` interpret the commands, and `bailiwick-storage` defines the formats on disk.
-//! This crate does not expose openraft's types. See docs/internals/architecture.md, "What keeps replicas in
-//! step".
+//! This crate does not expose openraft's types. See docs/internals/architecture.md, "What keeps
+//! replicas in step".
 
 #[macro_use]
 mod planted;

@@ -159,11 +159,11 @@ pub struct HostOptions {
     /// Whether a damaged write-ahead log is salvaged at the start, so that the node asks the
     /// other voters for the records that it has lost. Without it, the node refuses to start.
     pub replaces_damaged_log: bool,
-    /// The free bytes that the node keeps for commands other than new records. With zero, it accepts
-    /// everything until the disk is full.
+    /// The free bytes that the node keeps for commands other than new records. With zero, it
+    /// accepts everything until the disk is full.
     pub reserve_bytes: u64,
-    /// The size of the entries of all groups that the log keeps because no backup has them yet. With
-    /// zero, the log does not wait for backups.
+    /// The size of the entries of all groups that the log keeps because no backup has them yet.
+    /// With zero, the log does not wait for backups.
     pub backup_bytes: usize,
     /// The memory for the rows that are not on disk yet, for all groups together.
     pub row_bytes: usize,

@@ -8,8 +8,8 @@
 //! | [`FULL_BYTES`] | stores no new entries at all |
 //!
 //! A group accepts records while its leader and a majority of its working voters have their
-//! reserve. Another program can take all free space at once, so a node also keeps a spare file, which
-//! it deletes when it needs the room.
+//! reserve. Another program can take all free space at once, so a node also keeps a spare file,
+//! which it deletes when it needs the room.
 
 use std::collections::BTreeMap;
 use std::io;
@@ -59,7 +59,8 @@ pub enum Space {
 
 /// The latest measurement of a node's disk.
 pub(crate) struct DiskSpace {
-    /// The free bytes, less those that applied entries will take once they are in the stores' files.
+    /// The free bytes, less those that applied entries will take once they are in the stores'
+    /// files.
     usable: AtomicU64,
 }
 
@@ -79,7 +80,8 @@ pub(crate) struct MemberSpace {
     reports: Mutex<BTreeMap<NodeId, (Instant, Space)>>,
     /// Whether the leader has answered this node's report by saying that it refuses records.
     is_refusing: AtomicBool,
-    /// Whether this replica has refused the leader's latest entries, and so can store no later ones.
+    /// Whether this replica has refused the leader's latest entries, and so can store no later
+    /// ones.
     is_behind: AtomicBool,
 }
 

@@ -44,13 +44,14 @@ pub trait StateMachine: Send + Sync + 'static {
         false
     }
 
-    /// Returns whether the command is a small block of records. No caller waits for the followers to
-    /// apply a block, so the news of its commit may wait for the next one.
+    /// Returns whether the command is a small block of records. No caller waits for the followers
+    /// to apply a block, so the news of its commit may wait for the next one.
     fn is_small_block(&self, _command: &[u8]) -> bool {
         false
     }
 
-    /// Returns whether the command brings new records, which a node refuses first when it lacks space.
+    /// Returns whether the command brings new records, which a node refuses first when it lacks
+    /// space.
     fn is_block(&self, _command: &[u8]) -> bool {
         false
     }
@@ -60,8 +61,8 @@ pub trait StateMachine: Send + Sync + 'static {
         None
     }
 
-    /// Returns the only regions whose vaults may have the group, with a number that grows whenever they
-    /// change. Returns `None` if there is no limit.
+    /// Returns the only regions whose vaults may have the group, with a number that grows whenever
+    /// they change. Returns `None` if there is no limit.
     ///
     /// # Errors
     /// [`StoreError`] when the disk fails.
@@ -82,8 +83,8 @@ pub trait StateMachine: Send + Sync + 'static {
         Ok(None)
     }
 
-    /// Returns whether the group's store may patch the indexes of its segment files. It may not while
-    /// a node could still be downgraded to a release that cannot read a patch.
+    /// Returns whether the group's store may patch the indexes of its segment files. It may not
+    /// while a node could still be downgraded to a release that cannot read a patch.
     ///
     /// # Errors
     /// [`StoreError`] when the disk fails; the process then ends.
@@ -160,8 +161,8 @@ impl StateMachine for Shard {
         bailiwick_shard::apply(store, stamp, command)
     }
 
-    /// Treats small blocks, and the commands between an approval and the release of shares, as cheap
-    /// enough to apply on the async runtime. Size alone is no guide: a short order can select
+    /// Treats small blocks, and the commands between an approval and the release of shares, as
+    /// cheap enough to apply on the async runtime. Size alone is no guide: a short order can select
     /// 100,000 records.
     fn is_brief(&self, command: &[u8]) -> bool {
         let is_step = |command: Command| {

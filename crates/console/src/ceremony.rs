@@ -146,7 +146,8 @@ pub(crate) struct Development {
     challenge: String,
 }
 
-/// `POST /development/assertion`: signs in the place of a browser. Only consoles with an [`Authenticator`] have this route.
+/// `POST /development/assertion`: signs in the place of a browser. Only consoles with an
+/// [`Authenticator`] have this route.
 pub(crate) async fn pretend(
     State(console): State<Arc<Console>>,
     visit: Result<Visit, Response>,

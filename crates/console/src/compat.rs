@@ -3,8 +3,8 @@
 use bailiwick_api::desk::ArrivalDetail;
 use bailiwick_casework::tasks::CaseTasks;
 
-/// Returns an arrival's title without what the page shows beside it: the case number, and a verified
-/// sender's address.
+/// Returns an arrival's title without what the page shows beside it: the case number, and a
+/// verified sender's address.
 pub(crate) fn short_title(arrival: &ArrivalDetail) -> String {
     let number = format!("[{}] ", arrival.arrival.short());
     let title = arrival

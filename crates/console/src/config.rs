@@ -19,18 +19,19 @@ pub struct ConsoleConfig {
     pub serves: Serves,
     /// That service's Unix socket, as named in its `[console]` section.
     pub socket: PathBuf,
-    /// For a desk's console: the socket of `bailiwick disclose serve`. Without it, clerks cannot download answers.
+    /// For a desk's console: the socket of `bailiwick disclose serve`. Without it, clerks cannot
+    /// download answers.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub packages: Option<PathBuf>,
-    /// For a desk's console: the folder with the authorities' certificates for e-mailed answers, each named
-    /// `<authority>.pem`. An authority without one gets its answers with a passphrase.
+    /// For a desk's console: the folder with the authorities' certificates for e-mailed answers,
+    /// each named `<authority>.pem`. An authority without one gets its answers with a passphrase.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub certificates: Option<PathBuf>,
-    /// The data folder, which holds invitations and the people who may sign in. It holds no key that could sign a
-    /// decision.
+    /// The data folder, which holds invitations and the people who may sign in. It holds no key
+    /// that could sign a decision.
     pub data: PathBuf,
-    /// The address that browsers show: the scheme, the name, and the port unless it is 443, without a final slash. If
-    /// it changes, all passkeys must be enrolled again.
+    /// The address that browsers show: the scheme, the name, and the port unless it is 443, without
+    /// a final slash. If it changes, all passkeys must be enrolled again.
     pub origin: String,
     /// The `host:port` for browsers. Without `[tls]`, it must be an address of this machine only.
     pub listen: String,

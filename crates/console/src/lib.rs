@@ -206,8 +206,8 @@ pub fn run(
     run_with(config, None, stop)
 }
 
-/// Works like [`run`]. If the service behind the socket is a key holder, the console answers its own
-/// calls with `own_routes`.
+/// Works like [`run`]. If the service behind the socket is a key holder, the console answers its
+/// own calls with `own_routes`.
 ///
 /// # Errors
 /// As [`run`].

@@ -1,5 +1,5 @@
-//! Formats dates, times and durations in the user's language. Times are in UTC, or in the zone of their
-//! order, and the page's script adds the reader's local time.
+//! Formats dates, times and durations in the user's language. Times are in UTC, or in the zone of
+//! their order, and the page's script adds the reader's local time.
 
 use bailiwick_answer::Language;
 use bailiwick_policy::UtcOffset;
@@ -36,7 +36,8 @@ pub(crate) fn at(language: Language, at: Timestamp) -> String {
     format!("{}, {time} UTC", day(language, at))
 }
 
-/// Formats a time as a clock with this offset shows it, for example as `23 Nov 2026, 14:30 UTC+05:30`.
+/// Formats a time as a clock with this offset shows it, for example as
+/// `23 Nov 2026, 14:30 UTC+05:30`.
 pub(crate) fn at_offset(language: Language, instant: Timestamp, offset: UtcOffset) -> String {
     at(language, offset.local(instant)) + &after_utc(offset)
 }

@@ -243,8 +243,8 @@ fn read(data: &Path) -> anyhow::Result<Arc<[EnrolledPerson]>> {
 pub(crate) struct Invitation {
     pub(crate) person: Name,
     until: Moment,
-    /// Whether the person also creates a passkey for decisions. At an approver's console, a user who
-    /// has none does so regardless of this flag.
+    /// Whether the person also creates a passkey for decisions. At an approver's console, a user
+    /// who has none does so regardless of this flag.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub(crate) signs: bool,
 }

@@ -179,8 +179,8 @@ impl Session {
         *lock(&self.previous) = Some((next, previous));
     }
 
-    /// Returns and clears the case that the user decided just before `request` opened. `None` stands for
-    /// an order that has no request yet.
+    /// Returns and clears the case that the user decided just before `request` opened. `None`
+    /// stands for an order that has no request yet.
     pub(crate) fn previous(&self, request: impl Into<Option<RequestId>>) -> Option<PreviousCase> {
         lock(&self.previous)
             .take_if(|(next, _)| *next == request.into())

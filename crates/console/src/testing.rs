@@ -295,8 +295,8 @@ impl World {
             .await
     }
 
-    /// Answers the first `answers` questions of a checklist with yes, and submits `decision`. `of` is the
-    /// path of the case or request.
+    /// Answers the first `answers` questions of a checklist with yes, and submits `decision`. `of`
+    /// is the path of the case or request.
     pub(crate) async fn review(
         &self,
         of: &str,

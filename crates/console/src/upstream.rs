@@ -30,7 +30,8 @@ use crate::page_error::PageError;
 /// The timeout for a call from the console to its approver or intake desk. That service allows 15 s
 /// for each of its own calls to the vaults, and a large file takes several.
 const CALL_TIMEOUT: Duration = Duration::from_secs(60);
-/// How long a recipient may take to open records or to write an answer, which grows with the records.
+/// How long a recipient may take to open records or to write an answer, which grows with the
+/// records.
 const ANSWER_TIMEOUT: Duration = Duration::from_secs(600);
 
 /// A client for a service on the console's machine.
@@ -67,8 +68,8 @@ impl Upstream {
     /// Sends a `GET` request on behalf of `person`, and parses the JSON response.
     ///
     /// # Errors
-    /// [`PageError::Refused`] when the service refuses, [`PageError::NotFound`] when it answers 404,
-    /// and [`PageError::Away`] when it gives no usable response.
+    /// [`PageError::Refused`] when the service refuses, [`PageError::NotFound`] when it answers
+    /// 404, and [`PageError::Away`] when it gives no usable response.
     pub(crate) async fn get<R: DeserializeOwned>(
         &self,
         person: &Name,

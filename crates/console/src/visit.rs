@@ -113,7 +113,8 @@ impl Visit {
     }
 
     /// Returns data without which the page can still be shown. If they could not be read, the page
-    /// says that it may be incomplete. Data that do not exist, or not for this user, are no failure.
+    /// says that it may be incomplete. Data that do not exist, or not for this user, are no
+    /// failure.
     pub(crate) fn optional<T>(&self, result: Result<T, PageError>) -> Option<T> {
         let has_failed = result.as_ref().is_err_and(|error| {
             error.status().is_server_error() || error.status() == StatusCode::TOO_MANY_REQUESTS

@@ -1,7 +1,8 @@
 //! Traces a bundle's key back to the key that a machine has pinned.
 //!
 //! A bundle proves by itself that the old key has named the new one. It cannot prove who the
-//! approvers were that replaced a lost key, so the machine keeps the last bundle of each former key.
+//! approvers were that replaced a lost key, so the machine keeps the last bundle of each former
+//! key.
 //!
 //! ```text
 //! <state>/bundle/accepted.bundle        the bundle in force
@@ -36,8 +37,8 @@ fn former_files(folder: &Path) -> Vec<String> {
     ranks.into_iter().map(former_file).collect()
 }
 
-/// Parses a bundle, and checks that its key is `pinned` or a rightful replacement of it. `folder` has the
-/// machine's unpacked bundle.
+/// Parses a bundle, and checks that its key is `pinned` or a rightful replacement of it. `folder`
+/// has the machine's unpacked bundle.
 ///
 /// # Errors
 /// Fails if the file is not a bundle or was changed, or if its key cannot be traced back.
@@ -66,8 +67,8 @@ pub fn verify(folder: &Path, pinned: IdentityKey, text: &str) -> Result<Bundle, 
     Ok(bundle)
 }
 
-/// Keeps the bundle in force, if `next` is about to replace it with a bundle of another key. `root` is
-/// the open `folder`.
+/// Keeps the bundle in force, if `next` is about to replace it with a bundle of another key. `root`
+/// is the open `folder`.
 pub(crate) fn keep_former(
     root: &OpenFolder,
     folder: &Path,

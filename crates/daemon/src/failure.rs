@@ -259,7 +259,8 @@ pub fn chain(error: &dyn std::error::Error) -> String {
     Vec::from_iter(text.lines().filter_map(without_drawing)).join(" ")
 }
 
-/// Keeps only the quoted line of the TOML parser's drawing, whose margin and carets mean nothing on one line.
+/// Keeps only the quoted line of the TOML parser's drawing, whose margin and carets mean nothing on
+/// one line.
 fn without_drawing(line: &str) -> Option<String> {
     match line.split_once(" |") {
         Some((margin, _)) if margin.trim().is_empty() => None,

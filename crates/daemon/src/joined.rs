@@ -8,9 +8,9 @@
 //! <state>/bundle/                 the files of the accepted bundle, and the bundle itself
 //! ```
 //! A configuration or profile with the key `bundle` gets all keys that it lacks from the accepted
-//! bundle. A bundle is accepted only if the organisation has signed it, it continues the previous one,
-//! and the member can work with it. Bundles come only from this folder, unless the accepted one has
-//! turned [publishing](crate::publishing) on.
+//! bundle. A bundle is accepted only if the organisation has signed it, it continues the previous
+//! one, and the member can work with it. Bundles come only from this folder, unless the accepted
+//! one has turned [publishing](crate::publishing) on.
 
 pub mod recoveries;
 pub(crate) mod restart;
@@ -54,8 +54,8 @@ pub const POLL_INTERVAL: Duration = Duration::from_secs(1);
 
 /// The reason that this process has refused the bundle in its folder.
 static FAULT: Mutex<Option<String>> = Mutex::new(None);
-/// The digests of the last copied bundle that was found to be superseded, and of the accepted one. It
-/// saves parsing both again every second.
+/// The digests of the last copied bundle that was found to be superseded, and of the accepted one.
+/// It saves parsing both again every second.
 static SUPERSEDED: Mutex<Option<[Digest; 2]>> = Mutex::new(None);
 
 /// The content of `node.toml`.
@@ -193,9 +193,9 @@ impl MemberFolder {
     ///
     /// # Errors
     /// Fails if the bundle was changed, is another organisation's, is older than the accepted one,
-    /// undoes one of its changes, has a recovery for which this member still waits, does not list this
-    /// member, or has TLS files that this member cannot use. The accepted bundle then stays. Also fails
-    /// if the accepted bundle is missing or damaged, or a file cannot be written.
+    /// undoes one of its changes, has a recovery for which this member still waits, does not list
+    /// this member, or has TLS files that this member cannot use. The accepted bundle then stays.
+    /// Also fails if the accepted bundle is missing or damaged, or a file cannot be written.
     pub fn install(&self, text: &str) -> anyhow::Result<Bundle> {
         self.install_after(text, true)
     }
@@ -203,8 +203,8 @@ impl MemberFolder {
     /// Works like [`MemberFolder::install`], but the member may lack an accepted bundle.
     ///
     /// # Security
-    /// Nothing then shows that the bundle is current, or that it has the right other organisation. A
-    /// person must have confirmed it.
+    /// Nothing then shows that the bundle is current, or that it has the right other organisation.
+    /// A person must have confirmed it.
     ///
     /// # Errors
     /// Fails as [`MemberFolder::install`] does.
@@ -294,8 +294,8 @@ impl MemberFolder {
     }
 }
 
-/// Returns whether a copied bundle is just an earlier one of an organisation that publishes. A service
-/// cannot replace that file when it fetches a bundle.
+/// Returns whether a copied bundle is just an earlier one of an organisation that publishes. A
+/// service cannot replace that file when it fetches a bundle.
 fn is_superseded(copied: &str, accepted: &str) -> bool {
     let digests = Some([copied, accepted].map(|text| sha256(text.as_bytes())));
     let mut known = SUPERSEDED.lock().unwrap_or_else(PoisonError::into_inner);

@@ -1,8 +1,9 @@
 //! How a service's process reacts to a panic and to SIGHUP.
 //!
-//! A task that panics would otherwise end alone, and leave a process that looks healthy but no longer does part of its
-//! work. Ending the process lets the service manager restart it. Only a program's `main` path calls this module's
-//! [`supervise`], because a panic hook applies to the whole process.
+//! A task that panics would otherwise end alone, and leave a process that looks healthy but no
+//! longer does part of its work. Ending the process lets the service manager restart it. Only a
+//! program's `main` path calls this module's [`supervise`], because a panic hook applies to the
+//! whole process.
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -14,8 +15,8 @@ use tokio::signal::unix::{Signal, SignalKind, signal};
 use crate::config::{self, LogSection};
 use crate::telemetry;
 
-/// Runs a service. Until it returns, a panic on any thread ends the process, and SIGHUP reloads the log filter from the
-/// `[log]` section of `config`.
+/// Runs a service. Until it returns, a panic on any thread ends the process, and SIGHUP reloads the
+/// log filter from the `[log]` section of `config`.
 pub async fn supervise<T>(config: Option<PathBuf>, service: impl Future<Output = T>) -> T {
     let running = Arc::new(AtomicBool::new(true));
     end_on_panic(running.clone());
@@ -31,7 +32,8 @@ pub async fn supervise<T>(config: Option<PathBuf>, service: impl Future<Output =
 
     let result = service.await;
 
-    // Tasks can panic while the runtime shuts down under them. That must not turn a clean stop into a crash.
+    // Tasks can panic while the runtime shuts down under them. That must not turn a clean stop into
+    // a crash.
     running.store(false, Ordering::Release);
     telemetry::flush_log();
     result

@@ -1,9 +1,9 @@
 //! A faster way to encode and decode a page of [`Evidence`], with the same bytes on the wire.
 //!
-//! serde passes a digest to the codec byte by byte, and a record in a full block has twelve digests.
-//! The codec writes integers in little-endian order and at their full width, so two 128-bit integers
-//! give the same 32 bytes in two steps. Other formats would tell the two forms apart, which is why
-//! [`Digest`] itself does not do this.
+//! serde passes a digest to the codec byte by byte, and a record in a full block has twelve
+//! digests. The codec writes integers in little-endian order and at their full width, so two
+//! 128-bit integers give the same 32 bytes in two steps. Other formats would tell the two forms
+//! apart, which is why [`Digest`] itself does not do this.
 
 use bailiwick_api::evidence::ReadEvidence;
 use bailiwick_calls::calls::{Call, READ_EVIDENCE};

@@ -30,7 +30,8 @@ pub(crate) type Stamp = (u64, u64, u64, i64, i64);
 struct CachedFile {
     stamp: Stamp,
     first_seen: Instant,
-    /// Whether the file was read so long after its stamp appeared that any later write changes the stamp.
+    /// Whether the file was read so long after its stamp appeared that any later write changes the
+    /// stamp.
     is_settled: bool,
     digest: Digest,
     register: Result<Arc<Register>, String>,

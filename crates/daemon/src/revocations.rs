@@ -139,7 +139,8 @@ pub fn load_for_command(
 }
 
 /// Exchanges lists with vaults or edges, and returns whether any of them answered. It uses a thread
-/// and a runtime of its own, because commands load their identity both inside and outside a runtime.
+/// and a runtime of its own, because commands load their identity both inside and outside a
+/// runtime.
 fn exchange_with_any(tls: &Arc<TlsIdentity>, servers: &[String]) -> bool {
     let run = || {
         let runtime = tokio::runtime::Builder::new_current_thread()

@@ -1,5 +1,5 @@
-//! Signs and verifies a trust file. The signature is the file's first line, which is a TOML comment,
-//! so programs that know nothing of signatures read the file as it is.
+//! Signs and verifies a trust file. The signature is the file's first line, which is a TOML
+//! comment, so programs that know nothing of signatures read the file as it is.
 //!
 //! ```text
 //! # Signed trust file, version 7: <128 hexadecimal digits>

@@ -2,8 +2,8 @@
 //! [watcher](crate::watcher) decides when.
 //!
 //! Only the file on this machine's disk is ever read, and the cluster cannot change its content. If
-//! the configuration names no signer, the file is read once, when the service starts. A new key of the
-//! signer counts once the bundle beside the file shows that it is rightful.
+//! the configuration names no signer, the file is read once, when the service starts. A new key of
+//! the signer counts once the bundle beside the file shows that it is rightful.
 
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -33,7 +33,8 @@ pub struct Version {
     text: Arc<str>,
 }
 
-/// The place of a version among all versions. A later key comes after all versions of an earlier one.
+/// The place of a version among all versions. A later key comes after all versions of an earlier
+/// one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 struct Number {
     /// The rank of the key that signed it.
@@ -79,7 +80,8 @@ pub struct TrustSource {
 
 #[derive(Debug, Default)]
 struct State {
-    /// The keys that the organisation has had, oldest first. Only the last may sign the file on disk.
+    /// The keys that the organisation has had, oldest first. Only the last may sign the file on
+    /// disk.
     signers: Vec<RankedSigner>,
     /// The newest version that has been seen, whether or not the service could use it.
     newest: Option<Version>,
@@ -322,8 +324,8 @@ pub struct Updates {
 
 impl Updates {
     /// Waits for a signed version that is not in use yet. The caller then either calls
-    /// [`TrustSource::save`] and [`TrustSource::confirm`], or [`TrustSource::refuse`]. Never returns
-    /// for a file that need not be signed.
+    /// [`TrustSource::save`] and [`TrustSource::confirm`], or [`TrustSource::refuse`]. Never
+    /// returns for a file that need not be signed.
     pub async fn next(&mut self) -> Version {
         loop {
             // The sender is part of the source, so the channel stays open.

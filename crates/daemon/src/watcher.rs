@@ -6,8 +6,8 @@
 //! 4. renews the [confirmation] of the bundle that is in force;
 //! 5. reports the [recoveries](crate::joined::recoveries) for which the member waits.
 //!
-//! Bundles from the vaults are [fetched](crate::publishing::fetching) beside the loop, so that a slow
-//! vault cannot delay a file that was copied by hand.
+//! Bundles from the vaults are [fetched](crate::publishing::fetching) beside the loop, so that a
+//! slow vault cannot delay a file that was copied by hand.
 
 use std::os::unix::fs::MetadataExt;
 use std::path::PathBuf;
@@ -42,8 +42,8 @@ static FETCHED: Notify = Notify::const_new();
 /// The bundle that a service has accepted last, or `None` if its files were written by hand.
 pub type AcceptedBundle = watch::Receiver<Option<Arc<Bundle>>>;
 
-/// Makes [`start`] follow the bundles of this member. Only a program's `main` path calls it, because it
-/// applies to the whole process.
+/// Makes [`start`] follow the bundles of this member. Only a program's `main` path calls it,
+/// because it applies to the whole process.
 pub fn set_member(member: MemberFolder) {
     MEMBER.get_or_init(|| member);
 }
@@ -53,8 +53,8 @@ pub fn bundle_folder() -> Option<PathBuf> {
     MEMBER.get().map(|member| member.paths().unpacked)
 }
 
-/// Starts the watcher of a service. Call it after `source` is loaded, and before the service accepts a
-/// decision. The watcher ends when the identity is dropped.
+/// Starts the watcher of a service. Call it after `source` is loaded, and before the service
+/// accepts a decision. The watcher ends when the identity is dropped.
 pub fn start(tls: &Arc<TlsIdentity>, source: Option<&Arc<TrustSource>>) -> AcceptedBundle {
     let member = MEMBER.get().cloned();
     let accepted = Watcher::spawn(member.clone(), Some(tls), source);
@@ -155,9 +155,11 @@ struct BundleWatch {
     stamp: Option<(u64, SystemTime)>,
     /// The time of the last refusal, and whether the attempt before it had failed too.
     refused: Option<(Instant, bool)>,
-    /// The stamps of the offered and the accepted bundle, and the time at which they were first seen.
+    /// The stamps of the offered and the accepted bundle, and the time at which they were first
+    /// seen.
     seen: ([Option<Stamp>; 2], Instant),
-    /// Whether those files need no further comparison. With a register, each can have many megabytes.
+    /// Whether those files need no further comparison. With a register, each can have many
+    /// megabytes.
     is_settled: bool,
     /// The revocation lists with which the accepted bundle was last confirmed.
     lists: Option<Vec<String>>,
@@ -178,8 +180,8 @@ impl BundleWatch {
         }
     }
 
-    /// Puts the first confirmation into force. A service that has started with an earlier trust file
-    /// has only the saved one.
+    /// Puts the first confirmation into force. A service that has started with an earlier trust
+    /// file has only the saved one.
     fn begin(&mut self, tls: Option<&TlsIdentity>, source: Option<&TrustSource>) {
         self.load_accepted();
         let folder = self.member.paths().unpacked;
@@ -251,8 +253,8 @@ impl BundleWatch {
         }
     }
 
-    /// Renews the confirmation, but only once the service works with the accepted bundle's trust file.
-    /// A removed person would otherwise count again until the service has switched.
+    /// Renews the confirmation, but only once the service works with the accepted bundle's trust
+    /// file. A removed person would otherwise count again until the service has switched.
     fn confirm(&mut self, tls: Option<&TlsIdentity>, source: Option<&TrustSource>) {
         let Some(bundle) = self.accepted.borrow().clone() else {
             return;
@@ -322,8 +324,8 @@ mod tests {
     use super::*;
     use crate::joined::{BUNDLE_FILE, NodeFile};
 
-    /// A bundle that went unread would keep a removed person in. The files here are not bundles, so a
-    /// refusal shows that the watcher has read them.
+    /// A bundle that went unread would keep a removed person in. The files here are not bundles, so
+    /// a refusal shows that the watcher has read them.
     #[test]
     fn settled_files_are_compared_again_when_either_is_replaced() {
         let folder = tempfile::tempdir().expect("a folder");

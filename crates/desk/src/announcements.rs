@@ -1,6 +1,7 @@
-//! Tells the provider's people that new work waits for them, by e-mail and by webhook. An announcement has
-//! only a count, and nothing about a case. An emergency is announced at once, and other work at most
-//! once in a set time. After a restart, the desk announces all waiting work again.
+//! Tells the provider's people that new work waits for them, by e-mail and by webhook. An
+//! announcement has only a count, and nothing about a case. An emergency is announced at once, and
+//! other work at most once in a set time. After a restart, the desk announces all waiting work
+//! again.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;

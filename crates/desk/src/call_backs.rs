@@ -19,8 +19,8 @@ use super::Desk;
 const MAX_WAITING: usize = 20;
 
 impl Desk {
-    /// Returns the contact to call for a request. It is the validating authority's once the approvers
-    /// lack only that authority's word.
+    /// Returns the contact to call for a request. It is the validating authority's once the
+    /// approvers lack only that authority's word.
     pub(super) fn contact_to_call(&self, view: &RequestView) -> Option<String> {
         let lacks_validator = AssessedDisposition::Incomplete {
             rule: RuleId::R06 as u8,
@@ -33,8 +33,8 @@ impl Desk {
         }
     }
 
-    /// Returns the other requests that were entered from the same files with the same text. A corrected
-    /// order is a different one, because the authority has not heard it.
+    /// Returns the other requests that were entered from the same files with the same text. A
+    /// corrected order is a different one, because the authority has not heard it.
     fn other_parts(&self, of: OfRequest) -> Vec<(Jurisdiction, RequestId)> {
         let Some((_, arrival, own)) = self.inbox.of_request(of.jurisdiction, of.request) else {
             return Vec::new();
@@ -118,7 +118,8 @@ pub(super) async fn plan(desk: Call<Desk>, of: OfRequest) -> Result<CallPlan, Pr
     Ok(CallPlan { earlier, waiting })
 }
 
-/// Returns whether a caller may rely on a statement. A denial can only make the caller more careful.
+/// Returns whether a caller may rely on a statement. A denial can only make the caller more
+/// careful.
 fn is_reliable(statement: &CaseStatement, request: RequestId, is_trusted: bool) -> bool {
     matches!(
         statement.what,

@@ -30,7 +30,8 @@ impl Desk {
         self.add_extension(detail);
     }
 
-    /// Adds only the deadline, and whether the reply has been sent. This needs no search of the inbox.
+    /// Adds only the deadline, and whether the reply has been sent. This needs no search of the
+    /// inbox.
     pub(super) fn add_reply_facts(&self, detail: &mut RequestDetail) {
         let jurisdiction = detail.jurisdiction;
         let request = detail.id;
@@ -46,8 +47,8 @@ impl Desk {
         };
     }
 
-    /// Returns the newest arrivals without a request whose number, title, or typed reference or authority
-    /// matches a search.
+    /// Returns the newest arrivals without a request whose number, title, or typed reference or
+    /// authority matches a search.
     fn arrivals_found(&self, search: &Search, words: &str, is_waiting: bool) -> Vec<ArrivalDetail> {
         let is_found = |id: Digest, arrival: &Case| {
             let typed = arrival

@@ -1,4 +1,5 @@
-//! Says what a cluster can do, given its command version. This crate does not depend on the shard, which has the table of features.
+//! Says what a cluster can do, given its command version. This crate does not depend on the shard,
+//! which has the table of features.
 
 use bailiwick_api::cluster::VersionsInForce;
 

@@ -19,47 +19,54 @@ pub struct DeskConfig {
     pub name: Name,
     /// The trust domain that all certificates of the cluster share.
     pub trust_domain: Name,
-    /// The data folder. It records sent reminders and due letters, and holds the encrypted inbox of orders.
+    /// The data folder. It records sent reminders and due letters, and holds the encrypted inbox of
+    /// orders.
     pub data: PathBuf,
-    /// The maximum size of the inbox in GiB, including closed cases that are still kept. A full inbox refuses new orders.
+    /// The maximum size of the inbox in GiB, including closed cases that are still kept. A full
+    /// inbox refuses new orders.
     #[serde(default = "default_inbox_gib")]
     pub inbox_gib: u32,
-    /// How many days a case's files are kept after the case is over and the notice to its users is settled.
+    /// How many days a case's files are kept after the case is over and the notice to its users is
+    /// settled.
     #[serde(default = "default_kept_days")]
     pub kept_days: u16,
-    /// How many days clerks have to tell a user, from the approval or from the end of the order's secrecy.
+    /// How many days clerks have to tell a user, from the approval or from the end of the order's
+    /// secrecy.
     #[serde(default = "default_notice_days")]
     pub notice_days: u16,
-    /// The file with a key of the desk's own that encrypts the inbox. Without it, the inbox's key is derived from a
-    /// pseudonym key, which auditors and approvers also have.
+    /// The file with a key of the desk's own that encrypts the inbox. Without it, the inbox's key
+    /// is derived from a pseudonym key, which auditors and approvers also have.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub inbox_key: Option<PathBuf>,
     /// The `host:port` of the HTTPS API.
     pub listen: String,
-    /// The `host:port` for health checks and metrics. It has no authentication, so keep it on loopback or a management
-    /// network.
+    /// The `host:port` for health checks and metrics. It has no authentication, so keep it on
+    /// loopback or a management network.
     pub health: String,
     /// The `host:port` of some vaults, through which the rest of the cluster is found.
     pub seeds: Vec<String>,
-    /// The ids of the certificates that may call the desk, and of the people who use its console. An empty list admits no
-    /// one.
+    /// The ids of the certificates that may call the desk, and of the people who use its console.
+    /// An empty list admits no one.
     pub callers: BTreeSet<Name>,
-    /// The ids of the backends that deliver notices to users. They can read only confirmed notices, and must not be among
-    /// the `callers`.
+    /// The ids of the backends that deliver notices to users. They can read only confirmed notices,
+    /// and must not be among the `callers`.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub backends: BTreeSet<Name>,
     /// The folder with the policies, each named `<CODE>.toml`.
     pub policies: PathBuf,
     /// The desk's own trust file, which says to whose keys it encrypts orders.
     pub trust: PathBuf,
-    /// The public key of this service's organisation. With it, the service accepts only a trust file that this key has
-    /// signed, and reloads the file when it changes. Without it, a change needs a restart.
+    /// The public key of this service's organisation. With it, the service accepts only a trust
+    /// file that this key has signed, and reloads the file when it changes. Without it, a change
+    /// needs a restart.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub trust_signer: Option<IdentityKey>,
-    /// The file with the desk's private key, which signs withdrawals and erasures in jurisdictions that require it.
+    /// The file with the desk's private key, which signs withdrawals and erasures in jurisdictions
+    /// that require it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub signing_key: Option<PathBuf>,
-    /// The file with the rights panel's private key, which opens the reasons for objections in the panel's console.
+    /// The file with the rights panel's private key, which opens the reasons for objections in the
+    /// panel's console.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub panel_key: Option<PathBuf>,
     /// The card files of the recipients that a request may name.
@@ -76,13 +83,15 @@ pub struct DeskConfig {
     pub signatory: Vec<String>,
     /// The TLS certificate and key, and the certificate authorities to accept.
     pub tls: TlsFiles,
-    /// A table with the path of the pseudonym key of each jurisdiction in which the desk enters requests.
+    /// A table with the path of the pseudonym key of each jurisdiction in which the desk enters
+    /// requests.
     #[serde(default)]
     pub pseudonym_keys: BTreeMap<Jurisdiction, PathBuf>,
     /// Reminders by webhook. Without this section, none are sent.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reminders: Option<RemindersSection>,
-    /// The socket for the clerks' console. The clerks must also be listed in `callers` and in the trust file.
+    /// The socket for the clerks' console. The clerks must also be listed in `callers` and in the
+    /// trust file.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub console: Option<ConsoleSection>,
     /// The connection to `bailiwick mail`. Without this section, clerks move e-mails by hand.
@@ -106,7 +115,8 @@ pub struct DeskConfig {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct DeskBackupSection {
-    /// The `.writer` file of a key that `bailiwick key generate backup` has made for this desk alone.
+    /// The `.writer` file of a key that `bailiwick key generate backup` has made for this desk
+    /// alone.
     pub key: PathBuf,
     /// An existing folder on a disk that survives the loss of the desk, in the desk's own region.
     pub folder: PathBuf,
@@ -126,7 +136,8 @@ pub struct RemindersSection {
     pub url: String,
     /// The file with the key that signs reminders, as 64 hexadecimal digits.
     pub key: PathBuf,
-    /// The PEM file with the certificate authorities of an `https` receiver. The default is `tls.authorities`.
+    /// The PEM file with the certificate authorities of an `https` receiver. The default is
+    /// `tls.authorities`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub authorities: Option<PathBuf>,
     /// For each of these numbers, a reminder is sent when a decision is due within that many hours.
@@ -146,8 +157,8 @@ pub struct RemindersSection {
 pub struct MailSection {
     /// The path of the Unix socket on which the desk answers the mail service.
     pub socket: PathBuf,
-    /// The number of the mail service's system user. No other user is answered. The default is the desk's own user,
-    /// which suits only development.
+    /// The number of the mail service's system user. No other user is answered. The default is the
+    /// desk's own user, which suits only development.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub user: Option<u32>,
 }
@@ -171,7 +182,8 @@ pub struct NoticesSection {
     /// Whether all announcements are also posted to the webhook of the reminders.
     #[serde(default)]
     pub webhook: bool,
-    /// The least time between two announcements to the same people. An emergency does not wait for it.
+    /// The least time between two announcements to the same people. An emergency does not wait for
+    /// it.
     #[serde(default = "default_pause")]
     pub pause_minutes: u32,
 }

@@ -1,5 +1,5 @@
-//! Finds the sent answers that a retraction of records has put in doubt, and keeps track of the letters
-//! that tell their authorities so.
+//! Finds the sent answers that a retraction of records has put in doubt, and keeps track of the
+//! letters that tell their authorities so.
 
 use std::time::Duration;
 
@@ -23,7 +23,8 @@ const TELL_WITHIN: Duration = Duration::from_secs(5 * 24 * 3600);
 const ANSWERS_AT_ONCE: usize = 100;
 
 impl Desk {
-    /// Adds the retractions of a clerk's jurisdictions, and the tasks that any retraction has caused there.
+    /// Adds the retractions of a clerk's jurisdictions, and the tasks that any retraction has
+    /// caused there.
     pub(super) async fn add_retractions(&self, places: &[Jurisdiction], pending: &mut Pending) {
         let mut retractions = Retractions::default();
         for place in places {
@@ -55,7 +56,8 @@ impl Desk {
         }
     }
 
-    /// Returns a jurisdiction's tasks. An answer is noted as unaffected only if `retractions` are complete.
+    /// Returns a jurisdiction's tasks. An answer is noted as unaffected only if `retractions` are
+    /// complete.
     async fn corrections(
         &self,
         jurisdiction: Jurisdiction,

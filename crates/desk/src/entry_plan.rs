@@ -1,5 +1,6 @@
-//! The desk's HTTP handlers that enter all requests of an order in one call. The plan is saved first, so
-//! the desk finishes an interrupted entry by itself. `bailiwick_case` says what is to be sent next.
+//! The desk's HTTP handlers that enter all requests of an order in one call. The plan is saved
+//! first, so the desk finishes an interrupted entry by itself. `bailiwick_case` says what is to be
+//! sent next.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, PoisonError, Weak};
@@ -27,10 +28,12 @@ use super::entry_reply::{EntryOutcome, EntryOutcomes, EntryReply, read_order};
 use super::found::enter_people;
 use super::preservations::own_case;
 
-/// The pause before an unfinished plan is tried again. It doubles after each failure, up to the longest.
+/// The pause before an unfinished plan is tried again. It doubles after each failure, up to the
+/// longest.
 const PAUSE: Duration = Duration::from_secs(10);
 const LONGEST_PAUSE: Duration = Duration::from_secs(600);
-/// How far the clocks of the desk and the vaults may differ, and how late a call may reach the vaults.
+/// How far the clocks of the desk and the vaults may differ, and how late a call may reach the
+/// vaults.
 const SLACK: Duration = Duration::from_secs(120);
 /// The number of requests that are listed at a time.
 const PAGE: u32 = 1000;
@@ -95,7 +98,8 @@ pub(super) async fn enter(
 
     let _turn = desk.turns.wait_for(id).await;
 
-    // Nothing is entered if one of several requests would be refused, and no running plan is replaced.
+    // Nothing is entered if one of several requests would be refused, and no running plan is
+    // replaced.
     let has_plan = desk.inbox.get(id).is_some_and(|case| !case.plan.is_empty());
     let check = (steps.len() > 1 || has_plan).then_some(Preparation::Check);
     let announcement = (steps.len() > 1).then_some(Preparation::Announce);
@@ -279,8 +283,8 @@ impl Desk {
         }
     }
 
-    /// Carries out the plan of the case `id`, until only those jurisdictions remain that have just failed.
-    /// The caller must have its turn.
+    /// Carries out the plan of the case `id`, until only those jurisdictions remain that have just
+    /// failed. The caller must have its turn.
     async fn go_on(self: &Arc<Self>, id: Digest) -> Result<EntryOutcomes, Problem> {
         let mut requests = Vec::new();
         let mut silent = BTreeSet::new();
@@ -389,8 +393,8 @@ impl Desk {
         Ok((!is_halved).then_some(outcome))
     }
 
-    /// Reports the requests that a cancelled step may have created. The reference is compared here, because
-    /// the jurisdiction may never have got it.
+    /// Reports the requests that a cancelled step may have created. The reference is compared here,
+    /// because the jurisdiction may never have got it.
     async fn trace(&self, id: Digest, step: &Step) -> Result<(), Problem> {
         let until = step
             .cancelled
@@ -430,8 +434,8 @@ impl Desk {
         }
     }
 
-    /// Continues an interrupted entry in the background. No caller is there to read a refusal, so a refused
-    /// request is recorded as missing, which gives the clerks a task.
+    /// Continues an interrupted entry in the background. No caller is there to read a refusal, so a
+    /// refused request is recorded as missing, which gives the clerks a task.
     async fn resume(self: &Arc<Self>, id: Digest) -> Result<(), Problem> {
         let Ok(_turn) = self.turns.of(id).try_lock_owned() else {
             return Ok(());

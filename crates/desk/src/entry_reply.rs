@@ -1,4 +1,5 @@
-//! Converts the result of entering an order into the desk's reply: the request with its warnings, or a problem.
+//! Converts the result of entering an order into the desk's reply: the request with its warnings,
+//! or a problem.
 
 use axum::http::StatusCode;
 use bailiwick_api::desk::{EnterRequest, OrderPackage, RequestDetail};
@@ -28,8 +29,9 @@ pub(super) struct EntryReply {
 }
 
 impl Described for EntryReply {
-    /// The document adds `warnings` to `RequestDetail`, so that generated clients keep that type for an entry.
-    /// Released documents describe the field beside the reference, so it stands there too.
+    /// The document adds `warnings` to `RequestDetail`, so that generated clients keep that type
+    /// for an entry. Released documents describe the field beside the reference, so it stands there
+    /// too.
     fn schema(schemas: &mut Schemas) -> Value {
         let mut warnings = schemas.of::<Vec<WarningLine>>();
         warnings["description"] =
@@ -189,14 +191,16 @@ impl WarningLine {
         Self::new("clerk_not_needed", message)
     }
 
-    /// Returns the warning that the open request for an order has another clerk than the call names.
+    /// Returns the warning that the open request for an order has another clerk than the call
+    /// names.
     pub(super) fn clerk_not_applied() -> Self {
         let message = "a request for this order is already open in the name in `entered_by`: to change its clerk, \
                        withdraw it, and enter the order again";
         Self::new("not_applied", message)
     }
 
-    /// Returns the warning that the desk knows of an answer which a restore has removed from the vaults.
+    /// Returns the warning that the desk knows of an answer which a restore has removed from the
+    /// vaults.
     pub(super) fn answered_before(request: RequestId) -> Self {
         Self::new(
             "answered_before",
@@ -218,7 +222,8 @@ impl WarningLine {
         )
     }
 
-    /// Returns the warning that the order needs a further request, unless the caller has announced that.
+    /// Returns the warning that the order needs a further request, unless the caller has announced
+    /// that.
     pub(super) fn part_missing(part: &MissingPart) -> Option<Self> {
         let why = match part.cause {
             Cause::Records => "has records of the order's accounts",
@@ -281,8 +286,8 @@ impl Described for WarningLine {
 
 /// Logs the warnings, and converts them for the reply.
 ///
-/// A failed upload becomes an error. Repeating the call gives the same request and sends its files again, so the
-/// caller should retry.
+/// A failed upload becomes an error. Repeating the call gives the same request and sends its files
+/// again, so the caller should retry.
 pub(super) fn warning_lines(warnings: &[Warning]) -> Result<Vec<WarningLine>, Problem> {
     log_warnings(warnings);
     warnings
@@ -297,8 +302,8 @@ pub(super) fn warning_lines(warnings: &[Warning]) -> Result<Vec<WarningLine>, Pr
         .collect()
 }
 
-/// Logs the warnings about data that the vaults did not keep. The others concern only the clerk, and name parties to
-/// the case.
+/// Logs the warnings about data that the vaults did not keep. The others concern only the clerk,
+/// and name parties to the case.
 fn log_warnings(warnings: &[Warning]) {
     for warning in warnings {
         if matches!(
@@ -316,7 +321,8 @@ pub(super) fn read_order(package: &OrderPackage) -> Result<(Order, bool), Proble
         .map_err(|refusal| text_problem::<order_schema::Order>("order", &package.order, refusal))
 }
 
-/// Converts the refusal of a call whose order is well-formed. It names a wrong field of the findings.
+/// Converts the refusal of a call whose order is well-formed. It names a wrong field of the
+/// findings.
 pub(super) fn findings_problem(ask: &EnterRequest, refusal: OrderRefusal) -> Problem {
     let text = ask.findings.as_deref().unwrap_or_default();
     text_problem::<order_schema::Findings>("order.findings", text, refusal)

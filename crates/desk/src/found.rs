@@ -1,5 +1,5 @@
-//! The desk's HTTP handlers for the results of an order's searches. They say whom the order means, and
-//! enter the request about those people.
+//! The desk's HTTP handlers for the results of an order's searches. They say whom the order means,
+//! and enter the request about those people.
 
 use std::sync::Arc;
 
@@ -200,7 +200,8 @@ impl Desk {
         Ok(files)
     }
 
-    /// Parses the result files of an order's searches, and compares those of different jurisdictions.
+    /// Parses the result files of an order's searches, and compares those of different
+    /// jurisdictions.
     pub(super) fn compared_files(
         &self,
         order: &Order,

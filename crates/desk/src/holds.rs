@@ -370,7 +370,8 @@ async fn place_with(
     Ok(hold(&placed))
 }
 
-/// Returns whether `earlier` is an open hold for the same order, with every subject and kind of `scope`.
+/// Returns whether `earlier` is an open hold for the same order, with every subject and kind of
+/// `scope`.
 fn preserves(earlier: &HoldView, origin: &HoldOrigin, scope: &[ScopeLine]) -> bool {
     let is_same_order = matches!(
         (&earlier.origin, origin),

@@ -1,5 +1,6 @@
-//! Remembers the last known state of the requests whose reply is due, but which have left the review
-//! queue. The vaults cannot list those, so the desk reads some of them each time. Nothing is stored.
+//! Remembers the last known state of the requests whose reply is due, but which have left the
+//! review queue. The vaults cannot list those, so the desk reads some of them each time. Nothing is
+//! stored.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Mutex, MutexGuard, PoisonError};
@@ -47,8 +48,8 @@ impl LastViews {
         due
     }
 
-    /// Chooses the requests to read again. Those that were never read come first, and the others are
-    /// chosen at random.
+    /// Chooses the requests to read again. Those that were never read come first, and the others
+    /// are chosen at random.
     fn to_read(&self, inbox: &Inbox, queue: &BTreeSet<RequestKey>) -> Vec<RequestKey> {
         let mut open = Vec::from_iter(&self.still_open(inbox) - queue);
         let views = self.lock();
@@ -59,8 +60,8 @@ impl LastViews {
         open
     }
 
-    /// Refreshes and returns the requests whose reply is due, but which are not in the review `queue`.
-    /// They either no longer need reviewers, or have ended.
+    /// Refreshes and returns the requests whose reply is due, but which are not in the review
+    /// `queue`. They either no longer need reviewers, or have ended.
     pub(super) async fn beyond(
         &self,
         cluster: &Cluster,

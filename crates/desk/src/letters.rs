@@ -1,5 +1,5 @@
-//! The desk's HTTP handlers for refusals, questions and denials. They add what the inbox knows to an
-//! order's facts, and `bailiwick_casework::gate` decides what may be written.
+//! The desk's HTTP handlers for refusals, questions and denials. They add what the inbox knows to
+//! an order's facts, and `bailiwick_casework::gate` decides what may be written.
 
 use std::collections::BTreeSet;
 

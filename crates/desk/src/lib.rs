@@ -150,7 +150,8 @@ struct Desk {
     mailroom: Arc<Mailroom>,
     others: Arc<OthersRequests>,
     backup: Arc<Mutex<BackupHealth>>,
-    /// Held while an extension of secrecy goes to the vaults, so that an outdated one is not sent last.
+    /// Held while an extension of secrecy goes to the vaults, so that an outdated one is not sent
+    /// last.
     sending_extension: Arc<tokio::sync::Mutex<()>>,
     turns: Arc<entry_plan::Turns>,
     /// Whether all vaults are known to support passkey signatures on statements and panel

@@ -1,9 +1,9 @@
-//! Gathers the facts from which `bailiwick_casework::standing` decides which requests an order lacks.
-//! The desk looks the accounts up at each entry, whoever calls it.
+//! Gathers the facts from which `bailiwick_casework::standing` decides which requests an order
+//! lacks. The desk looks the accounts up at each entry, whoever calls it.
 //!
 //! # Security
-//! A jurisdiction that does not accept the order is asked only if it has just reported records of these
-//! accounts, or has a request for the order.
+//! A jurisdiction that does not accept the order is asked only if it has just reported records of
+//! these accounts, or has a request for the order.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -40,7 +40,8 @@ pub(super) struct EntryPlaces {
     order: Order,
     here: Jurisdiction,
     accounts: Vec<String>,
-    /// Whether the request has the order's kinds and period, so that its look-up speaks for the order.
+    /// Whether the request has the order's kinds and period, so that its look-up speaks for the
+    /// order.
     is_whole: bool,
     /// The other jurisdictions that must be asked about the accounts.
     others: Vec<Jurisdiction>,
@@ -51,7 +52,8 @@ pub(super) struct EntryPlaces {
 }
 
 impl EntryPlaces {
-    /// Describes the entry of `view`, which could not ask the `silent` jurisdictions for the last address.
+    /// Describes the entry of `view`, which could not ask the `silent` jurisdictions for the last
+    /// address.
     pub(super) async fn new(
         desk: &Desk,
         order: &Order,
@@ -103,7 +105,8 @@ impl EntryPlaces {
         }
     }
 
-    /// Returns the other jurisdictions that the order may need, for all that is known before the look-ups.
+    /// Returns the other jurisdictions that the order may need, for all that is known before the
+    /// look-ups.
     pub(super) fn possible_needs(&self) -> Vec<Jurisdiction> {
         let others = self.others.iter().filter(|_| !self.accounts.is_empty());
         others
@@ -123,7 +126,8 @@ impl EntryPlaces {
         }
     }
 
-    /// Converts the result of the entry's own look-up. A jurisdiction with records has yet to say of which accounts.
+    /// Converts the result of the entry's own look-up. A jurisdiction with records has yet to say
+    /// of which accounts.
     fn findings(&self, known: &RecordPlaces) -> Findings {
         let found = known
             .found
@@ -179,7 +183,8 @@ impl<'a> Lookups<'a> {
 type Findings = Vec<(Jurisdiction, String, Finding)>;
 
 impl Desk {
-    /// Makes the look-ups that have yet to succeed. `known` is what a look-up of the same accounts has just shown.
+    /// Makes the look-ups that have yet to succeed. `known` is what a look-up of the same accounts
+    /// has just shown.
     async fn make_lookups(
         &self,
         caller: &Identity,
@@ -265,8 +270,8 @@ impl Desk {
         self.change(id, Change::LookedUp(request, findings)).await
     }
 
-    /// Looks for the requests that an order lacks after the entry of `view`, and returns them. `records`
-    /// says where the accounts have records, if the request has found none.
+    /// Looks for the requests that an order lacks after the entry of `view`, and returns them.
+    /// `records` says where the accounts have records, if the request has found none.
     pub(super) async fn look_for_parts(
         &self,
         caller: &Identity,

@@ -1,5 +1,5 @@
-//! The desk's HTTP handlers for clerks' work other than entering orders: the headings of letters, and previews of
-//! the records that an order would match.
+//! The desk's HTTP handlers for clerks' work other than entering orders: the headings of letters,
+//! and previews of the records that an order would match.
 //!
 //! Statements about a case are signed by the person who makes them, and are handled in `requests`
 //! and `signers`.
@@ -89,7 +89,8 @@ impl Desk {
                     .iter()
                     .filter_map(|digest| inbox.file(id, digest).ok());
 
-                // The mail service has extracted the attachments, so the desk need not parse e-mails.
+                // The mail service has extracted the attachments, so the desk need not parse
+                // e-mails.
                 let files = files.filter(|file| !(is_mailed && is_mail(file)));
                 Ok(OrderSaid::of_kept(&entry.order, files))
             })
@@ -237,7 +238,8 @@ pub(super) async fn holdings(
     look_up(&desk, &desk.caller, &desk.pseudonym_keys(), asked, ask).await
 }
 
-/// Looks accounts up in one jurisdiction. Only those in `keys` are asked for newer numbers and addresses.
+/// Looks accounts up in one jurisdiction. Only those in `keys` are asked for newer numbers and
+/// addresses.
 pub(super) async fn look_up(
     desk: &Desk,
     caller: &Identity,

@@ -1,5 +1,5 @@
-//! Builds the desk's OpenAPI document. It adds what the table of routes does not say: the roles, the
-//! schemas of the JSON texts inside bodies, and the examples in `examples.json`.
+//! Builds the desk's OpenAPI document. It adds what the table of routes does not say: the roles,
+//! the schemas of the JSON texts inside bodies, and the examples in `examples.json`.
 
 use bailiwick_api::schema::Schemas;
 use bailiwick_casework::order_schema::{Findings, Order};
@@ -55,8 +55,8 @@ fn add_schemas(components: &mut Value) {
     }
 }
 
-/// With `only`, an entry replies without its request. A union as its reply would change the types of
-/// generated clients, so they are sent to another call.
+/// With `only`, an entry replies without its request. A union as its reply would change the types
+/// of generated clients, so they are sent to another call.
 fn deprecate_only(paths: &mut Value) {
     for (path, successor) in [
         ("/v1/requests/{jurisdiction}", "prepareRequest"),

@@ -1,5 +1,5 @@
-//! Keeps each part's line for the yearly sheet up to date. The inbox and the vaults delete their other
-//! facts before that sheet is due.
+//! Keeps each part's line for the yearly sheet up to date. The inbox and the vaults delete their
+//! other facts before that sheet is due.
 
 use std::io;
 use std::sync::Arc;
@@ -125,8 +125,8 @@ impl Desk {
         }
     }
 
-    /// Brings all lines up to date from the vaults of `places` and from the cases. If some vaults fail,
-    /// it records everything else before it returns their error.
+    /// Brings all lines up to date from the vaults of `places` and from the cases. If some vaults
+    /// fail, it records everything else before it returns their error.
     pub(super) async fn refresh_book(&self, places: &[Jurisdiction]) -> Result<(), Problem> {
         let mut outcome = Ok(());
         for place in places {

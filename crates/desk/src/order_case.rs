@@ -1,4 +1,5 @@
-//! The desk's HTTP handlers for the case of an order, which consists of all requests that were entered from one arrival.
+//! The desk's HTTP handlers for the case of an order, which consists of all requests that were
+//! entered from one arrival.
 
 use std::collections::BTreeSet;
 
@@ -41,7 +42,8 @@ pub(super) fn covers(reach: &Reach, arrival: &Case) -> bool {
 }
 
 impl Desk {
-    /// Links each of `requests` to its order, if that has further requests and the clerk can see them all.
+    /// Links each of `requests` to its order, if that has further requests and the clerk can see
+    /// them all.
     pub(super) fn order_parts(&self, reach: &Reach, requests: &[RequestDetail]) -> Vec<OrderPart> {
         let wanted: BTreeSet<RequestId> = requests.iter().map(|detail| detail.id).collect();
         let arrivals = self.inbox.select(|arrival| {
@@ -86,8 +88,8 @@ impl Desk {
             .collect()
     }
 
-    /// Keeps the result of a search with the arrival `id`, so that the answer can say whom it did not find. Does nothing
-    /// if the search was not entered from that arrival.
+    /// Keeps the result of a search with the arrival `id`, so that the answer can say whom it did
+    /// not find. Does nothing if the search was not entered from that arrival.
     pub(super) async fn note_search(&self, id: Digest, file: &FoundFile) -> Result<(), Problem> {
         let arrival = self.inbox.get(id).ok_or_else(no_case)?;
         let Some(entry) = arrival
@@ -97,7 +99,8 @@ impl Desk {
             return Ok(());
         };
         let key = &self.custody(entry.jurisdiction)?.pseudonyms;
-        // The letter answers the order as it was entered last, and a correction may have changed a port or a time.
+        // The letter answers the order as it was entered last, and a correction may have changed a
+        // port or a time.
         let latest = arrival.entries.last().unwrap_or(entry);
         let summary = match SearchSummary::new(file, &Order::parse(&latest.order)?, key) {
             Ok(summary) => summary,

@@ -184,7 +184,8 @@ impl Desk {
             .get(&ask.recipient)
             .ok_or(missing("recipient", "the desk has no card of it"))?;
 
-        // A correction can have the same text as an earlier version, whose request has been stopped.
+        // A correction can have the same text as an earlier version, whose request has been
+        // stopped.
         let case = place.arrival.and_then(|id| self.inbox.get(id));
         let is_search = ask.search == Some(true);
         let salts = match case.map_or((0, 0), |case| case.version_of(&order, is_search, is_signed))

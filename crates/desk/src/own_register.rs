@@ -1,5 +1,6 @@
-//! The desk's own register of authorities, and the HTTP handler that searches it for the order form.
-//! The desk follows changes of the file while it runs. `authorities` reads the cluster's register.
+//! The desk's own register of authorities, and the HTTP handler that searches it for the order
+//! form. The desk follows changes of the file while it runs. `authorities` reads the cluster's
+//! register.
 
 use std::path::PathBuf;
 use std::sync::{Arc, Mutex, PoisonError};
@@ -158,8 +159,9 @@ impl Desk {
         self.policies.get(&jurisdiction).map(|file| &file.policy)
     }
 
-    /// Returns the jurisdictions whose approvers would refuse an authority only because its entry has
-    /// not taken effect there. It leaves out those that do not answer, because it only guides the clerk.
+    /// Returns the jurisdictions whose approvers would refuse an authority only because its entry
+    /// has not taken effect there. It leaves out those that do not answer, because it only guides
+    /// the clerk.
     async fn awaited_in(&self, entry: &AuthorityEntry) -> Vec<Jurisdiction> {
         let places: Vec<Jurisdiction> = self
             .custodies

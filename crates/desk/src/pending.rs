@@ -1,4 +1,5 @@
-//! Lists the holds, the notices to users and the changes of a register that may need a clerk or the rights panel.
+//! Lists the holds, the notices to users and the changes of a register that may need a clerk or the
+//! rights panel.
 
 use bailiwick_api::desk::{Nothing, NoticeStage, NoticeTask, Pending, PendingChange};
 use bailiwick_casework::holds::cases::{self, Listing};

@@ -1,4 +1,5 @@
-//! The desk's HTTP handlers for the confirmation that an authority gets for its order to preserve records.
+//! The desk's HTTP handlers for the confirmation that an authority gets for its order to preserve
+//! records.
 
 use bailiwick_api::desk::{Nothing, OfArrival};
 use bailiwick_api::hold::HoldView;
@@ -64,7 +65,8 @@ pub(super) fn own_case(desk: &Call<Desk>, id: Digest) -> Result<Case, Problem> {
     ))
 }
 
-/// Says what the order's holds protect. A jurisdiction in which the caller is no clerk counts as unprotected.
+/// Says what the order's holds protect. A jurisdiction in which the caller is no clerk counts as
+/// unprotected.
 pub(super) async fn coverage(
     desk: Call<Desk>,
     of: OfArrival,

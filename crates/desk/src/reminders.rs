@@ -174,8 +174,8 @@ pub fn signature(key: &[u8; 32], seconds: u64, body: &[u8]) -> String {
     format!("t={seconds},v1={}", hex::encode(mac))
 }
 
-/// Returns the reminders that a request needs at `now`. There is at most one about its deadline `due`,
-/// for the smallest configured number of hours that applies, and one about its waiting time.
+/// Returns the reminders that a request needs at `now`. There is at most one about its deadline
+/// `due`, for the smallest configured number of hours that applies, and one about its waiting time.
 fn due_reminders(
     entry: &QueueEntry,
     due: Timestamp,

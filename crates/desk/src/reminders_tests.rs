@@ -169,7 +169,8 @@ async fn a_reminder_is_signed_retried_and_sent_once() {
     begin().send_new(reminders, true, &metrics).await;
     assert_eq!(metrics.sent.get(), 2);
 
-    // The same holds for a reminder that an earlier release has listed, even after that list is gone.
+    // The same holds for a reminder that an earlier release has listed, even after that list is
+    // gone.
     let old = reminders_for(24, 1, &section);
     let list = folder.path().join("reminded");
     std::fs::write(&list, format!("{}\n", old[0].id)).expect("written");

@@ -118,7 +118,8 @@ pub(super) struct RequestReply {
 }
 
 impl Described for RequestReply {
-    /// The document adds `lacks_findings` to `RequestDetail`, so that generated clients keep that type.
+    /// The document adds `lacks_findings` to `RequestDetail`, so that generated clients keep that
+    /// type.
     fn schema(schemas: &mut Schemas) -> serde_json::Value {
         schemas.of::<RequestDetail>()
     }

@@ -1,10 +1,11 @@
-//! Lets a program enter a scanned order. The request is entered in the name of a clerk, who signs the
-//! transcription, so vaults and approvers keep that clerk from the call-back and the review.
+//! Lets a program enter a scanned order. The request is entered in the name of a clerk, who signs
+//! the transcription, so vaults and approvers keep that clerk from the call-back and the review.
 //!
 //! # Security
-//! Vaults and approvers never learn the program's id. A caller who could sign anything about the request
-//! may therefore name no clerk, and a clerk can be named only where a transcription counts. An
-//! authority's seal replaces the transcription, so a sealed order is entered in the program's own name.
+//! Vaults and approvers never learn the program's id. A caller who could sign anything about the
+//! request may therefore name no clerk, and a clerk can be named only where a transcription counts.
+//! An authority's seal replaces the transcription, so a sealed order is entered in the program's
+//! own name.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -31,10 +32,12 @@ use super::access::PERSON;
 
 /// How long a call waits for the verification of a seal.
 const SEAL_WAIT: Duration = Duration::from_secs(10);
-/// The time of a verification is rounded up to this many seconds, so that a repeated call finds its result.
+/// The time of a verification is rounded up to this many seconds, so that a repeated call finds its
+/// result.
 const SEAL_TIME_STEP_SECONDS: u64 = 600;
 
-/// Returns those of an arrival's `files` that an order names in `documents`: all of them, or a single one.
+/// Returns those of an arrival's `files` that an order names in `documents`: all of them, or a
+/// single one.
 fn named_files(files: &[Digest], documents: Digest) -> Vec<Digest> {
     std::iter::once(files)
         .chain(files.chunks(1))
@@ -66,8 +69,8 @@ fn check_program(trust: Option<&JurisdictionTrust>, caller: &Identity) -> Result
     Ok(())
 }
 
-/// Returns whether the approvers would take a seal in place of the transcription. They make an exception
-/// for an emergency that only a call-back can prove.
+/// Returns whether the approvers would take a seal in place of the transcription. They make an
+/// exception for an emergency that only a call-back can prove.
 fn prefers_seal(
     forum: &Policy,
     custody: &Policy,
@@ -121,7 +124,8 @@ fn seal_problem(failure: SealFailure) -> Problem {
 }
 
 impl Desk {
-    /// Returns whether the approvers would accept the order for its seal, and ask for no transcription.
+    /// Returns whether the approvers would accept the order for its seal, and ask for no
+    /// transcription.
     pub(super) async fn is_sealed(
         &self,
         entered: &Entered,
@@ -146,7 +150,8 @@ impl Desk {
             .map_err(seal_problem)
     }
 
-    /// Gives a call without `attachments` the files of its arrival that the order names in `documents`.
+    /// Gives a call without `attachments` the files of its arrival that the order names in
+    /// `documents`.
     pub(super) fn attach_files(
         &self,
         ask: &mut EnterRequest,

@@ -10,8 +10,8 @@ use bailiwick_types::{Digest, Jurisdiction, RequestState};
 
 use crate::Desk;
 
-/// Returns whether a request whose records are unopened names an outdated policy, and nobody has refused it. A new request
-/// would drop that refusal.
+/// Returns whether a request whose records are unopened names an outdated policy, and nobody has
+/// refused it. A new request would drop that refusal.
 fn is_voided(view: &RequestView, current: impl Fn(Jurisdiction) -> Option<Digest>) -> bool {
     let request = &view.request;
     let differs = |place, named| current(place).is_some_and(|digest| digest != named);
@@ -28,8 +28,8 @@ fn is_voided(view: &RequestView, current: impl Fn(Jurisdiction) -> Option<Digest
 }
 
 impl Desk {
-    /// Marks a voided request, or one that has skipped its checks, as one to enter again, unless it has expired, or its
-    /// order was withdrawn or corrected.
+    /// Marks a voided request, or one that has skipped its checks, as one to enter again, unless it
+    /// has expired, or its order was withdrawn or corrected.
     pub(crate) fn mark_voided(&self, view: &RequestView, detail: &mut RequestDetail) {
         let current = |place| Some(self.policies.get(&place)?.policy.digest());
         if (is_voided(view, current) || has_skipped_checks(view))

@@ -75,8 +75,8 @@ pub async fn hold(layout: &Layout, tell: &mut dyn FnMut(String)) -> Result<(), F
     set_up(layout, tell).await
 }
 
-/// Initialises the cluster, creates its jurisdictions and enrols everybody. Calling this again changes
-/// nothing.
+/// Initialises the cluster, creates its jurisdictions and enrols everybody. Calling this again
+/// changes nothing.
 pub(super) async fn initialise_cluster(
     layout: &Layout,
     caller: &Caller,

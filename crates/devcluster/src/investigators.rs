@@ -1,5 +1,6 @@
-//! Enters the police, the prosecutor and two courts in the vaults' register of a new development cluster, so
-//! that they can have records preserved and get e-mails. Once keys are certified, such a change would take a day.
+//! Enters the police, the prosecutor and two courts in the vaults' register of a new development
+//! cluster, so that they can have records preserved and get e-mails. Once keys are certified, such
+//! a change would take a day.
 
 use bailiwick_casework::{files, profile::read_policy, register::change};
 use bailiwick_client::register::{confirm_change, propose_change, read_register};

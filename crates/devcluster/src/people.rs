@@ -22,7 +22,8 @@ pub const CALLBACK_CONTACT: &str = "+33 1 99 00 12 34";
 /// The police force that asks for records to be preserved. It has no key, and writes by e-mail.
 pub const POLICE: &str = "polizei-berlin";
 
-/// The prosecutor's office, which has no key either. It may also ask whose number or address to preserve.
+/// The prosecutor's office, which has no key either. It may also ask whose number or address to
+/// preserve.
 pub const PROSECUTOR: &str = "staatsanwaltschaft-berlin";
 
 /// The prosecutor's e-mail address.
@@ -38,8 +39,8 @@ pub const MAILING_COURT: (&str, &str) = (
 /// That court's phone number, which is reserved for films.
 const MAILING_COURTS_PHONE: &str = "+49 69 90009 123";
 
-/// A court that is in no register file, for trying a first order. The policy names it and the vaults have
-/// [its entry](NEW_COURTS_ENTRY), so that registering it does not take a day.
+/// A court that is in no register file, for trying a first order. The policy names it and the
+/// vaults have [its entry](NEW_COURTS_ENTRY), so that registering it does not take a day.
 pub const NEW_COURT: &str = "amtsgericht-potsdam";
 
 /// The entry of [`NEW_COURT`], as a section of a register file.

@@ -162,8 +162,9 @@ impl Ports {
 
 /// Binds a port as a server would, which fails if a program listens on it.
 ///
-/// The socket must not listen. If another thread starts a process at this moment, the child holds a copy of the socket
-/// until it has loaded its program, and a listening copy would keep the port taken.
+/// The socket must not listen. If another thread starts a process at this moment, the child holds a
+/// copy of the socket until it has loaded its program, and a listening copy would keep the port
+/// taken.
 fn probe(port: u16) -> io::Result<TcpSocket> {
     let socket = TcpSocket::new_v4()?;
     socket.set_reuseaddr(true)?;

@@ -35,8 +35,8 @@ pub struct DevOptions {
     /// cannot be changed once the folder exists.
     #[arg(long, default_value_t = usual_committee(), value_parser = committee, value_name = "T-of-N")]
     pub committee: Threshold,
-    /// Let France answer German orders too, under the European policy, so that they are searched in two
-    /// jurisdictions. This cannot be changed once the folder exists.
+    /// Let France answer German orders too, under the European policy, so that they are searched in
+    /// two jurisdictions. This cannot be changed once the folder exists.
     #[arg(long)]
     pub search_abroad: bool,
 }

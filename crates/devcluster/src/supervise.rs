@@ -18,8 +18,8 @@ use anyhow::Context;
 
 /// How long a child may take to shut down gracefully before it is killed.
 pub const STOP_GRACE: Duration = Duration::from_secs(5);
-/// How long a vault may take to shut down when it is stopped by itself. The caller may then read its
-/// stores, which are complete only after the vault has synced each of them.
+/// How long a vault may take to shut down when it is stopped by itself. The caller may then read
+/// its stores, which are complete only after the vault has synced each of them.
 const VAULT_STOP_GRACE: Duration = Duration::from_secs(60);
 /// How often to check whether a stopping child has exited.
 const POLL: Duration = Duration::from_millis(20);
@@ -204,8 +204,8 @@ impl Fleet {
         Ok(())
     }
 
-    /// Stops a child gracefully, and kills it if it has not exited after [`STOP_GRACE`]. A vault gets
-    /// a minute.
+    /// Stops a child gracefully, and kills it if it has not exited after [`STOP_GRACE`]. A vault
+    /// gets a minute.
     ///
     /// # Errors
     /// Fails if no child of that name is running, or the operating system refuses.

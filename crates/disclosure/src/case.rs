@@ -138,7 +138,8 @@ pub enum CaseRefusal {
     /// The request asks for more than the order.
     #[error("{0}: the request asks for more than the order")]
     Beyond(&'static str),
-    /// The order for the last address has opened another minute of one of the accounts, or still may.
+    /// The order for the last address has opened another minute of one of the accounts, or still
+    /// may.
     #[error("scope.last_address: this order was entered before, for another minute")]
     SecondMinute,
     /// It is not known whether the order's files have the seal that it needs.
@@ -342,8 +343,9 @@ fn check_names(
 /// request that follows it may open the logins that matched, whatever kinds the order asks for.
 ///
 /// An order without a period asks for the current phone number, so the request's window must begin
-/// at about `logged_at`. An earlier one would also select numbers that have been replaced. The search
-/// for an address, and the logins that it matched, must lie around a time that the order gives.
+/// at about `logged_at`. An earlier one would also select numbers that have been replaced. The
+/// search for an address, and the logins that it matched, must lie around a time that the order
+/// gives.
 fn check_scope(
     order: &Order,
     request: &DisclosureRequest,
@@ -364,8 +366,8 @@ fn check_scope(
             .all(|kind| order_scope.kinds.contains(kind))
     };
 
-    // A search for a phone number covers all stored records, whatever the order's window. The windows
-    // of a last address have their own check.
+    // A search for a phone number covers all stored records, whatever the order's window. The
+    // windows of a last address have their own check.
     let is_bounded = |line: &ScopeLine| match line.categories[..] {
         [Category::Phone] => !is_search,
         [Category::Ip] => !request.asks_for_last_address(),
@@ -479,8 +481,8 @@ impl CaseAssembly<'_> {
     }
 
     /// Returns whether another jurisdiction's policy sends this request to the rights panel. Intake
-    /// has all policies, and its word can only add the panel. In the authority's own state, which is
-    /// normally the lead, the approver also checks the policies of which it has copies.
+    /// has all policies, and its word can only add the panel. In the authority's own state, which
+    /// is normally the lead, the approver also checks the policies of which it has copies.
     fn needs_panel_elsewhere(&self, order: &Order, findings: &IntakeFindings) -> bool {
         let here = self.request.jurisdiction;
         let copies = self.sources.policies.all();

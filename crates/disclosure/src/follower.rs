@@ -182,8 +182,8 @@ pub enum FollowError {
         /// The leaf's index.
         index: u64,
     },
-    /// A partition's root does not extend its previous root, or the number of partitions did not rise.
-    /// That partition's log is forked.
+    /// A partition's root does not extend its previous root, or the number of partitions did not
+    /// rise. That partition's log is forked.
     #[error("leaf {index}: it contradicts what earlier leaves say about partitions")]
     Partitions {
         /// The leaf's index.
@@ -342,7 +342,8 @@ impl LogFollower {
         &self.theft_markers
     }
 
-    /// Returns whether the log has announced a theft that is not among those which a vault has `shown`.
+    /// Returns whether the log has announced a theft that is not among those which a vault has
+    /// `shown`.
     pub fn has_hidden_theft(&self, shown: &[DeclaredTheft]) -> bool {
         let is_shown = |marker: &Digest| shown.iter().any(|theft| theft.marker() == *marker);
         !self.theft_markers.iter().all(is_shown)

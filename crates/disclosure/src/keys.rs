@@ -1,7 +1,7 @@
 //! A member's private keys, and the few operations allowed with them. `MemberKeys` never hands a
 //! key out. Period keys open session parts only inside this crate's own operations, such as an
-//! acknowledgement, which reveals only yes or no, and an [`crate::ApprovableRelease`] release, whose parts
-//! only [`crate::ReleaseOrder::execute`] uses.
+//! acknowledgement, which reveals only yes or no, and an [`crate::ApprovableRelease`] release,
+//! whose parts only [`crate::ReleaseOrder::execute`] uses.
 
 pub mod capsules;
 pub mod erasure;
@@ -308,7 +308,8 @@ impl MemberKeys {
         self.sign_body(body, trust, |entry| keys.matches_member(entry))
     }
 
-    /// Signs a body whose members match the trust file, if `has_own_keys` accepts this member's entry.
+    /// Signs a body whose members match the trust file, if `has_own_keys` accepts this member's
+    /// entry.
     fn sign_body(
         &self,
         body: &CertificateBody,

@@ -1,6 +1,7 @@
-//! The checks that an approver must make before it releases its shares (docs/explanation/cryptography.md
-//! section 8). In this crate an approver is usually called a *member* of its committee, its shares
-//! are its *values*, and a signed, encrypted message with values is a *partial*.
+//! The checks that an approver must make before it releases its shares
+//! (docs/explanation/cryptography.md section 8). In this crate an approver is usually called a
+//! *member* of its committee, its shares are its *values*, and a signed, encrypted message with
+//! values is a *partial*.
 //!
 //! This crate is internal. Other programs should use `bailiwick-client`.
 //!
@@ -9,8 +10,8 @@
 //! therefore knows about inclusion, recalls, freezes and consistency without trusting a vault.
 //!
 //! Each check of section 8 is a function in [`checks`] that returns a proof value with private
-//! fields. [`ApprovableRelease`] consumes all of these values and yields the release leaf, which must be
-//! logged first. Together with [`checks::ReleaseLogged`] it becomes a [`ReleaseOrder`], and
+//! fields. [`ApprovableRelease`] consumes all of these values and yields the release leaf, which
+//! must be logged first. Together with [`checks::ReleaseLogged`] it becomes a [`ReleaseOrder`], and
 //! [`ReleaseOrder::execute`] is the only function that makes partials. Code that skips a check does
 //! not compile.
 //!

@@ -116,8 +116,8 @@ pub struct PredecessorSession {
 }
 
 impl ApprovableRelease {
-    /// Calls [`Self::with_stored_material`] without stored material, for a member that was dealt every session
-    /// itself and still has the keys.
+    /// Calls [`Self::with_stored_material`] without stored material, for a member that was dealt
+    /// every session itself and still has the keys.
     ///
     /// # Errors
     /// Returns the same errors as [`Self::with_stored_material`].
@@ -135,8 +135,8 @@ impl ApprovableRelease {
     ///
     /// # Security
     /// The opened parts stay in memory until the release is carried out or dropped, and are zeroed
-    /// then. Before destroying a period's keys, the caller must drop every `ApprovableRelease`, so that no
-    /// key material outlives an attested erasure.
+    /// then. Before destroying a period's keys, the caller must drop every `ApprovableRelease`, so
+    /// that no key material outlives an attested erasure.
     pub fn with_stored_material(
         checks: Checks,
         material: StoredMaterial,
@@ -389,8 +389,9 @@ impl ReleaseOrder {
     /// 10). Each key period's values are split into chunks of at most 1,024 records, and each chunk
     /// is signed and sealed to the request's recipient.
     ///
-    /// All parts are opened before any value is computed. The parts from `ApprovableRelease::with_stored_material` are
-    /// reused, unless one of their keys has been destroyed since.
+    /// All parts are opened before any value is computed. The parts from
+    /// `ApprovableRelease::with_stored_material` are reused, unless one of their keys has been
+    /// destroyed since.
     ///
     /// # Errors
     /// [`ReleaseError`]; no partial was made.

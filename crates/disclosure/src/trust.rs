@@ -329,8 +329,9 @@ impl JurisdictionTrust {
     }
 
     /// Returns the first theft of an edge that the trust file lists, and that is not among the
-    /// `declared` ones with the same or an earlier time. Nothing may be released while there is one,
-    /// because answers would not mark the thief's records, and the thief's endings would count.
+    /// `declared` ones with the same or an earlier time. Nothing may be released while there is
+    /// one, because answers would not mark the thief's records, and the thief's endings would
+    /// count.
     pub fn undeclared_theft(&self, declared: &[DeclaredTheft]) -> Option<&Theft> {
         self.edge_thefts.iter().find(|theft| {
             !declared

@@ -35,12 +35,14 @@ pub(super) struct ValidRecord {
     pub(super) content: ContentTag,
     /// Whether it has passed [`Edge::identify`].
     is_identified: bool,
-    /// Its value's number among the call's different values that derive the same id, if there are several.
+    /// Its value's number among the call's different values that derive the same id, if there are
+    /// several.
     collision: Option<usize>,
     /// Whether it has a value from which no id and no tag may be derived. Without a tag, the vaults
     /// take a record for a repetition if it has the same id, account, kind and minute.
     pub(super) is_concealed: bool,
-    /// Whether it is a row of `POST /v1/numbers`, whose id is derived from its account and its time.
+    /// Whether it is a row of `POST /v1/numbers`, whose id is derived from its account and its
+    /// time.
     pub(super) is_row: bool,
     /// The ending in the account's former jurisdiction. Few records have one.
     former_ending: Option<Box<NormalisedEnding>>,
@@ -70,8 +72,8 @@ impl ValidRecord {
         }
     }
 
-    /// Takes over a derived content tag, and the derived id unless the record has its own. A concealed
-    /// value takes neither.
+    /// Takes over a derived content tag, and the derived id unless the record has its own. A
+    /// concealed value takes neither.
     pub(super) fn set_identity(&mut self, key: &RecordKey, id: RecordId, content: ContentTag) {
         self.is_identified = true;
         if self.is_concealed {
@@ -88,12 +90,13 @@ impl ValidRecord {
     }
 }
 
-/// Derives new ids for records that have derived the same one from different values, because the vaults
-/// would keep only the first. No record keeps the shared id, under which either may be stored already.
+/// Derives new ids for records that have derived the same one from different values, because the
+/// vaults would keep only the first. No record keeps the shared id, under which either may be
+/// stored already.
 ///
 /// # Security
-/// The values are told apart by their order in the call, so an id still depends on only two bytes of
-/// its value's hash.
+/// The values are told apart by their order in the call, so an id still depends on only two bytes
+/// of its value's hash.
 fn separate_collisions(key: &RecordKey, mut records: Vec<&mut ValidRecord>) {
     let stored_as = |valid: &ValidRecord| (valid.record.id, valid.record.custody);
     records.retain(|valid| !valid.has_own_id && !valid.is_concealed);
@@ -158,8 +161,8 @@ pub(super) struct Admissions {
     pub(super) records: Vec<Admission>,
     /// The phone numbers that are refused because they are past their retention.
     pub(super) too_old: Vec<ValidRecord>,
-    /// The endings in the accounts' former jurisdictions, each with its number's index in the call. A
-    /// number that is too old still ends its predecessor.
+    /// The endings in the accounts' former jurisdictions, each with its number's index in the call.
+    /// A number that is too old still ends its predecessor.
     pub(super) former_endings: Vec<(usize, NormalisedEnding)>,
 }
 
@@ -295,8 +298,8 @@ impl Edge {
             .collect())
     }
 
-    /// Derives each record's content tag, and its id unless it has its own. A call that is stored in
-    /// several batches must first be identified as a whole, and its records then keep their ids.
+    /// Derives each record's content tag, and its id unless it has its own. A call that is stored
+    /// in several batches must first be identified as a whole, and its records then keep their ids.
     pub(super) fn identify<'a>(&self, records: impl Iterator<Item = &'a mut ValidRecord>) {
         let mut records: Vec<_> = records.filter(|valid| !valid.is_identified).collect();
         for batch in records.chunks_mut(BATCH_RECORDS) {
@@ -311,8 +314,9 @@ impl Edge {
         separate_collisions(&self.record_key, records);
     }
 
-    /// Identifies valid records, and refuses those of a stolen backend, those in the future, and those
-    /// past their retention. Retention is not checked in a jurisdiction that the call gives up.
+    /// Identifies valid records, and refuses those of a stolen backend, those in the future, and
+    /// those past their retention. Retention is not checked in a jurisdiction that the call gives
+    /// up.
     pub(super) async fn admit(
         self: &Arc<Self>,
         backend: &Name,

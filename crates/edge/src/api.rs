@@ -171,8 +171,8 @@ pub(super) fn router(edge: Arc<Edge>) -> Router {
     http::router(routes(), BODY_BYTES, edge).layer(counter)
 }
 
-/// Counts a call with numbers, endings or deletions that is refused as a whole, with its HTTP status
-/// as the code. Most such calls never reach their handler.
+/// Counts a call with numbers, endings or deletions that is refused as a whole, with its HTTP
+/// status as the code. Most such calls never reach their handler.
 async fn count_refused_call(State(edge): State<Arc<Edge>>, call: Request, next: Next) -> Response {
     let has_changes = ["/v1/numbers", "/v1/endings", "/v1/deletions"].contains(&call.uri().path());
     let caller = call.extensions().get::<Arc<Identity>>().cloned();

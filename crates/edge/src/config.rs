@@ -20,12 +20,13 @@ pub struct EdgeConfig {
     pub name: Name,
     /// The trust domain that all certificates of the cluster share.
     pub trust_domain: Name,
-    /// The data folder. It records the newest key period that was used, and never holds a key or a record.
+    /// The data folder. It records the newest key period that was used, and never holds a key or a
+    /// record.
     pub data: PathBuf,
     /// The `host:port` of the HTTPS API for backends.
     pub listen: String,
-    /// The `host:port` for health checks and metrics. It has no authentication, so keep it on loopback or a management
-    /// network.
+    /// The `host:port` for health checks and metrics. It has no authentication, so keep it on
+    /// loopback or a management network.
     pub health: String,
     /// The `host:port` of some vaults, through which the rest of the cluster is found.
     pub seeds: Vec<String>,
@@ -35,57 +36,65 @@ pub struct EdgeConfig {
     pub signing_key: PathBuf,
     /// The edge's own trust file, which says whose key certificates it accepts.
     pub trust: PathBuf,
-    /// The public key of this service's organisation. With it, the service accepts only a trust file that this key has
-    /// signed, and reloads the file when it changes. Without it, a change needs a restart.
+    /// The public key of this service's organisation. With it, the service accepts only a trust
+    /// file that this key has signed, and reloads the file when it changes. Without it, a change
+    /// needs a restart.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub trust_signer: Option<IdentityKey>,
     /// A table with the path of the pseudonym key of each jurisdiction that this edge writes to.
     pub pseudonym_keys: BTreeMap<Jurisdiction, PathBuf>,
-    /// The file with the key that derives a record's id from its content, as 64 hexadecimal digits. Give all edges the
-    /// same key, and give it to nothing else. Without it, a repeated record is recognised only if it goes through the
-    /// same edge.
+    /// The file with the key that derives a record's id from its content, as 64 hexadecimal digits.
+    /// Give all edges the same key, and give it to nothing else. Without it, a repeated record is
+    /// recognised only if it goes through the same edge.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub record_key: Option<PathBuf>,
-    /// Whether to store IP addresses so that the record key cannot test a guess of them. An address without its own
-    /// `id` then gets a random one, so a retry can store it again. Give all edges the same value.
+    /// Whether to store IP addresses so that the record key cannot test a guess of them. An address
+    /// without its own `id` then gets a random one, so a retry can store it again. Give all edges
+    /// the same value.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub conceal_addresses: bool,
-    /// Whether to store phone numbers so that the record key cannot test a guess of them. A number without its own `id`
-    /// then gets a random one, and an ending that names a number's digits is refused. Give all edges the same value.
+    /// Whether to store phone numbers so that the record key cannot test a guess of them. A number
+    /// without its own `id` then gets a random one, and an ending that names a number's digits is
+    /// refused. Give all edges the same value.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub conceal_numbers: bool,
     /// The jurisdiction that keeps records whose country is not known.
     pub unknown: Jurisdiction,
-    /// What to do with a record of a country that the cluster does not serve: `refuse` it, or store it in the `unknown`
-    /// jurisdiction.
+    /// What to do with a record of a country that the cluster does not serve: `refuse` it, or store
+    /// it in the `unknown` jurisdiction.
     #[serde(default)]
     pub unserved: Unserved,
-    /// Whether to store a phone number of a country that is not served, if its record names no residence. This applies
-    /// only while the edge serves one jurisdiction.
+    /// Whether to store a phone number of a country that is not served, if its record names no
+    /// residence. This applies only while the edge serves one jurisdiction.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub store_foreign_numbers: bool,
-    /// What to do with a phone number that is in no numbering plan: `refuse` it, store it only if its country is known
-    /// (`with-custody`), or else store it in the `unknown` jurisdiction.
+    /// What to do with a phone number that is in no numbering plan: `refuse` it, store it only if
+    /// its country is known (`with-custody`), or else store it in the `unknown` jurisdiction.
     #[serde(default)]
     pub unplanned: Unplanned,
-    /// A table of territories that have their own country code, each with the state that keeps its records.
+    /// A table of territories that have their own country code, each with the state that keeps its
+    /// records.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub territories: BTreeMap<Jurisdiction, Jurisdiction>,
-    /// The jurisdictions that used to keep another country's records. They get that country's endings too.
+    /// The jurisdictions that used to keep another country's records. They get that country's
+    /// endings too.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub earlier_custody: Vec<EarlierCustody>,
-    /// Whether to refuse account ids that look like a phone number, an IP address or a range, or contain `*` or `?`. A
-    /// person with the pseudonym key can guess an id that is a phone number, and then sees when that user has records.
+    /// Whether to refuse account ids that look like a phone number, an IP address or a range, or
+    /// contain `*` or `?`. A person with the pseudonym key can guess an id that is a phone number,
+    /// and then sees when that user has records.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub opaque_accounts: bool,
-    /// The ids of the backends that may only store records, and cannot end numbers or delete accounts. Name every log
-    /// shipper here.
+    /// The ids of the backends that may only store records, and cannot end numbers or delete
+    /// accounts. Name every log shipper here.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub store_only: Vec<Name>,
-    /// Whether to accept IP addresses that are reserved for documentation. Use this only for demonstrations.
+    /// Whether to accept IP addresses that are reserved for documentation. Use this only for
+    /// demonstrations.
     #[serde(default)]
     pub allow_documentation_ranges: bool,
-    /// Has no effect. A value from 1 to 16 is accepted, so that the files of earlier releases stay valid.
+    /// Has no effect. A value from 1 to 16 is accepted, so that the files of earlier releases stay
+    /// valid.
     #[serde(default = "default_lanes")]
     pub lanes: u8,
     /// The length of a session, at most 3,600 seconds.
@@ -109,7 +118,8 @@ pub struct EarlierCustody {
     pub country: Option<Jurisdiction>,
     /// The jurisdiction.
     pub kept_in: Jurisdiction,
-    /// The Unix time until which it kept them. An ending without an `id` only puts a number that was confirmed there later in doubt.
+    /// The Unix time until which it kept them. An ending without an `id` only puts a number that
+    /// was confirmed there later in doubt.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub until: Option<u64>,
 }

@@ -1,5 +1,5 @@
-//! Delivers the entries of the outbox in the background: the numbers and endings that another letter
-//! case or pseudonym key has not heard of yet.
+//! Delivers the entries of the outbox in the background: the numbers and endings that another
+//! letter case or pseudonym key has not heard of yet.
 
 use std::collections::BTreeMap;
 use std::io;
@@ -82,8 +82,8 @@ impl Edge {
         Ok(())
     }
 
-    /// Has the vaults store the endings that release 1.1.0 has queued. They confirm them as far as the
-    /// budget has room.
+    /// Has the vaults store the endings that release 1.1.0 has queued. They confirm them as far as
+    /// the budget has room.
     async fn deliver_old_endings(
         self: &Arc<Self>,
         name: &str,

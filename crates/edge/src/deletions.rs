@@ -1,5 +1,6 @@
 //! Handles `POST /v1/deletions`, by which a backend reports that a user has deleted their account.
-//! The edge passes the report to every jurisdiction, because a user may have records in any of them.
+//! The edge passes the report to every jurisdiction, because a user may have records in any of
+//! them.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -137,8 +138,8 @@ impl Edge {
         Ok(self.delete_everywhere(backend, deletion).await)
     }
 
-    /// Checks a deletion's time against a jurisdiction's clocks. An unstated time is the edge's own. If
-    /// it were ahead, the vaults would refuse the records of the account's next owner.
+    /// Checks a deletion's time against a jurisdiction's clocks. An unstated time is the edge's
+    /// own. If it were ahead, the vaults would refuse the records of the account's next owner.
     async fn check_deletion_time(
         &self,
         jurisdiction: Jurisdiction,

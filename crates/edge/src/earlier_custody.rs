@@ -42,9 +42,9 @@ impl Edge {
     }
 }
 
-/// Validates an ending that `rules` have refused with this `error` once more. A country whose records
-/// are now refused may still have numbers in an earlier custody. Returns the ending with its
-/// [`NormalisedEnding::kept_until`].
+/// Validates an ending that `rules` have refused with this `error` once more. A country whose
+/// records are now refused may still have numbers in an earlier custody. Returns the ending with
+/// its [`NormalisedEnding::kept_until`].
 pub(super) fn accept_if_kept(
     error: FieldError,
     all_earlier: &[EarlierCustody],
@@ -67,7 +67,8 @@ pub(super) fn accept_if_kept(
     all_earlier.iter().find_map(validate_in).ok_or(error)
 }
 
-/// Returns the minute from which `keeper` no longer got the records of an ending's country, if that is known.
+/// Returns the minute from which `keeper` no longer got the records of an ending's country, if that
+/// is known.
 fn kept_until(
     all_earlier: &[EarlierCustody],
     ending: &NormalisedEnding,

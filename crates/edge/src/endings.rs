@@ -1,7 +1,7 @@
 //! Handles a backend's statements that accounts no longer have their phone numbers. The edge
 //! replaces each account id with its pseudonym, and sends the statement to the group that has the
-//! account's records. Once that group has stored it, copies go to a UUID's other letter case, and to
-//! the other pseudonym keys. An ending that is over the daily budget is stored as unconfirmed.
+//! account's records. Once that group has stored it, copies go to a UUID's other letter case, and
+//! to the other pseudonym keys. An ending that is over the daily budget is stored as unconfirmed.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -109,8 +109,9 @@ impl Edge {
         })
     }
 
-    /// Ends the numbers of accounts that have moved, in their former jurisdictions. Each ending comes
-    /// with the index of its new number's result, which becomes `Unknown` if the ending is not stored.
+    /// Ends the numbers of accounts that have moved, in their former jurisdictions. Each ending
+    /// comes with the index of its new number's result, which becomes `Unknown` if the ending is
+    /// not stored.
     pub(super) async fn end_former_numbers(
         self: &Arc<Self>,
         backend: &Name,
@@ -371,9 +372,9 @@ impl Edge {
         Ok(by_place.into_values().collect())
     }
 
-    /// Has the vaults store endings that were over the budget, the times of numbers that are too old,
-    /// and notes of earlier records. Returns the unconfirmed endings that concern those records, by the
-    /// index of each note.
+    /// Has the vaults store endings that were over the budget, the times of numbers that are too
+    /// old, and notes of earlier records. Returns the unconfirmed endings that concern those
+    /// records, by the index of each note.
     pub(super) async fn keep_all(
         &self,
         endings: &[AddressedEnding],
@@ -455,8 +456,8 @@ pub(super) fn has_code(result: &RecordResult, code: &str) -> bool {
     error.is_some_and(|error| error.code.as_str() == code)
 }
 
-/// Returns whether a number with this result ends the account's earlier one. It does so even if it is
-/// too old to store, or its account is erased.
+/// Returns whether a number with this result ends the account's earlier one. It does so even if it
+/// is too old to store, or its account is erased.
 fn is_confirmation(result: &RecordResult) -> bool {
     matches!(
         result.status,
@@ -465,8 +466,8 @@ fn is_confirmation(result: &RecordResult) -> bool {
         || has_code(result, FieldErrorCode::PAST_RETENTION)
 }
 
-/// Returns the reason that a new number must be sent again, if its former custody has not stored the
-/// ending.
+/// Returns the reason that a new number must be sent again, if its former custody has not stored
+/// the ending.
 fn former_failure(ended: RecordResult) -> Option<FieldError> {
     if matches!(ended.status, RecordStatus::Stored | RecordStatus::Duplicate)
         || has_code(&ended, FieldErrorCode::NO_NUMBER)

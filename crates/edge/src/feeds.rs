@@ -1,6 +1,6 @@
-//! Notices a backend whose records are mostly refused, whose changes of accounts are refused, or whose
-//! concealed records have no id. It also counts each backend's records, so that an alert can notice its
-//! silence. Many backends never read the edge's answers.
+//! Notices a backend whose records are mostly refused, whose changes of accounts are refused, or
+//! whose concealed records have no id. It also counts each backend's records, so that an alert can
+//! notice its silence. Many backends never read the edge's answers.
 
 use std::collections::BTreeMap;
 use std::sync::{Mutex, PoisonError};
@@ -24,13 +24,15 @@ const REPORTED_FOR: Duration = Duration::from_secs(3600);
 /// The maximum number of backends that are followed.
 const BACKENDS: usize = 256;
 
-/// The label of a backend. No label may hold text from outside, so it is a number that the name determines.
+/// The label of a backend. No label may hold text from outside, so it is a number that the name
+/// determines.
 type OfBackend = [(&'static str, u32); 1];
 
 /// The recent results of each backend.
 pub(super) struct Feeds {
     records: Family<(OfBackend, WordLabel), Counter>,
-    // These two have no label for the backend, because an alert would miss the first event of a new series.
+    // These two have no label for the backend, because an alert would miss the first event of a new
+    // series.
     refused_changes: Counter,
     without_id: Counter,
     backends: Mutex<BTreeMap<Name, Feed>>,

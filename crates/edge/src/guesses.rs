@@ -58,8 +58,8 @@ impl Guess {
 /// The values that this edge has recently been sent for each event.
 ///
 /// # Security
-/// Only hashes are kept. A content tag depends on two bytes of a number or an address, as it does on
-/// a vault's disk.
+/// Only hashes are kept. A content tag depends on two bytes of a number or an address, as it does
+/// on a vault's disk.
 #[derive(Default)]
 pub(super) struct Guesses {
     hasher: RandomState,
@@ -70,8 +70,8 @@ pub(super) struct Guesses {
 }
 
 impl Guesses {
-    /// Notes a record, and returns whether it is a guess. `has_own_id` says whether the backend gave
-    /// its id.
+    /// Notes a record, and returns whether it is a guess. `has_own_id` says whether the backend
+    /// gave its id.
     pub(super) fn note(
         &self,
         record: &NormalisedRecord,
@@ -107,7 +107,8 @@ impl Guesses {
     }
 }
 
-/// The distinct values of one event. The first is separate, so that a usual event allocates nothing.
+/// The distinct values of one event. The first is separate, so that a usual event allocates
+/// nothing.
 struct Values {
     first: ContentTag,
     others: Vec<ContentTag>,

@@ -1,8 +1,9 @@
-//! Chooses the pseudonym key under which each event is stored (docs/explanation/cryptography.md section 20).
+//! Chooses the pseudonym key under which each event is stored (docs/explanation/cryptography.md
+//! section 20).
 //!
-//! An address goes under the newest key that had started when it was seen. A phone number or an ending
-//! stays with the account's earlier numbers, if it has any. Their history then remains in one piece,
-//! and no ending links the old pseudonym to the new one.
+//! An address goes under the newest key that had started when it was seen. A phone number or an
+//! ending stays with the account's earlier numbers, if it has any. Their history then remains in
+//! one piece, and no ending links the old pseudonym to the new one.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, PoisonError, RwLock};
@@ -42,8 +43,8 @@ pub(super) struct Event<'a> {
 /// The numbers of the keys for one event.
 #[derive(Clone, Copy)]
 pub(super) struct KeyChoice {
-    /// The newest key that had started at the event's time. A record's id depends on it, so a repeated
-    /// record has the same id wherever it is stored.
+    /// The newest key that had started at the event's time. A record's id depends on it, so a
+    /// repeated record has the same id wherever it is stored.
     pub(super) newest: u16,
     /// The key under which the event is stored.
     pub(super) stored: u16,
@@ -114,9 +115,9 @@ impl Edge {
 
     /// Returns a jurisdiction's schedule, unless the edge lacks a key that has started by `until`.
     ///
-    /// An event that `ends_records`, such as a new number or a deletion, needs a recent answer, because
-    /// it must reach every key in use. An address under an older key is still found by every order, so
-    /// addresses need only some answer, and none while there is only one key.
+    /// An event that `ends_records`, such as a new number or a deletion, needs a recent answer,
+    /// because it must reach every key in use. An address under an older key is still found by
+    /// every order, so addresses need only some answer, and none while there is only one key.
     pub(super) async fn checked_schedule(
         &self,
         jurisdiction: Jurisdiction,
@@ -184,7 +185,8 @@ impl Edge {
         chosen
     }
 
-    /// Chooses the keys for one jurisdiction's numbers or addresses, each with its index in `events`.
+    /// Chooses the keys for one jurisdiction's numbers or addresses, each with its index in
+    /// `events`.
     async fn choose_keys_in(
         &self,
         custody: Jurisdiction,

@@ -67,8 +67,8 @@ impl AccountChange {
     }
 }
 
-/// The changes that a call sends to the vaults, by their places in it. They are counted when this is
-/// dropped, so that a backend cannot avoid the count by closing its connection.
+/// The changes that a call sends to the vaults, by their places in it. They are counted when this
+/// is dropped, so that a backend cannot avoid the count by closing its connection.
 pub(super) struct PendingChanges<'a> {
     metrics: &'a EdgeMetrics,
     changes: BTreeMap<usize, AccountChange>,
@@ -324,8 +324,8 @@ impl EdgeMetrics {
         self.unplanned.get_or_create(&refused).inc_by(unplanned);
     }
 
-    /// Counts a call's accepted records, labelled with how their jurisdiction was chosen, such as by
-    /// the user's residence.
+    /// Counts a call's accepted records, labelled with how their jurisdiction was chosen, such as
+    /// by the user's residence.
     pub(super) fn custody(&self, results: &[RecordResult]) {
         for run in results.chunk_by(|result, next| result.basis == next.basis) {
             if let Some(basis) = run[0].basis {

@@ -1,5 +1,5 @@
-//! Translates the rows of `POST /v1/numbers` into the events that the vaults know. They order events
-//! by time, so the row with the latest `since` wins without anything being read.
+//! Translates the rows of `POST /v1/numbers` into the events that the vaults know. They order
+//! events by time, so the row with the latest `since` wins without anything being read.
 //!
 //! ```text
 //! a number         a concealed record, whose id is derived from the custody, the account and `since`
@@ -8,8 +8,9 @@
 //! ```
 //!
 //! # Security
-//! A result must not show what is stored. It has no id, and it is the same for a new row, a repeated
-//! one, and one from before its account's deletion. It would otherwise test a guess of `since`.
+//! A result must not show what is stored. It has no id, and it is the same for a new row, a
+//! repeated one, and one from before its account's deletion. It would otherwise test a guess of
+//! `since`.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -88,8 +89,8 @@ impl Edge {
         Ok(valid)
     }
 
-    /// Returns the endings for a row without a number. It checks both countries first, so that a row
-    /// is never refused in part.
+    /// Returns the endings for a row without a number. It checks both countries first, so that a
+    /// row is never refused in part.
     fn row_endings(&self, row: NumberInput) -> Result<Vec<NamedEndingInput>, FieldError> {
         let countries = [
             ("residence", Some(row.residence)),
@@ -113,8 +114,8 @@ impl Edge {
         Ok(endings)
     }
 
-    /// Stores a call's rows, and returns one result for each, in order. The error is the HTTP response
-    /// for a call that stored nothing.
+    /// Stores a call's rows, and returns one result for each, in order. The error is the HTTP
+    /// response for a call that stored nothing.
     pub(super) async fn store_rows(
         self: &Arc<Self>,
         backend: &Name,
@@ -213,7 +214,8 @@ fn row_result(result: &RecordResult) -> NumberResult {
     row
 }
 
-/// Gives an error the names of a row's fields. Its message lists any further faults with their fields.
+/// Gives an error the names of a row's fields. Its message lists any further faults with their
+/// fields.
 fn with_row_fields(mut error: FieldError) -> FieldError {
     for (name, in_row) in RENAMED_FIELDS {
         error.field = error.field.replace(name, in_row);

@@ -1,9 +1,9 @@
 //! Keeps, on the edge's disk, the endings that the vaults cannot take yet, and hands them out again
 //! until they are delivered. It has pseudonyms, but no account id and no phone number.
 //!
-//! Each queue is a file of JSON lines. Before it is read, it is renamed, so that new entries go to a
-//! new file. It is deleted once all its entries are delivered. After a restart it is read from its
-//! beginning again, so an entry must be safe to deliver twice.
+//! Each queue is a file of JSON lines. Before it is read, it is renamed, so that new entries go to
+//! a new file. It is deleted once all its entries are delivered. After a restart it is read from
+//! its beginning again, so an entry must be safe to deliver twice.
 //!
 //! Each write begins with the line `{"outbox_format":2}`, which applies to the lines after it. Each
 //! line follows one with its checksum. Release 1.1.0 wrote neither.
@@ -40,8 +40,8 @@ fn checksum(line: &[u8]) -> u32 {
     u32::from_be_bytes([a, b, c, d])
 }
 
-/// Appends a value after its checksum. Each starts a new line, so that a write that a crash cut short
-/// spoils no later one.
+/// Appends a value after its checksum. Each starts a new line, so that a write that a crash cut
+/// short spoils no later one.
 fn push_line(lines: &mut Vec<u8>, value: &impl Serialize) -> io::Result<()> {
     let line = serde_json::to_vec(value)?;
     lines.push(b'\n');

@@ -1,14 +1,15 @@
 //! Makes a new phone number end the account's old one in its other *places* within the same
-//! jurisdiction: the other letter case of a UUID, and the other pseudonym keys (docs/explanation/cryptography.md
-//! section 15). No other jurisdiction hears of the number.
+//! jurisdiction: the other letter case of a UUID, and the other pseudonym keys
+//! (docs/explanation/cryptography.md section 15). No other jurisdiction hears of the number.
 //!
 //! ```text
 //! a number is stored -> ask whether the account may have one in another place (nearly always: no)
 //!   -> tell that place of the confirmation, which ends its earlier number
 //!   -> if that place has a later event, end the new number at that time
 //! ```
-//! A backend's ending travels in the same way. A place under a later key or in the other letter case also
-//! gets the record's id, and returns the unconfirmed ending that has overtaken the record, if there is one.
+//! A backend's ending travels in the same way. A place under a later key or in the other letter
+//! case also gets the record's id, and returns the unconfirmed ending that has overtaken the
+//! record, if there is one.
 //!
 //! A number is refused if it is too old, or arrives after its account's deletion. It still ends the
 //! account's earlier number, which a hold or the law may keep.
@@ -53,8 +54,8 @@ pub(super) struct Confirmation {
     backend: Option<Name>,
     /// The place that has stored the number.
     stored_in: Place,
-    /// The place to tell. It is in another jurisdiction only in an entry that release 1.1.0 has left
-    /// in the outbox.
+    /// The place to tell. It is in another jurisdiction only in an entry that release 1.1.0 has
+    /// left in the outbox.
     other: Place,
     at: Timestamp,
     tag: NumberTag,
@@ -74,11 +75,11 @@ pub(super) enum PlaceUpdate {
     Confirmation(Confirmation),
     /// The copy of a backend's ending.
     Ending(AddressedEnding),
-    /// The effect of a number that was refused because its account is erased. It is sent without the
-    /// question.
+    /// The effect of a number that was refused because its account is erased. It is sent without
+    /// the question.
     Refused(AddressedEnding),
-    /// The copy of an ending that was over the budget, or the effect of a number that was refused as
-    /// too old.
+    /// The copy of an ending that was over the budget, or the effect of a number that was refused
+    /// as too old.
     Kept(AddressedEnding),
 }
 
@@ -117,8 +118,8 @@ impl BackendEvent for PlaceUpdate {
 }
 
 impl Edge {
-    /// Returns a phone record's confirmation once for each of its account's places. `stored` has the
-    /// pseudonym and the tag that the record is stored with, unless it is too old.
+    /// Returns a phone record's confirmation once for each of its account's places. `stored` has
+    /// the pseudonym and the tag that the record is stored with, unless it is too old.
     pub(super) fn confirmations_for_places(
         &self,
         record: &NormalisedRecord,
@@ -134,7 +135,8 @@ impl Edge {
         let key = &served.pseudonym_key;
         let other_cases = Zeroizing::new(other_cases(&record.account));
 
-        // If the number is stored under no pseudonym, only the other half of a confirmation is used.
+        // If the number is stored under no pseudonym, only the other half of a confirmation is
+        // used.
         let (stored_as, tag) = stored.unwrap_or((SubjectPseudonym([0; 16]), NumberTag::NONE));
         let concealed = is_concealed.then_some(record.id);
 
@@ -305,8 +307,8 @@ impl Edge {
             .collect())
     }
 
-    /// Ends the numbers that each update ends at its destination, and ends a confirmed number itself if
-    /// its destination has a later event. Updates that a thief may have sent are skipped.
+    /// Ends the numbers that each update ends at its destination, and ends a confirmed number
+    /// itself if its destination has a later event. Updates that a thief may have sent are skipped.
     pub(super) async fn reconcile(
         &self,
         updates: &[TimedEvent<PlaceUpdate>],
@@ -370,7 +372,8 @@ impl Edge {
         Ok(())
     }
 
-    /// Reads the thefts that are declared in both places of each confirmation that spans two partitions.
+    /// Reads the thefts that are declared in both places of each confirmation that spans two
+    /// partitions.
     async fn read_partition_thefts(
         &self,
         updates: &[&PlaceUpdate],

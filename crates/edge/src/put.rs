@@ -75,8 +75,8 @@ impl KeyedRecord<'_> {
 }
 
 impl Edge {
-    /// Seals and stores a call's records, and returns one result for each, in order. The error is the
-    /// HTTP response for a call that stored nothing.
+    /// Seals and stores a call's records, and returns one result for each, in order. The error is
+    /// the HTTP response for a call that stored nothing.
     pub(super) async fn put(
         self: &Arc<Self>,
         backend: &Name,
@@ -180,8 +180,8 @@ impl Edge {
         shards.into_iter().filter_map(group).collect()
     }
 
-    /// Pseudonymises a call's records, and computes the values that are stored beside them. `keys` has
-    /// an entry for each admitted record.
+    /// Pseudonymises a call's records, and computes the values that are stored beside them. `keys`
+    /// has an entry for each admitted record.
     fn prepare(
         &self,
         records: Vec<Admission>,
@@ -261,8 +261,8 @@ impl Edge {
         call
     }
 
-    /// Starts the result of each record, counts it, and notes whether it is a guess. Returns the records
-    /// that can be stored.
+    /// Starts the result of each record, counts it, and notes whether it is a guess. Returns the
+    /// records that can be stored.
     fn begin_results(
         &self,
         records: Vec<Admission>,
@@ -327,7 +327,8 @@ impl Edge {
         keyed
     }
 
-    /// Derives the ids and content tags again for the records from the time of a later pseudonym key.
+    /// Derives the ids and content tags again for the records from the time of a later pseudonym
+    /// key.
     fn identify_under_later_keys(&self, records: &mut [KeyedRecord<'_>]) {
         let later: Vec<_> = records
             .iter_mut()
@@ -353,7 +354,8 @@ impl Edge {
         }
     }
 
-    /// Returns the tags of the phone numbers among `records`, in order. Concealed numbers have none.
+    /// Returns the tags of the phone numbers among `records`, in order. Concealed numbers have
+    /// none.
     fn number_tags(&self, records: &[KeyedRecord<'_>]) -> Vec<NumberTag> {
         let numbers: Vec<_> = records
             .iter()

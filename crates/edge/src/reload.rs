@@ -1,9 +1,9 @@
 //! Puts a new version of the trust file into force while the edge runs, without refusing a record.
 //!
 //! The edge opens sessions under the new trust file while the old ones still take records, and only
-//! then switches. A new jurisdiction is served once it has a session, because the other organisation
-//! and the operator may need hours to add it. Until then, its records are treated as before, except
-//! that an edge which keeps other countries' records has them sent again.
+//! then switches. A new jurisdiction is served once it has a session, because the other
+//! organisation and the operator may need hours to add it. Until then, its records are treated as
+//! before, except that an edge which keeps other countries' records has them sent again.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -153,7 +153,8 @@ impl Edge {
         Ok(self.with(config, identity, all))
     }
 
-    /// Builds a state that serves those of `all` that this one serves, and those that have a session.
+    /// Builds a state that serves those of `all` that this one serves, and those that have a
+    /// session.
     fn with(&self, config: EdgeConfig, identity: Arc<SealingIdentity>, all: Custodies) -> Self {
         let (custodies, awaited): (Custodies, Custodies) =
             all.into_iter().partition(|(jurisdiction, custody)| {
@@ -166,7 +167,8 @@ impl Edge {
             tracing::info!(%jurisdiction, "serving a new jurisdiction");
         }
 
-        // Other edges may already serve an awaited jurisdiction, so its records must not go elsewhere.
+        // Other edges may already serve an awaited jurisdiction, so its records must not go
+        // elsewhere.
         let reserved = awaited
             .keys()
             .filter(|_| config.unserved == Unserved::Unknown);

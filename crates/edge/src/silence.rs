@@ -1,7 +1,8 @@
 //! Keeps a silent jurisdiction from holding up the other jurisdictions of a backend's call.
 //!
-//! The watch of leaders takes several seconds, because it must outlast an election. A call that has to
-//! wait therefore asks the vaults itself, and gives up on a jurisdiction if none of them answers.
+//! The watch of leaders takes several seconds, because it must outlast an election. A call that has
+//! to wait therefore asks the vaults itself, and gives up on a jurisdiction if none of them
+//! answers.
 
 use std::collections::BTreeSet;
 use std::sync::{Mutex, MutexGuard, PoisonError};
@@ -90,8 +91,8 @@ pub(super) async fn ask_vaults(
         .collect()
 }
 
-/// Decides for which jurisdictions one call waits. The call never returns to one that it has given up,
-/// so a record that has missed a check is not stored.
+/// Decides for which jurisdictions one call waits. The call never returns to one that it has given
+/// up, so a record that has missed a check is not stored.
 pub(super) struct Patience<'a> {
     edge: &'a Edge,
     custodies: BTreeSet<Jurisdiction>,

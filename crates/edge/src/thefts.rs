@@ -1,7 +1,8 @@
 //! Learns from the vaults which backends have been declared stolen, so that the edge refuses them.
 //!
-//! A vault's word counts only for its own jurisdiction, whose records it could refuse anyway. A theft
-//! counts in another jurisdiction only if two operators whom the trust file lists there have signed it.
+//! A vault's word counts only for its own jurisdiction, whose records it could refuse anyway. A
+//! theft counts in another jurisdiction only if two operators whom the trust file lists there have
+//! signed it.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, PoisonError, RwLock};
@@ -31,7 +32,8 @@ const REPORTED_BACKENDS: usize = 256;
 /// The backends that the edge knows.
 #[derive(Default)]
 pub(super) struct StolenBackends {
-    /// For each stolen backend, the earliest time of its theft in each jurisdiction that refuses it.
+    /// For each stolen backend, the earliest time of its theft in each jurisdiction that refuses
+    /// it.
     thefts: RwLock<BTreeMap<Name, BTreeMap<Jurisdiction, Timestamp>>>,
     /// The backends that have called. The vaults compare the name in a declaration with them.
     callers: RwLock<BTreeSet<Name>>,
@@ -162,8 +164,8 @@ async fn exchange(edge: &Edge, home: ShardId) -> Result<(), SendError> {
     reported.map(drop)
 }
 
-/// Ends the sessions whose records answers would mark as possibly forged. Each partition has its own
-/// time of declaration.
+/// Ends the sessions whose records answers would mark as possibly forged. Each partition has its
+/// own time of declaration.
 async fn renew_marked_sessions(edge: &Edge, jurisdiction: Jurisdiction) -> Result<(), SendError> {
     let custody = edge.custodies.get(&jurisdiction);
     let mut partition = 0;
@@ -185,8 +187,8 @@ fn end_of_marks(thefts: &[DeclaredTheft]) -> Timestamp {
     ends.max().unwrap_or_default()
 }
 
-/// Returns whether one partition still counts endings that another has taken back. The edge must then
-/// copy no event from `source` to `destination`, because a copy does not name the thief.
+/// Returns whether one partition still counts endings that another has taken back. The edge must
+/// then copy no event from `source` to `destination`, because a copy does not name the thief.
 pub(super) fn lacks_theft(source: &[DeclaredTheft], destination: &[DeclaredTheft]) -> bool {
     !destination.iter().all(|DeclaredTheft { theft, .. }| {
         source.iter().any(|known| {
@@ -211,7 +213,8 @@ mod tests {
         SigningKey::from_bytes(&[number; 32])
     }
 
-    /// The keys 1 and 2 are operators in DE and US, and 3 is the first one's second key. FR has 1 and 4.
+    /// The keys 1 and 2 are operators in DE and US, and 3 is the first one's second key. FR has 1
+    /// and 4.
     fn trust() -> TrustFile {
         let table = |jurisdiction: &str, operators: &[(&str, u8)]| {
             let committee = serde_json::json!({"needed": 2, "members": []});
@@ -255,7 +258,8 @@ mod tests {
         declaration
     }
 
-    /// Returns the jurisdictions that refuse `backend-1` after the American vaults have reported it.
+    /// Returns the jurisdictions that refuse `backend-1` after the American vaults have reported
+    /// it.
     fn refusing(declarations: &[TheftDeclaration]) -> Vec<&'static str> {
         let stolen = StolenBackends::default();
         stolen.learn(&trust(), code("US"), &theft("backend-1"), declarations);

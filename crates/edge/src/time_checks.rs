@@ -1,6 +1,6 @@
-//! Decides whether an event is too new or too old. A backend drops a refused event, so the edge's clock
-//! alone refuses none. Unless the vaults of the event's jurisdiction come to the same result, the
-//! backend is told to send it again.
+//! Decides whether an event is too new or too old. A backend drops a refused event, so the edge's
+//! clock alone refuses none. Unless the vaults of the event's jurisdiction come to the same result,
+//! the backend is told to send it again.
 
 use std::collections::BTreeSet;
 
@@ -45,8 +45,8 @@ impl Dated {
 }
 
 impl Edge {
-    /// Replaces each event with an error if it is in the future, or if the clocks disagree about it. It
-    /// asks no vault unless the edge's clock speaks against an event.
+    /// Replaces each event with an error if it is in the future, or if the clocks disagree about
+    /// it. It asks no vault unless the edge's clock speaks against an event.
     pub(super) async fn check_times<T>(
         &self,
         events: &mut [Result<T, FieldError>],
@@ -75,8 +75,8 @@ impl Edge {
     }
 }
 
-/// Parses an event, and accepts it for now if its only fault is a time in the future. The caller must
-/// check that time later.
+/// Parses an event, and accepts it for now if its only fault is a time in the future. The caller
+/// must check that time later.
 pub(super) fn defer_future<T>(
     now: Timestamp,
     parse: impl Fn(Timestamp) -> Result<T, FieldError>,
@@ -87,7 +87,8 @@ pub(super) fn defer_future<T>(
     })
 }
 
-/// Fails if `at` is in the future by the edge's clock. The error is final only if the vaults confirm it.
+/// Fails if `at` is in the future by the edge's clock. The error is final only if the vaults
+/// confirm it.
 pub(super) fn check_future(
     field: &str,
     at: Timestamp,

@@ -1,5 +1,5 @@
-//! An event with the time at which the edge accepted it, which decides whether the theft of its backend
-//! takes it out of the outbox.
+//! An event with the time at which the edge accepted it, which decides whether the theft of its
+//! backend takes it out of the outbox.
 
 use bailiwick_daemon::clock;
 use bailiwick_types::{Jurisdiction, Name, Timestamp};
@@ -28,8 +28,9 @@ impl<T> TimedEvent<T> {
 }
 
 impl<T: BackendEvent> TimedEvent<T> {
-    /// Returns the event in the form in which the vaults get it, or `None` if a thief may have sent it.
-    /// The vaults refuse a stolen backend's name, so its events from before the theft go without it.
+    /// Returns the event in the form in which the vaults get it, or `None` if a thief may have sent
+    /// it. The vaults refuse a stolen backend's name, so its events from before the theft go
+    /// without it.
     pub(super) fn to_send(&self, stolen: &StolenBackends) -> Option<T> {
         let mut event = self.event.clone();
         if let Some(since) = event
@@ -116,7 +117,8 @@ mod tests {
         (france(), backend.map(name), ending)
     }
 
-    /// Passes events through an outbox, and checks what is sent after `backend-1` was stolen at 100.
+    /// Passes events through an outbox, and checks what is sent after `backend-1` was stolen
+    /// at 100.
     fn check<T>(event: impl Fn(Option<&str>) -> T) -> anyhow::Result<()>
     where
         T: BackendEvent + Serialize + DeserializeOwned,

@@ -75,8 +75,8 @@ impl Edge {
         self.vault_times(served).await
     }
 
-    /// Asks the jurisdictions' vaults for the time. The answer is never cached, because a paused machine
-    /// cannot tell how old it is: its monotonic clock stops too.
+    /// Asks the jurisdictions' vaults for the time. The answer is never cached, because a paused
+    /// machine cannot tell how old it is: its monotonic clock stops too.
     pub(super) async fn vault_times(&self, jurisdictions: BTreeSet<Jurisdiction>) -> VaultTimes {
         let mut times = VaultTimes::new();
         if !jurisdictions.is_empty()
@@ -145,7 +145,8 @@ impl Edge {
     }
 }
 
-/// Groups the jurisdictions by their voters, so that many jurisdictions on the same vaults need one reading.
+/// Groups the jurisdictions by their voters, so that many jurisdictions on the same vaults need one
+/// reading.
 fn group_by_voters(
     description: &ClusterDescription,
     jurisdictions: BTreeSet<Jurisdiction>,

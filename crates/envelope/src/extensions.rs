@@ -1,5 +1,6 @@
-//! The list of tagged extensions that a request or a list of signers can have (docs/explanation/cryptography.md
-//! section 3). A fact that a released format has no field for gets a tag here.
+//! The list of tagged extensions that a request or a list of signers can have
+//! (docs/explanation/cryptography.md section 3). A fact that a released format has no field for
+//! gets a tag here.
 //!
 //! ```text
 //! extensions = E([tag u16, is critical u8, value] ..)      ascending by tag

@@ -4,9 +4,9 @@
 //! This crate is part of the offered library: its released items are never removed or changed.
 //!
 //! The crate also has their canonical encoding, the domain separation tags, and the forms in which
-//! vaults present these objects together ([`evidence`], [`case`]). It follows docs/explanation/cryptography.md
-//! sections 3 to 8, 10 and 11. In this crate an approver is often called a member, and its
-//! committee is called its role.
+//! vaults present these objects together ([`evidence`], [`case`]). It follows
+//! docs/explanation/cryptography.md sections 3 to 8, 10 and 11. In this crate an approver is often
+//! called a member, and its committee is called its role.
 //!
 //! Sealing and opening are in `bailiwick-threshold`, and the log's Merkle tree is in
 //! `bailiwick-tlog`. Blocks and selections use that same tree, because a second implementation

@@ -1,5 +1,6 @@
-//! All domain separation tags (docs/explanation/cryptography.md section 3). Hashes, signatures, MACs and HPKE
-//! contexts each have their own tag type, so a tag of one kind cannot be used for another.
+//! All domain separation tags (docs/explanation/cryptography.md section 3). Hashes, signatures,
+//! MACs and HPKE contexts each have their own tag type, so a tag of one kind cannot be used for
+//! another.
 
 use bailiwick_hashing::Message;
 use bailiwick_types::Digest;
@@ -302,9 +303,9 @@ pub fn hash(tag: HashTag, fill: impl FnOnce(&mut Encoder)) -> Digest {
     tagged_hash(tag.as_str(), "", fill)
 }
 
-/// Computes [`hash`] for each of `digests`, several at once. `fill` writes the fields of the message
-/// with the given index, by [`Message::field`]. It is called once for each index, in ascending order.
-/// No copy of a message stays in memory.
+/// Computes [`hash`] for each of `digests`, several at once. `fill` writes the fields of the
+/// message with the given index, by [`Message::field`]. It is called once for each index, in
+/// ascending order. No copy of a message stays in memory.
 pub fn hash_each(
     tag: HashTag,
     digests: &mut [[u8; 32]],
@@ -333,8 +334,8 @@ pub fn signature_hash(tag: SignatureTag, fill: impl FnOnce(&mut Encoder)) -> Dig
     tagged_hash(tag.as_str(), "sig/", fill)
 }
 
-/// SHA-256's initial state: "the first 32 bits of the fractional parts of the square roots of the first
-/// eight prime numbers" (FIPS 180-4 section 5.3.3).
+/// SHA-256's initial state: "the first 32 bits of the fractional parts of the square roots of the
+/// first eight prime numbers" (FIPS 180-4 section 5.3.3).
 pub const SHA256_INITIAL: [u32; 8] = bailiwick_hashing::INITIAL_STATE;
 
 /// Computes plain SHA-256, without a tag. Used for ciphertexts and files.

@@ -2,9 +2,9 @@
 //!
 //! This crate is internal. Other programs should use `bailiwick-client`.
 //!
-//! Cargo builds each library with the features that the selected packages ask for. If fewer packages are selected, some
-//! features are missing, and Cargo builds those libraries again with everything that depends on them. Every crate
-//! therefore has this crate as a development dependency, and this crate depends on the workspace's libraries. It is not
-//! part of the program.
+//! Cargo builds each library with the features that the selected packages ask for. If fewer
+//! packages are selected, some features are missing, and Cargo builds those libraries again with
+//! everything that depends on them. Every crate therefore has this crate as a development
+//! dependency, and this crate depends on the workspace's libraries. It is not part of the program.
 //!
 //! A test in `tests/architecture.rs` fails when a library is missing from this crate's manifest.

@@ -1,4 +1,5 @@
-//! Gives each expected member of a jurisdiction its state, and says what an operator must know of it.
+//! Gives each expected member of a jurisdiction its state, and says what an operator must know of
+//! it.
 
 use bailiwick_api::compat::WARNING;
 use bailiwick_api::services::ConnectedService;

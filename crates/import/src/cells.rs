@@ -41,7 +41,8 @@ impl<R: Read> CellRows<R> {
         }
     }
 
-    /// Reads the next row that is not empty, and returns the line on which it begins; `None` at the end.
+    /// Reads the next row that is not empty, and returns the line on which it begins; `None` at the
+    /// end.
     ///
     /// # Errors
     /// [`FileFault`] when the text cannot be read, or a quote never ends.

@@ -266,7 +266,8 @@ impl Mapping {
         self.has_numbers
     }
 
-    /// Returns whether an empty value of this field says something, and so differs from an absent one.
+    /// Returns whether an empty value of this field says something, and so differs from an absent
+    /// one.
     pub(crate) fn keeps_empty(&self, field: Field) -> bool {
         self.has_numbers && field == Field::Phone
     }

@@ -42,7 +42,8 @@ impl EdgeSink {
         }
     }
 
-    /// Sets whether each row states an account's number ([`crate::columns::Mapping::with_numbers`]).
+    /// Sets whether each row states an account's number
+    /// ([`crate::columns::Mapping::with_numbers`]).
     #[must_use]
     pub fn with_numbers(self, has_numbers: bool) -> Self {
         Self {

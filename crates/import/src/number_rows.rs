@@ -10,7 +10,8 @@ use bailiwick_api::number_rows::{NumberInput, NumberResult, NumberStatus, PutNum
 use bailiwick_client::normalise::RecordRow;
 use bailiwick_client::normalise::written_value::is_placeholder;
 
-/// Parses a row's values. A row without the field `number` is refused, because an empty one ends a number.
+/// Parses a row's values. A row without the field `number` is refused, because an empty one ends a
+/// number.
 pub(crate) fn read(mut row: RecordRow) -> Result<RecordInput, FieldError> {
     let missing =
         |field: &str, message: &str| FieldError::new(field, FieldErrorCode::Missing, message);

@@ -10,7 +10,8 @@
 //! names, and ignored ones are left out. A table keeps its separator and encoding. A time that
 //! could only be interpreted from its column or from an option is written in UTC. A line that is
 //! not a JSON object is kept in the field `text`. A cell that a spreadsheet would evaluate gets an
-//! apostrophe in front. An import removes it, because the column `refused` shows who wrote the file.
+//! apostrophe in front. An import removes it, because the column `refused` shows who wrote the
+//! file.
 //!
 //! Each file has a companion with its SHA-256, in the format of `sha256sum`. A later run replaces a
 //! file only if the checksum still matches, so a user's corrections are never lost. Otherwise it

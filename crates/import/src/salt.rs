@@ -1,7 +1,8 @@
-//! Keeps the random salt from which an import derives the ids of concealed values, in `<FILE>.salt`.
+//! Keeps the random salt from which an import derives the ids of concealed values, in
+//! `<FILE>.salt`.
 //!
-//! An edge that conceals addresses or numbers recognises a repeated one only by its id. That id must not depend
-//! on the file's content, not even through its digest, or it would test guesses.
+//! An edge that conceals addresses or numbers recognises a repeated one only by its id. That id
+//! must not depend on the file's content, not even through its digest, or it would test guesses.
 
 use std::io::{Error, ErrorKind};
 use std::path::Path;
@@ -33,14 +34,15 @@ fn read(file: &Path) -> std::io::Result<Option<SavedSalt>> {
         .map_err(|_| Error::new(ErrorKind::InvalidData, reason))
 }
 
-/// Returns whether an earlier import read other content under the name `file`. The new content gets a
-/// new salt, because the old one would hide a changed record.
+/// Returns whether an earlier import read other content under the name `file`. The new content gets
+/// a new salt, because the old one would hide a changed record.
 pub fn has_changed(file: &Path, digest: Digest) -> bool {
     matches!(read(file), Ok(Some(saved)) if saved.digest != digest)
 }
 
-/// Returns the salt of an earlier import of the same content, if there was one. It is an error if that
-/// import had other options: its salt would hide a changed record, and a new one would repeat the others.
+/// Returns the salt of an earlier import of the same content, if there was one. It is an error if
+/// that import had other options: its salt would hide a changed record, and a new one would repeat
+/// the others.
 fn load(file: &Path, digest: Digest, options: &str) -> std::io::Result<Option<Digest>> {
     let reason = match read(file)?.filter(|saved| saved.digest == digest) {
         None => return Ok(None),
@@ -59,7 +61,8 @@ fn load(file: &Path, digest: Digest, options: &str) -> std::io::Result<Option<Di
 /// Checks that an import of `file` would not store the concealed values of an earlier one again.
 ///
 /// # Errors
-/// Returns a usage [`Failure`] that says how to go on, if a saved salt does not fit or cannot be read.
+/// Returns a usage [`Failure`] that says how to go on, if a saved salt does not fit or cannot be
+/// read.
 pub fn check(file: &Path, digest: Digest, options: &str) -> Result<(), Failure> {
     let name = file.display();
     match load(file, digest, options) {
@@ -79,7 +82,8 @@ pub fn check(file: &Path, digest: Digest, options: &str) -> Result<(), Failure> 
     }
 }
 
-/// Checks that a changed `file` has no `concealed` numbers. An ending by id would miss their copies.
+/// Checks that a changed `file` has no `concealed` numbers. An ending by id would miss their
+/// copies.
 ///
 /// # Errors
 /// Returns a usage [`Failure`] that says how to go on.
@@ -126,8 +130,8 @@ pub fn load_or_save(
     Ok(fresh)
 }
 
-/// Works like [`load_or_save`], but replaces a salt that does not fit. This is for rows that the edge does
-/// not conceal, whose import may be repeated with any options.
+/// Works like [`load_or_save`], but replaces a salt that does not fit. This is for rows that the
+/// edge does not conceal, whose import may be repeated with any options.
 pub(crate) fn load_or_replace(
     file: &Path,
     digest: Digest,

@@ -134,8 +134,9 @@ impl Layout {
         self.headings.iter().any(|heading| folded(heading) == name)
     }
 
-    /// Returns a cell without the apostrophe that keeps a spreadsheet from evaluating it. An account
-    /// id may really begin with an apostrophe, so it loses one only if an import has added it.
+    /// Returns a cell without the apostrophe that keeps a spreadsheet from evaluating it. An
+    /// account id may really begin with an apostrophe, so it loses one only if an import has added
+    /// it.
     fn unmarked<'a>(&self, cell: &'a str, column: Option<&Column>) -> &'a str {
         if column == Some(&Column::Holds(Field::Account)) && !self.has_refused_rows {
             cell

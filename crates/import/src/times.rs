@@ -77,8 +77,8 @@ pub struct TimeOptions {
     /// What comes first in dates such as 03/04/2026, if no date in the column shows it.
     #[arg(long, value_name = "ORDER")]
     pub dates: Option<DateOrder>,
-    /// The time zone of times without a UTC offset: a place such as Europe/Berlin, or an offset such
-    /// as +01:00. `bailiwick --version` shows the age of the time zone database.
+    /// The time zone of times without a UTC offset: a place such as Europe/Berlin, or an offset
+    /// such as +01:00. `bailiwick --version` shows the age of the time zone database.
     #[arg(long, value_name = "ZONE", allow_hyphen_values = true)]
     pub time_zone: Option<Zone>,
 }

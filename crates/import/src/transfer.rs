@@ -212,7 +212,8 @@ struct PendingRow {
 struct BatchResults {
     stored: u64,
     duplicate: u64,
-    /// How many of the stored rows may be duplicates, because the edge has withheld their exact result.
+    /// How many of the stored rows may be duplicates, because the edge has withheld their exact
+    /// result.
     withheld: u64,
     refused: Vec<RefusedLine>,
     unknown: u64,
@@ -311,8 +312,8 @@ async fn send_due<S: Sink>(
     Ok(summary)
 }
 
-/// Sends each group of twins again in one call, so that the edge tells them apart. Rows that it stores
-/// only now no longer count as duplicates.
+/// Sends each group of twins again in one call, so that the edge tells them apart. Rows that it
+/// stores only now no longer count as duplicates.
 async fn send_twins<S: Sink>(
     edge: &Arc<Edge<S>>,
     source: Source,

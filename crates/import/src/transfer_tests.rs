@@ -228,9 +228,9 @@ fn stored_logins(edge: &FakeEdge) -> BTreeSet<(String, String)> {
     edge.stored.lock().unwrap().values().map(login).collect()
 }
 
-/// Each account has many addresses of one instant, spread over the file and written in two ways. The
-/// cases are a file that does not fit into memory, groups that exceed a call, and a group
-/// that exceeds the memory.
+/// Each account has many addresses of one instant, spread over the file and written in two ways.
+/// The cases are a file that does not fit into memory, groups that exceed a call, and a group that
+/// exceeds the memory.
 #[tokio::test]
 async fn no_row_is_taken_for_its_twin() {
     for (accounts, addresses) in [(3, 900), (2, 1100), (1, 2300)] {

@@ -1,8 +1,8 @@
 //! Finds a file's *twins*, which are rows without ids that differ only in their number or address.
 //!
-//! A derived id depends on only 16 bits of that value, so the edge takes one pair of twins in 65,536 for
-//! a repetition, unless both are in one call. Twins can lie anywhere in a file. A large file is
-//! therefore divided among temporary files until each part fits into memory.
+//! A derived id depends on only 16 bits of that value, so the edge takes one pair of twins in
+//! 65,536 for a repetition, unless both are in one call. Twins can lie anywhere in a file. A large
+//! file is therefore divided among temporary files until each part fits into memory.
 
 use std::collections::BTreeMap;
 use std::fs::File;
@@ -85,15 +85,16 @@ type Rows = Box<dyn Iterator<Item = io::Result<Row>> + Send>;
 /// The twins of a file that are still to be sent.
 pub(crate) struct Twins {
     folder: PathBuf,
-    /// The parts that are still to be read, each with the number of leading bits that its groups share.
+    /// The parts that are still to be read, each with the number of leading bits that its groups
+    /// share.
     parts: Vec<(Rows, u32)>,
     calls: Vec<Vec<RecordInput>>,
     is_resumed: bool,
 }
 
 impl Twins {
-    /// Starts at a file's first record. Unless the import `is_resumed`, it has sent each 1,000 records
-    /// together, so the twins that lie within one such call are left out.
+    /// Starts at a file's first record. Unless the import `is_resumed`, it has sent each 1,000
+    /// records together, so the twins that lie within one such call are left out.
     pub(crate) fn new(source: Source, is_resumed: bool) -> Self {
         // Only the edge knows its rules, and these accept every row that it does.
         let anywhere = "DE".parse().ok();
@@ -124,8 +125,8 @@ impl Twins {
         }
     }
 
-    /// Returns the records of the next call, which has only whole groups. The rows of a group that is too
-    /// large for one call get ids from their positions and the `salt` instead.
+    /// Returns the records of the next call, which has only whole groups. The rows of a group that
+    /// is too large for one call get ids from their positions and the `salt` instead.
     pub(crate) fn next_call(
         &mut self,
         salt: impl Fn() -> io::Result<Digest>,
@@ -186,8 +187,8 @@ impl Twins {
         Ok(())
     }
 
-    /// Divides rows whose groups share their first `bits` by the following ones. The files have no name,
-    /// so they vanish with the process.
+    /// Divides rows whose groups share their first `bits` by the following ones. The files have no
+    /// name, so they vanish with the process.
     fn divide(&mut self, rows: impl Iterator<Item = io::Result<Row>>, bits: u32) -> io::Result<()> {
         let mut files: Vec<BufWriter<File>> = (0..1 << BITS_PER_DIVISION)
             .map(|_| tempfile::tempfile_in(&self.folder).map(BufWriter::new))

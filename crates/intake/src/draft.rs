@@ -240,8 +240,8 @@ impl Draft {
         self.value(key).filter(|_| entry.assumed.is_none())
     }
 
-    /// Assumes the kind of case that follows from the offence, unless a kind is stated. This replaces
-    /// an earlier assumption.
+    /// Assumes the kind of case that follows from the offence, unless a kind is stated. This
+    /// replaces an earlier assumption.
     #[must_use]
     pub fn with_case_type(mut self) -> Self {
         if self.stated("case_type").is_none() {
@@ -282,8 +282,8 @@ impl Draft {
         self.issued_offset = offset;
     }
 
-    /// Gives each time the offset of the first of the `written` values that is the same instant. A time
-    /// that is not among them loses its offset.
+    /// Gives each time the offset of the first of the `written` values that is the same instant. A
+    /// time that is not among them loses its offset.
     pub fn adopt_offsets<'a>(&mut self, written: impl Iterator<Item = &'a str> + Clone) {
         for key in WITH_OWN_OFFSET {
             if let Some(entry) = self.entries.get_mut(key) {
@@ -309,8 +309,8 @@ impl Draft {
     }
 
     /// Requires the field `law`, unless the citation has the exact spelling of one of the
-    /// instrument's laws. A choice that only repeats the citation is dropped, because approvers that
-    /// do not know the field would refuse the order.
+    /// instrument's laws. A choice that only repeats the citation is dropped, because approvers
+    /// that do not know the field would refuse the order.
     #[must_use]
     pub fn under_laws(mut self, laws: &BTreeSet<String>) -> Self {
         let Some(citation) = self.value("legal_basis") else {

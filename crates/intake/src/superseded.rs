@@ -1,4 +1,5 @@
-//! Wraps a file of an order's earlier version, so that it can go to the reviewers with the correction.
+//! Wraps a file of an order's earlier version, so that it can go to the reviewers with the
+//! correction.
 //!
 //! # Security
 //! Approvers accept a seal on any of an order's files, and the seal of an earlier version must not
@@ -6,7 +7,8 @@
 
 use base64::prelude::{BASE64_STANDARD, Engine};
 
-/// The first line of a wrapped file. The desk stores the digests of such files, so it must not change.
+/// The first line of a wrapped file. The desk stores the digests of such files, so it must not
+/// change.
 const HEADING: &str = "This file was superseded by a correction, and its signatures authenticate nothing. \
                        The next line has it in base64.\n";
 

@@ -27,8 +27,8 @@ pub struct ApproverConfig {
     pub trust_domain: Name,
     /// The data folder, which holds the private keys and the approver's copy of the audit logs.
     pub data: PathBuf,
-    /// The `host:port` for health checks and metrics. It has no authentication, so keep it on loopback or a management
-    /// network.
+    /// The `host:port` for health checks and metrics. It has no authentication, so keep it on
+    /// loopback or a management network.
     pub health: String,
     /// The `host:port` of some vaults, through which the rest of the cluster is found.
     pub seeds: Vec<String>,
@@ -36,31 +36,33 @@ pub struct ApproverConfig {
     pub tls: TlsFiles,
     /// The file with the approver's signing key, from `bailiwick key generate identity`.
     pub identity_key: PathBuf,
-    /// The approver's own trust file. The paths of policies and of the register in that file are relative to it.
+    /// The approver's own trust file. The paths of policies and of the register in that file are
+    /// relative to it.
     pub trust: PathBuf,
-    /// The public key of this service's organisation. With it, the service accepts only a trust file that this key has
-    /// signed, and reloads the file when it changes. Without it, a change needs a restart.
+    /// The public key of this service's organisation. With it, the service accepts only a trust
+    /// file that this key has signed, and reloads the file when it changes. Without it, a change
+    /// needs a restart.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub trust_signer: Option<IdentityKey>,
-    /// A table with the path of each jurisdiction's pseudonym key. The approver uses it to check which accounts a
-    /// request is about.
+    /// A table with the path of each jurisdiction's pseudonym key. The approver uses it to check
+    /// which accounts a request is about.
     pub pseudonym_keys: BTreeMap<Jurisdiction, PathBuf>,
-    /// How the private keys are encrypted on disk: a table with one of `passphrase-file`, `key-file`, `credential` or
-    /// `pkcs11`. Without it, only file permissions protect them.
+    /// How the private keys are encrypted on disk: a table with one of `passphrase-file`,
+    /// `key-file`, `credential` or `pkcs11`. Without it, only file permissions protect them.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub wrapping: Option<MasterSource>,
     /// The codes of the jurisdictions that this approver serves.
     pub jurisdictions: Vec<Jurisdiction>,
-    /// For a policy without retention: the approver signs no certificate whose keys would be destroyed sooner than this
-    /// many days after the end of their period.
+    /// For a policy without retention: the approver signs no certificate whose keys would be
+    /// destroyed sooner than this many days after the end of their period.
     #[serde(default = "least_days")]
     pub least_days: u16,
-    /// For a policy without retention: the approver signs no certificate whose keys would be kept longer than this many
-    /// days after the end of their period.
+    /// For a policy without retention: the approver signs no certificate whose keys would be kept
+    /// longer than this many days after the end of their period.
     #[serde(default = "most_days")]
     pub most_days: u16,
-    /// How many days to delay destroying due keys until one approver more than the quorum has capsules of the held
-    /// records. After that, a quorum is enough, and an alert fires.
+    /// How many days to delay destroying due keys until one approver more than the quorum has
+    /// capsules of the held records. After that, a quorum is enough, and an alert fires.
     #[serde(default = "grace_days")]
     pub grace_days: u16,
     /// The socket for the reviewers' console. Without this section, there is none.

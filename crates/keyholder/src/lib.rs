@@ -1,7 +1,7 @@
-//! The key holder: the server that has the keys of one member of one committee. It connects to the leaders of its
-//! jurisdictions, follows their audit logs, and releases its shares for requests that it has
-//! verified itself. It listens only on its health port, and on a local socket for its own
-//! reviewers' console.
+//! The key holder: the server that has the keys of one member of one committee. It connects to the
+//! leaders of its jurisdictions, follows their audit logs, and releases its shares for requests
+//! that it has verified itself. It listens only on its health port, and on a local socket for its
+//! own reviewers' console.
 //!
 //! This crate is internal. Other programs should use `bailiwick-client`.
 //!
@@ -140,7 +140,8 @@ struct Approver {
 
 type FollowedLogs = BTreeMap<Jurisdiction, Arc<ArcSwapOption<LogFollower>>>;
 
-/// Runs an approver until `stop` is cancelled. `serve_console` listens on the socket of its console.
+/// Runs an approver until `stop` is cancelled. `serve_console` listens on the socket of its
+/// console.
 ///
 /// # Errors
 /// Fails if the approver cannot start because of its configuration, a key, a trust or policy file,
@@ -283,8 +284,8 @@ impl Approver {
         Ok(follower)
     }
 
-    /// Returns whether people's decisions may take effect under this state's trust file. They may not
-    /// while a newer bundle could have been withheld for too long.
+    /// Returns whether people's decisions may take effect under this state's trust file. They may
+    /// not while a newer bundle could have been withheld for too long.
     fn accepts_decisions(&self) -> bool {
         // A new bundle renews the confirmation only after its state has replaced this one, so the
         // order of the two tests matters.
@@ -317,7 +318,8 @@ impl Approver {
             .with_context(|| format!("the trust file has no jurisdiction {jurisdiction}"))
     }
 
-    /// Makes a client send each jurisdiction's calls only to the regions of its voters in the trust file.
+    /// Makes a client send each jurisdiction's calls only to the regions of its voters in the trust
+    /// file.
     fn limit_to_voters(&self, cluster: &Cluster) {
         for jurisdiction in &self.config.jurisdictions {
             if let Ok(trust) = self.jurisdiction_trust(*jurisdiction) {

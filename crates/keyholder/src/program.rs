@@ -1,4 +1,5 @@
-//! The command line of `bailiwick-keyholder`, and the start that it shares with `bailiwick approver`.
+//! The command line of `bailiwick-keyholder`, and the start that it shares with
+//! `bailiwick approver`.
 
 use std::ffi::OsString;
 use std::fs::File;

@@ -69,8 +69,8 @@ impl Followers {
         }
     }
 
-    /// Applies each new version of the trust file until the approver is told to stop, and then waits
-    /// for the followers to end. `cluster` gets the seeds that come with each version.
+    /// Applies each new version of the trust file until the approver is told to stop, and then
+    /// waits for the followers to end. `cluster` gets the seeds that come with each version.
     pub(super) async fn run(mut self, console: Option<Arc<Questions>>, cluster: &Cluster) {
         let source = self.current.get().source.clone();
         let mut updates = source.updates();

@@ -122,7 +122,8 @@ impl<'a> Headers<'a> {
             || (is_report && self.body.split(|byte| *byte == b'\n').any(says_failed))
     }
 
-    /// Returns whether the e-mail reports a delay, a delivery, or that another e-mail has been displayed.
+    /// Returns whether the e-mail reports a delay, a delivery, or that another e-mail has been
+    /// displayed.
     pub(crate) fn is_harmless_report(&self) -> bool {
         !self.is_bounce()
             && (self.is_report_of("delivery-status")

@@ -17,7 +17,8 @@ use base64::prelude::{BASE64_STANDARD, Engine};
 
 use crate::headers::Headers;
 
-/// The part of an oversized e-mail that the desk gets. It has the headers and the start of the text.
+/// The part of an oversized e-mail that the desk gets. It has the headers and the start of the
+/// text.
 const EXCERPT_BYTES: usize = 64 << 10;
 const MAX_TITLE_CHARS: usize = 180;
 const CASE_NUMBER_DIGITS: usize = 8;
@@ -76,8 +77,8 @@ fn parse(file: &[u8], written: Timestamp, server: Option<&str>) -> Option<Incomi
     let is_report = headers.is_harmless_report();
     let is_automatic = is_bounce || is_report || headers.is_automatic();
 
-    // Mail programs add headers and change line ends, so neither is part of the fingerprint. A forged
-    // copy that arrives first must not stand in for the authenticated one.
+    // Mail programs add headers and change line ends, so neither is part of the fingerprint. A
+    // forged copy that arrives first must not stand in for the authenticated one.
     let id = headers.all("message-id").next().unwrap_or_default();
     let subject = &mail.subject;
     let fingerprint = |is_authenticated: bool| {
@@ -86,7 +87,8 @@ fn parse(file: &[u8], written: Timestamp, server: Option<&str>) -> Option<Incomi
         sha256(&contents)
     };
 
-    // The latest e-mail of a conversation comes first. A bounce may name its e-mail only in the body.
+    // The latest e-mail of a conversation comes first. A bounce may name its e-mail only in the
+    // body.
     let mut references: Vec<Digest> = headers
         .all("in-reply-to")
         .flat_map(own_ids)

@@ -1,5 +1,6 @@
-//! `bailiwick mail`, which connects an intake desk to the provider's mail system. It reads a Maildir
-//! and runs a `sendmail` command. It listens on no port, has no key, and stores nothing of its own.
+//! `bailiwick mail`, which connects an intake desk to the provider's mail system. It reads a
+//! Maildir and runs a `sendmail` command. It listens on no port, has no key, and stores nothing of
+//! its own.
 //!
 //! This crate is internal. Other programs should use `bailiwick-client`.
 //!
@@ -61,9 +62,9 @@ pub struct MailOptions {
     /// The address of that mailbox, from which e-mails are sent.
     #[arg(long, value_name = "ADDRESS", value_parser = address)]
     pub from: String,
-    /// The name with which your own mail server begins its Authentication-Results headers, or `none` for
-    /// Microsoft 365, which writes no name. Without it, no sender counts as authenticated,
-    /// and no e-mail is acknowledged.
+    /// The name with which your own mail server begins its Authentication-Results headers, or
+    /// `none` for Microsoft 365, which writes no name. Without it, no sender counts as
+    /// authenticated, and no e-mail is acknowledged.
     #[arg(long, value_name = "NAME")]
     pub authserv_id: Option<String>,
     /// Write e-mails into this folder instead of sending them, for trials.
@@ -72,7 +73,8 @@ pub struct MailOptions {
     /// Stop when standard input closes, for a process that must not outlive its parent.
     #[arg(long, hide = true)]
     pub exit_with_parent: bool,
-    /// The program that sends e-mails, with its own arguments, such as `/usr/sbin/sendmail` or `msmtp`.
+    /// The program that sends e-mails, with its own arguments, such as `/usr/sbin/sendmail` or
+    /// `msmtp`.
     #[arg(last = true, required_unless_present = "outbox")]
     pub sendmail: Vec<String>,
 }
@@ -121,10 +123,12 @@ struct Bridge<D> {
     desk: D,
     /// The last attempt to send, until the desk knows its result.
     attempt: Option<(Digest, Outcome)>,
-    /// The reason that the last e-mail was deferred, if it was. The desk itself reports refused ones.
+    /// The reason that the last e-mail was deferred, if it was. The desk itself reports refused
+    /// ones.
     sending_fault: Option<String>,
     maildir_fault: Option<String>,
-    /// The files in `new` that the desk has not taken, with the time of the next try and the reason.
+    /// The files in `new` that the desk has not taken, with the time of the next try and the
+    /// reason.
     stuck: BTreeMap<OsString, (Instant, String)>,
     is_desk_away: bool,
 }

@@ -43,8 +43,8 @@ impl EntryDelay {
         entered_at.minus(self.0)
     }
 
-    /// Returns how long a request waits for the enforcing authority. The time runs from the entry if
-    /// the issuing authority notifies, and in full from the notification if the provider does.
+    /// Returns how long a request waits for the enforcing authority. The time runs from the entry
+    /// if the issuing authority notifies, and in full from the notification if the provider does.
     pub fn wait(self, notify: Notify) -> Duration {
         let window = hours(notify.window_hours);
         match notify.by {
@@ -58,8 +58,8 @@ impl EntryDelay {
         }
     }
 
-    /// Shortens `terms`, which count from the request's entry, so that the decision and the wait for
-    /// the enforcing authority count from the order's arrival.
+    /// Shortens `terms`, which count from the request's entry, so that the decision and the wait
+    /// for the enforcing authority count from the order's arrival.
     pub fn shorten(self, terms: CaseTerms, notify: Option<Notify>) -> CaseTerms {
         // Every period is at most ten years, which is less than 2^31 seconds.
         let seconds = |duration: Duration| u32::try_from(duration.as_secs()).unwrap_or(u32::MAX);
@@ -87,7 +87,8 @@ pub fn overdue_at_entry(terms: &CaseTerms) -> Option<Duration> {
     (seconds < 0).then(|| Duration::from_secs(seconds.unsigned_abs().into()))
 }
 
-/// Returns by how much the stated arrival shortens the wait for the enforcing authority, if it does.
+/// Returns by how much the stated arrival shortens the wait for the enforcing authority, if it
+/// does.
 pub fn wait_shortened_by(terms: &CaseTerms) -> Option<Duration> {
     let seconds = terms.objection_s.saturating_sub(terms.window_s);
     (terms.window_s > 0 && seconds > 0).then(|| Duration::from_secs(seconds.into()))

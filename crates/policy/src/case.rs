@@ -248,6 +248,7 @@ pub struct CaseFacts {
     pub panel: Vec<Name>,
     /// The rights panel's first refusal of an earlier request about one of the subjects, if any.
     pub panel_refusal: Option<PanelRefusal>,
-    /// Whether the request is its order's lead, and another jurisdiction's policy demands the panel.
+    /// Whether the request is its order's lead, and another jurisdiction's policy demands the
+    /// panel.
     pub needs_panel_elsewhere: bool,
 }

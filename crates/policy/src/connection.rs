@@ -262,10 +262,12 @@ impl OrderScope {
         uses
     }
 
-    /// Returns the window in which the order asks who used an address: its first minute, and the first
-    /// one after it. That is the order's period, or else the address's own times with the clocks' margin.
+    /// Returns the window in which the order asks who used an address: its first minute, and the
+    /// first one after it. That is the order's period, or else the address's own times with the
+    /// clocks' margin.
     ///
-    /// Returns `None` if the order has no period, and a time is missing or the times are over an hour apart.
+    /// Returns `None` if the order has no period, and a time is missing or the times are over an
+    /// hour apart.
     pub fn address_minutes(&self, address: IpAddr) -> Option<(Minute, Minute)> {
         if !self.is_current {
             return Some(self.minutes());
@@ -287,8 +289,9 @@ impl OrderScope {
         })
     }
 
-    /// Returns whether each minute from `from` to before `to` is in the window of one of the order's
-    /// addresses. A request has one line for a user's logins from several addresses, if they overlap.
+    /// Returns whether each minute from `from` to before `to` is in the window of one of the
+    /// order's addresses. A request has one line for a user's logins from several addresses, if
+    /// they overlap.
     pub fn covers_logins(&self, from: Minute, to: Minute) -> bool {
         let windows: BTreeSet<_> = self
             .addresses()

@@ -32,7 +32,8 @@ impl EmergencyEvidence {
         }
     }
 
-    /// Returns the evidence that the policies of both the forum and the custody jurisdiction accept.
+    /// Returns the evidence that the policies of both the forum and the custody jurisdiction
+    /// accept.
     pub fn under_both(forum: &Policy, custody: &Policy, instrument: &Name) -> Self {
         let [ours, theirs] =
             [custody, forum].map(|policy| Self::under(policy, forum.jurisdiction(), instrument));
@@ -48,8 +49,9 @@ impl EmergencyEvidence {
     }
 }
 
-/// Returns the instruments whose settings apply to an order that `forum` issued under `instrument`. A
-/// policy does not list another state's instruments, so all of its own apply to that state's orders.
+/// Returns the instruments whose settings apply to an order that `forum` issued under `instrument`.
+/// A policy does not list another state's instruments, so all of its own apply to that state's
+/// orders.
 fn instruments_for<'a>(
     policy: &'a Policy,
     forum: Jurisdiction,
@@ -60,8 +62,8 @@ fn instruments_for<'a>(
         .map(|(_, instrument)| instrument)
 }
 
-/// Returns whether one policy lets an emergency about a victim, which `forum` issued under `instrument`,
-/// do without an offence and a breach of the terms of service.
+/// Returns whether one policy lets an emergency about a victim, which `forum` issued under
+/// `instrument`, do without an offence and a breach of the terms of service.
 pub fn allows_victim_exception(policy: &Policy, forum: Jurisdiction, instrument: &Name) -> bool {
     instruments_for(policy, forum, instrument).any(|it| it.emergency_for_victims)
 }

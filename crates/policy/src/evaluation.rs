@@ -31,8 +31,8 @@ pub struct Evaluation {
     findings: BTreeMap<RuleId, Finding>,
 }
 
-/// Tries a policy on its own. It assumes that the other state's policy makes the same exceptions, so
-/// an approver uses [`evaluate_beside`].
+/// Tries a policy on its own. It assumes that the other state's policy makes the same exceptions,
+/// so an approver uses [`evaluate_beside`].
 pub fn evaluate(policy: &Policy, facts: &RequestFacts<'_>) -> Evaluation {
     evaluate_beside(policy, policy, facts)
 }

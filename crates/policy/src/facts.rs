@@ -82,7 +82,8 @@ pub struct RequestFacts<'a> {
     /// The largest number of subjects that any one phone number or IP address in the order matched.
     /// It is 0 if no subject was found by a search.
     pub people: u32,
-    /// How many of the request's subjects only repeat another, as its UUID in a different letter case.
+    /// How many of the request's subjects only repeat another, as its UUID in a different letter
+    /// case.
     pub repeated_subjects: usize,
     /// The approvals that count towards the quorums.
     pub decisions: &'a [DecisionFact],

@@ -1,5 +1,6 @@
 //! The findings that a clerk checks before an order can be assessed. They may identify the subject,
-//! so they are encrypted to each approver together with the order (docs/explanation/cryptography.md section 7).
+//! so they are encrypted to each approver together with the order (docs/explanation/cryptography.md
+//! section 7).
 //!
 //! ```text
 //! findings = E([point], dual criminality, conflict, protected, [search], arrival, [fit], marks)
@@ -12,7 +13,8 @@
 //! releases can read such findings.
 //!
 //! In a file, the findings are one JSON object. An omitted field counts as unchecked:
-//! `{"dual_criminality": {"custody": true, "establishment": true}, "conflict": "none", "protected": []}`
+//! `{"dual_criminality": {"custody": true, "establishment": true}, "conflict": "none", "protected":
+//! []}`
 //!
 //! Facts that a verifier establishes by itself, from its register or the audit log, are not
 //! findings.
@@ -49,10 +51,11 @@ pub struct IntakeFindings {
     pub arrived_at: Option<Timestamp>,
     /// The numbers and addresses that do not lead to exactly one account. Intake adds this.
     pub fits: Vec<TargetFit>,
-    /// Whether the order's search in another jurisdiction has given no complete result. Intake adds this.
+    /// Whether the order's search in another jurisdiction has given no complete result. Intake adds
+    /// this.
     pub has_missing_search: bool,
-    /// Whether another accepting jurisdiction's policy demands the rights panel. Intake adds this for
-    /// an order's lead, whether or not that jurisdiction has records.
+    /// Whether another accepting jurisdiction's policy demands the rights panel. Intake adds this
+    /// for an order's lead, whether or not that jurisdiction has records.
     pub needs_panel_elsewhere: bool,
 }
 
@@ -61,7 +64,8 @@ pub struct IntakeFindings {
 pub struct TargetFit {
     /// The number or address, as the order has it.
     pub target: String,
-    /// The accounts that fit, if the order singles none out and the clerk has to choose. Otherwise 0.
+    /// The accounts that fit, if the order singles none out and the clerk has to choose.
+    /// Otherwise 0.
     pub chosen_among: u32,
     /// The accounts that had the number one after another, if there are several. Otherwise 0.
     pub successive_holders: u32,

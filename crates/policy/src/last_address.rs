@@ -33,8 +33,8 @@ impl LastAddress {
         self.day_end
     }
 
-    /// Returns the first minute whose addresses no longer count, for an order that was first entered
-    /// at `first_entry`.
+    /// Returns the first minute whose addresses no longer count, for an order that was first
+    /// entered at `first_entry`.
     pub fn end(&self, first_entry: Timestamp) -> Minute {
         let last = self.day_end.map_or(self.issued_at, |end| {
             first_entry.min(end.minus(Duration::from_micros(1)))
@@ -49,7 +49,8 @@ mod tests {
 
     use crate::Order;
 
-    /// Parses the sample order, which was issued on 23 November at 09:00, with other fields in its scope.
+    /// Parses the sample order, which was issued on 23 November at 09:00, with other fields in its
+    /// scope.
     fn order(subject: &str, fields: &str) -> Result<Order, &'static str> {
         let sample = include_str!("../../../config/order.json");
         let (head, _) = sample.split_once("\"scope\"").expect("a scope");

@@ -20,9 +20,9 @@
 //! [report]            band suppress_below
 //! ```
 //! Periods run from the log time of receipt, except that those of `notify` run from the
-//! notification if the provider sends it. The deadline for the decision and the enforcing authority's
-//! window count from the order's [arrival](crate::arrival). A number that grants a permission must
-//! not be zero.
+//! notification if the provider sends it. The deadline for the decision and the enforcing
+//! authority's window count from the order's [arrival](crate::arrival). A number that grants a
+//! permission must not be zero.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -18,8 +18,8 @@ use crate::policy::Policy;
 /// The policies from which the lead of any order follows. Each method returns `None` only if no
 /// jurisdiction is served.
 ///
-/// A jurisdiction whose policy is missing counts as accepting the order. A caller who lacks a policy
-/// may then wait for the wrong lead, but never takes a further part for the lead.
+/// A jurisdiction whose policy is missing counts as accepting the order. A caller who lacks a
+/// policy may then wait for the wrong lead, but never takes a further part for the lead.
 #[derive(Clone, Debug)]
 pub struct Leads<'a> {
     policies: Vec<&'a Policy>,

@@ -1,5 +1,5 @@
-//! Parses a jurisdiction's policy, and checks requests against its rules (docs/reference/legal-process.md).
-//! All functions are pure.
+//! Parses a jurisdiction's policy, and checks requests against its rules
+//! (docs/reference/legal-process.md). All functions are pure.
 //!
 //! This crate is internal. Other programs should use `bailiwick-client`.
 //!

@@ -35,10 +35,11 @@
 //! | `nothing-found` | pending | `no-data` |
 //!
 //! A request begins as `triage` if it came with an order's ticket. Any other begins as `in-review`,
-//! or as `no-data` if it selects no records and the policy demands no order. Each new assessment, statement or decision on a
-//! pending request causes all of them to be counted again, and the first of the table's first seven
-//! events that applies then occurs. If the issuing authority notifies the enforcing authority, only
-//! an approved request waits for the answer: `authority-awaited` then replaces `approved`.
+//! or as `no-data` if it selects no records and the policy demands no order. Each new assessment,
+//! statement or decision on a pending request causes all of them to be counted again, and the first
+//! of the table's first seven events that applies then occurs. If the issuing authority notifies
+//! the enforcing authority, only an approved request waits for the answer: `authority-awaited` then
+//! replaces `approved`.
 //!
 //! If an order's request selects no records, `nothing-found` replaces `approved`. Such a request
 //! needs no reviewers, unless it has been before the rights panel.

@@ -104,8 +104,8 @@ pub struct OrderScope {
     pub from: Timestamp,
     /// The first instant after the window.
     pub to: Timestamp,
-    /// Whether the order names no period and so asks for the current phone number. `from` and `to` then bound the time at
-    /// which it may be entered.
+    /// Whether the order names no period and so asks for the current phone number. `from` and `to`
+    /// then bound the time at which it may be entered.
     pub is_current: bool,
     /// The cut-off, if the order asks for the last IP address. It then names no period, so
     /// `is_current` is set.
@@ -187,8 +187,8 @@ pub struct Order {
     pub issued_at: Timestamp,
     /// The offset of the authority's clock at that time.
     pub issued_offset: UtcOffset,
-    /// The offsets with which to show its other times. Intake converts these times to UTC unless their
-    /// offset differs from `issued_offset`, so a time that ends in `Z` gets that offset.
+    /// The offsets with which to show its other times. Intake converts these times to UTC unless
+    /// their offset differs from `issued_offset`, so a time that ends in `Z` gets that offset.
     pub offsets: WrittenOffsets,
     /// The first instant at which the order is valid. The window of the requested data is
     /// independent of this, and may end later.
@@ -597,8 +597,8 @@ fn last_address(
 }
 
 /// Parses one subject of an order: an account, a phone number or an IP address. Ranges and
-/// wildcards are rejected (R16). `account(ID)` names the one account with exactly that id, if the id
-/// alone would be read as something else.
+/// wildcards are rejected (R16). `account(ID)` names the one account with exactly that id, if the
+/// id alone would be read as something else.
 fn subject(text: &str) -> Result<Vec<String>, OrderRefusal> {
     match account::number_or_address(text) {
         Some((_, subject)) => Ok(vec![subject]),

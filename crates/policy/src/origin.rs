@@ -14,7 +14,8 @@ use crate::order::Order;
 use crate::policy::Policy;
 use crate::rule::RuleId;
 
-/// The facts about an order that decide where it is accepted. An unknown fact excludes no jurisdiction.
+/// The facts about an order that decide where it is accepted. An unknown fact excludes no
+/// jurisdiction.
 #[derive(Clone, Copy, Debug)]
 pub struct Origin<'a> {
     /// The state that has issued the order.
@@ -44,7 +45,8 @@ impl<'a> Origin<'a> {
         }
     }
 
-    /// Returns the jurisdictions of those `policies` that do not accept the order for the last address.
+    /// Returns the jurisdictions of those `policies` that do not accept the order for the last
+    /// address.
     pub fn out_of_reach<'p>(
         self,
         policies: impl IntoIterator<Item = &'p Policy>,

@@ -411,7 +411,8 @@ fn parse_in_pieces(text: &str) -> Result<Vec<AuthorityFile>, RegisterError> {
             .find(|(offset, _)| *offset >= PIECE_BYTES)
             .map_or(text.len(), |(offset, _)| start + offset + 1);
         let Ok(piece) = toml::from_str::<RegisterFile>(&text[start..end]) else {
-            // The cut may have split a text of several lines, and an error must name the right line.
+            // The cut may have split a text of several lines, and an error must name the right
+            // line.
             return toml::from_str::<RegisterFile>(text)
                 .map(|file| file.authorities)
                 .map_err(|error| RegisterError::Form(describe_toml_error(text, &error)));

@@ -42,9 +42,11 @@ macro_rules! rules {
 }
 
 rules! {
-    /// The authority is known, active, with a pinned key, and on the policy's allow-list. Always evaluated, listed or not.
+    /// The authority is known, active, with a pinned key, and on the policy's allow-list. Always
+    /// evaluated, listed or not.
     R01 = 1,
-    /// The sender's key belongs to that authority and to the named officer, or the policy accepts its seal or a call-back.
+    /// The sender's key belongs to that authority and to the named officer, or the policy accepts
+    /// its seal or a call-back.
     R02 = 2,
     /// The policy was in force at receipt.
     R03 = 3,
@@ -66,11 +68,13 @@ rules! {
     R11 = 11,
     /// The offence is not on the speech or political list, else the rights panel decides.
     R12 = 12,
-    /// The subject is a suspect, and the conduct breaches the terms of service, each where the policy demands it.
+    /// The subject is a suspect, and the conduct breaches the terms of service, each where the
+    /// policy demands it.
     R13 = 13,
     /// Identifiers are well-formed and unique.
     R14 = 14,
-    /// The window is bounded, not in the future, within the policy's maximum; an IP attribution has its exact instant and port.
+    /// The window is bounded, not in the future, within the policy's maximum; an IP attribution has
+    /// its exact instant and port.
     R15 = 15,
     /// The number of subjects is within the policy's maximum; no ranges, no wildcards.
     R16 = 16,
@@ -82,7 +86,8 @@ rules! {
     R19 = 19,
     /// Not answered before: same authority, case and scope.
     R20 = 20,
-    /// An emergency states a threat to life, was called back by another person, and is within the officer's cap.
+    /// An emergency states a threat to life, was called back by another person, and is within the
+    /// officer's cap.
     R21 = 21,
     /// The timer of the later validation is set.
     R22 = 22,
@@ -90,7 +95,8 @@ rules! {
     R23 = 23,
     /// Notice to the subject, or a gag with its end, is recorded.
     R24 = 24,
-    /// No marker of a protected subject, and no earlier request about a subject that the rights panel refused, else the rights panel decides.
+    /// No marker of a protected subject, and no earlier request about a subject that the rights
+    /// panel refused, else the rights panel decides.
     R25 = 25,
     /// Nobody decides twice, in two roles, or on a request they entered; both quorums are met.
     R26 = 26,

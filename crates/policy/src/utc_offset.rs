@@ -9,8 +9,8 @@ const MINUTE: i64 = 60_000_000;
 const HOUR: i64 = 60 * MINUTE;
 const DAY: i64 = 24 * HOUR;
 
-/// The distance by which an authority's clock is ahead of UTC. A *local time* is a [`Timestamp`] whose
-/// digits in UTC are those of that clock.
+/// The distance by which an authority's clock is ahead of UTC. A *local time* is a [`Timestamp`]
+/// whose digits in UTC are those of that clock.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct UtcOffset {
     micros: i64,
@@ -23,7 +23,8 @@ impl UtcOffset {
         Self::stated_in(text).unwrap_or_default()
     }
 
-    /// Returns the offset at the end of a time, if that has digits. `+00:00` is one, and `Z` is not.
+    /// Returns the offset at the end of a time, if that has digits. `+00:00` is one, and `Z` is
+    /// not.
     pub fn stated_in(text: &str) -> Option<Self> {
         let text = text.trim();
         let noon = Timestamp::from_seconds(36 * 3600);
@@ -73,8 +74,8 @@ impl UtcOffset {
     }
 }
 
-/// The offsets of an order's further times. They differ from that of its time of issue if the clocks
-/// change in between.
+/// The offsets of an order's further times. They differ from that of its time of issue if the
+/// clocks change in between.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct WrittenOffsets {

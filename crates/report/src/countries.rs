@@ -3,7 +3,8 @@
 
 use bailiwick_types::Jurisdiction;
 
-/// Codes and names, in order of the codes. No name has a comma, so that none needs quotes in a CSV file.
+/// Codes and names, in order of the codes. No name has a comma, so that none needs quotes in a CSV
+/// file.
 const NAMES: &str = "\
 AD Andorra;AE United Arab Emirates;AF Afghanistan;AG Antigua and Barbuda;AI Anguilla;AL Albania;\
 AM Armenia;AO Angola;AQ Antarctica;AR Argentina;AS American Samoa;AT Austria;AU Australia;AW Aruba;\

@@ -119,7 +119,8 @@ pub fn check_disclosures(
 ///   does not prove this.
 ///
 /// # Errors
-/// [`DisclosuresError`] names the first disclosure that is not counted, or a certificate that is missing.
+/// [`DisclosuresError`] names the first disclosure that is not counted, or a certificate that is
+/// missing.
 pub fn check_all_disclosures(
     log: &[OpenedLeaf],
     quarter: &Range<u64>,

@@ -1,5 +1,6 @@
-//! The quarterly transparency report (docs/auditors/reports.md), as pure functions. This crate opens a
-//! quarter's leaves, counts them, builds tables from the counts, and renders the published files.
+//! The quarterly transparency report (docs/auditors/reports.md), as pure functions. This crate
+//! opens a quarter's leaves, counts them, builds tables from the counts, and renders the published
+//! files.
 //!
 //! This crate is part of the offered library: its released items are never removed or changed.
 //!

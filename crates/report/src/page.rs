@@ -167,7 +167,8 @@ pub(crate) fn provider_html(name: Option<&str>) -> String {
     escape_html(&name)
 }
 
-/// Returns the provider's name on a published page. No log has it, so any short text without markup counts.
+/// Returns the provider's name on a published page. No log has it, so any short text without markup
+/// counts.
 pub(crate) fn published_provider(page: &str) -> &str {
     // An escaped character takes up to six bytes.
     page.split_once("<span class=\"home\">")

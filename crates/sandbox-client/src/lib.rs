@@ -24,8 +24,8 @@ pub use bailiwick_types::seal::SealFailure;
 use parent::Limits;
 use verdicts::Verdicts;
 
-/// The environment variable that lets a child work although it cannot filter its system calls, if it
-/// is `allow`.
+/// The environment variable that lets a child work although it cannot filter its system calls, if
+/// it is `allow`.
 pub const UNCONFINED_VARIABLE: &str = "BAILIWICK_UNCONFINED_SANDBOX";
 /// The argument that makes the program act as the child.
 pub const ARGUMENT: &str = "--read-signed-files";

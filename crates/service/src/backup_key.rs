@@ -11,10 +11,10 @@
 //! ```
 //!
 //! # Security
-//! Anyone with the public key can encrypt, so each part starts with a tag that needs the secret. The
-//! tag is encrypted, and therefore cannot be copied to other data. A region's vaults share the secret:
-//! it keeps out other regions and those who can only write to the target, but not a vault of that
-//! region that has been taken over.
+//! Anyone with the public key can encrypt, so each part starts with a tag that needs the secret.
+//! The tag is encrypted, and therefore cannot be copied to other data. A region's vaults share the
+//! secret: it keeps out other regions and those who can only write to the target, but not a vault
+//! of that region that has been taken over.
 
 use std::fs::OpenOptions;
 use std::io::Write;
@@ -121,8 +121,9 @@ impl WriterKey {
         Ok(part)
     }
 
-    /// Works like [`WriterKey::seal`] without a copy. From `start` on, `buffer` has [`PART_HEAD_BYTES`]
-    /// unused bytes and then the data. The sealed part replaces both, and is 16 bytes longer.
+    /// Works like [`WriterKey::seal`] without a copy. From `start` on, `buffer` has
+    /// [`PART_HEAD_BYTES`] unused bytes and then the data. The sealed part replaces both, and is 16
+    /// bytes longer.
     ///
     /// # Errors
     /// Fails if the buffer is too short, or the data is too long for one message.

@@ -13,7 +13,8 @@ impl ApiError {
         self.basic.field == "path, query"
     }
 
-    /// Returns how many records a request matches at least, if it was refused for matching too many.
+    /// Returns how many records a request matches at least, if it was refused for matching too
+    /// many.
     pub fn matched_records(&self) -> Option<u32> {
         let code = RejectionCode::RequestOverCap;
         if self.matched.is_some() || self.basic.code != code.as_str() {

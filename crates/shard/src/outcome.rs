@@ -144,7 +144,8 @@ pub enum Outcome {
     },
     /// One receipt for each reported ending, in the same order.
     EndingsRecorded(Vec<EndingReceipt>),
-    /// One entry for each kept ending, in the same order. Only that of an earlier record can have a value.
+    /// One entry for each kept ending, in the same order. Only that of an earlier record can have a
+    /// value.
     EndingsKept(Vec<Option<WaitingEnding>>),
     /// The result for each block of a list, in the same order. A rejected block changed nothing.
     BlocksStored(Vec<Result<BlockStored, Rejection>>),
@@ -170,8 +171,8 @@ impl Outcome {
 pub struct BlockStored {
     /// The indices within the block, in ascending order, of the records that were dropped because
     /// their id was already stored. All other records were stored. An index has the [`CONFLICT`]
-    /// bit set if the id belongs to a different record, and the [`ERASED`] bit if the record was dropped
-    /// because it is from before its subject's erasure.
+    /// bit set if the id belongs to a different record, and the [`ERASED`] bit if the record was
+    /// dropped because it is from before its subject's erasure.
     pub duplicates: Vec<u16>,
 }
 

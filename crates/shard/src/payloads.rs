@@ -169,8 +169,8 @@ impl MemberRefusal {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Unused {}
 
-/// A block in [`crate::CommandBody::AppendBlocks`], with the tags of its records in their order. `B`
-/// is the type of the byte strings, so that a replica can read them in place.
+/// A block in [`crate::CommandBody::AppendBlocks`], with the tags of its records in their order.
+/// `B` is the type of the byte strings, so that a replica can read them in place.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct ListedBlock<B = bytes::Bytes> {
     /// The block's wire form, with its manifest and signature.

@@ -1,12 +1,13 @@
-//! Takes a retraction of wrong records through its phases (docs/explanation/cryptography.md section 21).
+//! Takes a retraction of wrong records through its phases (docs/explanation/cryptography.md section
+//! 21).
 //!
 //! ```text
 //! waiting -> in effect -> final (after seven days; the records are then deleted)
 //! waiting -> refused | lapsed
 //! in effect -> undone
 //! ```
-//! The home group collects the decisions. Each other partition gets a copy, and checks the signatures
-//! and the seven days for itself.
+//! The home group collects the decisions. Each other partition gets a copy, and checks the
+//! signatures and the seven days for itself.
 
 use bailiwick_envelope::hold::SignedHoldDecision;
 use bailiwick_envelope::retraction::{
@@ -35,8 +36,8 @@ use crate::retention::retracted as deletion;
 use crate::state::rows::{array, parse, read, read_required, rows_after, write};
 use crate::state::tables::{ERASED_TODAY, HOLD_ENDS, RETRACTIONS};
 
-/// The number of retractions that may be entered in a day. Each tells a clerk a number of records, so
-/// without a limit they could be used to trace an account's activity.
+/// The number of retractions that may be entered in a day. Each tells a clerk a number of records,
+/// so without a limit they could be used to trace an account's activity.
 const ENTRIES_A_DAY: u32 = 16;
 /// The most decisions that come with a copy. This is enough for three from every slot.
 const DECISIONS: usize = 256;
@@ -229,7 +230,8 @@ fn follow_phase(
     tally::count_retraction(machine, event, retraction.entered_at)
 }
 
-/// Follows the home group in a further partition, as far as the reviewers' signatures prove its state.
+/// Follows the home group in a further partition, as far as the reviewers' signatures prove its
+/// state.
 fn copy(machine: &mut Machine<'_>, given: RetractionState) -> Result<(), Stop> {
     check_not_home(machine)?;
     check_form(machine, &given.retraction)?;
@@ -259,7 +261,8 @@ fn copy(machine: &mut Machine<'_>, given: RetractionState) -> Result<(), Stop> {
         None => {}
     }
 
-    // Until the home group says so, it may have undone the retraction without reaching this partition.
+    // Until the home group says so, it may have undone the retraction without reaching this
+    // partition.
     if is_final && state.phase == RetractionPhase::InEffect {
         state.phase = RetractionPhase::Final;
         let since = state.effective_at.unwrap_or(machine.stamp);
@@ -294,7 +297,8 @@ fn save(machine: &mut Machine<'_>, state: &RetractionState) -> Result<(), StoreE
     write(machine.store, RETRACTIONS, &id.0, state)
 }
 
-/// Repeats the leaves of the retractions that are in effect, in a log that continues under a new origin.
+/// Repeats the leaves of the retractions that are in effect, in a log that continues under a new
+/// origin.
 pub(crate) fn log_all(machine: &mut Machine<'_>) -> Result<(), StoreError> {
     for id in retracted::ids_in_effect(machine.reader())? {
         let state: RetractionState = read_required(machine.reader(), RETRACTIONS, &id.0)?;

@@ -21,7 +21,8 @@ const SIGNERS: usize = 16;
 const SIGNED_DATA: &[u8] = b"\x2a\x86\x48\x86\xf7\x0d\x01\x07\x02";
 /// `id-data`, 1.2.840.113549.1.7.1.
 const DATA: &[u8] = b"\x2a\x86\x48\x86\xf7\x0d\x01\x07\x01";
-/// `id-envelopedData`, 1.2.840.113549.1.7.3, and `id-ct-authEnvelopedData`, 1.2.840.113549.1.9.16.1.23.
+/// `id-envelopedData`, 1.2.840.113549.1.7.3, and `id-ct-authEnvelopedData`,
+/// 1.2.840.113549.1.9.16.1.23.
 const ENCRYPTED: [&[u8]; 2] = [
     b"\x2a\x86\x48\x86\xf7\x0d\x01\x07\x03",
     b"\x2a\x86\x48\x86\xf7\x0d\x01\x09\x10\x01\x17",

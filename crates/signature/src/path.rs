@@ -286,7 +286,8 @@ fn for_library(certificate: &Certificate<'_>) -> Option<x509_cert::Certificate> 
 }
 
 /// Tells `pkix-path` to skip the signatures. It would verify them on certificates that it has
-/// encoded anew, whereas [`PathSearch::can_extend_path`] has verified each on the bytes that were signed.
+/// encoded anew, whereas [`PathSearch::can_extend_path`] has verified each on the bytes that were
+/// signed.
 struct SkipSignatureCheck;
 
 impl SignatureVerifier for SkipSignatureCheck {

@@ -39,7 +39,8 @@ const LIMITS: [u8; 3] = [0x82, 0x83, 0x85];
 /// revocation lists and those that came with a document that arrived at time `at`.
 ///
 /// # Errors
-/// Returns [`DistrustReason::Revoked`] or [`DistrustReason::RevokedSince`] if a certificate was revoked.
+/// Returns [`DistrustReason::Revoked`] or [`DistrustReason::RevokedSince`] if a certificate was
+/// revoked.
 pub(crate) fn check(
     path: &[&Certificate<'_>],
     given: &[Vec<u8>],

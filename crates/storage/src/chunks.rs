@@ -17,7 +17,8 @@ use crate::merge::RowVersion;
 const CHUNK_BYTES: usize = 64 << 10;
 /// The size in bytes of a table's first chunk. The following ones double in size.
 const FIRST_CHUNK_BYTES: usize = 256;
-/// The maximum number of unused chunks that the process keeps. They hold the rows of one checkpoint.
+/// The maximum number of unused chunks that the process keeps. They hold the rows of one
+/// checkpoint.
 const MAX_SPARE_CHUNKS: usize = 256;
 /// The value length that marks a deletion.
 const DELETED: u32 = u32::MAX;
@@ -35,8 +36,8 @@ pub(crate) struct Chunks {
     chunk_bytes: usize,
 }
 
-/// Consecutive rows that lie side by side in one chunk, and have the same lengths. There is at least
-/// one.
+/// Consecutive rows that lie side by side in one chunk, and have the same lengths. There is at
+/// least one.
 struct Series {
     /// The number of the first row, which begins at `offset`.
     first: u32,

@@ -1,5 +1,5 @@
-//! The words by which released programs recognise damage, in a [`StoreError`] and in a vault's health
-//! report.
+//! The words by which released programs recognise damage, in a [`StoreError`] and in a vault's
+//! health report.
 
 use bailiwick_types::store::StoreError;
 

@@ -86,8 +86,8 @@ pub trait Disk: Send + Sync + 'static {
         None
     }
 
-    /// Returns a number that changes whenever unsynced writes may have been lost, as when the machine
-    /// restarts. Returns `None` if it is unknown, which is the default.
+    /// Returns a number that changes whenever unsynced writes may have been lost, as when the
+    /// machine restarts. Returns `None` if it is unknown, which is the default.
     fn boot_id(&self) -> Option<u64> {
         None
     }

@@ -20,8 +20,8 @@ const PREFIX_BYTES: usize = 16;
 const WORDS: usize = 8;
 /// The number of keys per block, which gives each key 16 bits.
 const BLOCK_KEYS: usize = 32;
-/// The number of a block's words that [`Filter::possible_matches`] tests first. They rule out 94 % of the
-/// absent keys.
+/// The number of a block's words that [`Filter::possible_matches`] tests first. They rule out 94 %
+/// of the absent keys.
 const FIRST_WORDS: usize = 3;
 /// The multiplier for Fibonacci hashing, 2^64 divided by the golden ratio. It is odd, and mixes the
 /// upper bits of a product well.
@@ -42,7 +42,8 @@ impl KeyHash {
         }
     }
 
-    /// Returns the hash that stored filters use for every key in a range, if they all have the same.
+    /// Returns the hash that stored filters use for every key in a range, if they all have the
+    /// same.
     pub(crate) fn common_to_range((from, to): KeyRange<'_>) -> Option<Self> {
         let (Bound::Included(from) | Bound::Excluded(from)) = from else {
             return None;

@@ -1,6 +1,6 @@
 //! Fast comparison of row keys, and their in-memory type. Nearly all keys are short, and are stored
-//! inline in a B-tree's nodes. Finding one among 100,000 then touches about six nodes, rather than a
-//! separate allocation for every key compared.
+//! inline in a B-tree's nodes. Finding one among 100,000 then touches about six nodes, rather than
+//! a separate allocation for every key compared.
 
 use std::borrow::Borrow;
 use std::cmp::Ordering;

@@ -26,8 +26,8 @@ pub(crate) type Sources<'rows> = Vec<Box<dyn Source + 'rows>>;
 /// The rows of several sources. If more than one has a key, the newest wins.
 pub(crate) struct Merge<'rows> {
     sources: Sources<'rows>,
-    /// For each source that has a row, the [`key_prefix_as_number`] of its key and the source's index. They are
-    /// sorted by key, and then by index.
+    /// For each source that has a row, the [`key_prefix_as_number`] of its key and the source's
+    /// index. They are sorted by key, and then by index.
     order: Vec<(u64, usize)>,
 }
 

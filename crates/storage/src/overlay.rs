@@ -2,9 +2,9 @@
 //!
 //! A write only appends to its table's list, which also records where each transaction begins. A
 //! view ignores later transactions. The list is indexed on demand: by a hash table when the table
-//! is asked for a key, and by a B-tree when it is often scanned. Most tables of records are neither,
-//! and are sorted just once, at the checkpoint. Nothing here is durable or touches a disk, since the
-//! write-ahead log has the commands.
+//! is asked for a key, and by a B-tree when it is often scanned. Most tables of records are
+//! neither, and are sorted just once, at the checkpoint. Nothing here is durable or touches a disk,
+//! since the write-ahead log has the commands.
 
 use std::collections::{BTreeMap, HashMap};
 use std::hash::{BuildHasher, BuildHasherDefault, Hasher, RandomState};
@@ -104,8 +104,8 @@ impl Hasher for IdentityHasher {
 }
 
 impl Layer {
-    /// Returns the memory in bytes that the rows and their indexes take, and that a checkpoint needs
-    /// to sort the longest table.
+    /// Returns the memory in bytes that the rows and their indexes take, and that a checkpoint
+    /// needs to sort the longest table.
     pub(crate) fn bytes(&self) -> usize {
         let counts = self.tables.values().map(|writes| writes.chunks.count());
         let sorting = counts.max().unwrap_or(0) as usize * size_of::<SortEntry>();

@@ -4,8 +4,8 @@
 //! Each write is a transaction that stays in memory until [`RecordStore::checkpoint`] makes all of
 //! them durable. This *checkpoint* is unrelated to those of the audit log. It writes the rows of
 //! large tables to new segment files and syncs them. It then commits the list of files and the rows
-//! of small tables to the redb file, in one transaction. After a crash the store is back at its last
-//! commit, and the write-ahead log still has the later commands.
+//! of small tables to the redb file, in one transaction. After a crash the store is back at its
+//! last commit, and the write-ahead log still has the later commands.
 //!
 //! Every byte is verified when it is read. Damage stops the background work, until the damaged
 //! tables are mended or the store's content is replaced.
@@ -431,8 +431,8 @@ impl RecordStore {
         )
     }
 
-    /// Lets erasures patch the indexes of segment files instead of writing them anew, until the store
-    /// is closed. Releases up to 1.5.0 refuse to open a store that has such a patch.
+    /// Lets erasures patch the indexes of segment files instead of writing them anew, until the
+    /// store is closed. Releases up to 1.5.0 refuse to open a store that has such a patch.
     pub fn allow_patches(&self) {
         let folder = &self.inner.folder;
         folder.allows_patches.store(true, Ordering::Relaxed);

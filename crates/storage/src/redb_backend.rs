@@ -36,8 +36,8 @@ pub(crate) struct RedbFile {
 }
 
 impl RedbFile {
-    /// Verifies all data in `file` and opens it, or initialises it if it is empty. Errors name it as
-    /// `path`.
+    /// Verifies all data in `file` and opens it, or initialises it if it is empty. Errors name it
+    /// as `path`.
     pub(crate) fn open(
         file: Box<dyn DiskFile>,
         path: &str,
@@ -88,14 +88,15 @@ impl RedbFile {
         self.file.as_ref().map(|checked| checked.file.length())
     }
 
-    /// Returns whether the disk has failed a call. redb then refuses all writes until it is opened again.
+    /// Returns whether the disk has failed a call. redb then refuses all writes until it is opened
+    /// again.
     pub(crate) fn has_failed(&self) -> bool {
         let file = self.file.as_ref();
         file.is_some_and(|file| file.has_failed.load(Ordering::SeqCst))
     }
 
-    /// Reads and verifies a part of the file from the page `first` on, bypassing all caches. Returns
-    /// the number of bytes and the page at which to go on, or `None` at the file's end.
+    /// Reads and verifies a part of the file from the page `first` on, bypassing all caches.
+    /// Returns the number of bytes and the page at which to go on, or `None` at the file's end.
     pub(crate) fn scrub(&self, first: usize) -> Result<Option<(u64, usize)>, StoreFault> {
         let Some(file) = &self.file else {
             return Ok(None);

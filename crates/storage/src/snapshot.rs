@@ -286,8 +286,8 @@ impl SnapshotReader {
     /// Opens a snapshot and verifies its header. The rows are not verified yet.
     ///
     /// # Errors
-    /// [`SnapshotError::Damaged`] or [`SnapshotError::UnsupportedVersion`] when it is not a snapshot
-    /// that this version reads, [`SnapshotError::Io`] when the disk fails.
+    /// [`SnapshotError::Damaged`] or [`SnapshotError::UnsupportedVersion`] when it is not a
+    /// snapshot that this version reads, [`SnapshotError::Io`] when the disk fails.
     pub fn open(disk: &dyn Disk, path: &str) -> Result<Self, SnapshotError> {
         let file = disk.open(path).map_err(io_error("opening", path))?;
         Self::from_file(file, path)

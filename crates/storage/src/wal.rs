@@ -145,8 +145,8 @@ impl Wal {
         Self::with_thread(writer, owner)
     }
 
-    /// Works like [`Wal::open`] for a damaged log. It keeps all sound records, and writes them anew.
-    /// The groups' logs may then have gaps, and [`set_aside_files`] lists a file.
+    /// Works like [`Wal::open`] for a damaged log. It keeps all sound records, and writes them
+    /// anew. The groups' logs may then have gaps, and [`set_aside_files`] lists a file.
     ///
     /// # Errors
     /// As [`Wal::open`], except for damage.
@@ -169,7 +169,8 @@ impl Wal {
         Ok(Self { owner })
     }
 
-    /// Opens the log without a thread: nothing reaches the disk until the [`LogWriter`] is told to write.
+    /// Opens the log without a thread: nothing reaches the disk until the [`LogWriter`] is told to
+    /// write.
     ///
     /// # Errors
     /// As [`Wal::open`].
@@ -307,8 +308,8 @@ impl GroupLog {
     /// except that a group without entries or a purge marker may start at any index. Blocks while
     /// more than 256 MiB are queued.
     ///
-    /// `on_done` gets [`WalError::NotConsecutive`] or [`WalError::TooLarge`] if nothing was appended.
-    /// After a disk error, it is unknown which entries are on disk.
+    /// `on_done` gets [`WalError::NotConsecutive`] or [`WalError::TooLarge`] if nothing was
+    /// appended. After a disk error, it is unknown which entries are on disk.
     pub fn append(&self, records: Vec<LogRecord>, on_done: Completion) {
         let group = self.group;
         self.submit(on_done, |state| state.append(group, records));
@@ -377,9 +378,9 @@ impl GroupLog {
         });
     }
 
-    /// Removes all of the group's data, because it is leaving this node. When `on_done` is called, no
-    /// segment contains a byte of it. This copies all other groups' live records, and other calls
-    /// wait for it.
+    /// Removes all of the group's data, because it is leaving this node. When `on_done` is called,
+    /// no segment contains a byte of it. This copies all other groups' live records, and other
+    /// calls wait for it.
     pub fn remove(&self, on_done: Completion) {
         let group = self.group;
         self.submit(on_done, |state| {

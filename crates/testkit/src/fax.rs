@@ -3,7 +3,8 @@
 /// Returns a fax with a page for each value of TIFF's field `Compression`. Whatever that value
 /// says, each page is coded in Group 4, whose value is 4, and has 8 by 8 white pixels.
 pub fn white_pages(compressions: &[u32]) -> Vec<u8> {
-    // The pages share the strip at offset 8. Each of its bits says that a row is like the one above.
+    // The pages share the strip at offset 8. Each of its bits says that a row is like the one
+    // above.
     let mut file = b"II*\0\x0a\0\0\0\xff\0".to_vec();
     for (page, compression) in (1..).zip(compressions) {
         let fields = [(256, 8), (257, 8), (259, *compression), (273, 8), (279, 1)];

@@ -1,4 +1,5 @@
-//! Sample data and a model checker that the tests of several crates share. It is not part of the program.
+//! Sample data and a model checker that the tests of several crates share. It is not part of the
+//! program.
 //!
 //! This crate is internal. Other programs should use `bailiwick-client`.
 

@@ -30,7 +30,8 @@ pub fn signing_key(rng: &mut impl Rng) -> SigningKey {
     SigningKey::from_bytes(&seed)
 }
 
-/// Returns the part of a trust file that trusts a committee, with the first reviewer of each member.
+/// Returns the part of a trust file that trusts a committee, with the first reviewer of each
+/// member.
 pub fn trusted(committee: &Committee) -> TrustedCommittee {
     let member = |member: &Member| TrustedMember {
         slot: member.slot,

@@ -1,9 +1,9 @@
-//! A small model checker: a breadth-first search that takes every possible step from every reachable
-//! state, and returns a shortest run that violates a property.
+//! A small model checker: a breadth-first search that takes every possible step from every
+//! reachable state, and returns a shortest run that violates a property.
 //!
-//! Unlike the states of a general model checker, a state here need not be comparable, so it can hold
-//! the product's own types. The model summarises each state as a key, and the search visits one
-//! state for each key.
+//! Unlike the states of a general model checker, a state here need not be comparable, so it can
+//! hold the product's own types. The model summarises each state as a key, and the search visits
+//! one state for each key.
 
 use std::collections::{BTreeSet, VecDeque};
 

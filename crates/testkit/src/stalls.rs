@@ -47,7 +47,8 @@ async fn until_stall(mut test: Pin<Box<impl Future<Output = ()>>>) -> bool {
     .await
 }
 
-/// Notes the present time, unless the machine has stalled since the last beat. Returns whether it did.
+/// Notes the present time, unless the machine has stalled since the last beat. Returns whether it
+/// did.
 fn beat(last_beat: &Mutex<Instant>) -> bool {
     let mut last_beat = last_beat.lock().unwrap_or_else(PoisonError::into_inner);
     let now = Instant::now();

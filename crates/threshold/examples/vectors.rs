@@ -1,4 +1,5 @@
-//! Writes the test vectors of suite 1: `cargo run --features programs --example vectors > docs/vectors/suite1.json`.
+//! Writes the test vectors of suite 1:
+//! `cargo run --features programs --example vectors > docs/vectors/suite1.json`.
 #![allow(clippy::print_stdout, reason = "its output is its purpose")]
 
 #[path = "../tests/world/mod.rs"]

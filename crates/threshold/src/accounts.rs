@@ -1,4 +1,5 @@
-//! Seals the account id in a record's details, and opens it (docs/explanation/cryptography.md section 14).
+//! Seals the account id in a record's details, and opens it (docs/explanation/cryptography.md
+//! section 14).
 //!
 //! ```text
 //! account = AES-256-GCM(k, nonce 1, aad = x, account id padded with zeros)

@@ -1,6 +1,6 @@
-//! Seals and opens capsules (docs/explanation/cryptography.md section 11). A capsule stores an approver's
-//! shares of one held record, encrypted under the approver's own key for the hold. The record can
-//! then still be disclosed after the keys of its period are destroyed.
+//! Seals and opens capsules (docs/explanation/cryptography.md section 11). A capsule stores an
+//! approver's shares of one held record, encrypted under the approver's own key for the hold. The
+//! record can then still be disclosed after the keys of its period are destroyed.
 //!
 //! ```text
 //! capsule = AES-256-GCM(key = mac(K_hold, hold, H("hold", hold id, kid, R, m, x)), nonce 0, aad = that H;
@@ -170,7 +170,8 @@ fn seal(key: &HoldKey, place: CapsulePlace, values: &RecordValues) -> Capsule {
 ///
 /// # Security
 /// Only the release procedure in `bailiwick-disclosure` may call this, after all checks of
-/// docs/explanation/cryptography.md section 8 have passed for a request with its own quorum certificate.
+/// docs/explanation/cryptography.md section 8 have passed for a request with its own quorum
+/// certificate.
 pub fn open_capsule(
     hold_key: &HoldKey,
     place: &CapsulePlace,

@@ -1,6 +1,6 @@
-//! Seals and opens the files attached to an order (docs/explanation/cryptography.md section 10). Their key is
-//! derived from the order's document, so the members' reviewers can read them but the vaults that
-//! store them cannot.
+//! Seals and opens the files attached to an order (docs/explanation/cryptography.md section 10).
+//! Their key is derived from the order's document, so the members' reviewers can read them but the
+//! vaults that store them cannot.
 
 use bailiwick_envelope::found::{FOUND_FILE, FoundAccounts};
 use bailiwick_envelope::order::{OrderDocument, SealedFile};

@@ -125,8 +125,8 @@ impl Chain {
         next.zeroize();
     }
 
-    /// Returns [`Chain::block_key`] of each chain, and advances them all. It hashes for all chains at
-    /// once.
+    /// Returns [`Chain::block_key`] of each chain, and advances them all. It hashes for all chains
+    /// at once.
     #[cfg(feature = "full")]
     pub(crate) fn step_each(chains: &mut [Self]) -> Vec<Prf> {
         let mut secrets = SecretDigests::new(chains.len());
@@ -162,8 +162,8 @@ mod tests {
     use super::*;
 
     /// Attack: what is public, the commitment, is used to get at the chain, or one context's key
-    /// material at another's. Every use of a session key has its own tag and context, so that no two
-    /// derived values are equal, and a chain cannot be computed from a commitment taken as key.
+    /// material at another's. Every use of a session key has its own tag and context, so that no
+    /// two derived values are equal, and a chain cannot be computed from a commitment taken as key.
     #[test]
     fn commitment_and_chain_independent() {
         let kid = KeyId([1; 32]);

@@ -72,8 +72,8 @@ impl PseudonymKey {
         std::iter::once(first).chain(aliases)
     }
 
-    /// Groups the accounts among an order's `names` by their canonical spelling, which is in lower case
-    /// for a UUID. Returns each one's pseudonyms in every spelling and under every key.
+    /// Groups the accounts among an order's `names` by their canonical spelling, which is in lower
+    /// case for a UUID. Returns each one's pseudonyms in every spelling and under every key.
     pub fn pseudonyms_by_account(
         &self,
         names: &[String],
@@ -131,7 +131,8 @@ impl PseudonymKey {
         needed.last().map_or(1, |key| key.number)
     }
 
-    /// Returns the first key of `schedule` that has started by `minute` and is not among these keys.
+    /// Returns the first key of `schedule` that has started by `minute` and is not among these
+    /// keys.
     pub fn first_missing(&self, schedule: &[ScheduledKey], minute: Minute) -> Option<u16> {
         schedule
             .iter()
@@ -140,8 +141,8 @@ impl PseudonymKey {
             .map(|entry| entry.key.number)
     }
 
-    /// Returns each of `lines`, which name first pseudonyms, under the first `keys` keys. The result
-    /// is ascending and distinct.
+    /// Returns each of `lines`, which name first pseudonyms, under the first `keys` keys. The
+    /// result is ascending and distinct.
     pub fn lines_under(&self, keys: u16, lines: &[ScopeLine]) -> Vec<ScopeLine> {
         let mut all = BTreeSet::new();
         for line in lines {

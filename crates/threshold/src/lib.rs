@@ -1,6 +1,6 @@
 //! Bailiwick's threshold encryption: sessions, the key ratchet, sealing, a member's values, and
-//! opening. It follows docs/explanation/cryptography.md sections 3 to 11. The construction has been neither
-//! proven nor audited.
+//! opening. It follows docs/explanation/cryptography.md sections 3 to 11. The construction has been
+//! neither proven nor audited.
 //!
 //! This crate is internal. Other programs should use `bailiwick-client`.
 //!

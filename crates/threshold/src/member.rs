@@ -1,6 +1,6 @@
-//! A member's side of the construction (docs/explanation/cryptography.md sections 5, 6 and 8): opening and
-//! checking its part of a session, acknowledging the session, and computing its values for
-//! individual records.
+//! A member's side of the construction (docs/explanation/cryptography.md sections 5, 6 and 8):
+//! opening and checking its part of a session, acknowledging the session, and computing its values
+//! for individual records.
 //!
 //! This module does not check whether the member is authorised. Only `bailiwick-disclosure` calls
 //! [`MemberPart::values`].
@@ -166,8 +166,8 @@ pub fn open_part(
 }
 
 /// Decrypts a part that is stored outside the header, such as one that a successor assembled by
-/// re-supply and sealed to itself (docs/explanation/cryptography.md section 10). The keys are still checked
-/// against the header's commitments.
+/// re-supply and sealed to itself (docs/explanation/cryptography.md section 10). The keys are still
+/// checked against the header's commitments.
 ///
 /// # Errors
 /// [`PartError`], the same for every cause.

@@ -1,5 +1,5 @@
-//! Seals and opens partials (docs/explanation/cryptography.md section 8). A member signs a partial and seals it
-//! to the recipient, who decrypts and verifies it.
+//! Seals and opens partials (docs/explanation/cryptography.md section 8). A member signs a partial
+//! and seals it to the recipient, who decrypts and verifies it.
 //!
 //! ```text
 //! message = HPKE(recipient; info = E("rel", rd, leaf index, kid, R, m, chunk);

@@ -1,8 +1,8 @@
-//! The construction's two uses of HMAC-SHA256: the pseudorandom function `mac`, and the derivation of
-//! a record's key (docs/explanation/cryptography.md sections 3 and 6).
+//! The construction's two uses of HMAC-SHA256: the pseudorandom function `mac`, and the derivation
+//! of a record's key (docs/explanation/cryptography.md sections 3 and 6).
 //!
-//! [`bailiwick_envelope::mac`] and the crate `hkdf` are the reference implementations, and tests check
-//! that they agree with this module.
+//! [`bailiwick_envelope::mac`] and the crate `hkdf` are the reference implementations, and tests
+//! check that they agree with this module.
 
 use bailiwick_envelope::MacTag;
 #[cfg(feature = "full")]
@@ -60,8 +60,8 @@ impl Prf {
         Self::mac_under_each(std::slice::from_ref(self), tag, inputs, macs);
     }
 
-    /// Computes [`Prf::mac`] of each input under each key. It writes the values of the first input to
-    /// the start of `macs`, in the order of the keys, then those of the second, and so on.
+    /// Computes [`Prf::mac`] of each input under each key. It writes the values of the first input
+    /// to the start of `macs`, in the order of the keys, then those of the second, and so on.
     pub(crate) fn mac_under_each(
         keys: &[Self],
         tag: MacTag,
@@ -105,8 +105,9 @@ impl RecordKdf {
         Zeroizing::new(HmacKey::new(&extracted).mac(&[info, &[1]]))
     }
 
-    /// Derives the key of the record for each input `x`: `k = HKDF-SHA256(sid, all v, E("rec", x))`,
-    /// with `v = mac(p, prf, x)` for each of `value_keys`. The caller must zero `keys`.
+    /// Derives the key of the record for each input `x`:
+    /// `k = HKDF-SHA256(sid, all v, E("rec", x))`, with `v = mac(p, prf, x)` for each of
+    /// `value_keys`. The caller must zero `keys`.
     pub(crate) fn derive_keys(&self, value_keys: &[Prf], xs: &[[u8; 32]], keys: &mut [[u8; 32]]) {
         let count = value_keys.len();
         let mut values = SecretDigests::new(count * xs.len().min(RECORDS_AT_ONCE));

@@ -23,8 +23,8 @@ use zeroize::Zeroizing;
 use crate::later_keys::LaterKey;
 use crate::prf::Prf;
 
-/// A jurisdiction's first pseudonym key, with the later ones. It is zeroed on drop and is not `Clone`, and
-/// its `Debug` output is redacted.
+/// A jurisdiction's first pseudonym key, with the later ones. It is zeroed on drop and is not
+/// `Clone`, and its `Debug` output is redacted.
 pub struct PseudonymKey {
     /// The first key's version. A label has this, or the number of a later key.
     pub version: u16,

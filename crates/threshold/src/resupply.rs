@@ -1,6 +1,6 @@
-//! Re-supplies the keys of old sessions to the successor of a slot (docs/explanation/cryptography.md section
-//! 10). A holder seals its keys to the successor and signs the message. The successor checks each
-//! key against the header's commitments.
+//! Re-supplies the keys of old sessions to the successor of a slot
+//! (docs/explanation/cryptography.md section 10). A holder seals its keys to the successor and
+//! signs the message. The successor checks each key against the header's commitments.
 //!
 //! One message carries the keys of all holder sets that contain both the successor's slot and the
 //! holder. Messages from any t other members cover all of the slot's sets. The successor stores the

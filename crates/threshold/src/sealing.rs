@@ -113,9 +113,9 @@ impl UnsealedRow<'_> {
         wire.extend_from_slice(alpha);
     }
 
-    /// Appends `AES-256-GCM(k, nonce 0, aad = x, rho || pt')`, the search token and the details. The
-    /// fixed nonce is safe because each key seals only one record: the key is derived from `x`, which
-    /// commits to the label and the plaintext.
+    /// Appends `AES-256-GCM(k, nonce 0, aad = x, rho || pt')`, the search token and the details.
+    /// The fixed nonce is safe because each key seals only one record: the key is derived from `x`,
+    /// which commits to the label and the plaintext.
     fn encrypt(&self, wire: &mut Vec<u8>, key: &[u8; 32], x: &Digest, rho: &[u8], padded: &[u8]) {
         let start = wire.len();
         wire.extend_from_slice(rho);
@@ -215,8 +215,8 @@ fn label_template(place: &BlockPlace) -> Vec<u8> {
     label.to_bytes()
 }
 
-/// Decrypts a record, without its search token. Returns the blinding value rho, followed by the record's
-/// padded plaintext.
+/// Decrypts a record, without its search token. Returns the blinding value rho, followed by the
+/// record's padded plaintext.
 pub(crate) fn decrypt(key: &[u8; 32], x: &Digest, sealed: &[u8]) -> Option<Zeroizing<Vec<u8>>> {
     let (body, tag) = sealed.split_last_chunk::<16>()?;
     let mut opened = Zeroizing::new(body.to_vec());

@@ -1,6 +1,6 @@
-//! Computes search tokens (docs/explanation/cryptography.md section 14). An edge stores a token with each
-//! record. The recipient of a search recomputes the same tokens from the committees' values, to
-//! find the subjects who used a phone number or an IP address.
+//! Computes search tokens (docs/explanation/cryptography.md section 14). An edge stores a token
+//! with each record. The recipient of a search recomputes the same tokens from the committees'
+//! values, to find the subjects who used a phone number or an IP address.
 //!
 //! Vaults look up records by token. `bailiwick-disclosure` decides whether a member may release
 //! values for a search, as it does for records.

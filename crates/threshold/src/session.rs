@@ -1,5 +1,5 @@
-//! An edge's side of the construction (docs/explanation/cryptography.md sections 5 and 6). It opens a session
-//! and seals blocks of records, erasing each block's keys as it goes.
+//! An edge's side of the construction (docs/explanation/cryptography.md sections 5 and 6). It opens
+//! a session and seals blocks of records, erasing each block's keys as it goes.
 //!
 //! The client and the node send headers and blocks, wait for acknowledgements, and open the next
 //! session in advance.
@@ -123,8 +123,8 @@ struct DealtKey {
 /// Opens a session: generates its keys, encrypts each member's part, and signs the header.
 ///
 /// The session keys `kap` and the chain roots are erased before this returns, as
-/// docs/explanation/cryptography.md section 5 requires. The caller must commit the header to the shard before
-/// it acknowledges any record of the session.
+/// docs/explanation/cryptography.md section 5 requires. The caller must commit the header to the
+/// shard before it acknowledges any record of the session.
 ///
 /// # Errors
 /// Returns a [`SessionError`] for the first check that fails.
@@ -137,7 +137,8 @@ pub fn open_session(
 }
 
 /// Opens a session like [`open_session`], and also keeps the keys for search tokens. Use it if the
-/// jurisdiction allows searches by phone number or IP address (docs/explanation/cryptography.md section 14).
+/// jurisdiction allows searches by phone number or IP address (docs/explanation/cryptography.md
+/// section 14).
 ///
 /// # Errors
 /// The same as for [`open_session`].
@@ -308,7 +309,8 @@ pub struct RecordToSeal {
 pub struct BlockRecord<'a> {
     /// The record.
     pub record: &'a RecordToSeal,
-    /// The pseudonym of its phone number or IP address. Without it, the record gets no search token.
+    /// The pseudonym of its phone number or IP address. Without it, the record gets no search
+    /// token.
     pub identifier: Option<SubjectPseudonym>,
     /// Its account id. Without it, or without a token, the record gets no details.
     pub account: Option<&'a str>,
@@ -491,8 +493,8 @@ impl Sealer {
         Ok(SealedBlock::from_wire(&block.bytes).expect("a sealer writes valid blocks"))
     }
 
-    /// Seals 1 to 4,096 records into the wire form of the session's next block, and erases the block's
-    /// keys. Records get search tokens only in a session from [`open_searchable_session`].
+    /// Seals 1 to 4,096 records into the wire form of the session's next block, and erases the
+    /// block's keys. Records get search tokens only in a session from [`open_searchable_session`].
     ///
     /// # Errors
     /// Returns [`SealError`], in which case nothing was sealed.

@@ -43,7 +43,8 @@ pub fn node_hash(left: &Hash, right: &Hash) -> Hash {
     sha256(&block)
 }
 
-/// Computes [`node_hash`] of each pair of nodes, several at once. An unpaired last node is left out.
+/// Computes [`node_hash`] of each pair of nodes, several at once. An unpaired last node is left
+/// out.
 pub(crate) fn parents(nodes: &[Hash]) -> Vec<Hash> {
     let (pairs, _) = nodes.as_chunks::<2>();
     // The caller may append the unpaired node.

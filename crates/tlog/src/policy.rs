@@ -160,7 +160,8 @@ pub enum NotTrusted {
     TooFew {
         /// Witnesses without a valid cosignature.
         missing: Vec<String>,
-        /// Witnesses whose cosignature is dated ahead of the caller's clock: one of the two clocks is wrong.
+        /// Witnesses whose cosignature is dated ahead of the caller's clock: one of the two clocks
+        /// is wrong.
         ahead: Vec<String>,
     },
 }

@@ -92,8 +92,8 @@ struct Walk<'a> {
 }
 
 impl Walk<'_> {
-    /// Computes the hash of the subtree of `size` leaves from index `position`. Returns `None` if the
-    /// proof is too short.
+    /// Computes the hash of the subtree of `size` leaves from index `position`. Returns `None` if
+    /// the proof is too short.
     fn subtree_hash(&mut self, position: u64, size: u64) -> Option<Hash> {
         if self.end <= position || position + size <= self.first {
             return self.proof.next().copied();

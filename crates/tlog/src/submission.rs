@@ -59,7 +59,8 @@ impl SubmissionError {
     #[must_use]
     pub fn status(&self) -> u16 {
         match self {
-            // C2SP `tlog-witness`: "A checkpoint of size zero MUST have the root hash of the empty tree".
+            // C2SP `tlog-witness`: "A checkpoint of size zero MUST have the root hash of the empty
+            // tree".
             Self::Note(NoteError::Checkpoint(CheckpointError::EmptyTreeRoot)) => 422,
             // A malformed signature is treated like one that does not verify.
             Self::Note(NoteError::Signature { .. } | NoteError::Add { .. }) => 403,

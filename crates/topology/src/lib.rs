@@ -1,10 +1,10 @@
-//! A cluster as its directory describes it: the nodes, the Raft groups and the jurisdictions, and the rules that place
-//! replicas on nodes.
+//! A cluster as its directory describes it: the nodes, the Raft groups and the jurisdictions, and
+//! the rules that place replicas on nodes.
 //!
 //! This crate is internal. Other programs should use `bailiwick-client`.
 //!
-//! The directory stores these types and sends them to clients, so their fields cannot change. The state machine that
-//! applies the directory's commands is in `bailiwick-shard`.
+//! The directory stores these types and sends them to clients, so their fields cannot change. The
+//! state machine that applies the directory's commands is in `bailiwick-shard`.
 
 mod nodes;
 pub mod placement;

@@ -207,7 +207,8 @@ pub struct JurisdictionEntry {
     pub allowed_regions: Vec<Region>,
     /// The number of voters in each group.
     pub replicas: u8,
-    /// The number of groups with which it was created. [`ClusterView::group_count`] includes later ones.
+    /// The number of groups with which it was created. [`ClusterView::group_count`] includes later
+    /// ones.
     pub partitions: u16,
     /// The digest of the policy that the jurisdiction's groups start with.
     pub policy: Digest,

@@ -1,7 +1,7 @@
 //! Measures calls per second and megabytes per second over one loopback connection.
 //!
-//! `cargo run --release -p bailiwick-transport --features programs --example throughput`. Client and server share the
-//! process and its cores, so the figures are for both sides together.
+//! `cargo run --release -p bailiwick-transport --features programs --example throughput`. Client
+//! and server share the process and its cores, so the figures are for both sides together.
 #![allow(clippy::print_stdout, reason = "the figures are its output")]
 
 use std::sync::Arc;

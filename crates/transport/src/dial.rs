@@ -1,7 +1,8 @@
 //! Opens a TCP connection to a host name, trying all of its addresses.
 //!
-//! A name often has an IPv6 and an IPv4 address, and a firewall may drop the packets of one without an answer. As in
-//! RFC 8305, attempts alternate between the two families and overlap, and the first connection wins.
+//! A name often has an IPv6 and an IPv4 address, and a firewall may drop the packets of one without
+//! an answer. As in RFC 8305, attempts alternate between the two families and overlap, and the
+//! first connection wins.
 
 use std::io;
 use std::net::SocketAddr;
@@ -12,7 +13,8 @@ use futures::stream::FuturesUnordered;
 use tokio::net::{TcpStream, ToSocketAddrs, lookup_host};
 use tokio::time::timeout;
 
-/// The next address is tried when the earlier attempts have had no answer for this long (RFC 8305, section 5).
+/// The next address is tried when the earlier attempts have had no answer for this long (RFC 8305,
+/// section 5).
 const ATTEMPT_DELAY: Duration = Duration::from_millis(250);
 
 /// Connects to `host:port`. The caller sets the deadline.

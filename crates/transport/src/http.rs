@@ -1,5 +1,6 @@
-//! The HTTP/1.1 client. Every call that the program makes over HTTP uses it: to an edge, a published log, a webhook, a
-//! health listener, or the service behind a console. The callers set their own deadlines, and decide what to repeat.
+//! The HTTP/1.1 client. Every call that the program makes over HTTP uses it: to an edge, a
+//! published log, a webhook, a health listener, or the service behind a console. The callers set
+//! their own deadlines, and decide what to repeat.
 
 use std::io;
 
@@ -17,7 +18,8 @@ use tokio_rustls::client::TlsStream;
 
 use crate::dial;
 
-/// A connection that carries one call at a time. It closes when it has been dropped and its last answer has ended.
+/// A connection that carries one call at a time. It closes when it has been dropped and its last
+/// answer has ended.
 pub struct HttpConnection {
     sender: SendRequest<Full<Bytes>>,
 }

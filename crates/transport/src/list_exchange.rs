@@ -2,8 +2,8 @@
 //!
 //! The exchange is a protocol of its own on a server's usual port, and the client selects it by
 //! ALPN. Both sides verify each other's certificate as usual, except that they tolerate a list that
-//! has expired. Such a list therefore never blocks its own replacement, and the connection can carry
-//! nothing but lists.
+//! has expired. Such a list therefore never blocks its own replacement, and the connection can
+//! carry nothing but lists.
 //!
 //! ```text
 //! client -> server   the edition of its list of each authority
@@ -40,8 +40,8 @@ use crate::tls::{Editions, TlsIdentity, no_server_name};
 pub(crate) const ALPN_LISTS: &[u8] = b"bailiwick-lists/1";
 /// The maximum size of a message.
 const MESSAGE_BYTES: usize = 1 << 20;
-/// The maximum size of the lists in a message, which leaves room for the editions. At about 40 bytes
-/// for each entry, they can revoke 20,000 certificates.
+/// The maximum size of the lists in a message, which leaves room for the editions. At about 40
+/// bytes for each entry, they can revoke 20,000 certificates.
 const LISTS_BYTES: usize = MESSAGE_BYTES - (128 << 10);
 /// The maximum number of lists that are taken from one message, which bounds the number of
 /// signatures that a peer can have checked.

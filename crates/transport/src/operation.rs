@@ -375,8 +375,8 @@ operations! {
     ReadNumberSpans = 0x070c, "read-number-spans", &[Recipient] => Vault;
     /// List the stored records that a search cannot cover.
     ReadSearchGaps = 0x070d, "read-search-gaps", &[Intake, Recipient] => Vault;
-    /// Ask whether a jurisdiction is frozen, before an answer is handed out. The argument is the home
-    /// shard's id, and the reply is a `bool`.
+    /// Ask whether a jurisdiction is frozen, before an answer is handed out. The argument is the
+    /// home shard's id, and the reply is a `bool`.
     ReadFreeze = 0x0720, "read-freeze", &[Recipient] => Vault;
     /// Between vaults: make a partition fix the list of its own records that match a request.
     FreezePart = 0x0900, "freeze-part", VAULTS => Vault;
@@ -400,7 +400,8 @@ operations! {
 
     // Add new operations below this marker.
     @later
-    /// Append a block together with ranks, by which vaults order an account's events within a minute.
+    /// Append a block together with ranks, by which vaults order an account's events within a
+    /// minute.
     AppendRanked = 0x0320, "append-ranked", EDGES => Vault;
     /// Append several blocks to one group, as one Raft entry.
     AppendBlocks = 0x0370, "append-blocks", EDGES => Vault;
@@ -430,9 +431,9 @@ operations! {
     ReadNumberEnds = 0x0368, "read-number-ends", &[Recipient] => Vault;
     /// Read which phone records repeat a number that is stored under an earlier pseudonym key.
     ReadNumberLinks = 0x0369, "read-number-links", &[Recipient] => Vault;
-    /// Fetch the headers of the sessions in which a released selection's records were stored. A vault
-    /// of an earlier release does not know this operation, and the answer then states no times of
-    /// storage.
+    /// Fetch the headers of the sessions in which a released selection's records were stored. A
+    /// vault of an earlier release does not know this operation, and the answer then states no
+    /// times of storage.
     ReadSessionHeaders = 0x070e, "read-session-headers", &[Recipient] => Vault;
     /// Read when the accounts of released records were deleted.
     ReadAccountDeletions = 0x0328, "read-account-deletions", &[Recipient] => Vault;
@@ -469,7 +470,8 @@ operations! {
     ReadBlocksRoot = 0x0660, "read-blocks-root", &[ApproverWorkflow, ApproverLegalReview] => Vault;
     /// Read the proof that a block is under such a root.
     ProveBlock = 0x0661, "prove-block", &[ApproverWorkflow, ApproverLegalReview] => Vault;
-    /// Give a vault one part of an organisation's sealed bundle. An administrator has a reviewer's role.
+    /// Give a vault one part of an organisation's sealed bundle. An administrator has a reviewer's
+    /// role.
     PublishBundle = 0x0290, "publish-bundle", &[Reviewer] => Vault;
     /// Read which sealed bundles a vault has, and report the version of the caller's own bundle.
     ListBundles = 0x0291, "list-bundles", VAULT_CLIENTS => Vault;
@@ -537,9 +539,11 @@ operations! {
     CopyRetraction = 0x0795, "copy-retraction", VAULTS => Vault;
     /// Look up a subject in one of its several partitions. The caller asks the others too.
     LookUpPart = 0x0753, "look-up-part", &[Intake, Auditor] => Vault;
-    /// Look up an order's accounts in one of their several partitions. The caller asks the others too.
+    /// Look up an order's accounts in one of their several partitions. The caller asks the others
+    /// too.
     LookUpAccountsPart = 0x0754, "look-up-accounts-part", &[Intake, ApproverWorkflow, ApproverLegalReview, Auditor] => Vault;
-    /// Look up in which minutes an order's accounts confirmed phone numbers, with the edges' proofs.
+    /// Look up in which minutes an order's accounts confirmed phone numbers, with the edges'
+    /// proofs.
     LookUpConfirmations = 0x0760, "look-up-confirmations", &[Intake, Recipient] => Vault;
     /// Look up the minute in which each of an order's accounts last used an IP address.
     LookUpLastAddresses = 0x0761, "look-up-last-addresses", &[Intake] => Vault;

@@ -1,11 +1,13 @@
-//! Carries a connection to one vault through another, for a client that cannot reach the first directly.
+//! Carries a connection to one vault through another, for a client that cannot reach the first
+//! directly.
 //!
-//! The client opens an [`Operation::Relay`] stream whose header is the address that it wants. The relay connects there and
-//! copies bytes in both directions.
+//! The client opens an [`Operation::Relay`] stream whose header is the address that it wants. The
+//! relay connects there and copies bytes in both directions.
 //!
 //! # Security
-//! TLS runs end to end inside the stream. The relay cannot read or change anything, and the vault at the far end
-//! authenticates the client itself. The relay's handler decides which addresses may be reached.
+//! TLS runs end to end inside the stream. The relay cannot read or change anything, and the vault
+//! at the far end authenticates the client itself. The relay's handler decides which addresses may
+//! be reached.
 
 use std::io;
 

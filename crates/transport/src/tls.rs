@@ -52,17 +52,18 @@ const ALPN_HTTP: [&[u8]; 2] = [b"h2", b"http/1.1"];
 pub struct TlsFiles {
     /// The PEM file with the certificate, followed by any intermediate certificates.
     pub certificate: PathBuf,
-    /// The PEM file with the private key. If it has several, the one that fits the certificate is used.
+    /// The PEM file with the private key. If it has several, the one that fits the certificate is
+    /// used.
     pub key: PathBuf,
     /// The PEM file with the certificate authorities for all roles that are not in a family.
     pub authorities: PathBuf,
-    /// Certificate authorities that vouch only for certain roles. Those roles are then accepted from no other
-    /// authority. A role may be in several families.
+    /// Certificate authorities that vouch only for certain roles. Those roles are then accepted
+    /// from no other authority. A role may be in several families.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub families: Vec<AuthorityFamily>,
-    /// The PEM file with the revocation lists. If it is set, every certificate authority in use needs a current list in
-    /// it, because a certificate of unknown status is refused. The process then also gets newer lists from the vaults,
-    /// and passes its own on.
+    /// The PEM file with the revocation lists. If it is set, every certificate authority in use
+    /// needs a current list in it, because a certificate of unknown status is refused. The process
+    /// then also gets newer lists from the vaults, and passes its own on.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub revocations: Option<PathBuf>,
 }

@@ -26,7 +26,8 @@ pub(crate) trait Socket: AsyncRead + AsyncWrite + Send + Unpin {}
 impl<T: AsyncRead + AsyncWrite + Send + Unpin> Socket for T {}
 
 /// Lets a connection move a block of records with one or two system calls. By itself, rustls reads
-/// only 4 KiB at a time. Call this once the peer is authenticated, so that strangers cost no memory.
+/// only 4 KiB at a time. Call this once the peer is authenticated, so that strangers cost no
+/// memory.
 pub(crate) fn enlarge_buffers<Side>(
     socket: &mut Box<dyn Socket>,
     session: &mut ConnectionCommon<Side>,

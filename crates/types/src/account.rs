@@ -104,7 +104,8 @@ pub fn stored(text: &str) -> Result<Cow<'_, str>, AccountError> {
 /// `account(ID)` if the id alone would be read as something else.
 pub fn marked(id: &str) -> String {
     let name = format!("account({id})");
-    // An id that is too long to be wrapped stays bare, unless it would then lead to another account.
+    // An id that is too long to be wrapped stays bare, unless it would then lead to another
+    // account.
     if leads_elsewhere(id) || (is_misread(id) && name.len() <= ACCOUNT_BYTES) {
         name
     } else {
@@ -113,7 +114,8 @@ pub fn marked(id: &str) -> String {
 }
 
 /// Returns the subject for an account id that an authority's message states. It is [`marked`] only
-/// if it could otherwise lead to another account, as a mark or through a search for a number or address.
+/// if it could otherwise lead to another account, as a mark or through a search for a number or
+/// address.
 pub fn escaped(id: &str) -> String {
     if leads_elsewhere(id) {
         marked(id)
@@ -153,8 +155,8 @@ fn is_misread(id: &str) -> bool {
 /// Each is [`marked`] if it needs to be.
 ///
 /// # Errors
-/// As [`canonical`], or as [`stored`] for a name that [has the mark](has_mark). An id that would name
-/// another account without the mark, and is too long to get it, is [`AccountError::TooLong`].
+/// As [`canonical`], or as [`stored`] for a name that [has the mark](has_mark). An id that would
+/// name another account without the mark, and is too long to get it, is [`AccountError::TooLong`].
 pub fn named(text: &str) -> Result<Vec<String>, AccountError> {
     let name = plain(text);
     if unmarked(name) == name {

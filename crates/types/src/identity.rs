@@ -84,8 +84,9 @@ pub struct Identity {
 }
 
 impl Identity {
-    /// The name in the certificate of a *courier*, which publishes an offline organisation's revocation
-    /// lists and bundles. It has a reviewer's role, because both organisations may issue that.
+    /// The name in the certificate of a *courier*, which publishes an offline organisation's
+    /// revocation lists and bundles. It has a reviewer's role, because both organisations may issue
+    /// that.
     pub const COURIER: &'static str = "bailiwick.courier";
 
     /// Returns whether this is a courier, which has none of a reviewer's rights.

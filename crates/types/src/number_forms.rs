@@ -1,8 +1,8 @@
 //! The forms under which one subscriber's phone number may have been stored.
 //!
-//! Some countries dial mobiles with an extra digit, and others have renumbered them. A record keeps the form that the
-//! service sent, so a search has to try every form. Mexico's 1 is not listed here, because records and orders both drop
-//! it ([`crate::account::without_mobile_mark`]).
+//! Some countries dial mobiles with an extra digit, and others have renumbered them. A record keeps
+//! the form that the service sent, so a search has to try every form. Mexico's 1 is not listed
+//! here, because records and orders both drop it ([`crate::account::without_mobile_mark`]).
 
 /// Two ways of writing the same range of phone numbers, such as before and after a renumbering. In
 /// `lead` and `rest`, `x` stands for any digit and `[12]` for one of several.
@@ -52,7 +52,8 @@ const FORMS: &[NumberForms] = &[
     forms("84", ["199", "59"], "xxxxxxx"),
 ];
 
-/// Returns the other form of a number, if its country has used one. Both are E.164 digits without the plus.
+/// Returns the other form of a number, if its country has used one. Both are E.164 digits without
+/// the plus.
 pub fn other_form(digits: &str) -> Option<String> {
     FORMS.iter().find_map(|forms| {
         let national = strip_pattern(digits, forms.lead)?;

@@ -29,7 +29,8 @@ worded_enum! {
         Refused => "refused",
         /// The request was recalled, or replaced by a later generation.
         Recalled => "recalled",
-        /// The order expired, or was not corrected or validated in time, before anything was disclosed.
+        /// The order expired, or was not corrected or validated in time, before anything was
+        /// disclosed.
         Lapsed => "lapsed",
         /// The approvers are reading the order and checking the policy's rules.
         Triage => "triage",

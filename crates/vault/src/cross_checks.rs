@@ -129,8 +129,9 @@ impl Vault {
         Ok(closing)
     }
 
-    /// Returns `false` for a lasting period, unless two voters of each further partition with phone numbers
-    /// say that it is empty there. The home group's replicas cannot check that when they close it.
+    /// Returns `false` for a lasting period, unless two voters of each further partition with phone
+    /// numbers say that it is empty there. The home group's replicas cannot check that when they
+    /// close it.
     pub(crate) async fn may_close_in_partitions(
         &self,
         home: ShardId,
@@ -248,7 +249,8 @@ impl Vault {
 }
 
 /// Returns whether a replica votes, has a leader, and has applied the entry `committed`. Any other
-/// replica may lack a block that the leader has stored, as a new vault does while it copies the store.
+/// replica may lack a block that the leader has stored, as a new vault does while it copies the
+/// store.
 fn is_current_voter(node: NodeId, group: &GroupStatus, committed: u64) -> bool {
     let mut voters = group.members.iter().filter(|member| member.voter);
     group.leader.is_some() && group.applied >= committed && voters.any(|voter| voter.node == node)

@@ -113,7 +113,8 @@ pub struct Vault {
     /// The retired jurisdictions, which accept no new records or requests.
     retired: ArcSwap<BTreeSet<Jurisdiction>>,
     keep_lists: Mutex<KeepLists>,
-    /// The groups whose replicas this vault is about to delete. Other vaults must not count on them.
+    /// The groups whose replicas this vault is about to delete. Other vaults must not count on
+    /// them.
     leaving: ArcSwap<Vec<GroupId>>,
     /// The id by which the directory knows this node's disk.
     disk: DiskFile,

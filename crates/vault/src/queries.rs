@@ -110,8 +110,8 @@ pub(super) async fn read_records<T: Send + 'static>(
     }
 }
 
-/// Runs a read of a few rows on this thread. They are usually in memory, and waking another thread would
-/// take longer.
+/// Runs a read of a few rows on this thread. They are usually in memory, and waking another thread
+/// would take longer.
 pub(super) fn read_inline<T>(read: impl FnOnce() -> Result<T, StoreError>) -> Result<T, Refusal> {
     // A read that panics must not end the task that asked for it.
     match catch_unwind(AssertUnwindSafe(read)) {

@@ -77,8 +77,8 @@ pub fn run(
     run_with_regions(config, None, options, stop)
 }
 
-/// Works like [`run`]. A vault without a bundle takes each jurisdiction's regions from `regions_file`, if
-/// that exists.
+/// Works like [`run`]. A vault without a bundle takes each jurisdiction's regions from
+/// `regions_file`, if that exists.
 ///
 /// # Errors
 /// Fails like [`run`], or if the file is invalid.

@@ -16,8 +16,8 @@ use serde::{Deserialize, Deserializer, Serialize};
 pub struct WitnessedLog {
     /// The log's name, which is the first line of its checkpoints.
     pub origin: String,
-    /// The keys that may sign the log, from the `log` lines of `bailiwick log policy`. Keys of unsupported types, such
-    /// as ML-DSA-44, are ignored.
+    /// The keys that may sign the log, from the `log` lines of `bailiwick log policy`. Keys of
+    /// unsupported types, such as ML-DSA-44, are ignored.
     #[serde(deserialize_with = "supported_keys")]
     pub keys: Vec<NoteVerifier>,
 }
@@ -39,17 +39,18 @@ fn supported_keys<'de, D: Deserializer<'de>>(
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct WitnessConfig {
-    /// The name under which the witness cosigns, such as `witness.example/w1`. It must be a valid key name of C2SP
-    /// `signed-note`.
+    /// The name under which the witness cosigns, such as `witness.example/w1`. It must be a valid
+    /// key name of C2SP `signed-note`.
     pub name: String,
-    /// The file with the witness's signing key, from `bailiwick key generate identity`. Use it for nothing else.
+    /// The file with the witness's signing key, from `bailiwick key generate identity`. Use it for
+    /// nothing else.
     pub key: PathBuf,
     /// The data folder, which holds the last checkpoint of each log.
     pub data: PathBuf,
     /// The `host:port` of the witness's API, over plain HTTP. Put a proxy with TLS in front of it.
     pub listen: String,
-    /// The `host:port` for health checks and metrics. It has no authentication, so keep it on loopback or a management
-    /// network.
+    /// The `host:port` for health checks and metrics. It has no authentication, so keep it on
+    /// loopback or a management network.
     pub health: String,
     /// The logs that the witness cosigns. It refuses all others.
     pub logs: Vec<WitnessedLog>,

@@ -12,8 +12,9 @@ use bailiwick_types::codec;
 
 use super::story;
 
-/// An American vault claims to be every vault, and passes all calls on. An edge reads a jurisdiction's keys
-/// before it seals anything, so those calls show for which jurisdictions it accepts that vault.
+/// An American vault claims to be every vault, and passes all calls on. An edge reads a
+/// jurisdiction's keys before it seals anything, so those calls show for which jurisdictions it
+/// accepts that vault.
 #[tokio::test(flavor = "multi_thread")]
 async fn an_edge_sends_nothing_to_a_false_leader_abroad() -> anyhow::Result<()> {
     story(async |cluster| {

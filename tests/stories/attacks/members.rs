@@ -11,7 +11,8 @@ use super::story;
 const PROGRAM: &str = env!("CARGO_BIN_EXE_bailiwick-process");
 
 /// One approver sends wrong shares that are correctly signed and encrypted. The other approvers'
-/// shares still open the records, and the liar is identified (docs/explanation/cryptography.md section 9).
+/// shares still open the records, and the liar is identified (docs/explanation/cryptography.md
+/// section 9).
 #[tokio::test(flavor = "multi_thread")]
 async fn a_liar_is_contradicted_and_survived() -> anyhow::Result<()> {
     story(async |cluster| {

@@ -1,6 +1,6 @@
-//! Tests backup and disaster recovery by running every command block of docs/operators/hand-written.md against real
-//! processes whose disks are destroyed. The restore command and the approvers must both refuse
-//! unsafe restores.
+//! Tests backup and disaster recovery by running every command block of
+//! docs/operators/hand-written.md against real processes whose disks are destroyed. The restore
+//! command and the approvers must both refuse unsafe restores.
 
 use std::path::Path;
 

@@ -1,5 +1,6 @@
-//! Helpers for the backup tests: an operator's shell that runs the commands of docs/operators/hand-written.md as
-//! written, functions that destroy disks and restore vaults, and checks of the restored data.
+//! Helpers for the backup tests: an operator's shell that runs the commands of
+//! docs/operators/hand-written.md as written, functions that destroy disks and restore vaults, and
+//! checks of the restored data.
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -22,8 +23,9 @@ pub(crate) const QUORUMS: [&str; 4] = ["anna", "ben", "dora", "emil"];
 /// The timeout for a restored cluster to elect leaders, cosign and accept records again.
 pub(crate) const RETURN: Duration = Duration::from_secs(60);
 
-/// Returns the commands of the named block in docs/operators/hand-written.md. If the page has only a block
-/// `NAME-plan`, this returns it with `--yes` in place of `--dry-run`, as the page instructs.
+/// Returns the commands of the named block in docs/operators/hand-written.md. If the page has only
+/// a block `NAME-plan`, this returns it with `--yes` in place of `--dry-run`, as the page
+/// instructs.
 pub(crate) fn block(name: &str) -> anyhow::Result<String> {
     let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("../docs/operators/hand-written.md");
     let text = std::fs::read_to_string(path)?;

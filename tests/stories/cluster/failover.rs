@@ -159,7 +159,8 @@ async fn a_suspended_leader_holds_no_approver_and_hands_out_nothing_recalled() -
     println!("leader suspended -> an order approved after {approved:?}");
     benchmark::report("the disclosure", begun.elapsed(), DISCLOSURE_GOAL)?;
 
-    // The approvers have left the leader before an ordinary connection does, so the calls still wait.
+    // The approvers have left the leader before an ordinary connection does, so the calls still
+    // wait.
     ensure!(!node.is_closed(), "the recipient has left the leader first");
     let intake = Intake::new(cluster.stage.cluster(INTAKE).map_err(failed)?);
     intake.recall(home(), recalled, "annulled").await?;

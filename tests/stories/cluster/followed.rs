@@ -14,8 +14,8 @@ use crate::benchmark;
 
 /// The maximum number of leaders to kill in order to get the new vault elected.
 const ELECTIONS: usize = 8;
-/// The time within which a followed vault should lead again. It covers a transfer that times out, and
-/// the vault's pause of ten seconds between two transfers.
+/// The time within which a followed vault should lead again. It covers a transfer that times out,
+/// and the vault's pause of ten seconds between two transfers.
 const HANDOVER_GOAL: Duration = Duration::from_secs(20);
 /// The message that the new vault logs when it gives up leadership.
 const HANDOVER_MESSAGE: &str =

@@ -69,8 +69,8 @@ async fn the_edge_serves_the_others(cluster: &mut Running) -> anyhow::Result<()>
     cluster.put(vec![record("neighbour", "FR", 0)]).await
 }
 
-/// Waits until the edge has no session left. Checks that the backend is then told to retry the record
-/// later, instead of getting a permanent refusal.
+/// Waits until the edge has no session left. Checks that the backend is then told to retry the
+/// record later, instead of getting a permanent refusal.
 async fn a_backend_hears_why(cluster: &Running) -> anyhow::Result<()> {
     let backend = edge(&cluster.stage.profile(BACKEND).map_err(failed)?).map_err(failed)?;
     let call = PutRecords {

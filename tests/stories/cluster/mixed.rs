@@ -34,8 +34,8 @@ fn play(root: &Path, name: &str, build: &str) -> anyhow::Result<()> {
     Ok(std::fs::write(root.join(name).join("build"), build)?)
 }
 
-/// Sets up the cluster with the basic steps of docs/start/practice-cluster.md, all of which the earlier release
-/// supports.
+/// Sets up the cluster with the basic steps of docs/start/practice-cluster.md, all of which the
+/// earlier release supports.
 async fn set_up_cluster(cluster: &Running) -> anyhow::Result<()> {
     let layout = &cluster.stage.layout;
     let nodes = layout.root().join("nodes.toml").display().to_string();

@@ -92,8 +92,9 @@ fn plant_block(from: &Path, to: &Path) -> anyhow::Result<SessionId> {
     Ok(sid)
 }
 
-/// Freezes DE with one listed voter at a time. At least one of the German vaults is a follower. For the
-/// caller that lists the American vault, the real leader is a stranger whose word does not count.
+/// Freezes DE with one listed voter at a time. At least one of the German vaults is a follower. For
+/// the caller that lists the American vault, the real leader is a stranger whose word does not
+/// count.
 async fn only_a_listed_voter_confirms_a_freeze(cluster: &Running) -> anyhow::Result<()> {
     for (voter, confirms) in [("vault-1", true), ("vault-2", true), ("vault-4", false)] {
         let operator = Operator::new(Cluster::new(ClusterOptions {

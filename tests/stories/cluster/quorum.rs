@@ -12,8 +12,8 @@ use bailiwick_tests::{PATIENCE, Running, cluster, eventually, failed};
 use super::binary;
 use crate::benchmark;
 
-/// The time within which the outage should be reported everywhere. It covers the vaults' timeout, two
-/// checks by the edge, and a busy machine.
+/// The time within which the outage should be reported everywhere. It covers the vaults' timeout,
+/// two checks by the edge, and a busy machine.
 const GOAL: Duration = Duration::from_secs(25);
 const FRENCH: [(&str, &str); 1] = [("jurisdiction", "FR")];
 

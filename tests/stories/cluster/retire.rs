@@ -1,6 +1,6 @@
-//! Tests the changes that take two operators and a day: a new region, retirement and deletion. A retired
-//! jurisdiction accepts no new data. Its data can be deleted only while it is frozen, and only after both
-//! operators have stated the exact number of remaining records.
+//! Tests the changes that take two operators and a day: a new region, retirement and deletion. A
+//! retired jurisdiction accepts no new data. Its data can be deleted only while it is frozen, and
+//! only after both operators have stated the exact number of remaining records.
 
 use std::path::PathBuf;
 

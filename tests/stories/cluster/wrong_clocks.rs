@@ -19,7 +19,8 @@ use super::desk::vault;
 /// How far two of the three vaults' clocks are ahead, in seconds. It is less than a request's
 /// lifetime here.
 const AHEAD: i64 = 1800;
-/// It is less than the 60 days of the certificates, whose expiry would close the vaults' connections.
+/// It is less than the 60 days of the certificates, whose expiry would close the vaults'
+/// connections.
 const MONTHS_AHEAD: i64 = 55 * 86_400;
 /// The timeout for the cluster to adjust: existing sessions must end, and new ones must start based
 /// on the log time.

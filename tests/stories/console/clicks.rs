@@ -32,8 +32,9 @@ for (const [name, value] of Object.entries(arguments[0])) {
   field.value = value;
   field.dispatchEvent(new Event('input', { bubbles: true }));
 }";
-/// A script that types a period, as a clerk may before she sees that the order wants the last address.
-/// The form must then not send it. The script returns the height of the form with that period.
+/// A script that types a period, as a clerk may before she sees that the order wants the last
+/// address. The form must then not send it. The script returns the height of the form with that
+/// period.
 const TYPE_PERIOD: &str = "
 const form = document.querySelector('#typing form');
 form.querySelector('[value=number-period]').click();
@@ -204,8 +205,8 @@ impl Team {
         self.click("#usual-findings").await
     }
 
-    /// Enters the `count` requests that the clerk's page offers, and has all six people sign each. For
-    /// a user abroad, the page also offers the lead, which only the clerk and the caller sign.
+    /// Enters the `count` requests that the clerk's page offers, and has all six people sign each.
+    /// For a user abroad, the page also offers the lead, which only the clerk and the caller sign.
     async fn enter_and_approve(&mut self, order: &Order, count: usize) -> anyhow::Result<()> {
         self.leave_by(ENTER_FILE).await?;
         let requests = self.browser.script(ADDRESSES, json!([ENTERED])).await?;
@@ -291,7 +292,8 @@ impl Team {
         Ok(link.as_str().map(str::to_owned))
     }
 
-    /// Waits until the clerk's list has no row with this text in its title. The mail service may still be sending.
+    /// Waits until the clerk's list has no row with this text in its title. The mail service may
+    /// still be sending.
     async fn check_off_list(&self, title: &str) -> anyhow::Result<()> {
         eventually(&format!("the end of {title}"), PATIENCE, || async {
             Ok(self.find_row(CLERK, title).await?.is_none().then_some(()))

@@ -14,7 +14,8 @@ const PHONE: u32 = 320;
 const LOADED: &str =
     "return performance.getEntries().reduce((sum, one) => sum + (one.decodedBodySize || 0), 0);";
 const WIDTH: &str = "return document.documentElement.scrollWidth;";
-/// A script that returns the words in headings, labels and buttons that are broken across lines without a hyphen.
+/// A script that returns the words in headings, labels and buttons that are broken across lines
+/// without a hyphen.
 const BROKEN_WORDS: &str = "
 const broken = [];
 for (const element of document.querySelectorAll('h2, h3, thead th, dt, label, summary, button, .tag')) {

@@ -1,5 +1,5 @@
-//! Takes a legal team through its work with nothing but a browser. Only the court and the provider's
-//! backend use other tools, to sign orders and to store records.
+//! Takes a legal team through its work with nothing but a browser. Only the court and the
+//! provider's backend use other tools, to sign orders and to store records.
 
 mod one_order;
 mod retraction;
@@ -162,8 +162,9 @@ impl Story<'_> {
             .context("the retraction")
     }
 
-    /// The police ask for records to be preserved, and the clerk corrects the hold. A reviewer agrees and later extends the hold, and
-    /// a court's production order is linked to it and answered.
+    /// The police ask for records to be preserved, and the clerk corrects the hold. A reviewer
+    /// agrees and later extends the hold, and a court's production order is linked to it and
+    /// answered.
     async fn preservation(
         &mut self,
         cluster: &Development,
@@ -238,7 +239,8 @@ impl Story<'_> {
         self.decide_hold("dora", &hold, "extends").await?;
         self.is_in(STATE, "Extended").await?;
 
-        // FR allows no holds. Only the second account has records there, which the letter must not show.
+        // FR allows no holds. Only the second account has records there, which the letter must not
+        // show.
         browser.open(&confirmation).await?;
         let accounts = format!("{}, {}", PRESERVED.0, ABROAD.0);
         let kept = format!("Kennungen: {accounts}. Die Sicherung dauert bis");
@@ -278,7 +280,8 @@ impl Story<'_> {
         Ok(action.replace("/preserve", "/confirmation"))
     }
 
-    /// Drops a preservation request that was entered before, and enters it with the `changed` fields.
+    /// Drops a preservation request that was entered before, and enters it with the `changed`
+    /// fields.
     async fn preserve_again(
         &self,
         desk: &str,
@@ -601,7 +604,8 @@ impl Story<'_> {
             .await
     }
 
-    /// Clicking is much faster than pressing Tab, and `inspect` checks that the keyboard reaches everything.
+    /// Clicking is much faster than pressing Tab, and `inspect` checks that the keyboard reaches
+    /// everything.
     pub(super) async fn click(&self, css: &str) -> anyhow::Result<()> {
         self.unfold(css).await?;
         self.browser.find(css).await?.click().await

@@ -241,7 +241,8 @@ impl Story<'_> {
         browser.find("#open-step #reference").await.map(drop)
     }
 
-    /// Transcribes the PDF's content into the form with the code of an offence, and enters the order.
+    /// Transcribes the PDF's content into the form with the code of an offence, and enters the
+    /// order.
     async fn type_in(&self, order: &MailedOrder, offence: &str) -> anyhow::Result<()> {
         let browser = self.browser;
         let [from, to] =

@@ -63,7 +63,8 @@ impl Story<'_> {
         Box::pin(self.public_reads(cluster)).await
     }
 
-    /// The start page's e-mail reaches the clerk. She says that it is an order, and the form already knows the court.
+    /// The start page's e-mail reaches the clerk. She says that it is an order, and the form
+    /// already knows the court.
     async fn newcomer_begins(&mut self, cluster: &Development) -> anyhow::Result<()> {
         let browser = self.browser;
         browser.open(&cluster.address).await?;

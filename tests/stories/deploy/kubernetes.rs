@@ -1,5 +1,6 @@
 //! Renders the Helm chart, and checks it against the Kubernetes schemas. `install/pods.py` installs
-//! it on a real API server and runs its containers' commands, which takes too long for every change.
+//! it on a real API server and runs its containers' commands, which takes too long for every
+//! change.
 
 use std::path::Path;
 use std::process::Command;

@@ -264,7 +264,8 @@ pub(crate) fn watched(
     Ok(path)
 }
 
-/// Returns the name of the call in a line such as `71 mount(..) = 0` or `71 <... mount resumed>) = 0`.
+/// Returns the name of the call in a line such as `71 mount(..) = 0` or
+/// `71 <... mount resumed>) = 0`.
 fn call_in(line: &str) -> &str {
     let call = line.trim_start_matches(|character: char| {
         character.is_ascii_digit() || " <.".contains(character)

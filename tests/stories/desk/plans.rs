@@ -89,8 +89,9 @@ pub(super) async fn a_period_is_halved(cluster: &Running) -> anyhow::Result<()> 
     Ok(())
 }
 
-/// Kills the desk as soon as the vaults have the first of an order's twelve periods. The next desk finishes
-/// the entry without being asked. Neither that nor a repetition of the call makes a request twice.
+/// Kills the desk as soon as the vaults have the first of an order's twelve periods. The next desk
+/// finishes the entry without being asked. Neither that nor a repetition of the call makes a
+/// request twice.
 pub(super) async fn an_entry_survives_a_kill(
     cluster: &Running,
     process: DeskProcess,

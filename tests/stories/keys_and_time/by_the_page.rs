@@ -1,6 +1,6 @@
-//! Tests the instructions in docs/operators/hand-written.md for replacing a lost approver and, later, a
-//! departing reviewer. Both are replaced in every jurisdiction using only the page's trust file
-//! entry and its commands in order. Old records must then open with the successor.
+//! Tests the instructions in docs/operators/hand-written.md for replacing a lost approver and,
+//! later, a departing reviewer. Both are replaced in every jurisdiction using only the page's trust
+//! file entry and its commands in order. Old records must then open with the successor.
 
 use std::path::Path;
 use std::process::{Command, Stdio};
@@ -26,7 +26,8 @@ const OTHERS: [&str; 5] = [
 ];
 /// A quorum of approvers from each committee.
 const SIGNING: [&str; 4] = ["workflow-1", "workflow-2", "legal-1", "legal-2"];
-/// The reviewer who decides for the lost approver and later leaves. `NEW_REVIEWER` is the successor.
+/// The reviewer who decides for the lost approver and later leaves. `NEW_REVIEWER` is the
+/// successor.
 const LEAVES: &str = "fay";
 const NEW_REVIEWER: &str = "gail";
 

@@ -24,8 +24,8 @@ const KEPT: (&str, &str) = ("drill-00000000000000000000000000000001", "+49151200
 const ENDED: (&str, &str) = ("ended", "+4915120000002");
 const SEEN: (&str, &str) = ("seen", "192.0.2.7");
 
-/// Stops every process, moves the clocks `days` ahead, and starts the vaults and approvers again with new TLS
-/// certificates.
+/// Stops every process, moves the clocks `days` ahead, and starts the vaults and approvers again
+/// with new TLS certificates.
 pub(super) async fn restart_after(story: &mut Story, days: u32) -> anyhow::Result<()> {
     let stage = &mut story.cluster.stage;
     let services = stage.layout.services();

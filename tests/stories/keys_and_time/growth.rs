@@ -52,8 +52,8 @@ fn begin_small(root: &Path) -> anyhow::Result<()> {
     Ok(())
 }
 
-/// Grows the committees as docs/operators/committees.md says: adds the new approvers to every trust file,
-/// restarts approvers and edges, and certifies new keys.
+/// Grows the committees as docs/operators/committees.md says: adds the new approvers to every trust
+/// file, restarts approvers and edges, and certifies new keys.
 async fn grow(story: &mut Story) -> anyhow::Result<()> {
     for path in files(story.cluster.root())? {
         if path.extension().is_some_and(|end| end == GROWN) {

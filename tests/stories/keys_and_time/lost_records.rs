@@ -1,6 +1,7 @@
 //! Tests what happens to a record that was removed from the vaults' disks. If only the leader has
 //! lost it, no other voter confirms its selection, and a sound replica answers. If all vaults have
-//! lost it, they agree on the selection, and only the audit log's index of that day reveals the loss.
+//! lost it, they agree on the selection, and only the audit log's index of that day reveals the
+//! loss.
 
 use std::time::Duration;
 

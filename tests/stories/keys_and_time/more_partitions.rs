@@ -38,8 +38,8 @@ fn grow(story: &Story, count: u16) -> anyhow::Result<Value> {
     )
 }
 
-/// Grows to four partitions from the state that a restore of the home group leaves: the fourth group
-/// knows of a growth that the home group lacks.
+/// Grows to four partitions from the state that a restore of the home group leaves: the fourth
+/// group knows of a growth that the home group lacks.
 async fn repeat_a_lost_growth(story: &Story, home: ShardId) -> anyhow::Result<()> {
     // A growth that is refused leaves unused groups, which do no harm.
     run(

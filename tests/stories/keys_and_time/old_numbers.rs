@@ -39,8 +39,8 @@ const FIRST: u32 = 1_000_000;
 const SESSION_ROWS: u16 = 20;
 const TOKEN_SESSIONS: u16 = 58;
 
-/// Stores the number for an account whose addresses go to the layout's last partition, and returns the
-/// account.
+/// Stores the number for an account whose addresses go to the layout's last partition, and returns
+/// the account.
 async fn store_number(story: &Story, layout: Layout) -> anyhow::Result<String> {
     let profile = story.cluster.stage.profile(INTAKE).map_err(failed)?;
     let key = pseudonym_key(&profile, CODE.parse()?).map_err(failed)?;
@@ -136,7 +136,8 @@ fn run(story: &Story, who: &str, line: &str) -> anyhow::Result<Value> {
     story.done(who, &line.split(' ').collect::<Vec<_>>())
 }
 
-/// Runs a command line until it succeeds, because the cluster needs a moment after a jump of the clocks.
+/// Runs a command line until it succeeds, because the cluster needs a moment after a jump of the
+/// clocks.
 async fn repeat(story: &Story, who: &str, line: &str) -> anyhow::Result<Value> {
     eventually(line, ENDS, || async { run(story, who, line).map(Some) }).await
 }
@@ -150,7 +151,8 @@ async fn store_address(story: &Story, account: &str, address: &str) -> anyhow::R
     repeat(story, BACKEND, &put).await.map(drop)
 }
 
-/// Runs a command that enters a request, and has both committees approve that. Returns the request's id.
+/// Runs a command that enters a request, and has both committees approve that. Returns the
+/// request's id.
 async fn enter_and_approve(story: &Story, line: &str) -> anyhow::Result<String> {
     let request = text(&repeat(story, INTAKE, line).await?, "request")?;
     eventually("the review", ENDS, || async {
@@ -166,8 +168,8 @@ async fn enter_and_approve(story: &Story, line: &str) -> anyhow::Result<String> 
     Ok(request)
 }
 
-/// Answers a court's order about the user of this number or address. Returns the account and the value
-/// of each disclosed record of the last 55 minutes.
+/// Answers a court's order about the user of this number or address. Returns the account and the
+/// value of each disclosed record of the last 55 minutes.
 async fn answer(story: &Story, target: &str) -> anyhow::Result<Vec<[String; 2]>> {
     let now = story.clocks.now();
     let mut order: Value = serde_json::from_str(&page("config/order.json")?)?;

@@ -24,8 +24,8 @@ fn open_store(data: &Path, code: &str) -> anyhow::Result<Option<RecordStore>> {
 }
 
 impl Story {
-    /// Stops all vaults, or only the named one, applies `change` to each record store of `code`, and
-    /// restarts them.
+    /// Stops all vaults, or only the named one, applies `change` to each record store of `code`,
+    /// and restarts them.
     pub(super) async fn change_stores(
         &mut self,
         code: &str,

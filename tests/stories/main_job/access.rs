@@ -184,7 +184,8 @@ async fn without(
     Ok(std::fs::write(trust, before)?)
 }
 
-/// A clerk of other jurisdictions can neither change a case that is entered in DE, nor answer for its message.
+/// A clerk of other jurisdictions can neither change a case that is entered in DE, nor answer for
+/// its message.
 async fn a_foreign_clerk_states_nothing(
     trust: &Path,
     desk: &Socket,

@@ -85,8 +85,8 @@ impl Desk<'_> {
     }
 }
 
-/// Prints a request's records to outputs that do not take them. Each attempt must fail, and be in the
-/// access log. The caller then checks that the records still open.
+/// Prints a request's records to outputs that do not take them. Each attempt must fail, and be in
+/// the access log. The caller then checks that the records still open.
 async fn lose_output(cluster: &Running, request: &str) -> anyhow::Result<()> {
     let full_disk = || File::options().write(true).open("/dev/full");
     let (reader, closed_pipe) = std::io::pipe()?;

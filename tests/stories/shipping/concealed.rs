@@ -1,5 +1,6 @@
-//! Tests the edge's settings `conceal_addresses` and `conceal_numbers` against a thief who has the record key and the vaults'
-//! files, and with the senders that repeat their records. The settings stay on afterwards.
+//! Tests the edge's settings `conceal_addresses` and `conceal_numbers` against a thief who has the
+//! record key and the vaults' files, and with the senders that repeat their records. The settings
+//! stay on afterwards.
 
 use std::time::Duration;
 
@@ -117,7 +118,8 @@ fn disks_confirm_number(cluster: &Running, account: &str, at: &str) -> anyhow::R
     ])
 }
 
-/// Returns whether the vaults' files have the content tag of the right guess. A derived id begins with it.
+/// Returns whether the vaults' files have the content tag of the right guess. A derived id begins
+/// with it.
 fn disks_confirm_login(cluster: &Running, account: &str, at: &str) -> anyhow::Result<bool> {
     let guess = Plaintext::Ip(IpRecord {
         address: "192.0.2.5".parse()?,

@@ -1,5 +1,5 @@
-//! Counts the Raft entries that a backend's calls cost, and tests the message that carries the blocks
-//! for several groups.
+//! Counts the Raft entries that a backend's calls cost, and tests the message that carries the
+//! blocks for several groups.
 
 use anyhow::{Context, ensure};
 use bailiwick_api::Refusal;

@@ -1,5 +1,5 @@
-//! Tests that a jurisdiction hears nothing of another's phone numbers, unless the backend names it as
-//! an account's former custody.
+//! Tests that a jurisdiction hears nothing of another's phone numbers, unless the backend names it
+//! as an account's former custody.
 
 use anyhow::ensure;
 use bailiwick_tests::Running;

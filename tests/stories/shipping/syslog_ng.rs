@@ -212,8 +212,8 @@ pub(super) async fn ships_through_faults(cluster: &mut Running) -> anyhow::Resul
     let total = total().await?;
     ensure!(total == count, "{total} records of {count}");
 
-    // The edge counts a batch's invalid lines when it accepts the batch. If the killed leader left the
-    // outcome unknown, that is only after the shipper has sent the stored records again.
+    // The edge counts a batch's invalid lines when it accepts the batch. If the killed leader left
+    // the outcome unknown, that is only after the shipper has sent the stored records again.
     let invalid = count.div_ceil(INVALID_EVERY) as f64;
     let refused = eventually("every invalid line", CATCHING_UP, async || {
         let scrape = cluster.scrape("edge-1").await?;

@@ -84,8 +84,8 @@ async fn grows_regularly(cluster: &Running, log: &str) -> anyhow::Result<Sightin
 }
 
 /// Checks that a log keeps growing by whole steps, and never by more than one for each period since
-/// `start`. A busy machine may publish late, but never early. Returns two periods after the one that
-/// is set in `disclosed`.
+/// `start`. A busy machine may publish late, but never early. Returns two periods after the one
+/// that is set in `disclosed`.
 async fn watch(
     cluster: &Running,
     log: &str,

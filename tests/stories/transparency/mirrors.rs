@@ -396,8 +396,9 @@ async fn checkpoints_of_a_copy_are_verified_one_by_one() -> anyhow::Result<()> {
     Ok(())
 }
 
-/// Checks the exit codes that docs/auditors/audit.md lists: for a valid copy, an invalid cosignature
-/// among enough valid ones, a proven fork, another log's policy, and a file that is not a policy.
+/// Checks the exit codes that docs/auditors/audit.md lists: for a valid copy, an invalid
+/// cosignature among enough valid ones, a proven fork, another log's policy, and a file that is not
+/// a policy.
 #[tokio::test]
 async fn a_check_ends_with_the_code_of_what_it_found() -> anyhow::Result<()> {
     let folder = tempfile::tempdir()?;

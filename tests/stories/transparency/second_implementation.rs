@@ -20,8 +20,8 @@ pub(crate) fn second_implementation(
     second_opinion("check_log.py", [folder, policy])
 }
 
-/// A script based only on docs/explanation/cryptography.md and the log policy verifies a receipt from the first
-/// release. It refuses the receipt if a digit is changed.
+/// A script based only on docs/explanation/cryptography.md and the log policy verifies a receipt
+/// from the first release. It refuses the receipt if a digit is changed.
 #[test]
 fn second_implementation_agrees_about_receipts() -> anyhow::Result<()> {
     let folder = tempfile::tempdir()?;

@@ -238,7 +238,8 @@ async fn two_countries(cluster: &Running) -> anyhow::Result<()> {
         ("FR", ["denis", "+33612345602"]),
     ] {
         if jurisdiction == "FR" {
-            // The command leaves out another jurisdiction that does not answer within three seconds.
+            // The command leaves out another jurisdiction that does not answer within three
+            // seconds.
             let show = "request show 2026/101 --jurisdiction FR";
             case.sees(INTAKE, show, "also asked", "in DE, 2026/101: delivered")
                 .await?;

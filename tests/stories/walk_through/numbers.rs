@@ -39,7 +39,8 @@ async fn answer_in(case: &Case<'_>, number: &str, options: &str) -> anyhow::Resu
 }
 
 /// The user changed numbers twice, and confirmed the second number three times. Only that number is
-/// in the answer. The edge refuses a number that the same file shows to have been replaced years ago.
+/// in the answer. The edge refuses a number that the same file shows to have been replaced years
+/// ago.
 pub(crate) async fn a_number_from_before_the_window(cluster: &Running) -> anyhow::Result<()> {
     let now = bailiwick_client::now();
     let rows = [
@@ -217,8 +218,8 @@ pub(crate) async fn the_last_address(cluster: &Running) -> anyhow::Result<()> {
     Ok(())
 }
 
-/// A mistyped order names strangers in two jurisdictions. Its correction stops both requests, but not
-/// that of another order with the same file number.
+/// A mistyped order names strangers in two jurisdictions. Its correction stops both requests, but
+/// not that of another order with the same file number.
 pub(crate) async fn a_mended_typo(cluster: &Running) -> anyhow::Result<()> {
     let at = day(bailiwick_client::now(), 5);
     let rows = [

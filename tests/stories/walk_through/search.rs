@@ -149,8 +149,8 @@ pub(crate) async fn a_phone_number(cluster: &Running) -> anyhow::Result<()> {
     Ok(())
 }
 
-/// Two people have used the address, but the order may concern only one. Without a port, the clerk must
-/// choose that person before the order can be entered.
+/// Two people have used the address, but the order may concern only one. Without a port, the clerk
+/// must choose that person before the order can be entered.
 pub(crate) async fn an_address(cluster: &Running) -> anyhow::Result<()> {
     let order = order("2026/108", ADDRESS)?;
     let case = Case::open(cluster, "2026/108", &[("order.json", order)])?;
@@ -241,8 +241,8 @@ pub(crate) async fn an_address(cluster: &Running) -> anyhow::Result<()> {
     Ok(())
 }
 
-/// Asks for a narrowed request's partials as the recipients of 7386823c and of release 1.1.0 do. They
-/// have no other call for them, and give up if it is refused.
+/// Asks for a narrowed request's partials as the recipients of 7386823c and of release 1.1.0 do.
+/// They have no other call for them, and give up if it is refused.
 async fn an_old_recipient_gets_no_shares(cluster: &Running, case: &str) -> anyhow::Result<()> {
     let clerk = cluster.stage.cluster(INTAKE).map_err(failed)?;
     let name: RequestName = case.parse()?;

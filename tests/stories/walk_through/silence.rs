@@ -86,7 +86,8 @@ impl<'a> DeskCase<'a> {
         Ok(())
     }
 
-    /// Returns whether the answer is final, and checks that the desk writes the denial of `entered` only then.
+    /// Returns whether the answer is final, and checks that the desk writes the denial of `entered`
+    /// only then.
     async fn is_final(&mut self, entered: &Value) -> anyhow::Result<bool> {
         let is_final = self.outline().await?.missing().count() == 0;
         let path = format!(
@@ -142,7 +143,8 @@ pub(crate) async fn of_the_us(cluster: &Running, binary: &str) -> anyhow::Result
         ])
         .await?;
 
-    // Only the US has vaults of its own to pause, so the desk is told that it accepts German orders.
+    // Only the US has vaults of its own to pause, so the desk is told that it accepts German
+    // orders.
     let path = cluster.root().join("policies/US.toml");
     let policy = std::fs::read_to_string(&path)?
         .replace("authorities = [", "authorities = [\"amtsgericht-berlin\", ");
@@ -248,8 +250,9 @@ async fn without_its_lead(cluster: &Running) -> anyhow::Result<()> {
     Ok(())
 }
 
-/// A search without records can be repeated as its next generation. An empty request also names the other
-/// letter case of a UUID that has records of another time, so that a refusal would last for it.
+/// A search without records can be repeated as its next generation. An empty request also names the
+/// other letter case of a UUID that has records of another time, so that a refusal would last for
+/// it.
 async fn empty_requests_entered_again(cluster: &Running) -> anyhow::Result<()> {
     let mut search: Value = serde_json::from_str(&order("2026/194", "192.0.2.194")?)?;
     let from = day(bailiwick_client::now(), 75);
@@ -288,7 +291,8 @@ async fn view(cluster: &Running, id: RequestId) -> anyhow::Result<RequestView> {
     Ok(read_request(&reach, "DE".parse()?, id).await?)
 }
 
-/// Neither the desk nor a command denies a number that the US has, unless that part is left out on purpose.
+/// Neither the desk nor a command denies a number that the US has, unless that part is left out on
+/// purpose.
 async fn with_records_abroad(cluster: &Running) -> anyhow::Result<()> {
     let mut abroad = DeskCase::of_order(cluster, "2026/193", order("2026/193", "uwe")?).await?;
     let deny = "request letter --order order-signed.json --code data_not_held";

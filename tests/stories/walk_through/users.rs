@@ -48,7 +48,8 @@ async fn answer(
         .collect()
 }
 
-/// Writes the outline of the answer to the whole order, and returns the jurisdictions whose requests it lacks.
+/// Writes the outline of the answer to the whole order, and returns the jurisdictions whose
+/// requests it lacks.
 async fn missing_from_outline(
     case: &Case<'_>,
     request: &str,
@@ -65,8 +66,8 @@ async fn missing_from_outline(
 }
 
 /// The user moves from Germany to France and keeps their number. The order is first entered only in
-/// France, so its answer stays partial. The clerk then names no jurisdiction, and the order finds the
-/// records in both.
+/// France, so its answer stays partial. The clerk then names no jurisdiction, and the order finds
+/// the records in both.
 pub(crate) async fn an_order_finds_a_user_who_moved(cluster: &Running) -> anyhow::Result<()> {
     let now = bailiwick_client::now();
     let [joined, from, moved, to] = [100, 30, 20, 10].map(|ago| day(now, ago).to_string());

@@ -2,7 +2,8 @@
 //! for, which time was not searched, and what an answer leaves open.
 //!
 //! # Security
-//! They rest only on the results that the table shows, so they reveal no hidden, refused or open part.
+//! They rest only on the results that the table shows, so they reveal no hidden, refused or open
+//! part.
 
 use std::collections::BTreeSet;
 
@@ -47,8 +48,9 @@ impl OrderLetter<'_> {
             .collect()
     }
 
-    /// Returns the subject of a sentence in which a part has found nothing. The time of a search for the
-    /// last address stands only below the table, unless it must tell two searches of one place apart.
+    /// Returns the subject of a sentence in which a part has found nothing. The time of a search
+    /// for the last address stands only below the table, unless it must tell two searches of one
+    /// place apart.
     pub(super) fn name_search(&self, part: usize) -> String {
         let is_dated_below = self.cutoff(part).is_some() && {
             self.last_address_searches()

@@ -335,8 +335,9 @@ impl<'a> OrderLetter<'a> {
         rows
     }
 
-    /// Returns the statements about a target in the sequence of its row, each with whether it has its
-    /// own label. "Disclosed" replaces only "Not held", and the annex with the newest use comes first.
+    /// Returns the statements about a target in the sequence of its row, each with whether it has
+    /// its own label. "Disclosed" replaces only "Not held", and the annex with the newest use comes
+    /// first.
     fn statements(&self, position: usize) -> Vec<(&Outcome, bool)> {
         let is_account = self.outline.targets[position].kind.is_none();
         let mut outcomes = Vec::from_iter(&self.outcomes[position]);
@@ -363,7 +364,8 @@ impl<'a> OrderLetter<'a> {
             .collect()
     }
 
-    /// Returns the earliest last use among a statement's accounts, if it discloses an address of each.
+    /// Returns the earliest last use among a statement's accounts, if it discloses an address of
+    /// each.
     pub(super) fn last_use(&self, outcome: &Outcome) -> Option<Timestamp> {
         let Outcome::Disclosed { part, accounts, .. } = outcome else {
             return None;
@@ -375,7 +377,8 @@ impl<'a> OrderLetter<'a> {
             .min()?
     }
 
-    /// Returns the results themselves, if the outcome discloses records of the target at `position`.
+    /// Returns the results themselves, if the outcome discloses records of the target at
+    /// `position`.
     fn results(&self, position: usize, outcome: &Outcome, shown: &mut Shown<'a>) -> Vec<Paragraph> {
         let mut paragraphs = Vec::new();
         let Outcome::Disclosed {
@@ -504,8 +507,8 @@ impl<'a> OrderLetter<'a> {
         format!("{} {others}", words::match_count(language, count))
     }
 
-    /// Returns the accounts that are disclosed for the target at `position`, each with the position and
-    /// the cover of its part.
+    /// Returns the accounts that are disclosed for the target at `position`, each with the position
+    /// and the cover of its part.
     pub(super) fn named_accounts(&self, position: usize) -> Vec<(usize, &'a Cover, &str)> {
         let mut named = Vec::new();
         for outcome in &self.outcomes[position] {
@@ -618,7 +621,8 @@ impl<'a> OrderLetter<'a> {
         }
     }
 
-    /// Returns each reason for a refusal once, and in a sequence that does not depend on who refused.
+    /// Returns each reason for a refusal once, and in a sequence that does not depend on who
+    /// refused.
     fn reasons(&self) -> Vec<String> {
         if !self.has(|outcome| *outcome == Outcome::Refused) {
             return Vec::new();

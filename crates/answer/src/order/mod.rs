@@ -63,17 +63,20 @@ pub struct Outline {
     pub targets: Vec<Target>,
     /// The requests, without those that were withdrawn or replaced.
     pub parts: Vec<Part>,
-    /// Whether a thief may have hidden records from one of the requests. It is written only if it is
-    /// set, so an earlier release refuses only the outlines that it would print wrongly.
+    /// Whether a thief may have hidden records from one of the requests. It is written only if it
+    /// is set, so an earlier release refuses only the outlines that it would print wrongly.
     pub may_lack_records: bool,
-    /// Whether the letter must say that it leaves out retracted records. It too is written only if it is set.
+    /// Whether the letter must say that it leaves out retracted records. It too is written only if
+    /// it is set.
     pub has_retractions: bool,
-    /// The times of storage whose data may be lost, as far as they can affect a result. The list too is
-    /// written only if it has entries.
+    /// The times of storage whose data may be lost, as far as they can affect a result. The list
+    /// too is written only if it has entries.
     pub losses: Vec<Period>,
-    /// The start of the period, if the order asks for everything on record and the policy allows less.
+    /// The start of the period, if the order asks for everything on record and the policy allows
+    /// less.
     pub unsearched_before: Option<Timestamp>,
-    /// Whether a jurisdiction that accepts the order is left out on purpose. It is written only if it is set.
+    /// Whether a jurisdiction that accepts the order is left out on purpose. It is written only if
+    /// it is set.
     pub leaves_out_places: bool,
 }
 
@@ -101,26 +104,32 @@ pub struct Part {
     pub is_search: bool,
     /// The positions in [`Outline::targets`] of the targets that it covers.
     pub targets: BTreeSet<usize>,
-    /// Whether the jurisdiction's requests together ask for fewer kinds of record or a shorter period than the order.
+    /// Whether the jurisdiction's requests together ask for fewer kinds of record or a shorter
+    /// period than the order.
     pub is_narrowed: bool,
-    /// Whether it asks again for some of what an earlier request covered, and no request has asked again for the rest.
+    /// Whether it asks again for some of what an earlier request covered, and no request has asked
+    /// again for the rest.
     pub is_narrower_repeat: bool,
     /// Whether a second person has compared its targets with the original.
     pub is_compared: bool,
-    /// The limits of retention that can affect its result. The list is written only if it has entries.
+    /// The limits of retention that can affect its result. The list is written only if it has
+    /// entries.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub retention: Vec<RetentionLimit>,
     /// When it looked for records. It is set only if the letter can say that it found none. A file
     /// has it in the outline's heading.
     #[serde(skip)]
     pub searched_at: Option<Timestamp>,
-    /// The first instant after the cut-off, if it asks for the last address and has selected nothing.
+    /// The first instant after the cut-off, if it asks for the last address and has selected
+    /// nothing.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub last_address: Option<Timestamp>,
-    /// The jurisdictions that could not be asked for that address. It is written only if there are any.
+    /// The jurisdictions that could not be asked for that address. It is written only if there are
+    /// any.
     #[serde(default, skip_serializing_if = "Unasked::is_empty")]
     pub unasked: Unasked,
-    /// Whether only the clerks may know of it, so that the letter leaves it out. It is written only if it is set.
+    /// Whether only the clerks may know of it, so that the letter leaves it out. It is written only
+    /// if it is set.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_unmentioned: bool,
     /// How far it has come.
@@ -128,8 +137,8 @@ pub struct Part {
 }
 
 impl Part {
-    /// Returns whether it has ended without a release, because the vaults had no records for it. A search
-    /// without a result has [`Self::searched_at`] only in that case.
+    /// Returns whether it has ended without a release, because the vaults had no records for it. A
+    /// search without a result has [`Self::searched_at`] only in that case.
     pub fn has_no_records(&self) -> bool {
         match &self.status {
             Status::Searched(report) => report.matches.is_empty() && self.searched_at.is_some(),
@@ -171,7 +180,8 @@ pub struct SearchReport {
     pub gaps: Vec<SearchGap>,
     /// Whether the clerk has finished entering requests about the people that it found.
     pub is_closed: bool,
-    /// What it looked for, by the position of the target. The list is written only if it has entries.
+    /// What it looked for, by the position of the target. The list is written only if it has
+    /// entries.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub scopes: BTreeMap<usize, SearchScope>,
 }
@@ -184,7 +194,8 @@ pub struct SearchScope {
     pub uses: Vec<AddressUse>,
     /// The period in which the address was looked for, if that is less than the order's.
     pub period: Option<Period>,
-    /// Whether the search covers all that the order asks about this target, even if its part is narrowed.
+    /// Whether the search covers all that the order asks about this target, even if its part is
+    /// narrowed.
     pub is_complete: bool,
 }
 
@@ -201,20 +212,23 @@ pub struct Matches {
     /// Whether the accounts had the number one after another. It is written only if it is set.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_successive: bool,
-    /// The accounts that used the address, if none fits the order's time well enough to be named and
-    /// other ports are not the whole reason. Otherwise it is 0, and is not written.
+    /// The accounts that used the address, if none fits the order's time well enough to be named
+    /// and other ports are not the whole reason. Otherwise it is 0, and is not written.
     #[serde(default, skip_serializing_if = "is_zero")]
     pub unfitting_users: usize,
-    /// How many of the accounts are known to have been looked up for this target, with or without a result.
+    /// How many of the accounts are known to have been looked up for this target, with or without a
+    /// result.
     #[serde(default)]
     pub requested: usize,
     /// What weakens the links to those accounts. It is written only if anything does.
     #[serde(default, skip_serializing_if = "LinkDoubts::is_empty")]
     pub doubts: LinkDoubts,
-    /// Whether another jurisdiction has a better match than any account here. It is written only if it is set.
+    /// Whether another jurisdiction has a better match than any account here. It is written only if
+    /// it is set.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_outranked: bool,
-    /// Whether accounts in another jurisdiction make the match ambiguous too. It is written only if it is set.
+    /// Whether accounts in another jurisdiction make the match ambiguous too. It is written only if
+    /// it is set.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_shared: bool,
 }
@@ -291,7 +305,8 @@ impl Outline {
             .filter(|part| part.request == NO_REQUEST && part.status == Status::Open)
     }
 
-    /// Returns whether a part is open, or is a search that has found people whom a request has yet to follow.
+    /// Returns whether a part is open, or is a search that has found people whom a request has yet
+    /// to follow.
     pub fn is_unfinished(&self, part: &Part) -> bool {
         let has_request = |position: &usize| {
             self.parts.iter().any(|other| {

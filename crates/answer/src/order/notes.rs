@@ -36,7 +36,8 @@ impl Notes {
         }
     }
 
-    /// Returns the paragraphs that state the new ones among `reservations`, and refer to the others.
+    /// Returns the paragraphs that state the new ones among `reservations`, and refer to the
+    /// others.
     pub(super) fn cite(&mut self, reservations: Vec<String>) -> Vec<Paragraph> {
         let known = self.printed.len();
         let mut earlier = BTreeSet::new();
@@ -194,8 +195,8 @@ impl OrderLetter<'_> {
             .collect()
     }
 
-    /// Returns the reservations about the accounts that a search found, if a statement counts them but
-    /// does not name them. It leaves out those that a note about a named account has stated.
+    /// Returns the reservations about the accounts that a search found, if a statement counts them
+    /// but does not name them. It leaves out those that a note about a named account has stated.
     fn about_unnamed(
         &self,
         position: usize,
@@ -244,8 +245,8 @@ impl OrderLetter<'_> {
         reservations
     }
 
-    /// Returns whether the letter can count a target's accounts in one of several searched jurisdictions.
-    /// It does not show whether the others have any.
+    /// Returns whether the letter can count a target's accounts in one of several searched
+    /// jurisdictions. It does not show whether the others have any.
     fn has_partial_count(&self, position: usize) -> bool {
         let mut places = BTreeSet::new();
         let mut most = 0;
@@ -260,8 +261,9 @@ impl OrderLetter<'_> {
         places.len() > 1 && most > 1
     }
 
-    /// Returns the parts on which a statement rests, with their positions: its own, and the searches
-    /// for its target. One that names no jurisdiction rests on those of every jurisdiction.
+    /// Returns the parts on which a statement rests, with their positions: its own, and the
+    /// searches for its target. One that names no jurisdiction rests on those of every
+    /// jurisdiction.
     fn sources(&self, position: usize, outcome: &Outcome) -> Vec<(usize, &Part)> {
         let own = match outcome {
             Outcome::Disclosed { part, .. }
@@ -287,8 +289,8 @@ impl OrderLetter<'_> {
         parts.iter().enumerate().filter(is_source).collect()
     }
 
-    /// Names the jurisdictions that could not be asked for a target's last address, unless the target's
-    /// row has their own result.
+    /// Names the jurisdictions that could not be asked for a target's last address, unless the
+    /// target's row has their own result.
     fn about_unasked(&self, position: usize, sources: &[(usize, &Part)]) -> Vec<String> {
         let is_found = self.outline.targets[position].kind.is_some();
 

@@ -1,13 +1,15 @@
 //! Decides what the letter says of each target of an order.
 //!
 //! # Security
-//! A request that is refused or still open exists only because some of its targets have records. The letter must not
-//! show which ones, or where. Three rules see to that:
+//! A request that is refused or still open exists only because some of its targets have records.
+//! The letter must not show which ones, or where. Three rules see to that:
 //!
-//! 1. Such a request stands for every target that its jurisdiction might have been asked about, and not only for those
-//!    that it names.
-//! 2. Beside it, that jurisdiction says "not held" only in an answer that its committees have released.
-//! 3. Beside it, no other jurisdiction says "not held" without its committees, because the rest would be the place.
+//! 1. Such a request stands for every target that its jurisdiction might have been asked about, and
+//!    not only for those that it names.
+//! 2. Beside it, that jurisdiction says "not held" only in an answer that its committees have
+//!    released.
+//! 3. Beside it, no other jurisdiction says "not held" without its committees, because the rest
+//!    would be the place.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -28,10 +30,12 @@ pub enum Outcome {
         accounts: BTreeSet<String>,
         /// The number of records.
         records: usize,
-        /// Whether the target is an address, and the logins do not match each of the order's ports and times.
+        /// Whether the target is an address, and the logins do not match each of the order's ports
+        /// and times.
         is_doubtful: bool,
     },
-    /// The request's records were opened, but their package is not at hand. It may never have been sent.
+    /// The request's records were opened, but their package is not at hand. It may never have been
+    /// sent.
     NotEnclosed,
     /// An enclosure has records that it links to no target, and that may be this one's.
     Unassigned {
@@ -43,12 +47,14 @@ pub enum Outcome {
         /// The part.
         part: usize,
     },
-    /// The number or address leads to an account, but the part's jurisdiction has none of the records asked for.
+    /// The number or address leads to an account, but the part's jurisdiction has none of the
+    /// records asked for.
     NothingOfAccount {
         /// The part.
         part: usize,
     },
-    /// Several accounts match and all were looked up. The part's jurisdiction has no records of those that are not named.
+    /// Several accounts match and all were looked up. The part's jurisdiction has no records of
+    /// those that are not named.
     NothingOfAccounts {
         /// The part.
         part: usize,
@@ -83,9 +89,11 @@ pub enum Outcome {
     RestNotSearched,
     /// No request asked for the target's records.
     NotSearched,
-    /// Several jurisdictions have records of the number or address, and the order singles out no account.
+    /// Several jurisdictions have records of the number or address, and the order singles out no
+    /// account.
     Shared,
-    /// Several jurisdictions have users of the address, and none is shown to have had the order's port and time.
+    /// Several jurisdictions have users of the address, and none is shown to have had the order's
+    /// port and time.
     NoneFitsAnywhere,
     /// The part's answer has no record of the target, but lacks records that did not open.
     Unreadable {
@@ -116,7 +124,8 @@ impl Outcome {
     }
 }
 
-/// Returns the statements about each target, in the sequence of [`Outline::targets`]. Every target has at least one.
+/// Returns the statements about each target, in the sequence of [`Outline::targets`]. Every target
+/// has at least one.
 pub fn outcomes(outline: &Outline, enclosures: &[Enclosure]) -> Vec<BTreeSet<Outcome>> {
     let about = |(position, target)| {
         let target = TargetInOrder {
@@ -153,7 +162,8 @@ impl TargetInOrder<'_> {
         if outcomes.contains(&Outcome::Open) || outcomes.contains(&Outcome::Refused) {
             let hide = |outcome: Outcome| match outcome {
                 _ if !is_unapproved(&outcome) => Some(outcome),
-                // The letter then reads as it would if the request about the other accounts were refused or open.
+                // The letter then reads as it would if the request about the other accounts were
+                // refused or open.
                 Outcome::NothingOfAccounts { part, matching } => self
                     .parts_in(parts[part].jurisdiction)
                     .any(|(_, other)| other.status == Status::Opened && self.is_in(other))
@@ -187,8 +197,8 @@ impl TargetInOrder<'_> {
         outcomes
     }
 
-    /// Returns the statement about a number or an address that an opened request may cover. Without the
-    /// result of the search, intake cannot tell which targets led to that request.
+    /// Returns the statement about a number or an address that an opened request may cover. Without
+    /// the result of the search, intake cannot tell which targets led to that request.
     fn in_unexplained_part(&self) -> Option<Outcome> {
         self.target.kind?;
         self.outline
@@ -200,8 +210,9 @@ impl TargetInOrder<'_> {
             .find(Outcome::is_unknown)
     }
 
-    /// Returns whether a part covers the target. Its package knows that better than intake, which may lack the result of
-    /// the search, or may have found the same account through another target.
+    /// Returns whether a part covers the target. Its package knows that better than intake, which
+    /// may lack the result of the search, or may have found the same account through another
+    /// target.
     fn is_in(&self, part: &Part) -> bool {
         let is_listed = part.targets.contains(&self.position);
         self.enclosure(part).map_or(is_listed, |enclosure| {
@@ -315,8 +326,8 @@ impl TargetInOrder<'_> {
         scope.is_some_and(|scope| scope.is_complete && !(fits_nobody && scope.period.is_some()))
     }
 
-    /// Returns whether a request without records of the target may be contradicted by another one in its jurisdiction.
-    /// Records can be stored or deleted between two requests.
+    /// Returns whether a request without records of the target may be contradicted by another one
+    /// in its jurisdiction. Records can be stored or deleted between two requests.
     fn is_contradicted(&self, empty: &Part) -> bool {
         let is_denied = |record: &&AnswerRecord| match &empty.status {
             Status::NoData { kinds, period } => is_within(record, kinds, *period),
@@ -379,8 +390,8 @@ impl TargetInOrder<'_> {
         outcomes.extend(former.into_values());
     }
 
-    /// Says how many accounts match, unless the letter names them all. If the clerk has chosen only some, that those have
-    /// no records says nothing about the others.
+    /// Says how many accounts match, unless the letter names them all. If the clerk has chosen only
+    /// some, that those have no records says nothing about the others.
     fn add_other_matches(&self, outcomes: &mut Vec<Outcome>, matches: Matches) {
         let parts = &self.outline.parts;
         let mut named = BTreeSet::new();
@@ -418,7 +429,8 @@ impl TargetInOrder<'_> {
             outcomes
                 .dedup_by(|next, first| status(next).is_some() && status(next) == status(first));
         } else if !outcomes.iter().any(Outcome::is_unknown) && !self.has_withheld_logins() {
-            // No committee has released what a request without records says, so the statement must not pass for the annex's.
+            // No committee has released what a request without records says, so the statement must
+            // not pass for the annex's.
             let part = self
                 .parts_in(parts[part].jurisdiction)
                 .find(|(_, other)| {
@@ -430,7 +442,8 @@ impl TargetInOrder<'_> {
         }
     }
 
-    /// Returns whether an annex leaves out an account because its opened logins have other ports. The annex says so itself.
+    /// Returns whether an annex leaves out an account because its opened logins have other ports.
+    /// The annex says so itself.
     fn has_withheld_logins(&self) -> bool {
         self.enclosures
             .iter()
@@ -440,7 +453,8 @@ impl TargetInOrder<'_> {
             })
     }
 
-    /// Returns the result of a search, unless a better match in another jurisdiction answers for it.
+    /// Returns the result of a search, unless a better match in another jurisdiction answers for
+    /// it.
     fn in_search(&self, part: usize, report: &SearchReport) -> Option<Outcome> {
         let has_gap = report
             .gaps
@@ -521,8 +535,8 @@ impl TargetInOrder<'_> {
     }
 }
 
-/// Adds a further jurisdiction's statements. If both count users of an address, neither count stays:
-/// an account has another pseudonym in each, so their sum could count it twice.
+/// Adds a further jurisdiction's statements. If both count users of an address, neither count
+/// stays: an account has another pseudonym in each, so their sum could count it twice.
 fn merge(mut all: BTreeSet<Outcome>, further: Vec<Outcome>) -> BTreeSet<Outcome> {
     let has_users = |outcome: &Outcome| {
         matches!(
@@ -539,8 +553,8 @@ fn merge(mut all: BTreeSet<Outcome>, further: Vec<Outcome>) -> BTreeSet<Outcome>
     all
 }
 
-/// Returns whether each use of `address` that the order names has a login with its port and second, and each account that
-/// the enclosure names for it has such a login.
+/// Returns whether each use of `address` that the order names has a login with its port and second,
+/// and each account that the enclosure names for it has such a login.
 fn is_exact_match(enclosure: &Enclosure, address: &str) -> bool {
     let Some(search) = enclosure
         .cover

@@ -36,8 +36,8 @@ impl Outcome {
     }
 }
 
-/// Returns the paragraphs that explain a refusal. They never say that records do not exist, because a refused request
-/// may have some, whichever code its reviewers chose.
+/// Returns the paragraphs that explain a refusal. They never say that records do not exist, because
+/// a refused request may have some, whichever code its reviewers chose.
 pub fn refusal_reasons(grounds: &Grounds, code: RefusalCode, language: Language) -> Vec<String> {
     let reasons = (code != RefusalCode::DataNotHeld).then(|| grounds.reasons(code, language));
     let paragraphs = [

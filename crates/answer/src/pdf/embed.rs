@@ -1,5 +1,5 @@
-//! Embeds the glyphs that a document uses as a composite font (ISO 32000-1, section 9.7), with a map back to Unicode so
-//! that its text can be searched and copied.
+//! Embeds the glyphs that a document uses as a composite font (ISO 32000-1, section 9.7), with a
+//! map back to Unicode so that its text can be searched and copied.
 
 use std::collections::BTreeMap;
 
@@ -18,8 +18,8 @@ const IDENTITY: SystemInfo<'static> = SystemInfo {
     supplement: 0,
 };
 
-/// The glyphs of one font that a document uses. Each pair of glyph and text has its own code, because one glyph can stand
-/// for different characters.
+/// The glyphs of one font that a document uses. Each pair of glyph and text has its own code,
+/// because one glyph can stand for different characters.
 pub(super) struct UsedGlyphs {
     pub(super) font: Font,
     /// The glyph and text of each code. Code 0 is the font's box for a missing character.

@@ -1,6 +1,7 @@
 //! Replaces characters that cannot be printed with their code points, such as `[U+13000]`.
 //!
-//! Different texts keep different escapes, so a court can tell two accounts apart even if it cannot read either.
+//! Different texts keep different escapes, so a court can tell two accounts apart even if it cannot
+//! read either.
 
 use std::collections::BTreeSet;
 
@@ -28,7 +29,8 @@ pub(super) fn escape(text: &str, escaped: &mut BTreeSet<char>) -> String {
     printed
 }
 
-/// Describes the escaped characters of a PDF to the person who made it. Returns `None` if there are none.
+/// Describes the escaped characters of a PDF to the person who made it. Returns `None` if there are
+/// none.
 pub fn warning(escaped: &BTreeSet<char>) -> Option<String> {
     let listed: Vec<String> = escaped
         .iter()
@@ -55,8 +57,8 @@ fn code_point(character: char) -> String {
     format!("{PREFIX}{:04X}]", u32::from(character))
 }
 
-/// Invisible characters are not printable: they could hide a difference, or reverse the text that follows. The two joiners
-/// are an exception, because they are part of Persian spelling.
+/// Invisible characters are not printable: they could hide a difference, or reverse the text that
+/// follows. The two joiners are an exception, because they are part of Persian spelling.
 fn is_printable(character: char) -> bool {
     match character {
         ' '..='~' | '\u{200c}' | '\u{200d}' => true,

@@ -1,13 +1,15 @@
-//! Reads the text back from a PDF that this crate wrote, through the fonts' Unicode maps as a viewer does. Tests use it to
-//! check answers and letters without another program. It cannot read other PDFs.
+//! Reads the text back from a PDF that this crate wrote, through the fonts' Unicode maps as a
+//! viewer does. Tests use it to check answers and letters without another program. It cannot read
+//! other PDFs.
 
 use std::collections::BTreeMap;
 use std::io::Read;
 
 use flate2::read::ZlibDecoder;
 
-/// Returns a line for each line of text and each cell, in the order in which they are drawn. Right-to-left text comes back
-/// as it looks, with its last letter first. Returns `None` for a file that this crate did not write.
+/// Returns a line for each line of text and each cell, in the order in which they are drawn.
+/// Right-to-left text comes back as it looks, with its last letter first. Returns `None` for a file
+/// that this crate did not write.
 pub fn text_of(pdf: &[u8]) -> Option<String> {
     const START: &[u8] = b"\nstream\n";
     let streams: Vec<String> = (0..pdf.len())

@@ -1,7 +1,7 @@
 //! Turns text into lines of positioned glyphs.
 //!
-//! Lines follow the Unicode bidirectional algorithm (UAX #9), and letters are joined and reordered as their script
-//! requires. All lengths are fractions of the font size.
+//! Lines follow the Unicode bidirectional algorithm (UAX #9), and letters are joined and reordered
+//! as their script requires. All lengths are fractions of the font size.
 
 use std::sync::LazyLock;
 
@@ -73,7 +73,8 @@ impl Line {
     }
 }
 
-/// Breaks a paragraph into at least one line, at spaces where possible. Its first letter decides its direction.
+/// Breaks a paragraph into at least one line, at spaces where possible. Its first letter decides
+/// its direction.
 pub(super) fn break_lines(text: &str, weight: Weight, room: f32) -> Vec<Line> {
     let level = match unicode_bidi::get_base_direction(text) {
         unicode_bidi::Direction::Rtl => Level::rtl(),
@@ -252,7 +253,8 @@ mod tests {
             .collect()
     }
 
-    /// The expected glyphs are Unicode's presentation forms: final dal, medial meem, medial hah, initial meem.
+    /// The expected glyphs are Unicode's presentation forms: final dal, medial meem, medial hah,
+    /// initial meem.
     #[test]
     fn arabic_is_joined_and_runs_from_right_to_left() {
         let font = Weight::Regular.font();

@@ -107,7 +107,8 @@ impl Document {
             }
 
             for (number, mut columns) in tiers.into_iter().enumerate() {
-                // A further tier does not start in the last lines of a page, which could split its label.
+                // A further tier does not start in the last lines of a page, which could split its
+                // label.
                 let start = row_height(&columns).min(MIN_TIER_START) - PADDING;
                 if number == 0 || self.top - start >= self.margin {
                     self.draw_cells(&mut columns);
@@ -136,7 +137,8 @@ impl Document {
         self.rule(WIDTH, 0.6);
     }
 
-    /// Puts the first cell beside or above the rest of its row, unless it is too long to be repeated.
+    /// Puts the first cell beside or above the rest of its row, unless it is too long to be
+    /// repeated.
     fn repeat_first_cell(&mut self, columns: &mut [Column], widths: &[f32], cell: &Cell) {
         let own_room = widths[0] - GUTTER;
         let stands_above = widest_word(cell, self.body) > own_room;

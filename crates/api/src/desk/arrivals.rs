@@ -23,7 +23,8 @@ shapes! {
         pub arrival: Digest,
     }
 
-    /// Identifies an arrival that has no request yet, and the authority that is written to about it.
+    /// Identifies an arrival that has no request yet, and the authority that is written to about
+    /// it.
     #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
     #[serde(deny_unknown_fields)]
     #[non_exhaustive]
@@ -139,7 +140,8 @@ shapes! {
         /// SHA-256 of the order's JSON as it was entered last. Absent until a request is entered.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         pub entered_order: Option<Digest>,
-        /// The registered authority that has e-mailed the order, if the mail server vouches for that.
+        /// The registered authority that has e-mailed the order, if the mail server vouches for
+        /// that.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         pub sender: Option<Name>,
         /// Present and true if that authority's e-mail calls itself urgent.
@@ -172,7 +174,8 @@ shapes! {
     #[serde(deny_unknown_fields)]
     #[non_exhaustive]
     pub struct Handover {
-        /// The clerk who has the case now, or absent if none has. The call fails if that has changed.
+        /// The clerk who has the case now, or absent if none has. The call fails if that has
+        /// changed.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         pub from: Option<Name>,
         /// The clerk who gets the case, or absent to leave it to any clerk.
@@ -199,7 +202,8 @@ shapes! {
         /// Whether an e-mail about the order is unread. The console opens no records meanwhile.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         pub has_unread_mail: Option<bool>,
-        /// The time of the backup from which the case was restored. Nothing goes out until a clerk has checked it.
+        /// The time of the backup from which the case was restored. Nothing goes out until a clerk
+        /// has checked it.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         pub restored_from: Option<Moment>,
         /// The JSON of the findings with which the clerk entered the request.
@@ -254,8 +258,8 @@ shapes! {
         /// The language of its letters, if the register sets one: `en`, `fr` or `de`.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         pub language: Option<String>,
-        /// For the `authority` of a search: the jurisdictions that would admit it from their register,
-        /// where its entry has not taken effect.
+        /// For the `authority` of a search: the jurisdictions that would admit it from their
+        /// register, where its entry has not taken effect.
         #[serde(default, skip_serializing_if = "Vec::is_empty")]
         pub awaited_in: Vec<Jurisdiction>,
     }

@@ -51,7 +51,8 @@ shapes! {
         pub failed: Vec<Jurisdiction>,
     }
 
-    /// A phone number or an IP address that was searched for, with the subjects whom the order can mean.
+    /// A phone number or an IP address that was searched for, with the subjects whom the order can
+    /// mean.
     #[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
     #[non_exhaustive]
     pub struct MatchedBy as FoundBy {
@@ -66,17 +67,20 @@ shapes! {
         /// The number of accounts that used only other ports than the order names.
         #[serde(default)]
         pub other_ports: u32,
-        /// Whether each of the order's ports leads to at most one person, so that nobody has to choose.
+        /// Whether each of the order's ports leads to at most one person, so that nobody has to
+        /// choose.
         #[serde(default)]
         pub is_settled: bool,
         /// Further people who fit only by records that were stored after the order, or that may be
         /// forged. A request is about them only if they are chosen.
         #[serde(default)]
         pub rivals: Vec<PersonFound>,
-        /// Whether the accounts that were found are left out, because another jurisdiction has a better match.
+        /// Whether the accounts that were found are left out, because another jurisdiction has a
+        /// better match.
         #[serde(default)]
         pub is_outranked: bool,
-        /// Whether the order singles nobody out among the accounts of this jurisdiction and another.
+        /// Whether the order singles nobody out among the accounts of this jurisdiction and
+        /// another.
         #[serde(default)]
         pub is_shared: bool,
     }
@@ -104,8 +108,8 @@ shapes! {
         /// of other jurisdictions serve to find the best match.
         pub found: Vec<String>,
         /// The people that the order means, if several were found for one number or address. Give
-        /// at least the first 8 digits of each pseudonym. If a person can be chosen for several numbers
-        /// or addresses, add `@` and the one that you mean.
+        /// at least the first 8 digits of each pseudonym. If a person can be chosen for several
+        /// numbers or addresses, add `@` and the one that you mean.
         #[serde(default)]
         pub people: Vec<String>,
     }

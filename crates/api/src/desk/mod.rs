@@ -194,12 +194,14 @@ shapes! {
     #[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
     #[serde(deny_unknown_fields)]
     pub struct OrderPackage {
-        /// The order as a JSON text with the schema `Order`. A signed one must stay byte for byte as it is.
+        /// The order as a JSON text with the schema `Order`. A signed one must stay byte for byte
+        /// as it is.
         pub order: String,
         /// The salt of the order's digest in the ticket, chosen by the ticket's signer.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         pub salt: Option<Digest>,
-        /// The officer's signed ticket: canonical bytes, hexadecimal. Without it the order is unverified.
+        /// The officer's signed ticket: canonical bytes, hexadecimal. Without it the order is
+        /// unverified.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         pub ticket: Option<String>,
         /// The signature of the authority that validated the order: canonical bytes, hexadecimal.
@@ -214,8 +216,8 @@ shapes! {
     pub struct EnterRequest {
         /// The order.
         pub package: OrderPackage,
-        /// SHA-256 of each file that came with the order. The default is the arrival's files that the
-        /// order names in `documents`.
+        /// SHA-256 of each file that came with the order. The default is the arrival's files that
+        /// the order names in `documents`.
         #[serde(default)]
         pub attachments: Vec<Digest>,
         /// The facts that the clerk has checked, as a JSON text with the schema `Findings`. An
@@ -337,7 +339,8 @@ shapes! {
         pub refusal: Option<String>,
         /// Whether approvers refused the request because of a mistake in entering it, and not
         /// because of the order. The request must then be entered again, and there is no letter to
-        /// the authority. A desk also sets this for an open request from its inbox that a change of policy has voided.
+        /// the authority. A desk also sets this for an open request from its inbox that a change of
+        /// policy has voided.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         pub wrongly_entered: Option<bool>,
         /// The order's details, assessments and statements, if its officer signed a ticket.

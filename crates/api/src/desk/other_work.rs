@@ -63,7 +63,8 @@ shapes! {
     pub struct Pending {
         /// The most urgent of the holds that are active or waiting for agreement.
         pub holds: Vec<HoldCase>,
-        /// For a member of the rights panel: the changes of a register that wait for a second person.
+        /// For a member of the rights panel: the changes of a register that wait for a second
+        /// person.
         pub changes: Vec<PendingChange>,
         /// For a clerk: the most urgent notices to users.
         #[serde(default, skip_serializing_if = "Vec::is_empty")]
@@ -208,8 +209,8 @@ shapes! {
         pub has_tags: bool,
         /// The jurisdictions that the report covers.
         pub jurisdictions: Vec<Jurisdiction>,
-        /// The jurisdictions that are left out, because their logs have no counts for the quarter or
-        /// the caller does not work there.
+        /// The jurisdictions that are left out, because their logs have no counts for the quarter
+        /// or the caller does not work there.
         pub left_out: Vec<Jurisdiction>,
         /// The report's files.
         pub files: Vec<ReportFile>,

@@ -68,9 +68,11 @@ shapes! {
         pub can_confirm: bool,
         /// The accounts that the order names, and whose users would be told.
         pub accounts: Vec<String>,
-        /// The number of further users, whom a search has found. Confirming needs a list with their accounts.
+        /// The number of further users, whom a search has found. Confirming needs a list with their
+        /// accounts.
         pub unnamed: u32,
-        /// The text that the users would get, with every kind of record that was disclosed for any of them.
+        /// The text that the users would get, with every kind of record that was disclosed for any
+        /// of them.
         pub texts: Vec<NoticeText>,
         /// The clerk who has confirmed the notice.
         pub confirmed_by: Option<Name>,
@@ -84,17 +86,19 @@ shapes! {
         pub undeliverable: u32,
         /// The number of users who get no notice, because the list lacked their accounts.
         pub skipped: u32,
-        /// The number of confirmed notices that an extension or a further request has stopped. The backend may have
-        /// fetched them before.
+        /// The number of confirmed notices that an extension or a further request has stopped. The
+        /// backend may have fetched them before.
         pub stopped: u32,
         /// The disclosures for which `notice-settled` has not been stated.
         pub unsettled: Vec<OfRequest>,
-        /// The unsettled disclosures that a restore has lost. They are not in `unsettled`, and need `settle_lost`.
+        /// The unsettled disclosures that a restore has lost. They are not in `unsettled`, and need
+        /// `settle_lost`.
         #[serde(default)]
         pub lost: Vec<OfRequest>,
         /// When the desk deletes the case's files. Absent while they are still needed.
         pub kept_until: Option<Moment>,
-        /// The time of the backup from which the case was restored. Nothing goes out until a clerk has checked it.
+        /// The time of the backup from which the case was restored. Nothing goes out until a clerk
+        /// has checked it.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         pub restored_from: Option<Moment>,
     }
@@ -160,13 +164,15 @@ shapes! {
     #[serde(deny_unknown_fields)]
     #[non_exhaustive]
     pub struct ConfirmNotice {
-        /// A list of accounts in base64, in which the desk looks for the users whom a search has found.
+        /// A list of accounts in base64, in which the desk looks for the users whom a search has
+        /// found.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         pub list: Option<String>,
         /// Whether to confirm although some of those users are not in the list.
         #[serde(default)]
         pub skip_unknown: bool,
-        /// Whether to record that the users of the lost disclosures have been told. No notice is then sent.
+        /// Whether to record that the users of the lost disclosures have been told. No notice is
+        /// then sent.
         #[serde(default)]
         pub settle_lost: bool,
     }
@@ -179,7 +185,8 @@ shapes! {
         pub language: String,
         /// The subject line.
         pub subject: String,
-        /// Plain text, with an empty line between paragraphs. It quotes the order, so escape it in HTML.
+        /// Plain text, with an empty line between paragraphs. It quotes the order, so escape it in
+        /// HTML.
         pub text: String,
     }
 

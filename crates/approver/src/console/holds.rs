@@ -1,5 +1,5 @@
-//! Shows holds to this approver's reviewers, and forwards the decisions that they have signed with a
-//! passkey. The vaults and every approver check those decisions again.
+//! Shows holds to this approver's reviewers, and forwards the decisions that they have signed with
+//! a passkey. The vaults and every approver check those decisions again.
 
 use bailiwick_api::desk::{HoldCase, HoldCases, Nothing, OfHold, Pending, SignedObject};
 use bailiwick_api::hold::{DecideHoldByPasskey, HoldView};

@@ -22,7 +22,8 @@ use tokio::net::UnixStream;
 
 /// The time that a key holder allows for one call to the vaults.
 const DEADLINE: Duration = Duration::from_secs(10);
-/// The maximum size of an answer. An order's largest file has 40 MiB, and grows by a third in base64.
+/// The maximum size of an answer. An order's largest file has 40 MiB, and grows by a third in
+/// base64.
 const ANSWER_BYTES: usize = 64 << 20;
 
 /// The way to an approver's key holder.

@@ -1,6 +1,6 @@
 //! The routes that a console calls for an approver's reviewers. They run in the console's own
-//! process, or in `bailiwick approver`, and have no key and no certificate. The key holder opens the
-//! orders, decides who may read them, and passes the calls to the vaults on.
+//! process, or in `bailiwick approver`, and have no key and no certificate. The key holder opens
+//! the orders, decides who may read them, and passes the calls to the vaults on.
 
 mod case;
 mod decisions;

@@ -1,5 +1,5 @@
-//! Shows retractions of wrong records to this approver's reviewers, and forwards the decisions that they
-//! have signed with a passkey. The vaults and every approver check those decisions again.
+//! Shows retractions of wrong records to this approver's reviewers, and forwards the decisions that
+//! they have signed with a passkey. The vaults and every approver check those decisions again.
 
 use bailiwick_api::desk::{Nothing, OfRetraction, Pending, RetractionCase, SignedObject};
 use bailiwick_casework::retractions::Retractions;
@@ -14,7 +14,8 @@ use bailiwick_types::ShardId;
 
 use super::Console;
 
-/// Converts a retraction, with the decisions that the caller can sign. A committee gives each decision once.
+/// Converts a retraction, with the decisions that the caller can sign. A committee gives each
+/// decision once.
 fn with_offers(
     console: &Call<Console>,
     roster: &TrustRoster,

@@ -1,4 +1,5 @@
-//! The request and reply type of each call that the key holder's code names. `table.rs` has the others.
+//! The request and reply type of each call that the key holder's code names. `table.rs` has the
+//! others.
 
 use bailiwick_api::cluster::Accepted;
 use bailiwick_api::coverage::{ProveBlock, ReadBlocksRoot};

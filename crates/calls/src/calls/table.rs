@@ -1,5 +1,6 @@
-//! The request and reply type of each call that is not in `key_holder.rs`. The few calls whose messages
-//! this library does not offer are in `bailiwick_service::calls` and `bailiwick_vault::calls`.
+//! The request and reply type of each call that is not in `key_holder.rs`. The few calls whose
+//! messages this library does not offer are in `bailiwick_service::calls` and
+//! `bailiwick_vault::calls`.
 
 use bailiwick_api::cluster::Accepted;
 use bailiwick_api::confirmations::{ConfirmationPage, LookUpConfirmations};

@@ -47,7 +47,8 @@ impl Cluster {
         }
     }
 
-    /// Connects directly and checks that the vault answers: a connection stays open for a while after its route is cut.
+    /// Connects directly and checks that the vault answers: a connection stays open for a while
+    /// after its route is cut.
     async fn connect_and_probe(&self, address: &str) -> Option<Connection> {
         let expect = ExpectedPeer::vault();
         let pool = self.pool()?;

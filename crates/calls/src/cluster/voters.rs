@@ -1,8 +1,9 @@
-//! Keeps a jurisdiction's calls within the regions of the vaults that the caller's trust file lists for it.
+//! Keeps a jurisdiction's calls within the regions of the vaults that the caller's trust file lists
+//! for it.
 //!
 //! Any vault can describe the cluster falsely, or name a false leader. A client therefore goes by
-//! certificates: it calls a listed vault, or one whose region is that of a listed vault. The second rule
-//! lets a replacement serve before every trust file has it.
+//! certificates: it calls a listed vault, or one whose region is that of a listed vault. The second
+//! rule lets a replacement serve before every trust file has it.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -73,8 +74,8 @@ impl Cluster {
             .await
     }
 
-    /// Works like [`Cluster::send_to_node_within`], but only if that vault may get the calls of all these
-    /// jurisdictions.
+    /// Works like [`Cluster::send_to_node_within`], but only if that vault may get the calls of all
+    /// these jurisdictions.
     #[doc(hidden)]
     pub async fn send_to_member_of<Request: Serialize, Reply: DeserializeOwned>(
         &self,
@@ -93,8 +94,8 @@ impl Cluster {
             .map_err(|failure| SendError::new(call, failure))
     }
 
-    /// Makes a call to every vault, and returns whether one whose certificate has one of these names gives
-    /// a reply that `is_wanted` accepts.
+    /// Makes a call to every vault, and returns whether one whose certificate has one of these
+    /// names gives a reply that `is_wanted` accepts.
     #[cfg(feature = "full")]
     #[doc(hidden)]
     pub async fn any_voter_replies<Reply: DeserializeOwned>(
@@ -120,8 +121,8 @@ impl Cluster {
         false
     }
 
-    /// Returns whether a vault may get a jurisdiction's calls. If it is not listed, this connects to the
-    /// other vaults to see their certificates.
+    /// Returns whether a vault may get a jurisdiction's calls. If it is not listed, this connects
+    /// to the other vaults to see their certificates.
     pub(super) async fn may_serve(
         &self,
         jurisdiction: Jurisdiction,

@@ -18,8 +18,8 @@ pub fn empty_if_too_old<Reply: Default>(
     }
 }
 
-/// Reads a jurisdiction's layout from one of its groups. If a vault is too old to say, the jurisdiction
-/// cannot have grown, and has as many partitions as the directory lists `groups`.
+/// Reads a jurisdiction's layout from one of its groups. If a vault is too old to say, the
+/// jurisdiction cannot have grown, and has as many partitions as the directory lists `groups`.
 pub async fn read_layout(
     cluster: &Cluster,
     shard: ShardId,

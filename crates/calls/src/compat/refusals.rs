@@ -1,5 +1,6 @@
 //! Converts between [`VaultRefusal`] and the released [`Refusal`], whose texts carry the facts for
-//! which it has no variant. Released programs read these texts, so they are part of the wire format.
+//! which it has no variant. Released programs read these texts, so they are part of the wire
+//! format.
 //!
 //! | The refusal | Meaning |
 //! |---|---|

@@ -12,7 +12,8 @@ use crate::{Case, Effect, PartChange, Refused, compat};
 
 impl Work<'_> {
     pub(super) fn arrive(&mut self, id: Digest, mut case: Case) -> Result<(), Refused> {
-        // An e-mail that calls itself urgent counts as an emergency until a clerk has saved its form.
+        // An e-mail that calls itself urgent counts as an emergency until a clerk has saved its
+        // form.
         case.notes.emergency = case.mail.is_emergency();
         let mail = &case.mail;
         let needs_no_reading =
@@ -121,7 +122,8 @@ impl Work<'_> {
 
         case.hold_for_check(taken_at);
 
-        // The order may have been withdrawn since the backup, so nothing is entered without a clerk.
+        // The order may have been withdrawn since the backup, so nothing is entered without a
+        // clerk.
         let planned = case.plan.extract_if(.., |step| step.cancelled.is_none());
         case.mail
             .versions
@@ -159,8 +161,8 @@ impl Work<'_> {
         Ok(())
     }
 
-    /// A reply is kept as long as its case, and a case until its replies have been read. A done change is kept
-    /// while an authority waits for an order that it holds back.
+    /// A reply is kept as long as its case, and a case until its replies have been read. A done
+    /// change is kept while an authority waits for an order that it holds back.
     pub(super) fn expire(&mut self, kept: Duration) -> Result<(), Refused> {
         let cases = self.cases;
         let now = self.now;

@@ -1,5 +1,5 @@
-//! Enters an order. The plan is saved before its first request is sent, and a step leaves it only after
-//! the request has been recorded. An interrupted entry therefore goes on with the same calls.
+//! Enters an order. The plan is saved before its first request is sent, and a step leaves it only
+//! after the request has been recorded. An interrupted entry therefore goes on with the same calls.
 
 use bailiwick_casework::entry_plan::Period;
 use bailiwick_casework::standing::{Finding, Whereabouts};
@@ -12,8 +12,8 @@ use crate::reading::ReadingState;
 use crate::{Effect, EnteredOrder, Entry, PartChange, Refused, RequestKey};
 
 impl Work<'_> {
-    /// Adds the unfinished effects of the case `id`. A jurisdiction gets no new request while it may have an
-    /// outdated one, because the vaults could give that one back with its approvals.
+    /// Adds the unfinished effects of the case `id`. A jurisdiction gets no new request while it
+    /// may have an outdated one, because the vaults could give that one back with its approvals.
     pub(super) fn go_on(&mut self, id: Digest) -> Result<(), Refused> {
         let case = self.get(id)?;
         let versions = &case.mail.versions;
@@ -53,7 +53,8 @@ impl Work<'_> {
         Ok(())
     }
 
-    /// A step that is planned already goes on where it was, and so does a colleague's for the same text.
+    /// A step that is planned already goes on where it was, and so does a colleague's for the same
+    /// text.
     pub(super) fn plan(&mut self, id: Digest, mut steps: Vec<Step>) -> Result<(), Refused> {
         if self.get(id)?.mail.versions.is_withdrawn() {
             return Err(Refused::WITHDRAWN);
@@ -200,8 +201,8 @@ impl Work<'_> {
         self.change_part(request, PartChange::Gathered)
     }
 
-    /// Replaces the `outdated` requests. If the changed order is entered `only_in` one jurisdiction, the
-    /// case waits for the others.
+    /// Replaces the `outdated` requests. If the changed order is entered `only_in` one
+    /// jurisdiction, the case waits for the others.
     pub(super) fn retype(
         &mut self,
         id: Digest,
@@ -245,7 +246,8 @@ impl Work<'_> {
         self.go_on(id)
     }
 
-    /// Only the clerk who has entered a request can sign its transcription, so a colleague needs a new one.
+    /// Only the clerk who has entered a request can sign its transcription, so a colleague needs a
+    /// new one.
     pub(super) fn take_over(
         &mut self,
         id: Digest,
@@ -265,7 +267,8 @@ impl Work<'_> {
 
         let change = self.decided(id, by.clone());
         self.update(id, |case| {
-            // The replacement gives the case's calls other ids, so the steps of the absent clerk cannot go on.
+            // The replacement gives the case's calls other ids, so the steps of the absent clerk
+            // cannot go on.
             case.abandon_steps(&change, |_| true, &steps);
             let versions = &mut case.mail.versions;
             for entry in case

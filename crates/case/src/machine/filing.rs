@@ -1,4 +1,5 @@
-//! Carries out a clerk's decision about a message. A case is changed before its message counts as read.
+//! Carries out a clerk's decision about a message. A case is changed before its message counts as
+//! read.
 
 use bailiwick_casework::mail::messages::FilingAction;
 use bailiwick_types::Digest;
@@ -16,7 +17,8 @@ impl Work<'_> {
         let message = self.get(id)?.clone();
         let order = self.cases.standing_order(case);
 
-        // An e-mail that holds the case back can be filed like one that matches it, and so can any open change.
+        // An e-mail that holds the case back can be filed like one that matches it, and so can any
+        // open change.
         let is_later = order.iter().any(|order| {
             message.meets(order) && !message.verified_senders().is_disjoint(&order.senders)
         });

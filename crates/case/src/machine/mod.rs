@@ -1,5 +1,5 @@
-//! Turns an event into effects. Each change of a case is a [`Effect::Save`] of its own, in an order that
-//! keeps the records back if the desk crashes in between.
+//! Turns an event into effects. Each change of a case is a [`Effect::Save`] of its own, in an order
+//! that keeps the records back if the desk crashes in between.
 //!
 //! ```text
 //! arrival   files and e-mails that arrive, and cases that are deleted
@@ -39,8 +39,8 @@ pub fn planned_call(call: Digest) -> String {
     format!("plan-{call}")
 }
 
-/// Returns the name of the case's file with the call that has entered a request. It is kept until the
-/// request is answered, so that a colleague can repeat it.
+/// Returns the name of the case's file with the call that has entered a request. It is kept until
+/// the request is answered, so that a colleague can repeat it.
 pub fn kept_call(request: RequestId) -> String {
     format!("call-{request}")
 }

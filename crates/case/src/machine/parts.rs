@@ -1,4 +1,5 @@
-//! Changes what is known about one request. Its part is stored with its case, or alone if it has none.
+//! Changes what is known about one request. Its part is stored with its case, or alone if it has
+//! none.
 
 use bailiwick_policy::Order;
 use bailiwick_report::yearly::RequestFacts;
@@ -201,8 +202,8 @@ fn add_order(facts: &mut RequestFacts, order: Option<&Order>) {
     }
 }
 
-/// If an order arrived twice, the first arrival counts. Its e-mails are read anew each time, because
-/// one may have bounced.
+/// If an order arrived twice, the first arrival counts. Its e-mails are read anew each time,
+/// because one may have bounced.
 fn add_arrival(facts: &mut RequestFacts, id: Digest, case: &Case) {
     facts.order_ids.insert(id);
     if facts

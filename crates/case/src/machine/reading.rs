@@ -1,4 +1,5 @@
-//! Records what clerks say about an e-mail: what it contains, which orders it is about, and that it is done.
+//! Records what clerks say about an e-mail: what it contains, which orders it is about, and that it
+//! is done.
 
 use bailiwick_casework::mail::changes::{ChangeStatement, Content};
 use bailiwick_types::{Digest, Name};
@@ -171,7 +172,8 @@ impl Work<'_> {
         })
     }
 
-    /// Records that the e-mail `id` is about the `changed` cases, and not about the orders that are `cleared`.
+    /// Records that the e-mail `id` is about the `changed` cases, and not about the orders that are
+    /// `cleared`.
     fn mark(
         &mut self,
         id: Digest,

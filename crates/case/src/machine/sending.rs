@@ -1,5 +1,5 @@
-//! Takes the e-mails to an authority, and records what becomes of them. A request counts as answered only
-//! while its e-mail has been sent and has not bounced.
+//! Takes the e-mails to an authority, and records what becomes of them. A request counts as
+//! answered only while its e-mail has been sent and has not bounced.
 
 use bailiwick_casework::mail::{Delivery, MailKind};
 use bailiwick_types::{Digest, Name, Timestamp};

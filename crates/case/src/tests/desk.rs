@@ -131,7 +131,8 @@ impl Paper {
     }
 }
 
-/// Creates an e-mail for whose `address` the mail server vouches. The register has it for `court`, if there is one.
+/// Creates an e-mail for whose `address` the mail server vouches. The register has it for `court`,
+/// if there is one.
 pub(super) fn mail(id: Digest, address: &str, court: Option<&str>, at: Timestamp) -> Case {
     Case {
         received_at: at,

@@ -1,4 +1,5 @@
-//! Tests the halving of periods, the plans that are cancelled, and the task that remains after an answer has left.
+//! Tests the halving of periods, the plans that are cancelled, and the task that remains after an
+//! answer has left.
 
 use bailiwick_casework::entry_plan::Period;
 use bailiwick_casework::mail::Delivery;
@@ -11,7 +12,8 @@ use super::desk::{Desk, HOUR, Paper, START, answer, filed, name, place};
 use crate::plan::Step;
 use crate::{Case, Change, Effect, Event, PartChange, Reader, Seen, phase};
 
-/// Plans a request about eight hours, and returns the first and the last hour of each period that is sent.
+/// Plans a request about eight hours, and returns the first and the last hour of each period that
+/// is sent.
 fn sent_hours(
     halvings: u32,
     shortest_minutes: u32,

@@ -3,8 +3,8 @@
 //!
 //! A jurisdiction hears of a move only if the backend names it as the former custody. Otherwise the
 //! old number has no end there, so each order asks. Intake asks about the accounts that the order
-//! names, and the recipient about those that a search found. The recipient also asks for every account's
-//! traces again. The result changes nothing that is stored.
+//! names, and the recipient about those that a search found. The recipient also asks for every
+//! account's traces again. The result changes nothing that is stored.
 
 mod proofs;
 pub(crate) mod split;
@@ -74,7 +74,8 @@ pub struct Confirmations {
     /// The events that connect the account's pseudonyms in the request's jurisdiction.
     #[serde(default, skip_serializing_if = "Split::is_empty")]
     pub(crate) split: Split,
-    /// The pseudonyms whose traces intake has read, so that a recipient without the key can ask again.
+    /// The pseudonyms whose traces intake has read, so that a recipient without the key can ask
+    /// again.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub(crate) pseudonyms: Vec<SubjectPseudonym>,
     /// Whether every other jurisdiction has answered.
@@ -106,8 +107,8 @@ impl Confirmations {
             && !self.here.iter().any(|minute| period.contains(minute))
     }
 
-    /// Returns whether the account confirmed a number here before `start`, and has certainly replaced
-    /// the last one elsewhere before then.
+    /// Returns whether the account confirmed a number here before `start`, and has certainly
+    /// replaced the last one elsewhere before then.
     pub(crate) fn is_replaced_before(&self, start: Minute) -> bool {
         let last = self.here.iter().rfind(|minute| **minute < start);
         last.is_some_and(|last| self.replacement(*last, start).is_some())
@@ -137,8 +138,8 @@ impl Confirmations {
         }
     }
 
-    /// Takes over the traces of a later look-up, which are `None` if it has failed. `is_partial` says
-    /// that it may have left out one of the account's pseudonyms.
+    /// Takes over the traces of a later look-up, which are `None` if it has failed. `is_partial`
+    /// says that it may have left out one of the account's pseudonyms.
     pub(crate) fn update_traces(&mut self, traces: Option<&[NumberTrace]>, is_partial: bool) {
         let mut later = Split::new(traces.unwrap_or_default());
         later.is_unknown |= traces.is_none() || is_partial;
@@ -223,8 +224,8 @@ impl<'a> ConfirmationLookup<'a> {
             .await
     }
 
-    /// Returns the confirmations of each account id. Only `here` can be asked for traces, and only the
-    /// others are given up after `patience`.
+    /// Returns the confirmations of each account id. Only `here` can be asked for traces, and only
+    /// the others are given up after `patience`.
     async fn ask_jurisdictions(
         self,
         here: Jurisdiction,
@@ -244,8 +245,9 @@ impl<'a> ConfirmationLookup<'a> {
                 .map(|reply| reply.ok().flatten())
         });
 
-        // The account may have moved back, and a foreign vault may have hidden a theft. The request's
-        // own vaults are asked in any case, or the question would show them what the others replied.
+        // The account may have moved back, and a foreign vault may have hidden a theft. The
+        // request's own vaults are asked in any case, or the question would show them what the
+        // others replied.
         let own = (!others.is_empty() || wants_traces)
             .then(|| proofs::ask(self, here, accounts, wants_traces));
         let (replies, own) = join(join_all(asked), OptionFuture::from(own)).await;
@@ -279,8 +281,8 @@ impl<'a> ConfirmationLookup<'a> {
         found
     }
 
-    /// Looks up the accounts that a request names, if it asks for their phone numbers. The result is
-    /// for its cover note, and has each account under the spelling that the answer uses.
+    /// Looks up the accounts that a request names, if it asks for their phone numbers. The result
+    /// is for its cover note, and has each account under the spelling that the answer uses.
     pub(crate) async fn for_request(self, entered: &Entered) -> BTreeMap<String, Confirmations> {
         let request = &entered.request;
         let is_own_data = entered
@@ -401,8 +403,8 @@ fn ids(names: &[String]) -> Vec<String> {
     names.iter().map(|name| unmarked(name).to_owned()).collect()
 }
 
-/// Returns the shortest period that covers a request's windows and its order's period. The logins that
-/// a search matched can be far older than an order for the current number, and do not count.
+/// Returns the shortest period that covers a request's windows and its order's period. The logins
+/// that a search matched can be far older than an order for the current number, and do not count.
 pub(crate) fn period(
     request: &DisclosureRequest,
     ordered: Option<(Timestamp, Timestamp)>,

@@ -101,8 +101,8 @@ pub(super) fn all_pseudonyms(key: &PseudonymKey, account: &str) -> Vec<SubjectPs
     all
 }
 
-/// Returns the traces of accounts that are given by their pseudonyms, or `None` if the look-up fails.
-/// The caller needs neither a pseudonym key nor the edges' keys.
+/// Returns the traces of accounts that are given by their pseudonyms, or `None` if the look-up
+/// fails. The caller needs neither a pseudonym key nor the edges' keys.
 pub(crate) async fn ask_for_traces(
     cluster: &Cluster,
     case: &str,
@@ -113,7 +113,8 @@ pub(crate) async fn ask_for_traces(
     Some(wait_for(jurisdiction, Box::pin(reading)).await?.traces)
 }
 
-/// Asks about accounts that are given by their pseudonyms. Without `edges`, the reply has only traces.
+/// Asks about accounts that are given by their pseudonyms. Without `edges`, the reply has only
+/// traces.
 async fn read_subjects(
     cluster: &Cluster,
     case: &str,
@@ -309,8 +310,8 @@ mod tests {
         }
     }
 
-    /// Verifies the label `shown` against a block that has only the label `sealed`, and that the key
-    /// `signer` has signed. The trust file has key 1.
+    /// Verifies the label `shown` against a block that has only the label `sealed`, and that the
+    /// key `signer` has signed. The trust file has key 1.
     fn check(sealed: &Label, signer: u8, shown: Label) -> anyhow::Result<Confirmation> {
         let alpha = Digest([4; 32]);
         let ciphertext_hash = Digest([5; 32]);

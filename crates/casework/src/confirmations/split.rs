@@ -1,6 +1,6 @@
-//! Combines the traces of an account's pseudonyms in one jurisdiction (docs/explanation/cryptography.md
-//! section 20). The vaults state each pseudonym's numbers alone, so only this shows that a number may have
-//! begun or ended under another.
+//! Combines the traces of an account's pseudonyms in one jurisdiction
+//! (docs/explanation/cryptography.md section 20). The vaults state each pseudonym's numbers alone,
+//! so only this shows that a number may have begun or ended under another.
 //!
 //! # Security
 //! No edge has signed a trace, so it only adds a reservation. It removes no record and no account.
@@ -23,7 +23,8 @@ pub(crate) struct Split {
     pub(crate) is_unknown: bool,
 }
 
-/// An ending that names a record which is gone, or is stored under another pseudonym than its number may be.
+/// An ending that names a record which is gone, or is stored under another pseudonym than its
+/// number may be.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub(crate) struct StrayEnding {
     pub(crate) minute: Minute,
@@ -58,7 +59,8 @@ impl Split {
 
         let stray = |trace: &NumberTrace| {
             let (held_in, doubt) = match trace.kind {
-                // The retention may have deleted the named record, and kept a later one of its number.
+                // The retention may have deleted the named record, and kept a later one of its
+                // number.
                 TraceKind::EndingOfRecord(id, doubt) => (
                     confirmed_in(id).or_else(|| last_confirmed_before(trace.minute)),
                     doubt,
@@ -102,7 +104,8 @@ impl Split {
         !self.has_events() && !self.is_unknown
     }
 
-    /// Returns whether a period that begins in this minute may continue one under another pseudonym.
+    /// Returns whether a period that begins in this minute may continue one under another
+    /// pseudonym.
     pub(crate) fn is_handover(&self, start: Minute) -> bool {
         self.handovers.contains(&start)
     }
@@ -114,7 +117,8 @@ impl Split {
             .filter(move |ending| start <= ending.minute)
     }
 
-    /// Returns the endings that may concern the number whose period begins in this minute, oldest first.
+    /// Returns the endings that may concern the number whose period begins in this minute, oldest
+    /// first.
     pub(crate) fn endings_of(&self, start: Minute) -> impl Iterator<Item = &StrayEnding> {
         self.endings_since(start)
             .filter(move |ending| Some(start) <= ending.held_in || self.is_handover(start))

@@ -1,7 +1,8 @@
-//! Finds out how much of its order a request covers, so that a letter about the request says nothing about the rest.
+//! Finds out how much of its order a request covers, so that a letter about the request says
+//! nothing about the rest.
 //!
-//! The targets of a request come from its scope, and never from the records that it selected. Naming only the accounts
-//! with records would tell an authority what a refusal withholds.
+//! The targets of a request come from its scope, and never from the records that it selected.
+//! Naming only the accounts with records would tell an authority what a refusal withholds.
 
 use bailiwick_answer::cover::Period;
 use bailiwick_answer::heading::BLANK;
@@ -26,11 +27,12 @@ use crate::declared_thefts::may_lack_records;
 use crate::losses::{Inquiry, has_result};
 use crate::same_case::{may_share_order, others_of_case};
 
-/// The part of an order that a request covers. The default stands for an order that was never entered.
+/// The part of an order that a request covers. The default stands for an order that was never
+/// entered.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Coverage {
-    /// The accounts, phone numbers and IP addresses of the request, as the order names them. It is empty if they are
-    /// not known, and ends in a blank if only some are.
+    /// The accounts, phone numbers and IP addresses of the request, as the order names them. It is
+    /// empty if they are not known, and ends in a blank if only some are.
     pub targets: Vec<String>,
     /// Whether the order has targets that the request leaves out.
     pub has_other_targets: bool,
@@ -44,7 +46,8 @@ pub struct Coverage {
     pub may_lack_records: bool,
     /// Whether the letter must say that it leaves out retracted records.
     pub has_retractions: bool,
-    /// The times of storage whose data may be lost, as far as they can make a denial of records false.
+    /// The times of storage whose data may be lost, as far as they can make a denial of records
+    /// false.
     pub losses: Vec<Period>,
     /// The jurisdictions that could not be asked for the last address. The vaults do not know them.
     pub unasked: Unasked,
@@ -65,11 +68,11 @@ pub enum OtherParts {
 }
 
 impl Coverage {
-    /// Compares a request with its order and with the order's other requests in `places`. `key` is the pseudonym key
-    /// of the request's jurisdiction.
+    /// Compares a request with its order and with the order's other requests in `places`. `key` is
+    /// the pseudonym key of the request's jurisdiction.
     ///
-    /// Requests are matched by their authority and file number. An order that no officer has signed has another digest
-    /// in each jurisdiction.
+    /// Requests are matched by their authority and file number. An order that no officer has signed
+    /// has another digest in each jurisdiction.
     ///
     /// # Errors
     /// Returns [`CallFailure`] if one of `places` does not answer.
@@ -84,7 +87,8 @@ impl Coverage {
         Ok(found.0)
     }
 
-    /// Works like [`Self::find`], and also returns the other requests that may be for the same order.
+    /// Works like [`Self::find`], and also returns the other requests that may be for the same
+    /// order.
     ///
     /// # Errors
     /// As [`Self::find`].
@@ -100,7 +104,8 @@ impl Coverage {
         Ok((coverage, others))
     }
 
-    /// Works like [`Self::find`], and also returns the other requests with the same authority and file number.
+    /// Works like [`Self::find`], and also returns the other requests with the same authority and
+    /// file number.
     pub(crate) async fn find_in_case(
         cluster: &Cluster,
         view: &RequestView,
@@ -204,7 +209,8 @@ impl Coverage {
             }
         }
 
-        // The request that follows a search names the accounts that were found, and not what was searched for.
+        // The request that follows a search names the accounts that were found, and not what was
+        // searched for.
         if !is_search && !unnamed.is_empty() {
             let (identifiers, accounts): (Vec<&String>, Vec<&String>) = omitted
                 .iter()
@@ -229,18 +235,20 @@ impl Coverage {
         }
     }
 
-    /// Notes that a denial does not answer for a jurisdiction that may have records. It then speaks only of a part.
+    /// Notes that a denial does not answer for a jurisdiction that may have records. It then speaks
+    /// only of a part.
     pub fn leave_out_jurisdiction(&mut self) {
         self.other_parts = self.other_parts.max(OtherParts::LeftOut);
     }
 
-    /// Returns whether the letter is partial only because it leaves a jurisdiction out. No other reply is due then.
+    /// Returns whether the letter is partial only because it leaves a jurisdiction out. No other
+    /// reply is due then.
     pub(crate) fn is_only_reply(&self) -> bool {
         self.other_parts == OtherParts::LeftOut && !self.has_other_targets && !self.is_narrowed
     }
 
-    /// Returns whether a letter must not speak of the whole order. A letter that `denies_records` is also wrong about
-    /// records that were refused or not asked for.
+    /// Returns whether a letter must not speak of the whole order. A letter that `denies_records`
+    /// is also wrong about records that were refused or not asked for.
     pub fn is_part(&self, denies_records: bool) -> bool {
         let omits_records = self.is_narrowed || self.other_parts != OtherParts::Absent;
         self.has_other_targets
@@ -249,7 +257,8 @@ impl Coverage {
     }
 }
 
-/// Returns whether a jurisdiction will never list its requests to this caller, so that trying again would not help.
+/// Returns whether a jurisdiction will never list its requests to this caller, so that trying again
+/// would not help.
 fn is_out_of_reach(error: &SendError) -> bool {
     matches!(
         error,
@@ -270,8 +279,8 @@ pub(crate) fn pseudonyms(key: &PseudonymKey, target: &str) -> Vec<SubjectPseudon
     }
 }
 
-/// Returns whether a line of a request asks for less than the order. A search opens no kind of record, and the window
-/// of a search for a phone number does not come from the order.
+/// Returns whether a line of a request asks for less than the order. A search opens no kind of
+/// record, and the window of a search for a phone number does not come from the order.
 fn is_narrower(line: &ScopeLine, order: &OrderScope, is_search: bool) -> bool {
     let omits_kind = order
         .kinds
@@ -286,7 +295,8 @@ fn is_narrower(line: &ScopeLine, order: &OrderScope, is_search: bool) -> bool {
     }
 }
 
-/// Returns whether `lines` together ask for all of an order's kinds and period about each subject of `view`.
+/// Returns whether `lines` together ask for all of an order's kinds and period about each subject
+/// of `view`.
 pub(crate) fn is_covered_by(view: &RequestView, lines: &[&ScopeLine], order: &OrderScope) -> bool {
     let (from, to) = order.minutes();
     let covers = |subject: &SubjectPseudonym, kind: &Category| {

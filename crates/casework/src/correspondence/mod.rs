@@ -77,7 +77,8 @@ pub(crate) fn order_date(issued_at: Timestamp, offset: UtcOffset) -> OrderDate {
 }
 
 impl OrderSaid {
-    /// Returns the time of issue on the authority's clock, from which letters take the order's date.
+    /// Returns the time of issue on the authority's clock, from which letters take the order's
+    /// date.
     pub(crate) fn issued_locally(&self) -> Option<Timestamp> {
         self.order_date.map(|date| date.local).or(self.issued_at)
     }

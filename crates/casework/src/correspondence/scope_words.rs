@@ -1,4 +1,5 @@
-//! The sentences with which a letter or a form says what it is about, in English, French and German.
+//! The sentences with which a letter or a form says what it is about, in English, French and
+//! German.
 
 use bailiwick_answer::Language;
 use bailiwick_answer::heading::BLANK;

@@ -83,7 +83,8 @@ pub struct Answer {
     people: BTreeMap<String, Person>,
     /// The display names of the subjects' further pseudonyms, each with its key in `people`.
     aliases: BTreeMap<String, String>,
-    /// Whether `people` has a subject once for each pseudonym key, because the cover note is missing.
+    /// Whether `people` has a subject once for each pseudonym key, because the cover note is
+    /// missing.
     has_unmatched_aliases: bool,
     /// The accounts that the order itself names, as far as the cover note says.
     named: BTreeSet<String>,
@@ -284,7 +285,8 @@ impl Answer {
 
         let now = bailiwick_client::now();
         let only_for = match (&options.encrypt_to, &order.certificates) {
-            // A clerk's upload must not replace the authority's usable certificate with the clerk's own.
+            // A clerk's upload must not replace the authority's usable certificate with the clerk's
+            // own.
             (Some(file), Some(given)) if options.is_served => Some(
                 AuthorityCertificate::of_order(given, now)
                     .or_else(|_| AuthorityCertificate::load(file, now))?,
@@ -377,13 +379,14 @@ impl Answer {
         }
     }
 
-    /// Returns whether a phone number in the order led to the subject that a record names as `called`.
+    /// Returns whether a phone number in the order led to the subject that a record names as
+    /// `called`.
     pub fn is_found_by_number(&self, called: &str) -> bool {
         !self.numbers_leading_to(called).is_empty()
     }
 
-    /// Returns whether a subject was found by this phone number, although its end was reported after
-    /// the order.
+    /// Returns whether a subject was found by this phone number, although its end was reported
+    /// after the order.
     pub fn has_late_end(&self, subject: &SubjectPseudonym, digits: &str) -> bool {
         let number = Identifier::Phone(digits.to_owned());
         let person = self.person(&unnamed(subject));

@@ -6,8 +6,8 @@
 //! elsewhere            x               y
 //! the answer   A, again at x   A, again at y
 //! ```
-//! The first row is left out if `x` is before the request's window. The same look-up shows whether a
-//! number may have begun or ended under another of the account's pseudonyms here.
+//! The first row is left out if `x` is before the request's window. The same look-up shows whether
+//! a number may have begun or ended under another of the account's pseudonyms here.
 
 use std::ops::Range;
 
@@ -124,7 +124,8 @@ impl CheckedAccount<'_> {
             .find(|other| confirmed <= other.minute)
     }
 
-    /// Notes the next confirmation elsewhere, and whether only one from after the order would rule the account out.
+    /// Notes the next confirmation elsewhere, and whether only one from after the order would rule
+    /// the account out.
     fn state(&self, facts: &mut Elsewhere, confirmed: Minute, next: &Confirmation) {
         facts.confirmed_again = Some(next.minute.to_string());
         facts.confirmed_again_suspect = next.is_suspect;
@@ -134,8 +135,8 @@ impl CheckedAccount<'_> {
             && elsewhere.any(|other| other.is_late && next.minute <= other.minute);
     }
 
-    /// Limits a number's span to the time that no ending under another pseudonym can have cut, and marks
-    /// a start that may continue an earlier span.
+    /// Limits a number's span to the time that no ending under another pseudonym can have cut, and
+    /// marks a start that may continue an earlier span.
     fn apply_split(&self, record: &mut DisclosedRecord, confirmed: Minute) {
         let Confirmations { here, split, .. } = self.confirmations;
         record.elsewhere.period_not_checked = split.is_unknown;
@@ -315,7 +316,8 @@ mod tests {
         records
     }
 
-    /// Returns each number's `from`, `until`, `confirmed_again` and `at_most_until`, with 0 for none.
+    /// Returns each number's `from`, `until`, `confirmed_again` and `at_most_until`, with 0 for
+    /// none.
     fn spans(confirmations: &Confirmations, records: Vec<DisclosedRecord>) -> Vec<[u32; 4]> {
         let describe = |record: DisclosedRecord| {
             let span = record.in_force.expect("a span");

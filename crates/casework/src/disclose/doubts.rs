@@ -13,9 +13,9 @@ use crate::correspondence::accounts::unnamed;
 /// Gives each phone number whose stated span stops at a doubtful ending the reason for that.
 ///
 /// If a phone number led to an account and none of its numbers was opened, its logins get the first
-/// doubtful ending before the end of the period, because the account may not be the one that the order
-/// means. `is_found_by_number` tells that for a subject's display name, which the records must still
-/// have as their account.
+/// doubtful ending before the end of the period, because the account may not be the one that the
+/// order means. `is_found_by_number` tells that for a subject's display name, which the records
+/// must still have as their account.
 pub fn add_doubts(
     records: &mut [DisclosedRecord],
     scope: &[ScopeLine],

@@ -124,7 +124,8 @@ impl AuthorityCertificate {
         .because(ErrorCause::UnusableCertificate))
     }
 
-    /// Reads the content of a PEM or DER file. Returns `None` if it cannot be used for encryption at `now`.
+    /// Reads the content of a PEM or DER file. Returns `None` if it cannot be used for encryption
+    /// at `now`.
     pub fn usable(file: &[u8], now: Timestamp) -> Option<Self> {
         Self::read(file, now).ok()
     }

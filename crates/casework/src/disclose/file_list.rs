@@ -1,7 +1,7 @@
 //! The list of an answer's files, against which an authority checks what it has received.
 //!
-//! A package's manifest is such a list. The answer to a whole order has a shorter one under the same
-//! name, for its letter and enclosures.
+//! A package's manifest is such a list. The answer to a whole order has a shorter one under the
+//! same name, for its letter and enclosures.
 
 use std::path::{Component, Path};
 

@@ -56,7 +56,8 @@ impl Handout {
         })
     }
 
-    /// Returns the fingerprint of the signer's certificate, unless the profile has no recipient's key.
+    /// Returns the fingerprint of the signer's certificate, unless the profile has no recipient's
+    /// key.
     pub fn fingerprint(&self) -> Option<Digest> {
         self.signer.as_ref().map(AnswerSigner::fingerprint)
     }
@@ -67,7 +68,8 @@ impl Handout {
         signature.transpose().for_file(Path::new(SIGNATURE))
     }
 
-    /// Adds their `list` and its signature to `files`, and encrypts each if there is a `certificate`.
+    /// Adds their `list` and its signature to `files`, and encrypts each if there is a
+    /// `certificate`.
     pub(crate) fn finish(
         &self,
         mut files: Vec<NamedFile>,
@@ -101,7 +103,8 @@ impl Handout {
             return Ok(None);
         };
 
-        // The whole order's letter cannot enclose a package of an early release, which stays as it is.
+        // The whole order's letter cannot enclose a package of an early release, which stays as it
+        // is.
         let Some(findings) = read(FINDINGS)? else {
             return Ok(Some(PackageArchive {
                 bytes: zipped(kept).for_file(kept)?,

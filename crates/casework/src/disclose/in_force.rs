@@ -63,8 +63,8 @@ type Number<'a> = (&'a OpenedRecord, &'a PhoneRecord);
 /// that were replaced or ended before the request's window.
 ///
 /// Such a number can be among the opened records if the account confirmed its next number in the
-/// same minute, because labels do not show seconds. A number stays if only a record that may be forged
-/// has replaced it, or if `has_late_end` is true for its subject and digits.
+/// same minute, because labels do not show seconds. A number stays if only a record that may be
+/// forged has replaced it, or if `has_late_end` is true for its subject and digits.
 pub fn add_spans(
     records: &mut Vec<DisclosedRecord>,
     (request, opened): (&DisclosureRequest, &[OpenedRecord]),
@@ -158,7 +158,8 @@ fn in_force(
 }
 
 /// Computes, for each phone record of one account, the period in which the account had that number.
-/// `numbers` must be sorted by confirmation time. A later number that may be forged does not prove an end.
+/// `numbers` must be sorted by confirmation time. A later number that may be forged does not prove
+/// an end.
 fn runs(
     numbers: &[Number<'_>],
     spans: &NumberSpans,

@@ -66,8 +66,8 @@ pub fn packages(folder: &Path, kept: Duration) -> Vec<(PathBuf, PackageLine)> {
     packages
 }
 
-/// Deletes the packages that have been kept for longer than `kept`. It goes by the folder's name and
-/// the age of its manifest, so that a package with a damaged manifest is deleted too.
+/// Deletes the packages that have been kept for longer than `kept`. It goes by the folder's name
+/// and the age of its manifest, so that a package with a damaged manifest is deleted too.
 pub fn delete_old(folder: &Path, kept: Duration, now: Timestamp) {
     let is_old = |path: &PathBuf| {
         let name = path.file_name().and_then(OsStr::to_str);

@@ -10,12 +10,12 @@ use bailiwick_envelope::case::RequestView;
 /// The longest wait after a request has lapsed by the local clock. That clock may be ahead of the
 /// approvers', and they need a few seconds to release again.
 const LATE_SECONDS: u64 = 15;
-/// The records for which the wait grows by a second. It includes fetching and verifying the shares, so
-/// with a fixed wait every attempt to open a large answer could fail.
+/// The records for which the wait grows by a second. It includes fetching and verifying the shares,
+/// so with a fixed wait every attempt to open a large answer could fail.
 const RECORDS_PER_SECOND: u32 = 1000;
 
-/// Returns how long to wait for the approvers' shares: at most `seconds` and the time to fetch them,
-/// and not at all if the request has ended.
+/// Returns how long to wait for the approvers' shares: at most `seconds` and the time to fetch
+/// them, and not at all if the request has ended.
 pub fn patience(view: &RequestView, seconds: u64) -> Duration {
     let fetching = u64::from(view.selection.count / RECORDS_PER_SECOND);
     Duration::from_secs(match view.state.is_end() {

@@ -183,8 +183,8 @@ pub fn add_deletions(records: &mut [DisclosedRecord], deletions: &BTreeMap<u32, 
     }
 }
 
-/// Removes the records whose indices are not in `kept`, and numbers the others again, so that no gap
-/// shows that any were removed.
+/// Removes the records whose indices are not in `kept`, and numbers the others again, so that no
+/// gap shows that any were removed.
 pub fn keep_only(records: &mut Vec<DisclosedRecord>, kept: &BTreeSet<u32>) {
     records.retain(|record| kept.contains(&record.index));
     for (index, record) in (0..).zip(records) {

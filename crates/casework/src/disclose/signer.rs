@@ -4,9 +4,9 @@
 //! certificate is the same every time, and an authority recognises it by its fingerprint.
 //!
 //! # Security
-//! The signature shows that the recipient's machine packed the files. The records in them are its own, but
-//! it takes the text of a whole order's letter and forms from the clerk. It is not a qualified
-//! signature, and no certificate authority vouches for it.
+//! The signature shows that the recipient's machine packed the files. The records in them are its
+//! own, but it takes the text of a whole order's letter and forms from the clerk. It is not a
+//! qualified signature, and no certificate authority vouches for it.
 
 use aws_lc_rs::agreement::{ECDH_P256, PrivateKey};
 use aws_lc_rs::error::Unspecified;
@@ -44,7 +44,8 @@ pub(super) struct AnswerSigner {
 }
 
 impl AnswerSigner {
-    /// Derives the signer of a recipient's profile. Returns `None` if the profile has no recipient's key.
+    /// Derives the signer of a recipient's profile. Returns `None` if the profile has no
+    /// recipient's key.
     ///
     /// # Errors
     /// Returns a usage [`Failure`] if that key cannot be read.
@@ -182,8 +183,8 @@ fn name(common_name: &str) -> Vec<u8> {
     })
 }
 
-/// Encodes a `TBSCertificate` for a P-256 key. It never expires (RFC 5280, section 4.1.2.5), because
-/// a court may check an answer years later.
+/// Encodes a `TBSCertificate` for a P-256 key. It never expires (RFC 5280, section 4.1.2.5),
+/// because a court may check an answer years later.
 fn certificate_body(issuer: &[u8], subject: &[u8], point: &[u8]) -> Vec<u8> {
     let usage = sequence(|extension| {
         write_oid(extension.next(), KEY_USAGE);

@@ -1,14 +1,15 @@
-//! Joins the periods of a phone number that an account has confirmed under several of its pseudonyms
-//! (docs/explanation/cryptography.md section 15). The vaults know each pseudonym's part alone.
+//! Joins the periods of a phone number that an account has confirmed under several of its
+//! pseudonyms (docs/explanation/cryptography.md section 15). The vaults know each pseudonym's part
+//! alone.
 
 use bailiwick_types::Timestamp;
 
 use super::in_force::InForce;
 use super::opened::DisclosedRecord;
 
-/// Gives all confirmations of an unbroken holding its first start and its last end. The records must
-/// still name their pseudonyms, and `account_of` returns the account of each. A record that may be
-/// forged joins nothing.
+/// Gives all confirmations of an unbroken holding its first start and its last end. The records
+/// must still name their pseudonyms, and `account_of` returns the account of each. A record that
+/// may be forged joins nothing.
 pub fn join_periods(records: &mut [DisclosedRecord], account_of: impl Fn(&str) -> String) {
     let holder = |record: &DisclosedRecord| {
         (
@@ -53,9 +54,9 @@ pub fn join_periods(records: &mut [DisclosedRecord], account_of: impl Fn(&str) -
     }
 }
 
-/// Returns whether the account kept a number from one confirmation until the next. The vaults stop a
-/// period with a lower bound in the minute in which another pseudonym repeats its number. The later
-/// period begins in that minute, unless the vaults have linked it to the earlier one.
+/// Returns whether the account kept a number from one confirmation until the next. The vaults stop
+/// a period with a lower bound in the minute in which another pseudonym repeats its number. The
+/// later period begins in that minute, unless the vaults have linked it to the earlier one.
 fn continues(record: &DisclosedRecord, next: &DisclosedRecord) -> bool {
     match (&record.in_force, &next.in_force) {
         (Some(span), Some(later)) if record.account != next.account => {
@@ -82,8 +83,8 @@ mod tests {
     use super::*;
     use crate::disclose::opened::Storage;
 
-    /// Returns a record whose period starts with its confirmation. A pseudonym's first letter is its
-    /// account.
+    /// Returns a record whose period starts with its confirmation. A pseudonym's first letter is
+    /// its account.
     fn number(pseudonym: &str, at: u32, end: NumberEnd) -> DisclosedRecord {
         DisclosedRecord {
             index: at,

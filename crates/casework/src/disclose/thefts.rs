@@ -37,9 +37,9 @@ impl Thefts {
             .mark_thefts(&[&self.earlier[..], &self.later[..]].concat())
     }
 
-    /// Marks the records that a thief may have sent, and turns each end of a number that a thief may
-    /// have caused into a lower bound. The records had been opened by `opened_by`. Returns whether any
-    /// has changed.
+    /// Marks the records that a thief may have sent, and turns each end of a number that a thief
+    /// may have caused into a lower bound. The records had been opened by `opened_by`. Returns
+    /// whether any has changed.
     pub(crate) fn mark(&self, records: &mut [AnswerRecord], opened_by: Timestamp) -> bool {
         let had_begun = |declared: &DeclaredTheft| declared.theft.since <= opened_by;
         let parse = |text: &Option<String>| Timestamp::parse_rfc3339(text.as_deref()?).ok();

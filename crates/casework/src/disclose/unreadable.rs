@@ -9,9 +9,9 @@ use bailiwick_threshold::OpeningError;
 /// The shortest wait after which an approver that has not released counts as unreachable.
 const WAIT_SECONDS: u64 = 10;
 
-/// Returns whether waiting cannot open the remaining records: each has failed with the shares of a quorum,
-/// and every approver that has logged a release was heard. `latest` must have been read after the opening,
-/// which waited for `wait_seconds`.
+/// Returns whether waiting cannot open the remaining records: each has failed with the shares of a
+/// quorum, and every approver that has logged a release was heard. `latest` must have been read
+/// after the opening, which waited for `wait_seconds`.
 pub fn are_unreadable(disclosure: &Disclosure, latest: &RequestView, wait_seconds: u64) -> bool {
     let has_failed = disclosure.opening.unopened.iter().all(|unopened| {
         matches!(

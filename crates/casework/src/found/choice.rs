@@ -1,7 +1,7 @@
 //! Applies a clerk's choice among the people who fit an order's numbers and addresses.
 //!
-//! A choice is the first digits of a person's pseudonym, and counts for one target. If the person can
-//! be chosen for several, it must name its own: `1a2b3c4d@203.0.113.7`.
+//! A choice is the first digits of a person's pseudonym, and counts for one target. If the person
+//! can be chosen for several, it must name its own: `1a2b3c4d@203.0.113.7`.
 
 use bailiwick_threshold::Identifier;
 
@@ -30,8 +30,8 @@ pub(super) fn check_targets(choices: &[String], subjects: &[String]) -> Result<(
     is_known.then_some(()).ok_or(FoundError::UnknownTarget)
 }
 
-/// Returns the digits of those among the `choices` that count for `target`. `results` has the people
-/// of every target that is being entered.
+/// Returns the digits of those among the `choices` that count for `target`. `results` has the
+/// people of every target that is being entered.
 pub(super) fn of_target(
     choices: &[String],
     target: &str,

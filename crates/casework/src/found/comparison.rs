@@ -1,8 +1,10 @@
-//! Compares the searches of several jurisdictions, so that an order means the best match of them all.
+//! Compares the searches of several jurisdictions, so that an order means the best match of them
+//! all.
 //!
-//! The people of all results go into one list, to which the rules of `holders` and `logins` apply. Each
-//! jurisdiction then keeps its own people and counts, so its request has nothing of another's result.
-//! An account has another pseudonym in each jurisdiction, so the counts of two are never added.
+//! The people of all results go into one list, to which the rules of `holders` and `logins` apply.
+//! Each jurisdiction then keeps its own people and counts, so its request has nothing of another's
+//! result. An account has another pseudonym in each jurisdiction, so the counts of two are never
+//! added.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -15,7 +17,8 @@ use super::{FoundFile, FoundPerson, Searched};
 /// How one jurisdiction's people for a number or an address compare with those of the others.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Comparison {
-    /// Whether the search found somebody, but the order can mean only people of other jurisdictions.
+    /// Whether the search found somebody, but the order can mean only people of other
+    /// jurisdictions.
     pub is_outranked: bool,
     /// Whether the order singles nobody out, and another jurisdiction has accounts in question too.
     pub is_shared: bool,
@@ -135,8 +138,8 @@ mod tests {
     /// The minute of the order's hour in which the address was used.
     const AT: i32 = 55;
 
-    /// One record: its minute after the start of the order's hour, its port, and whether it was stored
-    /// after the order.
+    /// One record: its minute after the start of the order's hour, its port, and whether it was
+    /// stored after the order.
     type Record = (i32, Option<u16>, bool);
 
     fn key() -> PseudonymKey {

@@ -136,8 +136,8 @@ impl AccountCount {
 }
 
 /// Counts the accounts that these searches found for each IP address of an order, whether or not
-/// the clerk chooses them. An address that another jurisdiction answers for is left out, or this one's
-/// answer would attribute it to nobody.
+/// the clerk chooses them. An address that another jurisdiction answers for is left out, or this
+/// one's answer would attribute it to nobody.
 pub fn count_accounts(searches: &[FoundFile], order: &Order, key: &PseudonymKey) -> AccountCounts {
     let count = |address: IpAddr| {
         let results: Vec<Searched> = searches
@@ -198,8 +198,8 @@ pub fn count_fits(searches: &[FoundFile], order: &Order, key: &PseudonymKey) -> 
 /// Checks that a request would be about somebody, unless the searches found nobody at all.
 ///
 /// # Errors
-/// Returns [`FoundError::OtherTimes`] or [`FoundError::OtherPorts`] if the times and ports have ruled
-/// out everybody who was found.
+/// Returns [`FoundError::OtherTimes`] or [`FoundError::OtherPorts`] if the times and ports have
+/// ruled out everybody who was found.
 pub fn check_somebody_is_meant(
     found: &FoundAccounts,
     counts: &AccountCounts,

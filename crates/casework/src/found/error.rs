@@ -20,7 +20,8 @@ pub enum FoundError {
     /// Several subjects had the number or address, and the user has not chosen among them.
     #[error("several people had the same number or address: say who is meant")]
     Choice(Box<Searched>),
-    /// The person with these digits can be chosen for each of these targets, and the choice names none.
+    /// The person with these digits can be chosen for each of these targets, and the choice names
+    /// none.
     #[error("a chosen person fits several numbers or addresses: add @ and the one that you mean")]
     SeveralTargets(String, Vec<String>),
     /// A choice names a number or an address that the order does not.

@@ -14,8 +14,8 @@ use bailiwick_types::{Category, Minute, Timestamp};
 use super::{Confirmation, FoundPerson, Searched};
 
 impl Confirmation {
-    /// Returns the end without the reports that were stored after `issued_at`. An end that none of the
-    /// reports explains is older than the vaults' times of storage, and stays.
+    /// Returns the end without the reports that were stored after `issued_at`. An end that none of
+    /// the reports explains is older than the vaults' times of storage, and stays.
     fn end_as_of(&self, issued_at: Timestamp) -> Option<u32> {
         let until = self.until?;
         if self.ends.iter().all(|end| until < end.minute.0) {
@@ -64,7 +64,8 @@ impl FoundPerson {
             .iter()
             .find(rules_out)?;
 
-        // A repetition ends a confirmation too, but the account kept the number until that one ended.
+        // A repetition ends a confirmation too, but the account kept the number until that one
+        // ended.
         while let Some(later) = self
             .confirmations
             .iter()
@@ -126,8 +127,8 @@ impl Searched {
 
     /// Keeps only the subjects who had the number during a window. A subject has a number until
     /// they give it up or another account confirms it. A confirmation in the window's first minute
-    /// may follow its first second, so the previous holder counts too. The search for an address has already been limited
-    /// to the window.
+    /// may follow its first second, so the previous holder counts too. The search for an address
+    /// has already been limited to the window.
     pub(super) fn within_window(&self, Minute(start): Minute, Minute(end): Minute) -> Self {
         let last_before = self
             .people

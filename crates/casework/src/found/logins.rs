@@ -92,7 +92,8 @@ impl Login {
 }
 
 impl FoundPerson {
-    /// Returns the time and the port of the person's login, if all its records show the same second and port.
+    /// Returns the time and the port of the person's login, if all its records show the same second
+    /// and port.
     pub(crate) fn only_login(&self) -> Option<(Timestamp, Option<u16>)> {
         let (login, others) = self.logins.split_first()?;
         let shown = |login: &Login| (login.minute, login.second, login.port);
@@ -242,7 +243,8 @@ impl Searched {
             let fitting = self
                 .subjects(|person| person.fit_among(used, *is_doubtful, issued_at) == Some(*fit));
 
-            // A login that is merely not ruled out names its account only if no other comes into question.
+            // A login that is merely not ruled out names its account only if no other comes into
+            // question.
             let in_question = self.subjects(|person| person.fit(used) != Fit::OtherPort);
             self.is_contested |= *fit == Fit::Possible && in_question.len() > 1;
             self.is_settled &= fitting.len() == 1;

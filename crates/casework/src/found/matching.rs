@@ -1,5 +1,5 @@
-//! Compares a file of search results with an order: whom the order can mean, and which records prove
-//! that. The `holders` and `logins` modules have the rules for numbers and for addresses.
+//! Compares a file of search results with an order: whom the order can mean, and which records
+//! prove that. The `holders` and `logins` modules have the rules for numbers and for addresses.
 
 use std::collections::{BTreeMap, BTreeSet};
 

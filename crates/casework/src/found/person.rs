@@ -64,8 +64,8 @@ impl FoundPerson {
         std::iter::once(&self.subject).chain(&self.aliases)
     }
 
-    /// Merges in the same subject's search results under another pseudonym key, or for another way of
-    /// writing the same phone number.
+    /// Merges in the same subject's search results under another pseudonym key, or for another way
+    /// of writing the same phone number.
     pub(super) fn add(&mut self, other: &Self) {
         self.aliases.extend_from_slice(&other.aliases);
         self.add_logins(other);
@@ -95,12 +95,12 @@ impl FoundPerson {
     /// Returns a record which proves that this subject had the number or address before `end`, the
     /// end of the order's window. Approvers accept no later record.
     ///
-    /// With `issued_at`, it takes each key period's first stored record, and prefers those stored by then,
-    /// because a later one would be a finding for the reviewers. Among those it returns the last period's,
-    /// because approvers need its keys and those are destroyed last.
+    /// With `issued_at`, it takes each key period's first stored record, and prefers those stored
+    /// by then, because a later one would be a finding for the reviewers. Among those it returns
+    /// the last period's, because approvers need its keys and those are destroyed last.
     ///
-    /// Without `issued_at`, it returns the latest confirmation. If only a doubtful record makes the subject
-    /// a holder, it is that one.
+    /// Without `issued_at`, it returns the latest confirmation. If only a doubtful record makes the
+    /// subject a holder, it is that one.
     pub(super) fn proof(
         &self,
         end: Minute,
@@ -149,8 +149,9 @@ impl FoundPerson {
     }
 }
 
-/// Encodes the proofs of a subject's confirmations, which are sorted by minute. A proof is large, so it
-/// keeps only the first of each key period, and the recent ones, which may be later than an order.
+/// Encodes the proofs of a subject's confirmations, which are sorted by minute. A proof is large,
+/// so it keeps only the first of each key period, and the recent ones, which may be later than an
+/// order.
 fn encode_proofs(records: &[&FoundRecord]) -> Vec<String> {
     let mut recent: Vec<usize> = (0..records.len()).rev().collect();
     recent.sort_by_key(|index| Reverse(records[*index].manifest.edge_time));

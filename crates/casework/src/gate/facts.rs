@@ -1,9 +1,9 @@
 //! The facts about an order from which the gate decides.
 //!
 //! # Security
-//! An order is entered in its lead whether or not it has records, and elsewhere only if it has some.
-//! Until the lead's request is cleared, the authority therefore hears only about the lead, and about
-//! the jurisdictions whose committees have released a part.
+//! An order is entered in its lead whether or not it has records, and elsewhere only if it has
+//! some. Until the lead's request is cleared, the authority therefore hears only about the lead,
+//! and about the jurisdictions whose committees have released a part.
 
 use std::collections::BTreeSet;
 
@@ -147,8 +147,9 @@ impl Facts {
         }
     }
 
-    /// Returns the lead for which the order waits before the authority may hear about a search or a request
-    /// in `place`. An order that was entered without its lead waits for none, and only its denials are blocked.
+    /// Returns the lead for which the order waits before the authority may hear about a search or a
+    /// request in `place`. An order that was entered without its lead waits for none, and only its
+    /// denials are blocked.
     fn awaited_lead(&self, place: Jurisdiction, is_search: bool) -> Option<Jurisdiction> {
         let is_released_there =
             |view: &RequestView| view.request.jurisdiction == place && is_released(view);
@@ -188,7 +189,8 @@ impl Facts {
             .max_by_key(|lead| (self.part(lead).is_some(), lead.logged_at))
     }
 
-    /// Says what the other requests that the authority may hear about mean for a letter about `view`.
+    /// Says what the other requests that the authority may hear about mean for a letter about
+    /// `view`.
     pub(super) fn other_parts(&self, view: &RequestView) -> OtherParts {
         self.requests
             .iter()
@@ -199,7 +201,8 @@ impl Facts {
             .unwrap_or_default()
     }
 
-    /// Returns a jurisdiction that a result does not answer for. That does not depend on its records.
+    /// Returns a jurisdiction that a result does not answer for. That does not depend on its
+    /// records.
     pub fn unanswered_place(&self) -> Option<Jurisdiction> {
         let has_part = |place: &Jurisdiction| {
             let mut parts = self.own_requests().filter_map(|view| self.part(view));
@@ -212,7 +215,8 @@ impl Facts {
         left_out.find(|place| !has_part(place))
     }
 
-    /// Returns a request that a rights panel has refused, unless the same panel has since passed it on.
+    /// Returns a request that a rights panel has refused, unless the same panel has since passed it
+    /// on.
     fn refused_by_panel(&self) -> Option<&RequestView> {
         PartStanding::current(&self.requests, &self.targets, self.now)
             .into_iter()
@@ -220,8 +224,8 @@ impl Facts {
             .find(|view| is_refused_by_panel(view))
     }
 
-    /// Returns the lead that has yet to clear the order, before a search or a request without records
-    /// may be denied. The flag says whether it needs a search.
+    /// Returns the lead that has yet to clear the order, before a search or a request without
+    /// records may be denied. The flag says whether it needs a search.
     fn uncleared_lead(&self, for_search: bool) -> Option<(Jurisdiction, bool)> {
         let (lead, needs_search) = self.lead_of(for_search)?;
         let is_cleared = self
@@ -239,8 +243,8 @@ impl Facts {
         Ok(())
     }
 
-    /// Checks that the order has come as far as a denial for `view` needs. Returns its standing, and that of
-    /// the order's other parts.
+    /// Checks that the order has come as far as a denial for `view` needs. Returns its standing,
+    /// and that of the order's other parts.
     fn check_cleared(
         &self,
         view: &RequestView,
@@ -249,7 +253,8 @@ impl Facts {
         others.retain(|other| other.id != view.id);
         let parts = PartStanding::of_others(&others, &self.targets, self.now);
 
-        // A reference can lead to a search that was taken back. The one that replaced it then decides.
+        // A reference can lead to a search that was taken back. The one that replaced it then
+        // decides.
         let replacement = parts.iter().copied().rfind(|other| {
             is_search(view) && other.is_search && other.jurisdiction == view.request.jurisdiction
         });
@@ -269,8 +274,8 @@ impl Facts {
         Ok((own, parts))
     }
 
-    /// Checks that a letter may say that `view` has found nothing. The notes come last, because only
-    /// a denial that nothing else forbids is worth their logged look-ups.
+    /// Checks that a letter may say that `view` has found nothing. The notes come last, because
+    /// only a denial that nothing else forbids is worth their logged look-ups.
     pub(super) fn check_denial(&self, view: &RequestView) -> Result<(), Obstacle> {
         let (own, parts) = self.check_cleared(view)?;
         if self.outdated.contains(&view.id) {

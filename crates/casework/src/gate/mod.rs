@@ -1,6 +1,6 @@
 //! The gate through which everything that is written for an authority passes. It takes an order's
-//! [`Facts`] and an [`Ask`], and returns a [`Statement`] or the [`Obstacle`] to it. Nothing here uses
-//! a clock, a disk or the network: [`crate::sources`] gathers the facts.
+//! [`Facts`] and an [`Ask`], and returns a [`Statement`] or the [`Obstacle`] to it. Nothing here
+//! uses a clock, a disk or the network: [`crate::sources`] gathers the facts.
 //!
 //! ```text
 //! facts   which requests the authority may hear about, and whether a denial may be written
@@ -8,10 +8,11 @@
 //! ```
 //!
 //! # Security
-//! Only this module can build a [`Statement`]. The functions that lay out letters are deprecated, so
-//! any other caller fails to compile in CI, and `tests/architecture.rs` lists who may silence that.
-//! It also lists the callers of the doors: [`Statement::from_outline`] and `package` trust their
-//! input, and a clerk can edit a letter. The gate stops a programmer's mistake, not a dishonest clerk.
+//! Only this module can build a [`Statement`]. The functions that lay out letters are deprecated,
+//! so any other caller fails to compile in CI, and `tests/architecture.rs` lists who may silence
+//! that. It also lists the callers of the doors: [`Statement::from_outline`] and `package` trust
+//! their input, and a clerk can edit a letter. The gate stops a programmer's mistake, not a
+//! dishonest clerk.
 #![allow(deprecated, reason = "the gate is the one caller of the writers")]
 
 mod facts;
@@ -42,7 +43,8 @@ pub enum Ask<'a> {
     Acknowledgement(Acknowledgement<'a>),
     /// A letter that needs no request.
     Plain(PlainHeading<'a>, PlainBody<'a>),
-    /// A refusal, a question or a denial about one request, or about an order that was never entered.
+    /// A refusal, a question or a denial about one request, or about an order that was never
+    /// entered.
     Letter(Content<'a>),
     /// The letters about all requests of an order without opened records.
     Letters(Vec<Content<'a>>),
@@ -50,7 +52,8 @@ pub enum Ask<'a> {
     Answer(&'a Outline),
     /// The outline of that letter, to which the recipient adds the records.
     Outline(&'a Outline),
-    /// The letter which says that the answer to a request may be wrong, and nothing about its records.
+    /// The letter which says that the answer to a request may be wrong, and nothing about its
+    /// records.
     Correction(&'a Heading, Language, &'a RequestView),
 }
 
@@ -65,7 +68,8 @@ pub struct Statement {
 /// Writes what is asked for, if the authority may hear it.
 ///
 /// # Errors
-/// Returns the first [`Obstacle`]. After [`Obstacle::Unknown`], the caller can add the [`Notes`] and ask again.
+/// Returns the first [`Obstacle`]. After [`Obstacle::Unknown`], the caller can add the [`Notes`]
+/// and ask again.
 pub fn say(facts: &Facts, ask: Ask<'_>) -> Result<Statement, Obstacle> {
     match ask {
         Ask::Acknowledgement(mail) => Ok(Statement::of_letter("message", mail.write())),
@@ -149,7 +153,8 @@ fn letter(facts: &Facts, content: Content<'_>) -> Result<Statement, Obstacle> {
 }
 
 /// Leaves out the letters about requests that the authority may not hear of, and the denials that a
-/// refusal makes impossible. The files are numbered, because a jurisdiction in a name would show it.
+/// refusal makes impossible. The files are numbered, because a jurisdiction in a name would show
+/// it.
 fn letters(facts: &Facts, contents: Vec<Content<'_>>) -> Result<Statement, Obstacle> {
     let mut written: Vec<Statement> = Vec::new();
     let mut first_obstacle = None;

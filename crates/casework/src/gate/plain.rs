@@ -18,7 +18,8 @@ pub struct Acknowledgement<'a> {
     pub received_at: Timestamp,
     /// The number of its case, if it has one.
     pub number: Option<&'a str>,
-    /// Whether its sender could be checked. Otherwise the reply asks for one, which is checked again.
+    /// Whether its sender could be checked. Otherwise the reply asks for one, which is checked
+    /// again.
     pub is_authenticated: bool,
     /// The language.
     pub language: Language,
@@ -67,7 +68,8 @@ pub enum PlainBody<'a> {
     Questions(Vec<&'static str>),
     /// The order waits until its authority is registered.
     Interim {
-        /// Whether a clerk has entered the provider's own hold. What became of it depends on the records.
+        /// Whether a clerk has entered the provider's own hold. What became of it depends on the
+        /// records.
         has_hold: bool,
         /// Whether the order names a phone number or an IP address.
         needs_search: bool,

@@ -1,4 +1,5 @@
-//! Tests of single decisions of the gate. The module `two_worlds` compares everything that it writes.
+//! Tests of single decisions of the gate. The module `two_worlds` compares everything that it
+//! writes.
 
 #![allow(clippy::unwrap_used, reason = "a test that cannot set up has failed")]
 

@@ -85,7 +85,8 @@ pub fn case_for(view: &HoldView, person: &Name, (role, slot): (Role, Slot)) -> H
     case
 }
 
-/// Reads one hold, and checks that it has the requested id, because people sign what they were shown.
+/// Reads one hold, and checks that it has the requested id, because people sign what they were
+/// shown.
 ///
 /// # Errors
 /// [`Problem`] when there is no such hold, or the cluster does not answer.

@@ -25,7 +25,8 @@ pub struct Confirmation {
     pub preserved: BTreeMap<(Timestamp, Timestamp), Vec<String>>,
     /// The subjects that no hold protects.
     pub unprotected: Vec<String>,
-    /// The preserved subjects that lack a hold in some jurisdiction, whether or not they have records there.
+    /// The preserved subjects that lack a hold in some jurisdiction, whether or not they have
+    /// records there.
     pub partly_protected: Vec<String>,
     /// Whether a hold still waits for reviewers, so that the letter cannot be written yet.
     pub is_waiting: bool,
@@ -137,7 +138,8 @@ mod tests {
         }
     }
 
-    /// Describes an order about a number and an account, with the same covers for both in DE and FR.
+    /// Describes an order about a number and an account, with the same covers for both in DE and
+    /// FR.
     fn confirmation(covers: [Cover; 2]) -> Confirmation {
         let places = ["DE", "FR"].map(|code| code.parse().expect("a state"));
         let coverage = HoldCoverage {

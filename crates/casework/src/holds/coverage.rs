@@ -1,4 +1,5 @@
-//! Determines what the holds in the vaults protect, so that no letter relies on what was only planned.
+//! Determines what the holds in the vaults protect, so that no letter relies on what was only
+//! planned.
 
 use bailiwick_api::hold::HoldView;
 use bailiwick_api::schema::{Described, Object, Schemas};
@@ -10,10 +11,12 @@ use bailiwick_types::{Category, Digest, Jurisdiction, Name, SubjectPseudonym, Ti
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-/// The number of holds that one order can get in a jurisdiction, including those that were corrected.
+/// The number of holds that one order can get in a jurisdiction, including those that were
+/// corrected.
 pub const HOLDS_OF_ORDER: usize = 16;
 
-/// Asks the desk what the holds of a preservation order protect. It has no `Debug`, because it names people.
+/// Asks the desk what the holds of a preservation order protect. It has no `Debug`, because it
+/// names people.
 #[derive(Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct AskedCoverage {
@@ -64,8 +67,8 @@ pub enum Cover {
     Open,
 }
 
-/// Returns whether a hold was placed for the order with the id `arrival`. The vaults accept a digest
-/// only once, so each correction of a hold has the digest of the one before.
+/// Returns whether a hold was placed for the order with the id `arrival`. The vaults accept a
+/// digest only once, so each correction of a hold has the digest of the one before.
 pub fn is_of_order(hold: &HoldView, arrival: Digest, authority: &Name) -> bool {
     let HoldOrigin::Authority(ticket) = &hold.origin else {
         return false;
@@ -98,7 +101,8 @@ pub fn cover(
 
     let covering: Vec<&HoldView> = holds.iter().filter(covers).collect();
 
-    // A hold that found no records counts like any other, so that a letter does not tell them apart.
+    // A hold that found no records counts like any other, so that a letter does not tell them
+    // apart.
     let end = |hold: &&HoldView| match hold.phase {
         PreservationPhase::NotAvailable => Some((hold.order.expires_at, hold.logged_at)),
         phase => phase.holds().then_some((hold.until, hold.logged_at)),
@@ -141,7 +145,8 @@ impl Preserved {
         };
 
         let concerns = |hold: &HoldView| {
-            // The provider's own hold ends at once if it finds no records, which the form must not show.
+            // The provider's own hold ends at once if it finds no records, which the form must not
+            // show.
             let is_open = match hold.phase {
                 PreservationPhase::NotAvailable => now < hold.order.expires_at,
                 phase => phase.holds() || phase == PreservationPhase::Received,

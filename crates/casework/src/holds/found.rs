@@ -5,7 +5,8 @@ use bailiwick_api::schema::{Described, Object, Schemas};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-/// A hold, with the searches for its phone numbers and IP addresses. It has no `Debug`, because it names people.
+/// A hold, with the searches for its phone numbers and IP addresses. It has no `Debug`, because it
+/// names people.
 #[derive(Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct HoldFound {

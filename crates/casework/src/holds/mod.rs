@@ -1,4 +1,5 @@
-//! Holds, which preserve records from deletion: making the order, reading a hold, and the steps that people sign.
+//! Holds, which preserve records from deletion: making the order, reading a hold, and the steps
+//! that people sign.
 //!
 //! The intake desk and the command line make their holds here. A hold discloses nothing.
 
@@ -129,7 +130,8 @@ pub async fn find(
     }
 }
 
-/// Reads a hold, and checks that its order has the requested id, because people sign what they were shown.
+/// Reads a hold, and checks that its order has the requested id, because people sign what they were
+/// shown.
 ///
 /// # Errors
 /// [`Failure`] when the cluster does not answer, or answers with another hold.

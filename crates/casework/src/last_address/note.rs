@@ -48,8 +48,8 @@ pub(crate) async fn send(cluster: &Cluster, view: &RequestView, unasked: &Unaske
         .await;
 }
 
-/// Reads the jurisdictions of a request's note as an approver. Returns `None` if an open request for
-/// the last address has no readable note.
+/// Reads the jurisdictions of a request's note as an approver. Returns `None` if an open request
+/// for the last address has no readable note.
 pub async fn read(cluster: &Cluster, view: &RequestView) -> Option<Vec<Jurisdiction>> {
     if !has_note(view) {
         return Some(Vec::new());

@@ -1,4 +1,5 @@
-//! Tests the choice of the jurisdiction and the minute. A story runs the look-ups against a cluster.
+//! Tests the choice of the jurisdiction and the minute. A story runs the look-ups against a
+//! cluster.
 
 use bailiwick_envelope::case::Awaited;
 use bailiwick_envelope::extensions::RequestProperties;

@@ -1,4 +1,5 @@
-//! The content of a refusal, of questions or of a denial about one request, and what its writer may see of it.
+//! The content of a refusal, of questions or of a denial about one request, and what its writer may
+//! see of it.
 
 use bailiwick_answer::caveats::Denials;
 use bailiwick_answer::grounds::Grounds;
@@ -152,7 +153,8 @@ impl<'a> Draft<'a> {
             .collect()
     }
 
-    /// Returns whether the reply says anything about the request's records, so that it needs the checks of a denial.
+    /// Returns whether the reply says anything about the request's records, so that it needs the
+    /// checks of a denial.
     pub(crate) fn is_denial(&self) -> bool {
         let is_result = |view: &RequestView| {
             let is_own_reply = Reply::about(view, self.language).as_ref() == Some(&self.reply);
@@ -232,7 +234,8 @@ impl<'a> Draft<'a> {
         self.writer(true).letter(sentences)
     }
 
-    /// Writes the reply as the form of Annex III. `is_preserved` says that a hold is known to protect the data.
+    /// Writes the reply as the form of Annex III. `is_preserved` says that a hold is known to
+    /// protect the data.
     #[deprecated(note = "use `gate::say`")]
     pub fn form(
         self,

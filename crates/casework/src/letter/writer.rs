@@ -2,7 +2,8 @@
 //!
 //! # Security
 //! A [`Writer`] has no `RequestView`, because that carries the number of records. It learns what a
-//! request has found only from [`Cleared`], which the gate allows for a denial that has passed its checks.
+//! request has found only from [`Cleared`], which the gate allows for a denial that has passed its
+//! checks.
 #![allow(deprecated, reason = "the gate writes its letters here")]
 
 use bailiwick_answer::grounds::Grounds;
@@ -85,7 +86,8 @@ impl Writer<'_> {
     fn scope_sentences(&self) -> Vec<String> {
         let denies_records = self.cleared.denies_records;
 
-        // If the request was answered, only the clerk knows which of its targets the reply is about.
+        // If the request was answered, only the clerk knows which of its targets the reply is
+        // about.
         if self.blind.is_none_or(|blind| blind.was_answered) || !(self.is_part || denies_records) {
             return Vec::new();
         }
@@ -276,7 +278,8 @@ fn without_last_paragraph(text: &str) -> &str {
         .map_or(text, |(rest, _)| rest)
 }
 
-/// Splits a letter after its body. The rest is the closing phrase, the line for the signature, and the signatory.
+/// Splits a letter after its body. The rest is the closing phrase, the line for the signature, and
+/// the signatory.
 fn split_after_body(text: &str) -> (&str, &str) {
     let signature = text.rfind(&BLANK.repeat(5)).unwrap_or(text.len());
     text.split_at(without_last_paragraph(&text[..signature]).len())

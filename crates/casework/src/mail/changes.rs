@@ -1,4 +1,5 @@
-//! The one question that a clerk answers for each e-mail: is it a new order, a change to an order, both, or neither?
+//! The one question that a clerk answers for each e-mail: is it a new order, a change to an order,
+//! both, or neither?
 
 use bailiwick_types::{Digest, Name, Timestamp};
 use serde::{Deserialize, Serialize};
@@ -61,7 +62,8 @@ pub enum ChangeStatement {
     Mark {
         /// The cases that it may be about. The e-mail becomes unread in them.
         changed: Vec<Digest>,
-        /// The [`clearance`](super::messages::Conversation::clearance) of each case that it is not about.
+        /// The [`clearance`](super::messages::Conversation::clearance) of each case that it is not
+        /// about.
         cleared: Vec<Digest>,
     },
     /// Closes a change, because each order that it names has been corrected or withdrawn.

@@ -1,5 +1,5 @@
-//! A case's messages and the versions of its order, as a desk describes them to its console. A message
-//! is an e-mail, or files that a clerk has uploaded.
+//! A case's messages and the versions of its order, as a desk describes them to its console. A
+//! message is an e-mail, or files that a clerk has uploaded.
 
 use bailiwick_types::{Digest, HoldId, Jurisdiction, Name, RequestId, Timestamp};
 use serde::{Deserialize, Serialize};
@@ -52,7 +52,8 @@ pub struct Conversation {
     /// How far the clerks have come with this arrival, if it is an e-mail.
     #[serde(default)]
     pub answer: Option<ChangeAnswer>,
-    /// The value with which a clerk says that an e-mail is not about this version of the entered order.
+    /// The value with which a clerk says that an e-mail is not about this version of the entered
+    /// order.
     #[serde(default)]
     pub clearance: Option<Digest>,
     /// The subjects of the order, as they were entered or typed.
@@ -61,7 +62,8 @@ pub struct Conversation {
     /// The cases that this e-mail has corrected or withdrawn.
     #[serde(default)]
     pub changed: Vec<Digest>,
-    /// The oldest of the sender's arrivals that must be read or typed before this change can be closed.
+    /// The oldest of the sender's arrivals that must be read or typed before this change can be
+    /// closed.
     #[serde(default)]
     pub untyped: Vec<Message>,
     /// The clerks' comments, oldest first.
@@ -170,7 +172,8 @@ pub enum MessageState {
     Order,
     /// It belongs to no case, and is not known to be an order.
     Unsorted,
-    /// It matches a case, but is not known to come from that case's authority, or may be a new order.
+    /// It matches a case, but is not known to come from that case's authority, or may be a new
+    /// order.
     Suggested,
     /// It belongs to a case, and no clerk has read it.
     Unread,
@@ -262,7 +265,8 @@ pub enum FilingAction {
     Withdraw,
     /// Start one more case with the same files, for a further order among them.
     FurtherOrder,
-    /// Make it unread in the cases that it changes, and say that it is not about the others that were shown.
+    /// Make it unread in the cases that it changes, and say that it is not about the others that
+    /// were shown.
     Compare,
 }
 

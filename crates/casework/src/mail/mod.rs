@@ -231,7 +231,8 @@ pub fn is_address(text: &str) -> bool {
     text.len() <= 254 && parts.is_some_and(|(local, domain)| is_plain(local) && is_plain(domain))
 }
 
-/// Returns the e-mail addresses in an authority's contact, such as `+49 30 1234, post@court.example`.
+/// Returns the e-mail addresses in an authority's contact, such as
+/// `+49 30 1234, post@court.example`.
 pub fn addresses(contact: &str) -> impl Iterator<Item = &str> {
     contact
         .split(|letter: char| letter.is_whitespace() || ",;:<>()".contains(letter))

@@ -1,9 +1,10 @@
-//! The desk's note to the reviewers of a request: its case number, who sent its order, and whether a
-//! message about it is unread. Reviewers have no connection to the desk, so the vaults keep the note with the order's files.
+//! The desk's note to the reviewers of a request: its case number, who sent its order, and whether
+//! a message about it is unread. Reviewers have no connection to the desk, so the vaults keep the
+//! note with the order's files.
 //!
 //! # Security
-//! The note has no text, address or name, and is neither encrypted nor signed. It only informs people.
-//! The desk itself holds the records back, and no approver's check depends on the note.
+//! The note has no text, address or name, and is neither encrypted nor signed. It only informs
+//! people. The desk itself holds the records back, and no approver's check depends on the note.
 
 use bailiwick_api::order::{ReadFilePart, ReadOrder, SubmitFilePart};
 use bailiwick_client::{CallFailure, Cluster, SendError, calls};
@@ -15,8 +16,8 @@ use serde::{Deserialize, Serialize};
 use super::messages::SenderCheck;
 use crate::losses::READ_TIMEOUT;
 
-/// The note is this part of the order's first file. No file has more than 33 parts, and every release
-/// that stores parts lets intake replace one while the request is open.
+/// The note is this part of the order's first file. No file has more than 33 parts, and every
+/// release that stores parts lets intake replace one while the request is open.
 const NOTE_PART: u8 = u8::MAX;
 
 /// What the desk knows about the e-mails of a request's case.
@@ -87,8 +88,8 @@ impl MailNote {
         })
     }
 
-    /// Reads a request's case number as an approver. Without a note, that is the start of the request's id.
-    /// Returns `None` if the vaults do not answer.
+    /// Reads a request's case number as an approver. Without a note, that is the start of the
+    /// request's id. Returns `None` if the vaults do not answer.
     pub async fn read_number(
         cluster: &Cluster,
         jurisdiction: Jurisdiction,

@@ -6,8 +6,8 @@
 //! an encrypted file    salt (16), passphrase check (2), AES-256-CTR, HMAC-SHA1 (10)
 //! ```
 //!
-//! The archive includes a random receipt code. A reply that quotes it shows that somebody has opened
-//! the answer. It is no proof against the provider, which made the code.
+//! The archive includes a random receipt code. A reply that quotes it shows that somebody has
+//! opened the answer. It is no proof against the provider, which made the code.
 
 use std::num::NonZeroU32;
 
@@ -98,7 +98,8 @@ impl Parcel {
 }
 
 impl MailKind {
-    /// Returns whether `file` begins as this kind of attachment does. An unencrypted answer does not.
+    /// Returns whether `file` begins as this kind of attachment does. An unencrypted answer does
+    /// not.
     pub fn fits(self, file: &[u8]) -> bool {
         match self {
             Self::Acknowledgement => false,

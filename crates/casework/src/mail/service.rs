@@ -28,7 +28,8 @@ pub struct Incoming {
     pub has_failed_lookup: bool,
     /// Whether a program has sent the e-mail, which must then get no automatic reply.
     pub is_automatic: bool,
-    /// Whether the e-mail is marked `auto-replied` and has no attachment, so that it changes no order.
+    /// Whether the e-mail is marked `auto-replied` and has no attachment, so that it changes no
+    /// order.
     #[serde(default)]
     pub is_auto_reply: bool,
     /// Whether the e-mail reports that another one cannot be delivered.
@@ -48,7 +49,8 @@ pub struct Incoming {
     /// The words in the subject and the text that have the form of a case number, in lower case.
     #[serde(default)]
     pub case_numbers: Vec<String>,
-    /// The [`words`] of the subject and the text, in which the desk looks for an authority's own reference.
+    /// The [`words`] of the subject and the text, in which the desk looks for an authority's own
+    /// reference.
     #[serde(default)]
     pub words: String,
     /// The SHA-256 of each receipt code in the subject and the text.

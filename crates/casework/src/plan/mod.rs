@@ -286,15 +286,15 @@ impl Planner<'_> {
         searched.filter(|place| self.has_people(*place)).collect()
     }
 
-    /// Returns the jurisdiction in which the order's accounts are always requested. An order without
-    /// accounts has only its search there.
+    /// Returns the jurisdiction in which the order's accounts are always requested. An order
+    /// without accounts has only its search there.
     fn lead(&self) -> Option<Jurisdiction> {
         let has_accounts = !self.demand.accounts.is_empty();
         self.options.home.filter(|_| has_accounts)
     }
 
-    /// Returns the jurisdictions for the requests, if the clerk has chosen none. A lead without records
-    /// comes last, so that it cannot delay the others.
+    /// Returns the jurisdictions for the requests, if the clerk has chosen none. A lead without
+    /// records comes last, so that it cannot delay the others.
     fn likely_places(&self) -> Vec<Jurisdiction> {
         let mut places = self.places_with_people();
         if let Some(holdings) = &self.lookups.holdings {
@@ -392,8 +392,8 @@ impl Planner<'_> {
         plan
     }
 
-    /// Names the subjects that stay unprotected in a jurisdiction that allows no holds. A search has
-    /// found people there for the `matched` ones.
+    /// Names the subjects that stay unprotected in a jurisdiction that allows no holds. A search
+    /// has found people there for the `matched` ones.
     fn unprotected(&self, place: Jurisdiction, matched: Vec<String>) -> Vec<Warning> {
         let Some(holdings) = &self.lookups.holdings else {
             return vec![Warning::NoHolds(place)];

@@ -1,5 +1,5 @@
-//! Tests of the plan. The cluster has DE, which allows holds and answers only German orders, and FR,
-//! which allows no holds.
+//! Tests of the plan. The cluster has DE, which allows holds and answers only German orders, and
+//! FR, which allows no holds.
 
 use super::*;
 use crate::entry::tests::POLICY;

@@ -100,7 +100,8 @@ impl Search {
     }
 
     /// Runs the search in the given jurisdictions. `titles` has the authorities' display names,
-    /// which vaults do not know. Of several jurisdictions, only those that have a file number get it.
+    /// which vaults do not know. Of several jurisdictions, only those that have a file number get
+    /// it.
     pub async fn run(
         &self,
         cluster: &Cluster,

@@ -20,8 +20,8 @@ use crate::losses::READ_TIMEOUT;
 pub struct Doubts {
     /// The doubtful ends.
     pub ends: Vec<DoubtfulEnd>,
-    /// Whether the request leaves out a number, because intake has found that it was replaced in another
-    /// jurisdiction.
+    /// Whether the request leaves out a number, because intake has found that it was replaced in
+    /// another jurisdiction.
     #[serde(default)]
     pub has_replaced_number: bool,
     /// Whether the vaults did not answer in time.

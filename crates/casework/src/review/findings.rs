@@ -1,5 +1,5 @@
-//! Finds out, without reading the order, whether a reviewer must answer for how a request's subjects
-//! were found. Only the reviewer's approver can show the findings themselves.
+//! Finds out, without reading the order, whether a reviewer must answer for how a request's
+//! subjects were found. Only the reviewer's approver can show the findings themselves.
 
 use bailiwick_client::extensions::read_extensions;
 use bailiwick_client::intake::{find_request, find_requests};
@@ -11,8 +11,8 @@ use bailiwick_types::ShardId;
 
 use crate::declared_thefts::{ask_partition, may_have_hidden};
 
-/// Returns whether a request says that it has findings, or follows a search and was entered during a
-/// theft of which intake could not know yet.
+/// Returns whether a request says that it has findings, or follows a search and was entered during
+/// a theft of which intake could not know yet.
 ///
 /// # Errors
 /// [`CallFailure`] when the vaults do not answer, or withhold the request's extensions.

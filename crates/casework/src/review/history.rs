@@ -152,8 +152,8 @@ fn repeats_statement(leaf: &OpenedLeaf, leaves: &[OpenedLeaf]) -> bool {
     })
 }
 
-/// Describes the leaf that ended a request early. A person can type any reason, including those that
-/// vaults use, so the event names the sender unless the request's state shows that it lapsed.
+/// Describes the leaf that ended a request early. A person can type any reason, including those
+/// that vaults use, so the event names the sender unless the request's state shows that it lapsed.
 fn describe_early_end(view: &RequestView, at: Timestamp, reason: &str, by: &Name) -> CaseEvent {
     if view.state == RequestState::Lapsed {
         return CaseEvent::new(at, "lapsed", None);

@@ -40,9 +40,9 @@ pub fn is_last_address_traffic(forum: &Policy) -> bool {
     forum.limits().last_address == Some(DataCategory::Traffic)
 }
 
-/// Completes [`categorise`] for the entries whose forum counts the last address as traffic data, which
-/// `is_traffic` says. The vaults list such a request like any other with a window of one minute, so
-/// these requests are read. One that cannot be read gets the stricter category.
+/// Completes [`categorise`] for the entries whose forum counts the last address as traffic data,
+/// which `is_traffic` says. The vaults list such a request like any other with a window of one
+/// minute, so these requests are read. One that cannot be read gets the stricter category.
 pub async fn categorise_last_addresses(
     cluster: &Cluster,
     entries: &mut [QueueEntry],

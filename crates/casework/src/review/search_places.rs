@@ -1,8 +1,9 @@
 //! Chooses the jurisdictions that get the words of a search, so that a court's file number does not
-//! reach one that never got the order. They list their requests first, and the words are compared here.
+//! reach one that never got the order. They list their requests first, and the words are compared
+//! here.
 //!
-//! A list has neither clerks nor case numbers. A word that may be one of them therefore keeps a search
-//! from a jurisdiction only if it is part of a listed file number.
+//! A list has neither clerks nor case numbers. A word that may be one of them therefore keeps a
+//! search from a jurisdiction only if it is part of a listed file number.
 
 use std::collections::BTreeSet;
 
@@ -14,7 +15,8 @@ use futures::future::join_all;
 
 /// The number of requests that a jurisdiction lists at a time.
 const PAGE: u32 = 1000;
-/// The number of pages after which a list counts as incomplete, so that a vault cannot keep the caller busy.
+/// The number of pages after which a list counts as incomplete, so that a vault cannot keep the
+/// caller busy.
 const PAGES: usize = 1000;
 /// The number of digits in a desk's case number, and in the shortest prefix of an id.
 const SHORT_DIGITS: usize = 8;
@@ -57,7 +59,8 @@ impl Matches {
     }
 }
 
-/// Returns the `places` that may get a search for these words, and those that did not list their requests.
+/// Returns the `places` that may get a search for these words, and those that did not list their
+/// requests.
 pub(super) async fn choose(
     cluster: &Cluster,
     places: &[Jurisdiction],
@@ -92,7 +95,8 @@ fn number_words(words: &[(String, Vec<Name>)]) -> Vec<NumberWord<'_>> {
         .collect()
 }
 
-/// Compares the words with all of a jurisdiction's requests. Returns `None` if its list is incomplete.
+/// Compares the words with all of a jurisdiction's requests. Returns `None` if its list is
+/// incomplete.
 async fn list_matches(
     cluster: &Cluster,
     place: Jurisdiction,

@@ -1,6 +1,6 @@
-//! Decides what may be said about an order: which jurisdictions it still needs, whether its answer is
-//! final or held back, and whether a denial may be written. [The gate](crate::gate), the planner and the
-//! desk's tasks all obey [`standing`]. Nothing here uses a clock, a disk or the network.
+//! Decides what may be said about an order: which jurisdictions it still needs, whether its answer
+//! is final or held back, and whether a denial may be written. [The gate](crate::gate), the planner
+//! and the desk's tasks all obey [`standing`]. Nothing here uses a clock, a disk or the network.
 //!
 //! ```text
 //! part         how far one request has come
@@ -61,8 +61,8 @@ pub enum Obstacle {
     /// The order needs a request in this jurisdiction.
     #[error("the order may concern records in {0}, and has not been entered there")]
     Missing(Jurisdiction),
-    /// The order's part in this jurisdiction is unfinished or refused. A denial for the others would
-    /// show where the records are.
+    /// The order's part in this jurisdiction is unfinished or refused. A denial for the others
+    /// would show where the records are.
     #[error("the order's request in {0} is unfinished or refused")]
     OtherPart(Jurisdiction),
     /// An e-mail may correct or withdraw the order.
@@ -74,7 +74,8 @@ pub enum Obstacle {
     /// The order's request in its lead jurisdiction is missing, or has not been cleared.
     #[error("the order has not been cleared in {0}, which is its lead jurisdiction")]
     Lead(Jurisdiction),
-    /// The rights panel of this jurisdiction has refused a part. A denial for the rest would show where the records are.
+    /// The rights panel of this jurisdiction has refused a part. A denial for the rest would show
+    /// where the records are.
     #[error("the rights panel has refused the order's request in {0}")]
     Panel(Jurisdiction),
     /// The result of the search contradicts the denial.
@@ -179,8 +180,8 @@ impl Standing {
     /// Adds the missing requests to the outline of the letter, which makes it a partial answer.
     ///
     /// # Security
-    /// Until the letter states a result, a part that is missing only because of its records is not mentioned.
-    /// The letter about a refusal would otherwise be partial only if there are records.
+    /// Until the letter states a result, a part that is missing only because of its records is not
+    /// mentioned. The letter about a refusal would otherwise be partial only if there are records.
     pub fn complete(&self, outline: &mut Outline) {
         let has_result = has_result(outline);
         for part in &self.missing {
@@ -196,7 +197,8 @@ impl Standing {
         self.missing.is_empty() && self.parts.iter().all(|part| part.stage.is_finished())
     }
 
-    /// Returns whether the answer gives or denies records, and must wait until a clerk has read an e-mail.
+    /// Returns whether the answer gives or denies records, and must wait until a clerk has read an
+    /// e-mail.
     pub fn is_held_back(&self) -> bool {
         self.has_unread_mail && self.parts.iter().any(|part| part.stage.has_result())
     }
@@ -218,7 +220,8 @@ impl Standing {
             Stage::Denial => false,
         };
 
-        // A letter about a request whose records were opened always says that it concerns only a part.
+        // A letter about a request whose records were opened always says that it concerns only a
+        // part.
         let is_about_part = is_released && !own.is_search;
         if let Some(part) = self.missing.first().filter(|_| !is_about_part) {
             return Err(Obstacle::Missing(part.jurisdiction));

@@ -16,11 +16,13 @@ use crate::reading::has_skipped_checks;
 pub enum Stage {
     /// Its request is known to be needed, and has yet to be entered.
     Missing,
-    /// It waits for the approvers, for people, for the authority's reply to a question, or for its recipient.
+    /// It waits for the approvers, for people, for the authority's reply to a question, or for its
+    /// recipient.
     Waiting,
     /// It ended without records at its entry, and the approvers have yet to read its order.
     Unread,
-    /// It ended without records, and the approvers have since found an obstacle. It must be entered again.
+    /// It ended without records, and the approvers have since found an obstacle. It must be entered
+    /// again.
     Unchecked,
     /// It has no records, and no second person has compared its targets with the original.
     Uncompared,
@@ -33,8 +35,9 @@ pub enum Stage {
 }
 
 impl Stage {
-    /// Returns the stage of a request, or `None` if it was taken back before it was answered. `targets`
-    /// are the order's subjects, and `is_unread` comes from [`crate::reading::wait_for_reading`].
+    /// Returns the stage of a request, or `None` if it was taken back before it was answered.
+    /// `targets` are the order's subjects, and `is_unread` comes from
+    /// [`crate::reading::wait_for_reading`].
     pub fn of(
         view: &RequestView,
         targets: &[String],
@@ -77,7 +80,8 @@ pub(crate) fn refusal_of(view: &RequestView, now: Timestamp) -> Option<RefusalCo
         RequestState::Refused => view.refusal,
         RequestState::Lapsed => Some(RefusalCode::Expired),
         RequestState::Disclosed if view.request.not_after <= now => Some(RefusalCode::Expired),
-        // Otherwise only orders about people with records would be refused, and a refusal would show that.
+        // Otherwise only orders about people with records would be refused, and a refusal would
+        // show that.
         RequestState::NoData if view.rosters.is_empty() => refusal_by_rule(view),
         _ => None,
     }
@@ -171,8 +175,9 @@ impl PartStanding {
             .collect()
     }
 
-    /// Describes as missing the jurisdictions that may have records, and in which one of `views` was taken
-    /// back without a successor. They matter only once another part has a result, which would pass for the whole answer.
+    /// Describes as missing the jurisdictions that may have records, and in which one of `views`
+    /// was taken back without a successor. They matter only once another part has a result, which
+    /// would pass for the whole answer.
     pub fn taken_back(views: &[RequestView], now: Timestamp) -> Vec<Self> {
         let standing = Self::of_others(views, &[], now);
         let has_result = standing.iter().any(|part| part.stage.has_result());
@@ -208,7 +213,8 @@ impl PartStanding {
 
     /// Describes each part of an outline.
     pub(super) fn all_of(outline: &Outline) -> Vec<Self> {
-        // The letter needs no comparison for a denial that it hides, or whose targets another part has too.
+        // The letter needs no comparison for a denial that it hides, or whose targets another part
+        // has too.
         let is_partial = outcomes(outline, &[])
             .iter()
             .any(|said| said.contains(&Outcome::Open));

@@ -1,5 +1,5 @@
-//! Tests of what may be said about an order. The seeded ones compare the letters with the truth, and
-//! with those of a second world that has other records.
+//! Tests of what may be said about an order. The seeded ones compare the letters with the truth,
+//! and with those of a second world that has other records.
 #![allow(deprecated, reason = "these tests check the writers behind the gate")]
 #![allow(clippy::unwrap_used, reason = "a test that cannot set up has failed")]
 

@@ -10,7 +10,8 @@ use serde_json::Value;
 
 use super::PartStanding;
 
-/// The results of an order's look-ups, and the clerk's choices. It has no `Debug`, because it names accounts.
+/// The results of an order's look-ups, and the clerk's choices. It has no `Debug`, because it names
+/// accounts.
 #[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Whereabouts {
@@ -18,7 +19,8 @@ pub struct Whereabouts {
     accounts: BTreeMap<Jurisdiction, BTreeMap<String, Finding>>,
     /// The jurisdictions that allow the order's search, once that has been entered anywhere.
     pub searchable: BTreeSet<Jurisdiction>,
-    /// The jurisdictions that do not accept the order. Only their records count, and not their silence.
+    /// The jurisdictions that do not accept the order. Only their records count, and not their
+    /// silence.
     pub refusing: BTreeSet<Jurisdiction>,
     /// The jurisdictions that a clerk has left out on purpose.
     pub left_out: BTreeSet<Jurisdiction>,
@@ -109,8 +111,9 @@ impl Whereabouts {
         }
     }
 
-    /// Records that `accounts` have to be looked up in `place`, unless they have been. They count as
-    /// failed until [`Self::resolve`] is called, so an interrupted caller leaves the answer partial.
+    /// Records that `accounts` have to be looked up in `place`, unless they have been. They count
+    /// as failed until [`Self::resolve`] is called, so an interrupted caller leaves the answer
+    /// partial.
     pub fn expect(&mut self, place: Jurisdiction, accounts: &[String]) {
         for account in accounts {
             self.finding(place, account, Finding::Failed(String::new()));
@@ -125,7 +128,8 @@ impl Whereabouts {
         }
     }
 
-    /// Returns the accounts whose look-up has yet to succeed, for each jurisdiction that is not left out.
+    /// Returns the accounts whose look-up has yet to succeed, for each jurisdiction that is not
+    /// left out.
     pub fn unresolved(&self) -> BTreeMap<Jurisdiction, Vec<String>> {
         let mut unresolved = BTreeMap::<Jurisdiction, Vec<String>>::new();
         for (place, findings) in &self.accounts {

@@ -12,15 +12,16 @@ use crate::entry::Entered;
 
 /// An order's files, encrypted for the readers of its document.
 pub(super) struct SealedAttachments {
-    /// The files that are submitted with the request, followed by the proofs of a search, if there are any.
+    /// The files that are submitted with the request, followed by the proofs of a search, if there
+    /// are any.
     pub(super) small: Vec<SealedFile>,
     /// The files that are uploaded afterwards.
     pub(super) large: Vec<SealedFile>,
 }
 
 impl SealedAttachments {
-    /// Encrypts `files` and the request's proofs. Fails if the approvers would have to refuse the request because
-    /// something that they need is too large.
+    /// Encrypts `files` and the request's proofs. Fails if the approvers would have to refuse the
+    /// request because something that they need is too large.
     pub(super) fn seal(
         entered: &Entered,
         files: &[Vec<u8>],
@@ -40,7 +41,8 @@ impl SealedAttachments {
     }
 }
 
-/// Encrypts the files that are submitted with the request, and its proofs. Returns `None` if the proofs are too large.
+/// Encrypts the files that are submitted with the request, and its proofs. Returns `None` if the
+/// proofs are too large.
 fn seal_small(entered: &Entered, files: &[Vec<u8>]) -> Option<Vec<SealedFile>> {
     match &entered.found {
         None => Some(seal_files(&entered.document, files)),
@@ -48,7 +50,8 @@ fn seal_small(entered: &Entered, files: &[Vec<u8>]) -> Option<Vec<SealedFile>> {
     }
 }
 
-/// Returns those of an order's `files` on which the approvers look for the authority's electronic seal.
+/// Returns those of an order's `files` on which the approvers look for the authority's electronic
+/// seal.
 pub fn small_files(entered: &Entered, files: &[Vec<u8>]) -> Vec<Vec<u8>> {
     seal_small(entered, files)
         .into_iter()
@@ -77,8 +80,8 @@ pub(super) struct FileCounts {
     pub(super) large: usize,
 }
 
-/// Returns a warning if the vaults keep fewer files than the order has. `uploads` has the result for each large file
-/// that was sent.
+/// Returns a warning if the vaults keep fewer files than the order has. `uploads` has the result
+/// for each large file that was sent.
 pub(super) fn missing_files_warning(
     counts: &FileCounts,
     uploads: &[Result<(), CallFailure>],

@@ -17,16 +17,18 @@ pub enum SubmissionError {
     Namesake(Failure),
     /// With the other letter cases of its UUIDs, the request has too many scope lines.
     TooManySpellings,
-    /// A record that links one of the order's numbers or addresses to an account has been retracted.
+    /// A record that links one of the order's numbers or addresses to an account has been
+    /// retracted.
     RetractedLink,
     /// The proofs of who used the order's phone numbers and IP addresses are larger than 1 MiB.
     ProofsTooLarge,
-    /// The order has no officer's signature, the policy accepts no call-back, and no file is small enough for the
-    /// approvers to verify its seal. They would refuse the order permanently.
+    /// The order has no officer's signature, the policy accepts no call-back, and no file is small
+    /// enough for the approvers to verify its seal. They would refuse the order permanently.
     Unverifiable,
     /// The order asks for the last address, and a vault is too old for that.
     LastAddressTooOld,
-    /// The order asks for the last address, and has opened another minute of an account, or still may.
+    /// The order asks for the last address, and has opened another minute of an account, or still
+    /// may.
     SecondMinute,
     /// This is no longer returned, and means the same as [`Self::SecondMinute`].
     #[doc(hidden)]
@@ -34,7 +36,8 @@ pub enum SubmissionError {
     /// This is no longer returned, because an entry waits for no other jurisdiction.
     #[doc(hidden)]
     EntriesUnknown(Jurisdiction),
-    /// The order has only a date, and its last addresses were disclosed for another text of that day.
+    /// The order has only a date, and its last addresses were disclosed for another text of that
+    /// day.
     NeedsTimeOfIssue,
     /// The order asks for the last address, and a later one was stored after the look-up.
     LaterAddress,

@@ -13,7 +13,8 @@ use crate::compat::reads_panel_mark;
 use crate::entry::Entered;
 
 /// If the request is its order's lead, this demands the rights panel where another accepting
-/// jurisdiction would, and keeps a missing search from its approvers. Either changes the request's id.
+/// jurisdiction would, and keeps a missing search from its approvers. Either changes the request's
+/// id.
 ///
 /// # Errors
 /// Returns [`CallFailure`] if the vaults do not list their jurisdictions or their version.

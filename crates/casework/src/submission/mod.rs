@@ -1,5 +1,5 @@
-//! Enters a prepared request at the vaults. The desk and all commands call [`submit`], and differ only in their
-//! [`Options`]. The steps are:
+//! Enters a prepared request at the vaults. The desk and all commands call [`submit`], and differ
+//! only in their [`Options`]. The steps are:
 //!
 //! 1. Add the other letter case of each UUID, look for the accounts' phone numbers and last
 //!    addresses in other jurisdictions, and bind the cover note and the extensions to the request.
@@ -61,9 +61,11 @@ pub struct Options<'a> {
     pub pseudonyms: &'a PseudonymKey,
     /// The pseudonym key of each jurisdiction in which to look for later phone numbers.
     pub all_pseudonyms: &'a BTreeMap<Jurisdiction, &'a PseudonymKey>,
-    /// The forum's policy. Without it, a call-back does not count as proof that an unsigned order is genuine.
+    /// The forum's policy. Without it, a call-back does not count as proof that an unsigned order
+    /// is genuine.
     pub forum_policy: Option<&'a Policy>,
-    /// The contents of the files that came with the order, in the sequence in which its document lists them.
+    /// The contents of the files that came with the order, in the sequence in which its document
+    /// lists them.
     pub files: &'a [Vec<u8>],
     /// When the order arrived, if that was recorded.
     pub received_at: Option<Timestamp>,
@@ -77,11 +79,13 @@ pub struct Options<'a> {
 /// The ways in which [`submit`] can handle an open request for the same order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Duplicates {
-    /// Return that request. Replace it instead if it lacks the order's signature or findings, and the new one has them.
+    /// Return that request. Replace it instead if it lacks the order's signature or findings, and
+    /// the new one has them.
     Reuse,
     /// Enter a second request. A signed order still replaces its unsigned version.
     EnterAgain,
-    /// Do not look for one. This is for callers that replace a known request, or make up their own order.
+    /// Do not look for one. This is for callers that replace a known request, or make up their own
+    /// order.
     Ignore,
 }
 
@@ -109,8 +113,9 @@ pub struct Submission {
     pub was_entered_before: bool,
     /// What the clerk should know about the request.
     pub warnings: Vec<Warning>,
-    /// The jurisdictions that this call could not ask for the last address. If the request has selected
-    /// no records, nobody reads its cover note, so the caller must pass them to the letter.
+    /// The jurisdictions that this call could not ask for the last address. If the request has
+    /// selected no records, nobody reads its cover note, so the caller must pass them to the
+    /// letter.
     pub unasked: Unasked,
 }
 
@@ -348,8 +353,8 @@ enum Plan {
     Reuse(Box<RequestView>),
 }
 
-/// Decides what to do about the open request for the same order. For [`Plan::Replace`], this raises the generation of
-/// `entered`.
+/// Decides what to do about the open request for the same order. For [`Plan::Replace`], this raises
+/// the generation of `entered`.
 fn choose_plan(entered: &mut Entered, same: Option<RequestView>, duplicates: Duplicates) -> Plan {
     match same {
         Some(earlier) if earlier.id == entered.request.id() => Plan::Repeat,
@@ -364,7 +369,8 @@ fn choose_plan(entered: &mut Entered, same: Option<RequestView>, duplicates: Dup
     }
 }
 
-/// Warns if subjects that count as account ids look like phone numbers or IP addresses as courts write them.
+/// Warns if subjects that count as account ids look like phone numbers or IP addresses as courts
+/// write them.
 fn doubtful_accounts_warning(entered: &Entered) -> Option<Warning> {
     let forum = Some(entered.request.forum);
     let count = entered
@@ -376,7 +382,8 @@ fn doubtful_accounts_warning(entered: &Entered) -> Option<Warning> {
     (count > 0).then_some(Warning::DoubtfulAccounts(count))
 }
 
-/// Warns if the trust file does not allow the request's recipient to receive records for its authority.
+/// Warns if the trust file does not allow the request's recipient to receive records for its
+/// authority.
 fn recipient_warning(trust: &TrustFile, request: &DisclosureRequest) -> Option<Warning> {
     let recipient = &request.recipient.name;
     let is_allowed = trust

@@ -23,14 +23,16 @@ pub enum Warning {
         /// The custody jurisdiction.
         jurisdiction: Jurisdiction,
     },
-    /// This many subjects were entered as account ids, although they look like phone numbers or IP addresses.
+    /// This many subjects were entered as account ids, although they look like phone numbers or IP
+    /// addresses.
     #[error(
         "subjects that were entered as account ids, but look like phone numbers or IP addresses: {0}. If they are no \
          account ids, do not answer that you hold no data: enter a search, with each number in international form \
          (+49 171 3920077) and each address without its port or leading zeros"
     )]
     DoubtfulAccounts(usize),
-    /// The audit log has a new origin, and the order may be older than its first request, which has this time.
+    /// The audit log has a new origin, and the order may be older than its first request, which has
+    /// this time.
     #[error(
         "this order may have been answered already: after a restore, the vaults have no request from before {0}. Check \
          your own files, and withdraw the new request if it was"
@@ -53,7 +55,8 @@ pub enum Warning {
         "the vaults did not get the request's aliases ({0}), so the quarterly report may count a user twice"
     )]
     AliasesMissing(CallFailure),
-    /// The answer must be narrowed, and only its cover note keeps an older recipient from opening it.
+    /// The answer must be narrowed, and only its cover note keeps an older recipient from opening
+    /// it.
     #[error(
         "the vaults have not been upgraded yet. Open this request only with the current release, because an earlier \
          one cannot leave out the records that the order does not ask for"

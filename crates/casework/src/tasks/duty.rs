@@ -69,7 +69,8 @@ listed! {
         Panel,
         /// A clerk asks for the validation of an emergency order.
         Validation,
-        /// A clerk replies about a request that gives no records. Other requests of its order may give some.
+        /// A clerk replies about a request that gives no records. Other requests of its order may
+        /// give some.
         Letter,
         /// The clerk who typed the order signs that it matches its original.
         Transcription,
@@ -89,7 +90,8 @@ listed! {
         ChaseNotice,
         /// A clerk states that the users have been told.
         SettleNotice,
-        /// A clerk gives the authority the passphrase of its answer. Programs are not shown this duty.
+        /// A clerk gives the authority the passphrase of its answer. Programs are not shown this
+        /// duty.
         GivePassphrase,
     }
 }
@@ -123,7 +125,8 @@ listed! {
 listed! {
     /// How urgent a task is. The most urgent sorts first.
     Urgency {
-        /// A life is in danger, according to a clerk or to a registered authority's verified e-mail.
+        /// A life is in danger, according to a clerk or to a registered authority's verified
+        /// e-mail.
         Emergency,
         /// An e-mail in a registered authority's name says so, but anybody could have sent it.
         Claimed,
@@ -143,7 +146,8 @@ pub enum Actor {
     Reviewers(Role),
     /// The approvers.
     Servers,
-    /// The provider as a whole. A desk turns such a duty into a clerk's task when its time has come.
+    /// The provider as a whole. A desk turns such a duty into a clerk's task when its time has
+    /// come.
     Provider,
 }
 
@@ -186,8 +190,8 @@ impl Duty {
         matches!(self, Self::Send | Self::Letter)
     }
 
-    /// Returns whether the duty moves to another clerk when the case is handed over. The others need
-    /// the clerk who entered the request, or a second person.
+    /// Returns whether the duty moves to another clerk when the case is handed over. The others
+    /// need the clerk who entered the request, or a second person.
     pub fn can_be_assigned(self) -> bool {
         matches!(self.actor(), Actor::Clerk | Actor::Provider)
             && !matches!(self, Self::CallBack | Self::Transcription | Self::Compare)
@@ -201,8 +205,8 @@ impl Duty {
         )
     }
 
-    /// Orders the duties of one case. A reply waits for the work on the order's other parts, but not
-    /// for another authority.
+    /// Orders the duties of one case. A reply waits for the work on the order's other parts, but
+    /// not for another authority.
     pub(super) fn precedence(self) -> u8 {
         match self {
             Self::ReadMessage => 0,

@@ -79,8 +79,8 @@ impl CaseStanding {
             .min()
     }
 
-    /// Lists a request's tasks. A search that has found nobody needs only the answer, and leaves even
-    /// that to any other request for which the authority waits.
+    /// Lists a request's tasks. A search that has found nobody needs only the answer, and leaves
+    /// even that to any other request for which the authority waits.
     fn tasks_of(&self, request: &RequestStanding, now: Timestamp) -> Vec<CaseTask> {
         let is_empty = |part: &RequestStanding| self.empty_searches.contains(&part.of.request);
         let goes_on = |part: &RequestStanding| !is_empty(part) && part.is_awaited(now);

@@ -1,5 +1,5 @@
-//! Finds out what weakens a search's links, for the accounts of which no package says it because they
-//! have no records.
+//! Finds out what weakens a search's links, for the accounts of which no package says it because
+//! they have no records.
 
 use std::collections::BTreeSet;
 

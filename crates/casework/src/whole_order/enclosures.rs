@@ -36,8 +36,8 @@ impl<'a> OrderLetter<'a> {
         }
     }
 
-    /// Encloses a package that `bailiwick disclose serve` keeps. Nothing is enclosed if the package has been deleted, or
-    /// if an earlier release wrote it.
+    /// Encloses a package that `bailiwick disclose serve` keeps. Nothing is enclosed if the package
+    /// has been deleted, or if an earlier release wrote it.
     ///
     /// # Errors
     /// Returns [`Failure`] if the package is damaged, or does not fit the letter.
@@ -131,7 +131,8 @@ impl<'a> OrderLetter<'a> {
         Ok(())
     }
 
-    /// Prints the letter, and returns it with whether it is encrypted. It is if one of its enclosures is.
+    /// Prints the letter, and returns it with whether it is encrypted. It is if one of its
+    /// enclosures is.
     ///
     /// # Errors
     /// Returns [`Failure`] if the authority's certificate can no longer be used.

@@ -1,7 +1,7 @@
 //! Makes the look-ups from which [`standing`] decides where an order has yet to be entered.
 //!
-//! The commands enter an order in one jurisdiction after another, and can fail in between. Unlike the desk, they keep no
-//! list of what remains, so the letter's writer repeats their look-ups.
+//! The commands enter an order in one jurisdiction after another, and can fail in between. Unlike
+//! the desk, they keep no list of what remains, so the letter's writer repeats their look-ups.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -27,7 +27,8 @@ use crate::standing::{Cause, PartStanding, Whereabouts, standing};
 
 const NOT_CHECKED: &str = "could not find out whether the order concerns other jurisdictions";
 
-/// The jurisdictions that accept orders from the authority's state, and lack a request that the order needs.
+/// The jurisdictions that accept orders from the authority's state, and lack a request that the
+/// order needs.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct MissingRequests {
     /// The jurisdictions that allow the search which was entered elsewhere.
@@ -64,8 +65,8 @@ impl MissingRequests {
     }
 }
 
-/// Looks up the accounts of an order's `requests` in the other jurisdictions that admit orders from its
-/// state. Each of them logs the look-up.
+/// Looks up the accounts of an order's `requests` in the other jurisdictions that admit orders from
+/// its state. Each of them logs the look-up.
 ///
 /// # Errors
 /// Returns [`Failure`] if the cluster does not answer, or a file of the profile cannot be read.
@@ -139,8 +140,8 @@ pub async fn find_whereabouts(
     Ok(whereabouts)
 }
 
-/// Looks up the accounts of an order that was never entered, wherever `order enter` would. `own` is the
-/// order in Bailiwick's format, if it has that. Without it, records of any kind and time count.
+/// Looks up the accounts of an order that was never entered, wherever `order enter` would. `own` is
+/// the order in Bailiwick's format, if it has that. Without it, records of any kind and time count.
 ///
 /// # Errors
 /// As [`find_whereabouts`].
@@ -213,7 +214,8 @@ struct OrderPart {
 }
 
 impl OrderPart {
-    /// Returns `None` if the request names none of the order's accounts. `key` is that of the request's jurisdiction.
+    /// Returns `None` if the request names none of the order's accounts. `key` is that of the
+    /// request's jurisdiction.
     fn new(order: &OrderSaid, view: &RequestView, key: &PseudonymKey) -> Option<Self> {
         // A line that only opens the logins which a search matched is an addition to the order.
         let is_ordered = |line: &ScopeLine| {
@@ -262,7 +264,8 @@ impl OrderPart {
     }
 }
 
-/// Returns the policies that accept orders from `forum`, except those of the `entered` jurisdictions.
+/// Returns the policies that accept orders from `forum`, except those of the `entered`
+/// jurisdictions.
 fn remaining<'a>(
     policies: &'a [Policy],
     forum: Jurisdiction,
@@ -273,7 +276,8 @@ fn remaining<'a>(
     })
 }
 
-/// Returns the jurisdictions whose policies allow a search for each number and address among `targets`.
+/// Returns the jurisdictions whose policies allow a search for each number and address among
+/// `targets`.
 fn allowing_search<'a>(
     policies: impl Iterator<Item = &'a Policy>,
     targets: &[String],
@@ -314,7 +318,8 @@ pub async fn look_up(
     holdings.unknown.retain(|place, _| places.contains(place));
 
     if !holdings.found().is_empty() {
-        // A number may have been replaced in any jurisdiction, and `remove_replaced` asks only those that are listed.
+        // A number may have been replaced in any jurisdiction, and `remove_replaced` asks only
+        // those that are listed.
         for place in own_keys.keys() {
             if !holdings.unknown.contains_key(place) {
                 holdings.looked.entry(*place).or_default();

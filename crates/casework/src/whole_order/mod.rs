@@ -1,7 +1,7 @@
 //! Brings the requests of one order together for the one letter that answers it.
 //!
-//! Intake writes the [`Outline`] here, because only intake can tell which targets a request covers. The recipient adds
-//! the records in [`enclosures`].
+//! Intake writes the [`Outline`] here, because only intake can tell which targets a request covers.
+//! The recipient adds the records in [`enclosures`].
 
 mod doubts;
 pub mod enclosures;
@@ -54,7 +54,8 @@ pub struct SearchSummary {
     pub request: RequestId,
     /// Whether it examined all the records that it selected.
     is_whole: bool,
-    /// For each number and address in its canonical form, the people whom the order can mean, and the counts.
+    /// For each number and address in its canonical form, the people whom the order can mean, and
+    /// the counts.
     people: BTreeMap<String, (Vec<SubjectPseudonym>, Matches)>,
     /// For each number and address, when and by which edges the links to those people were stored.
     #[serde(default)]
@@ -148,8 +149,8 @@ impl SearchSummary {
             .any(|(people, found)| !people.is_empty() && found.unfitting_users == 0)
     }
 
-    /// Returns a paragraph for each address that was used only with other ports or at other times than
-    /// the order names.
+    /// Returns a paragraph for each address that was used only with other ports or at other times
+    /// than the order names.
     pub fn other_users(&self, language: Language) -> Vec<String> {
         let describe = |(address, (people, matches)): (&String, &(Vec<_>, Matches))| {
             let is_settled_here = !matches.is_outranked && !matches.is_shared;
@@ -201,7 +202,8 @@ pub struct WholeOrder<'a> {
 }
 
 impl WholeOrder<'_> {
-    /// Describes the order and the state of its requests, as far as the gate lets the authority hear them.
+    /// Describes the order and the state of its requests, as far as the gate lets the authority
+    /// hear them.
     pub fn outline_for(&self, facts: &Facts) -> Outline {
         let mut outline = self.describe(|view| facts.check_heard(view).is_ok());
         facts.complete(&mut outline);
@@ -240,8 +242,8 @@ impl WholeOrder<'_> {
             part.is_unmentioned = heard().all(|it| it.view.id != part.request);
         }
 
-        // A request that another has replaced says nothing in the letter. A reservation about a refused
-        // one would show that it had found no records.
+        // A request that another has replaced says nothing in the letter. A reservation about a
+        // refused one would show that it had found no records.
         let has_result = |request: &&OrderRequest<'_>| {
             parts.iter().any(|part| {
                 part.request == request.view.id
@@ -314,7 +316,8 @@ impl WholeOrder<'_> {
         parts.iter().enumerate().map(completed).collect()
     }
 
-    /// Returns whether the later request leaves out a subject that a search found and the earlier request names.
+    /// Returns whether the later request leaves out a subject that a search found and the earlier
+    /// request names.
     fn leaves_out_people(&self, later: &RequestView, earlier: &RequestView) -> bool {
         let later = subjects(later);
         let earlier = subjects(earlier);
@@ -386,8 +389,8 @@ impl WholeOrder<'_> {
             .next()
             .filter(|_| matches!(status, Status::NoData { .. }));
 
-        // Opened records stay in the letter even if the search that led to them is not at hand. If the
-        // order needs no search, they are those of a mistyped account.
+        // Opened records stay in the letter even if the search that led to them is not at hand. If
+        // the order needs no search, they are those of a mistyped account.
         let may_be_found = targets.iter().any(|target| target.kind.is_some());
         (!covered.is_empty() || (status == Status::Opened && may_be_found)).then(|| Part {
             jurisdiction: view.request.jurisdiction,
@@ -425,7 +428,8 @@ impl WholeOrder<'_> {
             // The letter shows an uncompared denial only if another part has its targets compared.
             Stage::Denial | Stage::Uncompared if is_search => self.report(request, None, targets),
             Stage::Denial | Stage::Uncompared => {
-                // An order for numbers also has a line for each person's matched logins, which says nothing about the others.
+                // An order for numbers also has a line for each person's matched logins, which says
+                // nothing about the others.
                 let lines = &view.request.scope;
                 let is_for_numbers = |line: &&ScopeLine| line.categories.contains(&Category::Phone);
                 let line = lines.iter().find(is_for_numbers).or(lines.first())?;
@@ -477,14 +481,16 @@ impl WholeOrder<'_> {
         })
     }
 
-    /// Counts the `people` whom a search found for the target `name`, and whose records an answered request has looked up.
+    /// Counts the `people` whom a search found for the target `name`, and whose records an answered
+    /// request has looked up.
     fn count_requested(
         &self,
         search: &OrderRequest<'_>,
         name: &str,
         people: &[SubjectPseudonym],
     ) -> usize {
-        // The records of a person to whom another target leads may have been opened for that target alone.
+        // The records of a person to whom another target leads may have been opened for that target
+        // alone.
         let of_other_targets: BTreeSet<SubjectPseudonym> = self
             .searches
             .iter()
@@ -525,8 +531,9 @@ impl WholeOrder<'_> {
         let mut in_full: BTreeSet<SubjectPseudonym> = BTreeSet::new();
         let mut most_at_once = 0;
         for (view, requested) in &answered {
-            // Narrowed requests may each have asked for something else, so they do not add up. Nor does one count if
-            // another asks for more about only some of its people, because the letter would claim that for all of them.
+            // Narrowed requests may each have asked for something else, so they do not add up. Nor
+            // does one count if another asks for more about only some of its people, because the
+            // letter would claim that for all of them.
             if !Coverage::within_order(view, self.order, None).is_narrowed {
                 in_full.extend(requested);
             } else if answered.iter().all(|(other, its_people)| {
@@ -558,7 +565,8 @@ impl WholeOrder<'_> {
 }
 
 fn target(subject: &str, order: &OrderSaid) -> Target {
-    // Searches and records name a number or an address in its canonical form, however the order writes it.
+    // Searches and records name a number or an address in its canonical form, however the order
+    // writes it.
     let (kind, name) = match number_or_address(subject) {
         Some((kind, name)) => (Some(kind), name),
         None => (None, one_spelling(subject)),
@@ -578,8 +586,9 @@ fn target(subject: &str, order: &OrderSaid) -> Target {
     }
 }
 
-/// Returns whether a later request takes the place of an earlier one that disclosed nothing. A request for less
-/// than the order does not, because the earlier one still says what became of the rest.
+/// Returns whether a later request takes the place of an earlier one that disclosed nothing. A
+/// request for less than the order does not, because the earlier one still says what became of the
+/// rest.
 fn replaces(later: &Part, earlier: &Part, earlier_view: &RequestView) -> bool {
     (later.jurisdiction, later.is_search) == (earlier.jurisdiction, earlier.is_search)
         && earlier.targets.is_subset(&later.targets)
@@ -587,7 +596,8 @@ fn replaces(later: &Part, earlier: &Part, earlier_view: &RequestView) -> bool {
         && (later.is_search || !later.is_narrowed || is_wrongly_entered(earlier_view))
 }
 
-/// Returns whether `first` asks for a kind of record or a time that `second` does not, about whomever.
+/// Returns whether `first` asks for a kind of record or a time that `second` does not, about
+/// whomever.
 fn asks_for_more(first: &RequestView, second: &RequestView) -> bool {
     first.request.scope.iter().any(|line| {
         !second.request.scope.iter().any(|other| {

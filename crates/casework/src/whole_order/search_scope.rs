@@ -1,7 +1,7 @@
 //! Compares what a search looked for with what its order asks about each number and address.
 //!
-//! If an order's period is too long for a search, an address is looked for around the times that the
-//! order gives. If nobody fits there, the letter says that the rest was not searched.
+//! If an order's period is too long for a search, an address is looked for around the times that
+//! the order gives. If nobody fits there, the letter says that the rest was not searched.
 
 use std::collections::BTreeMap;
 
@@ -16,8 +16,8 @@ use super::OrderRequest;
 use crate::correspondence::OrderSaid;
 use crate::correspondence::coverage::{Coverage, pseudonyms};
 
-/// Returns the scope of `search` by the position of each target, where the letter needs it. A recipient
-/// of an earlier release refuses an outline that has one.
+/// Returns the scope of `search` by the position of each target, where the letter needs it. A
+/// recipient of an earlier release refuses an outline that has one.
 pub(super) fn of_targets(
     search: &OrderRequest<'_>,
     order: &OrderSaid,

@@ -351,7 +351,8 @@ fn a_match_counts_as_requested_only_if_it_was_looked_up_for_its_target() {
     }
 }
 
-/// A request about both matches finds nothing in the first half of the order's hour. A second request is opened.
+/// A request about both matches finds nothing in the first half of the order's hour. A second
+/// request is opened.
 #[test]
 fn a_narrowed_request_does_not_count_if_another_asks_for_more_about_some_matches() {
     let number = "+491713920077";

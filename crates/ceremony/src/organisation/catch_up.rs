@@ -21,9 +21,9 @@ const REMEDY: &str = "use the newest bundle; if it is the newest, restore the fo
                       catch up before you make any change";
 
 impl Organisation {
-    /// Takes over the number and the entries of revocation lists, given as PEM, so that the next list
-    /// continues them. Lists that this organisation has not signed are ignored. Returns whether the
-    /// state was behind.
+    /// Takes over the number and the entries of revocation lists, given as PEM, so that the next
+    /// list continues them. Lists that this organisation has not signed are ignored. Returns
+    /// whether the state was behind.
     ///
     /// # Security
     /// If it was, call [`Self::catch_up`] before [`Self::publish`]. A removed member that the state
@@ -78,12 +78,13 @@ impl Organisation {
         true
     }
 
-    /// Takes over both rosters, the certificates and the revocations of one of this organisation's own
-    /// bundles. `pseudonym_keys` are the keys of the jurisdictions that the state does not know.
+    /// Takes over both rosters, the certificates and the revocations of one of this organisation's
+    /// own bundles. `pseudonym_keys` are the keys of the jurisdictions that the state does not
+    /// know.
     ///
     /// # Errors
-    /// Fails if the bundle is another organisation's, lacks a removal or a revocation that the state
-    /// has, or needs a pseudonym key that is not given.
+    /// Fails if the bundle is another organisation's, lacks a removal or a revocation that the
+    /// state has, or needs a pseudonym key that is not given.
     pub fn catch_up<'a>(
         &mut self,
         bundle: &Bundle,

@@ -1,9 +1,10 @@
 //! Lets an organisation keep its folder offline. With each bundle, the folder signs the revocation
-//! lists of the coming days, and a *courier* on another machine gives each day's list to the vaults.
+//! lists of the coming days, and a *courier* on another machine gives each day's list to the
+//! vaults.
 //!
-//! A courier has no key that signs a list, a bundle or a certificate. It has only a TLS key, and the
-//! next bundle revokes that. The lists of an earlier courier lack this revocation and have lower
-//! numbers, so a process that has seen a later list refuses them.
+//! A courier has no key that signs a list, a bundle or a certificate. It has only a TLS key, and
+//! the next bundle revokes that. The lists of an earlier courier lack this revocation and have
+//! lower numbers, so a process that has seen a later list refuses them.
 
 use bailiwick_types::{Identity, Name, PeerRole, Timestamp, codec};
 use rand_core::CryptoRng;
@@ -17,7 +18,8 @@ use crate::error::{CeremonyError, invalid_input_error, require};
 use crate::sealed_bundle::SealedBundle;
 use crate::validity::{days, validity_for_days};
 
-/// The number of days for which a courier has lists. Every member's certificate lasts at least that long.
+/// The number of days for which a courier has lists. Every member's certificate lasts at least that
+/// long.
 pub const COURIER_DAYS: u64 = 180;
 /// The first bytes of a courier's file. They are followed by the SHA-256 of the rest.
 const HEADER: &[u8] = b"bailiwick courier 1\n";

@@ -13,8 +13,8 @@ impl Organisation {
     /// Returns this organisation's consent to a new key for itself, or for the other organisation.
     ///
     /// # Security
-    /// Call this only after the request's code has been compared with the new administrator. The consent gives
-    /// the new administrator the pseudonym keys.
+    /// Call this only after the request's code has been compared with the new administrator. The
+    /// consent gives the new administrator the pseudonym keys.
     ///
     /// # Errors
     /// Fails if the request is for the key of neither organisation.
@@ -67,8 +67,8 @@ impl Organisation {
         }
     }
 
-    /// Returns whether this organisation has replaced a key or an approver, and the accepted roster of
-    /// the other one does not confirm that. Those former keys then still count for a recovery.
+    /// Returns whether this organisation has replaced a key or an approver, and the accepted roster
+    /// of the other one does not confirm that. Those former keys then still count for a recovery.
     pub fn awaits_endorsement(&self) -> bool {
         let own = self.roster();
         let quorum = own.approver_quorum();

@@ -1,5 +1,5 @@
-//! The new administrator's side: it rebuilds the organisation from its last bundle, with new keys, and then
-//! changes over to its own certificate authority.
+//! The new administrator's side: it rebuilds the organisation from its last bundle, with new keys,
+//! and then changes over to its own certificate authority.
 //!
 //! ```text
 //! step        trusted authorities   members' certificates
@@ -50,9 +50,9 @@ impl Changeover {
 }
 
 impl Organisation {
-    /// Recreates the organisation that signed `bundle` with new keys, and returns it with the file of
-    /// its request. `last_roster` is the old key's last roster, if that is newer than the bundle. The
-    /// new key can sign nothing until it has [taken over](Self::take_over).
+    /// Recreates the organisation that signed `bundle` with new keys, and returns it with the file
+    /// of its request. `last_roster` is the old key's last roster, if that is newer than the
+    /// bundle. The new key can sign nothing until it has [taken over](Self::take_over).
     ///
     /// # Errors
     /// Fails if `last_roster` has another key, or a roster breaks a rule.
@@ -104,7 +104,8 @@ impl Organisation {
             endorsement: None,
         });
 
-        // An organisation with an issuer of its own has no certificates in its bundle, and keeps that issuer.
+        // An organisation with an issuer of its own has no certificates in its bundle, and keeps
+        // that issuer.
         if !bundle.certificates.is_empty() {
             incoming.create_next_authority(bundle, now, rng)?;
         }
@@ -150,7 +151,8 @@ impl Organisation {
     /// consent has the old one.
     ///
     /// # Errors
-    /// Fails if a consent is for another request, or if a needed consent or a shared key is missing.
+    /// Fails if a consent is for another request, or if a needed consent or a shared key is
+    /// missing.
     pub fn take_over(
         &mut self,
         files: Vec<ConsentFile>,
@@ -233,8 +235,8 @@ impl Organisation {
         Ok(())
     }
 
-    /// Checks the awaited succession as the organisation's machines will. It is a recovery only if the
-    /// old key has not consented, or if a quorum has too.
+    /// Checks the awaited succession as the organisation's machines will. It is a recovery only if
+    /// the old key has not consented, or if a quorum has too.
     fn check_succession(&self, mut succession: Succession) -> Result<Succession, CeremonyError> {
         let has_quorum = succession.endorsement.as_ref().is_some_and(|endorsement| {
             succession.consents_among(&endorsement.quorum) >= usize::from(endorsement.quorum.needed)
@@ -275,7 +277,8 @@ impl Organisation {
     /// Removes the former certificate authorities from the roster.
     ///
     /// # Errors
-    /// Fails if no change of the authority is under way, or members still get the former certificates.
+    /// Fails if no change of the authority is under way, or members still get the former
+    /// certificates.
     pub fn finish_succession(&mut self) -> Result<(), CeremonyError> {
         let changeover = self.changeover()?;
         require!(
@@ -338,8 +341,8 @@ impl Organisation {
 }
 
 impl Roster {
-    /// Returns the highest number that a vault has had. Each admitted vault took the next number, and
-    /// is either a member or has departed.
+    /// Returns the highest number that a vault has had. Each admitted vault took the next number,
+    /// and is either a member or has departed.
     pub(crate) fn last_node(&self) -> u64 {
         let departed = self
             .departed

@@ -13,7 +13,8 @@ use super::{SealedBundle, damage, split_entries};
 use crate::error::{CeremonyError, invalid_input_error};
 
 impl SealedBundle {
-    /// Decrypts a bundle of the [first format](Self::has_first_format) with a member's identity key.
+    /// Decrypts a bundle of the [first format](Self::has_first_format) with a member's identity
+    /// key.
     ///
     /// # Errors
     /// Fails if the bundle is not encrypted to this key, or was changed.

@@ -1,6 +1,6 @@
-//! Offers a machine every sequence of honest and forged bundles, with the key of either organisation
-//! stolen. The thief must never change the organisation whose key it lacks, the owner must always get
-//! the machine back, and no recovery may take effect before the machine has waited.
+//! Offers a machine every sequence of honest and forged bundles, with the key of either
+//! organisation stolen. The thief must never change the organisation whose key it lacks, the owner
+//! must always get the machine back, and no recovery may take effect before the machine has waited.
 
 use bailiwick_testkit::search::{Model, explore};
 
@@ -275,7 +275,8 @@ fn eve() -> IdentityKey {
     IdentityKey::of(&identity_key("eve"))
 }
 
-/// Signs a recovery by invented approvers, whom `endorser` endorses, and whose quorum `signer` signs.
+/// Signs a recovery by invented approvers, whom `endorser` endorses, and whose quorum `signer`
+/// signs.
 fn forge_recovery(
     stranger: &Candidate,
     endorser: &TestOrganisation,

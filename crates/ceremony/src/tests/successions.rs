@@ -262,7 +262,8 @@ fn a_quorum_and_the_other_organisation_replace_a_lost_key() {
     );
     assert_refused(candidate.take_over(&LEGAL, &[]), "the other organisation");
 
-    // The other organisation has meanwhile changed its own key, which counsel's machines do not know.
+    // The other organisation has meanwhile changed its own key, which counsel's machines do not
+    // know.
     let mut provider = hand_over(&mut provider, &counsel, 4);
     candidate.take_over(&LEGAL, &[&provider]).unwrap();
 

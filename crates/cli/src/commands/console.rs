@@ -33,20 +33,22 @@ pub struct ConsoleOptions {
 /// What else can be done with a console's configuration.
 #[derive(Clone, Debug, Subcommand)]
 pub enum ConsoleVerb {
-    /// Print a code with which a person can enrol their passkeys. It works once, within 24 hours. The person's earlier
-    /// passkeys and codes stop working at once. Run it as the console's user, or as root.
+    /// Print a code with which a person can enrol their passkeys. It works once, within 24 hours.
+    /// The person's earlier passkeys and codes stop working at once. Run it as the console's user,
+    /// or as root.
     Invite {
         /// The person's id, as in the trust file.
         person: Name,
-        /// Also create a passkey that signs statements and decisions. A reviewer who has none always creates one.
+        /// Also create a passkey that signs statements and decisions. A reviewer who has none
+        /// always creates one.
         #[arg(long)]
         signs: bool,
         /// Keep the person's earlier passkeys and codes, to add another device.
         #[arg(long)]
         keep_passkeys: bool,
     },
-    /// Remove a person's passkeys and codes from this console, and sign the person out. Run it as the console's user, or as
-    /// root.
+    /// Remove a person's passkeys and codes from this console, and sign the person out. Run it as
+    /// the console's user, or as root.
     Remove {
         /// The person's id.
         person: Name,

@@ -109,7 +109,8 @@ pub enum Verb {
     },
     /// Show the state of the whole system.
     ///
-    /// Lists vaults, committees, edges, keys and certificates. The exit code is 1 if a group does not work.
+    /// Lists vaults, committees, edges, keys and certificates. The exit code is 1 if a group does
+    /// not work.
     Status {
         /// Only this jurisdiction.
         #[arg(long)]

@@ -1,5 +1,5 @@
-//! Generates the command reference from clap's description of the command line: an index, and one page for each
-//! group of `--help`.
+//! Generates the command reference from clap's description of the command line: an index, and one
+//! page for each group of `--help`.
 
 use std::collections::BTreeMap;
 
@@ -11,7 +11,8 @@ use crate::help::{self, GROUPS};
 /// The folder of the groups' pages. The index is beside it, and has the same name.
 pub(super) const FOLDER: &str = "docs/reference/commands";
 
-/// An argument is described once if at least this many commands of a page give it the same description.
+/// An argument is described once if at least this many commands of a page give it the same
+/// description.
 const MIN_SHARED_USES: usize = 3;
 
 const INTRODUCTION: &str = "\
@@ -94,8 +95,8 @@ fn group_page(root: &Command, title: &str, names: &[&str]) -> String {
     page
 }
 
-/// Returns the table rows of the arguments that these commands, and those below them, share. Only an argument's
-/// most common description is shared, so that its name identifies one row.
+/// Returns the table rows of the arguments that these commands, and those below them, share. Only
+/// an argument's most common description is shared, so that its name identifies one row.
 fn shared_rows(commands: &[&Command]) -> Vec<String> {
     let mut uses: BTreeMap<String, BTreeMap<String, usize>> = BTreeMap::new();
     let mut pending = commands.to_vec();
@@ -113,7 +114,8 @@ fn shared_rows(commands: &[&Command]) -> Vec<String> {
         .collect()
 }
 
-/// Describes a command and all commands below it. An argument whose row is in `shared` is only named.
+/// Describes a command and all commands below it. An argument whose row is in `shared` is only
+/// named.
 fn section(command: &Command, parent: &str, level: &str, shared: &[String]) -> String {
     let path = format!("{parent} {}", command.get_name());
     let about = command.get_long_about().or(command.get_about());

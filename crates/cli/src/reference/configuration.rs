@@ -1,7 +1,8 @@
 //! Writes the reference of configuration files from the structs that parse them.
 //!
-//! Keys and descriptions come from the structs' source text. Defaults come from the real parser: it reads a sample
-//! from which every optional key was removed, which also proves that the remaining keys are all that is required.
+//! Keys and descriptions come from the structs' source text. Defaults come from the real parser: it
+//! reads a sample from which every optional key was removed, which also proves that the remaining
+//! keys are all that is required.
 
 use std::path::Path;
 
@@ -155,8 +156,9 @@ fn rows(keys: &[Key], prefix: &str, defaults: Option<&Value>) -> String {
     text
 }
 
-/// Reads the keys of the struct `name` from source text that rustfmt has formatted. Returns none for a type that is not
-/// a configuration struct, which is a public struct that refuses unknown keys.
+/// Reads the keys of the struct `name` from source text that rustfmt has formatted. Returns none
+/// for a type that is not a configuration struct, which is a public struct that refuses unknown
+/// keys.
 fn keys_of(name: &str, sources: &str) -> Vec<Key> {
     let opening = format!("\npub struct {name} {{\n");
     let declaration = sources.match_indices(&opening).find_map(|(at, _)| {

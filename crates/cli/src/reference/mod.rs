@@ -1,6 +1,8 @@
-//! Generates the reference of commands and configuration, and tests that the pages in docs/ are current.
+//! Generates the reference of commands and configuration, and tests that the pages in docs/ are
+//! current.
 //!
-//! To rewrite the pages, run `BAILIWICK_WRITE_REFERENCE=1 cargo test -p bailiwick-cli --lib reference`.
+//! To rewrite the pages, run
+//! `BAILIWICK_WRITE_REFERENCE=1 cargo test -p bailiwick-cli --lib reference`.
 
 mod commands;
 mod configuration;

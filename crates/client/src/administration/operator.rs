@@ -27,8 +27,8 @@ use crate::calls;
 use crate::cluster::{CallFailure, Cluster};
 use crate::compat::list_certificates;
 
-/// How often the voters are asked about a freeze, and the pause before each time. A follower applies it a
-/// moment after its leader.
+/// How often the voters are asked about a freeze, and the pause before each time. A follower
+/// applies it a moment after its leader.
 const FREEZE_CHECKS: (u32, Duration) = (4, Duration::from_millis(500));
 
 /// A list of nodes, each with its status or the reason that it did not answer.
@@ -174,8 +174,8 @@ impl Operator {
         Box::pin(called.map_ok(|reply: CallForKeysReply| reply.draft))
     }
 
-    /// Works like [`Operator::call_for_keys`], but takes the keys of the absent approvers from their
-    /// reserves. The periods must be one run of those reserves.
+    /// Works like [`Operator::call_for_keys`], but takes the keys of the absent approvers from
+    /// their reserves. The periods must be one run of those reserves.
     ///
     /// # Errors
     /// [`CallFailure`].
@@ -203,7 +203,8 @@ impl Operator {
         self.cluster.ask_shard(shard, calls::READ_RESERVES, &shard)
     }
 
-    /// Reads a jurisdiction's newest ordinary key certificates and its drafts, without verifying them.
+    /// Reads a jurisdiction's newest ordinary key certificates and its drafts, without verifying
+    /// them.
     ///
     /// # Errors
     /// [`CallFailure`].
@@ -316,8 +317,8 @@ impl Operator {
 
     /// Freezes a jurisdiction, and returns whether one of its `voters` has confirmed that.
     ///
-    /// Any vault can pose as the leader. Unless a listed one accepts, this client and its clones keep to the
-    /// voters' regions from then on, and the freeze is sent again.
+    /// Any vault can pose as the leader. Unless a listed one accepts, this client and its clones
+    /// keep to the voters' regions from then on, and the freeze is sent again.
     ///
     /// # Errors
     /// [`CallFailure`] if no vault has accepted the freeze.

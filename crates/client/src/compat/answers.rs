@@ -143,8 +143,8 @@ pub(crate) async fn read_thefts(
     empty_if_too_old(cluster.send(shard, calls::READ_THEFTS, &shard).await)
 }
 
-/// Reads a page of a selection's records with their details. A vault of an earlier release stores no
-/// details, and gives the ciphertexts alone.
+/// Reads a page of a selection's records with their details. A vault of an earlier release stores
+/// no details, and gives the ciphertexts alone.
 pub(crate) async fn read_whole_records(
     cluster: &Cluster,
     message: &ReadCiphertext,

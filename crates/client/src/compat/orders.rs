@@ -1,5 +1,5 @@
-//! The fallback for vaults that do not store an order's files. No vault stores them until all vaults
-//! can.
+//! The fallback for vaults that do not store an order's files. No vault stores them until all
+//! vaults can.
 
 use bailiwick_api::request::SubmitWithFiles;
 use bailiwick_envelope::case::RequestView;

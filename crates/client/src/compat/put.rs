@@ -1,5 +1,5 @@
-//! The methods by which programs written against earlier releases store records in one shard. Each is
-//! a wrapper around [`store`].
+//! The methods by which programs written against earlier releases store records in one shard. Each
+//! is a wrapper around [`store`].
 
 use bailiwick_envelope::numbers::NumberTag;
 use bailiwick_envelope::rank::Rank;
@@ -86,11 +86,12 @@ impl Sealing {
     }
 
     /// Stores records like [`Sealing::put_numbered`], with each record's rank beside its tag
-    /// ([`crate::normalise::RecordKey::rank_of`]). Without the ranks, vaults cannot order an account's
-    /// records, endings and deletions within a minute.
+    /// ([`crate::normalise::RecordKey::rank_of`]). Without the ranks, vaults cannot order an
+    /// account's records, endings and deletions within a minute.
     ///
-    /// A searchable record may also come with its account id. The id is then sealed in the record, so
-    /// that an answer can name the account that a search found, and a login can be matched by its port.
+    /// A searchable record may also come with its account id. The id is then sealed in the record,
+    /// so that an answer can name the account that a search found, and a login can be matched by
+    /// its port.
     ///
     /// # Errors
     /// As [`Sealing::put`].

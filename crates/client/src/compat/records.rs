@@ -1,5 +1,5 @@
-//! An edge's calls, with their fallbacks. Vaults of earlier releases take one block in a call, by one
-//! of five operations, of which each later one accepts more.
+//! An edge's calls, with their fallbacks. Vaults of earlier releases take one block in a call, by
+//! one of five operations, of which each later one accepts more.
 
 use std::time::Duration;
 
@@ -35,8 +35,8 @@ pub(crate) struct BlockBytes {
     /// The tags by which vaults tell whether an account's phone number has changed. Empty if the
     /// block has no phone numbers.
     pub(crate) numbers: Vec<NumberTag>,
-    /// The ranks by which vaults order an account's events within a minute. Empty if the records have
-    /// none.
+    /// The ranks by which vaults order an account's events within a minute. Empty if the records
+    /// have none.
     pub(crate) ranks: Vec<Rank>,
     /// Whether any record has a search token, the keyed hash by which a search finds it. Older
     /// append operations do not accept such records.
@@ -56,8 +56,8 @@ impl BlockBytes {
     }
 }
 
-/// Sends blocks of different sessions to their shard's leader, and returns one result for each. They
-/// become one Raft entry, unless they are too large for that or a vault is too old.
+/// Sends blocks of different sessions to their shard's leader, and returns one result for each.
+/// They become one Raft entry, unless they are too large for that or a vault is too old.
 pub(crate) async fn append_blocks(
     cluster: &Cluster,
     shard: ShardId,

@@ -20,7 +20,8 @@ pub(crate) struct Findings {
 }
 
 impl Findings {
-    /// Returns whether the vault that has this name among `earlier` has a successor of the same name.
+    /// Returns whether the vault that has this name among `earlier` has a successor of the same
+    /// name.
     pub(super) fn is_replaced(&self, name: &Name, earlier: &[TrustedVoter]) -> bool {
         let is_named = |voter: &&TrustedVoter| voter.name == *name;
         let newest = lock(&self.voters);

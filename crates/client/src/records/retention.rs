@@ -79,11 +79,12 @@ pub fn may_be_due(plaintext: &Plaintext, now: Timestamp) -> bool {
     plaintext.observed_at().minute().start().plus(DAY) <= now
 }
 
-/// Refuses a record that is so old that the vaults would delete it immediately. A phone number that stays
-/// while it is in use is never too old by itself: see [`replaced_numbers`].
+/// Refuses a record that is so old that the vaults would delete it immediately. A phone number that
+/// stays while it is in use is never too old by itself: see [`replaced_numbers`].
 ///
 /// # Errors
-/// [`FieldError`] with the code `past_retention`. Its message is the same for all records of a kind and jurisdiction.
+/// [`FieldError`] with the code `past_retention`. Its message is the same for all records of a kind
+/// and jurisdiction.
 pub fn check_retention(
     plaintext: &Plaintext,
     (custody, terms): (Jurisdiction, &RetentionTerms),
@@ -111,8 +112,8 @@ pub fn replaced_numbers<'a>(
     replaced_numbers_if(records, terms, now, false)
 }
 
-/// Works like [`replaced_numbers`]. If the numbers `are_concealed`, their digits must not decide what
-/// is stored, so a repetition replaces a confirmation too.
+/// Works like [`replaced_numbers`]. If the numbers `are_concealed`, their digits must not decide
+/// what is stored, so a repetition replaces a confirmation too.
 pub fn replaced_numbers_if<'a>(
     records: impl IntoIterator<Item = (usize, &'a NormalisedRecord)>,
     terms: &BTreeMap<Jurisdiction, RetentionTerms>,

@@ -1,6 +1,6 @@
-//! Finds out whether a shard accepts records with search tokens (docs/explanation/cryptography.md section 14).
-//! During an upgrade it may not. Records are then sealed without tokens, so they are stored as
-//! usual but cannot be found by a search.
+//! Finds out whether a shard accepts records with search tokens (docs/explanation/cryptography.md
+//! section 14). During an upgrade it may not. Records are then sealed without tokens, so they are
+//! stored as usual but cannot be found by a search.
 
 use std::time::Duration;
 

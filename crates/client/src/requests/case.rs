@@ -1,5 +1,6 @@
 //! Signs and submits people's statements about an open case, and the decisions of the rights panel
-//! (docs/reference/legal-process.md). Each person signs on their own device. Statements are not encrypted.
+//! (docs/reference/legal-process.md). Each person signs on their own device. Statements are not
+//! encrypted.
 
 use bailiwick_api::order::{DecidePanel, StateCase};
 use bailiwick_envelope::approval::{Decision, DecisionSignature};

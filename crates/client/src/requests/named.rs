@@ -1,8 +1,8 @@
 //! Finds a request by its full id, by a prefix of its id, or by the case reference of its order.
 //!
 //! Ids are unique across all jurisdictions. A prefix or a reference must match exactly one request.
-//! The jurisdictions list their requests, and the name is compared here, so that a court's reference
-//! does not reach a jurisdiction that never got the order.
+//! The jurisdictions list their requests, and the name is compared here, so that a court's
+//! reference does not reach a jurisdiction that never got the order.
 
 use std::fmt;
 use std::str::FromStr;
@@ -22,7 +22,8 @@ use crate::intake::{list_requests, read_request};
 const LOOKUP_TIMEOUT: Duration = Duration::from_secs(5);
 /// The number of requests that a jurisdiction lists at a time.
 const PAGE: u32 = 1000;
-/// The number of pages after which a list counts as incomplete, so that a vault cannot keep the caller busy.
+/// The number of pages after which a list counts as incomplete, so that a vault cannot keep the
+/// caller busy.
 const PAGES: usize = 1000;
 /// The number of matching requests that are kept for each jurisdiction.
 const MAX_FOUND: usize = 16;
@@ -281,7 +282,8 @@ async fn list_named(
             return Ok(Some(named));
         }
 
-        // A vault of an earlier release gives a recipient an empty page if only others' requests are on it.
+        // A vault of an earlier release gives a recipient an empty page if only others' requests
+        // are on it.
         if after.is_none() {
             break;
         }
@@ -290,8 +292,8 @@ async fn list_named(
     Ok(None)
 }
 
-/// Returns whether `name` begins a request's id or is its reference. As in the vaults, separators and
-/// letter case are ignored.
+/// Returns whether `name` begins a request's id or is its reference. As in the vaults, separators
+/// and letter case are ignored.
 fn has_name(summary: &RequestSummary, name: &str) -> bool {
     let parts = |text: &str| -> Vec<String> {
         text.split(|letter: char| !letter.is_alphanumeric())

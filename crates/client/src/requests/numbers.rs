@@ -46,8 +46,9 @@ impl NumberSpans {
         self.0.get(&record_key(label)).map(|(span, _)| *span)
     }
 
-    /// Returns the reports that made the end of a found record's number earlier, in the order of their
-    /// arrival. There are none except for a search, and none if the vaults run an earlier version.
+    /// Returns the reports that made the end of a found record's number earlier, in the order of
+    /// their arrival. There are none except for a search, and none if the vaults run an earlier
+    /// version.
     pub fn ends_of(&self, label: &Label) -> &[StoredEnd] {
         self.0.get(&record_key(label)).map_or(&[], |(_, ends)| ends)
     }
@@ -61,9 +62,9 @@ impl NumberSpans {
     }
 }
 
-/// Asks the vaults for the doubtful endings of the numbers that a request's subjects may have had in
-/// its period. A recipient should ask before it reads the spans, so that it does not miss an ending
-/// that is confirmed in between.
+/// Asks the vaults for the doubtful endings of the numbers that a request's subjects may have had
+/// in its period. A recipient should ask before it reads the spans, so that it does not miss an
+/// ending that is confirmed in between.
 ///
 /// # Errors
 /// [`CallFailure`].
@@ -122,8 +123,8 @@ impl Recipient {
         })
     }
 
-    /// Moves the start of each span back through the account's records under earlier pseudonym keys.
-    /// Those need not be selected, and can be in any of `partitions`.
+    /// Moves the start of each span back through the account's records under earlier pseudonym
+    /// keys. Those need not be selected, and can be in any of `partitions`.
     async fn find_earlier_starts(
         &self,
         request: &DisclosureRequest,

@@ -1,6 +1,6 @@
-//! The recipient's side of a disclosure (docs/explanation/cryptography.md section 9). The recipient collects
-//! the approvers' partials, fetches the selected records' ciphertext, opens the records, compares
-//! the approvers' shares, and acknowledges the delivery.
+//! The recipient's side of a disclosure (docs/explanation/cryptography.md section 9). The recipient
+//! collects the approvers' partials, fetches the selected records' ciphertext, opens the records,
+//! compares the approvers' shares, and acknowledges the delivery.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;

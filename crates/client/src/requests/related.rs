@@ -36,9 +36,9 @@ pub fn related_requests<'a>(
     find_related(cluster, view, None)
 }
 
-/// Works like [`related_requests`] for the people who decide on `view`. Besides its own jurisdiction,
-/// it asks only the authority's state. That state normally leads the order, and must not learn
-/// whether the order has other parts.
+/// Works like [`related_requests`] for the people who decide on `view`. Besides its own
+/// jurisdiction, it asks only the authority's state. That state normally leads the order, and must
+/// not learn whether the order has other parts.
 ///
 /// # Errors
 /// Returns [`CallFailure`] if the list of jurisdictions cannot be read.

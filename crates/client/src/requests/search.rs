@@ -1,6 +1,6 @@
-//! The recipient's side of a search (docs/explanation/cryptography.md section 14). The recipient collects the
-//! approvers' shares, combines them into search tokens, and asks the vaults which records have
-//! those tokens.
+//! The recipient's side of a search (docs/explanation/cryptography.md section 14). The recipient
+//! collects the approvers' shares, combines them into search tokens, and asks the vaults which
+//! records have those tokens.
 //!
 //! Approvers do not rely on this result. Each verifies it separately before anything is disclosed.
 
@@ -105,9 +105,10 @@ impl Recipient {
         acknowledge(&self.cluster, view.request.jurisdiction, view.id, 0)
     }
 
-    /// Reads the records that match the search tokens in one group, which has the selection's entries
-    /// with these `indices`. Also returns whether a single token matches more records than a search
-    /// reads. If the reply for several tokens is truncated, they are split into two smaller calls.
+    /// Reads the records that match the search tokens in one group, which has the selection's
+    /// entries with these `indices`. Also returns whether a single token matches more records than
+    /// a search reads. If the reply for several tokens is truncated, they are split into two
+    /// smaller calls.
     async fn find_matching_records(
         &self,
         shard: ShardId,

@@ -1,8 +1,9 @@
 //! Finds out when the records that a recipient has opened were stored.
 //!
-//! A record's key is bound to its label, which names its session by the hash of the session's header.
-//! The header says when the session began and when it expired, and the vaults accept its records
-//! only between those times. A vault can therefore withhold a time of storage, but cannot change it.
+//! A record's key is bound to its label, which names its session by the hash of the session's
+//! header. The header says when the session began and when it expired, and the vaults accept its
+//! records only between those times. A vault can therefore withhold a time of storage, but cannot
+//! change it.
 
 use std::collections::BTreeMap;
 
@@ -78,8 +79,8 @@ impl StorageTimes {
 }
 
 impl Recipient {
-    /// Reads when the records of a request were stored. `selected` is its whole selection, in order.
-    /// Vaults of earlier releases give no times.
+    /// Reads when the records of a request were stored. `selected` is its whole selection, in
+    /// order. Vaults of earlier releases give no times.
     ///
     /// # Errors
     /// [`CallFailure`].
@@ -96,8 +97,8 @@ impl Recipient {
 
             let mut times = StorageTimes::default();
             for partition in layout.of_request(&view.request) {
-                // The selection is ordered by partition, so this partition's records come first among those
-                // that it may have and that no earlier partition had.
+                // The selection is ordered by partition, so this partition's records come first
+                // among those that it may have and that no earlier partition had.
                 let labels: Vec<&Label> = selected
                     .iter()
                     .map(|record| &record.label)

@@ -42,7 +42,8 @@ use crate::intake::read_request;
 use crate::opened::was_answered;
 use crate::trust::{JurisdictionTrust, TrustFile};
 
-/// The format of receipts for auditors and authorities. Earlier releases wrote it for subjects, too.
+/// The format of receipts for auditors and authorities. Earlier releases wrote it for subjects,
+/// too.
 pub const FORMAT: &str = "bailiwick-receipt-1";
 /// The format of receipts for subjects.
 pub const SUBJECT_FORMAT: &str = "bailiwick-receipt-2";
@@ -310,8 +311,8 @@ fn has_notice(view: &RequestView) -> bool {
     view.state == RequestState::Closed || statements.any(|said| said.what == Stated::NoticeSettled)
 }
 
-/// Returns whether `leaf` states that the users of request `id` have been notified, or may be. If the
-/// reader's trust file lists caseworkers, it must allow the signer to state that.
+/// Returns whether `leaf` states that the users of request `id` have been notified, or may be. If
+/// the reader's trust file lists caseworkers, it must allow the signer to state that.
 pub(crate) fn settles_notice(id: RequestId, leaf: &OpenedLeaf, known: &JurisdictionTrust) -> bool {
     let LeafContent::Statement(said) = &leaf.content else {
         return false;

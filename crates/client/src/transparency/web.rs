@@ -1,6 +1,6 @@
 //! A small HTTP client for servers outside the cluster. It exchanges files and answers that carry
-//! their own signatures or encryption, so the server need not be trusted. `https` is verified against
-//! this machine's certificate authorities.
+//! their own signatures or encryption, so the server need not be trusted. `https` is verified
+//! against this machine's certificate authorities.
 //!
 //! Connections within the cluster authenticate both sides, and are in `cluster` and `edge_http`.
 
@@ -130,8 +130,8 @@ impl Web {
         self.ask(Method::POST, path, &[], body, most)
     }
 
-    /// Sends a `PUT` that must not replace anything (`If-None-Match: *`), and returns the status and
-    /// the body, which may have at most `most` bytes.
+    /// Sends a `PUT` that must not replace anything (`If-None-Match: *`), and returns the status
+    /// and the body, which may have at most `most` bytes.
     ///
     /// # Errors
     /// [`WebError::Unreachable`].

@@ -388,7 +388,8 @@ async fn a_request_is_found_on_any_page_without_sending_its_reference() {
     assert!(vault.asked(Operation::FindNamed).is_empty());
 }
 
-/// The leader is vault-1. Its claim to be vault-2's neighbour counts only once vault-2 has shown its region.
+/// The leader is vault-1. Its claim to be vault-2's neighbour counts only once vault-2 has shown
+/// its region.
 #[tokio::test]
 async fn an_unlisted_leader_is_called_only_in_the_region_of_a_listed_voter() {
     let leader = alone(vec![answer(&stored())]).await;

@@ -764,8 +764,8 @@ async fn a_disk_that_is_too_full_for_a_session_is_named() {
     assert!(error.to_string().contains("are full"), "{error}");
 }
 
-/// Starts to seal for a mock vault whose policy keeps phone numbers while they are in use. It answers
-/// the call for their keys with `lasting`.
+/// Starts to seal for a mock vault whose policy keeps phone numbers while they are in use. It
+/// answers the call for their keys with `lasting`.
 async fn keeping_numbers(lasting: Answer) -> (Vault, Sealing) {
     let world = World::new();
     let certificates = world.certificates();

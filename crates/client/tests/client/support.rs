@@ -122,7 +122,8 @@ impl Handler for Scripted {
         })
     }
 
-    /// Refuses the operations that were added after 1.0.0 as unknown, unless it takes lists of blocks.
+    /// Refuses the operations that were added after 1.0.0 as unknown, unless it takes lists of
+    /// blocks.
     fn call_procedure(
         &self,
         peer: Arc<Identity>,

@@ -214,7 +214,8 @@ async fn blocks_that_a_vault_swallows_are_sent_again_through_another() {
         assert_eq!(sent_again(&voters), swallowed, "the same bytes, in order");
         assert_eq!(voters.sealing.contradictions(), 1);
 
-        // From now on the edge sends nothing to the lying vault, even though it still claims to lead.
+        // From now on the edge sends nothing to the lying vault, even though it still claims to
+        // lead.
         voters.put(3).await;
         assert_eq!(sent_again(&voters).len(), 3);
         assert_eq!(voters.first.asked(Operation::AppendRecords).len(), 2);
@@ -249,8 +250,8 @@ async fn a_voter_that_is_behind_is_asked_again_and_raises_no_alarm() {
             })
             .await;
 
-        // The second voter was asked once about the session, and twice about its block. Each timeout
-        // for which there was time can have lost or repeated one question.
+        // The second voter was asked once about the session, and twice about its block. Each
+        // timeout for which there was time can have lost or repeated one question.
         let spare = begun.elapsed().saturating_sub(CHECK_INTERVAL);
         let timeouts = spare.as_secs() / VOTER_TIMEOUT.as_secs();
         let questions = voters.second.asked(Operation::ConfirmSession);

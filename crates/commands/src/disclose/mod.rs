@@ -64,15 +64,16 @@ const ABORT_GRACE_PERIOD: Duration = Duration::from_secs(5);
 /// `bailiwick disclose`.
 #[derive(Debug, Subcommand)]
 pub enum DiscloseVerb {
-    /// Collect the approvers' parts, open the records, and acknowledge the delivery. Once the request has lapsed, approvers
-    /// release nothing.
+    /// Collect the approvers' parts, open the records, and acknowledge the delivery. Once the
+    /// request has lapsed, approvers release nothing.
     Open(OpenOptions),
-    /// Find whose an order's phone numbers and IP addresses are, after `request search`. No record is opened.
+    /// Find whose an order's phone numbers and IP addresses are, after `request search`. No record
+    /// is opened.
     Search(SearchOptions),
     /// Write the package of an answer again, from records that were kept.
     Package(PackageOptions),
-    /// Hand answers to the clerks of an intake desk, who take them in a browser: open a released request when one of them
-    /// asks for it, and keep its package for some days.
+    /// Hand answers to the clerks of an intake desk, who take them in a browser: open a released
+    /// request when one of them asks for it, and keep its package for some days.
     Serve(ServeOptions),
 }
 
@@ -100,8 +101,8 @@ pub struct OpenOptions {
     /// Do not acknowledge the delivery.
     #[arg(long)]
     pub no_acknowledgement: bool,
-    /// If some records still do not open once every reachable approver has released, go on with the others. The answer
-    /// says how many could not be read.
+    /// If some records still do not open once every reachable approver has released, go on with the
+    /// others. The answer says how many could not be read.
     #[arg(long)]
     pub without_unreadable: bool,
 }
@@ -120,8 +121,8 @@ pub struct PackageOptions {
     /// The folder for the new package.
     #[arg(long, value_name = "FOLDER")]
     pub out: PathBuf,
-    /// Also write the one letter that answers the whole order, from this file of `request letter --whole-order`. Each
-    /// request's package then has a folder of its own.
+    /// Also write the one letter that answers the whole order, from this file of
+    /// `request letter --whole-order`. Each request's package then has a folder of its own.
     #[arg(long, value_name = "FILE", conflicts_with = "accounts")]
     pub outline: Option<PathBuf>,
     /// A further request of the order, and the file with its records; may be repeated.
@@ -307,8 +308,8 @@ async fn open(
 
     let unopened = disclosure.opening.unopened.len();
 
-    // The count is saved with the records, so it needs at least one of them. A user must not learn it,
-    // because it could include a record that only a hold keeps.
+    // The count is saved with the records, so it needs at least one of them. A user must not learn
+    // it, because it could include a record that only a hold keeps.
     let are_unreadable = unopened > 0 && !records.is_empty() && !is_subject_access(&view) && {
         let latest = read_request(&caller.cluster, view.request.jurisdiction, view.id)
             .await

@@ -170,8 +170,8 @@ pub(super) async fn run(caller: &Caller, options: &SearchOptions) -> Result<(), 
         .or_fail("could not acknowledge what was found")
 }
 
-/// Says what intake does with the result. The recipient does not have the order, so only `order enter` can tell whether
-/// its period, port and time leave several people to choose from.
+/// Says what intake does with the result. The recipient does not have the order, so only
+/// `order enter` can tell whether its period, port and time leave several people to choose from.
 fn next_step(has_people: bool, search: &str, file: &Path) -> String {
     let file = file.display();
     let enter =

@@ -98,11 +98,13 @@ pub struct ServeOptions {
     /// The socket on which the console asks; `packages` in its configuration names the same.
     #[arg(long, value_name = "FILE")]
     pub socket: PathBuf,
-    /// The console's system user, by number: nobody else is answered. Left out, it is this command's own user.
+    /// The console's system user, by number: nobody else is answered. Left out, it is this
+    /// command's own user.
     #[arg(long, value_name = "NUMBER")]
     pub user: Option<u32>,
-    /// Give answers only to this person; may be repeated. By default every clerk and caseworker in the profile's trust file
-    /// may have answers. A person who is named here must also be in that file.
+    /// Give answers only to this person; may be repeated. By default every clerk and caseworker in
+    /// the profile's trust file may have answers. A person who is named here must also be in that
+    /// file.
     #[arg(long = "person", value_name = "NAME")]
     pub people: Vec<Name>,
     /// Where packages are written and kept.
@@ -383,8 +385,8 @@ impl Service for ServerState {
     }
 }
 
-/// Returns a person's roles. Only the trust file makes somebody a clerk. If `named` is not empty, all other people are
-/// refused.
+/// Returns a person's roles. Only the trust file makes somebody a clerk. If `named` is not empty,
+/// all other people are refused.
 fn caller_roles(
     named: &[Name],
     trusted: &People,
@@ -447,8 +449,8 @@ impl ServerState {
         Ok(view)
     }
 
-    /// Returns the folder of a request's package, in the version that takes all declared thefts into
-    /// account.
+    /// Returns the folder of a request's package, in the version that takes all declared thefts
+    /// into account.
     async fn package(&self, view: &RequestView) -> Result<PathBuf, Problem> {
         let kept = self.folder.join(view.id.to_string());
         let _revising = self.revising.lock().await;
@@ -629,7 +631,8 @@ fn form(file: &AnswerFile) -> Result<NamedFile, Problem> {
         .ok_or_else(|| Problem::input("forms", "malformed", "not annex-iii-NUMBER.pdf in base64"))
 }
 
-/// Prints the letter of an outline. Each package that it encloses is checked and logged like a download.
+/// Prints the letter of an outline. Each package that it encloses is checked and logged like a
+/// download.
 async fn answer_order(
     State(state): State<Arc<ServerState>>,
     Extension(caller): Extension<Arc<Identity>>,

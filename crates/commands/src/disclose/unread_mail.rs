@@ -40,8 +40,8 @@ pub(crate) fn held_back(what: &str) -> Failure {
     )
 }
 
-/// Returns whether the profile's desk has unread mail about a request. It only warns if the desk cannot
-/// be asked, because the command line is the way to answer an order while the desk is down.
+/// Returns whether the profile's desk has unread mail about a request. It only warns if the desk
+/// cannot be asked, because the command line is the way to answer an order while the desk is down.
 ///
 /// # Errors
 /// Returns a usage [`Failure`] if the desk's address is invalid.

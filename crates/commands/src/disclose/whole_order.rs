@@ -1,5 +1,5 @@
-//! `bailiwick disclose package --outline`: writes the one letter that answers a whole order, beside the package of each of
-//! its requests.
+//! `bailiwick disclose package --outline`: writes the one letter that answers a whole order, beside
+//! the package of each of its requests.
 
 use std::path::{Path, PathBuf};
 

@@ -114,8 +114,8 @@ pub fn summary(view: &RequestView) -> Vec<(&'static str, String)> {
     fields
 }
 
-/// Warns that the clerk's time of arrival shortens the wait for the enforcing authority. Reviewers who
-/// sign on the command line do not see the findings of the rules.
+/// Warns that the clerk's time of arrival shortens the wait for the enforcing authority. Reviewers
+/// who sign on the command line do not see the findings of the rules.
 fn shortened_wait(terms: CaseTerms) -> Option<String> {
     let minutes = wait_shortened_by(&terms)?.as_secs() / 60;
     Some(format!(

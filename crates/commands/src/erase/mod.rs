@@ -48,9 +48,9 @@ pub struct RequestOptions {
     /// Treat the subject as an account id even if it looks like a phone number or an IP address.
     #[arg(long)]
     pub accounts_as_written: bool,
-    /// A custody jurisdiction; may be repeated. By default you see where the subject has records, and
-    /// they are erased everywhere once you confirm; with --yes, only in the profile's jurisdiction.
-    /// Each jurisdiction logs the search for the records.
+    /// A custody jurisdiction; may be repeated. By default you see where the subject has records,
+    /// and they are erased everywhere once you confirm; with --yes, only in the profile's
+    /// jurisdiction. Each jurisdiction logs the search for the records.
     #[arg(long = "jurisdiction", value_name = "JURISDICTION")]
     pub jurisdictions: Vec<Jurisdiction>,
     /// Whether to ask first.

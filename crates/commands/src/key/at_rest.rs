@@ -36,7 +36,8 @@ pub struct WrapOptions {
     /// Where the key is on a token.
     #[command(flatten)]
     pub token: TokenOptions,
-    /// Change the master key: this approver's configuration names the present one, and the other options the new one.
+    /// Change the master key: this approver's configuration names the present one, and the other
+    /// options the new one.
     #[arg(long, value_name = "FILE")]
     pub from_config: Option<PathBuf>,
     /// Show what would be wrapped, and wrap nothing.

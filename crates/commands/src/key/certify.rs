@@ -73,7 +73,8 @@ const MAX_POLL_INTERVAL: Duration = Duration::from_secs(1);
 /// Asks the committees for keys, and waits until all members have signed.
 ///
 /// # Errors
-/// [`Failure`] when the policy or trust file cannot be used, or the cluster refuses or does not answer.
+/// [`Failure`] when the policy or trust file cannot be used, or the cluster refuses or does not
+/// answer.
 pub(super) async fn run(caller: &Caller, options: &CertifyOptions) -> Result<(), Failure> {
     let jurisdiction = options.code;
     let from = first_day(options.from.as_deref())?;
@@ -543,8 +544,8 @@ mod tests {
         Profile::parse(&text, &folder).unwrap()
     }
 
-    /// The French policy keeps IP addresses for a year and phone numbers for five. Numbers have keys
-    /// of their own, so they do not prolong those of addresses.
+    /// The French policy keeps IP addresses for a year and phone numbers for five. Numbers have
+    /// keys of their own, so they do not prolong those of addresses.
     #[test]
     fn weekly_keys_stay_within_the_certificate_limit() {
         let france = "FR".parse().unwrap();

@@ -1,6 +1,6 @@
 //! Certifies the lasting key periods under which phone numbers are sealed if they stay while they
-//! are in use (docs/explanation/cryptography.md section 16). `key certify` and `key rotate` do this after they
-//! have certified the ordinary periods.
+//! are in use (docs/explanation/cryptography.md section 16). `key certify` and `key rotate` do this
+//! after they have certified the ordinary periods.
 
 use std::ops::Range;
 use std::time::Duration;

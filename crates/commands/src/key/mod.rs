@@ -66,7 +66,8 @@ pub enum KeyVerb {
     },
     /// Destroy an approver's private key of a period early. The approver must be stopped.
     Destroy(DestroyKey),
-    /// Encrypt an approver's private keys, or change their master key. The approver must be stopped.
+    /// Encrypt an approver's private keys, or change their master key. The approver must be
+    /// stopped.
     Wrap(WrapOptions),
     /// Give a running approver a new master key after its own was lost. Only root can do this.
     Rescue(RescueOptions),

@@ -22,7 +22,8 @@ use super::certify::{certify, missing_members, watch};
 use crate::output::listed;
 use crate::setup::command_key;
 
-/// How long an approver may be disconnected before its reserve is used, which is enough for a restart.
+/// How long an approver may be disconnected before its reserve is used, which is enough for a
+/// restart.
 const RESTART_TIME: Duration = Duration::from_secs(5);
 const POLL_INTERVAL: Duration = Duration::from_secs(2);
 /// An approver that refuses to sign counts as absent once the keys end within this time. Until then
@@ -179,8 +180,8 @@ impl<'a> Renewal<'a> {
         self.check_reserves(call, &disconnected, needed).await.ok()
     }
 
-    /// Returns the members for which the draft of `call` still waits. It returns none if one of them
-    /// refuses to sign, and there is time left before the keys end at `end`.
+    /// Returns the members for which the draft of `call` still waits. It returns none if one of
+    /// them refuses to sign, and there is time left before the keys end at `end`.
     async fn silent_members(&self, call: &CallForKeys, end: Timestamp) -> Vec<(Role, Slot)> {
         let Ok(certificates) = self.read_certificates().await else {
             return Vec::new();
@@ -206,7 +207,8 @@ impl<'a> Renewal<'a> {
         missing
     }
 
-    /// Checks that the others can certify the reserves of these members, from the start of `needed` on.
+    /// Checks that the others can certify the reserves of these members, from the start of `needed`
+    /// on.
     async fn check_reserves(
         &self,
         call: &CallForKeys,
@@ -289,7 +291,8 @@ impl<'a> Renewal<'a> {
         })
     }
 
-    /// Certifies the runs of periods that cover the time of an absence. Returns the end of the last.
+    /// Certifies the runs of periods that cover the time of an absence. Returns the end of the
+    /// last.
     async fn use_reserves(
         &mut self,
         call: &CallForKeys,

@@ -3,8 +3,8 @@
 //!
 //! A timer should run `rotate` every day. It requests keys only if the current ones end within the
 //! given number of days, if their lifetime differs from the policy's retention, or if their
-//! certificate lacks a reviewer who is in the trust file. It also renews the keys for phone numbers,
-//! if those have their own. `reserves` lets it do without absent approvers.
+//! certificate lacks a reviewer who is in the trust file. It also renews the keys for phone
+//! numbers, if those have their own. `reserves` lets it do without absent approvers.
 
 use std::time::Duration;
 

@@ -20,13 +20,15 @@ pub struct AccessOptions {
     /// Show only this person's entries.
     #[arg(long, value_name = "NAME")]
     pub person: Option<String>,
-    /// Show only the entries about this request, arrival or hold: its id, or the first digits of it.
+    /// Show only the entries about this request, arrival or hold: its id, or the first digits of
+    /// it.
     #[arg(long, value_name = "ID")]
     pub request: Option<String>,
     /// Show only the entries from this time on (RFC 3339).
     #[arg(long, value_name = "TIME", value_parser = Timestamp::parse_rfc3339)]
     pub from: Option<Timestamp>,
-    /// Fail unless the log has the entry with this digest, such as the last one of an earlier audit.
+    /// Fail unless the log has the entry with this digest, such as the last one of an earlier
+    /// audit.
     #[arg(long, value_name = "DIGEST")]
     pub contains: Option<Digest>,
 }

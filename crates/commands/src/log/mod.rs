@@ -1,7 +1,7 @@
 //! `bailiwick log`: reads, mirrors and verifies a jurisdiction's audit log.
 //!
-//! `tail`, `verify`, `audit`, `answers` and `open` call the cluster. The other subcommands work on a published
-//! log or on files, and need no certificate.
+//! `tail`, `verify`, `audit`, `answers` and `open` call the cluster. The other subcommands work on
+//! a published log or on files, and need no certificate.
 
 pub mod access;
 mod answers;
@@ -66,7 +66,8 @@ pub enum LogVerb {
     /// Show who read orders and answers, from the access log of an approver, a desk or a recipient,
     /// and check that the log is unbroken.
     Access(AccessOptions),
-    /// Check that a file has the checklist answers behind a logged decision, and show that decision.
+    /// Check that a file has the checklist answers behind a logged decision, and show that
+    /// decision.
     Answers {
         /// The jurisdiction.
         code: Jurisdiction,
@@ -87,7 +88,8 @@ pub enum LogVerb {
     },
     /// Show an auditor which case a look-up in the log was for. This needs the pseudonym key.
     ///
-    /// The log has only a hash of the case. The auditor checks it with `printf '%s %s' SALT REFERENCE | sha256sum`.
+    /// The log has only a hash of the case. The auditor checks it with
+    /// `printf '%s %s' SALT REFERENCE | sha256sum`.
     OpenCase {
         /// The jurisdiction whose log has the look-up.
         code: Jurisdiction,

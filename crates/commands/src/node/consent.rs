@@ -1,6 +1,6 @@
 //! `bailiwick node consent`: the operator of an approver or an edge consents to a new key for the
-//! organisation. The first run starts the delay on this machine's clock, and a run after it writes the
-//! consent. Any other member can start the same delay, so that it follows the new key in time.
+//! organisation. The first run starts the delay on this machine's clock, and a run after it writes
+//! the consent. Any other member can start the same delay, so that it follows the new key in time.
 
 use std::path::PathBuf;
 
@@ -28,7 +28,8 @@ pub struct ConsentOptions {
     /// The file for the consent; NAME.consent by default.
     #[arg(long, value_name = "FILE")]
     pub out: Option<PathBuf>,
-    /// On any machine of either organisation: only start the seven days after which it follows the new key.
+    /// On any machine of either organisation: only start the seven days after which it follows the
+    /// new key.
     #[arg(long, conflicts_with = "out")]
     pub wait_only: bool,
 }
@@ -36,7 +37,8 @@ pub struct ConsentOptions {
 pub(super) fn run(options: &ConsentOptions, output: Output) -> Result<(), Failure> {
     let joined = super::join::open(options.dir.as_deref())?;
 
-    // A bundle that has arrived may be the old key's objection. A refused one must not block a consent.
+    // A bundle that has arrived may be the old key's objection. A refused one must not block a
+    // consent.
     if let Err(error) = joined.refresh() {
         note(&format!("warning: {error:#}"));
     }

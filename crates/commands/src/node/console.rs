@@ -1,5 +1,5 @@
-//! Writes the configuration of the console of an approver or a desk. A console needs no bundle to enrol
-//! passkeys, so both `bailiwick node init` and `bailiwick node join` can set one up.
+//! Writes the configuration of the console of an approver or a desk. A console needs no bundle to
+//! enrol passkeys, so both `bailiwick node init` and `bailiwick node join` can set one up.
 
 use std::path::{Path, PathBuf};
 
@@ -31,8 +31,8 @@ pub(super) fn check_role(kind: Kind, origin: Option<&str>, what: &str) -> Result
     Ok(())
 }
 
-/// Writes the console's configuration before there is a bundle, and returns its path. `settings` is a
-/// copy of the organisation's `settings.toml`.
+/// Writes the console's configuration before there is a bundle, and returns its path. `settings` is
+/// a copy of the organisation's `settings.toml`.
 pub(super) fn add_before_bundle(
     folder: &Path,
     origin: &str,
@@ -105,7 +105,8 @@ pub(super) fn apply_console_settings(
     Ok(())
 }
 
-/// Writes the console's configuration unless it exists, and returns the places of the console's files.
+/// Writes the console's configuration unless it exists, and returns the places of the console's
+/// files.
 fn write_config(joined: &MemberFolder, origin: &str) -> Result<system::Console, Failure> {
     let kind = joined.node.kind;
     let place = if joined.folder == Path::new(CONFIGURATION) {

@@ -1,5 +1,5 @@
-//! `bailiwick node init`: makes the private keys of a host or person, and writes its card. Keys that
-//! are already in the folder are kept, so the command can be repeated.
+//! `bailiwick node init`: makes the private keys of a host or person, and writes its card. Keys
+//! that are already in the folder are kept, so the command can be repeated.
 
 use std::net::Ipv6Addr;
 use std::path::{Path, PathBuf};
@@ -61,7 +61,8 @@ pub struct InitOptions {
     /// For a backend: only store records, and never end a number or delete an account.
     #[arg(long, conflicts_with = "calls_desk")]
     pub store_only: bool,
-    /// For an approver or a desk: set up its console at this address now, to enrol passkeys before the first bundle.
+    /// For an approver or a desk: set up its console at this address now, to enrol passkeys before
+    /// the first bundle.
     #[arg(long, value_name = "URL")]
     pub console: Option<String>,
     /// A copy of your organisation's settings.toml, which says how that console listens.
@@ -227,8 +228,8 @@ fn public_encryption_key(path: &Path) -> Result<EncryptionKey, Failure> {
     ))
 }
 
-/// Returns a card's `request`. For a role whose card has no other place for it, that includes the public
-/// key of the file `encryption_key`, to which bundles are encrypted.
+/// Returns a card's `request`. For a role whose card has no other place for it, that includes the
+/// public key of the file `encryption_key`, to which bundles are encrypted.
 pub(super) fn with_bundle_key(
     request: String,
     kind: Kind,

@@ -1,6 +1,6 @@
-//! `bailiwick node join`: accepts the organisation's bundle, and writes the configuration or profile.
-//! The first run pins the organisation's key. Later runs accept only newer bundles with that key
-//! or a rightful replacement of it, and pin the new key.
+//! `bailiwick node join`: accepts the organisation's bundle, and writes the configuration or
+//! profile. The first run pins the organisation's key. Later runs accept only newer bundles with
+//! that key or a rightful replacement of it, and pin the new key.
 
 use std::path::{Path, PathBuf};
 
@@ -232,8 +232,8 @@ fn compare(bundle: &Bundle, options: &JoinOptions, what: &str) -> Result<(), Fai
     }
 }
 
-/// Makes sure that the bundle has both organisations as they are now. The organisation's code does not
-/// show that, because a thief of its key has the same code.
+/// Makes sure that the bundle has both organisations as they are now. The organisation's code does
+/// not show that, because a thief of its key has the same code.
 fn compare_digest(bundle: &Bundle, options: &JoinOptions, what: &str) -> Result<(), Failure> {
     let digest = bundle.rosters().digest();
     let remedy = "ask your administrator for the newest bundle, and give its digest with --digest";

@@ -30,7 +30,8 @@ pub enum NodeVerb {
     Join(JoinOptions),
     /// Make a new TLS key, and write a request for its certificate.
     Renew(RenewOptions),
-    /// On an approver or an edge: consent to a new key for your organisation, whose old key is lost or stolen.
+    /// On an approver or an edge: consent to a new key for your organisation, whose old key is lost
+    /// or stolen.
     Consent(ConsentOptions),
 }
 

@@ -1,8 +1,8 @@
 //! `bailiwick node renew`: makes a new TLS key on this machine, and asks the organisation for its
 //! certificate. It also gives a card of an earlier release the key to which bundles are encrypted.
 //!
-//! The new key is added to the key file behind the one in use. A process takes the key that fits its
-//! certificate, so it changes over by itself when the bundle with the new certificate arrives.
+//! The new key is added to the key file behind the one in use. A process takes the key that fits
+//! its certificate, so it changes over by itself when the bundle with the new certificate arrives.
 
 use std::os::unix::fs::{MetadataExt, chown};
 use std::path::{Path, PathBuf};

@@ -204,7 +204,8 @@ fn a_host_changes_its_tls_key_without_a_restart() {
     let old_key = read("v1/tls/key.pem");
     let old_certificate = CertificateDer::from_pem_file(&config.tls.certificate).unwrap();
 
-    // Until the answer arrives, the old key stays in use, and a second request has the same new key.
+    // Until the answer arrives, the old key stays in use, and a second request has the same new
+    // key.
     run("node renew --dir @v1 --out @first.renewal");
     let both_keys = read("v1/tls/key.pem");
     run("node renew --dir @v1 --out @second.renewal");

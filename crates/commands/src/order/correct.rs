@@ -1,8 +1,8 @@
-//! `bailiwick order correct`: stops the requests for an order's earlier text, as the desk does after a
-//! correction.
+//! `bailiwick order correct`: stops the requests for an order's earlier text, as the desk does
+//! after a correction.
 //!
-//! The clerk must name one of them, because one file number can have several orders. They end before
-//! the new text is entered, so a failure in between releases nothing about a stranger.
+//! The clerk must name one of them, because one file number can have several orders. They end
+//! before the new text is entered, so a failure in between releases nothing about a stranger.
 
 use bailiwick_casework::correspondence::found::load;
 use bailiwick_casework::order_file::read_order;
@@ -20,8 +20,8 @@ use super::requests::requests_of;
 use crate::caller::Caller;
 use crate::lookup::read_named;
 
-/// Stops the `replaced` requests, and the others of their signed orders. A search stays if its result
-/// is given for the new text. The call can be repeated.
+/// Stops the `replaced` requests, and the others of their signed orders. A search stays if its
+/// result is given for the new text. The call can be repeated.
 pub(super) async fn stop_earlier(
     caller: &Caller,
     replaced: &[RequestName],

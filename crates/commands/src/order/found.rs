@@ -267,7 +267,8 @@ pub(super) fn found_accounts(
     ))
 }
 
-/// Returns the error for an order that names no account, and means nobody in the `named` jurisdictions.
+/// Returns the error for an order that names no account, and means nobody in the `named`
+/// jurisdictions.
 fn nobody_found(lookups: &Lookups, named: &[Jurisdiction], order: &Path) -> Failure {
     let what = "nothing was entered";
     let searches = &lookups.searches;
@@ -291,7 +292,8 @@ fn nobody_found(lookups: &Lookups, named: &[Jurisdiction], order: &Path) -> Fail
     )
 }
 
-/// Looks up where an order's accounts have records. `jurisdiction` is any in which the order could be entered.
+/// Looks up where an order's accounts have records. `jurisdiction` is any in which the order could
+/// be entered.
 async fn look_up(
     caller: &Caller,
     options: &EnterOptions,
@@ -332,8 +334,8 @@ async fn look_up(
     Ok(holdings)
 }
 
-/// Enters an order wherever a search found a subject for its phone numbers or IP addresses, and wherever its accounts have
-/// records.
+/// Enters an order wherever a search found a subject for its phone numbers or IP addresses, and
+/// wherever its accounts have records.
 pub(super) async fn enter(caller: &Caller, options: &EnterOptions) -> Result<(), Failure> {
     let profile = &caller.profile;
     let named = &options.jurisdictions;

@@ -70,12 +70,13 @@ pub enum OrderVerb {
     },
     /// Show what a file from an authority asks for, or the order behind a request.
     ///
-    /// For a file (ETSI TS 103 120 in XML or JSON, or a form that was typed in), this also shows what
-    /// is missing and what was not understood. Reviewers read the order behind a request on the
-    /// machine of their member's approver: what it says, whom it names, and what the member's rules
-    /// find. The order is printed, not stored.
+    /// For a file (ETSI TS 103 120 in XML or JSON, or a form that was typed in), this also shows
+    /// what is missing and what was not understood. Reviewers read the order behind a request on
+    /// the machine of their member's approver: what it says, whom it names, and what the member's
+    /// rules find. The order is printed, not stored.
     Read(ReadOptions),
-    /// Verify the electronic signature or seal on a document that an authority sent, and show who made it.
+    /// Verify the electronic signature or seal on a document that an authority sent, and show who
+    /// made it.
     ///
     /// An authority checks the signed list of an answer's files with the same command.
     Verify(VerifyOptions),
@@ -87,8 +88,8 @@ pub enum OrderVerb {
     Enter(Box<EnterOptions>),
     /// Stop the requests for a mistyped or corrected order, and enter its new text.
     Correct {
-        /// A request for the earlier text: its id, or at least 8 digits of it; may be repeated. If an
-        /// officer signed that text, its other requests are stopped too, in every jurisdiction.
+        /// A request for the earlier text: its id, or at least 8 digits of it; may be repeated. If
+        /// an officer signed that text, its other requests are stopped too, in every jurisdiction.
         #[arg(long, value_name = "REQUEST", required = true)]
         replaces: Vec<RequestName>,
         /// The new text, and what to ask for.
@@ -131,9 +132,10 @@ pub struct EnterOptions {
     /// The order (JSON), as written or signed by its authority.
     #[arg(value_name = "FILE")]
     pub file: PathBuf,
-    /// The custody jurisdiction; may be repeated. By default the order is entered wherever its accounts
-    /// have records, and always in its lead, which is normally the authority's own state. An order that concerns
-    /// several jurisdictions becomes several linked requests, and each is decided separately.
+    /// The custody jurisdiction; may be repeated. By default the order is entered wherever its
+    /// accounts have records, and always in its lead, which is normally the authority's own state.
+    /// An order that concerns several jurisdictions becomes several linked requests, and each is
+    /// decided separately.
     #[arg(long = "jurisdiction", value_name = "JURISDICTION")]
     pub jurisdictions: Vec<Jurisdiction>,
     /// The recipient's card, as written by `bailiwick key generate recipient`.
@@ -153,12 +155,13 @@ pub struct EnterOptions {
     /// one, and makes earlier decisions void.
     #[arg(long)]
     pub generation: Option<u32>,
-    /// The file that `disclose search` wrote, for an order that names phone numbers or IP addresses; may be repeated, once for
-    /// each jurisdiction.
+    /// The file that `disclose search` wrote, for an order that names phone numbers or IP
+    /// addresses; may be repeated, once for each jurisdiction.
     #[arg(long, value_name = "FILE")]
     pub found: Vec<PathBuf>,
-    /// Which person the order means, if several used the same number or address: the first digits of that subject in the
-    /// search results; may be repeated. If that person fits several targets, add `@` and the one that you mean.
+    /// Which person the order means, if several used the same number or address: the first digits
+    /// of that subject in the search results; may be repeated. If that person fits several targets,
+    /// add `@` and the one that you mean.
     #[arg(long = "person", value_name = "SUBJECT", requires = "found")]
     pub people: Vec<String>,
     /// Only this one of the accounts in the order; may be repeated.
@@ -290,7 +293,8 @@ fn write(package: &OrderPackage, out: &Path, deed: &str, output: Output) -> Resu
 }
 
 /// Enters an order in each given custody jurisdiction, or by default in its lead and wherever its
-/// accounts have records. If the order was already entered in a jurisdiction, shows the existing request.
+/// accounts have records. If the order was already entered in a jurisdiction, shows the existing
+/// request.
 ///
 /// Each request is decided separately. They are linked by the order's digest, which every ticket
 /// carries and `request show` prints.
@@ -360,8 +364,9 @@ pub fn enter<'a>(
     })
 }
 
-/// Names the unanswered requests that have the authority and the file number of a new one. A command
-/// cannot tell a mistyped order from another order of the same case, so it does not end them.
+/// Names the unanswered requests that have the authority and the file number of a new one. A
+/// command cannot tell a mistyped order from another order of the same case, so it does not end
+/// them.
 async fn warn_of_others(caller: &Caller, view: &RequestView) {
     let others = others_of_case(&caller.cluster, view.request.jurisdiction, view).await;
     for other in others.into_iter().flat_map(|list| list.requests) {
@@ -436,8 +441,9 @@ fn print_warnings(plan: &Plan) {
     }
 }
 
-/// Builds the request for an order from the command line options, without sending anything. If the `--found` files
-/// have no subject in this jurisdiction, the request covers only the accounts that the order names.
+/// Builds the request for an order from the command line options, without sending anything. If the
+/// `--found` files have no subject in this jurisdiction, the request covers only the accounts that
+/// the order names.
 pub(super) fn prepare(
     profile: &Profile,
     jurisdiction: Jurisdiction,

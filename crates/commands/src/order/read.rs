@@ -26,7 +26,8 @@ use crate::output::{Output, yes_or_no};
 /// `bailiwick order read`.
 #[derive(Clone, Debug, Args)]
 pub struct ReadOptions {
-    /// The request (its id, at least 8 digits of it, or the case reference of its order), or the file.
+    /// The request (its id, at least 8 digits of it, or the case reference of its order), or the
+    /// file.
     #[arg(value_name = "REQUEST|FILE")]
     pub what: Readable,
     /// For a request: the configuration of your approver, whose keys open its

@@ -35,7 +35,8 @@ pub(crate) async fn enter_once(
     submit_request(caller, entered, files, duplicates, Some(check)).await
 }
 
-/// Submits a request with the files that came with its order. Returns the new request, or the existing one.
+/// Submits a request with the files that came with its order. Returns the new request, or the
+/// existing one.
 pub(crate) async fn submit_request(
     caller: &Caller,
     entered: Entered,
@@ -101,7 +102,8 @@ pub(crate) async fn submit_request(
     Ok(wait_for_checks(&caller.cluster, submission.view).await)
 }
 
-/// Converts the error, and names the option that raises the limit if too many records match. A search has no such option.
+/// Converts the error, and names the option that raises the limit if too many records match. A
+/// search has no such option.
 fn failure_of(error: SubmissionError, purpose: Purpose) -> Failure {
     let is_over_cap = matches!(&error, SubmissionError::Submit(failure)
         if failure.rejection_code() == Some(&RejectionCode::RequestOverCap));

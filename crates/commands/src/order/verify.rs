@@ -34,8 +34,8 @@ pub struct VerifyOptions {
     /// of a file, you can give the SHA-256 fingerprint of the signer's certificate.
     #[arg(long, value_name = "FILE")]
     pub trusted: PathBuf,
-    /// A list of certificates that an issuer has revoked (CRL, in DER or PEM); may be repeated. Lists that came with the
-    /// signature are read anyway.
+    /// A list of certificates that an issuer has revoked (CRL, in DER or PEM); may be repeated.
+    /// Lists that came with the signature are read anyway.
     #[arg(long, value_name = "FILE")]
     pub revoked: Vec<PathBuf>,
     /// When the document arrived (RFC 3339), if not now: a certificate may have expired since.

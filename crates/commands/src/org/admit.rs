@@ -34,7 +34,8 @@ pub struct AdmitOptions {
     /// A clerk who uses only a desk's console, and so has no card; may be repeated.
     #[arg(long = "clerk", value_name = "NAME")]
     pub clerks: Vec<Name>,
-    /// A reviewer who has no key file, and so no card and no second look; may be repeated. Give the person's passkey too.
+    /// A reviewer who has no key file, and so no card and no second look; may be repeated. Give the
+    /// person's passkey too.
     #[arg(long, value_name = "NAME=APPROVER", value_parser = person_and_approver)]
     pub passkey_only: Vec<(Name, Name)>,
     /// A member that leaves in the same step. A new approver takes over its slot.
@@ -58,8 +59,8 @@ pub struct AdmitOptions {
     /// The policy of a new jurisdiction, or a new version of a policy; may be repeated.
     #[arg(long = "policy", value_name = "FILE")]
     pub policies: Vec<PathBuf>,
-    /// A region that may store a jurisdiction, as in `DE=eu`; may be repeated. Needed if vaults are in several. With
-    /// one policy, `eu` is enough.
+    /// A region that may store a jurisdiction, as in `DE=eu`; may be repeated. Needed if vaults are
+    /// in several. With one policy, `eu` is enough.
     #[arg(long = "region", value_name = "REGION")]
     pub regions: Vec<RegionOption>,
     /// How many vaults hold each group of that jurisdiction; 3 by default.

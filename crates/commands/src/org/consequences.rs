@@ -27,7 +27,8 @@ pub struct AcceptOptions {
 /// The option that gives the theft of an edge a time.
 #[derive(Clone, Debug, Args)]
 pub struct TheftTimeOptions {
-    /// For a stolen edge: the earliest time at which the thief may have acted. Its records then still open.
+    /// For a stolen edge: the earliest time at which the thief may have acted. Its records then
+    /// still open.
     #[arg(long, value_name = "TIME", requires = "departure")]
     pub stolen_since: Option<String>,
 }
@@ -64,8 +65,8 @@ pub(super) struct Consequences {
 }
 
 impl Consequences {
-    /// Compares two versions of one organisation's roster. Fails if the later one comes from an older
-    /// copy of that organisation's folder.
+    /// Compares two versions of one organisation's roster. Fails if the later one comes from an
+    /// older copy of that organisation's folder.
     pub(super) fn between(
         folder: &OrgFolder,
         before: &Roster,

@@ -1,5 +1,5 @@
-//! Notes in the settings that a country's records go to another jurisdiction than before, so that the
-//! edges send its endings to both.
+//! Notes in the settings that a country's records go to another jurisdiction than before, so that
+//! the edges send its endings to both.
 
 use std::path::Path;
 
@@ -10,8 +10,8 @@ use bailiwick_daemon::terminal::note;
 
 use super::folder::read_optional;
 
-/// Compares a new bundle with the one in the file `last`. Adds the custodies that it leaves behind to
-/// the bundle and to the settings, and returns whether there are any.
+/// Compares a new bundle with the one in the file `last`. Adds the custodies that it leaves behind
+/// to the bundle and to the settings, and returns whether there are any.
 pub(super) fn record(
     last: &Path,
     bundle: &mut Bundle,

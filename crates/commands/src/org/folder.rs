@@ -208,7 +208,8 @@ impl OrgFolder {
             .to_string())
     }
 
-    /// Stops this folder from signing further changes, which the new folder with this code would lack.
+    /// Stops this folder from signing further changes, which the new folder with this code would
+    /// lack.
     pub(super) fn hand_over(&self, code: &Code) -> Result<(), Failure> {
         write_public(&self.path.join(HANDED_OVER), &format!("{code}\n"))
     }
@@ -220,7 +221,8 @@ impl OrgFolder {
     pub fn save(&self) -> Result<(), Failure> {
         let path = self.path.join(STATE);
         let text = toml::to_string(self.organisation.state()).for_file(&path)?;
-        // The timer for revocation lists runs as the folder's owner, and the administrator may be root.
+        // The timer for revocation lists runs as the folder's owner, and the administrator may be
+        // root.
         files::replace(&path, text.as_bytes())
             .and_then(|()| files::give_to_folder_owner(&path))
             .for_file(&path)

@@ -1,5 +1,5 @@
-//! `bailiwick org`: the commands of an organisation's administrator. They work on the organisation's
-//! folder, and only `publish` and `revocations` need the cluster.
+//! `bailiwick org`: the commands of an organisation's administrator. They work on the
+//! organisation's folder, and only `publish` and `revocations` need the cluster.
 
 mod admit;
 mod attendance;
@@ -56,7 +56,8 @@ pub enum OrgVerb {
     Remove(RemoveOptions),
     /// Accept the other organisation's roster, and write the bundle for your machines.
     Trust(TrustOptions),
-    /// Sign the roster and the bundle again, with your current settings and due or requested certificates.
+    /// Sign the roster and the bundle again, with your current settings and due or requested
+    /// certificates.
     Renew(RenewOptions),
     /// Give your newest bundle to the vaults, from which your machines and people fetch it.
     Publish,
@@ -95,7 +96,8 @@ pub struct RemoveOptions {
     /// A jurisdiction that has ended.
     #[arg(long)]
     pub jurisdiction: Option<Jurisdiction>,
-    /// Why they leave. The records of an edge that is removed for cause, or stolen at no given time, no longer open.
+    /// Why they leave. The records of an edge that is removed for cause, or stolen at no given
+    /// time, no longer open.
     #[arg(long, value_enum, default_value = "retired")]
     pub departure: Leaving,
     /// The time of a theft.

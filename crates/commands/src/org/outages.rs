@@ -1,8 +1,8 @@
-//! Finds the changes of a roster that stop a part of the service, or that take away the keys of stored
-//! records. Each administrator must accept such a change by the name of its consequence.
+//! Finds the changes of a roster that stop a part of the service, or that take away the keys of
+//! stored records. Each administrator must accept such a change by the name of its consequence.
 //!
-//! The `org` commands may have no network, so these checks use only the rosters and the times at which
-//! approvers have left.
+//! The `org` commands may have no network, so these checks use only the rosters and the times at
+//! which approvers have left.
 
 use std::path::{Path, PathBuf};
 use std::time::Duration;
@@ -138,7 +138,8 @@ pub(super) fn undeclared_thefts(before: &Roster, after: &Roster) -> Vec<Finding>
         .collect()
 }
 
-/// The approvers that have left so recently that their successors may lack the keys of older records.
+/// The approvers that have left so recently that their successors may lack the keys of older
+/// records.
 #[derive(Debug, Default, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct RecentDepartures {
@@ -157,8 +158,8 @@ struct ApproverDeparture {
 }
 
 impl RecentDepartures {
-    /// Reads the file at `path`, which may be missing, and adds the approvers that leave with a change.
-    /// Returns `None` if none leaves.
+    /// Reads the file at `path`, which may be missing, and adds the approvers that leave with a
+    /// change. Returns `None` if none leaves.
     pub(super) fn with_change(
         path: &Path,
         before: &Roster,

@@ -1,5 +1,5 @@
-//! `bailiwick org publish`: encrypts the organisation's newest bundle to its members, and gives it to
-//! the vaults, from which the members fetch it.
+//! `bailiwick org publish`: encrypts the organisation's newest bundle to its members, and gives it
+//! to the vaults, from which the members fetch it.
 
 use std::path::Path;
 use std::time::Duration;

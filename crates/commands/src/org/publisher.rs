@@ -1,4 +1,5 @@
-//! The TLS identity with which an organisation, or its courier, gives lists and bundles to the vaults.
+//! The TLS identity with which an organisation, or its courier, gives lists and bundles to the
+//! vaults.
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;

@@ -31,7 +31,8 @@ impl FromStr for RegionOption {
 /// Returns the regions of each jurisdiction to which the options apply. `admitted` has the
 /// jurisdictions of the command's policies, and `served` those of the roster.
 ///
-/// A region without a code applies to all policies, so it is refused where that may not be intended.
+/// A region without a code applies to all policies, so it is refused where that may not be
+/// intended.
 pub(super) fn assign(
     options: &[RegionOption],
     admitted: &[Jurisdiction],

@@ -1,4 +1,5 @@
-//! `bailiwick org renew`: issues the certificates that are due, and those that members have asked for.
+//! `bailiwick org renew`: issues the certificates that are due, and those that members have asked
+//! for.
 
 use std::path::{Path, PathBuf};
 use std::time::Duration;
@@ -28,7 +29,8 @@ pub struct RenewOptions {
     /// The pseudonym key of a jurisdiction that the restored folder lacks; may be repeated.
     #[arg(long = "pseudonym-key", value_name = "FILE", requires = "catch_up")]
     pub pseudonym_keys: Vec<PathBuf>,
-    /// Keep this folder offline: each bundle comes with a courier's file for the machine that publishes.
+    /// Keep this folder offline: each bundle comes with a courier's file for the machine that
+    /// publishes.
     #[arg(long, conflicts_with = "online")]
     pub offline: bool,
     /// Undo --offline: this folder signs the daily revocation list again.
@@ -37,7 +39,8 @@ pub struct RenewOptions {
     /// Give every jurisdiction a new pseudonym key for new records. Remove a stolen machine first.
     #[arg(long)]
     pub new_pseudonym_key: bool,
-    /// The hours until the new key may start, by default 24. All machines and clerks need their bundle by then.
+    /// The hours until the new key may start, by default 24. All machines and clerks need their
+    /// bundle by then.
     #[arg(long, value_name = "HOURS", requires = "new_pseudonym_key", value_parser = clap::value_parser!(u64).range(..=720))]
     pub after_hours: Option<u64>,
 }

@@ -76,8 +76,8 @@ fn sign_next_list(mut folder: OrgFolder, output: Output) -> Result<(), Failure> 
     let tls = publisher.identity(&roster_list.unwrap_or_default())?;
     let vaults = publisher.vaults();
 
-    // A folder that was restored from an older copy lacks the later revocations. A vault therefore gets
-    // the new list only after it has shown the one in force.
+    // A folder that was restored from an older copy lacks the later revocations. A vault therefore
+    // gets the new list only after it has shown the one in force.
     let mut answered = Vec::new();
     let mut outcomes = Vec::new();
 

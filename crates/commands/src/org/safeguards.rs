@@ -28,7 +28,8 @@ impl OrgFolder {
         }
     }
 
-    /// Fails if the folder is known to be an older copy, and warns if the clock seems to have jumped.
+    /// Fails if the folder is known to be an older copy, and warns if the clock seems to have
+    /// jumped.
     pub(super) fn ensure_ready_to_sign(&self, what: &str) -> Result<(), Failure> {
         if self.is_outdated() {
             return Err(Failure::refused(what, OUTDATED_REASON, CATCH_UP));

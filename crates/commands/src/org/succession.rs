@@ -1,5 +1,5 @@
-//! `bailiwick org succeed` and `bailiwick org consent`: a new key and a new certificate authority take
-//! over an organisation. docs/operators/succession.md shows the steps.
+//! `bailiwick org succeed` and `bailiwick org consent`: a new key and a new certificate authority
+//! take over an organisation. docs/operators/succession.md shows the steps.
 
 use std::path::{Path, PathBuf};
 
@@ -22,7 +22,8 @@ pub(crate) const NO_CONSENT: &str = "no consent was given";
 #[derive(Clone, Debug, Args)]
 #[command(group(ArgGroup::new("step").required(true).args(["files", "switch", "finish"])))]
 pub struct SucceedOptions {
-    /// First the old key's last bundle, and its last roster if that is newer. Later, all the consents.
+    /// First the old key's last bundle, and its last roster if that is newer. Later, all the
+    /// consents.
     #[arg(value_name = "FILE")]
     pub files: Vec<PathBuf>,
     /// Give your members the new authority's certificates.
@@ -31,7 +32,8 @@ pub struct SucceedOptions {
     /// Stop trusting the former authority.
     #[arg(long)]
     pub finish: bool,
-    /// With the consents: make a new record key, because the provider has lost its folder and all edges.
+    /// With the consents: make a new record key, because the provider has lost its folder and all
+    /// edges.
     #[arg(long, conflicts_with_all = ["switch", "finish"])]
     pub new_record_key: bool,
     /// The accepted consequences.
@@ -58,8 +60,8 @@ impl RequestOptions {
         SuccessionRequest::verify(&read(&self.request)?).map_err(refusal(NO_CONSENT))
     }
 
-    /// Makes sure that the request's code was compared with the new administrator of the roster `replaced`, and
-    /// warns of any objection by the old key.
+    /// Makes sure that the request's code was compared with the new administrator of the roster
+    /// `replaced`, and warns of any objection by the old key.
     pub(crate) fn compare(
         &self,
         request: &SuccessionRequest,

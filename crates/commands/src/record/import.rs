@@ -1,4 +1,5 @@
-//! `bailiwick record import`: the options and the output of an import. `bailiwick-import` reads and sends the file.
+//! `bailiwick record import`: the options and the output of an import. `bailiwick-import` reads and
+//! sends the file.
 
 use std::iter::once;
 use std::path::PathBuf;
@@ -89,13 +90,13 @@ pub struct ImportOptions {
     /// is stored.
     #[arg(long)]
     pub dry_run: bool,
-    /// State accounts' phone numbers. The file has the columns account, residence, number and since, and may have
-    /// former_custody. An empty number ends the one that the account had.
+    /// State accounts' phone numbers. The file has the columns account, residence, number and
+    /// since, and may have former_custody. An empty number ends the one that the account had.
     #[arg(long, conflicts_with_all = ["endings", "line_ids"])]
     pub numbers: bool,
-    /// End phone numbers instead of storing records. The file has the columns account, residence and
-    /// ended_at. With a column phone, or the id of a record, a row ends only that number. An edge that conceals
-    /// numbers refuses a row with a phone.
+    /// End phone numbers instead of storing records. The file has the columns account, residence
+    /// and ended_at. With a column phone, or the id of a record, a row ends only that number. An
+    /// edge that conceals numbers refuses a row with a phone.
     #[arg(long)]
     pub endings: bool,
     /// What a column with another heading contains; leave the right side empty to ignore the
@@ -105,8 +106,8 @@ pub struct ImportOptions {
     /// Ignore all columns that are not fields of a record.
     #[arg(long)]
     pub ignore_unknown: bool,
-    /// Derive the ids of records from the file and their line, as the first release did. Use this for an unchanged file
-    /// which that release has imported, if its .progress file is gone.
+    /// Derive the ids of records from the file and their line, as the first release did. Use this
+    /// for an unchanged file which that release has imported, if its .progress file is gone.
     #[arg(long, conflicts_with = "endings")]
     pub line_ids: bool,
     /// The encoding of a file that is not Unicode, such as windows-1252.
@@ -362,7 +363,8 @@ fn warnings(
         ));
     }
 
-    // The first release chose an imported file's format by its name, and had no options for reading it.
+    // The first release chose an imported file's format by its name, and had no options for reading
+    // it.
     let ending = options.file.extension().and_then(|ending| ending.to_str());
     let was_readable = matches!(ending, Some("csv" | "ndjson" | "jsonl"))
         && options.reading().is_empty()
@@ -522,7 +524,8 @@ fn past_retention(summary: &Summary) -> String {
     }
 }
 
-/// Returns the options with which a retraction selects the records that were stored since `stored_from`.
+/// Returns the options with which a retraction selects the records that were stored since
+/// `stored_from`.
 fn selection(summary: &Summary, survey: &Survey, stored_from: Timestamp) -> Option<String> {
     let (from, to) = summary.dates?;
     let kind = match (survey.has_numbers, survey.has_addresses) {

@@ -31,11 +31,12 @@ pub use bailiwick_import::edge_sink::EdgeSink;
 pub enum RecordVerb {
     /// Store one record through the edge.
     Put(PutOptions),
-    /// Store a file of records through the edge. Importing the same file again stores nothing twice.
+    /// Store a file of records through the edge. Importing the same file again stores nothing
+    /// twice.
     #[command(after_long_help = IMPORT_HELP)]
     Import(ImportOptions),
-    /// List the kind, day and id of a subject's records. Nothing is opened. The log records who asked, and
-    /// for which case.
+    /// List the kind, day and id of a subject's records. Nothing is opened. The log records who
+    /// asked, and for which case.
     List(ListOptions),
 }
 
@@ -81,7 +82,8 @@ pub struct ListOptions {
     /// The custody jurisdiction; defaults to the one in the profile.
     #[arg(long)]
     pub jurisdiction: Option<Jurisdiction>,
-    /// Start of the time window (RFC 3339); by default there is no limit. Whole days (UTC) are listed.
+    /// Start of the time window (RFC 3339); by default there is no limit. Whole days (UTC) are
+    /// listed.
     #[arg(long)]
     pub from: Option<String>,
     /// End of the time window (RFC 3339).

@@ -37,8 +37,8 @@ pub struct AccountsOptions {
     /// addresses.
     #[arg(long, value_name = "FILE")]
     pub found: Option<PathBuf>,
-    /// The service's own list of accounts, to look up the people who were found: one account per line, or a table (CSV) with a
-    /// column `account`. It does not leave this device.
+    /// The service's own list of accounts, to look up the people who were found: one account per
+    /// line, or a table (CSV) with a column `account`. It does not leave this device.
     #[arg(long, value_name = "FILE")]
     pub among: Option<PathBuf>,
     /// The new file for the recipient; only the recipient's key can open it.

@@ -1,4 +1,5 @@
-//! Finds the request and the notes that a denial of `bailiwick request letter` needs, and explains the gate's refusal.
+//! Finds the request and the notes that a denial of `bailiwick request letter` needs, and explains
+//! the gate's refusal.
 
 use bailiwick_casework::correspondence::OrderSaid;
 use bailiwick_casework::gate::Notes;
@@ -63,8 +64,8 @@ pub(super) async fn request_of(
     views.pop().ok_or_else(not_entered)
 }
 
-/// Refuses an `--order` whose authority or file number is not that of the request. The letter goes to
-/// that order's sender, and the request's checks say nothing about another sender.
+/// Refuses an `--order` whose authority or file number is not that of the request. The letter goes
+/// to that order's sender, and the request's checks say nothing about another sender.
 pub(super) fn check_addressee(
     caller: &Caller,
     order: &OrderSaid,
@@ -90,8 +91,8 @@ fn title(caller: &Caller, view: &RequestView) -> Result<String, Failure> {
     caller.profile.authority(view.request.authority.to_string())
 }
 
-/// Returns whether a request has the order's file number and authority. An order names its authority
-/// by its id or by its `title`.
+/// Returns whether a request has the order's file number and authority. An order names its
+/// authority by its id or by its `title`.
 fn is_request_of(order: &OrderSaid, view: &RequestView, title: &str) -> bool {
     let request = &view.request;
     let is_issuer = |said: &str| said == request.authority.as_str() || said == title;

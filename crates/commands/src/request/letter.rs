@@ -38,11 +38,11 @@ use crate::output;
 /// `bailiwick request letter`.
 #[derive(Clone, Debug, Default, Args)]
 pub struct LetterOptions {
-    /// The request's id, at least 8 digits of it, or the case reference of its order. Leave it out for
-    /// an order that was never entered. Its letter cannot say that no data are held.
+    /// The request's id, at least 8 digits of it, or the case reference of its order. Leave it out
+    /// for an order that was never entered. Its letter cannot say that no data are held.
     pub request: Option<RequestName>,
-    /// The custody jurisdiction; by default the request is looked for in all. The letter then leaves
-    /// the other jurisdictions out.
+    /// The custody jurisdiction; by default the request is looked for in all. The letter then
+    /// leaves the other jurisdictions out.
     #[arg(long)]
     pub jurisdiction: Option<Jurisdiction>,
     /// The order as the authority sent it, or as it was typed in: the authority's name, address,
@@ -78,15 +78,15 @@ pub struct LetterOptions {
     /// printed.
     #[arg(long, value_name = "FILE")]
     pub out: Option<PathBuf>,
-    /// Answer all requests of the order in one letter. Unless --out ends in .pdf, this writes the outline for `disclose
-    /// package --outline`, which adds the records.
+    /// Answer all requests of the order in one letter. Unless --out ends in .pdf, this writes the
+    /// outline for `disclose package --outline`, which adds the records.
     #[arg(long, requires_all = ["request", "order", "out"], conflicts_with_all = ["code", "questions", "annex_iii"])]
     pub whole_order: bool,
     /// The result of a search, so that the letter can say whom it did not find; may be repeated.
     #[arg(long, value_name = "FILE", requires = "order")]
     pub found: Vec<PathBuf>,
-    /// A jurisdiction that could not be asked for the last address when the order was entered; may be
-    /// repeated. A letter that finds no address then names it.
+    /// A jurisdiction that could not be asked for the last address when the order was entered; may
+    /// be repeated. A letter that finds no address then names it.
     #[arg(long, value_name = "JURISDICTION", requires = "request")]
     pub unasked: Vec<Jurisdiction>,
 }

@@ -48,8 +48,9 @@ pub use bailiwick_casework::profile::pseudonym_key;
 pub enum RequestVerb {
     /// Enter a request for one subject.
     New(Box<NewRequestOptions>),
-    /// Ask both committees to let the recipient find out who used an order's phone numbers and IP addresses. Nothing is disclosed
-    /// to the authority; afterwards you enter the order with the search results.
+    /// Ask both committees to let the recipient find out who used an order's phone numbers and IP
+    /// addresses. Nothing is disclosed to the authority; afterwards you enter the order with the
+    /// search results.
     Search(Box<SearchOptions>),
     /// Show a request and its history.
     Show {
@@ -72,7 +73,8 @@ pub enum RequestVerb {
     /// Replace a request with one that asks for less of the same order. Earlier decisions become
     /// void. If the request is incomplete, give the corrected order. It stays in its jurisdiction.
     Narrow {
-        /// The id of the request to narrow, at least 8 digits of it, or the case reference of its order.
+        /// The id of the request to narrow, at least 8 digits of it, or the case reference of its
+        /// order.
         request: RequestName,
         /// What to ask for now.
         #[command(flatten)]

@@ -39,9 +39,9 @@ pub struct NewRequestOptions {
     /// The subject's account id at the service; only its pseudonym leaves this device.
     #[arg(long)]
     pub subject: String,
-    /// The custody jurisdiction. By default a request is entered wherever the subject has records, and in
-    /// the profile's jurisdiction when there are none. `--output json` then prints one document for each
-    /// request, so a script that expects exactly one must name the jurisdiction.
+    /// The custody jurisdiction. By default a request is entered wherever the subject has records,
+    /// and in the profile's jurisdiction when there are none. `--output json` then prints one
+    /// document for each request, so a script that expects exactly one must name the jurisdiction.
     #[arg(long)]
     pub jurisdiction: Option<Jurisdiction>,
     /// The state that issued the order; defaults to --jurisdiction, or the one in the profile.
@@ -50,8 +50,8 @@ pub struct NewRequestOptions {
     /// A kind of record, `phone` or `ip`; may be repeated.
     #[arg(long = "kind", required = true)]
     pub kinds: Vec<Category>,
-    /// Start of the time window (RFC 3339), rounded down to a whole minute. Leave out both --from and
-    /// --to to ask for the current phone number.
+    /// Start of the time window (RFC 3339), rounded down to a whole minute. Leave out both --from
+    /// and --to to ask for the current phone number.
     #[arg(long, default_value = NOW)]
     pub from: String,
     /// End of the time window (RFC 3339), rounded up to a whole minute.
@@ -123,8 +123,8 @@ fn accounts(id: &str) -> Result<Vec<String>, Failure> {
 /// order document. Each gets its own random salt.
 ///
 /// # Errors
-/// [`Failure`] when an option or one of the profile's files is wrong, or the operating system has no
-/// randomness.
+/// [`Failure`] when an option or one of the profile's files is wrong, or the operating system has
+/// no randomness.
 pub fn make(
     profile: &Profile,
     options: &NewRequestOptions,
@@ -198,8 +198,8 @@ pub fn make(
 /// the custody jurisdiction, and submits both.
 ///
 /// # Errors
-/// [`Failure`] when an option is wrong, a certificate is not trusted, or the cluster refuses or does not
-/// answer.
+/// [`Failure`] when an option is wrong, a certificate is not trusted, or the cluster refuses or
+/// does not answer.
 pub fn enter<'a>(
     caller: &'a Caller,
     options: &'a NewRequestOptions,
@@ -232,7 +232,8 @@ async fn make_and_submit(
         ordered: None,
         limits: AnswerLimits::default(),
     };
-    // The approvers get only the digest of `--document`, and `run` has its own check of `--subject`.
+    // The approvers get only the digest of `--document`, and `run` has its own check of
+    // `--subject`.
     submit_request(caller, entered, &[], duplicates, None).await
 }
 
@@ -294,8 +295,9 @@ pub(super) async fn run(caller: &Caller, options: &NewRequestOptions) -> Result<
 
 /// Parses the start and end of the time window, without rounding them.
 ///
-/// Only the current phone number needs no times, because repeating that request finds the first one. A
-/// default for one end could disclose more than was ordered, and one for addresses would deny them falsely.
+/// Only the current phone number needs no times, because repeating that request finds the first
+/// one. A default for one end could disclose more than was ordered, and one for addresses would
+/// deny them falsely.
 fn window(options: &NewRequestOptions) -> Result<(Timestamp, Timestamp), Failure> {
     if options.from == NOW || options.to == NOW {
         if options.from != options.to || options.kinds.iter().any(|kind| *kind != Category::Phone) {

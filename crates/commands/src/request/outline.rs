@@ -1,5 +1,5 @@
-//! `bailiwick request letter --whole-order`: finds all requests of an order, and writes the outline of the one letter that
-//! answers it.
+//! `bailiwick request letter --whole-order`: finds all requests of an order, and writes the outline
+//! of the one letter that answers it.
 
 use std::collections::BTreeMap;
 use std::path::Path;

@@ -25,14 +25,16 @@ use crate::output;
 /// `bailiwick request search`.
 #[derive(Clone, Debug, Args)]
 pub struct SearchOptions {
-    /// The order (JSON), as written or signed by its authority. It names people by phone numbers or IP addresses.
+    /// The order (JSON), as written or signed by its authority. It names people by phone numbers or
+    /// IP addresses.
     #[arg(long, value_name = "FILE")]
     pub order: PathBuf,
     /// The card of the recipient who searches, as written by `bailiwick key generate recipient`.
     #[arg(long, value_name = "FILE")]
     pub recipient: PathBuf,
-    /// Where to search; may be repeated. Defaults to every jurisdiction whose policy allows searches for the authority's state,
-    /// because a user's records are kept where the user lives, whatever the country of the number.
+    /// Where to search; may be repeated. Defaults to every jurisdiction whose policy allows
+    /// searches for the authority's state, because a user's records are kept where the user lives,
+    /// whatever the country of the number.
     #[arg(long = "jurisdiction", value_name = "JURISDICTION")]
     pub jurisdictions: Vec<Jurisdiction>,
     /// A file that came with the order; may be repeated.
@@ -50,8 +52,8 @@ pub struct SearchOptions {
     /// End of that time (RFC 3339).
     #[arg(long)]
     pub to: Option<String>,
-    /// How many days the committees have to decide. Records whose keys are destroyed during these days, or in the week after,
-    /// cannot be searched.
+    /// How many days the committees have to decide. Records whose keys are destroyed during these
+    /// days, or in the week after, cannot be searched.
     #[arg(long, default_value_t = DAYS, value_parser = clap::value_parser!(u64).range(1..=DAYS))]
     pub days: u64,
     /// The version of the request for this order; defaults to 1. Each correction or narrowing adds

@@ -33,7 +33,8 @@ pub struct StateOptions {
     /// The custody jurisdiction; by default the request is looked for in all.
     #[arg(long)]
     pub jurisdiction: Option<Jurisdiction>,
-    /// The contact that was called back, as in the register. For `called-back`, its telephone number is enough. Only its digest is logged.
+    /// The contact that was called back, as in the register. For `called-back`, its telephone
+    /// number is enough. Only its digest is logged.
     #[arg(long, required_if_eq("what", "called-back"))]
     pub contact: Option<String>,
     /// The contact did not confirm the order.
@@ -42,7 +43,8 @@ pub struct StateOptions {
     /// The order as written by `bailiwick order validate`, or only the signature in hexadecimal.
     #[arg(long, value_name = "FILE")]
     pub validation: Option<PathBuf>,
-    /// The authority that validated an unsigned emergency order on paper, and confirmed this at --contact. Two people must state it.
+    /// The authority that validated an unsigned emergency order on paper, and confirmed this at
+    /// --contact. Two people must state it.
     #[arg(long, value_name = "AUTHORITY", requires = "contact", conflicts_with_all = ["validation", "denied"])]
     pub validator: Option<Name>,
     /// Sign without asking.
@@ -62,16 +64,18 @@ pub enum StatedWord {
     EnforcingCleared,
     /// The enforcing authority objected to the request.
     EnforcingObjected,
-    /// Another authority validated the order afterwards; needs --validation, or --validator and --contact.
+    /// Another authority validated the order afterwards; needs --validation, or --validator and
+    /// --contact.
     Validated,
     /// A court annulled the order.
     Annulled,
-    /// The subject was informed, or may be; or an order that was not answered is no longer secret. Do not state this
-    /// before the order's secrecy ends.
+    /// The subject was informed, or may be; or an order that was not answered is no longer secret.
+    /// Do not state this before the order's secrecy ends.
     NoticeSettled,
     /// The authority withdrew the order.
     Withdrawn,
-    /// The order says what its original says. State this if you entered it without an officer's signature, or if a colleague's request found no records.
+    /// The order says what its original says. State this if you entered it without an officer's
+    /// signature, or if a colleague's request found no records.
     Transcribed,
 }
 

@@ -1,5 +1,6 @@
-//! Asks the questions of the reviewer's checklist (see docs/reviewers/decide.md) on the reviewer's own
-//! device. Only the salted digest of the answers is signed and logged. The reviewer keeps the text.
+//! Asks the questions of the reviewer's checklist (see docs/reviewers/decide.md) on the reviewer's
+//! own device. Only the salted digest of the answers is signed and logged. The reviewer keeps the
+//! text.
 //!
 //! Each answer is saved as it is typed, until the decision is signed. There are sixteen questions,
 //! so a reviewer who is interrupted can continue later.
@@ -153,7 +154,8 @@ pub fn answers(
     Ok(text)
 }
 
-/// Refuses the approval of a request with findings unless the checklist answers the questions about them.
+/// Refuses the approval of a request with findings unless the checklist answers the questions about
+/// them.
 pub(super) fn check_findings_answered(text: &str) -> Result<(), Failure> {
     unanswered_about_links(text).map_or(Ok(()), |question| {
         Err(Failure::refused(

@@ -76,9 +76,9 @@ pub enum ReviewVerb {
     /// Show what trust files say of a reviewer's passkey, and the digits that the reviewer and the
     /// keeper of the files compare by phone. Nothing is changed.
     Enrol(EnrolOptions),
-    /// Open a page in your browser that shows what was decided in your name, as the logs have it. You
-    /// can take a decision back there, or confirm it. Do this on another device than the one where
-    /// you decide.
+    /// Open a page in your browser that shows what was decided in your name, as the logs have it.
+    /// You can take a decision back there, or confirm it. Do this on another device than the one
+    /// where you decide.
     Look(PageOptions),
     /// List what was decided in your name, as the logs have it, and what each request really asks
     /// for. Do this on another device than the one where you decide in a browser.
@@ -109,8 +109,9 @@ pub struct ReviewOptions {
     /// The custody jurisdiction; by default the request is looked for in all.
     #[arg(long)]
     pub jurisdiction: Option<Jurisdiction>,
-    /// The answers to the checklist, each on the line of its question, as in config/checklist.txt. A no
-    /// blocks an approval. By default you are asked one by one. Only a salted digest is signed and logged.
+    /// The answers to the checklist, each on the line of its question, as in config/checklist.txt.
+    /// A no blocks an approval. By default you are asked one by one. Only a salted digest is signed
+    /// and logged.
     #[arg(long, value_name = "FILE")]
     pub checklist: Option<PathBuf>,
     /// Sign without asking. An approval then needs --checklist.

@@ -121,8 +121,8 @@ async fn show(caller: &Caller, ask: &QueueAsk) -> Result<(), Failure> {
     Ok(())
 }
 
-/// Reads a forum's policy. A reviewer's profile has no folder of policies, so it is then the copy that
-/// the trust file names.
+/// Reads a forum's policy. A reviewer's profile has no folder of policies, so it is then the copy
+/// that the trust file names.
 fn forum_policy(profile: &Profile, forum: Jurisdiction) -> Option<Policy> {
     profile.policy(forum, None).ok().or_else(|| {
         let file = profile.trust.as_ref()?;

@@ -359,7 +359,8 @@ fn status(standing: DecisionStatus) -> String {
 /// Confirms a decision that a passkey signed for this profile's reviewer, or takes it back.
 ///
 /// # Errors
-/// [`Failure`] when there is no such decision, the user does not confirm, or the cluster refuses or does not answer.
+/// [`Failure`] when there is no such decision, the user does not confirm, or the cluster refuses or
+/// does not answer.
 pub(super) async fn look_again(
     caller: &Caller,
     options: &LookOptions,
@@ -578,7 +579,8 @@ mod tests {
         assert!(why(Vec::new()).contains("has no decision"));
     }
 
-    /// Attack: a vault never answers about some requests, so that the time for taking a decision back runs out.
+    /// Attack: a vault never answers about some requests, so that the time for taking a decision
+    /// back runs out.
     #[tokio::test]
     async fn a_stalled_request_hides_no_other() {
         let reads = [true, false, true].into_iter().map(|stalls| async move {

@@ -43,8 +43,8 @@ pub enum RosterVerb {
         #[arg(long)]
         dry_run: bool,
     },
-    /// Write a change of a slot's approver to a file, for the other approvers to sign. Nothing changes
-    /// yet.
+    /// Write a change of a slot's approver to a file, for the other approvers to sign. Nothing
+    /// changes yet.
     Propose(ProposeRoster),
     /// On another approver's machine: sign the change, if that approver's own trust file agrees.
     Sign {

@@ -43,8 +43,8 @@ pub(super) async fn judge(document: &mut Document, cluster: &Cluster, bundle: &B
     }
 }
 
-/// Compares the bundle's register with the logged one. Returns `None` if either is unknown. A register
-/// of several pages is plainly in use, and too large to read for every status.
+/// Compares the bundle's register with the logged one. Returns `None` if either is unknown. A
+/// register of several pages is plainly in use, and too large to read for every status.
 async fn has_authority(cluster: &Cluster, bundle: &Bundle, policy: &Policy) -> Option<bool> {
     let text = bundle.register.as_deref()?;
     let reading = read_register_page(cluster, policy.jurisdiction(), None);

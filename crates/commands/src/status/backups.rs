@@ -1,5 +1,6 @@
 //! Shows how far each group's backup is behind, and when it was rehearsed. A missing backup or
-//! rehearsal is stated, but is no problem for `--check`; a vault itself reports a configured backup that needs an operator.
+//! rehearsal is stated, but is no problem for `--check`; a vault itself reports a configured backup
+//! that needs an operator.
 
 use std::collections::BTreeSet;
 
@@ -107,7 +108,8 @@ fn describe_rehearsals(rows: &[BackupRow]) -> Option<String> {
     ))
 }
 
-/// Returns a line for each group and those about all groups, or a single line if no group has a backup configured.
+/// Returns a line for each group and those about all groups, or a single line if no group has a
+/// backup configured.
 pub(super) fn describe_backups(rows: &[BackupRow]) -> Vec<String> {
     if !rows.is_empty() && rows.iter().all(|row| !row.configured) {
         let line = "backups: none; docs/backup.md explains how to turn them on";

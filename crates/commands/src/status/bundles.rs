@@ -1,4 +1,5 @@
-//! Shows who lacks the newest published bundle, from the versions that members report to the vaults.
+//! Shows who lacks the newest published bundle, from the versions that members report to the
+//! vaults.
 
 use bailiwick_ceremony::{Bundle, BundleVersion, Kind, Roster};
 use bailiwick_client::Cluster;
@@ -84,7 +85,8 @@ impl BundleRow {
         }
     }
 
-    /// Returns the line for people. A person who is behind is no problem, because each command fetches.
+    /// Returns the line for people. A person who is behind is no problem, because each command
+    /// fetches.
     pub(super) fn describe(&self) -> String {
         let behind = self.behind.iter().map(|member| match member.version {
             Some(version) => format!("{} ({version})", member.name),

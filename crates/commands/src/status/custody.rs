@@ -1,4 +1,5 @@
-//! Shows where the provider's bundle has the edges store records that have no jurisdiction of their own.
+//! Shows where the provider's bundle has the edges store records that have no jurisdiction of their
+//! own.
 
 use bailiwick_ceremony::{Bundle, EarlierCustody};
 use bailiwick_types::Jurisdiction;

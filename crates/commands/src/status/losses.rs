@@ -66,7 +66,8 @@ impl LossReport {
         report
     }
 
-    /// Returns one line for each loss. The last line names the jurisdictions that could not be asked.
+    /// Returns one line for each loss. The last line names the jurisdictions that could not be
+    /// asked.
     pub(super) fn lines(&self) -> Vec<String> {
         let describe = |row: &LossRow| {
             let until = row.until.as_deref().unwrap_or("now");

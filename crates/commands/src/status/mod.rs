@@ -177,7 +177,8 @@ struct Document {
     bundles: Vec<BundleRow>,
     /// What the cluster lacks for production, or `None` if the profile has no bundle.
     missing_for_production: Option<Vec<MissingPart>>,
-    /// Where records without a jurisdiction of their own go, if the profile has the provider's bundle.
+    /// Where records without a jurisdiction of their own go, if the profile has the provider's
+    /// bundle.
     #[serde(flatten)]
     custody: Option<CustodyRules>,
     /// Groups that do not work.
@@ -247,8 +248,8 @@ impl Ability {
 
 impl Document {
     /// Judges one job of the jurisdictions. A jurisdiction is unable if it lacks a working group,
-    /// if `can` returns `false` for its report, if it has no report and `refuses` returns `true`, or
-    /// if `is_affected` returns `true` for one of its refusing groups.
+    /// if `can` returns `false` for its report, if it has no report and `refuses` returns `true`,
+    /// or if `is_affected` returns `true` for one of its refusing groups.
     fn ability(
         &self,
         can: fn(&JurisdictionRow) -> bool,
@@ -399,7 +400,8 @@ impl Document {
 /// Runs `bailiwick status`.
 ///
 /// # Errors
-/// [`Failure`] (unreachable) when no node answers, (refused) when a group does not work or `check` finds a problem.
+/// [`Failure`] (unreachable) when no node answers, (refused) when a group does not work or `check`
+/// finds a problem.
 pub fn run(only: Option<Jurisdiction>, check: bool, global: &GlobalOptions) -> Result<(), Failure> {
     global.with_caller(async |caller| {
         // Without a trust file, approvers can be counted but not named.

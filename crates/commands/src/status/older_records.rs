@@ -338,8 +338,8 @@ async fn read_margins<'a>(
 }
 
 /// Returns the earliest `erase_by` of the key periods that the vaults should have closed by now. A
-/// request selects the records of such a period, but approvers release none of that request's records
-/// until a closing says that it keeps the keys.
+/// request selects the records of such a period, but approvers release none of that request's
+/// records until a closing says that it keeps the keys.
 fn unclosed_since(periods: &[PeriodEnd], now: Timestamp) -> Option<Timestamp> {
     periods
         .iter()
@@ -369,7 +369,8 @@ fn uncertified_reviewers<'a>(
         .collect()
 }
 
-/// Returns whether a key period's records must still open, because they have not expired or are held.
+/// Returns whether a key period's records must still open, because they have not expired or are
+/// held.
 fn keeps_records(period: &PeriodEnd, now: Timestamp) -> bool {
     period.shredded.is_none()
         && match &period.closed {

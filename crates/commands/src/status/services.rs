@@ -126,7 +126,8 @@ impl Overview {
     }
 
     fn add_jurisdiction(&mut self, health: Assessment, connected: &[ConnectedService]) {
-        // `status --check` gives the first problem as its reason, and a missing quorum stops all work.
+        // `status --check` gives the first problem as its reason, and a missing quorum stops all
+        // work.
         let place = if health.has_quorums() {
             self.problems.len()
         } else {

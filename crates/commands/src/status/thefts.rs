@@ -1,5 +1,6 @@
-//! Lists the declared thefts. They are not problems, because a declaration stays for ever. A theft that
-//! the provider's roster lists is a problem until it is declared, because orders wait for that.
+//! Lists the declared thefts. They are not problems, because a declaration stays for ever. A theft
+//! that the provider's roster lists is a problem until it is declared, because orders wait for
+//! that.
 
 use std::collections::BTreeSet;
 
@@ -38,8 +39,8 @@ struct TheftRow {
 }
 
 impl TheftReport {
-    /// Asks each of `shards`, except those of the jurisdictions in `stopped`. `expected` has the thefts
-    /// that the provider's roster lists.
+    /// Asks each of `shards`, except those of the jurisdictions in `stopped`. `expected` has the
+    /// thefts that the provider's roster lists.
     pub(super) async fn read(
         cluster: &Cluster,
         shards: Vec<ShardId>,
@@ -130,8 +131,8 @@ impl TheftReport {
         })
     }
 
-    /// Returns one line for each theft, and another if it has not reached every partition. The last line
-    /// names the jurisdictions that could not be asked.
+    /// Returns one line for each theft, and another if it has not reached every partition. The last
+    /// line names the jurisdictions that could not be asked.
     pub(super) fn lines(&self) -> Vec<String> {
         let mut lines = Vec::new();
         for row in &self.thefts {

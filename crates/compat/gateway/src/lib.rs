@@ -1,5 +1,5 @@
-//! Re-exports `bailiwick-edge`, `bailiwick-desk` and `bailiwick-witness` under the paths that earlier releases offered.
-//! New code should use those crates directly.
+//! Re-exports `bailiwick-edge`, `bailiwick-desk` and `bailiwick-witness` under the paths that
+//! earlier releases offered. New code should use those crates directly.
 //!
 //! This crate is internal. Other programs should use `bailiwick-client`.
 

@@ -1,5 +1,6 @@
-//! All services under one name. This crate re-exports `bailiwick-vault`, `bailiwick-approver`, `bailiwick-gateway` and the
-//! parts that they share, under the paths that earlier releases offered. New code should use those crates directly.
+//! All services under one name. This crate re-exports `bailiwick-vault`, `bailiwick-approver`,
+//! `bailiwick-gateway` and the parts that they share, under the paths that earlier releases
+//! offered. New code should use those crates directly.
 //!
 //! This crate is internal. Other programs should use `bailiwick-client`.
 

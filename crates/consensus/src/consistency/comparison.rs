@@ -367,7 +367,8 @@ impl State {
     }
 
     /// Returns whether to wait for a reachable voter that has not yet reported its digest at
-    /// `index`, since that voter may resolve the dispute. A lagging voter gets at most `LAGGING_VOTER_TIMEOUT`.
+    /// `index`, since that voter may resolve the dispute. A lagging voter gets at most
+    /// `LAGGING_VOTER_TIMEOUT`.
     fn is_awaited(&mut self, own: NodeId, voters: &[NodeId], index: u64) -> bool {
         let open_since = *self.open_since.get_or_insert_with(Instant::now);
         let known = |voter: &NodeId| {
@@ -418,8 +419,8 @@ impl HostedGroup {
         })
     }
 
-    /// Returns the nodes that have reported the digest of this replica's whole content since its last
-    /// snapshot. Each comes with whether its own content has been confirmed.
+    /// Returns the nodes that have reported the digest of this replica's whole content since its
+    /// last snapshot. Each comes with whether its own content has been confirmed.
     pub(crate) fn replicas_with_same_content(&self) -> Vec<(NodeId, bool)> {
         let generation = self.machine.checks().generation();
         let state = self.comparison.lock_digests(generation);

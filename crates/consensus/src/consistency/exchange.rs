@@ -61,8 +61,8 @@ pub(crate) enum DigestCall {
     /// Asks the leader for a snapshot taken after this log index, to replace the caller's content.
     /// The leader answers as soon as it has started the transfer.
     Send(Target, u64),
-    /// Asks the leader whether a voter other than the caller had the same content digest at or after
-    /// this log index. The leader starts a comparison if it needs one.
+    /// Asks the leader whether a voter other than the caller had the same content digest at or
+    /// after this log index. The leader starts a comparison if it needs one.
     Confirm(Target, u64),
     /// A call about losses, space, history or backups.
     Member(Target, MemberCall),

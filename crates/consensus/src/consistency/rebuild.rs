@@ -114,8 +114,8 @@ impl Host {
     /// other voter has them.
     ///
     /// # Errors
-    /// Returns an [`AdministerError`]. It is `Refused` if the replica is still serving, the copy does
-    /// not fit, or no other replica leads, and `Unknown` if no snapshot arrived in time.
+    /// Returns an [`AdministerError`]. It is `Refused` if the replica is still serving, the copy
+    /// does not fit, or no other replica leads, and `Unknown` if no snapshot arrived in time.
     pub fn rebuild_replica(&self, id: GroupId) -> BoxFuture<'_, Result<(), AdministerError>> {
         Box::pin(async move {
             let group = self.administrable_group(id)?;
@@ -178,8 +178,8 @@ impl Host {
         Ok(())
     }
 
-    /// Fails if a copy of the whole store does not fit on the disk. The old files stay until the copy is
-    /// complete, and it is about as large as they are.
+    /// Fails if a copy of the whole store does not fit on the disk. The old files stay until the
+    /// copy is complete, and it is about as large as they are.
     pub(crate) async fn check_room_for_copy(&self, group: &HostedGroup) -> Result<(), MendError> {
         let machine = group.machine.clone();
         let needed = run_blocking(move || {

@@ -156,8 +156,8 @@ impl GroupMachine {
         self.standing().serves()
     }
 
-    /// Returns the log index at which this replica was found to be damaged or to differ from others,
-    /// or `None` while it serves.
+    /// Returns the log index at which this replica was found to be damaged or to differ from
+    /// others, or `None` while it serves.
     pub(crate) fn differs_at(&self) -> Option<u64> {
         self.standing().differs_at()
     }

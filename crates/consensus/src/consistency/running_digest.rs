@@ -10,9 +10,10 @@
 //! entries(i) = SHA-256(entries(i - 1) | record(i))
 //! effects(i) = CRC-32C(effects(i - 1) | writes(i) | outcome(i))
 //! ```
-//! Once a group has adopted version 21 of the commands, a long command in `record(i)` is replaced by
-//! its length and the SHA-256 of each of its pieces. A processor can compute several of those at once.
-//! Such a record is preceded by a marker, because a short command could consist of the same bytes.
+//! Once a group has adopted version 21 of the commands, a long command in `record(i)` is replaced
+//! by its length and the SHA-256 of each of its pieces. A processor can compute several of those at
+//! once. Such a record is preceded by a marker, because a short command could consist of the same
+//! bytes.
 //!
 //! Both restart from zero at every index that is a multiple of [`STRETCH`]. The entries from one
 //! such index to the next are called a *stretch*. Replicas that started keeping digests at
@@ -73,7 +74,8 @@ pub(crate) enum Hashing {
 }
 
 impl Hashing {
-    /// Chooses for an entry. `allows_pieces` reads the store, so it is asked only about long entries.
+    /// Chooses for an entry. `allows_pieces` reads the store, so it is asked only about long
+    /// entries.
     pub(crate) fn of(
         entry: &Entry,
         allows_pieces: impl FnOnce() -> Result<bool, StoreError>,
@@ -454,8 +456,8 @@ mod tests {
         );
     }
 
-    /// Earlier releases add each row to the checksum at once, and their checksums must stay equal to
-    /// ours.
+    /// Earlier releases add each row to the checksum at once, and their checksums must stay equal
+    /// to ours.
     #[test]
     fn the_checksum_covers_all_writes_in_order_however_they_are_grouped() {
         let long: Vec<u8> = (0..2 * STAGED_BYTES).map(|at| (at % 251) as u8).collect();

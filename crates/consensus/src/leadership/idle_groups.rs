@@ -1,9 +1,9 @@
-//! Schedules leaders' heartbeats and pauses the heartbeat timers of idle groups, so that a node with
-//! hundreds of groups does not waste processor time on them.
+//! Schedules leaders' heartbeats and pauses the heartbeat timers of idle groups, so that a node
+//! with hundreds of groups does not waste processor time on them.
 //!
 //! By default, the leader of an active group sends ten heartbeats per second. After [`IDLE_AFTER`]
-//! without writes, it sends them just often enough to keep its lease. The followers' election timers
-//! keep running, so a silent leader is replaced as quickly as in an active group.
+//! without writes, it sends them just often enough to keep its lease. The followers' election
+//! timers keep running, so a silent leader is replaced as quickly as in an active group.
 
 use std::sync::Weak;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};

@@ -34,8 +34,9 @@ const RETRY_PAUSE: Duration = Duration::from_millis(100);
 /// The timeout for a snapshot on demand, which only has to make the store durable.
 const SNAPSHOT_DEADLINE: Duration = Duration::from_secs(60);
 
-/// Refuses to make a learner a voter before it has the entry of the present membership. In a short log,
-/// a learner that is still copying a large store lacks only a few entries, and commits would wait for it.
+/// Refuses to make a learner a voter before it has the entry of the present membership. In a short
+/// log, a learner that is still copying a large store lacks only a few entries, and commits would
+/// wait for it.
 fn check_have_copied(group: &HostedGroup, voters: &[NodeId]) -> Result<(), AdministerError> {
     let metrics = group.raft.metrics().borrow_watched().clone();
     let needed = index_or_zero(*metrics.membership_config.log_id());

@@ -1,13 +1,15 @@
 //! Keeps a new group from getting stuck when one of its first voters loses its log.
 //!
-//! The group's first entry names its voters by their node numbers. A node that has lost its log rejoins
-//! under [another id](super::member_id), which takes a majority of the old ones. Two rules keep that majority:
+//! The group's first entry names its voters by their node numbers. A node that has lost its log
+//! rejoins under [another id](super::member_id), which takes a majority of the old ones. Two rules
+//! keep that majority:
 //!
-//! - The maker keeps its number if no other voter has an entry, and creates the group again. Nothing can
-//!   have been committed then, and only the maker can have stood for election.
-//! - A first voter that opens the group late keeps its number too. Its disk may have gone back to a time
-//!   before the group, so it [asks the others](crate::repair::inquiry) as after a power cut. If it then
-//!   goes on without a voter that may have the only other copy of an entry, the group records a possible loss.
+//! - The maker keeps its number if no other voter has an entry, and creates the group again.
+//!   Nothing can have been committed then, and only the maker can have stood for election.
+//! - A first voter that opens the group late keeps its number too. Its disk may have gone back to a
+//!   time before the group, so it [asks the others](crate::repair::inquiry) as after a power cut.
+//!   If it then goes on without a voter that may have the only other copy of an entry, the group
+//!   records a possible loss.
 
 use std::io;
 
@@ -27,7 +29,8 @@ use crate::storage::log_store::write_durably;
 
 impl Host {
     /// Lets the maker of a group that has not begun start again, if its log has lost the beginning.
-    /// Fails with [`HostError::LacksEntries`] while another voter may have entries but does not answer.
+    /// Fails with [`HostError::LacksEntries`] while another voter may have entries but does not
+    /// answer.
     pub(crate) async fn resume_creation(&self, spec: &GroupSpec) -> Result<(), HostError> {
         if !self.has_lost_creation(spec).map_err(HostError::storage)? {
             return Ok(());
@@ -59,7 +62,8 @@ impl Host {
         self.save_original_id(spec.id, term).await
     }
 
-    /// Returns whether this node is the group's maker, but could neither create it nor stand for election.
+    /// Returns whether this node is the group's maker, but could neither create it nor stand for
+    /// election.
     fn has_lost_creation(&self, spec: &GroupSpec) -> io::Result<bool> {
         let node = self.node();
         let disk = &*self.options().disk;
@@ -75,7 +79,8 @@ impl Host {
         })
     }
 
-    /// Gives a first voter its original id in a group that has begun, if its disk has no trace of the group.
+    /// Gives a first voter its original id in a group that has begun, if its disk has no trace of
+    /// the group.
     pub(crate) async fn join_late(&self, id: GroupId) -> Result<(), HostError> {
         let has_folder = self.options().disk.exists(&group_directory(id));
         let member = member_id::in_log(&self.wal().group(id).state(), self.node());
@@ -86,7 +91,8 @@ impl Host {
             return Ok(());
         }
 
-        // The id comes first, because a doubt is only kept while the log has a group that has not resolved it.
+        // The id comes first, because a doubt is only kept while the log has a group that has not
+        // resolved it.
         self.save_original_id(id, 0).await?;
         let wal = self.wal().clone();
         let saved = run_blocking(move || {

@@ -135,8 +135,9 @@ pub(super) fn was_removed(disk: &dyn Disk, group: GroupId) -> io::Result<bool> {
 
 /// Assigns the member id for an empty log, unless only the group's store can decide it.
 ///
-/// An empty folder is the sign that the group was on this node before. The id must be saved first, because
-/// a new file erases that sign, and a crash or a full disk can leave a new group's folder empty.
+/// An empty folder is the sign that the group was on this node before. The id must be saved first,
+/// because a new file erases that sign, and a crash or a full disk can leave a new group's folder
+/// empty.
 pub(crate) async fn assign_before_files(
     options: &HostOptions,
     log: &GroupLog,

@@ -95,8 +95,8 @@ fn next_vote(
     };
     match (coming.first(), leaving.first()) {
         (Some(new), Some(_)) if voters.len().is_multiple_of(2) && voters.len() < wanted.len() => {
-            // A voter that lost its log was removed. Fill its place before any other leaves, because
-            // a group of two depends on both, and the newcomer may have the same bad disk.
+            // A voter that lost its log was removed. Fill its place before any other leaves,
+            // because a group of two depends on both, and the newcomer may have the same bad disk.
             set([voters, &[*new]].concat())
         }
         (Some(new), Some(old)) if *old != report.leader => {

@@ -1,8 +1,9 @@
-//! Limits the regions that any group can gain to those of its jurisdiction in the provider's roster. A
-//! replica gets its rows and its list from other vaults, so neither proves anything about a new replica.
+//! Limits the regions that any group can gain to those of its jurisdiction in the provider's
+//! roster. A replica gets its rows and its list from other vaults, so neither proves anything about
+//! a new replica.
 //!
-//! The directory says which jurisdiction a group belongs to. A replica keeps the first answer, because
-//! another name would give its data another ceiling.
+//! The directory says which jurisdiction a group belongs to. A replica keeps the first answer,
+//! because another name would give its data another ceiling.
 
 use std::collections::BTreeMap;
 use std::io;

@@ -190,7 +190,8 @@ impl Peer {
         ask.await.map_err(rpc_error)
     }
 
-    /// Asks for a vote or a pre-vote. A candidate votes for itself, so its own replica must admit it.
+    /// Asks for a vote or a pre-vote. A candidate votes for itself, so its own replica must admit
+    /// it.
     async fn ask_for_vote(
         &self,
         operation: Operation,

@@ -1,4 +1,5 @@
-//! Saves the message that only tells a follower of a commit, while blocks follow each other closely.
+//! Saves the message that only tells a follower of a commit, while blocks follow each other
+//! closely.
 //!
 //! After each commit, openraft sends every follower an append without entries. That doubles the
 //! messages and wake-ups of a small block. The next append carries the same news, so the empty one
@@ -20,8 +21,8 @@ const DELAY: Duration = Duration::from_millis(5);
 
 /// Holds back the empty appends to one follower.
 pub(super) struct EmptyAppends {
-    /// The time at which a waiting append is sent. It is set again only after it has passed, because
-    /// setting a timer for each block would wake the runtime's timer thread.
+    /// The time at which a waiting append is sent. It is set again only after it has passed,
+    /// because setting a timer for each block would wake the runtime's timer thread.
     due: Pin<Box<Sleep>>,
 }
 

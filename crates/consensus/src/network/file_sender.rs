@@ -42,7 +42,8 @@ pub(super) async fn send_files(
     for entry in &missing {
         if until <= Instant::now() {
             transfer.ran_out_of_time(missing.iter().map(FileEntry::length).sum());
-            // Let the member verify and keep the last file. It then refuses the incomplete snapshot.
+            // Let the member verify and keep the last file. It then refuses the incomplete
+            // snapshot.
             if sender.finish().await.is_ok() {
                 let _ = timeout(SNAPSHOT_STALL, receiver.recv()).await;
             }

@@ -25,7 +25,8 @@ pub(crate) enum LinkError {
     /// The directory has no address for the node.
     #[error("no known address for node {0}")]
     UnknownNode(NodeId),
-    /// The node's certificate names another region than the directory does, or than the group allows.
+    /// The node's certificate names another region than the directory does, or than the group
+    /// allows.
     #[error("node {0} is outside the allowed regions")]
     Region(NodeId),
     /// Connecting to the node failed.
@@ -151,7 +152,8 @@ impl Route for Connections {
     ) -> BoxFuture<'_, Result<Bytes, LinkError>> {
         Box::pin(async move {
             let connection = match procedure {
-                // A new vault makes these calls while it knows the others only from its configuration.
+                // A new vault makes these calls while it knows the others only from its
+                // configuration.
                 Procedure::BeginNode
                 | Procedure::Directory
                 | Procedure::ReportCommands
@@ -188,8 +190,8 @@ impl Route for Connections {
 pub(crate) struct Links {
     route: Box<dyn Route>,
     peers: RwLock<BTreeMap<NodeId, VaultNode>>,
-    /// The region in the certificate with which each node first called. The directory must not be able to
-    /// change it between the identification of a caller and the check of its region.
+    /// The region in the certificate with which each node first called. The directory must not be
+    /// able to change it between the identification of a caller and the check of its region.
     certified: RwLock<BTreeMap<NodeId, Region>>,
     regions: GroupRegions,
 }
@@ -266,7 +268,8 @@ impl Links {
         self.peer(node).ok_or(LinkError::UnknownNode(node))
     }
 
-    /// Returns a node that may have a group. The route then checks that its certificate names the same region.
+    /// Returns a node that may have a group. The route then checks that its certificate names the
+    /// same region.
     fn peer_in(&self, group: GroupId, node: NodeId) -> Result<VaultNode, LinkError> {
         let peer = self.known_peer(node)?;
         if !self.regions.admits(group, &peer.region) {
@@ -281,8 +284,8 @@ impl Links {
         self.route.connect(self.known_peer(to)?).await
     }
 
-    /// Calls an operation on another node for a group, if the node is in one of that group's regions. The
-    /// deadline includes the time to connect.
+    /// Calls an operation on another node for a group, if the node is in one of that group's
+    /// regions. The deadline includes the time to connect.
     pub(crate) async fn call(
         &self,
         group: GroupId,

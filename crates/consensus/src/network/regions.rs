@@ -1,11 +1,13 @@
 //! Keeps each group's data within the regions that the group itself names. The directory says which
 //! nodes there are and where, so a replica goes by their certificates instead.
 //!
-//! The list comes from the replica's own rows. A copy in the group's folder also protects a replica that
-//! is damaged or not open. A new member has no rows yet, so its leader gives it the list before any entry.
+//! The list comes from the replica's own rows. A copy in the group's folder also protects a replica
+//! that is damaged or not open. A new member has no rows yet, so its leader gives it the list
+//! before any entry.
 //!
-//! A list gains only regions within the node's [`Ceiling`], which also limits a group without a list. A
-//! lower ceiling takes no region from a list, because that could cut a group off from its majority.
+//! A list gains only regions within the node's [`Ceiling`], which also limits a group without a
+//! list. A lower ceiling takes no region from a list, because that could cut a group off from its
+//! majority.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
@@ -35,7 +37,8 @@ const FILE_BYTES: u64 = 64 << 10;
 /// The regions whose vaults may have a group.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct RegionList {
-    /// A number that grows with each change, so that a member which replays the log keeps the newest list.
+    /// A number that grows with each change, so that a member which replays the log keeps the
+    /// newest list.
     revision: u32,
     regions: Vec<Region>,
 }
@@ -102,8 +105,8 @@ impl GroupRegions {
 }
 
 impl Host {
-    /// Sets the regions that each jurisdiction's groups may gain, besides this node's own. Call it before
-    /// any group is opened, and again when the regions change.
+    /// Sets the regions that each jurisdiction's groups may gain, besides this node's own. Call it
+    /// before any group is opened, and again when the regions change.
     pub fn set_ceiling(&self, roster: BTreeMap<Jurisdiction, Vec<Region>>) {
         let regions = self.links().regions();
         let own = self.options().tls.identity().region;
@@ -114,7 +117,8 @@ impl Host {
         }
     }
 
-    /// Returns the regions that a jurisdiction's groups may gain, or `None` if this node has no ceiling.
+    /// Returns the regions that a jurisdiction's groups may gain, or `None` if this node has no
+    /// ceiling.
     pub fn ceiling(&self, code: Jurisdiction) -> Option<Vec<Region>> {
         let ceiling = read(&self.links().regions().ceiling);
         Some(ceiling.as_ref()?.regions(Some(code)).cloned().collect())
@@ -144,8 +148,8 @@ impl Host {
         Ok(())
     }
 
-    /// Saves the jurisdiction of a group that has started but takes no messages yet, or stops the group.
-    /// This cannot precede the start, which recognises a former member by its empty folder.
+    /// Saves the jurisdiction of a group that has started but takes no messages yet, or stops the
+    /// group. This cannot precede the start, which recognises a former member by its empty folder.
     pub(crate) async fn bind_jurisdiction(&self, group: &HostedGroup) -> Result<(), HostError> {
         let code = match group.kind {
             GroupKind::Shard(shard) if self.ceiling(shard.jurisdiction).is_some() => {
@@ -231,8 +235,8 @@ impl Host {
         )))
     }
 
-    /// Takes the leader's list if this replica is empty, and returns whether the replica keeps to that
-    /// list. A vault from another region may have filled it with rows that allow more.
+    /// Takes the leader's list if this replica is empty, and returns whether the replica keeps to
+    /// that list. A vault from another region may have filled it with rows that allow more.
     pub(crate) async fn accept_regions(&self, group: &HostedGroup, offered: RegionList) -> bool {
         let regions = self.links().regions();
         let is_empty = group.id != GroupId::DIRECTORY && !group.machine.has_applied();
@@ -247,8 +251,8 @@ impl Host {
         keeps_to_it
     }
 
-    /// Takes the list from a replica's rows, unless a newer one is known. Another vault has given an empty
-    /// replica that newer list, so it counts only until the replica has caught up.
+    /// Takes the list from a replica's rows, unless a newer one is known. Another vault has given
+    /// an empty replica that newer list, so it counts only until the replica has caught up.
     pub(crate) async fn refresh_regions(&self, group: &HostedGroup) {
         let regions = self.links().regions();
         let machine = &group.machine;

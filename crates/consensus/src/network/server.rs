@@ -1,8 +1,8 @@
 //! Serves the Raft calls and streams that other vaults send to this one.
 //!
 //! A message reaches openraft only after these checks: the group runs on this node and is allowed
-//! here, the sender is a member in one of its regions, the sender is the node that the message names, and no
-//! timestamp would move log time too far ahead of this node's clock.
+//! here, the sender is a member in one of its regions, the sender is the node that the message
+//! names, and no timestamp would move log time too far ahead of this node's clock.
 
 use std::io;
 use std::pin::pin;

@@ -47,7 +47,8 @@ impl Host {
             return Err(contradicted());
         }
 
-        // A second snapshot from this sender would replace the file being loaded, and be deleted when that load ends.
+        // A second snapshot from this sender would replace the file being loaded, and be deleted
+        // when that load ends.
         if machine.is_loading() {
             return Err(refuse(
                 refusal::SNAPSHOT,

@@ -1,11 +1,12 @@
-//! Sending a snapshot to a member, over a connection of its own, and waiting until the member has loaded it.
+//! Sending a snapshot to a member, over a connection of its own, and waiting until the member has
+//! loaded it.
 //!
-//! A store that has files of its own sends those as they are (`file_sender`), and only its other rows
-//! go through a temporary file. Any other store sends all its rows that way, which earlier releases
-//! understand too: no store has files before all vaults have been upgraded.
+//! A store that has files of its own sends those as they are (`file_sender`), and only its other
+//! rows go through a temporary file. Any other store sends all its rows that way, which earlier
+//! releases understand too: no store has files before all vaults have been upgraded.
 //!
-//! Loading many rows takes long, and a failure restarts it. So the sender retries a busy member, and
-//! keeps waiting if the connection breaks during the load.
+//! Loading many rows takes long, and a failure restarts it. So the sender retries a busy member,
+//! and keeps waiting if the connection breaks during the load.
 
 use std::io;
 use std::sync::Arc;
@@ -217,7 +218,8 @@ async fn poll_until_loaded(
     }
 }
 
-/// Opens the stream of a snapshot, retrying a busy member: a failure would mean writing the file again.
+/// Opens the stream of a snapshot, retrying a busy member: a failure would mean writing the file
+/// again.
 async fn open_transfer(
     network: &Network,
     to: MemberId,

@@ -1,8 +1,9 @@
 //! Accounts for the sound entries that a replica drops when it cuts its log off at a gap.
 //!
-//! The replica may have acknowledged them, and the disk with their only other copy may have gone back in
-//! time without anybody noticing. The file `dropped` in the group's folder therefore names the last one,
-//! until the leader has shown that it has this entry, or has recorded a possible loss.
+//! The replica may have acknowledged them, and the disk with their only other copy may have gone
+//! back in time without anybody noticing. The file `dropped` in the group's folder therefore names
+//! the last one, until the leader has shown that it has this entry, or has recorded a possible
+//! loss.
 
 use std::io;
 use std::sync::atomic::Ordering;
@@ -24,7 +25,8 @@ fn note_path(group: GroupId) -> String {
     format!("{}/{DROPPED_NOTE}", group_directory(group))
 }
 
-/// Returns the entry that the note names, or one that no log has if the note is damaged. Blocks the thread.
+/// Returns the entry that the note names, or one that no log has if the note is damaged. Blocks the
+/// thread.
 fn read_note(disk: &dyn Disk, group: GroupId) -> io::Result<Option<LogId>> {
     if !disk.exists(&note_path(group))? {
         return Ok(None);
@@ -48,8 +50,8 @@ pub(super) fn save_note(disk: &dyn Disk, group: GroupId, last: LogId) -> io::Res
 }
 
 impl Host {
-    /// Has the leader record a possible loss unless it shows the last entry that this replica has dropped.
-    /// Call it periodically.
+    /// Has the leader record a possible loss unless it shows the last entry that this replica has
+    /// dropped. Call it periodically.
     pub(super) async fn report_dropped_entries(&self, group: &HostedGroup) -> io::Result<()> {
         let is_settled = &group.repair.has_settled_drops;
         if is_settled.load(Ordering::Relaxed) || group.inquiry.has_loss() {

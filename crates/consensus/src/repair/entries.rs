@@ -1,14 +1,14 @@
 //! Closes the gaps in one group's part of a salvaged log, before the group starts.
 //!
-//! The walk goes backwards from the last entry. Two entries of one term come from one leader's log, so
-//! each accepted entry vouches for its predecessor in the same term. A missing entry comes from the
-//! other voters, and so does one at a change of term if a truncation may be lost. An entry that the
-//! store already has is purged instead.
+//! The walk goes backwards from the last entry. Two entries of one term come from one leader's log,
+//! so each accepted entry vouches for its predecessor in the same term. A missing entry comes from
+//! the other voters, and so does one at a change of term if a truncation may be lost. An entry that
+//! the store already has is purged instead.
 //!
-//! A fetched entry needs two copies, unless every voter has answered and none has a different one. Its only
-//! holder could claim to lead and send it anyway. If no copy can be used, the log is cut off there, and counts
-//! as one that has lost its end. The later entries are [handed over](super::handover) first, and
-//! [accounted for](super::dropped_entries).
+//! A fetched entry needs two copies, unless every voter has answered and none has a different one.
+//! Its only holder could claim to lead and send it anyway. If no copy can be used, the log is cut
+//! off there, and counts as one that has lost its end. The later entries are [handed
+//! over](super::handover) first, and [accounted for](super::dropped_entries).
 
 use std::collections::BTreeSet;
 use std::io;
@@ -60,8 +60,8 @@ impl EntryCopy {
         self.entry.is_none() && self.is_covered
     }
 
-    /// Returns whether the log is known to have or to have had the entry `id`. An entry vouches for the
-    /// earlier ones of its term, but a purged log says nothing about earlier terms.
+    /// Returns whether the log is known to have or to have had the entry `id`. An entry vouches for
+    /// the earlier ones of its term, but a purged log says nothing about earlier terms.
     pub(super) fn shows(&self, id: LogId) -> bool {
         let own = self.entry.as_ref().map(|(own, _)| *own).or(self.purged);
         own.is_some_and(|own| own.leader_id == id.leader_id && own.index >= id.index)
@@ -76,8 +76,8 @@ impl EntryCopy {
     }
 }
 
-/// Returns the record before `later`, if another voter has it there, and either a second copy is the same
-/// or all of the `voters` other voters have answered and none has a different one.
+/// Returns the record before `later`, if another voter has it there, and either a second copy is
+/// the same or all of the `voters` other voters have answered and none has a different one.
 fn agreed_record(
     own: Option<&[u8]>,
     copies: &[EntryCopy],
@@ -134,9 +134,10 @@ struct LogRepair<'a> {
 }
 
 impl Host {
-    /// Makes a group's log consistent again, if the write-ahead log was salvaged. This needs the other
-    /// voters only if the log lacks an entry that the store lacks too. The directory waits for them. Any
-    /// other group fails with [`HostError::LacksEntries`] meanwhile, so that it does not hold up the rest.
+    /// Makes a group's log consistent again, if the write-ahead log was salvaged. This needs the
+    /// other voters only if the log lacks an entry that the store lacks too. The directory waits
+    /// for them. Any other group fails with [`HostError::LacksEntries`] meanwhile, so that it does
+    /// not hold up the rest.
     pub(crate) async fn restore_entries(&self, spec: &GroupSpec) -> Result<(), HostError> {
         let log = self.wal().group(spec.id);
         if !self.has_damaged_log() || log.state() == GroupState::default() {
@@ -178,8 +179,9 @@ impl Host {
         })
     }
 
-    /// Replaces the member id that a log has lost with its vote. The replica keeps the id that its store
-    /// names, because only a voter can pass its entries on. The [inquiry](super::inquiry) makes up for the vote.
+    /// Replaces the member id that a log has lost with its vote. The replica keeps the id that its
+    /// store names, because only a voter can pass its entries on. The [inquiry](super::inquiry)
+    /// makes up for the vote.
     async fn restore_member_id(
         &self,
         spec: &GroupSpec,
@@ -205,8 +207,8 @@ impl Host {
         write_durably(|done| log.save_vote(record, done)).await
     }
 
-    /// Returns what a node's log has at an index, unless the node is silent or still repairs that log. An
-    /// earlier release, which cannot answer, counts as having purged the entry.
+    /// Returns what a node's log has at an index, unless the node is silent or still repairs that
+    /// log. An earlier release, which cannot answer, counts as having purged the entry.
     pub(crate) async fn ask_entry(
         &self,
         node: NodeId,
@@ -308,8 +310,8 @@ impl LogRepair<'_> {
         Ok(later)
     }
 
-    /// Purges the entries that the store has, up to the last one that is missing or may be outdated.
-    /// `later` is the entry after the store's last one.
+    /// Purges the entries that the store has, up to the last one that is missing or may be
+    /// outdated. `later` is the entry after the store's last one.
     async fn check_applied(&self, mut later: Option<LogId>) -> io::Result<()> {
         let Some(applied) = self.applied.filter(|id| id.index >= self.start()) else {
             return Ok(());
@@ -365,7 +367,8 @@ impl LogRepair<'_> {
         truncated.map_err(io::Error::other)
     }
 
-    /// Offers the entries from `first` on to the other voters. Returns `false` if another attempt may do better.
+    /// Offers the entries from `first` on to the other voters. Returns `false` if another attempt
+    /// may do better.
     async fn hand_over(&self, first: LogId, holders: &BTreeSet<NodeId>) -> io::Result<bool> {
         let log = self.log.clone();
         let ends = run_blocking(move || LogEnds::read(&log)).await?;
@@ -392,8 +395,8 @@ impl LogRepair<'_> {
             && copies.iter().any(|copy| copy.is_starting)
     }
 
-    /// Asks for the record before `later`, until the voters agree or no better answer can be expected. In
-    /// that case the entries from `later` on have been offered to the other voters.
+    /// Asks for the record before `later`, until the voters agree or no better answer can be
+    /// expected. In that case the entries from `later` on have been offered to the other voters.
     async fn fetch(
         &self,
         index: u64,

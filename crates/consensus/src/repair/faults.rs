@@ -16,8 +16,8 @@ use crate::repair::tables::MendError;
 pub(super) const STALL: Duration = Duration::from_secs(30);
 
 impl Host {
-    /// Says why the group cannot count on this node's replica: it is damaged, has stopped, is stuck,
-    /// or waits for its disk. Returns `None` if there is no such fault, or no such replica.
+    /// Says why the group cannot count on this node's replica: it is damaged, has stopped, is
+    /// stuck, or waits for its disk. Returns `None` if there is no such fault, or no such replica.
     pub fn replica_fault(&self, id: GroupId) -> Option<String> {
         let group = self.find_group(id)?;
         if let Some(damage) = group.machine.store().damage() {

@@ -32,7 +32,8 @@ use crate::repair::member_calls::MemberCall;
 use crate::state_machine::{Fit, History};
 use crate::storage::group_machine::{GroupMachine, run_blocking};
 
-/// The name of the store that a snapshot has replaced. The names of its segment files begin with it.
+/// The name of the store that a snapshot has replaced. The names of its segment files begin with
+/// it.
 pub const FORMER_STORE: &str = "former.redb";
 /// The name of a store that is being put together. A start removes all files with such a name.
 const TEMPORARY_STORE: &str = "temporary.snapshot";
@@ -61,9 +62,9 @@ struct Doubt {
 }
 
 impl Doubt {
-    /// Returns whether the `witnesses` confirm the replica's content. They are the other voters that
-    /// have the same content, each with whether it is sure of it. `others` is the number of all other
-    /// voters.
+    /// Returns whether the `witnesses` confirm the replica's content. They are the other voters
+    /// that have the same content, each with whether it is sure of it. `others` is the number of
+    /// all other voters.
     fn is_resolved(self, witnesses: &[(NodeId, bool)], others: usize, now: Instant) -> bool {
         let is_late = now >= self.since + LONGEST_DOUBT;
         let mut sure = witnesses.iter().filter(|(_, is_sure)| *is_sure || is_late);
@@ -225,9 +226,9 @@ async fn with_temporary_store<T: Send + 'static>(
 }
 
 impl Host {
-    /// Checks a snapshot that node `from` has sent, and keeps the store that it is about to replace.
-    /// The caller must have the turn for incoming files, and must hold the result until the snapshot
-    /// is installed.
+    /// Checks a snapshot that node `from` has sent, and keeps the store that it is about to
+    /// replace. The caller must have the turn for incoming files, and must hold the result until
+    /// the snapshot is installed.
     pub(crate) async fn prepare_installation(
         &self,
         from: NodeId,
@@ -306,8 +307,8 @@ impl Host {
         Ok(pinned)
     }
 
-    /// Returns whether this node's replica of the group has kept its former store for so long that an
-    /// operator should know.
+    /// Returns whether this node's replica of the group has kept its former store for so long that
+    /// an operator should know.
     pub fn has_unconfirmed_snapshot(&self, id: GroupId) -> bool {
         self.find_group(id)
             .and_then(|group| *lock(&group.former_store.doubt))

@@ -1,11 +1,12 @@
 //! Saves the entries behind a gap that no log can close, before the replica cuts them off.
 //!
-//! Another voter's store may have the lost entry, although its log lacks the later ones. That voter takes
-//! them, and then has everything that a leader needs.
+//! Another voter's store may have the lost entry, although its log lacks the later ones. That voter
+//! takes them, and then has everything that a leader needs.
 //!
-//! The receiver takes only a log that is further than its own and continues its committed entries. It
-//! could have had that log from the leader that wrote it, so elections stay safe. It acknowledges and
-//! commits nothing. The sender must be a voter, which could also claim to lead and send entries.
+//! The receiver takes only a log that is further than its own and continues its committed entries.
+//! It could have had that log from the leader that wrote it, so elections stay safe. It
+//! acknowledges and commits nothing. The sender must be a voter, which could also claim to lead and
+//! send entries.
 
 use std::collections::BTreeSet;
 use std::io;
@@ -50,8 +51,8 @@ pub(super) struct Handover<'a> {
 }
 
 impl Handover<'_> {
-    /// Sends the entries to one of the other `voters`, unless one is as far or none can use them. Returns
-    /// `false` if another attempt may do better.
+    /// Sends the entries to one of the other `voters`, unless one is as far or none can use them.
+    /// Returns `false` if another attempt may do better.
     pub(super) async fn run(&self, voters: &BTreeSet<NodeId>) -> io::Result<bool> {
         let ask = |voter: &NodeId| {
             MemberCall::Reach.send::<Option<LogReach>>(
@@ -155,8 +156,9 @@ impl HostedGroup {
 
     /// Stores some entries of a log that ends with `last`, and returns whether it did.
     ///
-    /// openraft takes entries only from a leader, so the replica follows [`NO_MEMBER`] for one term. It votes
-    /// first: a real leader that gets in after that makes the append fail, and so loses no entry.
+    /// openraft takes entries only from a leader, so the replica follows [`NO_MEMBER`] for one
+    /// term. It votes first: a real leader that gets in after that makes the append fail, and so
+    /// loses no entry.
     async fn append_without_leader(
         &self,
         from: NodeId,
@@ -180,7 +182,8 @@ impl HostedGroup {
 
         let vote = Vote::new_committed(term + 1, NO_MEMBER);
 
-        // The vote is granted only if `last` is at least as far as this log. Until then, a leader can commit more.
+        // The vote is granted only if `last` is at least as far as this log. Until then, a leader
+        // can commit more.
         let voted = self.raft.vote(VoteRequest {
             leadership_transfer_from: Some(own),
             ..VoteRequest::new(Vote::new(vote.leader_id.term, NO_MEMBER), Some(last))

@@ -1,4 +1,5 @@
-//! Keeps a restarted replica from acting as if it still had votes or entries that its disk has lost.
+//! Keeps a restarted replica from acting as if it still had votes or entries that its disk has
+//! lost.
 //!
 //! Every majority that the replica was part of has another voter, which remembers the term and the
 //! entries. The replica therefore asks all other voters for the ends of their logs before it votes
@@ -15,12 +16,12 @@
 //! | uncertain | for [`RaftTimings::inquiry_patience`] |
 //! | intact, unless the whole folder went back in time | for one election timeout |
 //!
-//! All groups share one log, so a report from one group applies to all. It cannot be checked, so the
-//! wait has a limit, and the reporter itself is awaited only as if the end were uncertain. A replica
-//! that cannot rule out a loss in the end has its group [record one](super::lost_entries).
+//! All groups share one log, so a report from one group applies to all. It cannot be checked, so
+//! the wait has a limit, and the reporter itself is awaited only as if the end were uncertain. A
+//! replica that cannot rule out a loss in the end has its group [record one](super::lost_entries).
 //!
-//! A group's only voter has no other copy. If it knows of a loss, it does not lead, because it would
-//! deny records that it has acknowledged.
+//! A group's only voter has no other copy. If it knows of a loss, it does not lead, because it
+//! would deny records that it has acknowledged.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
@@ -54,8 +55,8 @@ use crate::storage::log_store::write_durably;
 /// A member id that no node has. A vote for it uses up the replica's vote in a term.
 pub(crate) const NO_MEMBER: u64 = u64::MAX;
 
-/// The payload of `Operation::RaftMember` that asks for a [`Position`]. Earlier releases refuse it as
-/// malformed.
+/// The payload of `Operation::RaftMember` that asks for a [`Position`]. Earlier releases refuse it
+/// as malformed.
 #[derive(Clone, Copy, Serialize, Deserialize)]
 pub(crate) struct Question {
     pub(crate) target: Target,
@@ -153,7 +154,8 @@ impl LossReports {
             wal.set_log_end(end).map_err(io::Error::other)
         });
 
-        // Running groups must not wait for the disk, and a group that is starting must not miss both.
+        // Running groups must not wait for the disk, and a group that is starting must not miss
+        // both.
         let announce = || {
             self.reporters.send_modify(|reporters| {
                 reporters.insert(from);
@@ -279,8 +281,8 @@ impl Inquiry {
         self.log_end() >= LogEnd::Reported
     }
 
-    /// Returns the term of the replica's last entry at the inquiry, if the group may have lost later
-    /// ones and has not recorded that yet.
+    /// Returns the term of the replica's last entry at the inquiry, if the group may have lost
+    /// later ones and has not recorded that yet.
     pub(super) fn unrecorded_loss(&self) -> Option<u64> {
         self.state().unrecorded_loss
     }
@@ -372,8 +374,8 @@ pub(crate) struct Inquirer {
 }
 
 impl Inquirer {
-    /// Runs the inquiry, and runs it again whenever a report has reopened it. It stays unfinished if
-    /// the group or its log stops.
+    /// Runs the inquiry, and runs it again whenever a report has reopened it. It stays unfinished
+    /// if the group or its log stops.
     pub(crate) async fn run(self) {
         let mut reports = self.reports.reporters.subscribe();
         loop {
@@ -597,8 +599,8 @@ impl Inquirer {
         }
     }
 
-    /// Returns the other voters. Every node may be one if no log names any voter, or if this replica
-    /// seems to be the only one but has lost entries.
+    /// Returns the other voters. Every node may be one if no log names any voter, or if this
+    /// replica seems to be the only one but has lost entries.
     fn nodes_to_ask(&self, own: &Position, answers: &Answers) -> Vec<NodeId> {
         let mut nodes = latest_voters(own, answers);
         if nodes.is_empty() || self.is_stranded(&nodes) {
@@ -656,8 +658,8 @@ impl Inquirer {
         Ok(Some((voter, answer)))
     }
 
-    /// Returns whether a node has given up its first member id, as it does when it has lost its whole log.
-    /// Returns `None` if it is silent.
+    /// Returns whether a node has given up its first member id, as it does when it has lost its
+    /// whole log. Returns `None` if it is silent.
     async fn has_new_id(&self, node: NodeId) -> Option<bool> {
         let target = self.question.target;
         let patience = self.timings.election_min;
@@ -681,8 +683,8 @@ impl Inquirer {
 }
 
 impl Host {
-    /// Answers a [`Question`]. The asker need not be a member, because it may have lost the entry that
-    /// removed it.
+    /// Answers a [`Question`]. The asker need not be a member, because it may have lost the entry
+    /// that removed it.
     pub(crate) async fn answer_inquiry(&self, question: Question) -> Result<Bytes, Refusal> {
         let Question { target, asker } = question;
         let group = self

@@ -1,5 +1,5 @@
-//! Salvages a damaged write-ahead log, and remembers that until the node is a member of all its groups
-//! again.
+//! Salvages a damaged write-ahead log, and remembers that until the node is a member of all its
+//! groups again.
 
 use std::io;
 
@@ -38,8 +38,8 @@ pub(crate) fn has_damaged_log(options: &HostOptions) -> io::Result<bool> {
     Ok(!set_aside_files(&*options.disk, &options.wal)?.is_empty())
 }
 
-/// Returns whether a group's log lacks its first entries. The write-ahead log finds every other gap itself,
-/// even if the file that tells of its damage is lost.
+/// Returns whether a group's log lacks its first entries. The write-ahead log finds every other gap
+/// itself, even if the file that tells of its damage is lost.
 pub(crate) fn lacks_a_beginning(wal: &Wal) -> bool {
     let mut states = wal.groups().into_iter().map(|id| wal.group(id).state());
     states.any(|state| state.purged.is_none() && state.first.is_some_and(|first| first > 0))
@@ -59,8 +59,8 @@ impl HostedGroup {
 }
 
 impl Host {
-    /// Removes the files that say that the log was damaged if every stored group has taken this node
-    /// back, and returns whether it did.
+    /// Removes the files that say that the log was damaged if every stored group has taken this
+    /// node back, and returns whether it did.
     pub(super) async fn remove_damaged_log(&self) -> io::Result<bool> {
         let is_back = |id: &GroupId| self.find_group(*id).is_some_and(|group| group.is_listed());
         if !self.stored_groups()?.iter().all(is_back) {

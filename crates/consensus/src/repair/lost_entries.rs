@@ -4,10 +4,11 @@
 //! A leader always has all committed entries, unless a voter forgot them and then helped to elect
 //! it. There are three signs of that:
 //!
-//! - A replica that kept the entries finds that the leader's log contradicts them, and refuses the leader's
-//!   entries. If a second voter follows that leader, it also stops serving until an operator has saved its records.
-//! - The digests show that a replica has applied other entries than the majority. Their ids are the same if
-//!   the forgetful voter has led one term twice.
+//! - A replica that kept the entries finds that the leader's log contradicts them, and refuses the
+//!   leader's entries. If a second voter follows that leader, it also stops serving until an
+//!   operator has saved its records.
+//! - The digests show that a replica has applied other entries than the majority. Their ids are the
+//!   same if the forgetful voter has led one term twice.
 //! - An [inquiry](super::inquiry) ends without having ruled out a loss.
 
 use std::collections::BTreeMap;
@@ -66,8 +67,8 @@ impl State {
         }
     }
 
-    /// Returns a log time that is not after the first lost entry. A term that reaches beyond the claim's
-    /// time was begun after the loss, by a voter that had forgotten later ones.
+    /// Returns a log time that is not after the first lost entry. A term that reaches beyond the
+    /// claim's time was begun after the loss, by a voter that had forgotten later ones.
     fn start_of(&self, claim: LossClaim) -> Timestamp {
         let mut times = self.times.range(..=claim.term).map(|(_, time)| *time);
         times.rfind(|time| *time <= claim.time).unwrap_or_default()
@@ -120,8 +121,8 @@ impl HostedGroup {
         }
     }
 
-    /// Claims a loss if this replica on node `own`, which has been found to differ, has applied other
-    /// entries than another. It does not know in which term they begin.
+    /// Claims a loss if this replica on node `own`, which has been found to differ, has applied
+    /// other entries than another. It does not know in which term they begin.
     pub(crate) fn claim_differing_entries(&self, own: NodeId) {
         let has_claim = lock(&self.lost_entries.0).claim.is_some();
         let mut others = self.replica_comparison(own).others.into_iter();
@@ -130,7 +131,8 @@ impl HostedGroup {
         }
     }
 
-    /// Returns whether the replica has stopped serving because it has entries that the leader lacks.
+    /// Returns whether the replica has stopped serving because it has entries that the leader
+    /// lacks.
     pub(crate) fn keeps_lost_entries(&self) -> bool {
         let has_claim = lock(&self.lost_entries.0).claim.is_some();
         has_claim && !self.machine.checks().agreement().serves()
@@ -138,8 +140,8 @@ impl HostedGroup {
 }
 
 impl Host {
-    /// Refuses a leader whose `entries` contradict what this replica knows to be committed. openraft
-    /// would take them for the same entries.
+    /// Refuses a leader whose `entries` contradict what this replica knows to be committed.
+    /// openraft would take them for the same entries.
     pub(crate) async fn check_leader_log(
         &self,
         group: &Arc<HostedGroup>,

@@ -41,20 +41,21 @@ pub(crate) enum MemberCall {
     /// Tells the leader that the caller lacks space. The answer is a `bool`: whether the group
     /// still accepts records.
     LacksSpace(Space),
-    /// Asks whether the receiver cannot become the leader, however long its log is. The answer is a `bool`.
+    /// Asks whether the receiver cannot become the leader, however long its log is. The answer is a
+    /// `bool`.
     CannotLead,
-    /// Asks whether the log of the leader with this vote contradicts the receiver's committed entries. The
-    /// answer is a `bool`.
+    /// Asks whether the log of the leader with this vote contradicts the receiver's committed
+    /// entries. The answer is a `bool`.
     Refuses(Vote),
     /// The leader says that the group's backup has the entries up to this index.
     BackedUp(u64),
-    /// The leader names the group's regions before it adds the receiver. The answer is a `bool`: whether
-    /// the receiver keeps to them.
+    /// The leader names the group's regions before it adds the receiver. The answer is a `bool`:
+    /// whether the receiver keeps to them.
     Regions(RegionList),
     /// Asks how far the receiver's log has come. The answer is an `Option<LogReach>`.
     Reach,
-    /// Hands over an encoded append with entries that the caller must cut off, the last of which has this
-    /// id. The answer is a `bool`: whether the receiver has stored the append.
+    /// Hands over an encoded append with entries that the caller must cut off, the last of which
+    /// has this id. The answer is a `bool`: whether the receiver has stored the append.
     Take(LogId, Vec<u8>),
 }
 
@@ -97,7 +98,8 @@ impl Host {
                 MemberCall::Refuses(leader) => encode(&group.refusals.is_refused(leader)),
                 MemberCall::Regions(list) => encode(&self.accept_regions(group, list).await),
                 MemberCall::Reach => {
-                    // Entries that a handover is still writing must not count, because the caller drops its own.
+                    // Entries that a handover is still writing must not count, because the caller
+                    // drops its own.
                     let _one = group.repair.answering.lock().await;
                     encode(&group.log_reach(from).await?)
                 }

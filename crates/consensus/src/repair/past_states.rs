@@ -1,9 +1,10 @@
-//! Lets a replica read its rows as they were at an earlier entry, at which a damaged replica has stopped.
+//! Lets a replica read its rows as they were at an earlier entry, at which a damaged replica has
+//! stopped.
 //!
-//! Before each checkpoint, the replica keeps the store's previous durable state. That costs no copy,
-//! because it only keeps old files from being removed. Any later state follows from it by applying the
-//! log's entries in memory. A state is released soon after all members have passed the next one. The newest
-//! stays until a quiet member has made its own next checkpoint.
+//! Before each checkpoint, the replica keeps the store's previous durable state. That costs no
+//! copy, because it only keeps old files from being removed. Any later state follows from it by
+//! applying the log's entries in memory. A state is released soon after all members have passed the
+//! next one. The newest stays until a quiet member has made its own next checkpoint.
 
 use std::collections::VecDeque;
 use std::io;
@@ -32,7 +33,8 @@ struct PastState {
     state: Arc<DurableState>,
     /// The index of the first entry that the state lacks.
     next: u64,
-    /// The replica's applied index when the state was kept. A later state serves all entries after it.
+    /// The replica's applied index when the state was kept. A later state serves all entries after
+    /// it.
     until: u64,
     applied_bytes: u64,
     kept_at: Instant,
@@ -41,8 +43,9 @@ struct PastState {
 #[derive(Default)]
 struct Kept {
     states: VecDeque<PastState>,
-    /// The state that was computed last, because a repair asks for several ranges of it. It expires even
-    /// while it is in use, because it keeps reading files that this replica may have mended since.
+    /// The state that was computed last, because a repair asks for several ranges of it. It expires
+    /// even while it is in use, because it keeps reading files that this replica may have mended
+    /// since.
     computed: Option<(LogId, Arc<StoreView>, Instant)>,
     is_paused: bool,
 }
@@ -178,9 +181,9 @@ impl GroupMachine {
 }
 
 impl HostedGroup {
-    /// Releases the states that no member can need, after a round of comparison in which the nodes in
-    /// `answered` replied. Each stays for at least two rounds, because a member that crashes goes back
-    /// to its last checkpoint.
+    /// Releases the states that no member can need, after a round of comparison in which the nodes
+    /// in `answered` replied. Each stays for at least two rounds, because a member that crashes
+    /// goes back to its last checkpoint.
     pub(crate) fn release_past_states(&self, answered: &[NodeId], timings: &RaftTimings) {
         let least = 2 * timings.compare_period;
         let (_, members) = self.voters_and_members();

@@ -1,9 +1,10 @@
-//! Compares a range of keys between replicas, and decides which differences a damaged one may accept.
+//! Compares a range of keys between replicas, and decides which differences a damaged one may
+//! accept.
 //!
 //! A page of a small run can cover most of a table's keys, although it has few rows. The asker
-//! therefore sorts its rows into buckets by a hash of their keys, and sends one sum for each bucket. The
-//! answer has the rows of the buckets that differ, and the SHA-256 of the whole range. Nothing here
-//! uses the network.
+//! therefore sorts its rows into buckets by a hash of their keys, and sends one sum for each
+//! bucket. The answer has the rows of the buckets that differ, and the SHA-256 of the whole range.
+//! Nothing here uses the network.
 
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
@@ -18,7 +19,8 @@ use serde::{Deserialize, Serialize};
 use crate::host::Host;
 use crate::repair::past_states::MissingState;
 
-/// A question takes 4 bytes for this many rows, and each lost row makes the answer this many rows longer.
+/// A question takes 4 bytes for this many rows, and each lost row makes the answer this many rows
+/// longer.
 const BUCKET_ROWS: usize = 32;
 /// The most bytes of its own rows about which a replica asks at once.
 const QUESTION_BYTES: usize = 64 << 20;
@@ -65,7 +67,8 @@ pub(super) struct DifferingRows {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Version {
     pub(super) corrections: Corrections,
-    /// Whether the replicas that support this version could read the whole range at the asker's entry.
+    /// Whether the replicas that support this version could read the whole range at the asker's
+    /// entry.
     pub(super) is_complete: bool,
 }
 
@@ -267,8 +270,8 @@ impl RangeQuestion {
     }
 }
 
-/// Returns whether one voter has read the whole range at the asker's entry, and a second offers exactly the
-/// same rows. Neither of them can then have left a row out or added one on its own.
+/// Returns whether one voter has read the whole range at the asker's entry, and a second offers
+/// exactly the same rows. Neither of them can then have left a row out or added one on its own.
 pub(super) fn is_unanimous(versions: &[Version]) -> bool {
     let mut complete = versions.iter().filter(|version| version.is_complete);
     complete.any(|best| {
@@ -285,9 +288,9 @@ pub(super) fn is_unanimous(versions: &[Version]) -> bool {
 
 /// Returns the version that enough voters support, from those of different voters.
 ///
-/// If two of them cannot read the whole range at the asker's entry, this returns the corrections that two
-/// have in common, as an incomplete version. Rows may be missing from it or be outdated, so the caller must
-/// check it against the checksums of its lost pages.
+/// If two of them cannot read the whole range at the asker's entry, this returns the corrections
+/// that two have in common, as an incomplete version. Rows may be missing from it or be outdated,
+/// so the caller must check it against the checksums of its lost pages.
 pub(super) fn agreed_version(mut versions: Vec<Version>, copies: Copies) -> Option<Version> {
     let complete: Vec<&Version> = versions
         .iter()

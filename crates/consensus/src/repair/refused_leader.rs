@@ -1,9 +1,10 @@
 //! Makes a leader give way if most voters have committed entries that it lacks.
 //!
-//! A voter whose disk went back in time has forgotten its latest terms, so it can help to commit entries
-//! in an earlier one. The log of a replica that was away meanwhile then looks newer, and wins an election.
-//! The others [refuse its entries](super::lost_entries), and its heartbeats would keep them from electing
-//! another leader. It therefore resigns, and does not stand until they have had time for that.
+//! A voter whose disk went back in time has forgotten its latest terms, so it can help to commit
+//! entries in an earlier one. The log of a replica that was away meanwhile then looks newer, and
+//! wins an election. The others [refuse its entries](super::lost_entries), and its heartbeats would
+//! keep them from electing another leader. It therefore resigns, and does not stand until they have
+//! had time for that.
 
 use std::sync::Mutex;
 
@@ -57,7 +58,8 @@ impl HostedGroup {
 }
 
 impl Host {
-    /// Resigns if this node leads the group, and most voters refuse its entries. Call it periodically.
+    /// Resigns if this node leads the group, and most voters refuse its entries. Call it
+    /// periodically.
     pub(super) async fn give_way_if_refused(&self, group: &HostedGroup) {
         if group.leader() != Some(self.node()) {
             return;

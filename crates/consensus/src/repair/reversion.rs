@@ -2,8 +2,9 @@
 //! that member has declared its loss.
 //!
 //! openraft's `allow_log_reversion` would accept such a member silently, while its vault went on
-//! voting in other groups. That setting is therefore off. The leader holds back the member's answer,
-//! tells it what it had acknowledged, and then gives openraft a permission for this one case.
+//! voting in other groups. That setting is therefore off. The leader holds back the member's
+//! answer, tells it what it had acknowledged, and then gives openraft a permission for this one
+//! case.
 
 use std::collections::BTreeMap;
 use std::io;
@@ -54,8 +55,9 @@ impl Acknowledgements {
     }
 }
 
-/// Returns the vote that the leader with the vote `own` may adopt from a member's answer. A member can have
-/// a later vote for that leader if a disk has gone back in time. openraft would then go on leading its old term.
+/// Returns the vote that the leader with the vote `own` may adopt from a member's answer. A member
+/// can have a later vote for that leader if a disk has gone back in time. openraft would then go on
+/// leading its old term.
 pub(crate) fn adoptable_vote(own: Vote, answer: Vote) -> Vote {
     let own = own.leader_id;
     let later = answer.leader_id;

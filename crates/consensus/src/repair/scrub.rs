@@ -89,8 +89,9 @@ async fn scrub_group(group: &Weak<HostedGroup>, total: u64) -> io::Result<()> {
     Ok(())
 }
 
-/// Runs one step of a scrub. Returns the scrub with the number of bytes read, or `None` at its end. A
-/// damaged segment file is no error, because the store notes it and the other files must be read too.
+/// Runs one step of a scrub. Returns the scrub with the number of bytes read, or `None` at its end.
+/// A damaged segment file is no error, because the store notes it and the other files must be read
+/// too.
 pub(crate) async fn scrub_step(
     mut scrub: Scrub,
     store: RecordStore,

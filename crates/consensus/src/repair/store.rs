@@ -1,4 +1,5 @@
-//! Opens a group's record store, or a stand-in for it if its redb file is damaged or does not fit the log.
+//! Opens a group's record store, or a stand-in for it if its redb file is damaged or does not fit
+//! the log.
 
 use std::io;
 
@@ -37,7 +38,8 @@ impl LogEnds {
         self.last.or(self.purged)
     }
 
-    /// Says why the log cannot continue a store whose last applied entry is `applied`, if it cannot.
+    /// Says why the log cannot continue a store whose last applied entry is `applied`, if it
+    /// cannot.
     pub(crate) fn mismatch(self, applied: Option<LogId>) -> Option<String> {
         let index = |id: Option<LogId>| id.map(|id| id.index);
         let applied_index = index_or_zero(applied);

@@ -1,12 +1,13 @@
 //! Mends a replica's damaged tables with rows from the other voters, and answers their questions.
 //!
 //! The damaged replica asks for each lost range of keys as it was after the last entry that its own
-//! store has. The rows therefore fit the rest of that store, and no leader is needed. The replica then
-//! applies the entries that it has skipped meanwhile, from its own log.
+//! store has. The rows therefore fit the rest of that store, and no leader is needed. The replica
+//! then applies the entries that it has skipped meanwhile, from its own log.
 //!
-//! A voter that is damaged in the same range, or cannot show that entry, still answers with the rows
-//! that it has. They count only if they also give the checksums that the asker has for its lost pages.
-//! Where such pages overlap, two voters must offer exactly the same rows, and as many as were lost.
+//! A voter that is damaged in the same range, or cannot show that entry, still answers with the
+//! rows that it has. They count only if they also give the checksums that the asker has for its
+//! lost pages. Where such pages overlap, two voters must offer exactly the same rows, and as many
+//! as were lost.
 
 use std::io;
 use std::ops::Range;
@@ -44,7 +45,8 @@ pub(crate) enum MendError {
     /// Another voter is away, behind, damaged in the same place, or contradicts the others.
     #[error("two other voters have not confirmed the lost rows")]
     Unconfirmed,
-    /// The redb file is damaged, too much is lost, or a voter cannot go back to this replica's entry.
+    /// The redb file is damaged, too much is lost, or a voter cannot go back to this replica's
+    /// entry.
     #[error("it needs a copy of the whole store")]
     NeedsCopy,
     #[error("the disk has no room for a copy of the whole store, which takes {mib} MiB")]
@@ -76,9 +78,9 @@ struct TableRepair<'a> {
 }
 
 impl Host {
-    /// Makes one attempt to mend all known damage of a replica's store. It then applies as many skipped
-    /// entries as it can, so that a further attempt asks for a recent state. If no damage is left and it
-    /// `may_resume`, the replica serves again.
+    /// Makes one attempt to mend all known damage of a replica's store. It then applies as many
+    /// skipped entries as it can, so that a further attempt asks for a recent state. If no damage
+    /// is left and it `may_resume`, the replica serves again.
     pub(crate) async fn mend_store(
         &self,
         group: &HostedGroup,
@@ -144,7 +146,8 @@ impl Host {
         }
     }
 
-    /// Answers [`DigestCall::Range`]. A damaged replica answers too, with the rows that it can read.
+    /// Answers [`DigestCall::Range`]. A damaged replica answers too, with the rows that it can
+    /// read.
     pub(crate) async fn answer_range(
         &self,
         group: &HostedGroup,

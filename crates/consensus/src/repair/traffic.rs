@@ -1,4 +1,5 @@
-//! Measures what the repair of one page transfers, in a store that a shard's real commands have filled.
+//! Measures what the repair of one page transfers, in a store that a shard's real commands have
+//! filled.
 #![allow(
     clippy::unwrap_used,
     clippy::print_stdout,

@@ -49,7 +49,8 @@ pub(crate) struct DiskHealth {
 
 impl DiskHealth {
     pub(crate) fn new(options: &HostOptions, wal: &Wal) -> Self {
-        // The folder was listed when the log was opened, and a disk that fails now ends the process.
+        // The folder was listed when the log was opened, and a disk that fails now ends the
+        // process.
         let has_damaged_log = has_damaged_log(options).unwrap_or(false) || lacks_a_beginning(wal);
         let last_damage = has_damaged_log.then(|| options.clock.now().micros());
         Self {
@@ -128,7 +129,8 @@ pub(crate) async fn watch(host: Weak<Host>) {
     }
 }
 
-/// Hands over a damaged replica's leadership and repairs it. Ends when the replica is sound or gone.
+/// Hands over a damaged replica's leadership and repairs it. Ends when the replica is sound or
+/// gone.
 async fn repair(host: Weak<Host>, group: Weak<HostedGroup>) {
     if let Err(error) = find_damaged_files(&group).await {
         tracing::warn!(%error, "checking a record store failed");
@@ -152,8 +154,9 @@ async fn repair(host: Weak<Host>, group: Weak<HostedGroup>) {
         // decides about those.
         let may_repair = group.machine.is_damaged() && group.machine.checks().agreement().serves();
 
-        // A repair can take milliseconds. Unless the replica is needed, it stays out of service until the
-        // others and a running check have heard of its damage, and so does not come and go with each file.
+        // A repair can take milliseconds. Unless the replica is needed, it stays out of service
+        // until the others and a running check have heard of its damage, and so does not come and
+        // go with each file.
         let others = group.replica_comparison(host.node()).others;
         let may_resume = begun.elapsed() >= 2 * host.timings().compare_period
             || others.iter().any(|other| !other.agreement.serves());
@@ -206,7 +209,8 @@ async fn repair(host: Weak<Host>, group: Weak<HostedGroup>) {
     }
 }
 
-/// Reads all of a store's files at full speed if it does not know which is damaged, as after a restart.
+/// Reads all of a store's files at full speed if it does not know which is damaged, as after a
+/// restart.
 async fn find_damaged_files(group: &Weak<HostedGroup>) -> io::Result<()> {
     let store = || Some(group.upgrade()?.machine.store().clone());
     let is_unknown =

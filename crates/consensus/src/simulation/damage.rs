@@ -1,5 +1,5 @@
-//! Damages any file of one node: it flips bits, zeroes pages, undoes synced writes and deletes files,
-//! while the node runs or just before it starts. It also takes the whole disk back in time.
+//! Damages any file of one node: it flips bits, zeroes pages, undoes synced writes and deletes
+//! files, while the node runs or just before it starts. It also takes the whole disk back in time.
 //! [`super::scattered_damage`] damages all nodes instead.
 //!
 //! Two checks go with that. A read from the node must fail or give the rows of a sound replica, and
@@ -220,7 +220,8 @@ pub(super) fn check_disks(cluster: &Cluster) -> Result<(), String> {
 fn check_disk(cluster: &Cluster, node: &Node) -> Result<(), Box<dyn Error + Send + Sync>> {
     let copy = node.disk.durable_copy();
 
-    // The log does not sync its mark. A kernel writes it back soon, but the simulated disk never does.
+    // The log does not sync its mark. A kernel writes it back soon, but the simulated disk never
+    // does.
     let mark = node.disk.content("wal.end").unwrap_or_default();
     copy.overwrite("wal.end", 0, &mark);
 

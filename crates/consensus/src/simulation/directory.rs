@@ -125,7 +125,8 @@ pub(super) async fn steer(cluster: Arc<Cluster>, group: Group) {
             host.set_members(cluster.listed());
             let has_it = host.watch_applied(group.id).is_some();
 
-            // A vault also deletes a replica that has left while it was down, and that it never opens.
+            // A vault also deletes a replica that has left while it was down, and that it never
+            // opens.
             let is_stored = || {
                 host.stored_groups()
                     .is_ok_and(|ids| ids.contains(&group.id))

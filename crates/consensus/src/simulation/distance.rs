@@ -12,7 +12,8 @@ use super::{Cluster, Group, Phase, RECOVERY, clients, ms, records};
 use crate::host::Host;
 use crate::options::RaftTimings;
 
-/// Starts a cluster whose round trips vary by a fifth around `round_trip_ms`, and which loses 1 % of its messages.
+/// Starts a cluster whose round trips vary by a fifth around `round_trip_ms`, and which loses 1 %
+/// of its messages.
 async fn start(seed: u64, round_trip_ms: u64) -> (Arc<Cluster>, Group) {
     let timings = RaftTimings {
         heartbeat: Duration::from_millis(100),
@@ -60,7 +61,8 @@ fn a_distant_leader_stays_and_serves() {
             let (cluster, group) = start(round_trip_ms, round_trip_ms).await;
             let (host, term) = leader(&cluster, &group);
             for round in 0..4 {
-                // The group falls idle, so only heartbeats keep the leader in office and confirm the read.
+                // The group falls idle, so only heartbeats keep the leader in office and confirm
+                // the read.
                 sleep(Duration::from_secs(15)).await;
                 let read = host.read(group.id).await;
                 assert!(read.is_ok(), "a read at {round_trip_ms} ms");

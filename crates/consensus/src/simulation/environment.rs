@@ -142,7 +142,8 @@ unsafe extern "C" fn syscall(
         }
     }
 
-    // SAFETY: the function has this type as far as its caller's registers go, and the arguments are the caller's own.
+    // SAFETY: the function has this type as far as its caller's registers go, and the arguments are
+    // the caller's own.
     unsafe {
         transmute::<*mut c_void, Syscall>(original_function(c"syscall"))(
             number, first, second, third, fourth, fifth, sixth,

@@ -37,8 +37,8 @@ pub(super) struct FailedProcess {
     pub(super) alive: watch::Receiver<bool>,
 }
 
-/// Starts a node and its groups. Failing to start is a violation, unless the disk has lost power, is
-/// full, or has been damaged since the log was opened.
+/// Starts a node and its groups. Failing to start is a violation, unless the disk has lost power,
+/// is full, or has been damaged since the log was opened.
 pub(super) async fn start(cluster: &Arc<Cluster>, node: &Arc<Node>) {
     if node.process().is_some() {
         return;

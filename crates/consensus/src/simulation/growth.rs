@@ -1,7 +1,8 @@
 //! Adds a partition to a jurisdiction while faults are injected and its edges write.
 //!
-//! The steps are those of a vault: it creates the group, logs the growth in the home group, and copies
-//! the layout, the enrolments and the keys. A run ends only after the partition has stored records.
+//! The steps are those of a vault: it creates the group, logs the growth in the home group, and
+//! copies the layout, the enrolments and the keys. A run ends only after the partition has stored
+//! records.
 
 use std::sync::{Arc, LazyLock};
 use std::time::Duration;
@@ -24,7 +25,8 @@ pub(super) const GROWTH: &str = "BAILIWICK_GROWTH";
 pub(super) const STORM: Duration = Duration::from_secs(12);
 /// The number of partitions after the growth.
 const COUNT: u16 = 2;
-/// The growth is dated back by this much, because a run is far shorter than the lead time for edges.
+/// The growth is dated back by this much, because a run is far shorter than the lead time for
+/// edges.
 const BACKDATING: Duration = Duration::from_secs(24 * 60 * 60);
 
 /// Returns whether this process adds a partition.
@@ -52,8 +54,8 @@ pub(super) fn subject_in(shard: ShardId, number: u8) -> SubjectPseudonym {
         .unwrap()
 }
 
-/// Adds a partition to the first group's jurisdiction, and returns the key id for its edges. Returns
-/// `None` if a step fails or the simulation ends first.
+/// Adds a partition to the first group's jurisdiction, and returns the key id for its edges.
+/// Returns `None` if a step fails or the simulation ends first.
 pub(super) async fn add_partition(cluster: &Arc<Cluster>, added: &Group) -> Option<KeyId> {
     let home = &cluster.groups[0];
     let send = async |group: &Group, what: &str, body| {

@@ -112,7 +112,8 @@ fn simultaneous_handovers_take_turns() {
     });
 }
 
-/// The sender waits for a silent voter for ten times its patience, and uses the last tenth for attempts.
+/// The sender waits for a silent voter for ten times its patience, and uses the last tenth for
+/// attempts.
 #[test]
 fn the_handover_is_repeated_before_the_wait_for_a_silent_voter_ends() {
     simulate(1, async || {

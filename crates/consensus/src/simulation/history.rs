@@ -91,8 +91,8 @@ impl History {
         *self.first_loss.get().expect("set before the signal")
     }
 
-    /// Forgets all violations if they began with a loss that `is_declared` for its group, because the
-    /// later ones follow from it. Returns whether it did.
+    /// Forgets all violations if they began with a loss that `is_declared` for its group, because
+    /// the later ones follow from it. Returns whether it did.
     pub(super) fn excuse_loss(&self, is_declared: impl FnOnce(ShardId) -> bool) -> bool {
         let is_excused = self.first_loss.get().copied().is_some_and(is_declared);
         if is_excused {
@@ -267,8 +267,8 @@ impl StateMachine for CheckedStateMachine {
         self.machine.history()
     }
 
-    /// Gives the first group small segment files, so that its snapshots are sent as files. The other
-    /// group's are sent as rows.
+    /// Gives the first group small segment files, so that its snapshots are sent as files. The
+    /// other group's are sent as rows.
     fn layout(&self, _: &dyn ReadStore, group: GroupId) -> Result<Option<Layout>, StoreError> {
         Ok((group == GroupId(1)).then(|| shard_layout(group).with_file_bytes(32 << 10)))
     }

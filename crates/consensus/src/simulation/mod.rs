@@ -204,8 +204,8 @@ impl Cluster {
         *self.phase.borrow() == Phase::Storm
     }
 
-    /// Draws the pause before a client's next request. It grows after the faults, so that a long wait
-    /// for one group does not cost thousands of commands in the others.
+    /// Draws the pause before a client's next request. It grows after the faults, so that a long
+    /// wait for one group does not cost thousands of commands in the others.
     fn pause(&self) -> Duration {
         let calm = self
             .begun
@@ -576,7 +576,8 @@ async fn keep_nodes_running(cluster: &Arc<Cluster>) {
     sleep(POLL_INTERVAL).await;
 }
 
-/// Starts a node. A slow start may be waiting for a stopped node, so it does not hold up the others.
+/// Starts a node. A slow start may be waiting for a stopped node, so it does not hold up the
+/// others.
 async fn start_beside_others(cluster: &Arc<Cluster>, node: &Arc<Node>) {
     const SLOW_START: Duration = Duration::from_secs(10);
     let mut start = Box::pin(faults::start(cluster, node));
@@ -597,8 +598,8 @@ async fn catch_up(cluster: &Arc<Cluster>) {
     }
 }
 
-/// Restarts all nodes, and waits until every group accepts commands and all replicas are sound and have
-/// caught up. Returns the problem if that takes too long.
+/// Restarts all nodes, and waits until every group accepts commands and all replicas are sound and
+/// have caught up. Returns the problem if that takes too long.
 async fn recover(cluster: &Arc<Cluster>) -> Option<&'static str> {
     let recovered = async {
         while cluster.nodes.values().any(|node| node.process().is_none()) {

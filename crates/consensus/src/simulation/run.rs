@@ -148,8 +148,8 @@ fn a_seed_holds() {
     );
 }
 
-/// Runs a seed in a process of its own. Of twenty seeds, three also damage one node's files, and three
-/// those of all nodes. Four add a partition, and two of those are among the damaged ones.
+/// Runs a seed in a process of its own. Of twenty seeds, three also damage one node's files, and
+/// three those of all nodes. Four add a partition, and two of those are among the damaged ones.
 fn run_in_subprocess(seed: u64, fault: Option<Fault>) -> Output {
     let mut command = Command::new(std::env::current_exe().unwrap());
     command
@@ -220,8 +220,8 @@ fn parse_statistics(output: &Output) -> BTreeMap<String, u64> {
 }
 
 /// In the first seed, a log loses committed entries and the file that tells of its damage. In the
-/// second, one voter's disk goes back to a time before the group, and another loses its whole log. In the
-/// third, all logs lose an entry that only one store has.
+/// second, one voter's disk goes back to a time before the group, and another loses its whole log.
+/// In the third, all logs lose an entry that only one store has.
 #[test]
 fn seeds_with_rare_faults_hold() {
     for seed in [50_179, 50_647, 50_359] {

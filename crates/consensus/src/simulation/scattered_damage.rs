@@ -1,8 +1,9 @@
-//! Damages every node's disk in different places, and plays the operator when only one copy is left.
+//! Damages every node's disk in different places, and plays the operator when only one copy is
+//! left.
 //!
-//! A row or an entry is damaged on at most one node, so the cluster must heal by itself. The disk of
-//! [`VICTIM`] also goes back in time or loses whole files, often during a repair. That can leave a row on
-//! one disk. The operator may act only after [`has_single_copy`] has counted that.
+//! A row or an entry is damaged on at most one node, so the cluster must heal by itself. The disk
+//! of [`VICTIM`] also goes back in time or loses whole files, often during a repair. That can leave
+//! a row on one disk. The operator may act only after [`has_single_copy`] has counted that.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -260,7 +261,8 @@ fn has_single_copy(cluster: &Cluster, group: &Group) -> bool {
     single.any(|row| stores().any(|store| is_lost_in(store, row)))
 }
 
-/// Adds a store's gaps to the trace, each with the number of rows that the `readable` stores have in it.
+/// Adds a store's gaps to the trace, each with the number of rows that the `readable` stores have
+/// in it.
 fn describe_gaps(cluster: &Cluster, store: &RecordStore, readable: &[BTreeSet<RowName>]) {
     let view = store.read();
     let stored = AppliedState::load(&view).ok().and_then(|state| state.last);
@@ -276,8 +278,8 @@ fn describe_gaps(cluster: &Cluster, store: &RecordStore, readable: &[BTreeSet<Ro
     }
 }
 
-/// Sends a group's first commands again as soon as it has lost them, as a vault's leader does. A shard
-/// cannot record a loss without them.
+/// Sends a group's first commands again as soon as it has lost them, as a vault's leader does. A
+/// shard cannot record a loss without them.
 pub(super) async fn repeat_first_commands(cluster: Arc<Cluster>) {
     let shard = cluster.history.wait_for_loss().await;
     let group = cluster
@@ -305,8 +307,8 @@ pub(super) async fn repeat_first_commands(cluster: Arc<Cluster>) {
     }
 }
 
-/// Accepts a loss of committed entries if a disk has gone back in time and the group has declared the
-/// loss. An entry's other copy is lost too if its log had to be cut off at an earlier gap.
+/// Accepts a loss of committed entries if a disk has gone back in time and the group has declared
+/// the loss. An entry's other copy is lost too if its log had to be cut off at an earlier gap.
 pub(super) fn excuse_declared_loss(cluster: &Cluster) {
     let is_declared = |shard| {
         let group = cluster.groups.iter().find(|group| group.shard == shard);
@@ -320,8 +322,8 @@ pub(super) fn excuse_declared_loss(cluster: &Cluster) {
     }
 }
 
-/// Has damaged replicas accept a single copy, in those groups that have no second one. Returns whether
-/// there was such a replica.
+/// Has damaged replicas accept a single copy, in those groups that have no second one. Returns
+/// whether there was such a replica.
 pub(super) async fn call_operator(cluster: &Arc<Cluster>) -> bool {
     let mut is_called = false;
     for group in &cluster.groups {

@@ -1,4 +1,5 @@
-//! Describes the replicas in a run's trace, so that the trace of a failed seed explains the failure.
+//! Describes the replicas in a run's trace, so that the trace of a failed seed explains the
+//! failure.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;

@@ -1,8 +1,9 @@
 //! Keeps a replica from accepting entries much faster than it applies them.
 //!
-//! openraft loads committed entries into memory before it applies them, and limits only their number.
-//! A follower that catches up on full blocks would otherwise hold more than a gigabyte of them, and so
-//! would a leader whose store has stalled. The limit does not count appends that wait in openraft's queue.
+//! openraft loads committed entries into memory before it applies them, and limits only their
+//! number. A follower that catches up on full blocks would otherwise hold more than a gigabyte of
+//! them, and so would a leader whose store has stalled. The limit does not count appends that wait
+//! in openraft's queue.
 
 use std::collections::VecDeque;
 use std::sync::Mutex;

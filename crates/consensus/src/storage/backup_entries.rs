@@ -1,8 +1,9 @@
 //! Keeps the Raft log's entries until they are in a backup, and reads them for the next increment.
 //!
-//! The leader tells the other members how far each increment reaches, so that any of them can continue
-//! the backup. The wait is bounded by [`crate::HostOptions::backup_bytes`], by the disk's space, and by
-//! the time limit of an [erasure](super::forget). A group whose entries are gone needs a new base.
+//! The leader tells the other members how far each increment reaches, so that any of them can
+//! continue the backup. The wait is bounded by [`crate::HostOptions::backup_bytes`], by the disk's
+//! space, and by the time limit of an [erasure](super::forget). A group whose entries are gone
+//! needs a new base.
 
 use std::collections::BTreeMap;
 use std::io;
@@ -73,8 +74,8 @@ impl BackupMark {
 
 impl HostedGroup {
     /// Returns the indexes of the applied entries that have led to the replica's present content.
-    /// Earlier ones may belong to another history: a restored group uses the same indexes again, and a
-    /// snapshot may have replaced the content because the entries were wrong.
+    /// Earlier ones may belong to another history: a restored group uses the same indexes again,
+    /// and a snapshot may have replaced the content because the entries were wrong.
     ///
     /// A restore and a forced recovery both set the members, so the entries of earlier processes
     /// count only after the last change of members.
@@ -103,8 +104,9 @@ impl HostedGroup {
         state.applied_at_start.min(members_from.unwrap_or(u64::MAX)) + 1..applied + 1
     }
 
-    /// Has the leader log the same members again, so that a replica that restarts after this entry continues
-    /// no earlier backup. A rebuilt replica may have written that backup, and a restart forgets that it differed.
+    /// Has the leader log the same members again, so that a replica that restarts after this entry
+    /// continues no earlier backup. A rebuilt replica may have written that backup, and a restart
+    /// forgets that it differed.
     pub(crate) async fn end_earlier_backups(&self) {
         let unchanged = ChangeMembers::<u64, EmptyNode>::AddNodes(BTreeMap::new());
         if let Err(error) = self.raft.change_membership(unchanged, true).await {
@@ -170,7 +172,8 @@ impl Iterator for LogEntries {
     }
 }
 
-/// Returns the id of the entry at `index`, if the log has it or has purged up to it. Blocks the thread.
+/// Returns the id of the entry at `index`, if the log has it or has purged up to it. Blocks the
+/// thread.
 fn id_at(log: &GroupLog, index: u64) -> Option<LogId> {
     match log.state().purged {
         Some((purged, marker)) if purged == index => decode(&marker).ok(),
@@ -182,8 +185,8 @@ fn id_at(log: &GroupLog, index: u64) -> Option<LogId> {
 }
 
 impl Host {
-    /// Notes that the group's backup has the entries up to and including index `last`. A leader also
-    /// tells the other members. Must be called within a tokio runtime.
+    /// Notes that the group's backup has the entries up to and including index `last`. A leader
+    /// also tells the other members. Must be called within a tokio runtime.
     pub fn release_entries(&self, id: GroupId, last: u64) {
         let Some(group) = self.find_group(id) else {
             return;
@@ -219,8 +222,8 @@ impl Host {
         self.wal().group(group.id).payload_bytes(kept)
     }
 
-    /// Returns whether the entry has led to this replica's content, and the log has all later ones. It
-    /// is `false` for an entry whose effects came from a restore. Blocks the thread.
+    /// Returns whether the entry has led to this replica's content, and the log has all later ones.
+    /// It is `false` for an entry whose effects came from a restore. Blocks the thread.
     pub fn keeps_entries_after(&self, id: GroupId, term: u64, index: u64) -> bool {
         self.find_group(id)
             .is_some_and(|group| group.applied_here().contains(&index))
@@ -244,8 +247,8 @@ impl Host {
         })
     }
 
-    /// Stops keeping entries for the backups that are furthest behind, until the rest are within the
-    /// limit. A node that lacks space keeps none. Call it periodically.
+    /// Stops keeping entries for the backups that are furthest behind, until the rest are within
+    /// the limit. A node that lacks space keeps none. Call it periodically.
     pub(crate) fn limit_backup_entries(&self) {
         let limit = self.options().backup_bytes;
         if limit == 0 {

@@ -127,8 +127,9 @@ impl Host {
         // after that snapshot were purged, it would need another one.
         let receivers = group.machine.snapshot_receivers();
 
-        // Loading rows takes long, and any replica may be the leader by the time that a lagging member
-        // is done. A transfer of files resumes from a recent state instead, and needs no old entries.
+        // Loading rows takes long, and any replica may be the leader by the time that a lagging
+        // member is done. A transfer of files resumes from a recent state instead, and needs no old
+        // entries.
         let loaded_by = if group.machine.store().uses_files() {
             deadline
         } else {

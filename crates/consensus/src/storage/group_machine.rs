@@ -363,8 +363,8 @@ impl GroupMachine {
         &self.0.past_states
     }
 
-    /// Returns a view once no batch is being applied. A damaged store then stays at that entry until
-    /// it is repaired. Blocks the thread.
+    /// Returns a view once no batch is being applied. A damaged store then stays at that entry
+    /// until it is repaired. Blocks the thread.
     pub(crate) fn view_between_entries(&self) -> StoreView {
         let _applying = lock(&self.0.applying);
         self.view()
@@ -455,8 +455,8 @@ impl GroupMachine {
         Ok(())
     }
 
-    /// Starts a checkpoint if this store, or the whole node, has enough rows in memory. By the host's
-    /// next periodic check, there could be twice as many.
+    /// Starts a checkpoint if this store, or the whole node, has enough rows in memory. By the
+    /// host's next periodic check, there could be twice as many.
     fn checkpoint_if_full(&self) {
         self.count_rows();
         let share = self.0.row_share.get();
@@ -530,7 +530,8 @@ impl GroupMachine {
     }
 
     /// Returns whether the store should be made durable: it has changes, and they are large or have
-    /// waited long enough. A checkpoint writes and syncs a file for each table, however few rows are new.
+    /// waited long enough. A checkpoint writes and syncs a file for each table, however few rows
+    /// are new.
     pub(crate) fn checkpoint_due(&self, timings: &RaftTimings) -> bool {
         let bytes = self.0.bytes_since.load(Ordering::Relaxed);
         let changed = self.0.durable_before.load(Ordering::Acquire) < self.applied().next_index();
@@ -544,12 +545,12 @@ impl GroupMachine {
         changed && (full || age.is_ok_and(is_old))
     }
 
-    /// Returns whether the changes since the last checkpoint can wait in the write-ahead log. A change
-    /// of members cannot, because the repair of a damaged log reads them from the store. A store
-    /// without segment files is cheap to write, and only a checkpoint makes it use them.
+    /// Returns whether the changes since the last checkpoint can wait in the write-ahead log. A
+    /// change of members cannot, because the repair of a damaged log reads them from the store. A
+    /// store without segment files is cheap to write, and only a checkpoint makes it use them.
     ///
-    /// A busy group may wait for only half of the `kept_entries` that its log keeps, because a voter
-    /// replays them from its previous checkpoint to repair another replica.
+    /// A busy group may wait for only half of the `kept_entries` that its log keeps, because a
+    /// voter replays them from its previous checkpoint to repair another replica.
     fn can_wait(&self, kept_entries: u64) -> bool {
         let durable_before = self.0.durable_before.load(Ordering::Acquire);
         let members_changed_at = index_or_zero(*self.applied().membership.log_id());
@@ -603,9 +604,9 @@ impl GroupMachine {
         Ok(outcomes)
     }
 
-    /// Applies the entries that a damaged replica has skipped, until one needs a damaged page. If it
-    /// `may_resume`, the replica serves again once it has caught up and no damage is left. Returns
-    /// `false` if the log no longer has the entries. Blocks the thread.
+    /// Applies the entries that a damaged replica has skipped, until one needs a damaged page. If
+    /// it `may_resume`, the replica serves again once it has caught up and no damage is left.
+    /// Returns `false` if the log no longer has the entries. Blocks the thread.
     pub(crate) fn apply_skipped(&self, log: &GroupLog, may_resume: bool) -> io::Result<bool> {
         let mut batch_entries = BATCH_ENTRIES as u64;
         loop {

@@ -1,4 +1,5 @@
-//! Keeps the files of a snapshot that is still arriving, so that an interrupted transfer can resume.
+//! Keeps the files of a snapshot that is still arriving, so that an interrupted transfer can
+//! resume.
 //!
 //! ```text
 //! incoming-<id>.<turn>.part    a file of the sender's store that is being written
@@ -123,7 +124,8 @@ impl PartialFile {
         Ok(())
     }
 
-    /// Verifies and syncs the file, and then gives it the name of a complete one. Blocks the thread.
+    /// Verifies and syncs the file, and then gives it the name of a complete one. Blocks the
+    /// thread.
     pub(crate) fn keep(self) -> io::Result<()> {
         let disk = self.machine.disk().as_ref();
         self.entry

@@ -1,11 +1,12 @@
 //! Tracks *laggards*: members that are reachable, but lack more entries than the Raft log normally
 //! keeps. Every replica keeps its log until they have caught up.
 //!
-//! Such a member is loading a snapshot, or soon will be. That takes hours for a large group, and any voter may be the leader
-//! by then. A new leader without the entries behind that snapshot would have to send another one.
+//! Such a member is loading a snapshot, or soon will be. That takes hours for a large group, and
+//! any voter may be the leader by then. A new leader without the entries behind that snapshot would
+//! have to send another one.
 //!
-//! The log is not kept for a member that is down, and never beyond the size of the group's store: at that point a new
-//! snapshot is cheaper to send.
+//! The log is not kept for a member that is down, and never beyond the size of the group's store:
+//! at that point a new snapshot is cheaper to send.
 
 use std::collections::BTreeMap;
 use std::sync::Mutex;

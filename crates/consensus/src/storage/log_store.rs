@@ -53,8 +53,8 @@ pub(crate) struct LogStore {
     /// leader.
     last_stamp: Arc<AtomicU64>,
     fatal: Fatal,
-    /// Whether a purge waits for the record store, and all entries to be applied must exist. It is off
-    /// in openraft's test suite, which has no record store and reads past the log's end.
+    /// Whether a purge waits for the record store, and all entries to be applied must exist. It is
+    /// off in openraft's test suite, which has no record store and reads past the log's end.
     guarded: bool,
 }
 

@@ -1,9 +1,9 @@
-//! Keeps the record stores of all groups on a node within one budget for their new rows, and one for
-//! their Bloom filters. [`crate::HostOptions::set_memory_budget`] divides the node's memory.
+//! Keeps the record stores of all groups on a node within one budget for their new rows, and one
+//! for their Bloom filters. [`crate::HostOptions::set_memory_budget`] divides the node's memory.
 //!
 //! When the rows take two thirds of their budget, the group with the most writes them to disk. A
-//! checkpoint has a fixed cost, so the largest one frees the most memory for it. If the rows fill the
-//! budget all the same, the groups with more than the average wait for the disk.
+//! checkpoint has a fixed cost, so the largest one frees the most memory for it. If the rows fill
+//! the budget all the same, the groups with more than the average wait for the disk.
 
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Arc, Mutex, Weak};
@@ -64,7 +64,8 @@ impl RowShare {
         self.budget.used_bytes.fetch_sub(before, Ordering::AcqRel);
     }
 
-    /// Returns the group that should write its rows to disk now, if any. It may be doing so already.
+    /// Returns the group that should write its rows to disk now, if any. It may be doing so
+    /// already.
     pub(super) fn group_to_checkpoint(&self) -> Option<GroupMachine> {
         let budget = &self.budget;
         if budget.used_bytes.load(Ordering::Relaxed) < budget.limit_bytes / 3 * 2 {
@@ -89,8 +90,9 @@ impl Drop for RowShare {
     }
 }
 
-/// Frees the filters that are rarely used whenever all filters exceed their budget, until the host is
-/// dropped. Busy filters stay in any case, because each lookup would otherwise read a page of each run.
+/// Frees the filters that are rarely used whenever all filters exceed their budget, until the host
+/// is dropped. Busy filters stay in any case, because each lookup would otherwise read a page of
+/// each run.
 pub(crate) async fn limit_filters(host: Weak<Host>) {
     loop {
         sleep(FILTER_PERIOD).await;

@@ -397,8 +397,8 @@ fn committed_end(log: &GroupLog) -> io::Result<u64> {
     Ok(own.filter(|own| own.log_id == committed).map_or(0, |_| end))
 }
 
-/// Applies the log's entries before index `end` that the store has not applied yet, and returns the id
-/// of the last one.
+/// Applies the log's entries before index `end` that the store has not applied yet, and returns the
+/// id of the last one.
 fn replay(
     log: &GroupLog,
     end: u64,

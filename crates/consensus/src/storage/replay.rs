@@ -1,5 +1,5 @@
-//! Brings a snapshot up to date without a node, by applying later Raft log entries to it in a scratch
-//! folder. A restore uses this to turn an incremental backup into one snapshot.
+//! Brings a snapshot up to date without a node, by applying later Raft log entries to it in a
+//! scratch folder. A restore uses this to turn an incremental backup into one snapshot.
 
 use std::io;
 use std::path::PathBuf;
@@ -25,8 +25,8 @@ pub struct Replay {
 bailiwick_types::debug_as!(Replay: "Replay");
 
 impl Replay {
-    /// Creates the state of a group that has applied nothing, in an empty folder. The caller deletes
-    /// that folder afterwards. All methods block the thread.
+    /// Creates the state of a group that has applied nothing, in an empty folder. The caller
+    /// deletes that folder afterwards. All methods block the thread.
     ///
     /// # Errors
     /// Returns any error of the disk.
@@ -55,7 +55,8 @@ impl Replay {
     /// Applies encoded entries in one transaction, and skips those that the state includes already.
     ///
     /// # Errors
-    /// Fails if an entry is malformed or missing, if it needs a newer release, or if the disk fails.
+    /// Fails if an entry is malformed or missing, if it needs a newer release, or if the disk
+    /// fails.
     pub fn apply(&self, records: &[Bytes]) -> io::Result<()> {
         let mut applied = AppliedState::load(&self.view())?;
         let mut entries = records.iter().map(entry).collect::<io::Result<Vec<_>>>()?;

@@ -114,8 +114,8 @@ impl Drop for SavedSnapshot {
 }
 
 impl SavedSnapshot {
-    /// Returns a snapshot that needs no space on the disk, because it keeps `view` open instead. This
-    /// call reads the whole view, and so does each pass over the snapshot. Reading fails once
+    /// Returns a snapshot that needs no space on the disk, because it keeps `view` open instead.
+    /// This call reads the whole view, and so does each pass over the snapshot. Reading fails once
     /// `is_wanted` returns `false`. Blocks the thread.
     ///
     /// # Errors

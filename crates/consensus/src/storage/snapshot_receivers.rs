@@ -18,8 +18,8 @@ use crate::membership::member_id::MemberId;
 use crate::storage::group_machine::GroupMachine;
 
 /// The time after which a transfer of files starts again from the store's current state. It is well
-/// below [`crate::RaftTimings::keep_for_absent`], so that erasing the log up to an earlier entry does
-/// not disturb the member.
+/// below [`crate::RaftTimings::keep_for_absent`], so that erasing the log up to an earlier entry
+/// does not disturb the member.
 const TIME_LIMIT: Duration = Duration::from_secs(2 * 60);
 
 /// A member that is receiving a snapshot, or is catching up after one.
@@ -44,8 +44,8 @@ struct Progress {
 }
 
 impl Progress {
-    /// Returns the progress after another transfer has run out of time. If the store changes as fast
-    /// as it is sent, the time limit doubles, so that the member gets its replica in the end.
+    /// Returns the progress after another transfer has run out of time. If the store changes as
+    /// fast as it is sent, the time limit doubles, so that the member gets its replica in the end.
     fn after(earlier: Option<Self>, missing_bytes: u64) -> Self {
         let time_limit = match earlier {
             None => TIME_LIMIT,

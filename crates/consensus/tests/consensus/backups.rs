@@ -1,4 +1,5 @@
-//! Tests that every replica's log keeps the entries that the backup lacks, but only within its limits.
+//! Tests that every replica's log keeps the entries that the backup lacks, but only within its
+//! limits.
 #![allow(clippy::unwrap_used)] // A test that cannot go on has failed.
 
 use std::sync::Arc;

@@ -77,7 +77,8 @@ async fn wait_for_rows(cluster: &Cluster, rows: &[&[u8]]) {
     .await;
 }
 
-/// Waits until a replica's fault contains `text`. On a busy machine, it may first report a slow disk.
+/// Waits until a replica's fault contains `text`. On a busy machine, it may first report a slow
+/// disk.
 async fn wait_for_fault(cluster: &Cluster, node: u64, text: &str) {
     until(&format!("node {node} to report `{text}`"), || {
         let fault = cluster.host(node).replica_fault(GROUP)?;
@@ -208,8 +209,8 @@ async fn the_replica_that_kept_lost_entries_has_the_loss_recorded_and_is_not_ove
         wait_for_fault(&cluster, HOLDER, "entries that its group has lost").await;
         let mut kept = crate::support::rows(&holder.inspect(GROUP).unwrap());
 
-        // If the forgetful node has led one term twice, both commands have the same id. Only the digests
-        // then show the loss, and the holder still applies the entries that follow.
+        // If the forgetful node has led one term twice, both commands have the same id. Only the
+        // digests then show the loss, and the holder still applies the entries that follow.
         kept.pop_if(|row| row == LOSS);
         assert_eq!(kept[2..], [b"on two disks"]);
 
@@ -220,7 +221,8 @@ async fn the_replica_that_kept_lost_entries_has_the_loss_recorded_and_is_not_ove
     .await;
 }
 
-/// The forgetful node has forgotten the holder's terms, so the holder's log looks newer than theirs.
+/// The forgetful node has forgotten the holder's terms, so the holder's log looks newer than
+/// theirs.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_leader_that_most_voters_refuse_gives_way() {
     undisturbed(async || {
@@ -447,8 +449,8 @@ async fn cluster_that_keeps_its_logs() -> Cluster {
     cluster
 }
 
-/// Stops the absent voter, and adds commands that need several messages. The other two voters then crash,
-/// lose the first command, and start again without the group. Returns all commands.
+/// Stops the absent voter, and adds commands that need several messages. The other two voters then
+/// crash, lose the first command, and start again without the group. Returns all commands.
 async fn leave_entries_behind_a_gap(cluster: &mut Cluster) -> Vec<Vec<u8>> {
     cluster.stop(ABSENT).await;
     let mut rows = vec![PURGED.to_vec(), b"everywhere".to_vec()];
@@ -529,8 +531,8 @@ async fn purge_logs(cluster: &Cluster) {
     }
 }
 
-/// The stopped holder's log has a gap that the others have purged, so it will drop the only copy of a
-/// later command.
+/// The stopped holder's log has a gap that the others have purged, so it will drop the only copy of
+/// a later command.
 async fn cluster_with_a_gap_in_the_only_copy() -> Cluster {
     let timings = RaftTimings {
         inquiry_patience: Duration::from_secs(1),

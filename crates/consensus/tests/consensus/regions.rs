@@ -1,6 +1,6 @@
-//! Tests that a German group keeps its data from an American vault, whatever the directory says. The
-//! tests play the directory's leader, which decides each node's list of peers and members, and asks for
-//! the steps of a move.
+//! Tests that a German group keeps its data from an American vault, whatever the directory says.
+//! The tests play the directory's leader, which decides each node's list of peers and members, and
+//! asks for the steps of a move.
 #![allow(clippy::unwrap_used)] // A test that cannot go on has failed.
 
 use std::collections::BTreeMap;
@@ -59,7 +59,8 @@ fn home(code: &str) -> GroupKind {
     GroupKind::Shard(ShardId::home(code.parse().unwrap()))
 }
 
-/// Returns a roster with DE in these regions. US may be in both, so a German vault can open its groups.
+/// Returns a roster with DE in these regions. US may be in both, so a German vault can open its
+/// groups.
 fn roster(german: &[&str]) -> BTreeMap<Jurisdiction, Vec<Region>> {
     let entry = |code: &str, names: &[&str]| -> (Jurisdiction, Vec<Region>) {
         (
@@ -102,7 +103,8 @@ async fn open(cluster: &Cluster, id: u64) {
     cluster.host(id).ensure_group(begun).await.unwrap();
 }
 
-/// Tells every vault that all nodes are members, and that the American one is in the region `claimed`.
+/// Tells every vault that all nodes are members, and that the American one is in the region
+/// `claimed`.
 fn lie(cluster: &Cluster, claimed: &str) {
     for (id, node) in &cluster.nodes {
         let mut peers = cluster.peers(*id);
@@ -151,7 +153,8 @@ fn stores_secret(path: &Path) -> bool {
     }
 }
 
-/// Checks that a node has the record, and that the American vault neither has it nor can fetch it there.
+/// Checks that a node has the record, and that the American vault neither has it nor can fetch it
+/// there.
 async fn assert_stays_at_home(cluster: &Cluster, node: u64) {
     assert!(stores_secret(&cluster.data(node)));
     assert!(!pulls_secret(cluster, AMERICAN, node).await);
@@ -160,7 +163,8 @@ async fn assert_stays_at_home(cluster: &Cluster, node: u64) {
     assert!(!stores_secret(&cluster.data(AMERICAN)));
 }
 
-/// Makes node 1 the only voter of a German group whose rows allow both regions, and stores a record there.
+/// Makes node 1 the only voter of a German group whose rows allow both regions, and stores a record
+/// there.
 async fn group_that_allows_both(ceiling: Option<&[&str]>) -> Cluster {
     let mut cluster = two_regions(ceiling).await;
     for id in [1, AMERICAN, SPARE] {
@@ -236,7 +240,8 @@ async fn a_lying_directory_gets_no_byte_of_a_german_group_to_an_american_vault()
         assert!(!pulls_secret(&cluster, AMERICAN, leader).await, "{claimed}");
     }
 
-    // After a restart, the directory keeps a vault from opening the group, and so from reading its rows.
+    // After a restart, the directory keeps a vault from opening the group, and so from reading its
+    // rows.
     cluster.stop(follower).await;
     cluster.start(follower).await;
     lie(&cluster, "us");
@@ -316,7 +321,8 @@ async fn a_planted_list_adds_no_region_to_the_roster() {
     let wider = (u32::MAX, BOTH.map(region).to_vec());
     let call = (MEMBER, GROUP, cluster.kind, REGIONS, wider);
 
-    // An empty replica does not listen to the American vault, and cuts the same list from a neighbour.
+    // An empty replica does not listen to the American vault, and cuts the same list from a
+    // neighbour.
     assert_eq!(ask(&cluster, AMERICAN, SPARE, &call).await, None);
     assert!(ask(&cluster, 1, SPARE, &call).await.is_some());
     assert_eq!(cluster.host(SPARE).regions(GROUP), Some(vec![region("eu")]));

@@ -119,8 +119,8 @@ async fn until_all_have(cluster: &Cluster, count: usize) {
     assert!(all[0] == all[1] && all[1] == all[2]);
 }
 
-/// No replica is sound, so no snapshot can help. A command reads the last row, so the replica that has
-/// lost the last page stops there while the others go on.
+/// No replica is sound, so no snapshot can help. A command reads the last row, so the replica that
+/// has lost the last page stops there while the others go on.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn replicas_that_have_lost_different_pages_mend_each_other() {
     let cluster = cluster_with_three_pages().await;

@@ -44,7 +44,8 @@ async fn a_trickled_command_costs_one_sync_and_no_checkpoint() {
 
     assert_eq!(segment_files(&disk), 1);
 
-    // A command takes a write, a sync and the end mark. A stall can add the same for its commit position.
+    // A command takes a write, a sync and the end mark. A stall can add the same for its commit
+    // position.
     let operations = disk.operations() - before;
     assert!(operations <= 6 * COMMANDS, "{operations}");
 

@@ -303,7 +303,8 @@ pub fn steady() -> RaftTimings {
     }
 }
 
-/// Issues the nodes' certificates. They are all for the region `eu`, except that of the node `abroad`.
+/// Issues the nodes' certificates. They are all for the region `eu`, except that of the node
+/// `abroad`.
 fn certificates(directory: &Path, size: u64, abroad: Option<u64>) {
     use rcgen::{BasicConstraints, CertificateParams, IsCa, Issuer, KeyPair, SanType};
 

@@ -95,7 +95,8 @@ struct ArrivalRow {
     state: &'static str,
 }
 
-/// Returns the first eight digits of a request's id. They are its case number unless it has an arrival.
+/// Returns the first eight digits of a request's id. They are its case number unless it has an
+/// arrival.
 pub(super) fn case_number(id: RequestId) -> String {
     hex::encode(&id.0[..4])
 }
@@ -123,8 +124,9 @@ impl CaseRow {
     }
 }
 
-/// Adds a request to a list with one row for each case. The row of a case with several requests has the
-/// state of the first one that is not finished. A refused part does not stand for a case that goes on.
+/// Adds a request to a list with one row for each case. The row of a case with several requests has
+/// the state of the first one that is not finished. A refused part does not stand for a case that
+/// goes on.
 fn add_row(
     visit: &Visit,
     rows: &mut Vec<CaseRow>,
@@ -226,8 +228,8 @@ fn search_link(visit: &Visit, asked: &SearchQuery, state: &str, cursor: (&str, &
     format!("{}{fields}", visit.console.address("/cases"))
 }
 
-/// Builds a desk's page of the cases in progress, which are its unanswered orders. Its cursor is the
-/// number of orders on earlier pages, and any other cursor leads to the first page.
+/// Builds a desk's page of the cases in progress, which are its unanswered orders. Its cursor is
+/// the number of orders on earlier pages, and any other cursor leads to the first page.
 fn unanswered_page(visit: &Visit, asked: &SearchQuery, list: &TodoList) -> CasesPage {
     let found = Unanswered::search(visit, list, &asked.q);
     let offset = asked

@@ -200,8 +200,9 @@ struct Item {
 }
 
 impl Item {
-    /// Returns the key that sorts a page's files. The order itself is usually a PDF or a fax, so those
-    /// come before their e-mail. Pictures, which are often logos, follow it. Earlier versions come last.
+    /// Returns the key that sorts a page's files. The order itself is usually a PDF or a fax, so
+    /// those come before their e-mail. Pictures, which are often logos, follow it. Earlier versions
+    /// come last.
     fn rank(&self) -> (bool, bool, bool) {
         let is_document = self.is_pdf || !self.pages.is_empty();
         (self.is_superseded, !is_document, self.facts.is_empty())

@@ -293,7 +293,8 @@ impl RequestStatus {
     }
 }
 
-/// Returns whether a request was refused although no approver, reviewer or panel member has refused its order.
+/// Returns whether a request was refused although no approver, reviewer or panel member has refused
+/// its order.
 fn is_refused_by_vaults(detail: &RequestDetail) -> bool {
     let code = Some(RefusalCode::InsufficientInformation.as_str());
     let reviews = detail.decisions.iter().map(|said| Some(&*said.decision));

@@ -6,8 +6,8 @@ use bailiwick_policy::Reason;
 use super::errors::with_label;
 pub(crate) use crate::texts::advice::*;
 
-/// Returns the field that a reason concerns, and advice that begins with that field's label. The field
-/// is empty for a reason that does not follow from the order's own text.
+/// Returns the field that a reason concerns, and advice that begins with that field's label. The
+/// field is empty for a reason that does not follow from the order's own text.
 pub(crate) fn for_reason(language: Language, reason: Reason) -> (&'static str, String) {
     use Reason::*;
 

@@ -8,8 +8,8 @@ use crate::texts::page_errors::*;
 use crate::words::Text;
 use crate::words::errors::{self, Explanation};
 
-/// Returns the title and the explanation of the error page for `page_error`. `origin` is the console's
-/// own address.
+/// Returns the title and the explanation of the error page for `page_error`. `origin` is the
+/// console's own address.
 pub(crate) fn title_and_explanation(
     language: Language,
     page_error: &PageError,

@@ -6,7 +6,8 @@
 //!
 //! Each entry has the SHA-256 digest of the line before it, across files. The chain has no key, so
 //! it shows a change only to a reader who knows a later digest. Each digest therefore also goes to
-//! the service's own log. An entry names a person and an id, and never a subject or an order's text.
+//! the service's own log. An entry names a person and an id, and never a subject or an order's
+//! text.
 
 use std::fs::{File, OpenOptions};
 use std::io::{self, BufRead, BufReader, Write};

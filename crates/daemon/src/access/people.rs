@@ -148,8 +148,8 @@ impl TrustedPeople {
         Self::from_source(TrustSource::open(&path, Path::new(""), None))
     }
 
-    /// Follows a service's trust file. If the file must be signed, a forged, changed or older one is
-    /// ignored.
+    /// Follows a service's trust file. If the file must be signed, a forged, changed or older one
+    /// is ignored.
     pub fn from_source(source: Arc<TrustSource>) -> Self {
         Self {
             source,

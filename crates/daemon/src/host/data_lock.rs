@@ -33,7 +33,8 @@ pub struct DataLock {
 }
 
 impl Drop for DataLock {
-    /// Closing the file would not end the lock while a process that is just starting has a copy of it.
+    /// Closing the file would not end the lock while a process that is just starting has a copy of
+    /// it.
     fn drop(&mut self) {
         let _ = self.file.unlock();
     }

@@ -1,4 +1,5 @@
-//! Notes for the person who runs a command. They go to standard error, so that they never mix with results.
+//! Notes for the person who runs a command. They go to standard error, so that they never mix with
+//! results.
 
 use std::io::Write;
 

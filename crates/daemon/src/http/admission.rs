@@ -15,7 +15,8 @@ use tokio_util::sync::CancellationToken;
 
 use super::woken::poll_only_when_woken;
 
-/// A connection that has sent no request after this long is closed. It covers the TLS handshake too.
+/// A connection that has sent no request after this long is closed. It covers the TLS handshake
+/// too.
 const FIRST_REQUEST: Duration = Duration::from_secs(15);
 /// How long a new connection is safe from being closed to make room. It allows for a handshake and
 /// a request from the other side of the world. A listener with a limit of 512 can therefore clear

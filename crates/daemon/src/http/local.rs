@@ -47,8 +47,8 @@ const OVERFLOW_USER: u32 = 65_534;
 pub struct ConsoleSection {
     /// The path of the Unix socket.
     pub socket: PathBuf,
-    /// The number of the console's system user. No other user is answered, not even root. The default is the service's
-    /// own user, which suits only development.
+    /// The number of the console's system user. No other user is answered, not even root. The
+    /// default is the service's own user, which suits only development.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub user: Option<u32>,
 }

@@ -1,5 +1,5 @@
-//! A member's records of when it first saw each recovery of an organisation's key, and the alerts that
-//! a service raises until it has followed.
+//! A member's records of when it first saw each recovery of an organisation's key, and the alerts
+//! that a service raises until it has followed.
 //!
 //! ```text
 //! <folder>/succession.toml          the request that `node consent` was given; the service cannot write it
@@ -43,8 +43,8 @@ impl MemberFolder {
         waits
     }
 
-    /// Fails until the member has waited for each new recovery in `bundle`, and records the start of a
-    /// wait in `root`, which is the folder of the accepted bundle.
+    /// Fails until the member has waited for each new recovery in `bundle`, and records the start
+    /// of a wait in `root`, which is the folder of the accepted bundle.
     pub(super) fn check_waits(
         &self,
         root: &OpenFolder,

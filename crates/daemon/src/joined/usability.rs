@@ -53,7 +53,8 @@ impl MemberFolder {
     }
 }
 
-/// Reads the private keys in a member's TLS key file, each as PEM. There are several during a renewal.
+/// Reads the private keys in a member's TLS key file, each as PEM. There are several during a
+/// renewal.
 ///
 /// # Errors
 /// Fails if the file cannot be read.

@@ -253,8 +253,8 @@ fn home_voter_addresses(
     vaults
 }
 
-/// Tailors the report for one vault, which must not learn of requests or key periods in jurisdictions
-/// that it does not host.
+/// Tailors the report for one vault, which must not learn of requests or key periods in
+/// jurisdictions that it does not host.
 fn report_for_vault(
     report: &ServiceReport,
     checks: &[KeyCheck],

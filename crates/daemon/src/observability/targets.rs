@@ -1,7 +1,8 @@
 //! The targets of log lines, which stay the same when code moves between crates.
 //!
-//! `tracing` uses a module's path as the target of its events. Operators name targets in `log.filter` and in their
-//! queries, so the targets of the first release remain in use: `bailiwick_node::..` and `bailiwick_cli::..`.
+//! `tracing` uses a module's path as the target of its events. Operators name targets in
+//! `log.filter` and in their queries, so the targets of the first release remain in use:
+//! `bailiwick_node::..` and `bailiwick_cli::..`.
 
 use std::io::{self, Write};
 
@@ -107,7 +108,8 @@ impl<W: Write> Write for Line<W> {
             return self.writer.write(line);
         };
         let text = String::from_utf8_lossy(line);
-        // JSON has the target after the message, which may contain the same word. Text has it before the message.
+        // JSON has the target after the message, which may contain the same word. Text has it
+        // before the message.
         let key = r#""target":""#;
         let start = if text.starts_with('{') {
             text.rfind(key)

@@ -1,11 +1,11 @@
-//! Decides whether a service knows that its bundle is current. One that has not known it for too long
-//! accepts no decisions, because its bundle may still list a person who has been removed.
+//! Decides whether a service knows that its bundle is current. One that has not known it for too
+//! long accepts no decisions, because its bundle may still list a person who has been removed.
 //!
 //! ```text
 //! <state>/bundle/confirmed    the last time at which the bundle in force was known to be the newest
 //! ```
-//! A service keeps only the newest revocation list, which may state a later version. The file lets it
-//! use the rest of its time after a restart.
+//! A service keeps only the newest revocation list, which may state a later version. The file lets
+//! it use the rest of its time after a restart.
 
 use std::path::Path;
 use std::sync::{Mutex, PoisonError};
@@ -31,7 +31,8 @@ pub struct Confirmation {
 }
 
 impl Confirmation {
-    /// Returns the confirmation that is saved in a bundle's folder, or `None` if the bundle needs none.
+    /// Returns the confirmation that is saved in a bundle's folder, or `None` if the bundle needs
+    /// none.
     pub fn saved(folder: &Path, bundle: &Bundle, now: Timestamp) -> Option<Self> {
         let limit = bundle.confirmation_limit()?;
         let at = std::fs::read_to_string(folder.join(CONFIRMED_FILE))

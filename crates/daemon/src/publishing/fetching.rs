@@ -101,7 +101,8 @@ impl Fetcher {
         manifest: BundleManifest,
         accepted: &Bundle,
     ) -> anyhow::Result<()> {
-        // An administrator of release 1.1.0 may hand over to a key that this member cannot know yet.
+        // An administrator of release 1.1.0 may hand over to a key that this member cannot know
+        // yet.
         let is_trusted = manifest.is_signed_by(&accepted.own) || accepted.peer_file.is_none();
         let sealed = download(&self.cluster, address, manifest).await?;
         anyhow::ensure!(

@@ -7,8 +7,8 @@
 //! ```
 //!
 //! # Security
-//! A member fetches only if its accepted bundle has turned publishing on. A fetched bundle passes the
-//! same checks as one that was copied by hand.
+//! A member fetches only if its accepted bundle has turned publishing on. A fetched bundle passes
+//! the same checks as one that was copied by hand.
 
 pub mod confirmation;
 pub mod fetching;

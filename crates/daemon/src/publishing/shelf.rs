@@ -1,5 +1,6 @@
-//! A vault's copies of the newest sealed bundle of each organisation. They are not replicated by Raft,
-//! so they travel even while no group has a leader. A vault that lacks one copies it from another.
+//! A vault's copies of the newest sealed bundle of each organisation. They are not replicated by
+//! Raft, so they travel even while no group has a leader. A vault that lacks one copies it from
+//! another.
 //!
 //! ```text
 //! <state>/bundle/published-<committee>    the encoded `SealedBundle`
@@ -36,8 +37,8 @@ pub struct Shelf {
 }
 
 impl Shelf {
-    /// Loads the bundles in `folder`. A damaged one is left out, and comes again from another vault.
-    /// `accepted` supplies the keys of both organisations.
+    /// Loads the bundles in `folder`. A damaged one is left out, and comes again from another
+    /// vault. `accepted` supplies the keys of both organisations.
     pub fn open(folder: Option<PathBuf>, accepted: AcceptedBundle) -> Arc<Self> {
         let read = |committee: Role| {
             let bytes = std::fs::read(folder.as_ref()?.join(file_name(committee))).ok()?;
@@ -61,7 +62,8 @@ impl Shelf {
         })
     }
 
-    /// Returns the manifests of the bundles that the caller may fetch, and remembers the version that the caller has.
+    /// Returns the manifests of the bundles that the caller may fetch, and remembers the version
+    /// that the caller has.
     pub fn list(&self, caller: &Identity, held: Option<BundleVersion>) -> Vec<BundleManifest> {
         if let Some(version) = held {
             let mut holders = lock(&self.holders);

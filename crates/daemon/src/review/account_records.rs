@@ -12,7 +12,8 @@ use bailiwick_types::account::number_or_address;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-/// Where one account of a request has records, for its reviewers. It has no `Debug`, because it names the account.
+/// Where one account of a request has records, for its reviewers. It has no `Debug`, because it
+/// names the account.
 #[derive(Clone, Serialize, Deserialize)]
 pub struct AccountRecords {
     /// The account, as the order names it.
@@ -24,7 +25,8 @@ pub struct AccountRecords {
 }
 
 impl AccountRecords {
-    /// Looks up the accounts among a request's `targets` in each jurisdiction of `keys`. The lookup is logged under `case`.
+    /// Looks up the accounts among a request's `targets` in each jurisdiction of `keys`. The lookup
+    /// is logged under `case`.
     pub async fn look_up(
         cluster: &Cluster,
         keys: &BTreeMap<Jurisdiction, &PseudonymKey>,

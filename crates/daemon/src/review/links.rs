@@ -30,7 +30,8 @@ pub struct LinkReport {
     pub successive_holders: u32,
     /// How many further accounts fit only by later or suspect records, as intake states it.
     pub rivals: u32,
-    /// Whether the search in another jurisdiction has given no complete result, as intake states it.
+    /// Whether the search in another jurisdiction has given no complete result, as intake states
+    /// it.
     #[serde(default)]
     pub has_missing_search: bool,
 }

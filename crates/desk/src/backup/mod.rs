@@ -8,12 +8,13 @@
 //! <day>/<name>    one file that an authority has sent
 //! ```
 //!
-//! A desk with damage replaces no state but its own, and its newest sound copy and all later ones do not
-//! expire. A restore takes each case from the newest of those states that has it.
+//! A desk with damage replaces no state but its own, and its newest sound copy and all later ones
+//! do not expire. A restore takes each case from the newest of those states that has it.
 //!
 //! # Security
 //! Every file but `owner` is encrypted and authenticated like a part of the vaults' backups, so the
-//! desk cannot read its own backup. No key of the desk is in it. An original's name is a keyed hash.
+//! desk cannot read its own backup. No key of the desk is in it. An original's name is a keyed
+//! hash.
 
 mod restore;
 #[cfg(test)]
@@ -78,7 +79,8 @@ fn states(copy: &Path) -> io::Result<Vec<PathBuf>> {
     Ok(paths)
 }
 
-/// Returns the newest day with a copy of a desk without damage. A day in the future is left from a wrong clock.
+/// Returns the newest day with a copy of a desk without damage. A day in the future is left from a
+/// wrong clock.
 fn newest_sound_day(folder: &Path, now: Timestamp) -> io::Result<Option<String>> {
     let today = day_of(now);
     Ok(days(folder)?

@@ -91,7 +91,8 @@ impl DeskBackup {
     /// damage at that time, the earlier copies supply the cases that it lacked.
     ///
     /// # Errors
-    /// Fails if no such copy can be read, because it is missing or damaged, or another key or a later release wrote it.
+    /// Fails if no such copy can be read, because it is missing or damaged, or another key or a
+    /// later release wrote it.
     pub fn open(
         folder: &Path,
         key: BackupKey,
@@ -184,8 +185,9 @@ impl DeskBackup {
         })
     }
 
-    /// Adds to a stopped desk the arrivals and originals that it lacks or cannot read, encrypted under
-    /// its present keys. Returns the number of added arrivals. An interrupted call can be repeated.
+    /// Adds to a stopped desk the arrivals and originals that it lacks or cannot read, encrypted
+    /// under its present keys. Returns the number of added arrivals. An interrupted call can be
+    /// repeated.
     ///
     /// # Errors
     /// Fails if the desk is running, or if its keys or its data folder cannot be used.
@@ -211,7 +213,8 @@ impl DeskBackup {
             added += usize::from(is_added);
         }
 
-        // The desk reads the requests since the backup from the vaults, so its figures are complete again.
+        // The desk reads the requests since the backup from the vaults, so its figures are complete
+        // again.
         inbox.set_began_at(inbox.began_at.min(self.state.book_began_at))?;
         if let Some(owner) = files::optional(std::fs::read(self.folder.join(OWNER)))? {
             files::replace(&data.join(OWN_ID), &owner)?;

@@ -1,4 +1,5 @@
-//! Looks into the other jurisdictions after an entry: for the accounts' records, and for related requests.
+//! Looks into the other jurisdictions after an entry: for the accounts' records, and for related
+//! requests.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -41,8 +42,9 @@ pub(super) struct PartSearch {
 }
 
 impl Desk {
-    /// Returns the lead of an order with accounts, unless `view` is there, or its case has or expects
-    /// a request there. A search needs no such check, because the order lacks every allowed one.
+    /// Returns the lead of an order with accounts, unless `view` is there, or its case has or
+    /// expects a request there. A search needs no such check, because the order lacks every allowed
+    /// one.
     pub(super) async fn missing_lead(
         &self,
         order: &Order,
@@ -61,8 +63,9 @@ impl Desk {
         (is_needed && !is_entered).then_some(lead)
     }
 
-    /// Returns where an entered order's accounts have records, and the requests that it lacks. The reply to
-    /// an emergency does not wait for a slow jurisdiction, which stays missing until its look-up succeeds.
+    /// Returns where an entered order's accounts have records, and the requests that it lacks. The
+    /// reply to an emergency does not wait for a slow jurisdiction, which stays missing until its
+    /// look-up succeeds.
     pub(super) async fn find_parts(
         self: &Arc<Self>,
         search: PartSearch,

@@ -118,8 +118,8 @@ impl Checked<'_> {
         field.map_or("", |field| field.value.as_str())
     }
 
-    /// Returns the warnings about the case. They depend only on what is stored, so a call that follows an
-    /// announcement or a lost reply gets them too.
+    /// Returns the warnings about the case. They depend only on what is stored, so a call that
+    /// follows an announcement or a lost reply gets them too.
     fn warnings(&self) -> Vec<WarningLine> {
         let EntryCall { place, ask, .. } = self.call;
         let mut warnings = Vec::new();
@@ -148,7 +148,8 @@ impl Checked<'_> {
 /// The vaults' answer to an entry.
 struct Sent {
     submission: Submission,
-    /// Whether the request has this call's text. If an earlier call created it, it may have another.
+    /// Whether the request has this call's text. If an earlier call created it, it may have
+    /// another.
     has_own_text: bool,
     /// Whether it has this call's scope.
     has_own_scope: bool,
@@ -269,7 +270,8 @@ impl Desk {
 
         let is_announced = match call.place.only {
             Some(step) => step == Preparation::Announce,
-            // If this call fails, the other jurisdictions' requests must not pass for the whole order.
+            // If this call fails, the other jurisdictions' requests must not pass for the whole
+            // order.
             None => entry
                 .case
                 .iter()
@@ -285,8 +287,8 @@ impl Desk {
         Ok(entry)
     }
 
-    /// Stops the requests that were entered from the case `id` for another text of its order. A mere
-    /// check stops nothing.
+    /// Stops the requests that were entered from the case `id` for another text of its order. A
+    /// mere check stops nothing.
     async fn replace_outdated(&self, id: Digest, entry: &Checked<'_>) -> Result<(), Problem> {
         let EntryCall {
             caller,
@@ -312,7 +314,8 @@ impl Desk {
             return Ok(());
         }
 
-        // A later generation is entered in one jurisdiction only, so the case then lacks the others.
+        // A later generation is entered in one jurisdiction only, so the case then lacks the
+        // others.
         let only_in = ask
             .generation
             .filter(|number| *number > 1)
@@ -406,7 +409,8 @@ impl Desk {
         })
     }
 
-    /// Records the program that has entered a request in a clerk's name, or returns what is wrong with the name.
+    /// Records the program that has entered a request in a clerk's name, or returns what is wrong
+    /// with the name.
     async fn note_clerk(
         &self,
         entry: &Checked<'_>,
@@ -538,7 +542,8 @@ impl Desk {
         .await
     }
 
-    /// Keeps the call of a request, so that a colleague can repeat it if its clerk does not sign the transcription.
+    /// Keeps the call of a request, so that a colleague can repeat it if its clerk does not sign
+    /// the transcription.
     async fn keep_call(
         &self,
         id: Digest,

@@ -210,8 +210,8 @@ fn list_unanswered(inbox: &Inbox) -> io::Result<()> {
 }
 
 impl Inbox {
-    /// Returns the reminders that an earlier release has given. An id does not reveal its request, so
-    /// the sender of reminders moves them into their cases as it meets them.
+    /// Returns the reminders that an earlier release has given. An id does not reveal its request,
+    /// so the sender of reminders moves them into their cases as it meets them.
     pub(crate) fn old_reminders(&self) -> io::Result<BTreeSet<Digest>> {
         let list = OldList::read(&self.data, REMINDED, |line| line.parse::<Digest>().ok())?;
         Ok(list.lines.into_iter().collect())

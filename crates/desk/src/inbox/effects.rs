@@ -1,4 +1,5 @@
-//! Hands events to the state machine, and stores their effects. Nothing else changes a case on disk or in memory.
+//! Hands events to the state machine, and stores their effects. Nothing else changes a case on disk
+//! or in memory.
 
 use std::{fmt, io};
 
@@ -50,8 +51,8 @@ pub(crate) fn not_saved(error: io::Error) -> Problem {
 }
 
 impl Inbox {
-    /// Applies an event, and stores its changes in their order. Returns the effects that need the vaults.
-    /// [`not_saved`] turns any error into a reply.
+    /// Applies an event, and stores its changes in their order. Returns the effects that need the
+    /// vaults. [`not_saved`] turns any error into a reply.
     pub(crate) fn apply(&self, event: Event, now: Timestamp) -> io::Result<Vec<Effect>> {
         let mut cases = self.lock();
         let effects = bailiwick_case::apply(&cases, event, now).map_err(|refused| {
@@ -80,7 +81,8 @@ impl Inbox {
         Ok(remaining)
     }
 
-    /// Applies an event to the case `id`. [`Change::Tick`] brings back any effect that needs the vaults.
+    /// Applies an event to the case `id`. [`Change::Tick`] brings back any effect that needs the
+    /// vaults.
     pub(crate) fn change(&self, id: Digest, change: Change, now: Timestamp) -> io::Result<()> {
         self.apply(Event::Case(id, change), now).map(drop)
     }

@@ -17,8 +17,8 @@ use super::{CASE, Inbox, OWN_ID, UNREAD, UNWANTED, checked, compat};
 
 /// The name of the [`Header`]. It is beside the inbox's folder, so that it shows the loss of that.
 pub(super) const HEADER: &str = "inbox-header";
-/// The newest version of the inbox's format. Version 1 had no header and no parts, and version 2 no plans,
-/// comments or readings.
+/// The newest version of the inbox's format. Version 1 had no header and no parts, and version 2 no
+/// plans, comments or readings.
 const VERSION: u32 = 3;
 
 /// What the inbox knows about itself.
@@ -28,8 +28,8 @@ struct Header {
     version: u32,
     /// The time since which the inbox has a line for each request.
     began_at: Timestamp,
-    /// The inbox has at least this many cases and lone parts. The number is raised after one has been
-    /// added, and lowered before one is deleted.
+    /// The inbox has at least this many cases and lone parts. The number is raised after one has
+    /// been added, and lowered before one is deleted.
     count: usize,
 }
 
@@ -184,7 +184,8 @@ impl Inbox {
 
         let mut contents = self.lock();
 
-        // While this case could not be read, another arrival of its order may have got the same part.
+        // While this case could not be read, another arrival of its order may have got the same
+        // part.
         let twice: Vec<_> = case
             .parts
             .extract_if(.., |request, _| contents.held(*request).is_some())
@@ -219,8 +220,8 @@ impl Inbox {
         Ok((parts.len(), damaged))
     }
 
-    /// Returns the time since which the inbox has a line for each request. An unreadable case may have
-    /// lines of any time.
+    /// Returns the time since which the inbox has a line for each request. An unreadable case may
+    /// have lines of any time.
     pub(crate) fn complete_since(&self, now: Timestamp) -> Timestamp {
         if self.has_hidden_cases {
             now

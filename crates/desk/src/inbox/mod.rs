@@ -47,7 +47,8 @@ pub(crate) const OWN_ID: &str = "backup-owner";
 const CASE: &str = "case";
 /// The mark without which the desk never deletes the files of an arrival that lacks its `case`.
 const UNWANTED: &str = "unwanted";
-/// The start of a mark's name, which a case's id follows. The mark outlasts damage to the message's `case`.
+/// The start of a mark's name, which a case's id follows. The mark outlasts damage to the message's
+/// `case`.
 const UNREAD: &str = "unread-";
 /// The room that an arrival takes in addition to its files, for the clerk's notes and the orders.
 const CASE_BYTES: u64 = 2 * ORDER_BYTES as u64;
@@ -129,8 +130,8 @@ impl Inbox {
         Ok(has_room.then_some(id))
     }
 
-    /// Stores an e-mail as the arrival `id`, unless a clerk has uploaded the same files. Returns false
-    /// if the inbox has no room.
+    /// Stores an e-mail as the arrival `id`, unless a clerk has uploaded the same files. Returns
+    /// false if the inbox has no room.
     pub(super) fn add_mail(
         &self,
         id: Digest,
@@ -145,7 +146,8 @@ impl Inbox {
         Ok(known > 0 || self.insert(id, title, received_at, contents, mail)?)
     }
 
-    /// Stores the arrival `id`, although another one has the same files. Returns false if the inbox has no room.
+    /// Stores the arrival `id`, although another one has the same files. Returns false if the inbox
+    /// has no room.
     pub(super) fn add_copy(
         &self,
         id: Digest,
@@ -195,8 +197,8 @@ impl Inbox {
         Ok(true)
     }
 
-    /// Adds an arrival from the backup of `taken_at`, or only its unreadable originals if the inbox has it.
-    /// Returns whether it was added. `original` fetches a file by its SHA-256.
+    /// Adds an arrival from the backup of `taken_at`, or only its unreadable originals if the inbox
+    /// has it. Returns whether it was added. `original` fetches a file by its SHA-256.
     pub(super) fn add_missing(
         &self,
         id: Digest,

@@ -225,8 +225,8 @@ fn every_loss_is_reported_until_an_operator_has_dealt_with_it() -> io::Result<()
     Ok(())
 }
 
-/// Builds a data folder as release 1.1.0 wrote it. Returns its requests with their parts and future files: one whose
-/// reply is due, one that was answered, and one whose case has been deleted.
+/// Builds a data folder as release 1.1.0 wrote it. Returns its requests with their parts and future
+/// files: one whose reply is due, one that was answered, and one whose case has been deleted.
 fn folder_of_1_1_0(data: &Path) -> io::Result<Vec<(RequestKey, Part, PathBuf)>> {
     let inbox = open_at(data, 1, MONDAY)?;
     let [mut letters, mut sent] = [String::new(), String::new()];

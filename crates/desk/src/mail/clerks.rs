@@ -1,5 +1,5 @@
-//! The desk's HTTP handlers with which a clerk sorts e-mails, reads a case's correspondence, comments
-//! on a case, and sends a letter or an answer.
+//! The desk's HTTP handlers with which a clerk sorts e-mails, reads a case's correspondence,
+//! comments on a case, and sends a letter or an answer.
 //!
 //! # Security
 //! The address comes from the desk's own register, and never from an order or an
@@ -63,15 +63,15 @@ pub(super) fn addressee<'a>(register: &'a Register, arrival: &Case) -> Option<&'
 }
 
 impl Desk {
-    /// Returns the number by which letters name a request's case. It is the one in the acknowledgement,
-    /// and the request's own only if the inbox lacks its order.
+    /// Returns the number by which letters name a request's case. It is the one in the
+    /// acknowledgement, and the request's own only if the inbox lacks its order.
     pub(crate) fn case_number(&self, jurisdiction: Jurisdiction, request: RequestId) -> String {
         let case = self.inbox.of_request(jurisdiction, request);
         case.map_or(Digest(request.0), |(id, ..)| id).short()
     }
 
-    /// Makes a search for a case's number find the case's latest request. Letters of earlier releases
-    /// have a request's number after a slash.
+    /// Makes a search for a case's number find the case's latest request. Letters of earlier
+    /// releases have a request's number after a slash.
     pub(crate) fn resolve_case_number(&self, mut asked: CaseSearch) -> CaseSearch {
         let words = asked.q.as_deref().unwrap_or_default().trim();
         let number = words

@@ -129,8 +129,8 @@ impl Matches {
         }
     }
 
-    /// Returns the facts that are stored with `mail`. Anybody can make an e-mail look like a server's
-    /// report, so it counts as one only if it answers one of the desk's e-mails.
+    /// Returns the facts that are stored with `mail`. Anybody can make an e-mail look like a
+    /// server's report, so it counts as one only if it answers one of the desk's e-mails.
     fn record(&self, mail: &Incoming, sender: &Sender) -> MailRecord {
         let is_report = mail.is_report && self.answered.is_some();
         let others = self.cases.iter().skip(1).chain(&self.named);
@@ -196,14 +196,15 @@ impl Mailroom {
 
         let received_at = mail.received_at.min(now);
 
-        // The desk may have answered and deleted such an old e-mail. It may also be an order that was
-        // found in the junk folder, so it is stored all the same.
+        // The desk may have answered and deleted such an old e-mail. It may also be an order that
+        // was found in the junk folder, so it is stored all the same.
         let may_be_forgotten = received_at.plus(self.kept) <= now;
         let address = mail.address.as_deref().unwrap_or_default();
         let is_registered = sender.is_registered();
 
-        // Only a registered address is asked to confirm an e-mail, because any other may be a forger's victim.
-        // A stranger who quotes a case's number is acknowledged, and so cannot test whether it exists.
+        // Only a registered address is asked to confirm an e-mail, because any other may be a
+        // forger's victim. A stranger who quotes a case's number is acknowledged, and so cannot
+        // test whether it exists.
         let is_acknowledged = (mail.is_authenticated || (mail.has_failed_lookup && is_registered))
             && !mail.is_automatic
             && !address.is_empty()
@@ -275,8 +276,8 @@ impl Mailroom {
         Ok(case.or(referred.map(|(arrival, _)| arrival)))
     }
 
-    /// Returns whether an e-mail that anybody could have sent fits. It deletes discarded ones to make
-    /// room, the oldest first, unless they can still hold an order back.
+    /// Returns whether an e-mail that anybody could have sent fits. It deletes discarded ones to
+    /// make room, the oldest first, unless they can still hold an order back.
     fn make_room_for_untrusted(&self, files: &[Vec<u8>], now: Timestamp) -> io::Result<bool> {
         let needed: usize = files.iter().map(Vec::len).sum();
         let fits = |bytes: u64| bytes + needed as u64 <= self.inbox.max_bytes / UNTRUSTED_SHARE;
@@ -377,8 +378,8 @@ impl Mailroom {
     }
 }
 
-/// Returns whether the sender of the `stored` e-mail could not be checked, and `files` have the same
-/// attachments. The last file is the e-mail itself, whose headers differ with each delivery.
+/// Returns whether the sender of the `stored` e-mail could not be checked, and `files` have the
+/// same attachments. The last file is the e-mail itself, whose headers differ with each delivery.
 fn is_unchecked_copy(stored: &Case, files: &[Vec<u8>]) -> bool {
     let attachments = files.iter().rev().skip(1).map(|file| sha256(file));
     stored.mail.check == Some(SenderCheck::LookupFailed)

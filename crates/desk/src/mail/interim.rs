@@ -4,8 +4,8 @@
 //! # Security
 //! As for every letter, the address comes from the desk's own register. Until that has the
 //! authority, the only known addresses are those that the order's sender chose, so nothing is sent.
-//! Two people must have logged the entry. The interim letter is the same whatever records exist, so it need
-//! not wait a day for that entry to take effect. A confirmation is not, and waits.
+//! Two people must have logged the entry. The interim letter is the same whatever records exist, so
+//! it need not wait a day for that entry to take effect. A confirmation is not, and waits.
 
 use axum::http::StatusCode;
 use bailiwick_answer::Language;
@@ -53,7 +53,8 @@ async fn is_logged(desk: &Desk, entry: &AuthorityEntry, case: &Case) -> Result<b
     Ok(logged == LoggedEntry::Equal || (logged == LoggedEntry::Waiting && !has_holds))
 }
 
-/// Returns an arrival that has no request, or is a preservation. The letters of any other belong to its requests.
+/// Returns an arrival that has no request, or is a preservation. The letters of any other belong to
+/// its requests.
 fn unentered(desk: &Call<Desk>, id: Digest) -> Result<Case, Problem> {
     let arrival = own_case(desk, id)?;
     if arrival.entries.is_empty() || arrival.notes.preservation {
@@ -90,7 +91,8 @@ pub(crate) async fn read(desk: Call<Desk>, of: OfArrivalLetter) -> Result<Statio
     let case = unentered(&desk, of.arrival)?;
     let register = desk.register.get();
 
-    // The page also offers a hold and a download, so it must not fail with one jurisdiction's vaults.
+    // The page also offers a hold and a download, so it must not fail with one jurisdiction's
+    // vaults.
     let can_send = match register.authority(&of.authority) {
         Some(entry) if desk.config.mail.is_some() => {
             is_logged(&desk, entry, &case).await.unwrap_or(false)

@@ -39,7 +39,8 @@ impl Inbox {
 }
 
 impl Mailroom {
-    /// Carries out a decision about the message `id`. For a correction, it adds the files that are superseded.
+    /// Carries out a decision about the message `id`. For a correction, it adds the files that are
+    /// superseded.
     pub(super) fn file(
         &self,
         id: Digest,
@@ -53,8 +54,9 @@ impl Mailroom {
         self.inbox.change(id, Change::Filed(decision), now)
     }
 
-    /// Starts a case for a further order in the message `id`, and returns it. A case that nobody has
-    /// typed into is returned again, so that a second click adds none. Returns `None` if the inbox is full.
+    /// Starts a case for a further order in the message `id`, and returns it. A case that nobody
+    /// has typed into is returned again, so that a second click adds none. Returns `None` if the
+    /// inbox is full.
     pub(super) fn start_further_case(&self, id: Digest) -> io::Result<Option<Digest>> {
         let _state = lock(&self.state);
         let message = self.inbox.get(id).ok_or(io::ErrorKind::NotFound)?;
@@ -148,7 +150,8 @@ pub(crate) async fn state(
         check_reach(&desk, message.mail.reply_to.into_iter().chain([id]))?;
     }
 
-    // A clerk is not shown the orders of other jurisdictions, so she cannot say that the change spares them.
+    // A clerk is not shown the orders of other jurisdictions, so she cannot say that the change
+    // spares them.
     if matches!(
         statement,
         ChangeStatement::Close { .. } | ChangeStatement::GiveUp
@@ -215,7 +218,8 @@ pub(crate) async fn file(
         });
     }
 
-    // The decision is stored. If the vaults do not answer, the desk keeps trying and the page says so.
+    // The decision is stored. If the vaults do not answer, the desk keeps trying and the page says
+    // so.
     if desk.stop_requests(case.unwrap_or(id)).await.is_err() {
         tracing::warn!("the requests of a changed order have not been stopped yet");
     }

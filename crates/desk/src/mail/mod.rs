@@ -1,6 +1,6 @@
 //! The desk's side of its correspondence by e-mail. `bailiwick mail` parses and sends the e-mails.
-//! The desk keeps them with their arrivals. These modules turn calls into events, and `bailiwick_case`
-//! decides what follows from them.
+//! The desk keeps them with their arrivals. These modules turn calls into events, and
+//! `bailiwick_case` decides what follows from them.
 //!
 //! ```text
 //! incoming       the checks of an arriving e-mail's sender, its room and its acknowledgement
@@ -51,7 +51,8 @@ pub(super) struct Mailroom {
 /// then change their e-mails.
 #[derive(Default)]
 struct State {
-    /// The acknowledgements of the last hour: their time, their address, and whether it is registered.
+    /// The acknowledgements of the last hour: their time, their address, and whether it is
+    /// registered.
     acknowledged: Vec<(Timestamp, String, bool)>,
     /// The time before which a deferred e-mail is not tried again.
     retry_at: BTreeMap<Digest, Timestamp>,

@@ -53,7 +53,8 @@ impl Mailroom {
         posted
     }
 
-    /// Adds an announcement to one of the provider's own people. It replaces an unsent one with its subject.
+    /// Adds an announcement to one of the provider's own people. It replaces an unsent one with its
+    /// subject.
     pub(crate) fn announce(&self, announcement: Outgoing) {
         let announcements = &mut lock(&self.state).announcements;
         announcements

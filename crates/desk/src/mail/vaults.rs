@@ -1,6 +1,6 @@
 //! Tells the vaults what follows from a case's messages. It stops the requests of a corrected or
-//! withdrawn order, and keeps the note to each open request's reviewers up to date. Both are repeated until
-//! the vaults have answered, also after a restart.
+//! withdrawn order, and keeps the note to each open request's reviewers up to date. Both are
+//! repeated until the vaults have answered, also after a restart.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -41,7 +41,8 @@ impl Desk {
     async fn stop_request(&self, id: Digest, key: RequestKey, reason: &str) -> Result<(), Problem> {
         let (jurisdiction, request) = key;
 
-        // Another call may stop and settle the request meanwhile, which must not look like an answer.
+        // Another call may stop and settle the request meanwhile, which must not look like an
+        // answer.
         let was_due = self.inbox.is_due(key);
         let view = find_request(&self.cluster, jurisdiction, request).await?;
         let state = view.map(|view| view.state).filter(|state| !state.is_end());
@@ -52,7 +53,8 @@ impl Desk {
         if state.is_some() && !is_answered {
             let intake = Intake::new(self.cluster.clone());
             if let Err(failure) = intake.recall(jurisdiction, request, reason).await {
-                // The background task and a clerk's call can both try, and the vaults refuse the second.
+                // The background task and a clerk's call can both try, and the vaults refuse the
+                // second.
                 let view = find_request(&self.cluster, jurisdiction, request).await?;
                 if view.is_some_and(|view| !view.state.is_end()) {
                     return Err(failure.into());
@@ -63,8 +65,9 @@ impl Desk {
         self.change(id, Change::Stopped(key, is_answered)).await
     }
 
-    /// Refuses to enter `files` from the arrival `id`, unless they are the present version of its order
-    /// and the requests for earlier ones have been stopped. Those could otherwise be reused with their approvals.
+    /// Refuses to enter `files` from the arrival `id`, unless they are the present version of its
+    /// order and the requests for earlier ones have been stopped. Those could otherwise be reused
+    /// with their approvals.
     pub(crate) async fn check_version(&self, id: Digest, files: &[Digest]) -> Result<(), Problem> {
         self.stop_requests(id).await?;
         let case = self.inbox.get(id).ok_or_else(no_such_arrival)?;
@@ -89,8 +92,8 @@ impl Desk {
         ))
     }
 
-    /// Sends a note, unless the request is no longer open. A refusal is final, because it comes from
-    /// vaults that are too old for notes, or from a request that has just ended.
+    /// Sends a note, unless the request is no longer open. A refusal is final, because it comes
+    /// from vaults that are too old for notes, or from a request that has just ended.
     async fn send_mail_note(&self, key: RequestKey, note: MailNote) -> Result<(), CallFailure> {
         let view = find_request(&self.cluster, key.0, key.1).await?;
         if !view.is_some_and(|view| view.state.is_open()) {
@@ -105,7 +108,8 @@ impl Desk {
 
 /// Runs for as long as the desk does.
 pub(crate) async fn keep_informed(desk: Arc<Desk>) {
-    // The note that the vaults have for each request, or `None` if that is not known. A new request has an empty one.
+    // The note that the vaults have for each request, or `None` if that is not known. A new request
+    // has an empty one.
     let mut sent: BTreeMap<RequestKey, Option<MailNote>> = BTreeMap::new();
     if desk.config.mail.is_some() {
         sent.extend(

@@ -57,8 +57,8 @@ impl Desk {
         TodoList::new(listing.cases(requests, Scope::Open))
     }
 
-    /// Reads requests in full. It leaves out those that the vaults have deleted, and returns an error
-    /// for each that they cannot supply at present.
+    /// Reads requests in full. It leaves out those that the vaults have deleted, and returns an
+    /// error for each that they cannot supply at present.
     async fn read_in_full(
         &self,
         requests: &[RequestKey],

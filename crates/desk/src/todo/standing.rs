@@ -147,8 +147,8 @@ impl Listing<'_> {
         Some(listed)
     }
 
-    /// Builds the case of a request that was entered without the inbox, or that the viewer sees only
-    /// as a member of the rights panel. The flag says whether it belongs on the viewer's list.
+    /// Builds the case of a request that was entered without the inbox, or that the viewer sees
+    /// only as a member of the rights panel. The flag says whether it belongs on the viewer's list.
     pub(super) fn lone_case(&self, request: &OpenRequest) -> (CaseTasks, bool) {
         let (jurisdiction, id) = request.key();
         let mut state = phase_of_request(&request.standing, self.now);

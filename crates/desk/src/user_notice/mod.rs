@@ -178,8 +178,8 @@ impl Desk {
             .await;
     }
 
-    /// Tells the vaults until when the secrecy of a case's requests is extended. A jurisdiction that
-    /// does not answer does not keep the others from being told.
+    /// Tells the vaults until when the secrecy of a case's requests is extended. A jurisdiction
+    /// that does not answer does not keep the others from being told.
     async fn send_extension(&self, id: Digest) -> Result<(), Problem> {
         // A restored case may have missed a longer extension, which its own would replace.
         if self.inbox.look(|cases| cases.unchecked_since(id)).is_some() {
@@ -253,7 +253,8 @@ impl Desk {
             .filter(|end| clock::now() < *end)
     }
 
-    /// Refuses to settle a request's notice during an extension, of which the vaults may not know yet.
+    /// Refuses to settle a request's notice during an extension, of which the vaults may not know
+    /// yet.
     pub(super) fn check_not_extended(&self, of: OfRequest) -> Result<(), Problem> {
         self.extension_of(of)
             .map_or(Ok(()), |_| Err(problem(Refused::SECRET)))

@@ -1,5 +1,5 @@
-//! Runs the two services behind the clerk's console in a development cluster: the intake desk, which
-//! programs call too, and the recipient's service that hands out answers.
+//! Runs the two services behind the clerk's console in a development cluster: the intake desk,
+//! which programs call too, and the recipient's service that hands out answers.
 //!
 //! ```text
 //! clerk/clerk.toml      the desk's configuration

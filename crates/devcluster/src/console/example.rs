@@ -1,5 +1,5 @@
-//! Makes the example orders of a development cluster, about invented accounts: the e-mail with which
-//! the start page's story begins, and a signed order that needs no clerk.
+//! Makes the example orders of a development cluster, about invented accounts: the e-mail with
+//! which the start page's story begins, and a signed order that needs no clerk.
 
 use std::path::{Path, PathBuf};
 use std::time::Duration;

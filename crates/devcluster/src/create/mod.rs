@@ -164,8 +164,8 @@ impl Maker {
         fs::write(&path, text).with_context(|| format!("cannot write {}", path.display()))
     }
 
-    /// Issues all TLS certificates, as an organisation's own issuer would. One authority vouches for
-    /// everybody here, so that [`crate::renewal`] can replace it whenever the clocks are moved.
+    /// Issues all TLS certificates, as an organisation's own issuer would. One authority vouches
+    /// for everybody here, so that [`crate::renewal`] can replace it whenever the clocks are moved.
     fn issue_certificates(&self) -> anyhow::Result<()> {
         let authority = Authority::create(&self.root.join("tls"), &name(TRUST_DOMAIN))?;
         let recipient = (PeerRole::Recipient, None, name(RECIPIENT));

@@ -93,8 +93,9 @@ impl Maker {
         Ok(bundles.context("both rosters were accepted")?.into())
     }
 
-    /// Writes the trust file, the policies, the register, the pseudonym keys and the recipient's card,
-    /// which all services share here. The TLS files come from [`crate::certificates`] instead.
+    /// Writes the trust file, the policies, the register, the pseudonym keys and the recipient's
+    /// card, which all services share here. The TLS files come from [`crate::certificates`]
+    /// instead.
     pub(super) fn unpack(&self, bundle: &Bundle) -> anyhow::Result<()> {
         TrustFile::parse(&bundle.trust).context("the trust file just made")?;
         let desk = bundle.own.member(&name(INTAKE)).context("the desk")?;
@@ -175,7 +176,8 @@ impl Maker {
         Ok(cards)
     }
 
-    /// Makes a member's keys and card. A key that nothing uses in a development cluster is not saved.
+    /// Makes a member's keys and card. A key that nothing uses in a development cluster is not
+    /// saved.
     fn card(&self, kind: Kind, id: &str) -> anyhow::Result<Card> {
         let identity = match kind {
             Kind::Vault => {

@@ -59,7 +59,8 @@ impl Maker {
         Ok(())
     }
 
-    /// Gives approvers and edges their own trust files, and approvers their own policies and register.
+    /// Gives approvers and edges their own trust files, and approvers their own policies and
+    /// register.
     fn copy_own_files(&self, bundle: &Bundle, member: &Member) -> anyhow::Result<()> {
         let folder = self.root.join(member.card.name.as_str());
         if matches!(member.card.kind, Kind::Approver | Kind::Edge) {

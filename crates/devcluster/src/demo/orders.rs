@@ -1,5 +1,6 @@
-//! The demonstration's second part: two orders that must be refused under the shipped European policy.
-//! One is genuine, but the alleged offence is speech. The other is forged, and claims an emergency.
+//! The demonstration's second part: two orders that must be refused under the shipped European
+//! policy. One is genuine, but the alleged offence is speech. The other is forged, and claims an
+//! emergency.
 
 use std::time::{Duration, Instant};
 

@@ -1,5 +1,5 @@
-//! An approver's assessment of a request before the reviewers decide (docs/explanation/cryptography.md section
-//! 7).
+//! An approver's assessment of a request before the reviewers decide
+//! (docs/explanation/cryptography.md section 7).
 //!
 //! The approver evaluates the policies of the jurisdiction that keeps the records and of the state
 //! that issued the order, and works out the deadlines that they set. It signs the result for its
@@ -111,9 +111,9 @@ impl Judgement {
         })
     }
 
-    /// Works like [`Self::evaluate`], but returns `None` for a refusal that does not hold at the log's
-    /// time too. A refusal is final, so an approver whose clock is ahead must not call a valid order
-    /// expired. It signs nothing until the two times agree about the order.
+    /// Works like [`Self::evaluate`], but returns `None` for a refusal that does not hold at the
+    /// log's time too. A refusal is final, so an approver whose clock is ahead must not call a
+    /// valid order expired. It signs nothing until the two times agree about the order.
     ///
     /// # Errors
     /// Fails as [`Self::evaluate`] does.
@@ -266,8 +266,8 @@ fn findings_digest(evaluations: &[(Jurisdiction, Evaluation)]) -> Digest {
 }
 
 /// Returns the deadlines of the issuing state's policy, and the larger of the two policies' quorums
-/// for the rights panel. These depend only on the request, its log time, the order and the policies,
-/// so approvers that agree sign identical terms.
+/// for the rights panel. These depend only on the request, its log time, the order and the
+/// policies, so approvers that agree sign identical terms.
 fn case_terms(
     case: &KnownCase,
     request: &DisclosureRequest,

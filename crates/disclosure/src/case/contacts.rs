@@ -28,7 +28,8 @@ pub(super) fn reached(
         || (names(entry, stated) && !other.is_some_and(|other| names(other, stated)))
 }
 
-/// Returns the first telephone number in a contact such as `Tel. +49 30 1234567, post@court.example`.
+/// Returns the first telephone number in a contact such as
+/// `Tel. +49 30 1234567, post@court.example`.
 fn telephone_number(contact: &str) -> Option<String> {
     contact.split([',', ';', '\n']).find_map(|part| {
         let words = part.split_whitespace().filter(|word| !word.contains('@'));

@@ -165,8 +165,9 @@ impl EarlierRequests {
     /// Notes the state in which a vault has shown a request that has been read.
     ///
     /// # Security
-    /// The log does not say when a request ends as `no-data`. The vault's word counts only if the log
-    /// shows that the request selected no records, so a lie cannot have any records released twice.
+    /// The log does not say when a request ends as `no-data`. The vault's word counts only if the
+    /// log shows that the request selected no records, so a lie cannot have any records released
+    /// twice.
     pub fn note_state(&mut self, request: RequestId, state: RequestState) {
         if let Some(earlier) = self.requests.get_mut(&request) {
             earlier.is_said_to_have_ended = state.is_end();
@@ -174,8 +175,8 @@ impl EarlierRequests {
     }
 
     /// Returns the requests to fetch before the order of `request`, which was logged at `place`, is
-    /// checked. These are the unread ones, and those of its case that selected no records and may have
-    /// ended since they were read.
+    /// checked. These are the unread ones, and those of its case that selected no records and may
+    /// have ended since they were read.
     pub fn to_fetch(
         &self,
         follower: &LogFollower,
@@ -219,9 +220,9 @@ impl EarlierRequests {
         Some(self.requests.get(&request)?.forum)
     }
 
-    /// Returns the subjects of a request that has been read, and that the vaults still keep at `at`.
-    /// They include the numbers and addresses of its case's earlier searches, by which its accounts
-    /// were found.
+    /// Returns the subjects of a request that has been read, and that the vaults still keep at
+    /// `at`. They include the numbers and addresses of its case's earlier searches, by which its
+    /// accounts were found.
     pub(crate) fn kept_subjects(
         &self,
         follower: &LogFollower,
@@ -397,8 +398,8 @@ impl EarlierRequests {
     ///
     /// # Security
     /// An order's digest changes whenever a clerk types it again, so it cannot identify the order.
-    /// Within a case, an order is new only if it was issued after the earlier request's entry, and is
-    /// no later generation. A correction can change the reference too, so in any case of the
+    /// Within a case, an order is new only if it was issued after the earlier request's entry, and
+    /// is no later generation. A correction can change the reference too, so in any case of the
     /// authority it must also have been issued after that request's recall.
     pub(crate) fn entries_of_order(
         &self,
@@ -493,7 +494,8 @@ impl EarlierRequests {
             if same_case || same_subject || earlier.documents == request.documents {
                 let recalled = history.is_some_and(|history| history.recall().is_some());
 
-                // While a request is open, a refusal of its repetition must not show whether it has records.
+                // While a request is open, a refusal of its repetition must not show whether it has
+                // records.
                 let is_denied = earlier.is_said_to_have_ended
                     && history.is_some_and(RequestHistory::has_selected_nothing);
                 let is_over =

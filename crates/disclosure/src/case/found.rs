@@ -219,7 +219,8 @@ impl SearchResultSources<'_> {
         )))
     }
 
-    /// Verifies that a record has the given number or address, and returns its subject's first pseudonym.
+    /// Verifies that a record has the given number or address, and returns its subject's first
+    /// pseudonym.
     fn verify_record_subject(
         &self,
         opened: &OpenedOrder<'_>,

@@ -30,8 +30,8 @@ const CLOCK_LEAD: Duration = Duration::from_secs(60);
 pub(crate) struct LastAddresses(BTreeMap<SubjectPseudonym, Minute>);
 
 impl LastAddresses {
-    /// Checks that a request has one minute for each account, in every spelling and under every key.
-    /// `names` are those in its document, and `subjects` the first pseudonyms of its people.
+    /// Checks that a request has one minute for each account, in every spelling and under every
+    /// key. `names` are those in its document, and `subjects` the first pseudonyms of its people.
     pub(crate) fn verify(
         request: &DisclosureRequest,
         names: &[String],

@@ -1,10 +1,10 @@
-//! Compares the records that link an order's numbers and addresses to accounts with the order's date
-//! (docs/explanation/cryptography.md section 14).
+//! Compares the records that link an order's numbers and addresses to accounts with the order's
+//! date (docs/explanation/cryptography.md section 14).
 //!
 //! [`crate::found`] shows that an edge stored such a record. A provider that knows the order could
 //! have had it stored afterwards, to choose whose records the order opens. An import or a slow
-//! shipper looks the same, so the approver does not refuse. It gives its reviewers a finding, and it
-//! releases only after one of them has approved.
+//! shipper looks the same, so the approver does not refuse. It gives its reviewers a finding, and
+//! it releases only after one of them has approved.
 
 use std::collections::BTreeMap;
 
@@ -27,8 +27,8 @@ use crate::trust::JurisdictionTrust;
 pub struct EarlierBlocks(BlocksRoot);
 
 impl EarlierBlocks {
-    /// Verifies that `proven` is in the followed log, was logged by `until`, and has the root of this
-    /// partition's blocks. Its proof must refer to the follower's size.
+    /// Verifies that `proven` is in the followed log, was logged by `until`, and has the root of
+    /// this partition's blocks. Its proof must refer to the follower's size.
     pub fn verify(
         follower: &LogFollower,
         proven: &ProvenLeaf,

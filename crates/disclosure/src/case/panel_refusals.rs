@@ -61,7 +61,8 @@ impl CaseAssembly<'_> {
     }
 
     /// Returns the index of the vote against a request after which too few seats remain for a
-    /// consent. It counts without the leaf that ends the request, because a vault can withhold that.
+    /// consent. It counts without the leaf that ends the request, because a vault can withhold
+    /// that.
     fn deciding_vote(&self, request: RequestId, quorum: impl Fn() -> u8) -> Option<u64> {
         let votes = self.sources.follower.order_history().case(request)?.panel();
         let members = self.sources.trust.panel();
@@ -78,7 +79,8 @@ impl CaseAssembly<'_> {
         Some(place.index)
     }
 
-    /// Returns whether a quorum of each committee's reviewers approved before the leaf with this index.
+    /// Returns whether a quorum of each committee's reviewers approved before the leaf with this
+    /// index.
     fn is_approved_before(&self, index: u64) -> bool {
         let trust = self.sources.trust;
         let history = self.sources.follower.facts().request(self.request.id());
@@ -111,13 +113,13 @@ fn is_against(vote: &PanelDecision) -> bool {
 
 /// Returns the index of the leaf that ended a request, if the panel refused it. The vaults log that
 /// leaf directly after the signed vote that decided the matter. A request that ends in another way
-/// between a vote against it and the panel's consent counts too, or a clerk could withdraw it in time.
-/// `has_consent` says whether the panel has given that consent.
+/// between a vote against it and the panel's consent counts too, or a clerk could withdraw it in
+/// time. `has_consent` says whether the panel has given that consent.
 ///
 /// # Security
 /// The signer of a vote against need not be in the trust file, because a refusal must outlast the
-/// members who made it. A vault that invents such a vote only sends more requests to the real panel.
-/// A consent must come from listed members, or invented ones could cancel a real refusal.
+/// members who made it. A vault that invents such a vote only sends more requests to the real
+/// panel. A consent must come from listed members, or invented ones could cancel a real refusal.
 fn refusal_leaf(
     follower: &LogFollower,
     request: RequestId,

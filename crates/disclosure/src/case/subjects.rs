@@ -121,7 +121,8 @@ pub enum SubjectRefusal {
     /// The request's search results failed verification.
     #[error(transparent)]
     Found(#[from] SearchResultRefusal),
-    /// The request covers fewer pseudonym keys than its windows need, or more than the approver has.
+    /// The request covers fewer pseudonym keys than its windows need, or more than the approver
+    /// has.
     #[error(
         "the request covers {got} pseudonym keys, but by this member's bundle it needs {needed}"
     )]
@@ -140,7 +141,8 @@ pub enum SubjectRefusal {
     /// The request's carry rules have another date than the order.
     #[error("the request's extensions have another date than the order")]
     OrderDate,
-    /// A record or an end was stored after the order, and the request does not say that it has findings.
+    /// A record or an end was stored after the order, and the request does not say that it has
+    /// findings.
     #[error(
         "the request rests on a record that was stored after the order, but does not make reviewers \
          answer for that: enter the order again with a current desk or command"
@@ -470,7 +472,8 @@ impl SubjectsConfirmed {
         self.request
     }
 
-    /// Returns how many of the request's subjects only repeat another, as its UUID in a different letter case.
+    /// Returns how many of the request's subjects only repeat another, as its UUID in a different
+    /// letter case.
     pub(crate) fn repeated_subjects(&self) -> usize {
         self.repeated_subjects
     }
@@ -501,8 +504,8 @@ impl SubjectsConfirmed {
         self.seat
     }
 
-    /// Returns whether a scope line asks only for IP records, and begins and ends with the minute of
-    /// a login by which its subject was found.
+    /// Returns whether a scope line asks only for IP records, and begins and ends with the minute
+    /// of a login by which its subject was found.
     pub(crate) fn is_matched_logins(&self, line: &ScopeLine) -> bool {
         let is_proven = |minute| self.logins.contains(&(line.subject, minute));
         line.categories == [Category::Ip]
@@ -510,9 +513,9 @@ impl SubjectsConfirmed {
             && is_proven(Minute(line.to.0.saturating_sub(1)))
     }
 
-    /// Returns the pseudonyms by which another request may name one of these subjects: the accounts,
-    /// numbers and addresses in every spelling, and the people who were found. Every request has its
-    /// subjects' first pseudonyms, whichever later keys it also covers.
+    /// Returns the pseudonyms by which another request may name one of these subjects: the
+    /// accounts, numbers and addresses in every spelling, and the people who were found. Every
+    /// request has its subjects' first pseudonyms, whichever later keys it also covers.
     pub(crate) fn all_names(&self) -> &BTreeSet<SubjectPseudonym> {
         &self.all_names
     }

@@ -17,8 +17,8 @@ use crate::facts::utc_day;
 use crate::order_history::CaseHistory;
 
 impl CaseAssembly<'_> {
-    /// Returns what the approver's copies of both policies accept in place of an officer's signature
-    /// in an emergency.
+    /// Returns what the approver's copies of both policies accept in place of an officer's
+    /// signature in an emergency.
     pub(super) fn emergency_evidence(&self, order: &Order) -> EmergencyEvidence {
         let policies = self.sources.policies;
         policies
@@ -30,11 +30,13 @@ impl CaseAssembly<'_> {
             .unwrap_or_default()
     }
 
-    /// Counts the authority's unsigned emergencies of the same day that it confirmed before this one.
+    /// Counts the authority's unsigned emergencies of the same day that it confirmed before this
+    /// one.
     ///
     /// Only confirmed orders count, so that a forger cannot use up the authority's limit. They are
     /// ranked by their calls, because the calls can be made in another sequence than the entries. A
-    /// search and the request that follows it have different tickets, so searches are counted apart.
+    /// search and the request that follows it have different tickets, so searches are counted
+    /// apart.
     pub(super) fn unsigned_emergencies_today(&self, authority: &AuthorityEntry) -> u32 {
         if !is_unsigned_emergency(&self.case.ticket) {
             return 0;
@@ -57,7 +59,8 @@ impl CaseAssembly<'_> {
                     && utc_day(place.logged_at) == utc_day(self.place.logged_at)
                     && earlier.is_search(*request) == is_search;
 
-                // An order from the log that this one continues has index 0, and has lost its calls.
+                // An order from the log that this one continues has index 0, and has lost its
+                // calls.
                 let is_ahead = || {
                     place.index == 0
                         || self

@@ -354,17 +354,17 @@ fn check_recomputed_root(
 }
 
 /// Returns the number of cosignatures that a checkpoint needs from a committee: at least its
-/// quorum, and more than half of its members (docs/explanation/cryptography.md section 13). It is never below
-/// two, so an empty committee can never suffice.
+/// quorum, and more than half of its members (docs/explanation/cryptography.md section 13). It is
+/// never below two, so an empty committee can never suffice.
 fn cosignatures_needed(trust: &JurisdictionTrust, role: Role) -> usize {
     let committee = trust.roster().committee(role);
     let majority = committee.members.len() / 2 + 1;
     majority.max(usize::from(committee.needed)).max(2)
 }
 
-/// Checks that a role has at least `required` fresh cosignatures, and no fewer than `cosignatures_needed`
-/// requires. Returns the time of the oldest. Cosignatures that were verified before are counted
-/// first, and no more are verified once there are enough.
+/// Checks that a role has at least `required` fresh cosignatures, and no fewer than
+/// `cosignatures_needed` requires. Returns the time of the oldest. Cosignatures that were verified
+/// before are counted first, and no more are verified once there are enough.
 fn count_role(
     signed: &SignedCheckpoint,
     trust: &JurisdictionTrust,

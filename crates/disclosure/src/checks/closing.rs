@@ -109,8 +109,8 @@ impl ConfirmedClosing {
         }
     }
 
-    /// Checks the `answers` of the vaults of a partition other than the home group. Two of them must
-    /// have no records left in this lasting period, because the home group cannot see that.
+    /// Checks the `answers` of the vaults of a partition other than the home group. Two of them
+    /// must have no records left in this lasting period, because the home group cannot see that.
     ///
     /// # Errors
     /// Returns [`ClosingRefusal::TooFew`] otherwise. The approver must then keep the keys.

@@ -1,8 +1,8 @@
 //! Part of step 7 of a release: decides which phone records end no number, so that a selection may
 //! also carry the number before them (docs/explanation/cryptography.md section 15).
 //!
-//! The declared thefts are the vaults' word, and a second voter must have frozen the same selection.
-//! The order's date is from the approver's own copy of the order.
+//! The declared thefts are the vaults' word, and a second voter must have frozen the same
+//! selection. The order's date is from the approver's own copy of the order.
 
 use bailiwick_envelope::block::BatchManifest;
 use bailiwick_envelope::extensions::{CarryRules, RequestExtensions, RequestProperties};
@@ -21,7 +21,8 @@ pub struct DoubtfulRecords {
 }
 
 impl DoubtfulRecords {
-    /// Compares what intake states in a request's extensions with the order and its linking records.
+    /// Compares what intake states in a request's extensions with the order and its linking
+    /// records.
     ///
     /// # Errors
     /// Returns [`SubjectRefusal`] if the carry rules have another date than the order, or if the

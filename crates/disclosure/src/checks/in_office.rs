@@ -1,5 +1,6 @@
 //! Predicts which approvers could release records under a key certificate, by the rule with which
-//! [`super::QuorumCertificate`] counts decisions. It informs operators, and no release depends on it.
+//! [`super::QuorumCertificate`] counts decisions. It informs operators, and no release depends on
+//! it.
 
 use std::collections::BTreeSet;
 

@@ -68,7 +68,8 @@ pub struct VerifiedLabels {
 }
 
 impl VerifiedLabels {
-    /// Lets the list lack the records of those of these retractions that were in effect when it was fixed.
+    /// Lets the list lack the records of those of these retractions that were in effect when it was
+    /// fixed.
     #[must_use]
     pub fn with_retractions(mut self, retractions: SignedRetractions) -> Self {
         self.retractions = retractions;

@@ -30,8 +30,8 @@ pub(super) enum Admission {
 }
 
 impl<'a> LaterReviewers<'a> {
-    /// Takes the newest certificate that was logged before a request, and the newest that was logged
-    /// at least [`ROSTER_DELAY`] before it. Both must have their successors in their slots.
+    /// Takes the newest certificate that was logged before a request, and the newest that was
+    /// logged at least [`ROSTER_DELAY`] before it. Both must have their successors in their slots.
     ///
     /// # Security
     /// A certificate is ignored unless a quorum of each of its committees is still in `trust`. A

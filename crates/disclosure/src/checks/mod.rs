@@ -1,6 +1,6 @@
-//! The checks of docs/explanation/cryptography.md section 8, one in each file. Each check returns a value with
-//! private fields, so holding that value proves that the check passed. The value records its
-//! checkpoint and request, so results for different requests cannot be combined.
+//! The checks of docs/explanation/cryptography.md section 8, one in each file. Each check returns a
+//! value with private fields, so holding that value proves that the check passed. The value records
+//! its checkpoint and request, so results for different requests cannot be combined.
 
 mod checkpoint;
 mod closing;

@@ -1,6 +1,6 @@
-//! Step 3 of a release: the request needs a quorum certificate (docs/explanation/cryptography.md section 7).
-//! This consists of valid approvals of the same request and selection, under one checkpoint, from
-//! at least t distinct slots of each role in every certificate involved.
+//! Step 3 of a release: the request needs a quorum certificate (docs/explanation/cryptography.md
+//! section 7). This consists of valid approvals of the same request and selection, under one
+//! checkpoint, from at least t distinct slots of each role in every certificate involved.
 //! [`crate::checks::ReleaseLogged`] later requires that a cosigned checkpoint covers both the
 //! quorum and the release.
 //!

@@ -1,8 +1,9 @@
-//! Part of step 6 of a release: decides which records a selection may lack because they were retracted
-//! (docs/explanation/cryptography.md section 21).
+//! Part of step 6 of a release: decides which records a selection may lack because they were
+//! retracted (docs/explanation/cryptography.md section 21).
 //!
-//! Nothing here is a vault's word. The approver's own trust file names the reviewers, its own copy of the
-//! log says when a retraction was in effect, and the edge has signed when a record was stored.
+//! Nothing here is a vault's word. The approver's own trust file names the reviewers, its own copy
+//! of the log says when a retraction was in effect, and the edge has signed when a record was
+//! stored.
 
 use bailiwick_envelope::label::Label;
 use bailiwick_envelope::retraction::{
@@ -51,7 +52,8 @@ impl SignedRetractions {
         self.0.iter().filter(is_in_effect).cloned().collect()
     }
 
-    /// Returns whether any of them, in effect or not, covers a record whose block has the time `stored_at`.
+    /// Returns whether any of them, in effect or not, covers a record whose block has the time
+    /// `stored_at`.
     pub(crate) fn cover(&self, label: &Label, stored_at: Timestamp) -> bool {
         self.0
             .iter()

@@ -71,7 +71,8 @@ pub struct KeyLifecycle {
 type HoldHistory = (HoldOrder, Vec<SignedHoldDecision>);
 
 /// The periods that are past their erasure time but are kept for a logged hold or request, so that
-/// their records may still be released. Only [`KeyLifecycle::kept_periods`] creates a non-empty value.
+/// their records may still be released. Only [`KeyLifecycle::kept_periods`] creates a non-empty
+/// value.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct KeptPeriods(BTreeSet<KeyId>);
 
@@ -216,14 +217,15 @@ impl KeyLifecycle {
         }
     }
 
-    /// Folds the log's next leaf, which repeats an update from the log that this one continues. A known
-    /// update keeps its time. The time of any other is not in this log, so it counts as logged when the
-    /// update before it came into force, because that one's successor may have signed it.
+    /// Folds the log's next leaf, which repeats an update from the log that this one continues. A
+    /// known update keeps its time. The time of any other is not in this log, so it counts as
+    /// logged when the update before it came into force, because that one's successor may have
+    /// signed it.
     ///
     /// # Security
     /// A leader gains nothing by this early date, because it chooses the times of a new log's first
-    /// leaves anyway. The signatures are verified as for any update, and holders still wait a day by
-    /// their own clocks before they pass on a key.
+    /// leaves anyway. The signatures are verified as for any update, and holders still wait a day
+    /// by their own clocks before they pass on a key.
     pub(crate) fn fold_repeated_update(
         &mut self,
         signed: &SignedRosterUpdate,

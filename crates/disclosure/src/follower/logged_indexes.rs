@@ -28,8 +28,8 @@ impl LoggedIndexes {
         self.0.values()
     }
 
-    /// Folds the leaf at index `leaf_index`. Only a period's first index counts, and it is kept until it
-    /// expires. Otherwise a leader could replace it with one that omits records.
+    /// Folds the leaf at index `leaf_index`. Only a period's first index counts, and it is kept
+    /// until it expires. Otherwise a leader could replace it with one that omits records.
     pub(crate) fn fold_leaf(&mut self, leaf_index: u64, leaf: &OpenedLeaf) {
         let LeafContent::PeriodIndex(index) = &leaf.content else {
             return;

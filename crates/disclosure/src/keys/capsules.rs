@@ -1,4 +1,5 @@
-//! An approver's capsules, loaded from its disk for a release (docs/explanation/cryptography.md section 11).
+//! An approver's capsules, loaded from its disk for a release (docs/explanation/cryptography.md
+//! section 11).
 //!
 //! A release from capsules needs its own approved request, and passes the same checks as any other
 //! release. Only [`crate::ReleaseOrder`] decrypts capsules.

@@ -1,5 +1,5 @@
-//! Destroys an approver's keys when their period's retention ends (docs/explanation/cryptography.md section
-//! 11).
+//! Destroys an approver's keys when their period's retention ends (docs/explanation/cryptography.md
+//! section 11).
 //!
 //! The approver logs its intent, destroys the private key and the key that wraps it on disk, and
 //! then logs an attestation. Its disk may later be restored from a backup, so at every start it
@@ -137,7 +137,8 @@ impl MemberKeys {
 
     /// Signs a certificate body for a jurisdiction whose policy states no retention. Each period
     /// must last at most a week, and its keys must be kept afterwards for a time in the range
-    /// `retention`. This stops a proposer from getting keys signed that are destroyed at once, or never.
+    /// `retention`. This stops a proposer from getting keys signed that are destroyed at once, or
+    /// never.
     ///
     /// # Errors
     /// [`ErasureError`] names the first check that fails.

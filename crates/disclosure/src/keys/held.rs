@@ -236,8 +236,8 @@ impl HeldRecords {
         Self::verify_after_thefts(logged, trust, certificates, held, pages, &[])
     }
 
-    /// Works like [`Self::verify`], and also accepts a number that only records from one of `thefts`
-    /// have replaced.
+    /// Works like [`Self::verify`], and also accepts a number that only records from one of
+    /// `thefts` have replaced.
     ///
     /// # Errors
     /// [`HeldRefusal`] names the first check that fails.
@@ -253,7 +253,8 @@ impl HeldRecords {
         Self::verify_after_retractions(logged, trust, certificates, held, pages, thefts, &none)
     }
 
-    /// Works like [`Self::verify_after_thefts`], and treats retracted records like those from a theft.
+    /// Works like [`Self::verify_after_thefts`], and treats retracted records like those from a
+    /// theft.
     ///
     /// # Errors
     /// [`HeldRefusal`] names the first check that fails.

@@ -1,7 +1,7 @@
-//! Gives an approver that replaces another one the keys of old sessions (docs/explanation/cryptography.md
-//! section 10). This is called *re-supply*: the other approvers, as *holders*, send the *successor*
-//! the keys that its predecessor was dealt. Both sides rely only on their own copy of the audit
-//! log, and on session headers that a trusted edge has signed.
+//! Gives an approver that replaces another one the keys of old sessions
+//! (docs/explanation/cryptography.md section 10). This is called *re-supply*: the other approvers,
+//! as *holders*, send the *successor* the keys that its predecessor was dealt. Both sides rely only
+//! on their own copy of the audit log, and on session headers that a trusted edge has signed.
 
 use bailiwick_envelope::header::{HeaderError, SealedPart, SessionHeader, VerifiedHeader};
 use bailiwick_envelope::resupply::Resupply;

@@ -1,7 +1,7 @@
-//! A member's checks on successors (docs/explanation/cryptography.md section 10). A member signs a roster
-//! update only if its own trust file has the successor in that slot and lists the predecessor as
-//! departed. It re-supplies a successor only after it has known of the change for a day by its own
-//! clock.
+//! A member's checks on successors (docs/explanation/cryptography.md section 10). A member signs a
+//! roster update only if its own trust file has the successor in that slot and lists the
+//! predecessor as departed. It re-supplies a successor only after it has known of the change for a
+//! day by its own clock.
 
 use std::collections::BTreeMap;
 

@@ -1,6 +1,7 @@
 //! Settles a dispute between two members that signed different values for one record
-//! (docs/explanation/cryptography.md section 9). The recipient saves the [`Dispute`], one of the two members
-//! seals the disputed session key to an auditor in a [`Revelation`], and the auditor judges it.
+//! (docs/explanation/cryptography.md section 9). The recipient saves the [`Dispute`], one of the
+//! two members seals the disputed session key to an auditor in a [`Revelation`], and the auditor
+//! judges it.
 //!
 //! # Security
 //! A member reveals a key only if another holder of that same key has signed a wrong value. Honest
@@ -430,7 +431,8 @@ impl Revelation {
     /// its value matches the key that the edge committed to.
     ///
     /// # Errors
-    /// Returns [`DisputeError`] if the dispute is not genuine, or the key does not open or is false.
+    /// Returns [`DisputeError`] if the dispute is not genuine, or the key does not open or is
+    /// false.
     pub fn judge(
         &self,
         trust: &JurisdictionTrust,

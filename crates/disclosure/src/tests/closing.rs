@@ -23,7 +23,8 @@ use crate::trust::Seat;
 
 const DAY: Duration = Duration::from_secs(86_400);
 
-/// Returns the closing of a period whose keys are still needed by the holds or requests in `hold_ids`.
+/// Returns the closing of a period whose keys are still needed by the holds or requests in
+/// `hold_ids`.
 fn period_closing(kid: KeyId, hold_ids: &[[u8; 32]]) -> PeriodClosed {
     let holds = hold_ids.iter().map(|id| HeldInPeriod {
         hold: HoldId(*id),

@@ -29,8 +29,8 @@ fn tree_head(world: &World, size: usize) -> TreeHead {
     }
 }
 
-/// Updates the trust file to say that the whole log was cosigned, but only `kept_leaves` leaves were
-/// restored.
+/// Updates the trust file to say that the whole log was cosigned, but only `kept_leaves` leaves
+/// were restored.
 fn announce_continuation(world: &mut World, kept_leaves: usize) -> Continuation {
     let before = LogBefore {
         origin: ORIGIN.to_owned(),

@@ -1,5 +1,5 @@
-//! Tests that a dispute between two members is judged correctly, and that a member reveals a session
-//! key for nothing else.
+//! Tests that a dispute between two members is judged correctly, and that a member reveals a
+//! session key for nothing else.
 
 use std::collections::BTreeMap;
 

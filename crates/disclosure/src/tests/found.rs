@@ -62,8 +62,8 @@ fn submit_request(world: &mut World, accounts: &[&str]) -> Case {
     case
 }
 
-/// Attaches the search results `search_results` to a request, and returns the refusal that approvers of both
-/// committees give.
+/// Attaches the search results `search_results` to a request, and returns the refusal that
+/// approvers of both committees give.
 fn refusal_with_results(
     world: &mut World,
     case: &Case,

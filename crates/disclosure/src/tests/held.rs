@@ -628,7 +628,8 @@ fn holds_are_known_after_many_years() {
     assert!(lifecycle.hold(extended).is_some(), "it stands");
 }
 
-/// The subject's number and its first address are both from before the hold's window. Only the number was still in force.
+/// The subject's number and its first address are both from before the hold's window. Only the
+/// number was still in force.
 #[test]
 fn the_number_in_force_gets_a_capsule_but_no_earlier_address() {
     for (has_address, refusal) in [(false, None), (true, Some(HeldRefusal::OutOfHold(1)))] {

@@ -2,8 +2,8 @@
 //! members (docs/explanation/threat-model.md, "The checked model").
 //!
 //! [`protocol`] has the leader's steps and the properties. [`member`] drives the real
-//! `ReleaseState`, the real checks and the real log follower of one honest member. All honest members
-//! run the same code, so the observed one stands for each of them.
+//! `ReleaseState`, the real checks and the real log follower of one honest member. All honest
+//! members run the same code, so the observed one stands for each of them.
 
 mod member;
 mod protocol;
@@ -31,7 +31,8 @@ fn explore_model(
     (explore(&mut protocol, initial), protocol)
 }
 
-/// Returns the shortest run in which a planted bug shows, in committees of 2 of 3 with one liar each.
+/// Returns the shortest run in which a planted bug shows, in committees of 2 of 3 with one liar
+/// each.
 fn counterexample_for(bug: Bug) -> Counterexample<Step, Violation> {
     let (outcome, _) = explore_model(3, [1, 1], Leader::OneHistory, Some(bug));
     outcome.expect_err("the model finds the planted bug")

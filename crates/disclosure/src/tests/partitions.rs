@@ -476,8 +476,8 @@ fn partitions_are_persisted_beside_the_follower() {
     assert_eq!(persist(again).follower(), follower);
 }
 
-/// A request from before a growth is released as it was logged. Attack: for a later one, a vault shows
-/// only the partition that the subject had first.
+/// A request from before a growth is released as it was logged. Attack: for a later one, a vault
+/// shows only the partition that the subject had first.
 #[test]
 fn a_request_after_a_growth_needs_the_added_partition_too() {
     let seat = seat(Role::Workflow, 1);

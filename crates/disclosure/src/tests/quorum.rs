@@ -378,8 +378,8 @@ fn a_refusal_takes_the_slots_approval_back() {
     assert_eq!(check_quorum(&mut world, &case), Ok(()));
 }
 
-/// Attack: a vault calls an empty request `no-data`, so that its order can be repeated, and then logs a
-/// second selection for it.
+/// Attack: a vault calls an empty request `no-data`, so that its order can be repeated, and then
+/// logs a second selection for it.
 #[test]
 fn an_empty_request_gets_no_records_later() {
     let mut world = World::new();

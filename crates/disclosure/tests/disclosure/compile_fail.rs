@@ -1,9 +1,9 @@
-//! Code that must not compile: leaving a check out, making a check's value without the check, and carrying out a release
-//! order twice.
+//! Code that must not compile: leaving a check out, making a check's value without the check, and
+//! carrying out a release order twice.
 //!
-//! Each file in `tests/ui` is one attempt. A comment such as `//~ E0451` marks each line that the compiler must reject, with
-//! the error's code, or with a part of its message if it has no code. The attempts are compiled against the libraries that
-//! Cargo has already built for this test.
+//! Each file in `tests/ui` is one attempt. A comment such as `//~ E0451` marks each line that the
+//! compiler must reject, with the error's code, or with a part of its message if it has no code.
+//! The attempts are compiled against the libraries that Cargo has already built for this test.
 
 use std::cmp::Reverse;
 use std::fs;
@@ -100,8 +100,8 @@ fn compile(source: &Path, externs: &[String], scratch: &Path) -> Vec<Rejection> 
     rejections
 }
 
-/// Finds the builds of `bailiwick_types` and `rand` that belong to the newest build of this crate. The folder may have
-/// several versions of a library, and builds from earlier commands.
+/// Finds the builds of `bailiwick_types` and `rand` that belong to the newest build of this crate.
+/// The folder may have several versions of a library, and builds from earlier commands.
 fn matching_libraries(scratch: &Path) -> [String; 3] {
     let control = scratch.join("control.rs");
     fs::write(&control, CONTROL).expect("the folder is writable");

@@ -1,7 +1,7 @@
 //! Sorts the texts of a shipper's call into records, endings and deletions.
 //!
-//! An ending has a value in `ended_at`, and a deletion has one in `deleted_at`. Unlike the route for
-//! deletions, this one never deletes an account without that time: a log line that has lost its
+//! An ending has a value in `ended_at`, and a deletion has one in `deleted_at`. Unlike the route
+//! for deletions, this one never deletes an account without that time: a log line that has lost its
 //! other fields must not erase anything, and a shipper may repeat a call much later. After invalid
 //! JSON, a text may be an object from inside another log line, so it counts only as a whole line.
 

@@ -214,8 +214,8 @@ fn a_record_costs_at_most_three_allocations_on_both_routes() -> anyhow::Result<(
     Ok(())
 }
 
-/// Each value is compared with its definition for a single record. Invalid records lie in between, so
-/// that a value that slipped to its neighbour would show.
+/// Each value is compared with its definition for a single record. Invalid records lie in between,
+/// so that a value that slipped to its neighbour would show.
 #[test]
 fn every_record_of_a_call_gets_its_own_values() -> anyhow::Result<()> {
     let folder = tempfile::tempdir()?;
@@ -313,7 +313,8 @@ fn different_values_of_a_call_never_share_a_derived_id() -> anyhow::Result<()> {
     Ok(())
 }
 
-/// The tag stays the usual one, or a record that is sent again with its returned id would be a conflict.
+/// The tag stays the usual one, or a record that is sent again with its returned id would be a
+/// conflict.
 #[test]
 fn a_shippers_values_get_different_ids_in_whichever_batches_they_are() -> anyhow::Result<()> {
     let folder = tempfile::tempdir()?;
@@ -357,7 +358,8 @@ fn different_values_keep_an_id_that_the_backend_gave_to_both() -> anyhow::Result
     Ok(())
 }
 
-/// Such a record gets a derived id. If it counted as having its own, each guess would be a new event.
+/// Such a record gets a derived id. If it counted as having its own, each guess would be a new
+/// event.
 #[test]
 fn a_placeholder_for_an_id_does_not_hide_guesses() -> anyhow::Result<()> {
     let folder = tempfile::tempdir()?;
@@ -373,7 +375,8 @@ fn a_placeholder_for_an_id_does_not_hide_guesses() -> anyhow::Result<()> {
     Ok(())
 }
 
-/// Otherwise the former jurisdiction would go on naming the account as the holder of its old number.
+/// Otherwise the former jurisdiction would go on naming the account as the holder of its old
+/// number.
 #[test]
 fn a_number_that_is_too_old_still_ends_the_one_in_its_former_custody() -> anyhow::Result<()> {
     let folder = tempfile::tempdir()?;
@@ -445,8 +448,8 @@ fn a_single_jurisdiction_keeps_a_foreign_number_that_has_no_residence() -> anyho
     Ok(())
 }
 
-/// Returns all that the vaults and the outbox get of one number or login, with zeros for its commitment,
-/// ciphertext, token and details. Those are computed under the committees' keys.
+/// Returns all that the vaults and the outbox get of one number or login, with zeros for its
+/// commitment, ciphertext, token and details. Those are computed under the committees' keys.
 fn stored_in_clear(edge: &Edge, id: &str, value: &str) -> anyhow::Result<impl PartialEq + use<>> {
     // A UUID has another letter case, which is told of each number.
     const ACCOUNT: &str = "7c9e6679-7425-40de-944b-e07fc1f90ae7";
@@ -480,7 +483,8 @@ fn stored_in_clear(edge: &Edge, id: &str, value: &str) -> anyhow::Result<impl Pa
     ))
 }
 
-/// The holder of an edge's keys can run the edge on a guess, and compare the result with a vault's disk.
+/// The holder of an edge's keys can run the edge on a guess, and compare the result with a vault's
+/// disk.
 #[test]
 fn an_edges_keys_cannot_tell_concealed_addresses_apart() -> anyhow::Result<()> {
     const ID: &str = "0e3f5a1c-9d2b-4c6e-8f70-123456789abc";
@@ -520,7 +524,8 @@ fn translate(edge: &Edge, fields: &str) -> anyhow::Result<Translation> {
     Ok(edge.translate_rows(&name("backend-1"), body.as_bytes())?)
 }
 
-/// The edge does not have `conceal_numbers`. The account is a UUID, whose other case hears of the number.
+/// The edge does not have `conceal_numbers`. The account is a UUID, whose other case hears of the
+/// number.
 #[test]
 fn a_row_is_concealed_and_its_id_depends_on_its_account_and_time() -> anyhow::Result<()> {
     const ACCOUNT: &str = "7c9e6679-7425-40de-944b-e07fc1f90ae7";

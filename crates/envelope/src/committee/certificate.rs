@@ -1,6 +1,7 @@
-//! The key certificate (docs/explanation/cryptography.md section 4). It lists the public keys that a
-//! jurisdiction's records are sealed to in each key period, and every member of both committees
-//! signs it. An absent member's signature of its [reserved keys](crate::reserve) can take its place.
+//! The key certificate (docs/explanation/cryptography.md section 4). It lists the public keys that
+//! a jurisdiction's records are sealed to in each key period, and every member of both committees
+//! signs it. An absent member's signature of its [reserved keys](crate::reserve) can take its
+//! place.
 //!
 //! ```text
 //! body   = E(suite, jurisdiction, not_before, not_after, [period], workflow, legal-review)

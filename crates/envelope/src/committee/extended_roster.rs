@@ -1,5 +1,5 @@
-//! An approver's list of signers with [extensions](crate::extensions) (docs/explanation/cryptography.md
-//! section 17).
+//! An approver's list of signers with [extensions](crate::extensions)
+//! (docs/explanation/cryptography.md section 17).
 //!
 //! ```text
 //! roster = Sig(m, "signers", jurisdiction, origin, R, m, issued_at, unfreeze_signers, grants, extensions)

@@ -4,7 +4,8 @@
 //! ```text
 //! Sig(identity, "signers", "key check", jurisdiction, time, locked, [certid, held, lost], [request, reason])
 //! ```
-//! A list of signers begins with a jurisdiction's code, so neither signature can pass for the other.
+//! A list of signers begins with a jurisdiction's code, so neither signature can pass for the
+//! other.
 //!
 //! # Security
 //! A check can show that a hold or a request exists, so it is only for its jurisdiction's vaults.

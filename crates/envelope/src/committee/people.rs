@@ -1,5 +1,6 @@
 //! A trust file's entries for the rights panel, for the caseworkers who may make statements about a
-//! case, and for the signers of commands. A person with both a key file and a passkey has one entry for each.
+//! case, and for the signers of commands. A person with both a key file and a passkey has one entry
+//! for each.
 
 use std::collections::BTreeSet;
 

@@ -63,7 +63,8 @@ impl PeriodKind {
         }
     }
 
-    /// Returns the start and the end of the run that contains `instant`. Runs are counted from 1970.
+    /// Returns the start and the end of the run that contains `instant`. Runs are counted
+    /// from 1970.
     pub fn run_span(self, instant: Timestamp) -> (Timestamp, Timestamp) {
         let length = match self {
             Self::Daily(_) => DAY * DAILY_PERIODS,

@@ -1,5 +1,5 @@
-//! The table that a trust file has for each jurisdiction. Approvers and clients both parse it with [`TrustTable`], so a
-//! key that one of them accepts is never unknown to the other.
+//! The table that a trust file has for each jurisdiction. Approvers and clients both parse it with
+//! [`TrustTable`], so a key that one of them accepts is never unknown to the other.
 
 use std::collections::BTreeSet;
 
@@ -34,7 +34,8 @@ pub trait TrustReader {
     type Register: DeserializeOwned + Default;
 }
 
-/// One `[[jurisdictions]]` table, before its values are checked against each other. Unknown keys are refused.
+/// One `[[jurisdictions]]` table, before its values are checked against each other. Unknown keys
+/// are refused.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields, bound = "")]
 #[non_exhaustive]

@@ -1,10 +1,10 @@
-//! The leaves of thefts, retractions, accepted endings and residency. Released approvers stop cosigning at a kind
-//! of leaf that they do not know, and released auditors could never read that log again. The log
-//! therefore has only the hash of such an event, in the form of an enrolment.
+//! The leaves of thefts, retractions, accepted endings and residency. Released approvers stop
+//! cosigning at a kind of leaf that they do not know, and released auditors could never read that
+//! log again. The log therefore has only the hash of such an event, in the form of an enrolment.
 //!
-//! When a theft takes effect, one more such leaf follows: its *marker*. Its digest begins with a fixed
-//! prefix, so a reader of the log knows that there is a theft without asking a vault. Each step of
-//! a retraction is such a marker too.
+//! When a theft takes effect, one more such leaf follows: its *marker*. Its digest begins with a
+//! fixed prefix, so a reader of the log knows that there is a theft without asking a vault. Each
+//! step of a retraction is such a marker too.
 
 use bailiwick_types::Digest;
 
@@ -21,15 +21,18 @@ use crate::theft::TheftDeclaration;
 
 /// The first bytes of a marker's digest. The rest is from the hash of the declared theft.
 const MARKER_PREFIX: &[u8; 12] = b"theft notice";
-/// The first bytes of the digest of a [`ResidencyEvent`], by which a reader knows that there was one.
+/// The first bytes of the digest of a [`ResidencyEvent`], by which a reader knows that there was
+/// one.
 #[cfg(any(feature = "full", not(keyholder_build)))]
 const RESIDENCY_PREFIX: &[u8; 9] = b"residency";
 
-/// The first bytes of the digest that logs a step of a retraction. Its phase and the start of its id follow.
+/// The first bytes of the digest that logs a step of a retraction. Its phase and the start of its
+/// id follow.
 const RETRACTION_PREFIX: &[u8; 10] = b"retraction";
 
 impl RetractionPhase {
-    /// Returns the content of the leaf that logs a step after which the retraction `id` is in this phase.
+    /// Returns the content of the leaf that logs a step after which the retraction `id` is in this
+    /// phase.
     pub fn leaf(self, id: Digest) -> LeafContent {
         let bytes = [&RETRACTION_PREFIX[..], &[self as u8], &id.0].concat();
         let digest = Digest(std::array::from_fn(|index| bytes[index]));

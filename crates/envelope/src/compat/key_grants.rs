@@ -8,8 +8,8 @@ use crate::pseudonym_keys::KeySuccessor;
 use crate::signers::{Grant, Right, Signers};
 
 impl KeySuccessor {
-    /// Returns the grant by which an approver says that it has this key. In place of a public key it
-    /// has `fingerprint (16) || number (2) || not_before (4) || zeros`.
+    /// Returns the grant by which an approver says that it has this key. In place of a public key
+    /// it has `fingerprint (16) || number (2) || not_before (4) || zeros`.
     pub fn to_grant(self) -> Grant {
         let mut key = [0; 32];
         key[..16].copy_from_slice(&self.fingerprint);

@@ -6,8 +6,8 @@
 //!                  "last"                 the same, and the request asks for the last address
 //! bytes 24 to 31   "pseudo", count u16    the number of pseudonym keys, if there are several
 //! ```
-//! A further fact belongs in the list, unless approvers need it to judge *later* requests. The vaults
-//! delete a list long before its request, so such a fact takes another word in bytes 8 to 11
+//! A further fact belongs in the list, unless approvers need it to judge *later* requests. The
+//! vaults delete a list long before its request, so such a fact takes another word in bytes 8 to 11
 //! (docs/decisions/0033-last-address.md).
 
 use crate::extensions::RequestProperties;
@@ -107,13 +107,14 @@ impl DisclosureRequest {
         self.salt.starts_with(MUST_ENCRYPT)
     }
 
-    /// Returns [`RequestProperties::is_for_last_address`], without the request's list of extensions.
-    /// It is false for a search.
+    /// Returns [`RequestProperties::is_for_last_address`], without the request's list of
+    /// extensions. It is false for a search.
     pub fn asks_for_last_address(&self) -> bool {
         self.purpose != Purpose::Search && self.has_last_address_mark()
     }
 
-    /// Returns whether the salt has the mark of a request for the last address, whatever the purpose is.
+    /// Returns whether the salt has the mark of a request for the last address, whatever the
+    /// purpose is.
     pub fn has_last_address_mark(&self) -> bool {
         SaltMarks::read(self).is_for_last_address
     }

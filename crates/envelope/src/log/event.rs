@@ -6,7 +6,8 @@ use crate::residency::ResidencyEvent;
 use crate::retraction::RetractionMarker;
 use crate::theft::TheftDeclaration;
 
-/// The start of the case of a look-up that stands for the download of a snapshot. The group follows it.
+/// The start of the case of a look-up that stands for the download of a snapshot. The group follows
+/// it.
 pub const SNAPSHOT_CASE: &str = "bailiwick:snapshot of ";
 
 /// The event that a leaf records. Unlike [`LeafContent`], this list may grow.
@@ -21,7 +22,8 @@ pub enum LoggedEvent<'a> {
     EndingsAccepted(&'a EndingAcceptance),
     /// A theft that two operators have declared is in effect.
     TheftMarker,
-    /// A group's regions, replicas or retirement had an event, which is given if a vault still has it.
+    /// A group's regions, replicas or retirement had an event, which is given if a vault still has
+    /// it.
     Residency(Option<&'a ResidencyEvent>),
     /// A retraction of records was entered, decided on, or became final.
     Retraction(RetractionMarker),

@@ -1,6 +1,6 @@
-//! The leaves of the transparency log (docs/explanation/cryptography.md section 13). In public, a leaf is only
-//! two salted commitments. The private commitment is opened at once to the roles that take part.
-//! The report commitment is for the quarterly report.
+//! The leaves of the transparency log (docs/explanation/cryptography.md section 13). In public, a
+//! leaf is only two salted commitments. The private commitment is opened at once to the roles that
+//! take part. The report commitment is for the quarterly report.
 //!
 //! ```text
 //! leaf       = E(report commitment, private commitment)
@@ -177,7 +177,8 @@ leaves! {
     /// The jurisdiction's subjects are spread over several partitions. The first such leaf has the
     /// number with which it was created, and each later one raises that number.
     Partitions = 32 "partitions" {
-        /// The number of partitions, up to 64. It is 1 only before the first growth of a single group.
+        /// The number of partitions, up to 64. It is 1 only before the first growth of a single
+        /// group.
         count: u16,
     },
     /// The size and root of another partition's log. Appears only in the home group's log.

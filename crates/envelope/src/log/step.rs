@@ -1,7 +1,7 @@
 //! Steps, which record a case's events without identifying the case in the quarterly report
-//! (docs/explanation/cryptography.md section 13). Only the counted half of a step can become public. Once a
-//! quarter has ended, the report uses its [`crate::total`]s instead, which add up all cases and do
-//! not reveal when each step was logged.
+//! (docs/explanation/cryptography.md section 13). Only the counted half of a step can become
+//! public. Once a quarter has ended, the report uses its [`crate::total`]s instead, which add up
+//! all cases and do not reveal when each step was logged.
 //!
 //! ```text
 //! step    = E(case, [counted], records, users)

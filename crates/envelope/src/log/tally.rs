@@ -1,4 +1,5 @@
-//! The events and case classes that the quarterly report counts (docs/explanation/cryptography.md section 13).
+//! The events and case classes that the quarterly report counts (docs/explanation/cryptography.md
+//! section 13).
 //!
 //! This module also defines the tally, the public record of an event in quarters that began before
 //! command version 8. A tally identifies the case and tags its users, so a reader who knows one of
@@ -50,8 +51,8 @@ pub struct CaseClass {
 }
 
 impl CaseClass {
-    /// Returns the class in which a jurisdiction counts its retractions of wrong records. No order has it,
-    /// because an order with an instrument also has a priority.
+    /// Returns the class in which a jurisdiction counts its retractions of wrong records. No order
+    /// has it, because an order with an instrument also has a priority.
     pub fn of_retractions(jurisdiction: Jurisdiction) -> Self {
         Self {
             forum: jurisdiction,

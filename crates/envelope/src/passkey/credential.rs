@@ -39,8 +39,8 @@ pub enum PasskeyKey {
     Es256([u8; 65]),
     /// Ed25519.
     EdDsa([u8; 32]),
-    /// RSA with SHA-256 and the padding of PKCS #1 v1.5, as Windows Hello uses it. The bytes are the
-    /// modulus of 2,048 to 4,096 bits, big-endian. The exponent is 65,537.
+    /// RSA with SHA-256 and the padding of PKCS #1 v1.5, as Windows Hello uses it. The bytes are
+    /// the modulus of 2,048 to 4,096 bits, big-endian. The exponent is 65,537.
     Rs256(Vec<u8>),
 }
 

@@ -1,5 +1,5 @@
-//! A member's answer to a session header (docs/explanation/cryptography.md section 5). It is either `ok` or a
-//! complaint, and reveals no secrets.
+//! A member's answer to a session header (docs/explanation/cryptography.md section 5). It is either
+//! `ok` or a complaint, and reveals no secrets.
 
 use bailiwick_types::{Role, SessionId, Slot};
 

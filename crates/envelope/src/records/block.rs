@@ -1,5 +1,5 @@
-//! A sealed block: up to 4,096 records under one signed manifest (docs/explanation/cryptography.md section 6).
-//! One Raft entry has up to 16 blocks.
+//! A sealed block: up to 4,096 records under one signed manifest (docs/explanation/cryptography.md
+//! section 6). One Raft entry has up to 16 blocks.
 //!
 //! ```text
 //! manifest = E(sid, b, count, root, H("man", previous), edge time)     signed by the edge

@@ -42,8 +42,8 @@ pub enum EndingKind {
     /// This record, whose number has this tag, is stored under an earlier pseudonym key. That ends
     /// nothing. Only `Procedure::KeepEndings` takes this kind.
     EarlierRecord(RecordId, NumberTag),
-    /// A backend's ending, with the tag that it names, for a country whose records this jurisdiction kept
-    /// until this minute. A number that was confirmed since is only put in doubt.
+    /// A backend's ending, with the tag that it names, for a country whose records this
+    /// jurisdiction kept until this minute. A number that was confirmed since is only put in doubt.
     KeptUntil(Minute, Option<NumberTag>),
 }
 
@@ -93,7 +93,8 @@ pub struct EndingReceipt {
     /// Whether the ending was recorded. It does not show whether a number has ended, and is never
     /// [`EndingOutcome::NoNumber`].
     pub outcome: EndingOutcome,
-    /// For [`EndingKind::ConfirmedElsewhere`], the event in this jurisdiction that ends that number.
+    /// For [`EndingKind::ConfirmedElsewhere`], the event in this jurisdiction that ends that
+    /// number.
     pub successor: Option<Successor>,
 }
 
@@ -146,8 +147,8 @@ impl Successor {
 pub struct WaitingEnding {
     /// The ending's time.
     pub event: Successor,
-    /// The backend that has sent it. A copy must name that backend, so that the declaration of a theft
-    /// takes back both.
+    /// The backend that has sent it. A copy must name that backend, so that the declaration of a
+    /// theft takes back both.
     pub backend: Option<Name>,
 }
 
@@ -171,7 +172,8 @@ worded_enum! {
         Unconfirmed => "unconfirmed",
         /// A backend or an edge that has been declared stolen may have sent the report.
         Theft => "theft",
-        /// The ending may concern a number that is stored under another of the account's pseudonyms.
+        /// The ending may concern a number that is stored under another of the account's
+        /// pseudonyms.
         Unmatched => "unmatched",
     }
 }
@@ -255,13 +257,15 @@ impl NumberTrace {
     }
 }
 
-/// The kind of a [`NumberTrace`]. An ending comes with the reason that an answer gives for doubting it.
+/// The kind of a [`NumberTrace`]. An ending comes with the reason that an answer gives for doubting
+/// it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub enum TraceKind {
     /// The pseudonym has a phone record with this id.
     Record(RecordId),
-    /// The pseudonym's number stopped, because another pseudonym confirmed one that may be the same.
+    /// The pseudonym's number stopped, because another pseudonym confirmed one that may be the
+    /// same.
     Handover,
     /// An ending names this record, which the pseudonym does not know.
     EndingOfRecord(RecordId, Doubt),

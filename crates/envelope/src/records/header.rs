@@ -1,5 +1,6 @@
-//! The session header (docs/explanation/cryptography.md section 5). An edge commits the header to a shard
-//! before it seals any record, and each approver decrypts its part of the session keys from it.
+//! The session header (docs/explanation/cryptography.md section 5). An edge commits the header to a
+//! shard before it seals any record, and each approver decrypts its part of the session keys from
+//! it.
 //!
 //! ```text
 //! hb  = E(suite, kid, shard, edge id, edge certificate hash, nonce, opened_at, expires_at,

@@ -76,7 +76,8 @@ impl Layout {
         }
     }
 
-    /// Iterates in ascending order over the partitions that may have these kinds of a subject's records.
+    /// Iterates in ascending order over the partitions that may have these kinds of a subject's
+    /// records.
     pub fn of_kinds(
         self,
         subject: &SubjectPseudonym,

@@ -50,8 +50,8 @@ impl LeafHasher {
         sha256(self.input(index, record, &sha256(record.ciphertext).0)).0
     }
 
-    /// Computes the leaves of the block's first `count` records, several at once. `record` returns the
-    /// record with the given index, and is called twice for each.
+    /// Computes the leaves of the block's first `count` records, several at once. `record` returns
+    /// the record with the given index, and is called twice for each.
     pub fn leaves<'a>(
         &mut self,
         count: usize,

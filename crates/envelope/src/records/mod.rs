@@ -1,4 +1,5 @@
-//! Sealed records: plaintexts, labels, the blocks and sessions in which an edge seals them, and partitions.
+//! Sealed records: plaintexts, labels, the blocks and sessions in which an edge seals them, and
+//! partitions.
 
 pub mod acknowledgement;
 pub mod block;

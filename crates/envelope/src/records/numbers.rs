@@ -1,5 +1,5 @@
-//! Decides which of a subject's phone numbers was in force at a given time (docs/explanation/cryptography.md
-//! section 15).
+//! Decides which of a subject's phone numbers was in force at a given time
+//! (docs/explanation/cryptography.md section 15).
 //!
 //! A number is in force from the minute in which it was confirmed until the account confirms
 //! another number or the backend ends it. A request's window therefore selects the phone records
@@ -47,7 +47,8 @@ impl ScopeLine {
 }
 
 /// Checks, label by label, that the phone numbers which a selection carries into a window from
-/// before it are all from one minute. Doubtful records, which end no number, may follow that minute.
+/// before it are all from one minute. Doubtful records, which end no number, may follow that
+/// minute.
 ///
 /// The labels alone cannot show that this is the last such minute before the window. For that, an
 /// approver compares [`CarriedNumbers::lines`] with other vaults' lists and with the logged
@@ -185,8 +186,8 @@ impl NumberLink {
         }
     }
 
-    /// Returns the minute since which the account has had the number under any pseudonym. An earlier
-    /// record among `links` counts only if its own span lasts until this one begins.
+    /// Returns the minute since which the account has had the number under any pseudonym. An
+    /// earlier record among `links` counts only if its own span lasts until this one begins.
     pub fn start(&self, links: &[Self]) -> Minute {
         let earlier = links.iter().find(|other| {
             Some(other.record) == self.earlier

@@ -1,4 +1,5 @@
-//! When and by which edge a record that a search found was stored (docs/explanation/cryptography.md section 14).
+//! When and by which edge a record that a search found was stored (docs/explanation/cryptography.md
+//! section 14).
 //!
 //! The edge signs these facts, so a backend cannot choose them. [`crate::coverage`] has the proof
 //! that does not rest on the edge's word.

@@ -1,8 +1,9 @@
-//! The public facts about the later pseudonym keys of a jurisdiction (docs/explanation/cryptography.md
-//! section 20). The keys themselves are in `bailiwick-threshold`.
+//! The public facts about the later pseudonym keys of a jurisdiction
+//! (docs/explanation/cryptography.md section 20). The keys themselves are in `bailiwick-threshold`.
 //!
-//! The first key has the number 1, and the later keys follow. A record's own minute decides which key
-//! it may be stored under, so a scope needs only the keys that start before its last window ends.
+//! The first key has the number 1, and the later keys follow. A record's own minute decides which
+//! key it may be stored under, so a scope needs only the keys that start before its last window
+//! ends.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -15,8 +16,8 @@ use crate::request::{DisclosureRequest, ScopeLine};
 
 pub use crate::compat::salt_marks::{mark, marked_keys};
 
-/// The most keys that a jurisdiction can have, including the first. A scope has 256 lines, so it then
-/// still has room for 16 accounts.
+/// The most keys that a jurisdiction can have, including the first. A scope has 256 lines, so it
+/// then still has room for 16 accounts.
 pub const KEYS: u16 = 16;
 /// The least time between the moment that the vaults schedule a key and its start.
 pub const NOTICE: Duration = Duration::from_secs(15 * 60);
@@ -52,8 +53,8 @@ canonical_fields!(KeySuccessor as "successor": number, not_before, fingerprint);
 pub struct ScheduledKey {
     /// The key.
     pub key: KeySuccessor,
-    /// The first minute whose events may be stored under it. It can still move forward, but never to
-    /// less than [`NOTICE`] from the present.
+    /// The first minute whose events may be stored under it. It can still move forward, but never
+    /// to less than [`NOTICE`] from the present.
     pub starts: Minute,
 }
 

@@ -9,12 +9,12 @@
 //! rank = key id 2 | slot 1 | shares 8 | fraction 4
 //! ```
 //! The fraction is the microsecond plus a secret offset, which differs for each second. The slot's
-//! top bit marks the first instant of a minute. Windows begin at such instants, so a vault must know
-//! whether a number that ended in a window's first minute reached into the window.
+//! top bit marks the first instant of a minute. Windows begin at such instants, so a vault must
+//! know whether a number that ended in a window's first minute reached into the window.
 //!
 //! # Security
-//! Apart from that mark, one rank shows nothing about its time. Ranks of different seconds show only
-//! their order. Two ranks of the same second show that fact, and how far apart they are.
+//! Apart from that mark, one rank shows nothing about its time. Ranks of different seconds show
+//! only their order. Two ranks of the same second show that fact, and how far apart they are.
 
 use std::cmp::Ordering;
 use std::collections::BTreeMap;
@@ -115,11 +115,12 @@ impl Rank {
         })
     }
 
-    /// Returns one number for each event of a subject and minute, by which they can be sorted. Events
-    /// of the same instant get the same number. Returns `None` unless all ranks can be compared.
+    /// Returns one number for each event of a subject and minute, by which they can be sorted.
+    /// Events of the same instant get the same number. Returns `None` unless all ranks can be
+    /// compared.
     ///
-    /// Sort by these numbers and not with [`Rank::compare`], because a faulty edge can send ranks that
-    /// contradict each other.
+    /// Sort by these numbers and not with [`Rank::compare`], because a faulty edge can send ranks
+    /// that contradict each other.
     pub fn sort_keys(ranks: &[Self]) -> Option<Vec<i64>> {
         if !ranks.iter().all(|rank| rank.is_comparable(ranks[0])) {
             return None;
@@ -165,8 +166,8 @@ impl Rank {
     }
 }
 
-/// Returns the second that each slot stands for, by a Fisher-Yates shuffle with two secret bytes for
-/// each slot.
+/// Returns the second that each slot stands for, by a Fisher-Yates shuffle with two secret bytes
+/// for each slot.
 fn shuffle_seconds(secret: &[u8]) -> [u8; SECONDS] {
     let mut seconds = [0; SECONDS];
     for (slot, draw) in (0..SECONDS).zip(secret.as_chunks().0) {
@@ -177,8 +178,8 @@ fn shuffle_seconds(secret: &[u8]) -> [u8; SECONDS] {
     seconds
 }
 
-/// Computes `draw % divisor` for a divisor from 1 to 60. It multiplies by the reciprocal, because 60
-/// divisions would take longer than the hashes of a rank.
+/// Computes `draw % divisor` for a divisor from 1 to 60. It multiplies by the reciprocal, because
+/// 60 divisions would take longer than the hashes of a rank.
 #[inline]
 fn remainder(draw: u16, divisor: usize) -> usize {
     const RECIPROCALS: [u64; SECONDS + 1] = {
@@ -210,8 +211,8 @@ impl EventTime {
         Self { minute, rank }
     }
 
-    /// Compares two events of one subject. Returns `None` if they are from the same minute, and their
-    /// ranks cannot be compared.
+    /// Compares two events of one subject. Returns `None` if they are from the same minute, and
+    /// their ranks cannot be compared.
     pub fn compare(self, other: Self) -> Option<Ordering> {
         match self.minute.cmp(&other.minute) {
             Ordering::Equal => self.rank.compare(other.rank),

@@ -109,8 +109,8 @@ impl Plaintext {
         Ok(bytes)
     }
 
-    /// Appends the result of [`Plaintext::to_padded`] to `bytes`. The caller reserves room for it, because
-    /// reallocating would leave a copy in memory, and wipes the bytes afterwards.
+    /// Appends the result of [`Plaintext::to_padded`] to `bytes`. The caller reserves room for it,
+    /// because reallocating would leave a copy in memory, and wipes the bytes afterwards.
     ///
     /// # Errors
     /// As [`Plaintext::to_padded`].

@@ -1,6 +1,6 @@
-//! A reviewer's signed approval or refusal of a request (docs/explanation/cryptography.md section 7). It is
-//! signed with a key file or a passkey: `Sig(reviewer, "approve", rd, selection, R, m, [(certid,
-//! roster)], decision, checklist, time)`.
+//! A reviewer's signed approval or refusal of a request (docs/explanation/cryptography.md section
+//! 7). It is signed with a key file or a passkey:
+//! `Sig(reviewer, "approve", rd, selection, R, m, [(certid, roster)], decision, checklist, time)`.
 //!
 //! ```text
 //! approval = [statement], reviewer, signature

@@ -1,6 +1,6 @@
 //! An approver's signed assessment of a request, made after it has decrypted the order and
-//! evaluated the policy's rules (docs/explanation/cryptography.md section 7). It says what should happen next,
-//! and has a digest of every rule's finding.
+//! evaluated the policy's rules (docs/explanation/cryptography.md section 7). It says what should
+//! happen next, and has a digest of every rule's finding.
 //!
 //! ```text
 //! assessment = Sig(m, "assess", rd, R, m, disposition, rule, code, findings, terms, time)

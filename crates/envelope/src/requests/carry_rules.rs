@@ -1,5 +1,6 @@
 //! The exceptions that a request states to the rule for carried phone numbers
-//! (docs/explanation/cryptography.md section 15). They are one of its [extensions](crate::extensions).
+//! (docs/explanation/cryptography.md section 15). They are one of its
+//! [extensions](crate::extensions).
 //!
 //! ```text
 //! rules = E([replaced subject], [subject with a late end], the order's date)

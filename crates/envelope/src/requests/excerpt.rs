@@ -1,6 +1,6 @@
 //! Excerpts, which prove the last fields of a disclosure request while hiding the first ones. An
-//! excerpt shows the request's policies and limits, but not its subjects (docs/explanation/cryptography.md
-//! section 13).
+//! excerpt shows the request's policies and limits, but not its subjects
+//! (docs/explanation/cryptography.md section 13).
 //!
 //! ```text
 //! rd = SHA-256(hidden blocks || rest)      excerpt = state after the hidden blocks, their length, rest

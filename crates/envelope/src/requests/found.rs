@@ -1,6 +1,6 @@
-//! The results of a search for an order's phone numbers and IP addresses (docs/explanation/cryptography.md
-//! section 14). The request about the people who were found carries them as an encrypted file, next
-//! to the order's attachments.
+//! The results of a search for an order's phone numbers and IP addresses
+//! (docs/explanation/cryptography.md section 14). The request about the people who were found
+//! carries them as an encrypted file, next to the order's attachments.
 //!
 //! ```text
 //! found = E([text of the order, [found record]] ..)

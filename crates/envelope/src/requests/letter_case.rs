@@ -1,7 +1,8 @@
 //! The letter cases of an account id that is a UUID.
 //!
-//! Pseudonyms depend on the letter case, but a UUID is the same in lower and in upper case (RFC 9562, section 4). The
-//! records of one account may therefore be stored under both spellings. No other id has a second case.
+//! Pseudonyms depend on the letter case, but a UUID is the same in lower and in upper case (RFC
+//! 9562, section 4). The records of one account may therefore be stored under both spellings. No
+//! other id has a second case.
 
 use bailiwick_types::account::{plain, spellings};
 
@@ -17,7 +18,8 @@ pub fn is_uuid(account: &str) -> bool {
             .all(|byte| byte == b'-' || byte.is_ascii_hexdigit())
 }
 
-/// Returns a UUID in lower and in upper case, without the spelling that was given. The list is empty for any other id.
+/// Returns a UUID in lower and in upper case, without the spelling that was given. The list is
+/// empty for any other id.
 pub fn other_cases(account: &str) -> Vec<String> {
     if !is_uuid(account) {
         return Vec::new();
@@ -29,8 +31,8 @@ pub fn other_cases(account: &str) -> Vec<String> {
         .collect()
 }
 
-/// Returns every spelling under which an account's records may be stored: its [`spellings`], and then its
-/// [`other_cases`].
+/// Returns every spelling under which an account's records may be stored: its [`spellings`], and
+/// then its [`other_cases`].
 pub fn all_spellings(account: &str) -> Vec<String> {
     [spellings(account), other_cases(account)].concat()
 }

@@ -1,6 +1,6 @@
 //! An order's document and attachments, which the clerk encrypts to every approver
-//! (docs/explanation/cryptography.md sections 4 and 7). The document has the ids of the accounts that the order
-//! names, which the vaults never see.
+//! (docs/explanation/cryptography.md sections 4 and 7). The document has the ids of the accounts
+//! that the order names, which the vaults never see.
 //!
 //! ```text
 //! document = E(reference, pseudonym key version, [account], [attachment], salt, [case])
@@ -41,8 +41,8 @@ pub const FILE_PART_BYTES: usize = 1 << 20;
 /// the encryption overhead of 64 files.
 pub const FILE_PARTS_BYTES: usize = ORIGINALS_BYTES + FILE_PART_BYTES;
 
-/// The number under which the cover note for a request's recipient is kept in [`FilePart`]s. It follows the numbers of the
-/// attachments and of [`crate::found::FOUND_FILE`].
+/// The number under which the cover note for a request's recipient is kept in [`FilePart`]s. It
+/// follows the numbers of the attachments and of [`crate::found::FOUND_FILE`].
 pub const COVER_NOTE_FILE: u8 = 65;
 
 /// The maximum size in bytes of a clerk's encoded findings. It allows 256 IP addresses with their
@@ -155,7 +155,8 @@ impl SealedFile {
 /// that the vaults can find the request by it. No file has that many parts.
 pub const CASE_NUMBER_PART: u8 = 254;
 
-/// A piece of a [`SealedFile`] that is too large to be submitted with its request. Only the whole file can be opened.
+/// A piece of a [`SealedFile`] that is too large to be submitted with its request. Only the whole
+/// file can be opened.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct FilePart {

@@ -1,6 +1,6 @@
-//! Decisions of the rights panel, which is the third quorum (docs/explanation/cryptography.md section 7). They
-//! have their own signature tag, so a panel decision and a reviewer's decision can never be
-//! substituted for each other.
+//! Decisions of the rights panel, which is the third quorum (docs/explanation/cryptography.md
+//! section 7). They have their own signature tag, so a panel decision and a reviewer's decision can
+//! never be substituted for each other.
 //!
 //! ```text
 //! decision = Sig(person, "panel", rd, selection, seat, decision, code, checklist, time)

@@ -4,8 +4,8 @@
 //! ```text
 //! request's salt = H("salt", "extensions", documents, seed, extensions), with the marks of `compat`
 //! ```
-//! The request's id covers its salt, and reviewers and approvers sign that id. A vault can therefore
-//! neither change the list nor deny that there is one.
+//! The request's id covers its salt, and reviewers and approvers sign that id. A vault can
+//! therefore neither change the list nor deny that there is one.
 //!
 //! A released recipient recomputes the whole salt from the cover note. A request therefore has a
 //! list only if it says more than the marks that such a recipient reads.

@@ -1,5 +1,6 @@
-//! The objects that a member produces when it releases (docs/explanation/cryptography.md section 8): the intent
-//! that it must log first, and the *partial* that carries its values to the recipient.
+//! The objects that a member produces when it releases (docs/explanation/cryptography.md section
+//! 8): the intent that it must log first, and the *partial* that carries its values to the
+//! recipient.
 //!
 //! ```text
 //! place   = E(rd, leaf index, kid, R, m, chunk)

@@ -1,5 +1,5 @@
-//! The disclosure request (docs/explanation/cryptography.md section 7). It specifies the subjects and records,
-//! the recipient, the legal basis, the expiry time and the policies that apply.
+//! The disclosure request (docs/explanation/cryptography.md section 7). It specifies the subjects
+//! and records, the recipient, the legal basis, the expiry time and the policies that apply.
 //!
 //! ```text
 //! rd = H("req", req)

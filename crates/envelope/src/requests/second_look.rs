@@ -1,4 +1,5 @@
-//! The second look at a decision that was signed with a passkey (docs/explanation/cryptography.md section 7).
+//! The second look at a decision that was signed with a passkey (docs/explanation/cryptography.md
+//! section 7).
 //!
 //! The page that asked for the signature may have displayed a different decision from the one
 //! signed. Members therefore wait before they count it. During the wait, the reviewer can check the
@@ -158,7 +159,8 @@ canonical_fields!(SecondLook as "look": statement, reviewer, signature);
 
 canonical_serde!(SecondLook);
 
-/// How long a member waits before it counts an approval by passkey: `second_look` in its trust file.
+/// How long a member waits before it counts an approval by passkey: `second_look` in its trust
+/// file.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(try_from = "WaitForm", into = "WaitForm")]
 pub struct SecondLookWait {

@@ -1,6 +1,6 @@
 //! The selection, which is the list of records that match a request's scope. It is frozen and
-//! logged before the review (docs/explanation/cryptography.md section 7). Reviewers approve the request *and*
-//! this list, so records that are written later need a new request.
+//! logged before the review (docs/explanation/cryptography.md section 7). Reviewers approve the
+//! request *and* this list, so records that are written later need a new request.
 //!
 //! ```text
 //! root = Merkle root over all x, in the order of (partition, sid, block, index)

@@ -1,6 +1,6 @@
 //! A caseworker's signed statement of a fact about a case, such as a call-back to the authority
-//! (docs/explanation/cryptography.md section 7). Statements are logged unencrypted, and say nothing about the
-//! subject.
+//! (docs/explanation/cryptography.md section 7). Statements are logged unencrypted, and say nothing
+//! about the subject.
 //!
 //! ```text
 //! statement = Sig(person, "statement", rd, what, by, time)
@@ -42,9 +42,10 @@ pub enum Stated {
     NoticeSettled,
     /// The authority withdrew the order.
     Withdrawn,
-    /// The order says what its original says. The person who entered an order without an officer's signature states
-    /// this. The request's id covers the order's text and the digest of each of its files. If it found no records, a
-    /// second person states the same before a letter says that no data are held.
+    /// The order says what its original says. The person who entered an order without an officer's
+    /// signature states this. The request's id covers the order's text and the digest of each of
+    /// its files. If it found no records, a second person states the same before a letter says that
+    /// no data are held.
     Transcribed,
 }
 

@@ -1,6 +1,6 @@
 //! An order's ticket, which has the few facts about the order that a vault may see and is signed by
-//! the sending officer (docs/explanation/cryptography.md section 7). This module also has the signature of an
-//! authority that validates an order.
+//! the sending officer (docs/explanation/cryptography.md section 7). This module also has the
+//! signature of an authority that validates an order.
 //!
 //! ```text
 //! order      = H("order", salt, the order's JSON exactly as the authority wrote it)
@@ -79,7 +79,8 @@ pub struct OrderTicket {
     pub order: Digest,
     /// The urgency that the sender claims.
     pub priority: TicketPriority,
-    /// The officer's signature. Without one, the order needs other evidence that its forum's policy accepts.
+    /// The officer's signature. Without one, the order needs other evidence that its forum's policy
+    /// accepts.
     pub signature: Option<OfficerSignature>,
 }
 

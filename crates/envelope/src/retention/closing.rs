@@ -1,6 +1,6 @@
 //! The closing of a key period, which the vaults log when its keys are due for destruction
-//! (docs/explanation/cryptography.md section 11). It lists the active holds and open requests that have records
-//! in the period.
+//! (docs/explanation/cryptography.md section 11). It lists the active holds and open requests that
+//! have records in the period.
 //!
 //! Approvers destroy only the keys of closed periods. They first check that a second vault has
 //! closed the period in the same way, so that the leader alone cannot decide which records a hold

@@ -128,7 +128,8 @@ impl PasskeyConsent {
         self
     }
 
-    /// Verifies that the named passkey signed the consent, for use in the log with origin line `log`.
+    /// Verifies that the named passkey signed the consent, for use in the log with origin line
+    /// `log`.
     ///
     /// # Errors
     /// [`SignatureError`] when it did not, or when a key file made the signature.

@@ -1,6 +1,6 @@
 //! Holds, which protect records from deletion, with the reviewers' decisions on them and the
-//! approvers' capsules of the held records (docs/explanation/cryptography.md section 11). A hold never enables
-//! decryption by itself.
+//! approvers' capsules of the held records (docs/explanation/cryptography.md section 11). A hold
+//! never enables decryption by itself.
 //!
 //! ```text
 //! hold id   = H("holdorder", order)

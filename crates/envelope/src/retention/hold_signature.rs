@@ -81,8 +81,8 @@ impl SignedHoldDecision {
             .verify_in(log, &self.reviewer, SignatureTag::Hold, |e| self.signed(e))
     }
 
-    /// Returns the decision as a hold's state lists it. A passkey's signature does not fit into that
-    /// form and is left out, so only the audit log has it.
+    /// Returns the decision as a hold's state lists it. A passkey's signature does not fit into
+    /// that form and is left out, so only the audit log has it.
     pub fn listed(&self) -> HoldDecision {
         HoldDecision {
             statement: self.statement,

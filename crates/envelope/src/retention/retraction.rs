@@ -5,8 +5,8 @@
 //! id       = H("command", "retraction", jurisdiction, filter, accounts, reason, clerk, time)
 //! decision = Sig(reviewer, "hold", id, agree | refuse | undo, 0, id, R, m)
 //! ```
-//! A decision has the form of one about a hold. It cannot be mistaken for one, because it has the id in
-//! place of a root over records.
+//! A decision has the form of one about a hold. It cannot be mistaken for one, because it has the
+//! id in place of a root over records.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -177,9 +177,9 @@ impl Retraction {
             .find(|action| self.statement(*action) == decision.statement)
     }
 
-    /// Returns whether two people other than the clerk, one of each committee, have signed an action.
-    /// Each decision comes with the reviewer who has its key in its slot. `log` is the origin of a log
-    /// of the cluster.
+    /// Returns whether two people other than the clerk, one of each committee, have signed an
+    /// action. Each decision comes with the reviewer who has its key in its slot. `log` is the
+    /// origin of a log of the cluster.
     pub fn is_signed<'a>(
         &self,
         action: RetractionAction,
@@ -340,8 +340,8 @@ impl RetractionState {
         }
     }
 
-    /// Returns whether reviewers can take an action at `now`. They can agree again to a retraction that is
-    /// in effect, because a signature stops counting when its reviewer leaves.
+    /// Returns whether reviewers can take an action at `now`. They can agree again to a retraction
+    /// that is in effect, because a signature stops counting when its reviewer leaves.
     pub fn allows(&self, action: RetractionAction, now: Timestamp) -> bool {
         let phase = self.phase_at(now);
         match action {

@@ -533,7 +533,8 @@ fn the_order_hides_behind_its_salt() {
     assert!(!printed.contains("2026") && !printed.contains("account-1"));
 }
 
-/// Returns the text of docs/explanation/cryptography.md, the specification for independent implementations.
+/// Returns the text of docs/explanation/cryptography.md, the specification for independent
+/// implementations.
 fn specification_text() -> String {
     let page = concat!(
         env!("CARGO_MANIFEST_DIR"),
@@ -673,8 +674,8 @@ fn leaves_have_the_fields_that_the_page_lists() {
     }
 }
 
-/// docs/explanation/cryptography.md must name every tag for hashes, signatures, MACs and HPKE, and no hash tag
-/// that does not exist.
+/// docs/explanation/cryptography.md must name every tag for hashes, signatures, MACs and HPKE, and
+/// no hash tag that does not exist.
 #[test]
 fn every_tag_is_documented() {
     let page = specification_text();
@@ -707,8 +708,8 @@ fn every_tag_is_documented() {
     }
 }
 
-/// Refusal codes and case events are logged as numbers, so docs/explanation/cryptography.md must list both in
-/// their numeric order.
+/// Refusal codes and case events are logged as numbers, so docs/explanation/cryptography.md must
+/// list both in their numeric order.
 #[test]
 fn codes_and_events_stand_in_the_order_of_the_page() {
     let page = specification_text()

@@ -87,8 +87,8 @@ fn the_specifications_assertions_are_judged() {
     }
 }
 
-/// An independent script signed this decision by following docs/explanation/cryptography.md. It must decode and
-/// verify here.
+/// An independent script signed this decision by following docs/explanation/cryptography.md. It
+/// must decode and verify here.
 #[test]
 fn the_committed_decision_verifies() {
     let committed = committed_vectors();

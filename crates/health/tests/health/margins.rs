@@ -1,8 +1,9 @@
 //! Generates years of lost disks, restored copies, replacements, changes of committee and key
 //! rotations, and compares the reported margin with a model that tries to open every record.
 //!
-//! In the model, a record is masked with one pad for each set of `needed - 1` slots. A slot gets the pads of
-//! the sets that it is not in, as in the real scheme, so any `needed` slots together have them all.
+//! In the model, a record is masked with one pad for each set of `needed - 1` slots. A slot gets
+//! the pads of the sets that it is not in, as in the real scheme, so any `needed` slots together
+//! have them all.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -125,7 +126,8 @@ impl World {
         }
     }
 
-    /// Gives a successor its slot in older certificates. It gets the pads that a quorum of the others still has.
+    /// Gives a successor its slot in older certificates. It gets the pads that a quorum of the
+    /// others still has.
     fn resupply(&mut self, slot: usize) {
         for (number, threshold) in self.certificates.iter().enumerate() {
             if slot >= usize::from(threshold.members())
@@ -174,7 +176,8 @@ impl World {
         }
     }
 
-    /// Returns the number of approvers that can be lost, whichever they are, or -1 if a record is lost already.
+    /// Returns the number of approvers that can be lost, whichever they are, or -1 if a record is
+    /// lost already.
     fn true_margin(&self) -> i32 {
         let loses_a_record = |gone: &u32| {
             let machines = self.machines.iter().enumerate();

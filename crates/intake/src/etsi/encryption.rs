@@ -1,4 +1,5 @@
-//! Reads an order's demand that its answer be encrypted: an `EncryptionObject`, or a task's reference to one.
+//! Reads an order's demand that its answer be encrypted: an `EncryptionObject`, or a task's
+//! reference to one.
 
 use base64::Engine;
 use base64::prelude::BASE64_STANDARD;

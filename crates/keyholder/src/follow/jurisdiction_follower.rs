@@ -1,5 +1,5 @@
-//! Follows one jurisdiction from leader to leader. The follower owns the folded log, and lends it to
-//! one [`LeaderConnection`] at a time, on which the [`Duties`] run.
+//! Follows one jurisdiction from leader to leader. The follower owns the folded log, and lends it
+//! to one [`LeaderConnection`] at a time, on which the [`Duties`] run.
 
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Arc;

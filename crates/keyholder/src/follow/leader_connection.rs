@@ -102,7 +102,8 @@ impl<'a> LeaderConnection<'a> {
         self.log
     }
 
-    /// Returns the latest checkpoint that the leader has sent as cosigned. The caller must verify it.
+    /// Returns the latest checkpoint that the leader has sent as cosigned. The caller must verify
+    /// it.
     pub(crate) fn cosigned(&self) -> Option<&SignedCheckpoint> {
         self.cosigned.as_ref()
     }
@@ -335,8 +336,8 @@ impl<'a> LeaderConnection<'a> {
     }
 }
 
-/// Completes when a cosigned tree has remained unrecorded for [`MAX_AGREED_TREE_DELAY`], counted from
-/// `unnoted`. Never completes if `unnoted` is `None`.
+/// Completes when a cosigned tree has remained unrecorded for [`MAX_AGREED_TREE_DELAY`], counted
+/// from `unnoted`. Never completes if `unnoted` is `None`.
 pub(super) async fn record_overdue(unnoted: Option<Instant>) {
     match unnoted {
         Some(since) => tokio::time::sleep_until(since + MAX_AGREED_TREE_DELAY).await,

@@ -25,7 +25,8 @@ const CHECK_PERIOD: Duration = Duration::from_secs(45);
 const PAUSE_FACTOR: u32 = 20;
 /// How long a result is still reported after the next check was due. That check then hangs.
 const OVERDUE_LIMIT: Duration = Duration::from_secs(5 * 60);
-/// How long after its start a successor may need to learn from the leader that it has all its parts.
+/// How long after its start a successor may need to learn from the leader that it has all its
+/// parts.
 const CATCH_UP_TIME: Duration = Duration::from_secs(120);
 
 /// This approver's place in a key certificate.
@@ -233,7 +234,8 @@ impl Disk<'_> {
                 partition,
             };
 
-            // Nobody is asked for the parts of a due period again, so its file must speak for itself.
+            // Nobody is asked for the parts of a due period again, so its file must speak for
+            // itself.
             let last = self
                 .collected
                 .get(&(shard, kid))

@@ -1,6 +1,7 @@
-//! Destroys an approver's private keys when they are due (docs/explanation/cryptography.md section 11). The log
-//! must say that a key period is due, and a second voter must have closed the period in the same
-//! way. The approver then logs its intent, destroys the keys, and attests that it has done so.
+//! Destroys an approver's private keys when they are due (docs/explanation/cryptography.md section
+//! 11). The log must say that a key period is due, and a second voter must have closed the period
+//! in the same way. The approver then logs its intent, destroys the keys, and attests that it has
+//! done so.
 //!
 //! Each step is derived from the log and the disk, so an interrupted step is simply repeated.
 
@@ -71,7 +72,8 @@ pub(super) struct ErasureProgress {
     documents: Timestamp,
     /// The due key periods that wait for their next step, each at most once.
     queue: VecDeque<KeyId>,
-    /// When a lasting period was not confirmed. This counts as `unconfirmed` once the queue is empty.
+    /// When a lasting period was not confirmed. This counts as `unconfirmed` once the queue is
+    /// empty.
     postponed: Option<Instant>,
 }
 
@@ -218,8 +220,8 @@ impl Erasures {
         Ok(())
     }
 
-    /// Queues the next step in the destruction of every due key period. This needs a checkpoint that
-    /// other approvers have cosigned, and does nothing while the jurisdiction is frozen.
+    /// Queues the next step in the destruction of every due key period. This needs a checkpoint
+    /// that other approvers have cosigned, and does nothing while the jurisdiction is frozen.
     pub(crate) async fn advance_erasures(
         &mut self,
         connection: &LeaderConnection<'_>,
@@ -572,8 +574,8 @@ impl Erasures {
         }
     }
 
-    /// Returns whether two voters of each further partition with phone numbers confirm that a lasting
-    /// period has no records left there.
+    /// Returns whether two voters of each further partition with phone numbers confirm that a
+    /// lasting period has no records left there.
     async fn is_empty_in_partitions(
         &mut self,
         follower: &LogFollower,

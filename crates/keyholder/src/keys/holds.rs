@@ -1,7 +1,8 @@
-//! Makes and destroys the capsules of held records (docs/explanation/cryptography.md section 11). Before a
-//! closed period's keys are destroyed, the approver verifies each hold's records as it would for a
-//! release. It encrypts its shares of them under a separate key, and logs a statement that it has
-//! done so. It destroys the capsules when the log closes the period again without the hold.
+//! Makes and destroys the capsules of held records (docs/explanation/cryptography.md section 11).
+//! Before a closed period's keys are destroyed, the approver verifies each hold's records as it
+//! would for a release. It encrypts its shares of them under a separate key, and logs a statement
+//! that it has done so. It destroys the capsules when the log closes the period again without the
+//! hold.
 
 use std::time::Duration;
 
@@ -122,7 +123,8 @@ impl Erasures {
                 .call(calls::READ_THEFTS, &self.member.shard)
                 .await
             {
-                // A vault of an earlier release knows no thefts, and lists no numbers because of one.
+                // A vault of an earlier release knows no thefts, and lists no numbers because of
+                // one.
                 Err(LinkError::Refused(_) | LinkError::NotServed) => Vec::new(),
                 thefts => thefts?,
             };

@@ -601,8 +601,8 @@ impl Keystore {
     }
 
     /// Destroys the documents keys and the unused reserve that were due at the previous check, once
-    /// the log time has advanced by a day since then. Clocks that jump ahead therefore destroy nothing if they
-    /// are corrected within that day. Returns the log time of the next check.
+    /// the log time has advanced by a day since then. Clocks that jump ahead therefore destroy
+    /// nothing if they are corrected within that day. Returns the log time of the next check.
     pub(crate) fn destroy_settled_documents(
         &self,
         jurisdiction: Jurisdiction,

@@ -505,7 +505,8 @@ fn a_drafts_keys_are_signed_for_one_certificate_only() {
     assert!(claim(Digest([7; 32]), 2));
 }
 
-/// Attack: the vaults withhold a certificate or a roster update, so that its keys are never adopted.
+/// Attack: the vaults withhold a certificate or a roster update, so that its keys are never
+/// adopted.
 #[test]
 fn keys_that_were_never_adopted_are_destroyed_with_their_last_period() {
     let folder = tempfile::tempdir().expect("a folder");

@@ -232,8 +232,8 @@ impl Keystore {
         Ok(())
     }
 
-    /// Wipes the reserved keys whose periods were all due by `time`. They stay for that long because
-    /// a certificate that this approver has not seen yet may have them.
+    /// Wipes the reserved keys whose periods were all due by `time`. They stay for that long
+    /// because a certificate that this approver has not seen yet may have them.
     pub(super) fn destroy_due_reserve(
         &self,
         jurisdiction: Jurisdiction,

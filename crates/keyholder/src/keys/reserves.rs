@@ -1,5 +1,5 @@
-//! Keeps the vaults supplied with this approver's keys for the coming months, so that the others can
-//! make key certificates while it is absent. When it is back, it takes up the keys of those
+//! Keeps the vaults supplied with this approver's keys for the coming months, so that the others
+//! can make key certificates while it is absent. When it is back, it takes up the keys of those
 //! certificates and signs them (docs/explanation/cryptography.md section 4).
 
 use std::collections::BTreeSet;
@@ -56,8 +56,8 @@ impl Reserve {
         }
     }
 
-    /// Signs the certificates that were made without this approver, and renews its reserve, if either
-    /// may be necessary. A failure only delays this, and never interrupts the other duties.
+    /// Signs the certificates that were made without this approver, and renews its reserve, if
+    /// either may be necessary. A failure only delays this, and never interrupts the other duties.
     pub(crate) async fn maintain_reserve(
         &mut self,
         connection: &LeaderConnection<'_>,
@@ -185,8 +185,8 @@ impl Reserve {
         Ok(())
     }
 
-    /// Returns the kinds of periods that this approver's own policy demands. If the policy states no
-    /// retention, keys are kept as long as the newest ones, within the approver's own limits.
+    /// Returns the kinds of periods that this approver's own policy demands. If the policy states
+    /// no retention, keys are kept as long as the newest ones, within the approver's own limits.
     fn period_kinds(
         &self,
         follower: &LogFollower,

@@ -102,8 +102,8 @@ impl Orders {
         }
     }
 
-    /// Queues the requests that a refusal by the rights panel among the folded `leaves` may concern.
-    /// The leader does not ask for these assessments.
+    /// Queues the requests that a refusal by the rights panel among the folded `leaves` may
+    /// concern. The leader does not ask for these assessments.
     pub(crate) fn note_refusals(&mut self, follower: &LogFollower, leaves: &[OpenedLeaf]) {
         for leaf in leaves {
             if let LeafContent::Refusal { request, .. } | LeafContent::Recall { request, .. } =

@@ -58,8 +58,9 @@ pub fn vault_client(config: &ApproverConfig) -> anyhow::Result<Cluster> {
 }
 
 /// Decrypts the approver's copy of a request's order, and evaluates the approver's policies on it.
-/// If `jurisdiction` is `None`, searches every jurisdiction that the approver serves. The approver's access
-/// log records the login name of the reader. The caller fills in [`CheckedOrder::may_be_lost`].
+/// If `jurisdiction` is `None`, searches every jurisdiction that the approver serves. The
+/// approver's access log records the login name of the reader. The caller fills in
+/// [`CheckedOrder::may_be_lost`].
 ///
 /// # Errors
 /// Fails if one of the approver's files cannot be read, if no vault has the order, or if the

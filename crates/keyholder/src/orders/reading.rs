@@ -2,7 +2,8 @@
 //! attachments, and the findings of the approver's rules. The result goes only to the caller, and
 //! is never logged or written to a file.
 //!
-//! For the rules on showing an order to others, see docs/reference/legal-process.md, "Reading an order".
+//! For the rules on showing an order to others, see docs/reference/legal-process.md, "Reading an
+//! order".
 
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::Duration;

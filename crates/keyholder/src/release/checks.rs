@@ -1,6 +1,6 @@
 //! Runs the checks that an approver makes before it logs its intent to release
-//! (docs/explanation/cryptography.md section 8, steps 1 to 8). The checks are in `bailiwick-disclosure`, and
-//! this module only fetches their inputs in the right order.
+//! (docs/explanation/cryptography.md section 8, steps 1 to 8). The checks are in
+//! `bailiwick-disclosure`, and this module only fetches their inputs in the right order.
 
 use bailiwick_api::evidence::{PAGE_RECORDS, ReadEvidence};
 use bailiwick_api::partition::ReadPart;
@@ -142,7 +142,8 @@ impl Releases {
         }
     }
 
-    /// Runs checks 1 to 7 of docs/explanation/cryptography.md section 8, and prepares the intent to release.
+    /// Runs checks 1 to 7 of docs/explanation/cryptography.md section 8, and prepares the intent to
+    /// release.
     async fn check_against_basis(
         &mut self,
         connection: &mut LeaderConnection<'_>,
@@ -322,8 +323,8 @@ impl Releases {
         Ok(shown)
     }
 
-    /// Postpones a release until the leader shows the thefts that the log has announced, and each of the
-    /// request's partitions has declared the thefts of edges that the trust file lists.
+    /// Postpones a release until the leader shows the thefts that the log has announced, and each
+    /// of the request's partitions has declared the thefts of edges that the trust file lists.
     async fn ensure_thefts_are_declared(
         &mut self,
         connection: &LeaderConnection<'_>,

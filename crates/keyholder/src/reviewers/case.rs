@@ -31,7 +31,8 @@ use crate::{CheckedOrder, PolicyResult, RuleResult};
 
 /// The maximum number of pages of labels to read for one view of a case. They hold 102,400 records.
 const LABEL_PAGES: u32 = 100;
-/// The time for counting a large selection's records by day. The chart must not keep the page from opening.
+/// The time for counting a large selection's records by day. The chart must not keep the page from
+/// opening.
 const COUNTING_TIME: Duration = Duration::from_secs(3);
 const MINUTES_PER_DAY: u32 = 24 * 60;
 

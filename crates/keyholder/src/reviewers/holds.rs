@@ -43,7 +43,8 @@ impl ReviewService {
         let keys = view.order.pseudonym_keys();
         let key = self.approver.pseudonyms.get(&jurisdiction);
 
-        // The page divides the hold's pseudonyms by its number of keys, so that number must be true.
+        // The page divides the hold's pseudonyms by its number of keys, so that number must be
+        // true.
         if keys > 1 && !key.is_some_and(|key| is_whole(key, keys, scope)) {
             let reason = "it does not name each account under each pseudonym key, or this approver \
                           lacks the newest bundle";
@@ -67,7 +68,8 @@ impl ReviewService {
     }
 }
 
-/// Returns the case of the lookup. A basis can have a court's reference, so the log gets at most its hash.
+/// Returns the case of the lookup. A basis can have a court's reference, so the log gets at most
+/// its hash.
 fn logged_basis(key: Option<&PseudonymKey>, basis: &str, author: &str) -> String {
     let text = &key.map_or("a hold".to_owned(), |key| logged_case(key, basis));
     AttributedText { text, author }.to_string()

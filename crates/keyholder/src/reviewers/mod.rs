@@ -161,7 +161,8 @@ impl ReviewService {
         })?;
         let places = self.reviewer_jurisdictions(person)?;
 
-        // With an unsigned trust file, a person can sign in and enrol a passkey before being listed.
+        // With an unsigned trust file, a person can sign in and enrol a passkey before being
+        // listed.
         let may_be_unlisted =
             matches!(question, Question::Seat) && !self.approver.source.is_signed();
         if places.is_empty() && !may_be_unlisted {

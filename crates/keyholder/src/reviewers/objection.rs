@@ -1,4 +1,5 @@
-//! Seals the written reason for a reviewer's objection to the rights panel, together with the order.
+//! Seals the written reason for a reviewer's objection to the rights panel, together with the
+//! order.
 
 use bailiwick_calls::orders::read_request;
 use bailiwick_daemon::http::{Denial, StatusCode};

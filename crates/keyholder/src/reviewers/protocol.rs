@@ -33,9 +33,11 @@ pub const QUESTION_PATH: &str = "/key-holder/v1";
 /// What a console asks for the person who has signed in.
 #[derive(Serialize, Deserialize)]
 pub enum Question {
-    /// Who the approver is, and where the person reviews. The answer is a [`Json`] of [`SeatFacts`].
+    /// Who the approver is, and where the person reviews. The answer is a [`Json`] of
+    /// [`SeatFacts`].
     Seat,
-    /// The names of the authorities in the approver's registers. The answer is a list of ids with titles.
+    /// The names of the authorities in the approver's registers. The answer is a list of ids with
+    /// titles.
     Authorities,
     /// A request with its opened order. The answer is a [`Case`].
     Case(Jurisdiction, RequestId),

@@ -15,7 +15,8 @@ use bailiwick_types::{Jurisdiction, Name, ShardId, codec};
 use super::ReviewService;
 use super::protocol::Fault;
 
-/// The calls that a reviewer may make in their own jurisdictions. Each request begins with its shard.
+/// The calls that a reviewer may make in their own jurisdictions. Each request begins with its
+/// shard.
 const IN_OWN_JURISDICTION: [Procedure; 18] = [
     Procedure::Decide,
     Procedure::DecideHoldByPasskey,
@@ -71,7 +72,8 @@ fn is_allowed(call: &ProxiedCall, places: &[Jurisdiction]) -> bool {
         Some(Procedure::FindRequests) if !is_own => {
             codec::decode::<FindRequests>(&call.payload).is_ok_and(|find| find.subjects.is_empty())
         }
-        // No file is long enough to have the last part, in which the desk keeps its note to reviewers.
+        // No file is long enough to have the last part, in which the desk keeps its note to
+        // reviewers.
         Some(Procedure::ReadFilePart) if is_own => {
             codec::decode::<ReadFilePart>(&call.payload).is_ok_and(|read| read.part == u8::MAX)
         }

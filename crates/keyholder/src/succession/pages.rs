@@ -1,7 +1,7 @@
 //! The cryptography of re-supplying one page of old sessions, for both sides: a *holder*, which has
-//! parts of the sessions, and the successor (docs/explanation/cryptography.md section 10). It costs about a
-//! millisecond per session, so each page is spread over all cores. The target is 100,000 sessions
-//! in five minutes on two cores.
+//! parts of the sessions, and the successor (docs/explanation/cryptography.md section 10). It costs
+//! about a millisecond per session, so each page is spread over all cores. The target is 100,000
+//! sessions in five minutes on two cores.
 //!
 //! The network exchange and the storage are in `super::resupply`.
 

@@ -23,7 +23,8 @@ use super::{
 };
 
 /// The places of the files that are encrypted under the master key itself. Each has a folder below
-/// the jurisdiction's, the start and end of the files' names, and the kind in their encryption's name.
+/// the jurisdiction's, the start and end of the files' names, and the kind in their encryption's
+/// name.
 const PLACES: [[&str; 4]; 3] = [
     ["", "draft-", ".keys", "draft"],
     ["wraps", "", ".wrap", "wrap"],

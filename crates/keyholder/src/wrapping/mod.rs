@@ -1,7 +1,7 @@
-//! Encrypts an approver's private keys on disk (docs/explanation/cryptography.md section 10). Each period's key
-//! is encrypted under a wrapping key of its own, and that under the approver's master key. The
-//! master key comes from a passphrase (argon2id), a key file, a systemd credential, or a key inside
-//! a PKCS#11 token.
+//! Encrypts an approver's private keys on disk (docs/explanation/cryptography.md section 10). Each
+//! period's key is encrypted under a wrapping key of its own, and that under the approver's master
+//! key. The master key comes from a passphrase (argon2id), a key file, a systemd credential, or a
+//! key inside a PKCS#11 token.
 //!
 //! ```text
 //! <data>/wrapping                        how the master is had: method, argon2id's cost, salt, check

@@ -72,8 +72,8 @@ impl<'a> PinFile<'a> {
         TokenError::PinRefused(self.path.to_owned())
     }
 
-    /// Clears the record of an earlier refusal, unless it is about another file, such as the PIN of the
-    /// token that is being replaced.
+    /// Clears the record of an earlier refusal, unless it is about another file, such as the PIN of
+    /// the token that is being replaced.
     pub(super) fn clear_refusal(self) {
         let refused = fs::read_to_string(&self.note).unwrap_or_default();
         if refused.split(' ').next() == self.state.split(' ').next() {

@@ -1,5 +1,5 @@
-//! Notices that a running approver's wrapping key is lost, and lets root give it a new one while the
-//! master key is still in memory (`bailiwick key rescue`).
+//! Notices that a running approver's wrapping key is lost, and lets root give it a new one while
+//! the master key is still in memory (`bailiwick key rescue`).
 //!
 //! # Security
 //! A rescue gives every private key to the holder of the new wrapping key. The approver therefore

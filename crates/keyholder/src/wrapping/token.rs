@@ -2,9 +2,9 @@
 //! which only computes `HMAC-SHA256(key, salt of the folder)`. The master key is derived from that
 //! value.
 //!
-//! Each use initialises the vendor's library and finalises it again, so that it finds the token as a
-//! new process would, and keeps no session. The library is never unloaded, because it may have left
-//! a thread or an exit handler behind.
+//! Each use initialises the vendor's library and finalises it again, so that it finds the token as
+//! a new process would, and keeps no session. The library is never unloaded, because it may have
+//! left a thread or an exit handler behind.
 
 use std::collections::BTreeMap;
 use std::collections::btree_map::Entry;
@@ -259,8 +259,8 @@ impl TokenKey {
         }
     }
 
-    /// Has `generate` make a generic secret of 32 bytes. If the token refuses that template, asks for
-    /// a key of the type for HMAC-SHA256 without a length, as a YubiHSM 2 demands.
+    /// Has `generate` make a generic secret of 32 bytes. If the token refuses that template, asks
+    /// for a key of the type for HMAC-SHA256 without a length, as a YubiHSM 2 demands.
     pub(super) fn generate_key<T>(
         &self,
         mut generate: impl FnMut(&[Attribute]) -> Result<T, Error>,

@@ -1,7 +1,8 @@
 //! The checklist of earlier releases.
 
-/// The [questions](crate::checklist::QUESTIONS) as earlier releases worded them. Files of answers to
-/// these remain valid. Where the wording differs, neither yes nor no is known to contradict an approval.
+/// The [questions](crate::checklist::QUESTIONS) as earlier releases worded them. Files of answers
+/// to these remain valid. Where the wording differs, neither yes nor no is known to contradict an
+/// approval.
 pub(crate) const EARLIER_QUESTIONS: [&str; 14] = [
     "Is the order authentic?",
     "Is the authority competent for this?",

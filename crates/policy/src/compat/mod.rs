@@ -1,4 +1,5 @@
-//! The texts that released programs read, sign or store in place of fields. Their wording never changes.
+//! The texts that released programs read, sign or store in place of fields. Their wording never
+//! changes.
 
 mod attribution;
 #[cfg(feature = "full")]

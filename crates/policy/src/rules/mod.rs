@@ -1,5 +1,5 @@
-//! The rules as pure functions (docs/reference/legal-process.md, "Rules"). Each returns evidence of the facts
-//! it examined, without naming a person or an identifier.
+//! The rules as pure functions (docs/reference/legal-process.md, "Rules"). Each returns evidence of
+//! the facts it examined, without naming a person or an identifier.
 //!
 //! A rule about the order reads [`CaseFacts`], and fails if the verifier has none. A rule about the
 //! forum's law is not applicable under the policy of a different custody jurisdiction, because the
@@ -175,8 +175,9 @@ impl<'a> Context<'a> {
         }
     }
 
-    /// Returns the ruling for an order that lacks an offence or a breach of the terms of service. It
-    /// fails with `code` and `reason`, unless the exception for an emergency about a victim applies.
+    /// Returns the ruling for an order that lacks an offence or a breach of the terms of service.
+    /// It fails with `code` and `reason`, unless the exception for an emergency about a victim
+    /// applies.
     ///
     /// # Security
     /// Stalkers forge such orders, and an order states one role for all its subjects. The rights

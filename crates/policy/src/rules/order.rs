@@ -15,9 +15,9 @@ use crate::measurement::Measurement;
 use crate::reason::Reason;
 use crate::vocabulary::AuthorityStatus;
 
-/// Checks R01: the policy lists the authority, or admits it from the register. If the verifier has the
-/// order, the authority must also be active in the verifier's own register, with a pinned key. A policy
-/// without instruments never accepts a call-back in place of that key. The instrument
+/// Checks R01: the policy lists the authority, or admits it from the register. If the verifier has
+/// the order, the authority must also be active in the verifier's own register, with a pinned key.
+/// A policy without instruments never accepts a call-back in place of that key. The instrument
 /// `subject-access` is reserved for the provider's own offices, and drills for invented accounts.
 pub(super) fn authority_known(context: &Context<'_>) -> Ruling {
     let asked = &context.facts.request.authority;
@@ -86,8 +86,8 @@ fn misuses_drill(case: &CaseFacts) -> bool {
     (case.order.authority.as_str() == DRILL) != (case.order.instrument.as_str() == DRILL)
 }
 
-/// Returns whether an account has the form that a drill draws: `drill-` and 32 hexadecimal digits in
-/// lower case.
+/// Returns whether an account has the form that a drill draws: `drill-` and 32 hexadecimal digits
+/// in lower case.
 fn is_invented(account: impl AsRef<str>) -> bool {
     let is_digit = |byte| matches!(byte, b'0'..=b'9' | b'a'..=b'f');
     let digits = account.as_ref().strip_prefix("drill-");

@@ -110,8 +110,8 @@ fn is_covered(asked: &ScopeLine, known: &[&ScopeLine]) -> bool {
 /// authority at its registered contact, and the officer is within the daily limit. An emergency
 /// that is the officer's first order goes to the rights panel.
 ///
-/// Anybody can type an officer's name, so the limit applies to the authority if no officer signed the
-/// order. Such an order goes to the rights panel unless it has the authority's seal.
+/// Anybody can type an officer's name, so the limit applies to the authority if no officer signed
+/// the order. Such an order goes to the rights panel unless it has the authority's seal.
 pub(super) fn emergency_stated(context: &Context<'_>) -> Ruling {
     let case = context.case()?;
     if !Context::is_emergency(case) {

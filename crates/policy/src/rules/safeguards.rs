@@ -63,7 +63,8 @@ pub(super) fn dual_criminality(context: &Context<'_>) -> Ruling {
 }
 
 /// Checks R12: the offence is not one that the policy refuses. Offences of speech or politics go to
-/// the rights panel. So does an order's lead, if another accepting jurisdiction would send it there.
+/// the rights panel. So does an order's lead, if another accepting jurisdiction would send it
+/// there.
 pub(super) fn speech_or_political(context: &Context<'_>) -> Ruling {
     let case = context.case()?;
     let safeguards = &context.law()?.safeguards;

@@ -362,8 +362,8 @@ fn the_table_of_refusals_is_what_the_code_says() {
     );
 }
 
-/// docs/reference/legal-process.md lists every refusal code and request state, and mentions only rules that
-/// exist.
+/// docs/reference/legal-process.md lists every refusal code and request state, and mentions only
+/// rules that exist.
 #[test]
 fn the_document_names_every_code_and_state_and_only_known_rules() {
     let is_rule = |word: &&str| {

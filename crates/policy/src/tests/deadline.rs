@@ -39,7 +39,8 @@ fn an_emergency_is_decided_sooner_and_validated_afterwards() {
     assert_eq!(validated.validate_by, None);
 }
 
-/// A history waits for the enforcing authority; in an emergency it does not, and the authority may object afterwards.
+/// A history waits for the enforcing authority; in an emergency it does not, and the authority may
+/// object afterwards.
 #[test]
 fn the_enforcing_authority_has_its_window() {
     let routine = deadlines(DataCategory::Traffic, Priority::Routine, true).unwrap();

@@ -20,7 +20,8 @@ fn accepting(setting: &str) -> Policy {
     european("informs = ", &format!("{ORDINARY}{setting}\ninforms = "))
 }
 
-/// A forum that begins to accept such orders does not change what another custody jurisdiction accepts.
+/// A forum that begins to accept such orders does not change what another custody jurisdiction
+/// accepts.
 #[test]
 fn each_policy_must_accept_that_very_evidence() {
     for forum in ["DE", "FR"] {

@@ -20,7 +20,8 @@ const SEARCH: Change = (
 const REFUSES: Change = ("forums = [\"DE\"]", "forums = [\"US\"]");
 const FRAUD_IS_SPEECH: Change = ("speech_offences = [", "speech_offences = [\"fraud\", ");
 
-/// Returns the European policy for a state, with these changes. Its instrument also reaches Austria.
+/// Returns the European policy for a state, with these changes. Its instrument also reaches
+/// Austria.
 fn policy(state: &str, changes: &[Change]) -> Policy {
     let mut text = SHIPPED[0]
         .1

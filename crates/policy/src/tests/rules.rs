@@ -178,7 +178,8 @@ fn r02_seal_where_the_policy_accepts_it() {
     world.fails(R::R02, Code::Authenticity, "officer's signature");
 }
 
-/// A forum that begins to accept call-backs does not change what another custody jurisdiction accepts.
+/// A forum that begins to accept call-backs does not change what another custody jurisdiction
+/// accepts.
 #[test]
 fn r02_call_back_needs_the_custody_policy_too() {
     let mut world = World::changed(|w| {

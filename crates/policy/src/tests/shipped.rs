@@ -60,8 +60,8 @@ fn the_samples_admit_the_longest_history_and_fifty_accounts() {
     }
 }
 
-/// A limit near a month, half a year or a year must admit the longest such period, even if the clocks
-/// go back in it.
+/// A limit near a month, half a year or a year must admit the longest such period, even if the
+/// clocks go back in it.
 #[test]
 fn the_samples_admit_any_period_of_whole_calendar_months() {
     let months = [31, 29, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31];

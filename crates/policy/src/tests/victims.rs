@@ -12,7 +12,8 @@ use crate::{Disposition, Policy, RuleId as R, Stage};
 const OFF: &str = "# emergency_for_victims";
 const ON: &str = "emergency_for_victims";
 
-/// Returns a request about a missing child, which the panel has cleared and both committees have approved.
+/// Returns a request about a missing child, which the panel has cleared and both committees have
+/// approved.
 fn missing_child() -> World {
     let mut world = World::emergency();
     world.policy = european(OFF, ON);

@@ -64,8 +64,8 @@ impl YearlySheet {
         self.orders.len()
     }
 
-    /// Returns the number of orders that count as "not specified" only because their type of case is
-    /// not known.
+    /// Returns the number of orders that count as "not specified" only because their type of case
+    /// is not known.
     pub fn orders_without_case_type(&self) -> usize {
         self.count(|order| !order.has_case_type)
     }

@@ -191,8 +191,8 @@ pub(super) struct Placement {
 }
 
 impl Placement {
-    /// Returns the row of an order's `case_type`. A type that is wider than every keyword goes under
-    /// [`OTHER`], because a keyword would claim more than is known.
+    /// Returns the row of an order's `case_type`. A type that is wider than every keyword goes
+    /// under [`OTHER`], because a keyword would claim more than is known.
     pub(super) fn of(case_type: Option<&str>) -> Self {
         let other = |category, description| (category, OTHER, description);
         let (category, keyword, description) = match case_type.unwrap_or_default() {

@@ -28,7 +28,8 @@ worded_enum! {
         Panel => "panel",
         /// A person whom an approver's trust file lists as a reviewer of that approver.
         Reviewer => "reviewer",
-        /// A clerk or caseworker of the recipient's trust file, unless `disclose serve` names only others.
+        /// A clerk or caseworker of the recipient's trust file, unless `disclose serve` names only
+        /// others.
         AnswerClerk => "answer-clerk",
         /// A certificate of the role `recipient`, whose card is among the desk's `recipients`.
         Recipient => "recipient",

@@ -143,7 +143,8 @@ fn manual_table(table: &Table) -> String {
     format!("### {}\n{head}\n{}\n\n", table.title, rows.join("\n"))
 }
 
-/// Compares the generated part of the page with the tables, after rewriting it if the variable is set.
+/// Compares the generated part of the page with the tables, after rewriting it if the variable is
+/// set.
 #[test]
 fn the_manual_shows_every_table() {
     const WRITE: &str = "BAILIWICK_WRITE_REFERENCE";

@@ -17,11 +17,12 @@ const DAY_SECONDS: u64 = 86_400;
 pub struct BackupSection {
     /// The writer's key, which `bailiwick key generate backup` makes. It cannot read a backup.
     pub key: PathBuf,
-    /// The folder for the backups, on another disk than `data`. Give either this key or `[backup.bucket]`.
+    /// The folder for the backups, on another disk than `data`. Give either this key or
+    /// `[backup.bucket]`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub folder: Option<PathBuf>,
-    /// The region of the folder or bucket. A jurisdiction that does not allow it is not backed up. The default is the
-    /// vault's own region.
+    /// The region of the folder or bucket. A jurisdiction that does not allow it is not backed up.
+    /// The default is the vault's own region.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub region: Option<Region>,
     /// The time between two increments, at most 120.
@@ -30,11 +31,12 @@ pub struct BackupSection {
     /// The time between two full copies of a group, at most half of `keep_days`.
     #[serde(default = "default_base_every_seconds")]
     pub base_every_seconds: u64,
-    /// The size from which a group gets a full copy only once in half of `keep_days`. Without this key, all groups
-    /// follow `base_every_seconds`.
+    /// The size from which a group gets a full copy only once in half of `keep_days`. Without this
+    /// key, all groups follow `base_every_seconds`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub large_group_gib: Option<u32>,
-    /// How long a backup is kept. Vaults delete older files in a folder. A bucket needs a lifecycle rule with this age.
+    /// How long a backup is kept. Vaults delete older files in a folder. A bucket needs a lifecycle
+    /// rule with this age.
     #[serde(default = "default_keep_days")]
     pub keep_days: u32,
     /// No effect. Commands that are not in the backup yet wait in the write-ahead log.
@@ -78,8 +80,8 @@ impl BackupSection {
         }
     }
 
-    /// Returns the longest time between two full copies. It leaves as much time again to write the next
-    /// one before the last one expires.
+    /// Returns the longest time between two full copies. It leaves as much time again to write the
+    /// next one before the last one expires.
     fn longest_base_period_seconds(&self) -> u64 {
         u64::from(self.keep_days) * DAY_SECONDS / 2
     }
@@ -122,13 +124,13 @@ impl BackupSection {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct BucketSection {
-    /// The address of the storage service, such as `https://s3.example.org`. Only an address with `http://` is used
-    /// without TLS.
+    /// The address of the storage service, such as `https://s3.example.org`. Only an address with
+    /// `http://` is used without TLS.
     pub endpoint: String,
     /// The bucket's name.
     pub name: String,
-    /// A TOML file with `access_key_id`, `secret_access_key` and optionally `session_token`. It is read for each
-    /// request, so it can be replaced while the vault runs.
+    /// A TOML file with `access_key_id`, `secret_access_key` and optionally `session_token`. It is
+    /// read for each request, so it can be replaced while the vault runs.
     pub credentials: PathBuf,
     /// The storage service's own name for the bucket's region, with which requests are signed.
     #[serde(default = "default_signing_region")]

@@ -11,7 +11,8 @@ use serde::{Deserialize, Serialize};
 
 use crate::config::BackupSection;
 
-/// The most records a group may hold. At about 250 bytes each, its snapshot is half of the 1 TiB that a node accepts.
+/// The most records a group may hold. At about 250 bytes each, its snapshot is half of the 1 TiB
+/// that a node accepts.
 const MAX_GROUP_RECORDS: u64 = 2_000_000_000;
 
 /// The largest allowed `public.size_step`, the multiple to which the audit log is padded before
@@ -26,7 +27,8 @@ pub struct VaultConfig {
     pub node: NodeId,
     /// This vault's id, as in its certificate.
     pub name: Name,
-    /// This vault's region, as in its certificate. It decides which jurisdictions may be stored here.
+    /// This vault's region, as in its certificate. It decides which jurisdictions may be stored
+    /// here.
     pub region: Region,
     /// The trust domain that all certificates of the cluster share.
     pub trust_domain: Name,
@@ -34,14 +36,14 @@ pub struct VaultConfig {
     pub data: PathBuf,
     /// The `host:port` on which other vaults and clients connect, over mutual TLS.
     pub listen: String,
-    /// The `host:port` for health checks and metrics. It has no authentication, so keep it on loopback or a management
-    /// network.
+    /// The `host:port` for health checks and metrics. It has no authentication, so keep it on
+    /// loopback or a management network.
     pub health: String,
     /// The memory for new rows and all caches, in MiB for all groups together.
     #[serde(default = "default_cache_mib")]
     pub cache_mib: u16,
-    /// The number of records at which a group that this vault leads refuses new sessions. The default and maximum is
-    /// two billion.
+    /// The number of records at which a group that this vault leads refuses new sessions. The
+    /// default and maximum is two billion.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub max_group_records: Option<u64>,
     /// The TLS certificate and key, and the certificate authorities to accept.
@@ -57,7 +59,8 @@ pub struct VaultConfig {
     /// Scheduled snapshots. Without this section, none are made.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub snapshots: Option<SnapshotsSection>,
-    /// Publication of the audit logs. Without this section, this vault does not serve them to the public.
+    /// Publication of the audit logs. Without this section, this vault does not serve them to the
+    /// public.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub public: Option<PublicSection>,
     /// The outside witnesses that this vault asks to cosign the logs that it leads.
@@ -156,7 +159,8 @@ pub struct Seed {
 pub struct RaftSection {
     /// The time between two heartbeats of a leader.
     pub heartbeat_ms: u64,
-    /// The shortest time without a leader before an election starts. It must be at least twice `heartbeat_ms`.
+    /// The shortest time without a leader before an election starts. It must be at least twice
+    /// `heartbeat_ms`.
     pub election_min_ms: u64,
     /// The longest time without a leader before an election starts.
     pub election_max_ms: u64,
@@ -200,13 +204,14 @@ fn default_snapshots_kept() -> u32 {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct PublicSection {
-    /// The `host:port` that serves the logs over plain HTTP. Put a proxy with TLS and a cache in front of it.
+    /// The `host:port` that serves the logs over plain HTTP. Put a proxy with TLS and a cache in
+    /// front of it.
     pub listen: String,
     /// How often new leaves are published. Use the same value on all vaults.
     #[serde(default = "an_hour")]
     pub period_seconds: u64,
-    /// The log is padded to a multiple of this many leaves before it is published, so that its size reveals no single
-    /// case. 0 turns padding off.
+    /// The log is padded to a multiple of this many leaves before it is published, so that its size
+    /// reveals no single case. 0 turns padding off.
     #[serde(default = "default_size_step")]
     pub size_step: u16,
     /// The public address of this server, without `/log`. The commands on a log's page use it.
@@ -268,8 +273,8 @@ pub struct WitnessSection {
     pub url: String,
     /// The witness's public key, from the first line of its log.
     pub key: NoteVerifier,
-    /// Whether to send the witness every checkpoint, and not only the published ones. Set this if approvers require the
-    /// witness, and then let only vaults reach it.
+    /// Whether to send the witness every checkpoint, and not only the published ones. Set this if
+    /// approvers require the witness, and then let only vaults reach it.
     #[serde(default)]
     pub every_checkpoint: bool,
 }

@@ -1,5 +1,5 @@
-//! Bounds the bytes of all bodies that a service is working on, so that many large calls at once are
-//! refused instead of using up its memory.
+//! Bounds the bytes of all bodies that a service is working on, so that many large calls at once
+//! are refused instead of using up its memory.
 
 use std::sync::atomic::{AtomicUsize, Ordering};
 

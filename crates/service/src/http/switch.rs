@@ -5,7 +5,8 @@ use axum::extract::Request;
 use tokio::sync::watch;
 use tower::ServiceExt;
 
-/// A router that can be replaced. A call that has begun finishes with the router that it began with.
+/// A router that can be replaced. A call that has begun finishes with the router that it began
+/// with.
 #[derive(Debug)]
 pub struct Switch(watch::Sender<Router>);
 

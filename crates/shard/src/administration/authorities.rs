@@ -152,7 +152,8 @@ fn conflict(
         }
     }
 
-    // Additions that waited at the same time can overfill the register, whose entries must still change.
+    // Additions that waited at the same time can overfill the register, whose entries must still
+    // change.
     if count > MOST && find(store, &entry.name)?.is_none() {
         return Ok(Some(RegisterError::TooLarge(count, "authorities")));
     }

@@ -139,7 +139,8 @@ pub fn deletion_obstacle(
     in_use(store, &state, now)
 }
 
-/// Returns the reason that a group is still in use: it is not frozen, or has open holds or requests.
+/// Returns the reason that a group is still in use: it is not frozen, or has open holds or
+/// requests.
 fn in_use(
     store: &dyn ReadStore,
     state: &ShardState,

@@ -52,7 +52,8 @@ pub(crate) fn find(
     read(store, ENROLMENTS, &key(kind, name))
 }
 
-/// Returns an edge's signing key, or `None` if the edge is not enrolled or has been declared stolen.
+/// Returns an edge's signing key, or `None` if the edge is not enrolled or has been declared
+/// stolen.
 pub(crate) fn edge_key(
     store: &dyn ReadStore,
     edge: &Name,

@@ -1,5 +1,5 @@
-//! Applies a change of the register that a member of the rights panel has proposed or confirmed with
-//! a passkey. Every replica verifies the signature, and takes the person's name from the root.
+//! Applies a change of the register that a member of the rights panel has proposed or confirmed
+//! with a passkey. Every replica verifies the signature, and takes the person's name from the root.
 //!
 //! A passkey signs whatever its page gives it, so it cannot change a policy. A wrong entry in the
 //! register opens no record, because each approver also needs the entry in its own register.

@@ -1,5 +1,5 @@
-//! Schedules the later pseudonym keys (docs/explanation/cryptography.md section 20). The vaults never
-//! get a key. They only decide when each one starts, and refuse scopes that lack one.
+//! Schedules the later pseudonym keys (docs/explanation/cryptography.md section 20). The vaults
+//! never get a key. They only decide when each one starts, and refuse scopes that lack one.
 //!
 //! The invariant is that no open hold, and no request at its entry, covers a minute in which a key
 //! that it does not name is in use.
@@ -25,8 +25,8 @@ pub fn schedule(store: &dyn ReadStore) -> Result<Vec<ScheduledKey>, StoreError> 
     Ok(read(store, PSEUDONYM_KEYS, &[])?.unwrap_or_default())
 }
 
-/// Schedules the later keys on which the approvers newly agree. A key stays even if they drop it, because
-/// records may have been stored under it.
+/// Schedules the later keys on which the approvers newly agree. A key stays even if they drop it,
+/// because records may have been stored under it.
 pub(crate) fn follow_root(machine: &mut Machine<'_>) -> Result<(), StoreError> {
     if machine.state.shard.partition != 0 || !machine.has(Feature::PseudonymKeys)? {
         return Ok(());

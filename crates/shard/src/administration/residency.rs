@@ -4,10 +4,11 @@
 //! ```text
 //! one operator signs -> at most CONFIRM_WITHIN -> another signs -> COOL_DOWN -> takes effect
 //! ```
-//! Each group of a jurisdiction verifies the signatures for itself. A freeze or any other change cancels
-//! a waiting one. A change that only removes regions or adds replicas takes effect at once. A group without
-//! a key certificate has no records, so its leader may still replace the rules. A partition's rules bind
-//! before it has keys, as soon as it inherits them from a home group that has some.
+//! Each group of a jurisdiction verifies the signatures for itself. A freeze or any other change
+//! cancels a waiting one. A change that only removes regions or adds replicas takes effect at once.
+//! A group without a key certificate has no records, so its leader may still replace the rules. A
+//! partition's rules bind before it has keys, as soon as it inherits them from a home group that
+//! has some.
 
 use bailiwick_envelope::residency::{Residency, ResidencyAct, ResidencyEvent};
 use bailiwick_types::store::{ReadStore, StoreError, WriteStore};
@@ -25,8 +26,8 @@ use crate::state::tables::{RESIDENCY, STATE};
 
 const RULES: &[u8] = b"rules";
 const EVENTS: &[u8] = b"events";
-/// The number of events that are kept for readers of the audit log. Each has at most 5 kB, so they fit
-/// in one message.
+/// The number of events that are kept for readers of the audit log. Each has at most 5 kB, so they
+/// fit in one message.
 const KEPT_EVENTS: usize = 64;
 
 /// A group's rules, and the change that waits.
@@ -58,7 +59,8 @@ pub struct WaitingResidency {
 }
 
 impl ResidencyRow {
-    /// Returns the regions whose vaults may have the group now, including those that are being left.
+    /// Returns the regions whose vaults may have the group now, including those that are being
+    /// left.
     pub fn admitted(&self) -> Vec<Region> {
         let mut regions = [&self.rules.regions[..], &self.leaving[..]].concat();
         regions.sort();

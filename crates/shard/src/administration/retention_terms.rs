@@ -31,7 +31,8 @@ pub(crate) fn retention_terms(
 ) -> Result<Result<RetentionTerms, RetentionRejection>, StoreError> {
     let layout = layout(store)?;
 
-    // A group that was alone goes on by its own policy and holds, so that a growth interrupts nothing.
+    // A group that was alone goes on by its own policy and holds, so that a growth interrupts
+    // nothing.
     let is_independent = layout.count() == 1
         || (layout.first() == 1
             && read::<ShardState>(store, STATE, &[])?

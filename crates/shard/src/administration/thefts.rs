@@ -1,5 +1,5 @@
-//! Lets two operators declare a backend or an edge stolen (docs/operators/theft.md, "A stolen backend or
-//! edge").
+//! Lets two operators declare a backend or an edge stolen (docs/operators/theft.md, "A stolen
+//! backend or edge").
 //!
 //! A declaration rewrites no record, ending or tombstone. Those name their sender and their time of
 //! arrival, and are compared with the declared thefts whenever they are read. It only restricts, so
@@ -46,7 +46,8 @@ pub fn declared(store: &dyn ReadStore) -> Result<Vec<DeclaredTheft>, StoreError>
     Ok(read(store, THEFTS, DECLARED)?.unwrap_or_default())
 }
 
-/// Records and logs an operator's declaration. It takes effect if another operator has made the same.
+/// Records and logs an operator's declaration. It takes effect if another operator has made the
+/// same.
 pub(crate) fn declare(machine: &mut Machine<'_>, theft: Theft) -> Result<Outcome, Stop> {
     let by = machine.by.clone();
     let at = machine.stamp;
@@ -90,8 +91,8 @@ pub(crate) fn declare(machine: &mut Machine<'_>, theft: Theft) -> Result<Outcome
     Ok(Outcome::Accepted)
 }
 
-/// Logs the markers that the home group's log lacks, by which approvers learn of thefts. That includes
-/// the thefts that were declared under an earlier release.
+/// Logs the markers that the home group's log lacks, by which approvers learn of thefts. That
+/// includes the thefts that were declared under an earlier release.
 fn log_markers(machine: &mut Machine<'_>) -> Result<(), StoreError> {
     if machine.state.shard.partition != 0 || !machine.has(Feature::DoubtfulRecords)? {
         return Ok(());

@@ -24,8 +24,8 @@ pub(crate) const BY_HOME: u8 = 3;
 /// The number of rows read at a time.
 const PAGE: usize = 256;
 
-/// The largest `HELD` index that a [`Guard`](crate::retention::guard::Guard) reads as a whole. Reading this many rows costs less than
-/// the lookups for one step of a sweep.
+/// The largest `HELD` index that a [`Guard`](crate::retention::guard::Guard) reads as a whole.
+/// Reading this many rows costs less than the lookups for one step of a sweep.
 const WHOLE_INDEX_ROWS: usize = 8192;
 
 /// Adds the requests with numbers above `noted` to the `HELD` index, and returns the number of the

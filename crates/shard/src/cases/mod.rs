@@ -1,5 +1,5 @@
-//! The stored rows of requests and holds, which records, retention and reports consult. The commands
-//! that decide on them are in [`crate::requests`] and [`crate::holds`].
+//! The stored rows of requests and holds, which records, retention and reports consult. The
+//! commands that decide on them are in [`crate::requests`] and [`crate::holds`].
 
 pub(crate) mod case_row;
 pub(crate) mod deletions;

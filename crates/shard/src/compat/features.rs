@@ -43,8 +43,8 @@ impl CommandVersion {
     pub const NEWEST: Self = Self(21);
 }
 
-// Releases have the versions 7, 13, 16, 17, 18, 19 and 20, and a released feature never changes its version.
-// Until the next release, give each new feature version 21.
+// Releases have the versions 7, 13, 16, 17, 18, 19 and 20, and a released feature never changes its
+// version. Until the next release, give each new feature version 21.
 features! {
     /// Enrolments, key certificates, records, decisions, releases, partitions and the directory.
     Basics = 1,
@@ -244,8 +244,9 @@ features! {
     OrderedEvents = 17,
     /// Two operators can declare a backend or an edge stolen, and deletions name their sender.
     DeclaredThefts = 17,
-    /// The pseudonym key can be replaced by later keys, which requests and holds must cover. Intake can add
-    /// notes to a request, about its aliases under those keys and about an extended secrecy.
+    /// The pseudonym key can be replaced by later keys, which requests and holds must cover. Intake
+    /// can add notes to a request, about its aliases under those keys and about an extended
+    /// secrecy.
     PseudonymKeys = 17,
     /// A shard remembers the times for which a restore or a recovery may have lost writes.
     Losses = 17,
@@ -266,16 +267,18 @@ features! {
     BlockTree = 18,
     /// One command stores several blocks.
     BlockLists = 18,
-    /// Requests and lists of signers can have extensions, and intake's notes have their own command.
+    /// Requests and lists of signers can have extensions, and intake's notes have their own
+    /// command.
     Extensions = 18,
     /// A shard keeps each operator's declaration of a theft, with its signature.
     TheftDeclarations = 18,
-    /// Endings that are over the daily budget are stored as unconfirmed, and two operators can accept
-    /// them. A stated span stops at a doubtful ending.
+    /// Endings that are over the daily budget are stored as unconfirmed, and two operators can
+    /// accept them. A stated span stops at a doubtful ending.
     UnconfirmedEndings = 18,
     /// The time of an account's deletion is kept even if a later deletion or an erasure covers it.
     DeletionTimes = 18,
-    /// Approvers keep keys in reserve, with which a quorum makes certificates while they are absent.
+    /// Approvers keep keys in reserve, with which a quorum makes certificates while they are
+    /// absent.
     KeyReserves = 18,
     /// A record that may be forged ends no number in a selection, a hold or a search. A request can
     /// state carry rules, and the home group logs a marker of each declared theft. A number whose
@@ -295,11 +298,11 @@ features! {
     /// An order's request that selects no records stays open until it has passed the same checks as
     /// one with records.
     OpenEmptyRequests = 20,
-    /// In a search, a confirmation of a phone number ends at the next one whose token the search has
-    /// examined, whatever their tags say.
+    /// In a search, a confirmation of a phone number ends at the next one whose token the search
+    /// has examined, whatever their tags say.
     SearchTrustsTokens = 20,
-    /// An ending that names a concealed record also ends its copies, and ends it if it arrives later,
-    /// under another of the account's pseudonyms.
+    /// An ending that names a concealed record also ends its copies, and ends it if it arrives
+    /// later, under another of the account's pseudonyms.
     UntaggedEndings = 20,
     /// If a phone record is deleted, the number before it lasts into that record's minute.
     ExactEndsOfDeletions = 20,
@@ -310,7 +313,8 @@ features! {
     IndexPatches = 21,
     /// The replicas' running digest hashes a long command in pieces.
     HashedPieces = 21,
-    /// A key period has a queue of its records by age, so that a sweep reads only those of due hours.
+    /// A key period has a queue of its records by age, so that a sweep reads only those of due
+    /// hours.
     SweepQueues = 21,
     /// A desk can enter a request or a hold for a caseworker who is also enrolled for intake.
     EnrolledClerks = 21,

@@ -582,7 +582,8 @@ pub enum CommandBody {
         /// One rank for each record, in order.
         ranks: Vec<Rank>,
     },
-    /// Stores endings of phone numbers, whether or not those numbers have arrived. An edge sends this.
+    /// Stores endings of phone numbers, whether or not those numbers have arrived. An edge sends
+    /// this.
     ReportEndings {
         /// The group that has these subjects' records.
         shard: ShardId,
@@ -655,7 +656,8 @@ pub enum CommandBody {
         extensions: RequestExtensions,
     },
     /// Stores up to [`ENTRY_BLOCKS`](bailiwick_types::limits::ENTRY_BLOCKS) blocks of one edge, in
-    /// order. Each is checked and stored like a [`CommandBody::AppendRanked`], or rejected on its own.
+    /// order. Each is checked and stored like a [`CommandBody::AppendRanked`], or rejected on its
+    /// own.
     AppendBlocks(Vec<ListedBlock>),
     /// A step in adopting or changing the group's regions, number of replicas or retirement.
     Residency(ResidencyStep),

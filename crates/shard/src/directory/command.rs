@@ -141,7 +141,8 @@ pub enum DirectoryCommandBody {
         /// The group that could not start.
         group: GroupId,
     },
-    /// Creates groups until a jurisdiction has `count`. They stay unused until its home group grows.
+    /// Creates groups until a jurisdiction has `count`. They stay unused until its home group
+    /// grows.
     AddGroups {
         /// The jurisdiction.
         jurisdiction: Jurisdiction,

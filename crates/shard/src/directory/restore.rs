@@ -52,7 +52,8 @@ pub fn relocate(
     relocate_within(store, nodes, &[])
 }
 
-/// Works like [`relocate`], but first replaces the regions of the jurisdictions that `regions` names.
+/// Works like [`relocate`], but first replaces the regions of the jurisdictions that `regions`
+/// names.
 ///
 /// # Errors
 /// Returns [`RelocateError`] and leaves the rows unchanged.

@@ -1,6 +1,6 @@
 //! The commands as the logic sees them, with one variant for each job. They are never stored:
-//! [`crate::job::conversion`] derives them from the commands in the Raft log. Blocks of records need
-//! no job: see [`crate::job::block_commands`].
+//! [`crate::job::conversion`] derives them from the commands in the Raft log. Blocks of records
+//! need no job: see [`crate::job::block_commands`].
 
 pub(crate) mod block_commands;
 pub(crate) mod conversion;

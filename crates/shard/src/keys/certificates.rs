@@ -1,6 +1,6 @@
-//! Creates key certificates (docs/explanation/cryptography.md section 4). An operator calls for keys, each
-//! member offers its own, the shard assembles the body, and each member signs it. An absent
-//! member's [reserve](super::reserves) takes the place of both steps.
+//! Creates key certificates (docs/explanation/cryptography.md section 4). An operator calls for
+//! keys, each member offers its own, the shard assembles the body, and each member signs it. An
+//! absent member's [reserve](super::reserves) takes the place of both steps.
 //!
 //! The shard checks only that a certificate is consistent. Each verifier's own trust file decides
 //! whether to trust it. A member signs only a certificate that has its own offer in its slot, and

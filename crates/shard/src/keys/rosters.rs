@@ -125,8 +125,8 @@ pub(crate) fn change(
     Ok(Outcome::RosterChanged { takes_effect_at })
 }
 
-/// Logs all updates again, in an audit log that continues under a new origin. A successor reads only
-/// that log, and can verify its own update only after all earlier ones.
+/// Logs all updates again, in an audit log that continues under a new origin. A successor reads
+/// only that log, and can verify its own update only after all earlier ones.
 pub(crate) fn log_all(machine: &mut Machine<'_>) -> Result<(), StoreError> {
     for certificate in 1..=machine.state.certificates {
         for update in load_updates(machine.reader(), certificate)? {

@@ -100,9 +100,9 @@ pub fn leaves(
         .collect()
 }
 
-/// Counts how many of the leaves that [`leaves`] returns fit in half a message, which leaves room for
-/// their proofs. The first leaf always counts. Most leaves are small, but a roster update takes up to
-/// 56 KiB, and one replacement of an approver logs an update for every key certificate.
+/// Counts how many of the leaves that [`leaves`] returns fit in half a message, which leaves room
+/// for their proofs. The first leaf always counts. Most leaves are small, but a roster update takes
+/// up to 56 KiB, and one replacement of an approver logs an update for every key certificate.
 ///
 /// # Errors
 /// [`StoreError`] when the disk fails.

@@ -89,8 +89,9 @@ pub(crate) fn grow(
     Ok(Outcome::Accepted)
 }
 
-/// Stores the layout in a further partition. The growths up to the one that added it decide its subjects,
-/// and cannot change afterwards. Later ones do not affect them, so the message needs no signature.
+/// Stores the layout in a further partition. The growths up to the one that added it decide its
+/// subjects, and cannot change afterwards. Later ones do not affect them, so the message needs no
+/// signature.
 pub(crate) fn copy(machine: &mut Machine<'_>, copied: CopiedLayout) -> Result<Outcome, Stop> {
     let here = machine.state.shard.partition;
     if here == 0 {

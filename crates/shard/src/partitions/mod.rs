@@ -155,7 +155,8 @@ pub(crate) fn install(
 
     let added_at = partitioning::added_at(machine)?;
 
-    // An added partition starts with the whole history, which may be older than the rule of succession.
+    // An added partition starts with the whole history, which may be older than the rule of
+    // succession.
     if added_at.is_none() || root::root(machine.reader())?.is_some() {
         succession::check_certificate(machine, &certificate.body, &absent)?;
     }

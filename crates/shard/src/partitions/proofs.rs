@@ -1,6 +1,7 @@
-//! Lets a further partition check the home group's decisions for itself (docs/explanation/cryptography.md
-//! section 17). The home group keeps the signatures behind an unfreeze and a new policy, and its
-//! leader passes them on together with the reviewers' decisions about holds.
+//! Lets a further partition check the home group's decisions for itself
+//! (docs/explanation/cryptography.md section 17). The home group keeps the signatures behind an
+//! unfreeze and a new policy, and its leader passes them on together with the reviewers' decisions
+//! about holds.
 //!
 //! Without these checks, one vault could end a partition's freeze, shorten its retention, or stop
 //! repeating a hold until the partition deletes the held records.

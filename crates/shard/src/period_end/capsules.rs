@@ -1,5 +1,6 @@
 //! Tracks which approvers keep capsules of the held records in a closed key period
-//! (docs/explanation/cryptography.md section 11), and whether enough do for the period's keys to be destroyed.
+//! (docs/explanation/cryptography.md section 11), and whether enough do for the period's keys to be
+//! destroyed.
 //!
 //! This data has its own row beside the period's. Only a statement about capsules, or the
 //! continuation of a log under a new origin, creates the row. Without the row, every

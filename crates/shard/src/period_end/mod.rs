@@ -1,6 +1,6 @@
-//! Handles the end of a key period (docs/explanation/cryptography.md section 11). It tracks when the period's
-//! keys are due, which approvers have destroyed them, and when the shard may delete the records
-//! that they opened.
+//! Handles the end of a key period (docs/explanation/cryptography.md section 11). It tracks when
+//! the period's keys are due, which approvers have destroyed them, and when the shard may delete
+//! the records that they opened.
 //!
 //! ```text
 //! erase_by -> ClosePeriod logs the holds and open requests that have records in the period
@@ -111,7 +111,8 @@ pub(crate) fn is_still_held(
 }
 
 /// Returns whether a period's keys are due at `now`. Those of a lasting period are due once it has
-/// ended and is empty in this group. The voters and each approver ask the other partitions themselves.
+/// ended and is empty in this group. The voters and each approver ask the other partitions
+/// themselves.
 fn is_due(
     store: &dyn ReadStore,
     number: u32,
@@ -128,8 +129,8 @@ fn is_due(
         && (count(store)? == 1 || has_feature(store, Feature::PartitionedLastingKeys)?))
 }
 
-/// Returns whether the home group may close a due period only if the other partitions confirm that it
-/// is empty there too.
+/// Returns whether the home group may close a due period only if the other partitions confirm that
+/// it is empty there too.
 fn waits_for_partitions(store: &dyn ReadStore, live: &LivePeriod) -> Result<bool, StoreError> {
     Ok(live.is_lasting() && live.stage == Stage::Open && count(store)? > 1)
 }
@@ -403,8 +404,8 @@ pub(crate) fn begin_anew(machine: &mut Machine<'_>) -> Result<(), StoreError> {
     Ok(())
 }
 
-/// Ends a period that was over before this partition was added. The home group may have ended it long
-/// ago, and would not say so again.
+/// Ends a period that was over before this partition was added. The home group may have ended it
+/// long ago, and would not say so again.
 pub(crate) fn end_unused(machine: &mut Machine<'_>, number: u32) -> Result<(), StoreError> {
     let row = ErasureRow {
         dropped: Some(machine.stamp),

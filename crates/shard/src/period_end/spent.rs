@@ -3,9 +3,9 @@
 //! records that capsules can open.
 //!
 //! An approver permanently refuses a whole request if it has an overdue record that the log does
-//! not list as held (docs/explanation/cryptography.md section 11). The shard applies the same rule in advance.
-//! It checks each period separately, and not whether the same approvers can open the records of
-//! several.
+//! not list as held (docs/explanation/cryptography.md section 11). The shard applies the same rule
+//! in advance. It checks each period separately, and not whether the same approvers can open the
+//! records of several.
 
 use std::collections::BTreeMap;
 

@@ -77,8 +77,8 @@ fn period_end_view(period: PeriodRow, end: ErasureRow) -> PeriodEnd {
 /// replica, and the approvers that have announced their destruction. Returns `None` before that
 /// list is logged, and while it is being updated.
 ///
-/// A partition other than the home group closes no period. It returns an empty list for a lasting period
-/// that has no records and has ended by the replica's own log time, so that none can follow.
+/// A partition other than the home group closes no period. It returns an empty list for a lasting
+/// period that has no records and has ended by the replica's own log time, so that none can follow.
 ///
 /// # Errors
 /// [`StoreError`] when the disk fails.

@@ -15,8 +15,9 @@ use crate::requests::evidence::page;
 use crate::state::PAGE;
 use crate::state::tables::{Position, records};
 
-/// Returns a page with the most reliable phone record of each subject and minute, in that order, starting
-/// behind `after`. Each record has its edge's signed manifest and its inclusion proof, and no ciphertext.
+/// Returns a page with the most reliable phone record of each subject and minute, in that order,
+/// starting behind `after`. Each record has its edge's signed manifest and its inclusion proof, and
+/// no ciphertext.
 ///
 /// # Errors
 /// [`StoreError`] when the disk fails.
@@ -49,8 +50,9 @@ pub fn confirmations(
     Ok(evidence)
 }
 
-/// Returns the session headers and signed manifests of as many of these records as fit in a page, and
-/// nothing about the records themselves. They prove to an approver when the records were stored.
+/// Returns the session headers and signed manifests of as many of these records as fit in a page,
+/// and nothing about the records themselves. They prove to an approver when the records were
+/// stored.
 ///
 /// # Errors
 /// [`StoreError`] when the disk fails.
@@ -80,8 +82,8 @@ pub fn record_blocks(
     Ok(evidence)
 }
 
-/// Returns the facts about these subjects that can affect a number under another pseudonym of the same
-/// account. The records that [`confirmations`] returns are not repeated.
+/// Returns the facts about these subjects that can affect a number under another pseudonym of the
+/// same account. The records that [`confirmations`] returns are not repeated.
 ///
 /// # Errors
 /// [`StoreError`] when the disk fails.

@@ -25,8 +25,8 @@ pub fn holds(
     hold_rows::page(store, after, limit.clamp(1, SHORT_PAGE))
 }
 
-/// Returns up to `limit` holds that are active or waiting for agreement, and whether there are more.
-/// Those with a decision outstanding come first, and then those that end soonest.
+/// Returns up to `limit` holds that are active or waiting for agreement, and whether there are
+/// more. Those with a decision outstanding come first, and then those that end soonest.
 ///
 /// # Errors
 /// [`StoreError`] when the disk fails.

@@ -2,8 +2,8 @@
 //! store. None reads a clock, so the caller passes `now`.
 //!
 //! Queries about one area of the state are defined in that area's module and re-exported here, some
-//! under longer names. For example, `next_erasure` is `period_end::next_erasure`. The vault's authorisation
-//! decides who may run which query.
+//! under longer names. For example, `next_erasure` is `period_end::next_erasure`. The vault's
+//! authorisation decides who may run which query.
 
 mod cases;
 mod confirmations;

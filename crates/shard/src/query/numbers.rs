@@ -53,8 +53,8 @@ pub fn number_spans(
     Ok(found)
 }
 
-/// Returns a link for each of up to 1,024 ids that belongs to a phone record of the request's subjects.
-/// A search names no subjects, and gets none.
+/// Returns a link for each of up to 1,024 ids that belongs to a phone record of the request's
+/// subjects. A search names no subjects, and gets none.
 ///
 /// # Errors
 /// [`StoreError`] when the disk fails.
@@ -101,8 +101,8 @@ fn hide_end_after(span: &mut NumberSpan, last: Minute) {
     }
 }
 
-/// Returns, for each of up to 1,024 phone records that a search has found, the reports that made the
-/// end of its number earlier, in the order of their arrival. Other requests get none.
+/// Returns, for each of up to 1,024 phone records that a search has found, the reports that made
+/// the end of its number earlier, in the order of their arrival. Other requests get none.
 ///
 /// # Errors
 /// [`StoreError`] when the disk fails.
@@ -119,8 +119,8 @@ pub fn number_ends(
     ends(store, asked, request.not_after.minute(), &search)
 }
 
-/// Returns the doubtful endings of the numbers that a request's subjects may have had in its period.
-/// A search names no subjects, and has none.
+/// Returns the doubtful endings of the numbers that a request's subjects may have had in its
+/// period. A search names no subjects, and has none.
 ///
 /// # Errors
 /// [`StoreError`] when the disk fails.

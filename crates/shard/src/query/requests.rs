@@ -506,9 +506,9 @@ pub fn whole_records(
 }
 
 /// Returns the records that have these search tokens. Each token comes with the index of the entry
-/// in this group's part of the search's selection for which it was made. Returns `None` if the request
-/// is unknown, is not a search, or has no release in force. Only the home group knows about the
-/// release, so a caller that reads another partition must ask it first.
+/// in this group's part of the search's selection for which it was made. Returns `None` if the
+/// request is unknown, is not a search, or has no release in force. Only the home group knows about
+/// the release, so a caller that reads another partition must ask it first.
 ///
 /// # Errors
 /// [`StoreError`] when the disk fails.

@@ -1,5 +1,5 @@
-//! Checks and stores the blocks of sealed records that edges send (docs/explanation/cryptography.md section 6).
-//! This is the shard's hot path.
+//! Checks and stores the blocks of sealed records that edges send (docs/explanation/cryptography.md
+//! section 6). This is the shard's hot path.
 //!
 //! Each block costs one signature check and one pass of hashing. A record whose id is already
 //! stored is reported individually, and never causes the block to be rejected. The `duplicates`
@@ -279,7 +279,8 @@ fn check_root(
 }
 
 /// Stores a block's new records, and returns the indices of those whose id was already stored or
-/// whose subject was erased. The second result has those of the latter that are stored all the same.
+/// whose subject was erased. The second result has those of the latter that are stored all the
+/// same.
 fn store_records(
     machine: &mut Machine<'_>,
     known: &KnownIds<'_>,

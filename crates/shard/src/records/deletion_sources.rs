@@ -108,7 +108,8 @@ fn reports(
     Ok(reports)
 }
 
-/// Returns the times of the remembered deletions up to the tombstone `in_force`, the earliest first.
+/// Returns the times of the remembered deletions up to the tombstone `in_force`, the earliest
+/// first.
 pub(crate) fn times(
     store: &dyn ReadStore,
     key: &[u8],
@@ -181,8 +182,8 @@ pub(crate) fn note(
     write(machine.store, DELETION_SOURCES, key, &deletions)
 }
 
-/// Makes the tombstone under `key` final, and keeps the times of its deletions. Returns whether it could
-/// be taken back until now.
+/// Makes the tombstone under `key` final, and keeps the times of its deletions. Returns whether it
+/// could be taken back until now.
 pub(crate) fn forget(
     machine: &mut Machine<'_>,
     key: &[u8],

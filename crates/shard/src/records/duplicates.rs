@@ -3,8 +3,8 @@
 //! An id is looked up in the block's key period, in the previous period if that has just ended, and
 //! in every other period that has records of the same minute. A file that is imported again a month
 //! later therefore stores nothing twice. Live traffic belongs to the current period, and costs one
-//! lookup per record. A lasting period ignores the ids of ordinary ones, so that a phone number can be
-//! saved from their keys' destruction by importing it again.
+//! lookup per record. A lasting period ignores the ids of ordinary ones, so that a phone number can
+//! be saved from their keys' destruction by importing it again.
 //!
 //! The id of a retracted record is free, so that the true record can have it.
 //!
@@ -186,8 +186,8 @@ impl<'a> KnownIds<'a> {
         Ok(lookups)
     }
 
-    /// Returns the meaning of a record's id, or `None` if the id is new. The block's earlier records
-    /// must have been stored.
+    /// Returns the meaning of a record's id, or `None` if the id is new. The block's earlier
+    /// records must have been stored.
     pub(crate) fn find(
         &self,
         store: &dyn ReadStore,

@@ -17,7 +17,8 @@ pub fn last_address(store: &dyn ReadStore, line: &ScopeLine) -> Result<Option<Mi
     let retracted = Retracted::read(store)?;
     let mut last = None;
 
-    // A late record can be in any period, but once one is found, this skips nearly all older periods.
+    // A late record can be in any period, but once one is found, this skips nearly all older
+    // periods.
     for (period, statistics) in statistics(store)?.into_iter().rev() {
         let from = last.unwrap_or(line.from);
         if statistics.last_minute < from || line.to <= statistics.first_minute.max(from) {

@@ -1,10 +1,10 @@
-//! The bookkeeping for *late* records, which arrived after their subject's erasure and are stored all
-//! the same. [`crate::retention::late`] decides which those are.
+//! The bookkeeping for *late* records, which arrived after their subject's erasure and are stored
+//! all the same. [`crate::retention::late`] decides which those are.
 //!
 //! # Security
 //! A late record is stored only for a hold or a legal duty, so it must not show in any count. Its
-//! period's statistics include it, because lookups rely on them. The shard's own counts leave it out,
-//! and its mark says so when it is deleted. Its id is in no index.
+//! period's statistics include it, because lookups rely on them. The shard's own counts leave it
+//! out, and its mark says so when it is deleted. Its id is in no index.
 
 use std::collections::BTreeSet;
 

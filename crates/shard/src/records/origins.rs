@@ -1,8 +1,8 @@
 //! Chooses the one record that a reply shows for several which state the same fact.
 //!
 //! # Security
-//! A reader distrusts a record that a thief may have sent, or that was stored after an order. If such a
-//! record stood for a sound one, sending it would change an answer.
+//! A reader distrusts a record that a thief may have sent, or that was stored after an order. If
+//! such a record stood for a sound one, sending it would change an answer.
 
 use bailiwick_envelope::origin::RecordOrigin;
 use bailiwick_envelope::theft::{DeclaredTheft, Sender};
@@ -21,8 +21,8 @@ pub(crate) fn choose_match(
     most_reliable(store, places, RecordOrigin::is_suspect)
 }
 
-/// Returns the index of the most reliable record for a look-up, whose reader distrusts every record of a
-/// stolen edge.
+/// Returns the index of the most reliable record for a look-up, whose reader distrusts every record
+/// of a stolen edge.
 pub(crate) fn choose_confirmation(
     store: &dyn ReadStore,
     places: impl ExactSizeIterator<Item = Place>,
@@ -37,8 +37,8 @@ pub(crate) fn choose_confirmation(
     })
 }
 
-/// Returns the index of the record that was stored first. A record that a declared thief may have sent
-/// counts as later than all others.
+/// Returns the index of the record that was stored first. A record that a declared thief may have
+/// sent counts as later than all others.
 fn most_reliable(
     store: &dyn ReadStore,
     places: impl ExactSizeIterator<Item = Place>,

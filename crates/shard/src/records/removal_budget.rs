@@ -1,9 +1,10 @@
-//! The daily limits on removing accounts' records (docs/explanation/threat-model.md, "A stolen backend
-//! certificate").
+//! The daily limits on removing accounts' records (docs/explanation/threat-model.md, "A stolen
+//! backend certificate").
 //!
 //! Each kind of removal may affect about 1% of a group's accounts a day. The group's size is taken
-//! from a week earlier, so that a sender cannot raise its limit at once by storing invented records.
-//! The `cohorts` module keeps it from ever doing so for the deletion of earlier accounts' records.
+//! from a week earlier, so that a sender cannot raise its limit at once by storing invented
+//! records. The `cohorts` module keeps it from ever doing so for the deletion of earlier accounts'
+//! records.
 
 use bailiwick_types::Timestamp;
 use bailiwick_types::store::{StoreError, Table};
@@ -23,8 +24,8 @@ pub const ERASURES_A_DAY: u32 = 1_000;
 /// hidden from orders about later times, so a faulty or compromised backend must not be able to end
 /// all numbers at once.
 pub const ENDINGS_A_DAY: u32 = 1_000;
-/// The number of retracted records that may be deleted per day in a small group. A larger one may delete
-/// 1% of its records.
+/// The number of retracted records that may be deleted per day in a small group. A larger one may
+/// delete 1% of its records.
 const RETRACTED_A_DAY: u32 = 10_000;
 /// A larger group allows one removal per day for this many phone records. This stands for about 1%
 /// of its accounts.

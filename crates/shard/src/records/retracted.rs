@@ -1,7 +1,7 @@
 //! Tells whether a retraction in effect covers a record or an ending.
 //!
-//! Like the declaration of a theft, a retraction rewrites no record. Every reader compares its records
-//! with the retractions, so one takes effect at once, and is undone at once.
+//! Like the declaration of a theft, a retraction rewrites no record. Every reader compares its
+//! records with the retractions, so one takes effect at once, and is undone at once.
 
 use std::cell::Cell;
 
@@ -14,7 +14,8 @@ use serde::{Deserialize, Serialize};
 use crate::state::rows::{ManifestRow, Place, PlacedRecord, corrupt, read, write};
 use crate::state::tables::{Position, RETRACTED, block_key, manifests, record_ids, records};
 
-/// A retraction in effect. Its accounts have rows of their own, because each ending reads this list.
+/// A retraction in effect. Its accounts have rows of their own, because each ending reads this
+/// list.
 #[derive(Serialize, Deserialize)]
 struct InEffect {
     id: Digest,
@@ -81,7 +82,8 @@ impl Retracted {
         }
     }
 
-    /// Returns whether the `value` under an id in a period's table of ids belongs to a retracted record.
+    /// Returns whether the `value` under an id in a period's table of ids belongs to a retracted
+    /// record.
     pub(crate) fn has_id(
         &self,
         store: &dyn ReadStore,
@@ -105,7 +107,8 @@ impl Retracted {
         )
     }
 
-    /// Returns the time that the edge signed with a record's block. A block has none while it is stored.
+    /// Returns the time that the edge signed with a record's block. A block has none while it is
+    /// stored.
     pub(crate) fn stored_at(
         &self,
         store: &dyn ReadStore,
@@ -167,8 +170,8 @@ pub(crate) fn set(
     write(store, RETRACTED, &[], &list)
 }
 
-/// Returns the ids of `gone` that other records have taken over during a retraction, with their rows. Those
-/// rows must outlast the deletion. `gone` is sorted by position.
+/// Returns the ids of `gone` that other records have taken over during a retraction, with their
+/// rows. Those rows must outlast the deletion. `gone` is sorted by position.
 pub(crate) fn reused_ids(
     store: &dyn ReadStore,
     period: u32,

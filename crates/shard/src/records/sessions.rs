@@ -351,10 +351,10 @@ fn read_answers(
     Ok(masks)
 }
 
-/// Derives a session's state from the approvers that have accepted its keys (docs/explanation/cryptography.md
-/// section 5). It is confirmed once one more than a quorum of each committee, or the whole
-/// committee, has accepted. It is degraded with only a quorum after 10 s, and failed with fewer
-/// after 60 s.
+/// Derives a session's state from the approvers that have accepted its keys
+/// (docs/explanation/cryptography.md section 5). It is confirmed once one more than a quorum of
+/// each committee, or the whole committee, has accepted. It is degraded with only a quorum after 10
+/// s, and failed with fewer after 60 s.
 fn session_state(period: &PeriodRow, oks: &[(Role, Slot)], age: Duration) -> SessionState {
     let count = |role: Role| oks.iter().filter(|(r, _)| *r == role).count() as u8;
     let reach = |spare: u8| {

@@ -1,4 +1,5 @@
-//! Lists a key period's records by age, so that the retention sweep reads little more than the due ones.
+//! Lists a key period's records by age, so that the retention sweep reads little more than the due
+//! ones.
 //!
 //! ```text
 //! key    category u8 | hour's first minute u32 | position 8
@@ -8,12 +9,12 @@
 //! The row stands under the hour of its oldest record, and moves on as the sweep deletes them. A
 //! sweep thus rewrites each block's manifest only once. The position only makes the key unique.
 //!
-//! A period of an earlier release has no queue until a sweep has read all its records once. The same
-//! goes for a lasting period, which is normally never swept.
+//! A period of an earlier release has no queue until a sweep has read all its records once. The
+//! same goes for a lasting period, which is normally never swept.
 //!
 //! # Security
-//! A row has no subject, id or token, and no time more exact than the hour. It also lists the records
-//! that were not stored or are erased, so it does not show which of them a hold has kept.
+//! A row has no subject, id or token, and no time more exact than the hour. It also lists the
+//! records that were not stored or are erased, so it does not show which of them a hold has kept.
 
 use std::collections::BTreeMap;
 

@@ -1,6 +1,6 @@
-//! Indexes the search tokens of stored records (docs/explanation/cryptography.md section 14). One table finds
-//! records by token, and another lists the sessions that have tokens. Their rows are deleted with
-//! the records.
+//! Indexes the search tokens of stored records (docs/explanation/cryptography.md section 14). One
+//! table finds records by token, and another lists the sessions that have tokens. Their rows are
+//! deleted with the records.
 //!
 //! This module does not check who may search. The token for a phone number or IP address can be
 //! computed only from shares that both committees release.

@@ -75,8 +75,8 @@ pub(crate) enum Source<'a> {
     Edge(Option<&'a Name>),
 }
 
-/// Returns whether a tombstone covers an event. It covers one of its own minute unless that event is
-/// known to be later.
+/// Returns whether a tombstone covers an event. It covers one of its own minute unless that event
+/// is known to be later.
 pub(crate) fn covers(tombstone: Option<EventTime>, event: EventTime) -> bool {
     tombstone.is_some_and(|tombstone| !event.is_after(tombstone))
 }
@@ -94,8 +94,8 @@ pub(crate) fn extend(tombstone: Option<EventTime>, last: EventTime) -> EventTime
 }
 
 /// Marks a subject's records up to and including the time `last` as erased, and schedules their
-/// deletion after `delay`. If the subject's tombstone already covers that time, only the time of a deletion
-/// is noted.
+/// deletion after `delay`. If the subject's tombstone already covers that time, only the time of a
+/// deletion is noted.
 pub(crate) fn place(
     machine: &mut Machine<'_>,
     subject: &SubjectPseudonym,

@@ -12,8 +12,8 @@ use bailiwick_types::{Role, Timestamp};
 use crate::cases::case_row::CaseRow;
 use crate::keys::certificates::first_period;
 
-/// Returns whether an incomplete request goes back to the authority. It does not while it only waits
-/// for the provider's staff to sign a transcription, make a call or add a finding.
+/// Returns whether an incomplete request goes back to the authority. It does not while it only
+/// waits for the provider's staff to sign a transcription, make a call or add a finding.
 pub(super) fn is_returned(order: &CaseRow) -> bool {
     if !order.counts_from_arrival {
         return true;

@@ -356,8 +356,8 @@ pub(crate) fn has_record(
     Ok(false)
 }
 
-/// Counts that a retraction which was entered at `entered_at` has taken effect, or has been undone. It is
-/// never counted as received, so that no reader takes it for an order.
+/// Counts that a retraction which was entered at `entered_at` has taken effect, or has been undone.
+/// It is never counted as received, so that no reader takes it for an order.
 pub(crate) fn count_retraction(
     machine: &mut Machine<'_>,
     event: CaseEvent,

@@ -1,5 +1,5 @@
-//! Reviewers' decisions (docs/explanation/cryptography.md section 7). Both quorums must approve one request and
-//! one selection.
+//! Reviewers' decisions (docs/explanation/cryptography.md section 7). Both quorums must approve one
+//! request and one selection.
 
 use bailiwick_envelope::IdentityKey;
 use bailiwick_envelope::approval::{Approval, ApprovalStatement, Decision};

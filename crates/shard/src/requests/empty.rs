@@ -19,8 +19,8 @@ use crate::state::rows::{PeriodRow, RequestRow, corrupt};
 use crate::state::tables::{CERTIFICATE_OF, UNSEARCHABLE};
 use crate::view::RequestState;
 
-/// Keeps a new empty request open, unless it has no order to check. `is_unsearchable` says whether it is a search that had
-/// to skip stored records.
+/// Keeps a new empty request open, unless it has no order to check. `is_unsearchable` says whether
+/// it is a search that had to skip stored records.
 ///
 /// The request has no key periods, so the certificate under which its order is sealed says who its
 /// reviewers are, and how many of them and of the approvers are a quorum. An order that nobody has
@@ -66,7 +66,8 @@ pub(super) fn certificates(
 }
 
 /// Checks that the approvers' trust files still give an approval's key to a reviewer, and that this
-/// person has no other part in the request. With records, the approvers check that before they release.
+/// person has no other part in the request. With records, the approvers check that before they
+/// release.
 pub(super) fn check_approval(
     store: &dyn ReadStore,
     row: &RequestRow,
@@ -98,8 +99,9 @@ pub(super) fn check_approval(
     }
 }
 
-/// Ends an empty request that has passed its checks. A search that skipped stored records is refused,
-/// because `no-data` would deny that they exist. Nobody has refused its order, so no refusal is logged.
+/// Ends an empty request that has passed its checks. A search that skipped stored records is
+/// refused, because `no-data` would deny that they exist. Nobody has refused its order, so no
+/// refusal is logged.
 pub(super) fn end(store: &dyn ReadStore, row: &mut RequestRow) -> Result<(), StoreError> {
     if store.get(UNSEARCHABLE, &row.request.id().0)?.is_some() {
         row.apply_event(Event::Refused);

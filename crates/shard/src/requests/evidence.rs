@@ -240,8 +240,8 @@ fn chunk_leaves(
         .collect()
 }
 
-/// Builds a page of a selection for the recipient, with the records' ciphertexts alone. Recipients of
-/// earlier builds cannot open a ciphertext that is followed by a search token.
+/// Builds a page of a selection for the recipient, with the records' ciphertexts alone. Recipients
+/// of earlier builds cannot open a ciphertext that is followed by a search token.
 pub(crate) fn ciphertexts(
     store: &dyn ReadStore,
     shard: ShardId,

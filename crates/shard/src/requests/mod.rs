@@ -1,6 +1,6 @@
-//! The life of a request, from its entry to the recipient's acknowledgement (docs/explanation/cryptography.md
-//! section 7). Each step has its own submodule. This module has the functions through which they
-//! bring a request's row up to date and store it.
+//! The life of a request, from its entry to the recipient's acknowledgement
+//! (docs/explanation/cryptography.md section 7). Each step has its own submodule. This module has
+//! the functions through which they bring a request's row up to date and store it.
 
 pub(crate) mod awaited;
 pub(crate) mod decisions;

@@ -1,5 +1,5 @@
-//! Logs members' releases and refusals (docs/explanation/cryptography.md section 8, step 9). A member's release
-//! leaf is always logged before it computes any partial.
+//! Logs members' releases and refusals (docs/explanation/cryptography.md section 8, step 9). A
+//! member's release leaf is always logged before it computes any partial.
 
 use bailiwick_envelope::Signature;
 use bailiwick_envelope::leaf::LeafContent;

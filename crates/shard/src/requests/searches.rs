@@ -1,6 +1,6 @@
 //! Searches, which are requests that ask which subjects used a phone number or an IP address
-//! (docs/explanation/cryptography.md section 14). A search selects sessions instead of records, and its shares
-//! decrypt no record.
+//! (docs/explanation/cryptography.md section 14). A search selects sessions instead of records, and
+//! its shares decrypt no record.
 //!
 //! ```text
 //! find the sessions that have tokens of the right kind, whose keys outlast the search, and
@@ -385,8 +385,8 @@ struct Event {
     minute: Minute,
     /// The place of a login with details, because each has its own port.
     login: Option<(u32, [u8; 8])>,
-    /// The key period and the rank of a confirmation. An ending can lie between two confirmations of one
-    /// minute, and a proof lasts only as long as its period's keys.
+    /// The key period and the rank of a confirmation. An ending can lie between two confirmations
+    /// of one minute, and a proof lasts only as long as its period's keys.
     confirmation: Option<(u32, Vec<u8>)>,
 }
 
@@ -417,8 +417,8 @@ impl Event {
 
 /// Returns the records that have these search tokens, which the recipient has derived from the
 /// released shares for a phone number or IP address. Each token is looked up only in the session
-/// for which it was made. Numbers that are past their retention at the log time `stamp` are left out,
-/// and so are retracted records and the first `skip` matches.
+/// for which it was made. Numbers that are past their retention at the log time `stamp` are left
+/// out, and so are retracted records and the first `skip` matches.
 pub(crate) fn records_of_tokens(
     store: &dyn ReadStore,
     shard: ShardId,
@@ -433,7 +433,8 @@ pub(crate) fn records_of_tokens(
     // Voters of release 1.1.0 confirm a result only if it has the first match of each minute.
     let is_upgraded = has_feature(store, Feature::DoubtfulRecords)?;
 
-    // The matches, grouped by the searched number or address, by the subject found, and by their event.
+    // The matches, grouped by the searched number or address, by the subject found, and by their
+    // event.
     let mut people = BTreeMap::<_, BTreeMap<Event, Vec<Match>>>::new();
     let mut withheld = BTreeMap::new();
     let retracted = Retracted::read(store)?;

@@ -1,6 +1,6 @@
-//! Logs second looks at decisions that were signed with a passkey (docs/explanation/cryptography.md section 7).
-//! A decision that is taken back no longer counts, and its slot may decide again. A confirmation
-//! tells the members that they need not wait.
+//! Logs second looks at decisions that were signed with a passkey (docs/explanation/cryptography.md
+//! section 7). A decision that is taken back no longer counts, and its slot may decide again. A
+//! confirmation tells the members that they need not wait.
 //!
 //! Each member's trust file says how long it waits. The root says whether two keys belong to the
 //! same person.

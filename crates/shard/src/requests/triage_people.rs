@@ -2,7 +2,8 @@
 //! panel, which is a third quorum beside the two committees.
 //!
 //! The shard accepts a statement only from a person who has a role in the jurisdiction and whom the
-//! root allows to make it. Before it releases, each approver judges that again by its own trust file.
+//! root allows to make it. Before it releases, each approver judges that again by its own trust
+//! file.
 
 use std::collections::BTreeSet;
 
@@ -155,8 +156,8 @@ fn is_comparison(machine: &Machine<'_>, row: &RequestRow, by: &Name) -> Result<b
         && machine.has(Feature::OpenEmptyRequests)?)
 }
 
-/// Logs that a second person has compared the order of a request without records with its original. This
-/// replaces no call-back, and the request's state does not change.
+/// Logs that a second person has compared the order of a request without records with its original.
+/// This replaces no call-back, and the request's state does not change.
 fn record_comparison(
     machine: &mut Machine<'_>,
     row: &RequestRow,

@@ -1,4 +1,5 @@
-//! Loads and stores a request's [`CaseRow`], applies its deadlines, and keeps its indexes up to date.
+//! Loads and stores a request's [`CaseRow`], applies its deadlines, and keeps its indexes up to
+//! date.
 
 use bailiwick_envelope::case::RecallReason;
 use bailiwick_envelope::notice::NoticeTerms;

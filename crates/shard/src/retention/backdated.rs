@@ -3,8 +3,8 @@
 //!
 //! A new number ends the previous one at the time that its sender states, and is never refused for
 //! that. Without the delay, one faulty import could delete every number before an operator notices.
-//! After the delay, such deletions also have a daily budget. The arrival of a record is the log time
-//! at which its session was opened, which no edge can backdate.
+//! After the delay, such deletions also have a daily budget. The arrival of a record is the log
+//! time at which its session was opened, which no edge can backdate.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -27,8 +27,8 @@ use crate::state::tables::sessions;
 /// deletion of a number whose end was reported at once.
 const DELAY_DAYS: u32 = 7;
 
-/// Returns the minute from which `max_days` counts for the record `phone`, whose number ended in the
-/// minute `end`. That is later than `end` if the record itself, its replacement or its ending
+/// Returns the minute from which `max_days` counts for the record `phone`, whose number ended in
+/// the minute `end`. That is later than `end` if the record itself, its replacement or its ending
 /// arrived late.
 ///
 /// # Security
@@ -53,11 +53,11 @@ pub(super) fn retention_start(
     Ok(end.max(arrived.minus(passed).minute()))
 }
 
-/// Returns whether deleting the ended number of `phone` counts against a daily budget. The date that
-/// the sender gave for the end makes no difference.
+/// Returns whether deleting the ended number of `phone` counts against a daily budget. The date
+/// that the sender gave for the end makes no difference.
 ///
-/// An end that arrives within a day of its number does not count, so that the budget does not keep the
-/// former numbers of an imported history beyond their retention.
+/// An end that arrives within a day of its number does not count, so that the budget does not keep
+/// the former numbers of an imported history beyond their retention.
 pub(super) fn needs_budget(
     store: &dyn ReadStore,
     phone: &NumberRecord,
@@ -65,8 +65,8 @@ pub(super) fn needs_budget(
     Ok(has_feature(store, Feature::FirmBudgets)? && has_separate_end(store, phone)?)
 }
 
-/// Returns whether the end of a number arrived more than a day after its record, and so is not part of
-/// an imported history.
+/// Returns whether the end of a number arrived more than a day after its record, and so is not part
+/// of an imported history.
 fn has_separate_end(store: &dyn ReadStore, phone: &NumberRecord) -> Result<bool, StoreError> {
     let arrived = match phone.ended_by {
         Some(EndedBy::Record(replacement)) => arrival_time(store, replacement)?,
@@ -82,8 +82,8 @@ fn arrival_time(store: &dyn ReadStore, (period, position): Place) -> Result<Time
     Ok(session.committed_at)
 }
 
-/// Returns, for each record of a subject's history whose number has ended, the minute from which its
-/// retention counts. A number that a thief may have replaced stays as long as its replacement.
+/// Returns, for each record of a subject's history whose number has ended, the minute from which
+/// its retention counts. A number that a thief may have replaced stays as long as its replacement.
 pub(super) fn trusted_ends(
     store: &dyn ReadStore,
     history: &[NumberRecord],
@@ -106,8 +106,9 @@ pub(super) fn trusted_ends(
 /// their number ended more than `max_days` ago and no hold or open request keeps them.
 ///
 /// # Security
-/// A number whose end arrived separately is found until its deletion is due. A provider that has read
-/// an order could otherwise hide the holder by dating an ending further back than the retention.
+/// A number whose end arrived separately is found until its deletion is due. A provider that has
+/// read an order could otherwise hide the holder by dating an ending further back than the
+/// retention.
 pub(crate) fn withheld_numbers(
     store: &dyn ReadStore,
     subject: &SubjectPseudonym,
@@ -130,7 +131,8 @@ pub(crate) fn withheld_numbers(
     let ends = trusted_ends(store, &history)?;
     let counts_from_arrival = has_feature(store, Feature::DoubtfulRecords)?;
 
-    // One earlier record counts for its whole span, or a repeated confirmation could hide the holder.
+    // One earlier record counts for its whole span, or a repeated confirmation could hide the
+    // holder.
     let mut ended_separately = BTreeSet::new();
     for phone in history.iter().filter(|_| counts_from_arrival) {
         if has_separate_end(store, phone)? {

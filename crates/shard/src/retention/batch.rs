@@ -1,5 +1,6 @@
-//! Finds the records that one step of the sweep deletes. It takes them from the period's queue. If that
-//! is not complete, it reads all the period's records, and fills the queue with those that stay.
+//! Finds the records that one step of the sweep deletes. It takes them from the period's queue. If
+//! that is not complete, it reads all the period's records, and fills the queue with those that
+//! stay.
 
 use std::ops::Bound;
 
@@ -121,7 +122,8 @@ impl Batch<'_> {
 
                 let mut staying = self.read_runs(block, &due)?;
 
-                // A row with records in a due hour keeps its key, so that this pass does not meet it again.
+                // A row with records in a due hour keeps its key, so that this pass does not meet
+                // it again.
                 if staying.is_empty() {
                     changes.push((key.clone(), None));
                     changes
@@ -159,8 +161,9 @@ impl Batch<'_> {
         Ok(staying)
     }
 
-    /// Adds a record to those to delete if it is due and not held. Returns it if it stays. That includes
-    /// a phone number that may still be in use, which the sweep leaves to the checks of its account.
+    /// Adds a record to those to delete if it is due and not held. Returns it if it stays. That
+    /// includes a phone number that may still be in use, which the sweep leaves to the checks of
+    /// its account.
     fn examine(&mut self, row: &Row) -> Result<Option<Listed>, StoreError> {
         let table = records(self.pass.period);
         let position = Position::from_key_tail(&row.0).ok_or_else(|| corrupt(table))?;

@@ -1,8 +1,9 @@
-//! Keeps invented records from raising the daily budget for the accounts that were there before them.
+//! Keeps invented records from raising the daily budget for the accounts that were there before
+//! them.
 //!
-//! A vault cannot tell invented records from real ones, so they raise a group's budgets after a week.
-//! An account's *cohort* is the set of accounts that had arrived by the same day. Each cohort also has
-//! the budget that the group's size on that day gives, which no later record can change.
+//! A vault cannot tell invented records from real ones, so they raise a group's budgets after a
+//! week. An account's *cohort* is the set of accounts that had arrived by the same day. Each cohort
+//! also has the budget that the group's size on that day gives, which no later record can change.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -69,8 +70,8 @@ impl Allowance {
         })
     }
 
-    /// Plans a removal from the account whose earliest record is at `earliest`. Returns false if the
-    /// budget of the group or of the account's cohort is used up.
+    /// Plans a removal from the account whose earliest record is at `earliest`. Returns false if
+    /// the budget of the group or of the account's cohort is used up.
     pub(super) fn take(
         &mut self,
         machine: &Machine<'_>,
@@ -123,7 +124,8 @@ fn cohort_key(budget: &[u8]) -> Vec<u8> {
     [budget, b" by cohort"].concat()
 }
 
-/// Keeps the first two digits of a limit, so that the row has at most 90 cohorts for each power of ten.
+/// Keeps the first two digits of a limit, so that the row has at most 90 cohorts for each power of
+/// ten.
 fn round_down(limit: u32) -> u32 {
     let unit = 10_u32.pow(limit.max(10).ilog10() - 1);
     limit / unit * unit

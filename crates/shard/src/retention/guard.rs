@@ -113,8 +113,8 @@ impl<'a> Guard<'a> {
         Ok(lines)
     }
 
-    /// Returns the lines about a subject as the holds and requests state them, without the numbers that
-    /// they carry into their windows.
+    /// Returns the lines about a subject as the holds and requests state them, without the numbers
+    /// that they carry into their windows.
     pub(super) fn scope_about(
         &mut self,
         subject: &SubjectPseudonym,

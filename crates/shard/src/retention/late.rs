@@ -1,9 +1,9 @@
-//! Decides which records to store although they arrive after their subject's erasure: those that the
-//! purge would keep, for a hold, an open request or the policy's minimum retention. A deletion can
-//! therefore overtake an account's last records without losing them.
+//! Decides which records to store although they arrive after their subject's erasure: those that
+//! the purge would keep, for a hold, an open request or the policy's minimum retention. A deletion
+//! can therefore overtake an account's last records without losing them.
 //!
-//! The sender is told in either case that the record is erased. [`crate::records::late_records`] keeps
-//! such records out of the counts.
+//! The sender is told in either case that the record is erased. [`crate::records::late_records`]
+//! keeps such records out of the counts.
 
 use std::collections::btree_map::Entry;
 use std::collections::{BTreeMap, BTreeSet};
@@ -132,8 +132,8 @@ fn owed_until(terms: Option<RetentionTerms>, category: Category, start: Minute) 
         .map_or(Timestamp(0), |days| start.start().plus(DAY * days))
 }
 
-/// Reads the ids of a subject's records of one minute, unless they are retracted. The index of ids has
-/// none of an erased subject's.
+/// Reads the ids of a subject's records of one minute, unless they are retracted. The index of ids
+/// has none of an erased subject's.
 fn stored_ids(
     store: &dyn ReadStore,
     periods: &[(u32, PeriodStatistics)],
@@ -157,8 +157,8 @@ fn stored_ids(
     Ok(ids)
 }
 
-/// Stops awaiting a subject's late numbers once nothing could keep one. Until then, it returns the time
-/// at which to check again.
+/// Stops awaiting a subject's late numbers once nothing could keep one. Until then, it returns the
+/// time at which to check again.
 pub(super) fn review(
     machine: &mut Machine<'_>,
     terms: Option<RetentionTerms>,

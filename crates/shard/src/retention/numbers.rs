@@ -1,4 +1,5 @@
-//! Deletes phone numbers whose retention counts from their end (docs/explanation/cryptography.md section 16).
+//! Deletes phone numbers whose retention counts from their end (docs/explanation/cryptography.md
+//! section 16).
 //!
 //! ```text
 //! a scheduled check is due -> read the account's phone records
@@ -56,7 +57,8 @@ impl Clock {
         Self::read_as_of(store, terms, subject, Timestamp(u64::MAX))
     }
 
-    /// Works like [`Self::read`], but ignores the endings that arrived after the log time `arrived`.
+    /// Works like [`Self::read`], but ignores the endings that arrived after the log time
+    /// `arrived`.
     pub(super) fn read_as_of(
         store: &dyn ReadStore,
         terms: &RetentionTerms,
@@ -77,7 +79,8 @@ impl Clock {
         Ok(clock)
     }
 
-    /// Returns whether a phone record's retention counts from an end that its account's history lacks.
+    /// Returns whether a phone record's retention counts from an end that its account's history
+    /// lacks.
     pub(crate) fn lacks(&self, place: Place) -> bool {
         self.counts_from_end && !self.ends.contains_key(&place)
     }

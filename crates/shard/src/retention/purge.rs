@@ -1,5 +1,5 @@
-//! Deletes the records that tombstones cover, in small steps that the leader proposes. The tombstone
-//! is the authority for the deletion, so these steps need no signature.
+//! Deletes the records that tombstones cover, in small steps that the leader proposes. The
+//! tombstone is the authority for the deletion, so these steps need no signature.
 //!
 //! ```text
 //! a tombstone is placed -> a pass over the subject's records deletes all that nothing keeps

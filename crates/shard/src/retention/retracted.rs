@@ -1,7 +1,7 @@
 //! Counts the records of a retraction, and deletes them once it can no longer be undone.
 //!
-//! Unlike an erasure, this leaves no tombstone, and ends no earlier phone number. Records that a hold, an
-//! open request or the policy's minimum keeps are looked at again each day.
+//! Unlike an erasure, this leaves no tombstone, and ends no earlier phone number. Records that a
+//! hold, an open request or the policy's minimum keeps are looked at again each day.
 
 use std::collections::BTreeMap;
 
@@ -49,8 +49,9 @@ struct PassRow {
     has_kept: bool,
 }
 
-/// Examines up to [`RECORDS_PER_STEP`] records of the next key period that has any from the retraction's
-/// time. Returns those that it covers, and the cursor behind them, or `None` at the end.
+/// Examines up to [`RECORDS_PER_STEP`] records of the next key period that has any from the
+/// retraction's time. Returns those that it covers, and the cursor behind them, or `None` at the
+/// end.
 fn next_batch(
     store: &dyn ReadStore,
     retraction: &Retraction,
@@ -73,7 +74,8 @@ fn next_batch(
         let mut covered = Vec::new();
         let mut room = RECORDS_PER_STEP;
 
-        // This key is shorter than a session's, so the scan starts just before the cursor's session.
+        // This key is shorter than a session's, so the scan starts just before the cursor's
+        // session.
         let first_session = last.get(..3).unwrap_or_default().to_vec();
         for row in rows_between(store, sessions(period), first_session, None, PAGE) {
             let (number, row) = row?;
@@ -83,7 +85,8 @@ fn next_batch(
                 continue;
             }
 
-            // Sessions are numbered by log time, from which a header's and a block's time may differ.
+            // Sessions are numbered by log time, from which a header's and a block's time may
+            // differ.
             if filter.stored_until.plus(HEADER_CLOCK_SKEW * 3) < session.opened_at || room == 0 {
                 break;
             }
@@ -223,7 +226,8 @@ pub(crate) fn step(machine: &mut Machine<'_>, state: &RetractionState) -> Result
     Ok(deleted)
 }
 
-/// Deletes records of one period. Its index stays valid, because the log names the entries that are gone.
+/// Deletes records of one period. Its index stays valid, because the log names the entries that are
+/// gone.
 fn delete(machine: &mut Machine<'_>, period: u32, gone: &[PlacedRecord]) -> Result<(), StoreError> {
     let mut by_subject = BTreeMap::<SubjectPseudonym, Vec<PlacedRecord>>::new();
     for placed in gone {
@@ -253,7 +257,8 @@ fn delete(machine: &mut Machine<'_>, period: u32, gone: &[PlacedRecord]) -> Resu
         indexes::log_tombstones(machine, subject, entries)?;
     }
 
-    // A check for former numbers names one record of its account, which may be among the deleted ones.
+    // A check for former numbers names one record of its account, which may be among the deleted
+    // ones.
     if checks::are_used(machine.reader())? {
         let periods = number_periods(machine.reader())?;
         for subject in by_subject.keys() {

@@ -3,7 +3,8 @@
 //!
 //! - A clerk's erasure deletes records at once, and its receipt states how many were kept.
 //! - A backend's deletion of an account only places the tombstone and ends the phone number. It
-//!   reads no hold and deletes no record, so neither its outcome nor its duration can reveal a hold.
+//!   reads no hold and deletes no record, so neither its outcome nor its duration can reveal a
+//!   hold.
 //!
 //! The `purge` module then deletes the remaining records as soon as nothing keeps them.
 
@@ -223,8 +224,8 @@ fn charge(
     let Some(live) = find_live_record(machine, terms, subject, last)? else {
         return Ok(());
     };
-    // A former number decides the cohort too, because a false number can make the real one look past
-    // its retention.
+    // A former number decides the cohort too, because a false number can make the real one look
+    // past its retention.
     let store = machine.reader();
     let erased = tombstones::read(store, &subject)?;
     let mut history = number_records(store, &number_periods(store)?, &subject)?;
@@ -237,8 +238,8 @@ fn charge(
     Ok(allowance.save(machine)?)
 }
 
-/// Returns the place of a record of the subject that the policy keeps and no earlier erasure covers,
-/// if an erasure up to the time `last` is new.
+/// Returns the place of a record of the subject that the policy keeps and no earlier erasure
+/// covers, if an erasure up to the time `last` is new.
 ///
 /// # Security
 /// Records after `last` count too. A backdated false number makes the real one look past its

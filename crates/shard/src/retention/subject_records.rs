@@ -51,8 +51,9 @@ impl ListedRecord {
     }
 }
 
-/// Iterates over a subject's records in one key period, oldest first, up to and including the minute
-/// `last`. It starts after the key `after`, or at the subject's first record if that is empty.
+/// Iterates over a subject's records in one key period, oldest first, up to and including the
+/// minute `last`. It starts after the key `after`, or at the subject's first record if that is
+/// empty.
 pub(super) fn list_records<'a>(
     store: &'a dyn ReadStore,
     subject: SubjectPseudonym,
@@ -76,8 +77,8 @@ pub(super) fn list_records<'a>(
     })
 }
 
-/// Returns the policy's retention, or `None` if it has none. A partition that has not heard from its
-/// home group recently does not know the policy, and gets a rejection.
+/// Returns the policy's retention, or `None` if it has none. A partition that has not heard from
+/// its home group recently does not know the policy, and gets a rejection.
 pub(super) fn known_terms(
     store: &dyn ReadStore,
     now: Timestamp,
@@ -110,8 +111,8 @@ impl Lifetimes {
         })
     }
 
-    /// Works like [`Self::read`], but counts the retention of a number from the arrival of its ending
-    /// if that is later than the ending's own date.
+    /// Works like [`Self::read`], but counts the retention of a number from the arrival of its
+    /// ending if that is later than the ending's own date.
     pub(super) fn read_by_arrival(
         store: &dyn ReadStore,
         terms: Option<RetentionTerms>,

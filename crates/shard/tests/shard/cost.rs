@@ -129,8 +129,8 @@ fn a_record_costs_three_puts_and_one_get() {
     eprintln!("apply: {micros:.2} us a record, {bytes:.0} B of keys and values");
 
     // Once the table of phone numbers is in use, each phone record (every third one here) costs
-    // another row, and the block updates their count. The day's first block also stores the
-    // group's size. The period's queue for the sweep gets a row for each kind of record, and its state.
+    // another row, and the block updates their count. The day's first block also stores the group's
+    // size. The period's queue for the sweep gets a row for each kind of record, and its state.
     world.adopt();
 
     let mut store = CountingStore {

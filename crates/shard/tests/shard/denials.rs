@@ -1,5 +1,5 @@
-//! Tests the requests and holds that select no records. Until an order is cleared, nothing that an authority
-//! can be told depends on whether its targets have records.
+//! Tests the requests and holds that select no records. Until an order is cleared, nothing that an
+//! authority can be told depends on whether its targets have records.
 
 use std::collections::BTreeSet;
 
@@ -249,8 +249,8 @@ fn is_cleared(view: &RequestView) -> bool {
     }
 }
 
-/// Returns a request as letters and tasks read it. Signatures of decisions cover the selection, so only
-/// their verdicts are kept. No letter says which approvers have yet to read an order.
+/// Returns a request as letters and tasks read it. Signatures of decisions cover the selection, so
+/// only their verdicts are kept. No letter says which approvers have yet to read an order.
 fn without_selection(mut view: RequestView) -> impl PartialEq + std::fmt::Debug {
     view.awaited
         .retain(|party| !matches!(party, Awaited::Assessment(..)));
@@ -275,8 +275,8 @@ fn without_selection(mut view: RequestView) -> impl PartialEq + std::fmt::Debug 
     )
 }
 
-/// Runs one invented order in a shard with records and in one without. Returns the state in which the
-/// empty request is left, or the first difference.
+/// Runs one invented order in a shard with records and in one without. Returns the state in which
+/// the empty request is left, or the first difference.
 fn run_in_both(seed: u64, shards: &[World; 3]) -> Result<State, String> {
     let rng = &mut StdRng::seed_from_u64(seed);
     let order = Order {

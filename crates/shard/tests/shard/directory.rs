@@ -226,8 +226,8 @@ fn a_cluster_ends_at_64_nodes_and_a_jurisdiction_at_64_partitions_of_7_replicas(
     directory.done(create("FR", &["eu"], 7, 64));
 }
 
-/// Checks the limit in docs/reference/limits.md. It exists because removed nodes' names stay reserved,
-/// and the whole directory is one row.
+/// Checks the limit in docs/reference/limits.md. It exists because removed nodes' names stay
+/// reserved, and the whole directory is one row.
 #[test]
 fn a_cluster_removes_at_most_512_nodes() {
     let mut directory = Directory::started();

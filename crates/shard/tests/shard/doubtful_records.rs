@@ -145,7 +145,8 @@ fn the_first_sound_record_stands_for_those_of_its_minute() {
 
         let (_, found) = searches::find_all(&world, category, 7);
 
-        // An address also matches the search's entries for late addresses, which have the same token here.
+        // An address also matches the search's entries for late addresses, which have the same
+        // token here.
         let mut found: Vec<_> = found.iter().map(|label| label.record).collect();
         found.dedup();
         assert_eq!(found, [ids[1]], "{category:?}");

@@ -384,8 +384,8 @@ fn have_capsules(world: &mut World, holds: &[HeldInPeriod]) {
     world.store.put(CAPSULES, &period, &row).unwrap();
 }
 
-/// Checks the limit in docs/reference/limits.md: a leaf lists at most 256 holds, and approvers make no
-/// capsules for a hold that it omits.
+/// Checks the limit in docs/reference/limits.md: a leaf lists at most 256 holds, and approvers make
+/// no capsules for a hold that it omits.
 #[test]
 fn keys_stay_while_more_than_256_holds_need_them() {
     let mut world = World::governed();
@@ -421,7 +421,8 @@ fn keys_stay_while_more_than_256_holds_need_them() {
     assert_eq!(refused(world.by("member", said())), unnamed);
     assert!(unnamed.to_string().starts_with("more holds and requests"));
 
-    // When another hold ends, the next leaf has room for the last one, which then gets its capsules.
+    // When another hold ends, the next leaf has room for the last one, which then gets its
+    // capsules.
     agree(&mut world, ids[0], HoldAction::Release, erase_by);
     settle(&mut world);
 

@@ -1,5 +1,5 @@
-//! Tests that a shard keeps the extensions of requests and of lists of signers, and that its leader can
-//! neither strip nor change them.
+//! Tests that a shard keeps the extensions of requests and of lists of signers, and that its leader
+//! can neither strip nor change them.
 
 use bailiwick_envelope::block::SealedRecord;
 use bailiwick_envelope::extensions::{

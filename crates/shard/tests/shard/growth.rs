@@ -435,8 +435,8 @@ impl Model {
         let partition = known.route(&record.subject, record.category, record.minute);
         let number = record.subject.0[0];
 
-        // The policy also keeps an address that arrives after its account's deletion. The added groups of
-        // this test adopt no version, so they still drop it.
+        // The policy also keeps an address that arrives after its account's deletion. The added
+        // groups of this test adopt no version, so they still drop it.
         let adopted = query::adopted_version(&self.groups.joined(partition).store).unwrap();
         let is_kept_late = record.category == Category::Ip && Feature::LateRecords.is_in(adopted);
         let deleted = self.deleted.get(&number);

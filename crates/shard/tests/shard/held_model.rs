@@ -1,6 +1,6 @@
-//! Checks that a held record is deleted only with signed authority, by searching every order in which
-//! a lying leader can propose commands to the real `apply` (docs/explanation/threat-model.md, "The checked
-//! model").
+//! Checks that a held record is deleted only with signed authority, by searching every order in
+//! which a lying leader can propose commands to the real `apply` (docs/explanation/threat-model.md,
+//! "The checked model").
 //!
 //! The records and their keys are due, so only the hold keeps them. The shard has no root, so the
 //! leader can also give any command in the name of an operator or of intake.

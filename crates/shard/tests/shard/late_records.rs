@@ -1,5 +1,5 @@
-//! Tests records that arrive after their account's deletion: which are kept, what is said about their
-//! numbers, and that nobody can tell.
+//! Tests records that arrive after their account's deletion: which are kept, what is said about
+//! their numbers, and that nobody can tell.
 
 use bailiwick_envelope::block::SealedRecord;
 use bailiwick_envelope::ending::{Ending, EndingKind};
@@ -35,8 +35,8 @@ fn record(world: &mut World, subject_number: u8, category: Category, days: u32) 
     }
 }
 
-/// Sends records as a current edge does, whose ids are looked up in earlier key periods too. Returns the
-/// flagged indices of those that are not reported as stored.
+/// Sends records as a current edge does, whose ids are looked up in earlier key periods too.
+/// Returns the flagged indices of those that are not reported as stored.
 fn send(world: &mut World, records: Vec<SealedRecord>) -> Vec<u16> {
     let session = world.open("edge-1", world.history.len() as u8);
     let body = CommandBody::AppendRanked {
@@ -168,7 +168,8 @@ enum Event {
     Delete(u32),
 }
 
-/// Sends the events in every order as an edge does, with a purge after each, and checks each result.
+/// Sends the events in every order as an edge does, with a purge after each, and checks each
+/// result.
 fn in_every_order(world: &World, waiting: &[Event], check: &dyn Fn(&World)) {
     for index in 0..waiting.len() {
         let mut world = world.clone();

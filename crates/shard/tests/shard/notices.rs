@@ -311,8 +311,8 @@ fn reads(
     assert!(is_taken(&outcome), "{outcome:?}");
 }
 
-/// If a request ended at its entry or is withdrawn at once, no approver has read whether its order is
-/// secret. They read it afterwards, and it stays secret until a quorum of each committee has.
+/// If a request ended at its entry or is withdrawn at once, no approver has read whether its order
+/// is secret. They read it afterwards, and it stays secret until a quorum of each committee has.
 #[test]
 fn an_order_that_no_member_has_read_counts_as_secret() {
     let settled = || Stated::NoticeSettled;

@@ -1,8 +1,8 @@
 //! Tests that the Raft logs of earlier releases give the same outcomes and rows in this build. If
 //! they did not, replicas would diverge during an upgrade.
 //!
-//! The logs are in `tests/fixtures/released/logs`, and the README there says how each was made. They
-//! are never recorded again: a failure here means that a change needs a new command version.
+//! The logs are in `tests/fixtures/released/logs`, and the README there says how each was made.
+//! They are never recorded again: a failure here means that a change needs a new command version.
 
 mod recording;
 

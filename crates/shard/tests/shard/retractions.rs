@@ -1,4 +1,5 @@
-//! Tests that reviewers can retract wrong records, what that hides and deletes, and what it never does.
+//! Tests that reviewers can retract wrong records, what that hides and deletes, and what it never
+//! does.
 
 use bailiwick_envelope::certificate::kid;
 use bailiwick_envelope::ending::{Ending, EndingKind};
@@ -74,7 +75,8 @@ fn state(world: &World, retraction: &Retraction) -> RetractionState {
     found.unwrap().unwrap()
 }
 
-/// Lets `days` pass, proposes steps for as long as a leader would, and returns the number of deleted records.
+/// Lets `days` pass, proposes steps for as long as a leader would, and returns the number of
+/// deleted records.
 fn delete_after(world: &mut World, days: u32) -> u32 {
     world.now = world.now.plus(DAY * days);
     world.catch_up();
@@ -175,8 +177,8 @@ impl Taken {
     }
 }
 
-/// Compares the records that a random window selects with those of a world in which the retracted events
-/// were never sent.
+/// Compares the records that a random window selects with those of a world in which the retracted
+/// events were never sent.
 fn compare(world: &World, rng: &mut StdRng, sent: &[Sent], taken: &[Taken], seed: u64) {
     let account = rng.random_range(1..=2);
     let from = 2 * rng.random_range(3..30) + 1;

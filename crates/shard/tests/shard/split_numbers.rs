@@ -1,5 +1,6 @@
-//! Tests a number's start and end in every order of arrival, for an account whose events lie on both
-//! sides of a pseudonym key's start. Subjects 1 and 2 are its pseudonyms, and the test plays the edge.
+//! Tests a number's start and end in every order of arrival, for an account whose events lie on
+//! both sides of a pseudonym key's start. Subjects 1 and 2 are its pseudonyms, and the test plays
+//! the edge.
 
 use bailiwick_envelope::ending::{Doubt, Ending, EndingKind, Successor, TraceKind, WaitingEnding};
 use bailiwick_envelope::numbers::{NumberEnd, NumberTag};
@@ -349,7 +350,8 @@ fn the_events_that_a_missing_note_would_hide_leave_a_trace() {
     }
 }
 
-/// The second number arrives last, as under the other letter case, or if both arrive at the same time.
+/// The second number arrives last, as under the other letter case, or if both arrive at the same
+/// time.
 #[test]
 fn an_ending_whose_number_went_on_under_another_pseudonym_leaves_a_trace() {
     let onward = (
@@ -432,7 +434,8 @@ fn a_note_is_kept_only_for_a_record_that_is_late() {
     assert_eq!(traces(&world), [(2, ago(10), unknown)]);
 }
 
-/// An honest edge has made the copy, from an event that the stolen edge may have stored under subject 2.
+/// An honest edge has made the copy, from an event that the stolen edge may have stored under
+/// subject 2.
 #[test]
 fn a_theft_takes_back_the_copies_that_other_edges_made_while_it_lasted() {
     let at = event_time(time(20, 0));

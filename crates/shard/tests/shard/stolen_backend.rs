@@ -1,5 +1,5 @@
-//! Searches for a way in which a stolen backend certificate removes more real phone numbers than the
-//! daily budgets allow, or removes a held one.
+//! Searches for a way in which a stolen backend certificate removes more real phone numbers than
+//! the daily budgets allow, or removes a held one.
 
 use bailiwick_envelope::block::SealedRecord;
 use bailiwick_envelope::ending::{Ending, EndingKind};
@@ -131,7 +131,8 @@ fn end_by_minute(world: &mut World, accounts: &[SubjectPseudonym], minute: Minut
     }
 }
 
-/// Deletes what a leader would delete on `day`, and counts the accounts that lack their real number.
+/// Deletes what a leader would delete on `day`, and counts the accounts that lack their real
+/// number.
 fn lost_on(world: &mut World, day: u32, accounts: &[SubjectPseudonym]) -> usize {
     world.now = START.plus(DAY * day + DAY / 12);
     purge(world);
@@ -246,8 +247,8 @@ fn invented_records_never_raise_the_budget_for_earlier_accounts() {
 }
 
 /// On day 10, the backend makes a few kinds of calls for every account, with random dates.
-/// Deletions may take one budget of real numbers at once, and so may the endings of earlier releases.
-/// All other calls together may take one budget a day, but only after a week.
+/// Deletions may take one budget of real numbers at once, and so may the endings of earlier
+/// releases. All other calls together may take one budget a day, but only after a week.
 #[test]
 fn no_sequence_of_calls_removes_more_than_the_budgets_or_a_held_number() {
     let victims = accounts(0..2100);
@@ -277,7 +278,8 @@ fn no_sequence_of_calls_removes_more_than_the_budgets_or_a_held_number() {
                 "deletion",
             ];
 
-            // A deletion gains most from the calls before it, so every other sequence ends with one.
+            // A deletion gains most from the calls before it, so every other sequence ends with
+            // one.
             let call = if step == count && seed.is_multiple_of(2) {
                 "deletion"
             } else {

@@ -40,8 +40,8 @@ fn rows(world: &World, table: Table) -> Vec<Row> {
     world.store.scan_prefix(table, &[], usize::MAX).unwrap()
 }
 
-/// Stores a block whose records become due the given numbers of minutes after [`START`]. They belong
-/// to the subjects 1 to 4 in turn, and every third is a phone number.
+/// Stores a block whose records become due the given numbers of minutes after [`START`]. They
+/// belong to the subjects 1 to 4 in turn, and every third is a phone number.
 fn import(world: &mut World, nonce: u8, due: impl IntoIterator<Item = u32>) {
     let mut session = world.open("edge-1", nonce);
     let record = |(due, number): (u32, u8)| {
@@ -104,8 +104,9 @@ fn logged_sweeps(world: &World) -> Vec<u64> {
         .collect()
 }
 
-/// Three blocks of 3,000 records are spread over 100 hours, in no order. The second shard has stored them
-/// before its upgrade, so its first sweep reads them all, in steps that end inside of blocks.
+/// Three blocks of 3,000 records are spread over 100 hours, in no order. The second shard has
+/// stored them before its upgrade, so its first sweep reads them all, in steps that end inside of
+/// blocks.
 #[test]
 fn after_an_import_each_hour_reads_little_more_than_its_due_records() {
     let mut worlds = [without_queues(), without_queues(), with_queues()];
@@ -150,8 +151,8 @@ fn after_an_import_each_hour_reads_little_more_than_its_due_records() {
     assert_eq!(rows(old, QUEUE), []);
 }
 
-/// A record that is already due arrives between two steps of a pass, in a place that the pass has left
-/// behind. The pass reads the queue, or fills it, or began before the upgrade.
+/// A record that is already due arrives between two steps of a pass, in a place that the pass has
+/// left behind. The pass reads the queue, or fills it, or began before the upgrade.
 #[test]
 fn a_block_that_arrives_during_a_pass_is_swept_within_an_hour() {
     for adopts_at in 0..3 {
@@ -189,7 +190,8 @@ fn a_block_that_arrives_during_a_pass_is_swept_within_an_hour() {
     }
 }
 
-/// The number of the period's records is the same as at the last pass, but one of them is new and due.
+/// The number of the period's records is the same as at the last pass, but one of them is new and
+/// due.
 #[test]
 fn an_erasure_does_not_hide_an_old_record_from_the_sweep() {
     let mut world = with_queues();
@@ -242,8 +244,8 @@ fn stored(world: &World) -> BTreeMap<Vec<u8>, SealedRecord> {
 proptest! {
     #![proptest_config(ProptestConfig { cases: 48, failure_persistence: None, ..ProptestConfig::default() })]
 
-    /// No record is deleted before it is due or while it is held. None stays for more than an hour after it
-    /// has arrived and is due, or for more than a day after its hold.
+    /// No record is deleted before it is due or while it is held. None stays for more than an hour
+    /// after it has arrived and is due, or for more than a day after its hold.
     #[test]
     fn records_go_when_they_are_due_whatever_the_order_of_events(
         before_upgrade in proptest::collection::vec(0..3000_u32, 0..30),

@@ -1,5 +1,5 @@
-//! Tests the endings that are over the daily budget, the doubts that answers show, and the effect of a
-//! number that is too old to store.
+//! Tests the endings that are over the daily budget, the doubts that answers show, and the effect
+//! of a number that is too old to store.
 
 use bailiwick_envelope::ending::{Doubt, Ending, EndingKind};
 use bailiwick_envelope::event::LoggedEvent;

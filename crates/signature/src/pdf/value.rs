@@ -32,8 +32,8 @@ pub(super) enum Value {
 pub(super) struct Object<'a> {
     pub(super) number: u32,
     pub(super) value: Value,
-    /// The stream's bytes, if the object is a stream. After `Reader::read_object`, the slice may extend
-    /// beyond the end of the stream.
+    /// The stream's bytes, if the object is a stream. After `Reader::read_object`, the slice may
+    /// extend beyond the end of the stream.
     pub(super) body: Option<&'a [u8]>,
 }
 

@@ -56,8 +56,8 @@ impl RecordStore {
     /// and checkpoints go on meanwhile.
     ///
     /// # Errors
-    /// [`StoreError`] if the disk fails or is nearly full, or a file is damaged. No row is lost, and
-    /// the next call first turns to other tables.
+    /// [`StoreError`] if the disk fails or is nearly full, or a file is damaged. No row is lost,
+    /// and the next call first turns to other tables.
     pub fn maintain(&self) -> Result<bool, StoreError> {
         let inner = &self.inner;
         let mut failures = lock_ignoring_poison(&inner.maintaining);
@@ -101,8 +101,8 @@ impl RecordStore {
     ///
     /// The time that this takes grows with the number of deleted rows, and with the size of the
     /// redb file, which is written anew. Compacting that file would not do, since it leaves copies
-    /// of deleted rows in unused pages. Large tables that are still in it are converted first. Writes
-    /// and checkpoints continue meanwhile.
+    /// of deleted rows in unused pages. Large tables that are still in it are converted first.
+    /// Writes and checkpoints continue meanwhile.
     ///
     /// # Errors
     /// Returns a [`StoreError`] if the disk fails or is nearly full. No row is lost.
@@ -237,7 +237,8 @@ impl Inner {
         Ok(self.segment_target(&base.catalogue, table).is_some() && base.redb.has_rows(table)?)
     }
 
-    /// Converts a large table and removes its deleted rows. Returns whether there was anything to do.
+    /// Converts a large table and removes its deleted rows. Returns whether there was anything to
+    /// do.
     fn purge_table(&self, table: Table) -> Result<bool, StoreFault> {
         let has_old_rows = self.is_unconverted(&self.base(), table)?;
         if has_old_rows {

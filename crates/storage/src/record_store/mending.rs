@@ -1,8 +1,8 @@
 //! Mends a table whose segment files are damaged, without replacing the rest of the store.
 //!
 //! A [`Salvage`] reads the table as if its lost pages had never been written, and names the key
-//! ranges in which that view may be wrong. The store's owner finds out how the true rows differ there.
-//! One commit then replaces the damaged files with copies of their sound pages, and adds the
+//! ranges in which that view may be wrong. The store's owner finds out how the true rows differ
+//! there. One commit then replaces the damaged files with copies of their sound pages, and adds the
 //! differences as a run just above them. Later writes and deletions therefore still decide. A crash
 //! leaves either the damaged table or the mended one.
 
@@ -26,7 +26,8 @@ pub type Corrections = BTreeMap<Vec<u8>, Option<Vec<u8>>>;
 pub struct Salvage {
     /// The table.
     pub table: Table,
-    /// A view that skips the table's lost pages. Within the `gaps`, it may lack rows or show old ones.
+    /// A view that skips the table's lost pages. Within the `gaps`, it may lack rows or show old
+    /// ones.
     pub view: StoreView,
     /// The ascending, disjoint key ranges that lost pages cover.
     pub gaps: Vec<Range<Vec<u8>>>,
@@ -42,14 +43,15 @@ pub struct Salvage {
 bailiwick_types::debug_as!(Salvage: "Salvage");
 
 impl Salvage {
-    /// Returns whether the corrections are exactly the rows of the lost pages, by the checksums that
-    /// this store has for them. True corrections fail the test if a lost row was outdated.
+    /// Returns whether the corrections are exactly the rows of the lost pages, by the checksums
+    /// that this store has for them. True corrections fail the test if a lost row was outdated.
     pub fn matches_lost_pages(&self, corrections: &Corrections) -> bool {
         self.lost.iter().all(|part| self.matches(part, corrections))
     }
 
-    /// Works like [`Salvage::matches_lost_pages`], but also for pages whose ranges overlap. Nothing says
-    /// which row was on which of those, so only their first keys and the number of rows can be checked.
+    /// Works like [`Salvage::matches_lost_pages`], but also for pages whose ranges overlap. Nothing
+    /// says which row was on which of those, so only their first keys and the number of rows can be
+    /// checked.
     ///
     /// # Errors
     /// [`StoreFault`] if the disk fails.
@@ -172,8 +174,8 @@ impl RecordStore {
     /// Nothing may have written to the table since the view from which the salvage was made.
     ///
     /// # Errors
-    /// [`StoreError`] if the table's files have been replaced, or the disk fails or is nearly full. The
-    /// table is then as it was.
+    /// [`StoreError`] if the table's files have been replaced, or the disk fails or is nearly full.
+    /// The table is then as it was.
     pub fn mend(&self, salvage: &Salvage, corrections: &Corrections) -> Result<(), StoreError> {
         self.checkpoint()?;
         Ok(self.replace_damaged_files(salvage, corrections)?)

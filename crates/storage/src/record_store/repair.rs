@@ -55,13 +55,15 @@ impl RecordStore {
         self.inner.read_state().base.damage().total().is_some()
     }
 
-    /// Returns whether a commit has failed, so that the store accepts no other until it is opened again.
+    /// Returns whether a commit has failed, so that the store accepts no other until it is opened
+    /// again.
     pub fn has_failed_commit(&self) -> bool {
         self.inner.is_broken.load(Ordering::SeqCst)
             || self.inner.base().redb.database().has_failed()
     }
 
-    /// Marks the whole store as damaged for a reason that only its owner can see, such as lost commits.
+    /// Marks the whole store as damaged for a reason that only its owner can see, such as lost
+    /// commits.
     pub fn mark_damaged(&self, damage: &str) {
         self.inner.read_state().base.damage().set_total(damage);
     }

@@ -508,8 +508,8 @@ fn run_script_with_power_cut(
     Ok(was_cut)
 }
 
-/// A conversion, a rewrite beside checkpoints, a checkpoint, a merge, an erasure of single rows, and
-/// a transfer.
+/// A conversion, a rewrite beside checkpoints, a checkpoint, a merge, an erasure of single rows,
+/// and a transfer.
 const SCRIPT: [Step; 13] = [
     Step::Put(100),
     Step::Checkpoint,
@@ -526,8 +526,8 @@ const SCRIPT: [Step; 13] = [
     Step::Ship,
 ];
 
-/// Three erasures from one file. The first patches its index, and the second replaces the patch. The
-/// third removes the first row of a page, and so needs a new index.
+/// Three erasures from one file. The first patches its index, and the second replaces the patch.
+/// The third removes the first row of a page, and so needs a new index.
 const PATCH_SCRIPT: [Step; 9] = [
     Step::UseFiles,
     Step::Put(1500),

@@ -163,11 +163,12 @@ impl RecordStore {
         })
     }
 
-    /// Durably replaces all of the store's content, in one step. A damaged store is sound afterwards.
+    /// Durably replaces all of the store's content, in one step. A damaged store is sound
+    /// afterwards.
     ///
     /// A copy of each of the `files` must be at `path_of` its entry, on the store's disk, and must
-    /// have passed [`FileEntry::check`]. It is moved into the store. `rows` must pass the other rows
-    /// to the function that it is given.
+    /// have passed [`FileEntry::check`]. It is moved into the store. `rows` must pass the other
+    /// rows to the function that it is given.
     ///
     /// # Errors
     /// Returns the error from `rows`, or a [`StoreError`] if a file is damaged or the disk fails.

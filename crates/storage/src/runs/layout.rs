@@ -15,8 +15,8 @@ const PAGE_BYTES: usize = 4096;
 pub enum Access {
     /// By scans, or by keys that are close to those written at the same time.
     Ranges,
-    /// By keys that are scattered and often absent, or by scans for the first 16 bytes of such keys.
-    /// Its segments have Bloom filters, which cost up to two bytes per row.
+    /// By keys that are scattered and often absent, or by scans for the first 16 bytes of such
+    /// keys. Its segments have Bloom filters, which cost up to two bytes per row.
     Lookups,
     /// From its start, where rows are also deleted. Deleted rows are removed from its files at
     /// once, so that scans do not have to skip them.

@@ -1,11 +1,11 @@
 //! A patch, which lists the pages that erasures have replaced since a segment's index was written.
 //!
-//! A full file's index is as large as twelve pages, so an erasure appends a patch instead if it can.
-//! Each patch replaces the one before. It lies in the segment's file, because the catalogue is
+//! A full file's index is as large as twelve pages, so an erasure appends a patch instead if it
+//! can. Each patch replaces the one before. It lies in the segment's file, because the catalogue is
 //! written anew after every erasure and must stay small.
 //!
-//! Patches are local to a replica. Another replica gets the file with the patched index in the place
-//! of the patch, which is a file that every release with segment files can read.
+//! Patches are local to a replica. Another replica gets the file with the patched index in the
+//! place of the patch, which is a file that every release with segment files can read.
 
 use bailiwick_types::codec;
 use serde::{Deserialize, Serialize};
@@ -37,7 +37,8 @@ pub(super) struct Patch {
 }
 
 impl Patch {
-    /// Returns the patch that turns the index at `base` into `index`, which must have the same keys.
+    /// Returns the patch that turns the index at `base` into `index`, which must have the same
+    /// keys.
     pub(super) fn new(base: Extent, index: &Index) -> Self {
         Self {
             pages: replaced_pages(base, index).collect(),

@@ -23,7 +23,8 @@ use crate::merge::{Merge, RowVersion, Source, Sources};
 /// The runs are merged if at least one in this many rows marks a deletion.
 const DENSE_ONE_IN: u64 = 32;
 /// Runs with scattered keys are also merged if they have a deletion for every this many pages. Such
-/// deletions usually affect over a quarter of the pages, so each segment would be written anew anyway.
+/// deletions usually affect over a quarter of the pages, so each segment would be written anew
+/// anyway.
 const SCATTERED_PAGES: u64 = 3;
 /// A segment is written anew if more than one in this many of its bytes would be unused.
 const DEAD_ONE_IN: u64 = 4;

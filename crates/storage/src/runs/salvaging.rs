@@ -1,7 +1,7 @@
 //! Separates the readable pages of a damaged segment from the lost ones.
 //!
-//! The index has the first key of each page, so the keys of a lost page lie in a known range. If the
-//! index or the whole file is lost, the catalogue still has the segment's first and last key.
+//! The index has the first key of each page, so the keys of a lost page lie in a known range. If
+//! the index or the whole file is lost, the catalogue still has the segment's first and last key.
 
 use std::ops::{Bound, Range};
 use std::sync::Arc;
@@ -29,7 +29,8 @@ pub(crate) struct LostPart {
     pub(crate) keys: Range<Vec<u8>>,
     /// The checksum of the page, or of the index, which has those of all pages.
     checksum: u32,
-    /// The bytes of the pages. Many subsets of the rows could give the checksum, but none this length.
+    /// The bytes of the pages. Many subsets of the rows could give the checksum, but none this
+    /// length.
     length: u32,
     is_whole_file: bool,
 }

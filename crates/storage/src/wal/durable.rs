@@ -2,9 +2,9 @@
 //! would give.
 //!
 //! Recovery builds it from the segments, and the writer updates it after every synced batch. Both
-//! use [`DurableRecords::apply`]. It lags behind the state that callers see (see [`super::shared`]). It
-//! alone decides which segments are still needed, so a segment is deleted only when the records
-//! that supersede it are on disk.
+//! use [`DurableRecords::apply`]. It lags behind the state that callers see (see
+//! [`super::shared`]). It alone decides which segments are still needed, so a segment is deleted
+//! only when the records that supersede it are on disk.
 
 use std::collections::{BTreeMap, BTreeSet};
 

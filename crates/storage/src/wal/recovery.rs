@@ -323,9 +323,9 @@ fn tail_is_damaged(bytes: &[u8], bad: usize, last_batch: u64) -> bool {
     first_follower.is_some_and(|follower| !has_unwritten_sector(bytes, bad, follower))
 }
 
-/// Returns whether a sector with bytes between `from` and `to` is all zeros. Bytes before `from` are
-/// ignored. The sector may reach past `to`, because a record without a payload starts with zeros and
-/// so survives the loss of its first bytes.
+/// Returns whether a sector with bytes between `from` and `to` is all zeros. Bytes before `from`
+/// are ignored. The sector may reach past `to`, because a record without a payload starts with
+/// zeros and so survives the loss of its first bytes.
 fn has_unwritten_sector(bytes: &[u8], from: usize, to: usize) -> bool {
     let mut start = from;
     while start < to {

@@ -9,8 +9,8 @@ use super::{Wal, WalOptions, segment_path};
 use crate::damage::is_loss;
 use crate::disk::Disk;
 
-/// The suffix of the files that say that a log was damaged. Release 1.1.0 gave it to the segments of
-/// such a log, and began an empty one.
+/// The suffix of the files that say that a log was damaged. Release 1.1.0 gave it to the segments
+/// of such a log, and began an empty one.
 pub const SET_ASIDE: &str = ".damaged";
 /// The name of an empty file that release 1.1.0 kept while it renamed the segments. The remaining
 /// ones could otherwise pass for a whole log after a crash.
@@ -37,8 +37,8 @@ impl Wal {
         self.owner.shared.lock().segments.keys().copied().collect()
     }
 
-    /// Reads and verifies a segment, bypassing all caches, and returns the number of bytes read. The
-    /// newest segment is read up to its last synced batch. Blocks the thread.
+    /// Reads and verifies a segment, bypassing all caches, and returns the number of bytes read.
+    /// The newest segment is read up to its last synced batch. Blocks the thread.
     ///
     /// # Errors
     /// [`WalError::Damaged`], [`WalError::MissingSegment`], or [`WalError::Io`] if the disk fails.

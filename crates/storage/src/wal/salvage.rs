@@ -7,11 +7,12 @@
 //! | the payload of a hint, or of a vote that was replaced | None. |
 //! | anything else | The log's end counts as lost, because a vote, a last entry or a truncation may be gone. |
 //!
-//! No checksum covers a header alone. It is believed if its length leads to a sound record and its group
-//! exists, so several wrong bits in only its kind or index could hide the loss of a vote or a last entry.
+//! No checksum covers a header alone. It is believed if its length leads to a sound record and its
+//! group exists, so several wrong bits in only its kind or index could hide the loss of a vote or a
+//! last entry.
 //!
-//! A payload can contain bytes that look like a record. After damage, recovery therefore goes on only
-//! where the damaged record's length leads, or else at the mark of a later batch.
+//! A payload can contain bytes that look like a record. After damage, recovery therefore goes on
+//! only where the damaged record's length leads, or else at the mark of a later batch.
 
 use std::collections::BTreeSet;
 use std::io;
@@ -225,8 +226,8 @@ fn read_sound_bytes(file: &dyn DiskFile) -> io::Result<Vec<u8>> {
 }
 
 impl GroupLog {
-    /// Puts an entry into a salvaged log: into a gap, in place of an outdated entry, or just before the
-    /// first one. `on_done` gets [`WalError::NotConsecutive`] for any other index.
+    /// Puts an entry into a salvaged log: into a gap, in place of an outdated entry, or just before
+    /// the first one. `on_done` gets [`WalError::NotConsecutive`] for any other index.
     pub fn fill(&self, record: LogRecord, on_done: Completion) {
         let LogRecord { index, payload } = record;
         let group = self.group;

@@ -28,8 +28,8 @@ pub(super) const BATCH_BYTES: usize = 4 << 20;
 /// The number of bytes that the writer copies out of an old segment file between two batches of new
 /// writes.
 const MOVE_BYTES: u64 = 4 << 20;
-/// The largest batch after which space is reserved. Reserving writes every byte twice, which costs a
-/// larger batch more than its faster sync saves.
+/// The largest batch after which space is reserved. Reserving writes every byte twice, which costs
+/// a larger batch more than its faster sync saves.
 const SMALL_BATCH_BYTES: u64 = 32 << 10;
 /// How long a busy log waits for further calls before it writes a batch. The groups of one call of
 /// records append within this time, and a sync costs as much processor time as a small entry.
@@ -271,8 +271,8 @@ impl Writer {
         Ok(self.newest_sequence())
     }
 
-    /// Durably cuts the reserved zeros off the newest segment. Recovery takes zeros at the end of any
-    /// older segment for lost records.
+    /// Durably cuts the reserved zeros off the newest segment. Recovery takes zeros at the end of
+    /// any older segment for lost records.
     fn release_reserve(&mut self) -> Result<(), WalError> {
         if std::mem::take(&mut self.reserved) > 0
             && let Some((sequence, segment)) = self.segments.last_key_value()

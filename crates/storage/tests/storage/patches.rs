@@ -1,5 +1,5 @@
-//! Tests what an erasure writes if it may patch an index, and what other replicas and earlier releases
-//! see of a patch. The crate's own simulation cuts the power during such erasures.
+//! Tests what an erasure writes if it may patch an index, and what other replicas and earlier
+//! releases see of a patch. The crate's own simulation cuts the power during such erasures.
 
 use bailiwick_storage::{
     Corrections, Disk, FileEntry, FileList, RecordStore, Scrub, SimulatedDisk,

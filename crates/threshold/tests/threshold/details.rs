@@ -1,4 +1,5 @@
-//! Tests the details that follow a search token: the port and second of a login, and the account id.
+//! Tests the details that follow a search token: the port and second of a login, and the account
+//! id.
 #![allow(clippy::unwrap_used, reason = "a failed step is a failed test")]
 
 use std::collections::BTreeMap;

@@ -1,5 +1,5 @@
-//! Tests erasure and holds (docs/explanation/cryptography.md section 11): when a key period counts as shredded,
-//! and how capsules keep held records openable.
+//! Tests erasure and holds (docs/explanation/cryptography.md section 11): when a key period counts
+//! as shredded, and how capsules keep held records openable.
 #![allow(clippy::unwrap_used, reason = "a failed step is a failed test")]
 
 use std::collections::BTreeMap;

@@ -1,5 +1,5 @@
-//! Tests the replacement of members (docs/explanation/cryptography.md section 10): who may change a roster,
-//! which keys a departed member still has, and how a successor gets its keys from the other
+//! Tests the replacement of members (docs/explanation/cryptography.md section 10): who may change a
+//! roster, which keys a departed member still has, and how a successor gets its keys from the other
 //! members.
 #![allow(clippy::unwrap_used, reason = "a failed step is a failed test")]
 

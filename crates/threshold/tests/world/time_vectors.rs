@@ -1,6 +1,7 @@
-//! Generates the test vectors for docs/explanation/cryptography.md sections 10 and 11 as one JSON value. They
-//! cover a roster update, a re-supplied session, erasure, a hold with a capsule, and an order's
-//! document, and include every secret. The fixture and session are the same as in `vectors`.
+//! Generates the test vectors for docs/explanation/cryptography.md sections 10 and 11 as one JSON
+//! value. They cover a roster update, a re-supplied session, erasure, a hold with a capsule, and an
+//! order's document, and include every secret. The fixture and session are the same as in
+//! `vectors`.
 
 use bailiwick_envelope::certificate::Member;
 use bailiwick_envelope::erasure::{EraseIntent, ErasureAttestation};

@@ -32,8 +32,8 @@ pub(crate) fn path(index: usize, leaves: &[Hash]) -> Vec<Hash> {
     proof
 }
 
-/// Computes the RFC's `SUBPROOF(m, D[n], known)`. With `is_complete_subtree` set, this is the consistency proof
-/// `PROOF(m, D[n])`.
+/// Computes the RFC's `SUBPROOF(m, D[n], known)`. With `is_complete_subtree` set, this is the
+/// consistency proof `PROOF(m, D[n])`.
 pub(crate) fn subproof(old: usize, leaves: &[Hash], is_complete_subtree: bool) -> Vec<Hash> {
     if old == leaves.len() {
         return if is_complete_subtree {

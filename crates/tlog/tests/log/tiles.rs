@@ -66,9 +66,9 @@ fn only_the_one_spelling_of_a_path_is_read() {
     }
 }
 
-/// The specification's example: "a tree of size 70,000 will be represented by 273 full level 0 tiles, one
-/// partial level 0 tile of width 112, one full level 1 tile, one partial level 1 tile of width 17, and one
-/// partial level 2 tile of width 1".
+/// The specification's example: "a tree of size 70,000 will be represented by 273 full level 0
+/// tiles, one partial level 0 tile of width 112, one full level 1 tile, one partial level 1 tile of
+/// width 17, and one partial level 2 tile of width 1".
 #[test]
 fn a_tree_of_70000_has_the_tiles_of_the_specification() {
     let width =

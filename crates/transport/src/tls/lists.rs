@@ -151,7 +151,8 @@ impl TlsIdentity {
     }
 }
 
-/// Checks that a process could load these certificate authorities and revocation lists, both as PEM.
+/// Checks that a process could load these certificate authorities and revocation lists, both as
+/// PEM.
 ///
 /// # Errors
 /// Returns the reason why it could not.

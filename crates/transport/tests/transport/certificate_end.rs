@@ -39,7 +39,8 @@ async fn a_revocation_list_that_ran_out_lets_nobody_in() {
 
         let made = since_1970() - DAY;
         let replace = |ended: Duration| {
-            // Each list has a higher number, because an older one would not replace the one in force.
+            // Each list has a higher number, because an older one would not replace the one in
+            // force.
             let list = rig.authority.list_made(&[], made, since_1970() - ended);
             std::fs::write(&lists, list).expect("written");
             rig.server_tls.reload().expect("an old list is loaded");

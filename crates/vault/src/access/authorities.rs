@@ -25,14 +25,14 @@ use crate::proposals::{CallContext, shard_rejection, unexpected_outcome};
 
 /// The maximum number of authorities on a page.
 const PAGE: usize = 256;
-/// The size of the entries at which a page ends. An authority takes up to 64 KiB, the waiting changes
-/// take up to 2 MiB, and a message is limited to 4 MiB.
+/// The size of the entries at which a page ends. An authority takes up to 64 KiB, the waiting
+/// changes take up to 2 MiB, and a message is limited to 4 MiB.
 const PAGE_BYTES: usize = 1 << 20;
 
 impl Vault {
     /// Sets a jurisdiction's first policy. A policy without terms is proposed as the older
-    /// `SetPolicy` command, which every build can apply. This vault then checks that it is the first
-    /// policy, because replicas do so only with `Feature::SignedCommands`.
+    /// `SetPolicy` command, which every build can apply. This vault then checks that it is the
+    /// first policy, because replicas do so only with `Feature::SignedCommands`.
     pub(crate) async fn change_policy(
         &self,
         call: &CallContext<'_>,

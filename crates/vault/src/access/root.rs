@@ -208,7 +208,8 @@ impl Vault {
         }
     }
 
-    /// Refuses to take a jurisdiction out of the directory unless each of its groups may be deleted.
+    /// Refuses to take a jurisdiction out of the directory unless each of its groups may be
+    /// deleted.
     pub(crate) async fn check_deletable(&self, jurisdiction: Jurisdiction) -> Result<(), Refusal> {
         let view = self.local_directory().ok_or(Refusal::Unavailable)?;
         for group in view.groups {

@@ -275,7 +275,8 @@ impl<'a> Catalog<'a> {
             }
         }
 
-        // With the key for any region, a shared target would make every group look like this region's.
+        // With the key for any region, a shared target would make every group look like this
+        // region's.
         let is_shared = self
             .objects
             .values()
@@ -295,8 +296,8 @@ impl<'a> Catalog<'a> {
     /// Returns the regions from which a jurisdiction may be restored. Its groups must be listed.
     ///
     /// # Errors
-    /// Fails if a directory that is not `trusted` allows a region that the jurisdiction's own backup
-    /// does not.
+    /// Fails if a directory that is not `trusted` allows a region that the jurisdiction's own
+    /// backup does not.
     pub(super) async fn regions_of(
         &self,
         view: &ClusterView,
@@ -330,8 +331,9 @@ impl<'a> Catalog<'a> {
         Ok(&regions & &vouched)
     }
 
-    /// Returns the region that is being restored, and those that it allows for a jurisdiction, directly
-    /// or through one another. Returns `None` if that region has no backup of the jurisdiction.
+    /// Returns the region that is being restored, and those that it allows for a jurisdiction,
+    /// directly or through one another. Returns `None` if that region has no backup of the
+    /// jurisdiction.
     async fn vouched_regions(
         &self,
         cluster: ClusterId,
@@ -394,7 +396,8 @@ impl<'a> Catalog<'a> {
         Ok(None)
     }
 
-    /// Returns an increment, or `None` if it is damaged or belongs to another group than its name says.
+    /// Returns an increment, or `None` if it is damaged or belongs to another group than its name
+    /// says.
     pub(super) async fn fetch_increment(
         &self,
         name: ObjectName,

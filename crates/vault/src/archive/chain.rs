@@ -1,4 +1,5 @@
-//! The end of the chain to which a leader adds its increments, and when a new leader may continue it.
+//! The end of the chain to which a leader adds its increments, and when a new leader may continue
+//! it.
 
 use bailiwick_consensus::OtherReplica;
 use bailiwick_types::NodeId;

@@ -32,7 +32,8 @@ struct Turn {
 }
 
 impl Vault {
-    /// Checks the backups at one depth. Each depth has its own loop, because reading can take hours.
+    /// Checks the backups at one depth. Each depth has its own loop, because reading can take
+    /// hours.
     pub(super) async fn check_backups(&self, uploader: &Uploader, depth: Depth) {
         let mut turns: BTreeMap<GroupId, Turn> = BTreeMap::new();
         loop {

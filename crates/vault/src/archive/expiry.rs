@@ -14,7 +14,8 @@ use crate::Vault;
 
 /// The time between two searches for expired files.
 const PERIOD_SECONDS: u64 = 3600;
-/// The time until the next search if the directory or the folder did not answer, or a group is leaving.
+/// The time until the next search if the directory or the folder did not answer, or a group is
+/// leaving.
 const RETRY_SECONDS: u64 = 20;
 
 impl Vault {

@@ -18,7 +18,8 @@ pub(super) struct Increment {
     pub(super) entries: Vec<Bytes>,
 }
 
-/// Returns an increment's encoding in pieces. The entries are read only as needed, and are not copied.
+/// Returns an increment's encoding in pieces. The entries are read only as needed, and are not
+/// copied.
 pub(super) fn encode<E: Iterator<Item = io::Result<Bytes>>>(
     header: &SnapshotHeader,
     entries: E,

@@ -1,5 +1,5 @@
-//! Continuous backups: each group's leader writes them to a folder or a bucket, and the restore reads
-//! them back. docs/decisions/0031-incremental-backups.md gives the reasons for the design.
+//! Continuous backups: each group's leader writes them to a folder or a bucket, and the restore
+//! reads them back. docs/decisions/0031-incremental-backups.md gives the reasons for the design.
 //!
 //! An *increment* has the Raft log entries that were applied since the one before. A *base* is a
 //! snapshot file. A *chain* is a series of increments without a gap, with the bases that were taken
@@ -48,8 +48,8 @@ pub use retrieval::{Retrieval, Scope, Source};
 
 /// The folder in which a restore works, inside the vault's data folder.
 pub const WORK_FOLDER: &str = "restore.work";
-/// The size of the entries of all groups that the write-ahead log keeps for the backup. It also bounds
-/// the time for which an erasure holds up the log, because that copies all entries.
+/// The size of the entries of all groups that the write-ahead log keeps for the backup. It also
+/// bounds the time for which an erasure holds up the log, because that copies all entries.
 pub(crate) const WAITING_BYTES: usize = 256 << 20;
 /// The time between two checks for due work.
 const TICK: Duration = Duration::from_secs(1);

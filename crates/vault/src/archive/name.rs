@@ -19,8 +19,8 @@ use crate::backup::SnapshotHeader;
 use crate::snapshots::folder::parse_shard;
 use crate::snapshots::schedule::subject;
 
-/// The start of a rehearsal's file name. It sorts after all times, so that every listing of a group's
-/// latest objects has it.
+/// The start of a rehearsal's file name. It sorts after all times, so that every listing of a
+/// group's latest objects has it.
 const REHEARSAL: &str = "rehearsal-";
 
 /// The name of a base or an increment.

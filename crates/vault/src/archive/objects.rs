@@ -1,7 +1,7 @@
 //! Stores a base or an increment as encrypted parts, and reads it back.
 //!
-//! The last part is stored under the object's own name, after all others and the receipt. An object that
-//! is listed is therefore complete, and a target needs no streaming and no multipart upload.
+//! The last part is stored under the object's own name, after all others and the receipt. An object
+//! that is listed is therefore complete, and a target needs no streaming and no multipart upload.
 //!
 //! ```text
 //! stored part = its number u32 (big-endian) | the sealed part, as in `backup_key`
@@ -20,8 +20,8 @@ use super::name::{ObjectName, part_name};
 use super::receipt::{RECEIPT_CONTENT, Receipt, digest};
 use super::target::Target;
 
-/// A part of a base ends once it has this many bytes. The last piece adds at most one command of 8 MiB, so a
-/// part stays below a target's limit of 17 MiB.
+/// A part of a base ends once it has this many bytes. The last piece adds at most one command of 8
+/// MiB, so a part stays below a target's limit of 17 MiB.
 pub(super) const PART_BYTES: usize = 8 << 20;
 /// The same for an increment. Several groups write theirs at the same time.
 pub(super) const INCREMENT_PART_BYTES: usize = 4 << 20;
@@ -148,7 +148,8 @@ impl Uploader {
     }
 }
 
-/// Seals the next part of an object in the empty `buffer`, and returns it with whether it is the last.
+/// Seals the next part of an object in the empty `buffer`, and returns it with whether it is the
+/// last.
 fn seal_next(
     key: &WriterKey,
     object: &str,

@@ -1,5 +1,5 @@
-//! An object's receipt: a small file whose name lets a vault check the object without decrypting it.
-//! It is stored among the object's parts, before the last one.
+//! An object's receipt: a small file whose name lets a vault check the object without decrypting
+//! it. It is stored among the object's parts, before the last one.
 //!
 //! ```text
 //! <cluster>/parts/<subject>/<the object's file name>.receipt-<count>-<sizes>-<contents>
@@ -28,7 +28,8 @@ pub(super) struct Receipt {
 }
 
 impl Receipt {
-    /// Returns the receipt of an object whose parts, including the last, have these sizes and digests.
+    /// Returns the receipt of an object whose parts, including the last, have these sizes and
+    /// digests.
     pub(super) fn new(key: &WriterKey, object: &str, sizes: &[u64], digests: &[String]) -> Self {
         Self {
             count: sizes.len().saturating_sub(1) as u32,

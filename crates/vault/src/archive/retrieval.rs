@@ -126,8 +126,8 @@ impl Source {
         })
     }
 
-    /// Records in the targets that the groups of `retrieval` were restored, so that their leaders can
-    /// report it.
+    /// Records in the targets that the groups of `retrieval` were restored, so that their leaders
+    /// can report it.
     ///
     /// # Errors
     /// Fails if a target refuses the record.
@@ -198,8 +198,8 @@ impl<'a> Reader<'a> {
         })
     }
 
-    /// Returns the directory with only the groups in `scope`, and lists their objects. Retrieves the
-    /// directory if that is in scope.
+    /// Returns the directory with only the groups in `scope`, and lists their objects. Retrieves
+    /// the directory if that is in scope.
     async fn choose_groups(
         &mut self,
         cluster: Option<ClusterId>,

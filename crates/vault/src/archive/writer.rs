@@ -1,8 +1,8 @@
 //! Writes the increments and bases of the groups that this vault leads.
 //!
-//! Each group's increments have their own task, and continue while a base is being written. No write
-//! to a group ever waits for its backup: if the target is too slow, the write-ahead log stops keeping
-//! the entries, and the group starts a new chain.
+//! Each group's increments have their own task, and continue while a base is being written. No
+//! write to a group ever waits for its backup: if the target is too slow, the write-ahead log stops
+//! keeping the entries, and the group starts a new chain.
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -68,7 +68,8 @@ impl Vault {
         self.stop.run_until_cancelled(Box::pin(running)).await;
     }
 
-    /// Waits until the region's key can be read. A wrong key is reported, but does not stop the vault.
+    /// Waits until the region's key can be read. A wrong key is reported, but does not stop the
+    /// vault.
     async fn open_uploader(&self, section: &BackupSection) -> Uploader {
         loop {
             let region = self.backup_region(section);

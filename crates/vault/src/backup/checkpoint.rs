@@ -118,8 +118,8 @@ impl KnownCheckpoints {
             .max_by_key(|known| known.size)
     }
 
-    /// Returns a warning if a log has more approvers than checkpoints. A checkpoint does not say which
-    /// approver it came from, so they can only be counted.
+    /// Returns a warning if a log has more approvers than checkpoints. A checkpoint does not say
+    /// which approver it came from, so they can only be counted.
     pub(super) fn warn_if_too_few(&self, origin: &str, approvers: usize) -> Option<String> {
         let given = self
             .known

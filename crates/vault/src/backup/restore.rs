@@ -205,7 +205,8 @@ pub struct RestorePlan {
     pub groups: Vec<PlannedGroup>,
     /// The groups in the files that belong on other vaults, each with those vaults.
     pub elsewhere: Vec<(String, Vec<NodeId>)>,
-    /// Warnings for the operator about missing checkpoints, and about files that may not fit together.
+    /// Warnings for the operator about missing checkpoints, and about files that may not fit
+    /// together.
     pub warnings: Vec<String>,
     node: NodeId,
     data: PathBuf,
@@ -231,8 +232,9 @@ pub fn plan_restore(
     plan_restore_within(config, options, &[])
 }
 
-/// Works like [`plan_restore`]. After the loss of all vaults, `regions` replace those that the directory's
-/// snapshot has for their jurisdictions. Each group's own snapshot must still allow them.
+/// Works like [`plan_restore`]. After the loss of all vaults, `regions` replace those that the
+/// directory's snapshot has for their jurisdictions. Each group's own snapshot must still allow
+/// them.
 ///
 /// # Errors
 /// [`RestoreError`], which says why the restore is refused.
@@ -589,8 +591,8 @@ fn restore_one(
 }
 
 /// Returns a time up to which a snapshot has every write. The time at which it was taken is not
-/// enough, because a vault notes that after writing the file, and may have lagged behind its leader.
-/// The log time is the later of the two only if it has jumped ahead.
+/// enough, because a vault notes that after writing the file, and may have lagged behind its
+/// leader. The log time is the later of the two only if it has jumped ahead.
 fn covered_until(header: &SnapshotHeader) -> Timestamp {
     Timestamp::parse_rfc3339(&header.taken_at)
         .map_or(header.log_time, |taken_at| taken_at.min(header.log_time))
@@ -630,8 +632,8 @@ fn check_stayed_frozen(
     Err(RestoreError::NotFrozen { subject, reason })
 }
 
-/// Splits the directory's voters of a group into those in the `allowed` regions and the others. If the
-/// `whole` cluster is restored, there must be no others.
+/// Splits the directory's voters of a group into those in the `allowed` regions and the others. If
+/// the `whole` cluster is restored, there must be no others.
 fn split_voters<'a>(
     nodes: impl Iterator<Item = &'a VaultNode>,
     jurisdiction: Jurisdiction,

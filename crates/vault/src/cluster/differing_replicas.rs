@@ -1,5 +1,6 @@
-//! Reports this vault's replicas that are faulty or differ from the rest of their group, and handles
-//! the operator's calls to compare and repair them. The comparison itself is in `bailiwick-consensus`.
+//! Reports this vault's replicas that are faulty or differ from the rest of their group, and
+//! handles the operator's calls to compare and repair them. The comparison itself is in
+//! `bailiwick-consensus`.
 
 use bailiwick_api::Refusal;
 use bailiwick_api::cluster::Accepted;

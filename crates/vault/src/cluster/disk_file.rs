@@ -15,8 +15,8 @@ use crate::lock;
 
 /// The name of the file in the data folder.
 pub(crate) const DISK_FILE: &str = "disk.id";
-/// The number of an id's 64 digits that a damaged file must still have. Another disk's id has as many
-/// with a probability below 2^-69.
+/// The number of an id's 64 digits that a damaged file must still have. Another disk's id has as
+/// many with a probability below 2^-69.
 const SOUND_DIGITS: usize = 32;
 
 /// A vault's disk id, as its file has it.
@@ -29,8 +29,8 @@ impl DiskFile {
     /// Reads the file, and first creates it if the data folder is new.
     ///
     /// # Errors
-    /// Fails if the file cannot be read or written, or if it exists but the write-ahead log has been
-    /// deleted.
+    /// Fails if the file cannot be read or written, or if it exists but the write-ahead log has
+    /// been deleted.
     pub(crate) fn open(data: &Path, log_was_there: bool) -> anyhow::Result<Self> {
         let path = data.join(DISK_FILE);
         if !path.exists() {

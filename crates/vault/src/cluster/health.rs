@@ -25,7 +25,8 @@ use crate::{Vault, lock};
 /// What a leader remembers between two observations.
 pub(crate) struct HealthWatch {
     bundle: AcceptedBundle,
-    /// The committees of each jurisdiction's newest key certificate, with that certificate's number.
+    /// The committees of each jurisdiction's newest key certificate, with that certificate's
+    /// number.
     committees: Mutex<BTreeMap<Jurisdiction, (u32, Option<TrustRoster>)>>,
     probes: Mutex<Probes>,
 }

@@ -182,8 +182,8 @@ impl Vault {
     ) -> Result<Accepted, Refusal> {
         self.check_is_node(call.peer, message.node)?;
         if self.host.group_report(GroupId::DIRECTORY).is_none() {
-            // Until this vault has opened a sound replica of the directory, it cannot tell whether a
-            // cluster exists.
+            // Until this vault has opened a sound replica of the directory, it cannot tell whether
+            // a cluster exists.
             let opens = !self.runs(GroupId::DIRECTORY) && !self.host.is_blank(GroupId::DIRECTORY);
             if opens || self.host.has_damaged_log() || self.host.is_damaged(GroupId::DIRECTORY) {
                 return Err(Refusal::Unavailable);

@@ -44,7 +44,8 @@ impl Vault {
             .await
     }
 
-    /// Works like [`Self::ask_node_within`], but reaches only a vault in one of the group's own regions.
+    /// Works like [`Self::ask_node_within`], but reaches only a vault in one of the group's own
+    /// regions.
     pub(crate) async fn ask_member<Request: Serialize, Reply: DeserializeOwned>(
         &self,
         group: GroupId,

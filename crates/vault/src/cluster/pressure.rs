@@ -40,7 +40,8 @@ impl Vault {
             .collect()
     }
 
-    /// Returns one line if the disk is nearly full, and one for each former store that takes up space.
+    /// Returns one line if the disk is nearly full, and one for each former store that takes up
+    /// space.
     pub(super) fn space_faults(&self) -> Vec<String> {
         let shortage = match self.host.space() {
             Space::Ample => None,

@@ -63,7 +63,8 @@ impl Vault {
     /// Copies bytes between the stream and the vault whose address is in `header`.
     ///
     /// # Security
-    /// Only the addresses of the directory's nodes are dialled, so a client cannot reach anything else through a vault.
+    /// Only the addresses of the directory's nodes are dialled, so a client cannot reach anything
+    /// else through a vault.
     pub(crate) async fn relay(
         &self,
         peer: &Identity,

@@ -1,4 +1,5 @@
-//! The latest reports of edges, approvers and desks, kept in memory for `bailiwick status` and `request show`.
+//! The latest reports of edges, approvers and desks, kept in memory for `bailiwick status` and
+//! `request show`.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, OnceLock, Weak};
@@ -27,7 +28,8 @@ use crate::{Vault, lock};
 const REPORT_LIFETIME: Duration = Duration::from_secs(30);
 /// The maximum size of a report in bytes, enough for 250 jurisdictions with a few lines each.
 const REPORT_BYTES: usize = 256 << 10;
-/// The maximum size of an approver's report, which also has 41 to 50 bytes for each key certificate.
+/// The maximum size of an approver's report, which also has 41 to 50 bytes for each key
+/// certificate.
 const APPROVER_REPORT_BYTES: usize = 1 << 20;
 /// The maximum number of reports kept. It equals the server's connection limit.
 const REPORTS: usize = 1024;
@@ -141,7 +143,8 @@ impl ServiceBoard {
             .collect()
     }
 
-    /// Counts the connected approvers of a committee, except those that report only other jurisdictions.
+    /// Counts the connected approvers of a committee, except those that report only other
+    /// jurisdictions.
     pub(crate) fn count_approvers(&self, jurisdiction: Jurisdiction, role: Role) -> usize {
         let serves = |service: &&ConnectedService| {
             service.role.committee() == Some(role)

@@ -123,8 +123,8 @@ impl Versions {
         });
     }
 
-    /// Returns whether the directory still lists a newer build than this one for `node`. The groups'
-    /// logs may then have commands that this build would wrongly reject.
+    /// Returns whether the directory still lists a newer build than this one for `node`. The
+    /// groups' logs may then have commands that this build would wrongly reject.
     pub(crate) fn is_downgraded(&self, node: NodeId) -> bool {
         let known = self.known.load();
         known

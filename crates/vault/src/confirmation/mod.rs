@@ -170,8 +170,8 @@ impl Vault {
         }
     }
 
-    /// Raises an alarm, and starts a comparison of the group's whole contents. The replica that loses
-    /// it stops serving and leading. A comparison that is still running is not started again.
+    /// Raises an alarm, and starts a comparison of the group's whole contents. The replica that
+    /// loses it stops serving and leading. A comparison that is still running is not started again.
     fn compare_after_contradiction(&self, shard: ShardId, group: GroupId) {
         let mut started = lock(&self.comparisons);
         if started

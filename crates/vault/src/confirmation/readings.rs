@@ -1,7 +1,7 @@
 //! The reads that a second voter repeats on its own replica before the leader uses their result.
 //!
-//! Voters compare hashes of the encoded results, so a release must not change what a reading returns
-//! for the same rows. It adds a new reading instead.
+//! Voters compare hashes of the encoded results, so a release must not change what a reading
+//! returns for the same rows. It adds a new reading instead.
 
 use std::ops::Range;
 

@@ -1,5 +1,6 @@
 //! Adds a leaf to an idle audit log once a roster update is due. Approvers take the time from the
-//! log's last leaf, so a successor would otherwise get no older keys until something else is logged.
+//! log's last leaf, so a successor would otherwise get no older keys until something else is
+//! logged.
 
 use std::time::Duration;
 
@@ -14,11 +15,13 @@ use crate::Vault;
 use crate::queries::read_blocking;
 
 const POLL_PERIOD: Duration = Duration::from_secs(20);
-/// The multiple to which a vault that publishes no log pads it. Another vault may publish that size.
+/// The multiple to which a vault that publishes no log pads it. Another vault may publish that
+/// size.
 const SIZE_STEP: u16 = 64;
 
 impl Vault {
-    /// Pads the log whenever a roster update has come into force after its last leaf. Never returns.
+    /// Pads the log whenever a roster update has come into force after its last leaf. Never
+    /// returns.
     pub(crate) async fn log_due_updates(&self, shard: ShardId) {
         if shard.partition > 0 {
             std::future::pending::<()>().await;
@@ -32,7 +35,8 @@ impl Vault {
         }
     }
 
-    /// `seen` is the log's size at the last poll and, once it has stayed the same, its next due update.
+    /// `seen` is the log's size at the last poll and, once it has stayed the same, its next due
+    /// update.
     async fn log_due_update(
         &self,
         shard: ShardId,
@@ -43,7 +47,8 @@ impl Vault {
         let (size, next) = read_blocking(move || {
             let size = query::shard_info(&store)?.map_or(0, |info| info.leaves);
 
-            // The updates are large, so they are read only once for each size at which the log rests.
+            // The updates are large, so they are read only once for each size at which the log
+            // rests.
             let next = match before {
                 Some((same, NextUpdate::Unread)) if same == size => next_update(&store, size)?,
                 Some((same, next)) if same == size => next,

@@ -4,7 +4,8 @@
 //! Every file is accounted for. Segments of the write-ahead log are checked entry by entry, by
 //! their content and not only by their group number. Record stores and snapshots are checked by
 //! their group's folder, the shard that they name, and the headers of their sessions. A store's
-//! segment files must name the group in whose folder they are. An unknown file is reported as a violation.
+//! segment files must name the group in whose folder they are. An unknown file is reported as a
+//! violation.
 
 mod contents;
 mod read_only_disk;

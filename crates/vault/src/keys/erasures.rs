@@ -66,7 +66,8 @@ impl Vault {
         shard: ShardId,
         body: CommandBody,
     ) -> Result<bool, Refusal> {
-        // A home group that has lost a growth would overlook the held records of the added partitions.
+        // A home group that has lost a growth would overlook the held records of the added
+        // partitions.
         if shard.partition == 0 {
             self.check_knows_partitions(shard).await?;
         }

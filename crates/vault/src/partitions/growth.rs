@@ -1,5 +1,5 @@
-//! Handles the calls that raise the number of a jurisdiction's partitions and that read its layout. It
-//! also turns away programs that would look for a subject's records in only one partition.
+//! Handles the calls that raise the number of a jurisdiction's partitions and that read its layout.
+//! It also turns away programs that would look for a subject's records in only one partition.
 
 use bailiwick_api::Refusal;
 use bailiwick_api::cluster::Accepted;
@@ -12,8 +12,8 @@ use crate::Vault;
 use crate::proposals::{CallContext, refuse_unless};
 
 impl Vault {
-    /// Raises the number of partitions, unless that has been done. Returns whether every partition has
-    /// been told the layout, the keys and the holds.
+    /// Raises the number of partitions, unless that has been done. Returns whether every partition
+    /// has been told the layout, the keys and the holds.
     pub(crate) async fn grow(
         &self,
         call: &CallContext<'_>,
@@ -69,8 +69,8 @@ impl Vault {
         Ok(is_told || policy.is_none())
     }
 
-    /// Returns the layout as a group knows it. A home group that was restored to a time before a growth
-    /// refuses, because its answers would lack the records of the added partitions.
+    /// Returns the layout as a group knows it. A home group that was restored to a time before a
+    /// growth refuses, because its answers would lack the records of the added partitions.
     pub(crate) async fn read_layout(&self, shard: ShardId) -> Result<LayoutHistory, Refusal> {
         let (history, groups) = self.own_layout(shard).await?;
         let partition = history.latest().count();
@@ -85,7 +85,8 @@ impl Vault {
         }
     }
 
-    /// Refuses as [`Self::read_layout`] does, but asks no other vault if the directory lists no unused group.
+    /// Refuses as [`Self::read_layout`] does, but asks no other vault if the directory lists no
+    /// unused group.
     pub(crate) async fn check_knows_partitions(&self, shard: ShardId) -> Result<(), Refusal> {
         if self.partitions(shard).await? < self.group_count(shard) {
             self.read_layout(shard).await?;
@@ -149,8 +150,8 @@ impl Vault {
         }
     }
 
-    /// Answers a call whose sender assumes that one partition has all of a subject's records, unless the
-    /// jurisdiction has grown.
+    /// Answers a call whose sender assumes that one partition has all of a subject's records,
+    /// unless the jurisdiction has grown.
     pub(crate) async fn unless_grown<Reply>(
         &self,
         shard: ShardId,
@@ -163,7 +164,8 @@ impl Vault {
                 shard.jurisdiction
             )
         })?;
-        // Earlier programs choose a partition by the number of groups, so they may be asking the wrong one.
+        // Earlier programs choose a partition by the number of groups, so they may be asking the
+        // wrong one.
         if layout.first() > 1 && layout.count() < self.group_count(shard) {
             tracing::warn!(%shard, "look-ups and erasures wait until an operator has finished adding partitions");
             return Err(Refusal::Unavailable);

@@ -26,7 +26,8 @@ const MIRROR_PERIOD: Duration = Duration::from_millis(200);
 /// The longest delay between two checks while the home group's log does not change.
 const IDLE_PERIOD: Duration = Duration::from_secs(5);
 
-/// The home group's settings, number of certificates, root, retractions in effect and number of partitions.
+/// The home group's settings, number of certificates, root, retractions in effect and number of
+/// partitions.
 type MirroredState = (HomeState, usize, Option<Root>, Vec<Digest>, u16);
 
 /// The home group's state that has been mirrored to the partitions so far.
@@ -210,8 +211,8 @@ impl Vault {
         let message = MirrorHome { shard, what, known };
         let send = || self.call_group(shard, calls::MIRROR_HOME, &message);
         let mut mirrored: Mirrored = match send().await {
-            // The partition wants the signatures that end its freeze. The operators may have changed
-            // during the freeze, so it gets their list first.
+            // The partition wants the signatures that end its freeze. The operators may have
+            // changed during the freeze, so it gets their list first.
             Err(Refusal::Rejected {
                 code: RejectionCode::SignatureNeeded,
                 ..

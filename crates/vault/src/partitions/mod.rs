@@ -3,8 +3,8 @@
 //! audit log. The other partitions have only records.
 //!
 //! Leaders of different groups call each other as clients, with their own vault certificates. Such
-//! a message changes a group only through a command, and travels only within the regions that both the
-//! directory and the groups allow.
+//! a message changes a group only through a command, and travels only within the regions that both
+//! the directory and the groups allow.
 
 mod growth;
 pub(super) mod keep_lists;
@@ -32,8 +32,8 @@ impl Vault {
         Ok(self.layout(shard).await?.count())
     }
 
-    /// Returns the latest layout of a shard's jurisdiction. The local replica's value is used unless the
-    /// directory lists another number of groups.
+    /// Returns the latest layout of a shard's jurisdiction. The local replica's value is used
+    /// unless the directory lists another number of groups.
     pub(super) async fn layout(&self, shard: ShardId) -> Result<Layout, Refusal> {
         let store = self.local_view(shard)?;
         let applied = read_inline(|| query::layout(&store))?;
@@ -59,7 +59,8 @@ impl Vault {
             .map_err(|error| call_refusal(error.into()))
     }
 
-    /// Returns the regions that all of this vault's replicas of a jurisdiction admit, if any is limited.
+    /// Returns the regions that all of this vault's replicas of a jurisdiction admit, if any is
+    /// limited.
     fn own_regions(&self, jurisdiction: Jurisdiction) -> Option<Vec<Region>> {
         let groups = self.groups.load();
         groups
@@ -76,7 +77,8 @@ impl Vault {
             })
     }
 
-    /// Refuses a vault whose certificate names none of the regions that the jurisdiction's groups keep.
+    /// Refuses a vault whose certificate names none of the regions that the jurisdiction's groups
+    /// keep.
     pub(crate) fn check_resident(
         &self,
         peer: &Identity,

@@ -1,8 +1,10 @@
-//! Confirms that a group has left a region, or was deleted, before that region's backups and snapshots of
-//! it are deleted. The directory's word is not enough, and its list of vaults may be false too.
+//! Confirms that a group has left a region, or was deleted, before that region's backups and
+//! snapshots of it are deleted. The directory's word is not enough, and its list of vaults may be
+//! false too.
 //!
-//! A replica gives up a region only on an operator's command, and is itself deleted only with two operators'
-//! consent or once others have its data. The files therefore stay while any replica admits the region.
+//! A replica gives up a region only on an operator's command, and is itself deleted only with two
+//! operators' consent or once others have its data. The files therefore stay while any replica
+//! admits the region.
 
 use std::collections::BTreeMap;
 
@@ -16,8 +18,8 @@ use futures::future::join_all;
 use crate::Vault;
 use crate::calls::READ_RESIDENCY;
 
-/// The number of seeds in this vault's region that may be silent. One may have been replaced since this
-/// vault read its configuration.
+/// The number of seeds in this vault's region that may be silent. One may have been replaced since
+/// this vault read its configuration.
 const SILENT_NEIGHBOURS: usize = 1;
 
 /// A vault's answer to the question whether a group has left a region.
@@ -46,7 +48,8 @@ impl Answer {
     }
 }
 
-/// Returns whether the other vaults' answers, each with whether it is a neighbour's, allow the deletion.
+/// Returns whether the other vaults' answers, each with whether it is a neighbour's, allow the
+/// deletion.
 fn is_confirmed(answers: &[(bool, Answer)]) -> bool {
     let silent = answers
         .iter()

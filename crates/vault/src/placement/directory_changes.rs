@@ -1,9 +1,9 @@
-//! Handles a change of regions or replicas, or a retirement, that an operator sends to the directory, as
-//! programs up to 1.2.0 do.
+//! Handles a change of regions or replicas, or a retirement, that an operator sends to the
+//! directory, as programs up to 1.2.0 do.
 //!
-//! A change that needs two operators is refused. For any other, the caller is redirected to each group's
-//! leader in turn, and at last to the directory's. Each group thus sees the operator's own certificate,
-//! and takes no vault's word for the change.
+//! A change that needs two operators is refused. For any other, the caller is redirected to each
+//! group's leader in turn, and at last to the directory's. Each group thus sees the operator's own
+//! certificate, and takes no vault's word for the change.
 
 use bailiwick_api::Refusal;
 use bailiwick_envelope::residency::Residency;

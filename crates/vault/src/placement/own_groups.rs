@@ -14,7 +14,8 @@ use crate::Vault;
 
 /// How often the directory is checked when nothing signals a change.
 const FOLLOW_PERIOD: Duration = Duration::from_secs(2);
-/// How often the disk is scanned for groups that do not belong here, while the directory is unchanged.
+/// How often the disk is scanned for groups that do not belong here, while the directory is
+/// unchanged.
 const SCAN_PERIOD: Duration = Duration::from_secs(30);
 
 /// The directory's version when a scan of the disk last found no group to delete, and the time

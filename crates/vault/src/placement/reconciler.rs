@@ -286,7 +286,8 @@ impl Vault {
 
             let lost_since = match known {
                 None if silent > view.autopilot.dead_after() => Some(clock::now().minus(silent)),
-                // A new leader has not heard from the vault yet, which does not show that it is back.
+                // A new leader has not heard from the vault yet, which does not show that it is
+                // back.
                 Some(_) if is_in_contact(&view.autopilot, member) => None,
                 _ => continue,
             };
@@ -464,7 +465,8 @@ fn objection(
                 return None;
             }
 
-            // A member that has missed the change of regions would refuse a leader from the new one.
+            // A member that has missed the change of regions would refuse a leader from the new
+            // one.
             let staying = &view.groups.iter().find(|it| it.id == report.group)?.voters;
             let absent = report.members.iter().find(|member| {
                 member.node != report.leader

@@ -1,9 +1,11 @@
-//! Keeps the directory in line with the regions, replicas and retirement that a jurisdiction's groups have
-//! (docs/decisions/0009-reconciler.md), and handles the operators' calls that change them.
+//! Keeps the directory in line with the regions, replicas and retirement that a jurisdiction's
+//! groups have (docs/decisions/0009-reconciler.md), and handles the operators' calls that change
+//! them.
 //!
-//! Until a group has keys, its leader copies those rules: a home group from the directory, and another
-//! partition from its home group. From then on only operators change them, and the directory follows.
-//! A home group uses a new partition only once that is bound to the same regions, and so hears no other.
+//! Until a group has keys, its leader copies those rules: a home group from the directory, and
+//! another partition from its home group. From then on only operators change them, and the
+//! directory follows. A home group uses a new partition only once that is bound to the same
+//! regions, and so hears no other.
 
 use std::time::Duration;
 
@@ -242,7 +244,8 @@ impl Vault {
             })
     }
 
-    /// Makes the directory take over a jurisdiction's rules, once all its groups have the same ones.
+    /// Makes the directory take over a jurisdiction's rules, once all its groups have the same
+    /// ones.
     pub(crate) async fn follow_residency(
         &self,
         jurisdiction: Jurisdiction,
@@ -345,7 +348,8 @@ impl Vault {
         agreed.cloned().ok_or(Refusal::Unavailable)
     }
 
-    /// Returns whether a new partition is bound to the rules of its home group, which this vault leads.
+    /// Returns whether a new partition is bound to the rules of its home group, which this vault
+    /// leads.
     pub(crate) async fn has_inherited(&self, shard: ShardId) -> Result<bool, Refusal> {
         let code = shard.jurisdiction;
         let Some(home) = self.own_residency(ShardId::home(code))?.binding() else {

@@ -1,5 +1,6 @@
-//! Follows the regions that the provider's roster gives each jurisdiction. They come from the vault's signed
-//! bundle, or from a file beside a hand-written configuration, so no other vault can change them.
+//! Follows the regions that the provider's roster gives each jurisdiction. They come from the
+//! vault's signed bundle, or from a file beside a hand-written configuration, so no other vault can
+//! change them.
 
 use std::collections::BTreeMap;
 use std::path::PathBuf;
@@ -94,7 +95,8 @@ impl RosterRegions {
             .with_context(context)
     }
 
-    /// Returns the first of these regions that the roster does not give a jurisdiction which it lists.
+    /// Returns the first of these regions that the roster does not give a jurisdiction which it
+    /// lists.
     pub(crate) fn first_outside<'a>(
         &self,
         code: Jurisdiction,

@@ -140,8 +140,8 @@ impl Vault {
         Ok(SearchSupport { is_supported })
     }
 
-    /// Has a group adopt a feature's version if all vaults support it, and returns whether they do. A new
-    /// group would otherwise adopt it only after its first events.
+    /// Has a group adopt a feature's version if all vaults support it, and returns whether they do.
+    /// A new group would otherwise adopt it only after its first events.
     pub(crate) async fn turn_on(&self, shard: ShardId, feature: Feature) -> Result<bool, Refusal> {
         let store = self.leader_view(shard).await?;
         let adopted = read_inline(|| query::adopted_version(&store))?;

@@ -1,5 +1,5 @@
-//! Handles the endings of phone numbers that are not in force: those that were over the daily budget,
-//! and those from a declared theft.
+//! Handles the endings of phone numbers that are not in force: those that were over the daily
+//! budget, and those from a declared theft.
 
 use std::collections::BTreeSet;
 
@@ -19,8 +19,9 @@ use crate::proposals::{CallContext, refuse_unless, unexpected_outcome};
 const VERSION: CommandVersion = Feature::UnconfirmedEndings.version();
 
 impl Vault {
-    /// Stores endings that were over the budget, or that refused numbers imply. If too many are waiting,
-    /// it refuses a backend's own endings, but not the copies of those that it has already taken.
+    /// Stores endings that were over the budget, or that refused numbers imply. If too many are
+    /// waiting, it refuses a backend's own endings, but not the copies of those that it has already
+    /// taken.
     pub(crate) async fn keep_endings(
         &self,
         call: &CallContext<'_>,

@@ -140,8 +140,8 @@ impl Vault {
         self.confirmed_query(shard, LastAddresses(lines)).await
     }
 
-    /// Proves to a caller in which minutes an order's accounts confirmed phone numbers, and logs the
-    /// query. All its pages and partitions share one leaf.
+    /// Proves to a caller in which minutes an order's accounts confirmed phone numbers, and logs
+    /// the query. All its pages and partitions share one leaf.
     pub(crate) async fn look_up_confirmations(
         &self,
         peer: &Identity,

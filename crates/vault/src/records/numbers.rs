@@ -123,8 +123,8 @@ impl Vault {
             outcome => return Err(unexpected_outcome(&outcome)),
         };
 
-        // The backend must not be told that a number has ended if the account still has one from the
-        // same minute. Only the backend knows the seconds, and can send the ending again.
+        // The backend must not be told that a number has ended if the account still has one from
+        // the same minute. Only the backend knows the seconds, and can send the ending again.
         let without_effect = self
             .query(shard, move |store| {
                 query::endings_without_effect(store, &reported)
@@ -162,7 +162,8 @@ impl Vault {
         self.confirmed_query(message.shard, message).await
     }
 
-    /// Returns when the ends of the numbers in these records were stored, to the recipient of a search.
+    /// Returns when the ends of the numbers in these records were stored, to the recipient of a
+    /// search.
     pub(crate) async fn read_number_ends(
         &self,
         recipient: &Name,
@@ -176,7 +177,8 @@ impl Vault {
             .await
     }
 
-    /// Returns the links of phone records to those under earlier pseudonym keys, to a request's recipient.
+    /// Returns the links of phone records to those under earlier pseudonym keys, to a request's
+    /// recipient.
     pub(crate) async fn read_number_links(
         &self,
         recipient: &Name,
@@ -191,7 +193,8 @@ impl Vault {
         self.confirmed_query(message.shard, message).await
     }
 
-    /// Refuses unless a request is being released to this recipient. Only the home group knows that.
+    /// Refuses unless a request is being released to this recipient. Only the home group knows
+    /// that.
     pub(crate) async fn check_released(
         &self,
         recipient: &Name,

@@ -94,8 +94,8 @@ pub(crate) fn has_quorum(store: &dyn ReadStore, sid: SessionId) -> Result<bool, 
     ))
 }
 
-/// Returns whether as many approvers have accepted a session as are `connected`. A session then gains
-/// nothing by waiting for a spare one.
+/// Returns whether as many approvers have accepted a session as are `connected`. A session then
+/// gains nothing by waiting for a spare one.
 fn have_all_accepted(oks: &[(Role, Slot)], connected: impl Fn(Role) -> usize) -> bool {
     let accepted = |role| oks.iter().filter(|(of, _)| *of == role).count();
     Role::ALL

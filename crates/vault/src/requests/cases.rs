@@ -1,6 +1,6 @@
-//! Handles the review of a request (docs/reference/legal-process.md). Approvers fetch their encrypted copies
-//! of the order and assess it, people make statements, and reviewers and the rights panel decide.
-//! The vault never decrypts an order.
+//! Handles the review of a request (docs/reference/legal-process.md). Approvers fetch their
+//! encrypted copies of the order and assess it, people make statements, and reviewers and the
+//! rights panel decide. The vault never decrypts an order.
 
 use bailiwick_api::Refusal;
 use bailiwick_api::order::{Assess, DecidePanel, ReadFilePart, ReadFiles, ReadOrder, StateCase};

@@ -48,8 +48,9 @@ impl Vault {
         Ok(request)
     }
 
-    /// Works like [`Self::request_after_command`], for a request that has just been entered. A second
-    /// voter confirms its selection even if that has records, because the clerk is told their number.
+    /// Works like [`Self::request_after_command`], for a request that has just been entered. A
+    /// second voter confirms its selection even if that has records, because the clerk is told
+    /// their number.
     pub(crate) async fn entered_request(
         &self,
         shard: ShardId,
@@ -64,8 +65,8 @@ impl Vault {
         Ok(request)
     }
 
-    /// Has a second voter confirm those of the requests that select no record. A letter about such a
-    /// request needs no release, so no approver checks its selection.
+    /// Has a second voter confirm those of the requests that select no record. A letter about such
+    /// a request needs no release, so no approver checks its selection.
     pub(crate) async fn confirm_empty_requests(
         &self,
         shard: ShardId,

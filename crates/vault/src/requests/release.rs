@@ -280,8 +280,8 @@ impl Vault {
         page.ok_or(missing)
     }
 
-    /// Returns the headers of the sessions that stored a page of a selection that is being released.
-    /// Only the request's recipient may read them.
+    /// Returns the headers of the sessions that stored a page of a selection that is being
+    /// released. Only the request's recipient may read them.
     pub(crate) async fn read_session_headers(
         &self,
         recipient: &Name,
@@ -299,8 +299,8 @@ impl Vault {
     }
 
     /// Answers the search of a recipient of an earlier release. Such a recipient would ignore a
-    /// record with details, and report that nobody was found, so it is refused if there is one. It is
-    /// also refused with several partitions, because it asks only the home group.
+    /// record with details, and report that nobody was found, so it is refused if there is one. It
+    /// is also refused with several partitions, because it asks only the home group.
     pub(crate) async fn find_records(
         &self,
         recipient: &Name,

@@ -1,9 +1,9 @@
 //! Removes deleted records from the disk. After a deletion, every replica rewrites its Raft log and
 //! its store's file without them.
 //!
-//! The bytes must be gone within 15 minutes. At worst, a deletion just misses one round. That round and
-//! the next each wait five minutes for a member that is down or a backup that fails, which leaves four
-//! minutes for the two rewrites.
+//! The bytes must be gone within 15 minutes. At worst, a deletion just misses one round. That round
+//! and the next each wait five minutes for a member that is down or a backup that fails, which
+//! leaves four minutes for the two rewrites.
 
 use std::sync::Arc;
 use std::time::Duration;

@@ -1,8 +1,9 @@
-//! Tells reviewers and recipients that an account id in a request has had an earlier, deleted owner.
+//! Tells reviewers and recipients that an account id in a request has had an earlier, deleted
+//! owner.
 //!
-//! A deletion is stored only under the pseudonyms and in the partitions that existed when it arrived.
-//! A request names each account under its first pseudonym too, and the partition with that pseudonym's
-//! numbers has every deletion.
+//! A deletion is stored only under the pseudonyms and in the partitions that existed when it
+//! arrived. A request names each account under its first pseudonym too, and the partition with that
+//! pseudonym's numbers has every deletion.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -19,7 +20,8 @@ use bailiwick_types::{
 
 use crate::Vault;
 
-/// Approvers accept a request for the current number if its minute is at most this long before its entry.
+/// Approvers accept a request for the current number if its minute is at most this long before its
+/// entry.
 const CURRENT_NUMBER_SLACK: Duration = Duration::from_secs(15 * 60);
 
 type Deletions = Vec<(SubjectPseudonym, Minute)>;
@@ -131,8 +133,8 @@ impl EarlierOwners<'_> {
     }
 }
 
-/// Returns whether a scope line lets its recipient learn of a deletion. Vaults cannot read the order, so
-/// they recognise one for the current number by its window.
+/// Returns whether a scope line lets its recipient learn of a deletion. Vaults cannot read the
+/// order, so they recognise one for the current number by its window.
 fn reveals(line: &ScopeLine, entered_at: Timestamp, deletion: Minute) -> bool {
     let is_current = line.categories == [Category::Phone]
         && line.from.end() == line.to.start()

@@ -18,8 +18,8 @@ use crate::Vault;
 use crate::proposals::unexpected_outcome;
 use crate::queries::{read_blocking, read_inline, read_refusal};
 
-/// The length of one round of maintenance while work is due. A sweep fills the round with its steps,
-/// and every other task takes one step in it.
+/// The length of one round of maintenance while work is due. A sweep fills the round with its
+/// steps, and every other task takes one step in it.
 const ROUND: Duration = Duration::from_millis(250);
 /// How often a leader checks whether any maintenance is due.
 const IDLE_PERIOD: Duration = Duration::from_secs(10);
@@ -267,7 +267,8 @@ struct LeaderState {
     /// The earliest time at which to retry ending the key periods that are waiting for other
     /// partitions.
     ends_after: Instant,
-    /// The earliest time at which to ask the other partitions again whether lasting periods are empty.
+    /// The earliest time at which to ask the other partitions again whether lasting periods are
+    /// empty.
     asks_after: Instant,
     pace: Pace,
 }

@@ -11,7 +11,8 @@ use bailiwick_types::limits::BLOCK_RECORDS;
 
 /// The sweep examines this many records for each one that arrives, so that a backlog shrinks.
 const LEAD: u64 = 2;
-/// The maximum number of steps that are proposed at once. Together they take a fraction of a second.
+/// The maximum number of steps that are proposed at once. Together they take a fraction of a
+/// second.
 const MAX_STEPS: u32 = 16;
 /// The longest rest. A step that takes longer was mostly waiting for other commands.
 const MAX_REST: Duration = Duration::from_millis(10);
@@ -26,8 +27,8 @@ pub(super) struct Pace {
 }
 
 impl Pace {
-    /// Returns the number of steps to propose at once. Each examines as many records as a full block
-    /// has.
+    /// Returns the number of steps to propose at once. Each examines as many records as a full
+    /// block has.
     pub(super) fn steps(&self) -> u32 {
         let steps = 1 + LEAD * self.arrived / BLOCK_RECORDS as u64;
         u32::try_from(steps).map_or(MAX_STEPS, |steps| steps.min(MAX_STEPS))
@@ -52,7 +53,8 @@ mod tests {
 
     const TOOK: Duration = Duration::from_millis(4);
 
-    /// Returns the rest and the next number of steps, after `arrived` records came in during a step.
+    /// Returns the rest and the next number of steps, after `arrived` records came in during a
+    /// step.
     fn after(arrived: u64) -> (Duration, u32) {
         let mut pace = Pace::default();
         pace.note(1_000_000, 4096, TOOK);

@@ -16,7 +16,8 @@ use crate::calls::{COPY_RETRACTION, COUNT_RETRACTED};
 use crate::proposals::CallContext;
 
 impl Vault {
-    /// Counts a retraction's records and enters it. The clerk learns the count only from a logged entry.
+    /// Counts a retraction's records and enters it. The clerk learns the count only from a logged
+    /// entry.
     pub(crate) async fn enter_retraction(
         &self,
         call: &CallContext<'_>,

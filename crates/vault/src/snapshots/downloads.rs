@@ -1,8 +1,8 @@
 //! Logs who downloads a snapshot, which has every label and request of its group.
 //!
-//! The download is a look-up in the home group's audit log, and is logged before the snapshot is taken.
-//! A replica must also be saved when its group cannot log anything. Only this vault's own log then has
-//! the download.
+//! The download is a look-up in the home group's audit log, and is logged before the snapshot is
+//! taken. A replica must also be saved when its group cannot log anything. Only this vault's own
+//! log then has the download.
 
 use std::collections::BTreeMap;
 use std::sync::Mutex;
@@ -23,8 +23,8 @@ use crate::{Vault, lock};
 /// How long a leaf also covers the same operator's next downloads of its group from this vault. A
 /// retry then changes nothing, and replicas can be saved at one position.
 const REPEAT_WINDOW: Duration = Duration::from_secs(60);
-/// How long a follower waits for the download's own leaf. A snapshot without that leaf would be behind
-/// the cosigned log, and a restore would refuse it.
+/// How long a follower waits for the download's own leaf. A snapshot without that leaf would be
+/// behind the cosigned log, and a restore would refuse it.
 const CATCH_UP: Duration = Duration::from_secs(2);
 const POLL: Duration = Duration::from_millis(20);
 
@@ -111,8 +111,8 @@ impl Vault {
     }
 }
 
-/// Returns whether a download may go on although its leaf was refused. That is so if the audit log waits
-/// for a new origin, or if one vault's replica is wanted and no leader works.
+/// Returns whether a download may go on although its leaf was refused. That is so if the audit log
+/// waits for a new origin, or if one vault's replica is wanted and no leader works.
 fn may_skip_leaf(asked: &SaveSnapshot, refusal: &Refusal) -> bool {
     match refusal {
         Refusal::Rejected { code, .. } => *code == RejectionCode::ContinuationClosed,

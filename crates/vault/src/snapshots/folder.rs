@@ -151,8 +151,8 @@ impl FolderRules<'_> {
         shard.is_none_or(placed)
     }
 
-    /// Returns the unfinished files that nobody is writing, provided that this vault writes none now.
-    /// Other vaults may share the folder, so their files count only after [`ABANDONED_AFTER`].
+    /// Returns the unfinished files that nobody is writing, provided that this vault writes none
+    /// now. Other vaults may share the folder, so their files count only after [`ABANDONED_AFTER`].
     fn abandoned(&self, folder: &Path) -> io::Result<Vec<PathBuf>> {
         let mut files = snapshot_files(folder)?;
         files.retain(|path| path.extension().is_some_and(|end| end == UNFINISHED));

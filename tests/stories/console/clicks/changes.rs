@@ -1,5 +1,5 @@
-//! Counts the clicks for what interrupts the routine: a further e-mail of the court, an absent clerk,
-//! and a withdrawal.
+//! Counts the clicks for what interrupts the routine: a further e-mail of the court, an absent
+//! clerk, and a withdrawal.
 
 use anyhow::{Context, ensure};
 use bailiwick_devcluster::layout::{CLERK, COLLEAGUE};
@@ -24,7 +24,8 @@ const buttons = [...document.querySelectorAll('button[id^=withdraw-]')];
 return buttons.find((button) => button.closest('li, tr').textContent.includes(arguments[0]))?.id;";
 
 impl Team {
-    /// Opens an approved order after the court has sent a `further` one. That must cost exactly one click.
+    /// Opens an approved order after the court has sent a `further` one. That must cost exactly one
+    /// click.
     pub(super) async fn pass_further_mail(
         &mut self,
         order: &Order,
@@ -39,8 +40,8 @@ impl Team {
         Ok(())
     }
 
-    /// The clerk enters the further order, and leaves without signing. Her colleague takes it over, and
-    /// the court then withdraws it.
+    /// The clerk enters the further order, and leaves without signing. Her colleague takes it over,
+    /// and the court then withdraws it.
     pub(super) async fn change_hands_and_withdraw(&mut self, order: &Order) -> anyhow::Result<()> {
         self.type_in(order).await?;
         let unsigned = self.enter_one(ENTER_FILE).await?;
@@ -61,7 +62,8 @@ impl Team {
         ensure!(shown.contains(TAKEN_OVER), "{shown}");
         self.sign(1).await?;
 
-        // The vaults take a transcription only from the person who entered it, and the call only from another.
+        // The vaults take a transcription only from the person who entered it, and the call only
+        // from another.
         self.open_case(CLERK, order).await?;
         ensure!(self.count(CONFIRMED).await? == 1, "the call is not next");
 

@@ -201,8 +201,8 @@ impl Order {
         deliver(layout, &mail)
     }
 
-    /// Stores the users' records, and dates the order to the next minute. An order that is older than
-    /// its records is not routine, and reviewers get a question about that.
+    /// Stores the users' records, and dates the order to the next minute. An order that is older
+    /// than its records is not routine, and reviewers get a question about that.
     pub(super) async fn store_records(&mut self, layout: &Layout) -> anyhow::Result<()> {
         let at = Window::recent(bailiwick_client::now()).from;
         let mut numbers = "account,residence,phone,confirmed_at\n".to_owned();
@@ -227,8 +227,8 @@ impl Order {
         }
 
         if self.searches > 0 {
-            // Reviewers are also asked unless the audit log covered the records by the order's date.
-            // That takes ten minutes, or another case.
+            // Reviewers are also asked unless the audit log covered the records by the order's
+            // date. That takes ten minutes, or another case.
             let other = example::enter(layout).await?;
             example::approve(layout, &other).await?;
         }

@@ -1,5 +1,5 @@
-//! One scanned order names a phone number, an address that two people used, a misspelt account and an account abroad. The
-//! clerk follows it on one page, and the court gets one PDF.
+//! One scanned order names a phone number, an address that two people used, a misspelt account and
+//! an account abroad. The clerk follows it on one page, and the court gets one PDF.
 
 use std::time::Duration;
 
@@ -94,7 +94,8 @@ impl Story<'_> {
         self.inspect("order with four targets after its search")
             .await?;
 
-        // One form enters the people found in Germany, and the accounts in France too. It has the search's findings.
+        // One form enters the people found in Germany, and the accounts in France too. It has the
+        // search's findings.
         self.click(ENTER_FILE).await?;
         let request = self.address(ENTERED).await?;
         let abroad = self.address(FRENCH_PART).await?;
@@ -151,7 +152,8 @@ impl Story<'_> {
         self.is_in(".lead .tag", "Answer sent").await
     }
 
-    /// The prosecutor asks to preserve the records behind a phone number. They are held once a search has found its holder.
+    /// The prosecutor asks to preserve the records behind a phone number. They are held once a
+    /// search has found its holder.
     pub(super) async fn preserved_number(
         &mut self,
         cluster: &Development,
@@ -226,7 +228,8 @@ impl Story<'_> {
     }
 }
 
-/// The two accounts get the same lines, because the refusal must not show that one of them has records.
+/// The two accounts get the same lines, because the refusal must not show that one of them has
+/// records.
 fn check_answer(answer: &str) -> anyhow::Result<()> {
     for line in [
         "+491713920077 Disclosed Account: example-holder.",

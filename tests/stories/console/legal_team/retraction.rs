@@ -1,5 +1,5 @@
-//! Reviewers agree to a retraction with their passkeys, and the clerk tells the court that an answer may
-//! be wrong.
+//! Reviewers agree to a retraction with their passkeys, and the clerk tells the court that an
+//! answer may be wrong.
 
 use std::time::Duration;
 

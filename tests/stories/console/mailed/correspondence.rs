@@ -1,6 +1,6 @@
-//! A court that the desk does not know e-mails a scan, is registered, and gets the answer by e-mail. Nobody
-//! moves a file. The first answer bounces. The second is encrypted to a certificate, OpenSSL opens it,
-//! and a reply confirms it.
+//! A court that the desk does not know e-mails a scan, is registered, and gets the answer by
+//! e-mail. Nobody moves a file. The first answer bounces. The second is encrypted to a certificate,
+//! OpenSSL opens it, and a reply confirms it.
 //!
 //! Two emergencies arrive as photos in the court's name, and one of them is forged. One call to the
 //! court covers all three orders, and only the genuine ones are answered.
@@ -136,7 +136,8 @@ fn case_number(mail: &str) -> anyhow::Result<String> {
 }
 
 impl Story<'_> {
-    /// The clerk, her colleague, the reviewers and two members of the panel must already be signed in.
+    /// The clerk, her colleague, the reviewers and two members of the panel must already be signed
+    /// in.
     pub(crate) async fn corresponds(&mut self, cluster: &Development) -> anyhow::Result<()> {
         let mut mail = MailSystem::start(&cluster.layout).await?;
         let told = Box::pin(self.serves_a_new_court(cluster, &mut mail)).await;
@@ -207,7 +208,8 @@ impl Story<'_> {
         let answer = mail.sent(&["answer.zip.p7m", &urgent.reference]).await?;
         open_answer(&mailbox::folder(&cluster.layout), &answer, urgent)?;
 
-        // The court has two acknowledgements and three answers, and nobody has heard of the forged order.
+        // The court has two acknowledgements and three answers, and nobody has heard of the forged
+        // order.
         ensure!(mail.sent_so_far(&format!("To: {ADDRESS}"))?.len() == 5);
         for text in [FORGERS_ADDRESS, &forged.reference, COMMENT] {
             ensure!(mail.sent_so_far(text)?.is_empty(), "{text}");
@@ -250,7 +252,8 @@ impl Story<'_> {
         case_number(&acknowledgement)
     }
 
-    /// Types in the order whose form the browser shows, signs that, and returns the URL of its request.
+    /// Types in the order whose form the browser shows, signs that, and returns the URL of its
+    /// request.
     async fn transcribe(&self, order: &MailedOrder) -> anyhow::Result<String> {
         self.type_in(order, "fraud").await?;
         let request = self.address(REQUEST).await?;
@@ -258,8 +261,8 @@ impl Story<'_> {
         Ok(request)
     }
 
-    /// Opens the photo of an emergency from the clerk's list, and enters it. The genuine one is blurred,
-    /// so the clerk says that it may also change an order.
+    /// Opens the photo of an emergency from the clerk's list, and enters it. The genuine one is
+    /// blurred, so the clerk says that it may also change an order.
     async fn enter_emergency(
         &mut self,
         console: &str,
@@ -356,8 +359,8 @@ impl Story<'_> {
         self.stands("Refused").await
     }
 
-    /// The court asks about the order with this case number. A reviewer is told of the e-mail, but not of
-    /// its text, until the clerk has read it.
+    /// The court asks about the order with this case number. A reviewer is told of the e-mail, but
+    /// not of its text, until the clerk has read it.
     async fn reads_a_reminder(
         &mut self,
         mail: &MailSystem,
@@ -387,8 +390,8 @@ impl Story<'_> {
         .await
     }
 
-    /// The emergency's e-mail may change an order, so it holds this one back until the clerk has compared
-    /// the two. She also leaves a comment, which her colleague sees and no reviewer does.
+    /// The emergency's e-mail may change an order, so it holds this one back until the clerk has
+    /// compared the two. She also leaves a comment, which her colleague sees and no reviewer does.
     async fn compares_with_change(&mut self, console: &str, request: &str) -> anyhow::Result<()> {
         let browser = self.browser;
         self.wait_for(request, "#later[open] #not-about-1").await?;

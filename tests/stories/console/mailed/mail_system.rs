@@ -1,5 +1,6 @@
 //! Real mail programs on loopback. Dovecot has the provider's mailbox, and Mailpit stands for every
-//! mailbox outside. Between them run the commands of the shipped units, with the files in `deploy/mail`.
+//! mailbox outside. Between them run the commands of the shipped units, with the files in
+//! `deploy/mail`.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs::{self, Permissions};
@@ -33,7 +34,8 @@ pub(super) struct MailSystem {
     places: Vec<(String, String)>,
     /// The e-mails that Mailpit has received, by their `Message-ID`.
     received: Mutex<BTreeMap<String, String>>,
-    /// The system calls that the units allow, and a script that records any other call of a command.
+    /// The system calls that the units allow, and a script that records any other call of a
+    /// command.
     allowed: BTreeSet<String>,
     watcher: PathBuf,
     folder: TempDir,
@@ -257,8 +259,9 @@ impl MailSystem {
         Ok(())
     }
 
-    /// Delivers e-mails to the provider's mailbox as its mail server does, and fetches them. Somebody
-    /// has opened them in a mail program in between, which must not hide them from the desk.
+    /// Delivers e-mails to the provider's mailbox as its mail server does, and fetches them.
+    /// Somebody has opened them in a mail program in between, which must not hide them from the
+    /// desk.
     pub(super) fn deliver(&self, mails: &[&str]) -> anyhow::Result<()> {
         let folder = self.folder.path();
         for mail in mails {
@@ -290,7 +293,8 @@ impl MailSystem {
         .await
     }
 
-    /// Leaves every e-mail as a crash does that comes after the desk has stored it, and before it is moved.
+    /// Leaves every e-mail as a crash does that comes after the desk has stored it, and before it
+    /// is moved.
     pub(super) fn crash_before_moving(&mut self) -> anyhow::Result<()> {
         self.service = None;
         let maildir = self.folder.path().join("Maildir");

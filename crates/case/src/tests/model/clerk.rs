@@ -1,5 +1,6 @@
-//! A clerk who does the first task of a row that she can, and checks nothing that the pages do not ask.
-//! She can read any e-mail's scan, and recognises an order only by an account that a page shows.
+//! A clerk who does the first task of a row that she can, and checks nothing that the pages do not
+//! ask. She can read any e-mail's scan, and recognises an order only by an account that a page
+//! shows.
 
 use bailiwick_casework::mail::Delivery;
 use bailiwick_casework::mail::changes::{ChangeAnswer, ChangeStatement, Content};
@@ -153,8 +154,8 @@ impl Day {
         )
     }
 
-    /// A corrected order has to be entered somewhere, so she searches the answered cases for it. For a
-    /// withdrawal, she trusts the page's list.
+    /// A corrected order has to be entered somewhere, so she searches the answered cases for it.
+    /// For a withdrawal, she trusts the page's list.
     fn search(&self, page: &Conversation) -> Option<Digest> {
         let mail = page.own.id;
         self.letters[&mail]
@@ -251,7 +252,8 @@ impl Day {
         steps
     }
 
-    /// Types the order, or enters it wherever the page shows no request. She may fall ill right afterwards.
+    /// Types the order, or enters it wherever the page shows no request. She may fall ill right
+    /// afterwards.
     fn enter(&mut self, page: &Conversation, clerk: Name) -> Result<(), Halt> {
         let id = page.own.id;
         let version = self
@@ -324,7 +326,8 @@ impl Day {
         Ok(())
     }
 
-    /// Sends the records that the clerk has opened, even if another jurisdiction's records are still to come.
+    /// Sends the records that the clerk has opened, even if another jurisdiction's records are
+    /// still to come.
     fn send(&mut self, page: &Conversation, clerk: Name) -> Result<(), Halt> {
         if page
             .sent

@@ -32,7 +32,8 @@ pub(super) struct Order {
 }
 
 impl Order {
-    /// A withdrawal that names only a corrected account means nothing to anybody before that correction arrives.
+    /// A withdrawal that names only a corrected account means nothing to anybody before that
+    /// correction arrives.
     pub(super) fn is_withdrawn(&self) -> bool {
         self.withdrawn.is_some_and(|named| named <= self.newest)
     }

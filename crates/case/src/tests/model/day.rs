@@ -1,4 +1,5 @@
-//! The course of a day, and the desk's own work in it: it takes e-mails, carries out effects and crashes.
+//! The course of a day, and the desk's own work in it: it takes e-mails, carries out effects and
+//! crashes.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -337,7 +338,8 @@ impl Day {
         case
     }
 
-    /// Reviewers approve requests, and sometimes one is withdrawn or recalled although its order stands.
+    /// Reviewers approve requests, and sometimes one is withdrawn or recalled although its order
+    /// stands.
     fn review(&mut self) {
         let mut recalls = 0;
         for request in self.vaults.0.values_mut() {
@@ -463,7 +465,8 @@ impl Day {
         })
     }
 
-    /// An order needs a row with its deadline. Until it is read, a task in the case of its thread is enough.
+    /// An order needs a row with its deadline. Until it is read, a task in the case of its thread
+    /// is enough.
     fn check_listed(&self, todo: &[(Digest, CaseState)]) -> Result<(), Fault> {
         let is_listed = |case: Digest| {
             todo.iter().any(|(id, state)| {

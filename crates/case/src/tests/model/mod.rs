@@ -48,7 +48,8 @@ enum Crashes {
 /// Something that must never happen.
 #[derive(Debug, PartialEq, Eq)]
 enum Fault {
-    /// Records were opened or sent, or their passphrase was given, after their order's withdrawal had arrived.
+    /// Records were opened or sent, or their passphrase was given, after their order's withdrawal
+    /// had arrived.
     LeftAfterWithdrawal,
     /// The same happened to the records of a version whose correction had arrived.
     LeftAfterCorrection,

@@ -68,8 +68,8 @@ impl Request {
 pub(super) struct Vaults(pub(super) BTreeMap<RequestId, Request>);
 
 impl Vaults {
-    /// Returns the request for a call, and whether it is new. As at a real desk, the call includes the counts of
-    /// the case's versions, and gets a new request once its own has been taken back.
+    /// Returns the request for a call, and whether it is new. As at a real desk, the call includes
+    /// the counts of the case's versions, and gets a new request once its own has been taken back.
     pub(super) fn submit(
         &mut self,
         step: &Step,

@@ -15,7 +15,8 @@ use crate::disclose::opened::DisclosedRecord;
 impl Answer {
     /// Gives each freshly opened record the latest deletion of its account id before it, under any
     /// pseudonym key. If the order has a period, a deletion before that period does not count. The
-    /// records must already have their own accounts' deletions. Vaults of an earlier release report none.
+    /// records must already have their own accounts' deletions. Vaults of an earlier release report
+    /// none.
     ///
     /// # Errors
     /// [`CallFailure`] when the vaults do not answer.
@@ -63,13 +64,13 @@ impl Answer {
     }
 }
 
-/// Returns the latest of an id's deletions before a record of the time `at`. `own` is the deletion of the
-/// record's own account, so without it a deletion in the record's minute came first.
+/// Returns the latest of an id's deletions before a record of the time `at`. `own` is the deletion
+/// of the record's own account, so without it a deletion in the record's minute came first.
 fn latest_before(deletions: &[Minute], at: &str, own: Option<&str>) -> Option<Minute> {
     let minute = Timestamp::parse_rfc3339(at).ok()?.minute();
     let own = own.map(Timestamp::parse_rfc3339).transpose().ok()?;
-    // A deletion without a time also covers records that are dated a little ahead, so two partitions
-    // can give it different minutes.
+    // A deletion without a time also covers records that are dated a little ahead, so two
+    // partitions can give it different minutes.
     let may_be_own =
         |deletion: Minute| own.is_some_and(|own| own <= deletion.start().plus(MINUTE_LEAD));
     deletions

@@ -27,8 +27,8 @@ struct Mark {
 }
 
 impl Kept<'_> {
-    /// Marks the lines of `disclose open --out` as a part of a request's records, so that no answer is
-    /// made from them. Without any line, the mark stands alone.
+    /// Marks the lines of `disclose open --out` as a part of a request's records, so that no answer
+    /// is made from them. Without any line, the mark stands alone.
     pub fn mark_incomplete(lines: &str) -> String {
         if lines.is_empty() {
             return "{\"incomplete\":true}\n".to_owned();
@@ -37,8 +37,8 @@ impl Kept<'_> {
         lines.split_inclusive('\n').map(marked).collect()
     }
 
-    /// Marks the lines like [`Self::mark_incomplete`], but lets an answer be made from them. It says that
-    /// `count` records could not be read.
+    /// Marks the lines like [`Self::mark_incomplete`], but lets an answer be made from them. It
+    /// says that `count` records could not be read.
     pub fn mark_unreadable(lines: &str, count: usize) -> String {
         let mark = format!(r#"{{"incomplete":true,"unreadable_records":{count},"#);
         let marked = |line: &str| line.replacen('{', &mark, 1);

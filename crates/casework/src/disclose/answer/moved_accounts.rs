@@ -22,10 +22,10 @@ use crate::disclose::opened::DisclosedRecord;
 use crate::profile::Profile;
 
 impl Answer {
-    /// Adds to freshly opened records whether their accounts confirmed a number again elsewhere, and
-    /// removes the numbers that were replaced before the request's window. The records must name
-    /// their accounts. This looks up the accounts for which intake has no complete result, and the
-    /// traces of all, because an ending may have arrived since.
+    /// Adds to freshly opened records whether their accounts confirmed a number again elsewhere,
+    /// and removes the numbers that were replaced before the request's window. The records must
+    /// name their accounts. This looks up the accounts for which intake has no complete result, and
+    /// the traces of all, because an ending may have arrived since.
     pub async fn add_later_confirmations(
         &self,
         profile: &Profile,
@@ -104,8 +104,8 @@ impl Answer {
         }
     }
 
-    /// Empties a former holder's record that no package will have. The letter needs only its mark, and
-    /// its kind shows that no login is missing from the saved records.
+    /// Empties a former holder's record that no package will have. The letter needs only its mark,
+    /// and its kind shows that no login is missing from the saved records.
     pub(super) fn blank_former_holder(&self, record: &mut DisclosedRecord) {
         let former = &record.elsewhere.former_holder;
         let (Some(first), Some((pseudonym, person))) =
@@ -117,7 +117,8 @@ impl Answer {
         if other_targets(person.targets(), former).is_none()
             && !self.named.contains(&record.account)
         {
-            // The pseudonym stands for the account, so that `disclose package` does not ask for its id.
+            // The pseudonym stands for the account, so that `disclose package` does not ask for its
+            // id.
             record.account.clone_from(pseudonym);
             record.subject = Some(pseudonym.clone());
         } else if !is_replaced(record.kind, &record.at, first) {
@@ -179,8 +180,9 @@ impl Answer {
         accounts.into_iter().zip(found).collect()
     }
 
-    /// Looks up the traces of the accounts with these names, by the pseudonyms that intake has noted or
-    /// else by those in the request. That needs no pseudonym key, and involves no other jurisdiction.
+    /// Looks up the traces of the accounts with these names, by the pseudonyms that intake has
+    /// noted or else by those in the request. That needs no pseudonym key, and involves no other
+    /// jurisdiction.
     async fn renew_traces(
         &self,
         profile: &Profile,

@@ -21,8 +21,8 @@ impl Answer {
     /// Takes the accounts of subjects that have none yet from the opened records. With `key`, an id
     /// counts only if it has its record's pseudonym.
     ///
-    /// Returns the pseudonymous names of those subjects under every pseudonym key. Each of their saved
-    /// records needs its name, because the one with the id may be left out of the file.
+    /// Returns the pseudonymous names of those subjects under every pseudonym key. Each of their
+    /// saved records needs its name, because the one with the id may be left out of the file.
     pub fn add_opened_accounts(
         &mut self,
         opened: &OpenedAccounts,

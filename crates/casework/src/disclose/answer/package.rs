@@ -57,7 +57,8 @@ impl Package<'_> {
     }
 
     /// Writes the files into `folder`, creating it if necessary. The names of encrypted files end
-    /// in `.p7m`. After a failure, the files that it has written are deleted, so that it can be repeated.
+    /// in `.p7m`. After a failure, the files that it has written are deleted, so that it can be
+    /// repeated.
     ///
     /// # Errors
     /// Returns a usage [`Failure`] if one of the files already exists, or cannot be written.
@@ -89,8 +90,8 @@ impl Package<'_> {
         Ok(path)
     }
 
-    /// Writes the files in the layout of [`crate::disclose::kept_packages`]. The unencrypted manifest is
-    /// written last, because its presence marks the package as complete.
+    /// Writes the files in the layout of [`crate::disclose::kept_packages`]. The unencrypted
+    /// manifest is written last, because its presence marks the package as complete.
     pub(super) fn write_served(&self, folder: &Path) -> Result<(), Failure> {
         create_private_folder(folder).for_file(folder)?;
         sync_parent(folder).for_file(folder)?;

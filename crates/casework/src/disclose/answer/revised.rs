@@ -1,5 +1,5 @@
-//! Writes a package that `bailiwick disclose serve` keeps again, once a theft has been declared that
-//! concerns its records. The new package is a subfolder of the first, and is deleted with it.
+//! Writes a package that `bailiwick disclose serve` keeps again, once a theft has been declared
+//! that concerns its records. The new package is a subfolder of the first, and is deleted with it.
 
 use std::path::{Path, PathBuf};
 
@@ -46,7 +46,8 @@ struct Revision {
 }
 
 impl Revision {
-    /// Reads the package in `kept`. Returns `None` if there is none, or if the thefts change nothing.
+    /// Reads the package in `kept`. Returns `None` if there is none, or if the thefts change
+    /// nothing.
     fn read(
         kept: &Path,
         view: &RequestView,
@@ -134,8 +135,8 @@ impl Revision {
     }
 }
 
-/// Returns the folder with the version of the package in `kept` that may be handed out now. It logs and
-/// writes a new version if a theft requires one, so calls for one package must not overlap.
+/// Returns the folder with the version of the package in `kept` that may be handed out now. It logs
+/// and writes a new version if a theft requires one, so calls for one package must not overlap.
 ///
 /// # Errors
 /// [`Failure`] when the vaults do not answer, or a new version is needed and cannot be written.

@@ -869,7 +869,8 @@ fn a_kept_package_is_handed_out_signed_and_without_a_second_letter() {
     assert!(handout.archive(&file.join("gone"), true).unwrap().is_none());
 }
 
-/// The register is read when a kept package is handed out, so a corrected form needs no second opening.
+/// The register is read when a kept package is handed out, so a corrected form needs no second
+/// opening.
 #[test]
 fn every_encrypted_file_has_the_form_that_the_register_names() {
     const OAEP: &[u8] = b"\x06\x09\x2a\x86\x48\x86\xf7\x0d\x01\x01\x07";

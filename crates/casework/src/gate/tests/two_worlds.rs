@@ -1,5 +1,6 @@
-//! Takes the same orders through worlds that differ only in their records. Each world runs the planner
-//! itself. No order is ever cleared, so an authority must be able to get the same statements in all.
+//! Takes the same orders through worlds that differ only in their records. Each world runs the
+//! planner itself. No order is ever cleared, so an authority must be able to get the same
+//! statements in all.
 //!
 //! The vaults are a model here. The shard's own tests show that they treat the worlds alike.
 
@@ -81,7 +82,8 @@ fn outlet(ask: &Ask<'_>) -> &'static str {
     }
 }
 
-/// The number of names that [`outlet`] returns, without the correction. Only a cleared order gets that.
+/// The number of names that [`outlet`] returns, without the correction. Only a cleared order gets
+/// that.
 const OUTLETS: usize = 9;
 
 /// The name and the contents of each file that one outlet gives.
@@ -337,7 +339,8 @@ impl World<'_> {
             let own = Reply::about(named, language);
             all.extend(own.map(|reply| content(&order, named, &coverage, reply, language)));
 
-            // A clerk can also ask the gate without the lead's substitute, or give a reason of her own.
+            // A clerk can also ask the gate without the lead's substitute, or give a reason of her
+            // own.
             for view in [Some(named), facts.substitute(named)].into_iter().flatten() {
                 let stated = [RefusalCode::Overbroad, RefusalCode::DataNotHeld].map(|code| Reply {
                     code,

@@ -40,12 +40,12 @@ impl EndingsOptions {
     }
 }
 
-/// Reads every partition's unconfirmed endings, after sending it the caller's acceptance if there is
-/// one.
+/// Reads every partition's unconfirmed endings, after sending it the caller's acceptance if there
+/// is one.
 ///
 /// # Errors
-/// [`Failure`] when an option is wrong, no confirmation is given, or the cluster refuses or does not
-/// answer.
+/// [`Failure`] when an option is wrong, no confirmation is given, or the cluster refuses or does
+/// not answer.
 pub(super) fn run(options: &EndingsOptions, global: &GlobalOptions) -> Result<(), Failure> {
     let until = options.until()?;
     let jurisdiction = options.code;

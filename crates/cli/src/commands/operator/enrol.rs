@@ -55,7 +55,8 @@ pub enum EnrolVerb {
         /// The person's public key: 64 hexadecimal digits.
         #[arg(long, required_unless_present = "passkey", conflicts_with = "passkey")]
         key: Option<IdentityKey>,
-        /// The identity of the person's passkey, as `bailiwick review enrol` prints it. The public key stays enrolled, too.
+        /// The identity of the person's passkey, as `bailiwick review enrol` prints it. The public
+        /// key stays enrolled, too.
         #[arg(long, value_name = "IDENTITY")]
         passkey: Option<IdentityKey>,
     },

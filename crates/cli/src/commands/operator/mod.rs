@@ -43,7 +43,8 @@ pub use bailiwick_commands::setup::{NodesFile, command_key, read_new_policy};
 /// `bailiwick operator`.
 #[derive(Debug, Subcommand)]
 pub enum OperatorVerb {
-    /// Make the cluster match your bundle: initialise it, create jurisdictions, enrol, certify keys.
+    /// Make the cluster match your bundle: initialise it, create jurisdictions, enrol, certify
+    /// keys.
     Bootstrap(BootstrapOptions),
     /// Initialise a new cluster from a list of its nodes.
     Init {
@@ -72,7 +73,8 @@ pub enum OperatorVerb {
     Unfreeze(FreezeOptions),
     /// Declare that a backend or an edge has been stolen. It takes two operators.
     Stolen(TheftOptions),
-    /// Show the endings of phone numbers that were over the daily budget, or accept them. Accepting takes two operators.
+    /// Show the endings of phone numbers that were over the daily budget, or accept them. Accepting
+    /// takes two operators.
     Endings(EndingsOptions),
     /// Show whose signatures a jurisdiction requires, or how to make it require them.
     Signers {

@@ -129,8 +129,8 @@ fn names_in_roster(global: &GlobalOptions, sender: Sender) -> Result<BTreeSet<Na
 /// Sends the caller's declaration to every partition of the jurisdiction.
 ///
 /// # Errors
-/// [`Failure`] when an option is wrong, no confirmation is given, or the cluster refuses or does not
-/// answer.
+/// [`Failure`] when an option is wrong, no confirmation is given, or the cluster refuses or does
+/// not answer.
 pub(super) fn declare(options: &TheftOptions, global: &GlobalOptions) -> Result<(), Failure> {
     let theft = options.theft()?;
     let jurisdiction = options.code;

@@ -37,8 +37,8 @@ pub struct Endpoint {
 /// port.
 const TEXT_BYTES: usize = 53;
 
-/// Parses an address. IPv4-mapped IPv6 (`::ffff:0:0/96`) and NAT64 (`64:ff9b::/96`, RFC 6052) become
-/// the IPv4 address that they carry.
+/// Parses an address. IPv4-mapped IPv6 (`::ffff:0:0/96`) and NAT64 (`64:ff9b::/96`, RFC 6052)
+/// become the IPv4 address that they carry.
 ///
 /// # Errors
 /// Returns a [`FieldError`] for `field` if the address is malformed, or lies in a reserved range

@@ -30,7 +30,8 @@ use super::NormalisedRecord;
 const IDENTIFIER_BYTES: usize = 2;
 /// The length of a content tag, which is a prefix of the content-derived id.
 const TAG_BYTES: usize = 4;
-/// The number of keyed hashes for a rank: one for its offset, and the others for its minute's secret.
+/// The number of keyed hashes for a rank: one for its offset, and the others for its minute's
+/// secret.
 const RANK_DRAWS: usize = 1 + Rank::SECRET_BYTES / 32;
 /// The number of ranks whose draws are in memory together. They fit the processor's first cache.
 const RANKS_AT_ONCE: usize = 16;
@@ -106,7 +107,8 @@ impl RecordKey {
     ///
     /// # Security
     /// The id does not depend on the number, so it tests no guess of one. With the key, it tests a
-    /// guess of the account and the time. Ids in different jurisdictions cannot be linked without it.
+    /// guess of the account and the time. Ids in different jurisdictions cannot be linked without
+    /// it.
     pub fn id_of_row(&self, name: &str, custody: Jurisdiction, since: Timestamp) -> RecordId {
         let hashes = self.keyed_hashes(HashTag::Record, 1, |_, message| {
             message
@@ -232,7 +234,8 @@ impl RecordKey {
             let inputs = &mut inputs[..events.len() * RANK_DRAWS];
             for ((inputs, seed), (_, event)) in inputs.chunks_mut(RANK_DRAWS).zip(seeds).zip(events)
             {
-                // The second's own draw makes its offset, and draws 60 to 70 make the minute's secret.
+                // The second's own draw makes its offset, and draws 60 to 70 make the minute's
+                // secret.
                 let second = (time_of(event).seconds() % 60) as u8;
                 let indexes = std::iter::once(second).chain(60..);
                 for (input, index) in inputs.iter_mut().zip(indexes) {

@@ -132,7 +132,8 @@ fn text(field: &str, raw: &RawValue) -> Result<Zeroizing<String>, FieldError> {
     })
 }
 
-/// Builds the error for a field. It repeats the field's name only if that cannot be a user's identifier.
+/// Builds the error for a field. It repeats the field's name only if that cannot be a user's
+/// identifier.
 fn field_error(name: &str, code: Code, cause: &str) -> FieldError {
     let is_name = (1..=32).contains(&name.len())
         && name

@@ -29,11 +29,13 @@ pub struct NormalisedEnding {
     pub minute: Minute,
     /// The first instant at which the account no longer had the number.
     pub at: Timestamp,
-    /// The digits of the number that has ended, if the backend has named it. They are zeroed on drop.
+    /// The digits of the number that has ended, if the backend has named it. They are zeroed on
+    /// drop.
     pub digits: Option<Zeroizing<String>>,
     /// The id of a record of the number that has ended, if the backend has named one.
     pub record: Option<RecordId>,
-    /// The minute from which `custody` no longer got the country's records, if it was an earlier custody.
+    /// The minute from which `custody` no longer got the country's records, if it was an earlier
+    /// custody.
     pub kept_until: Option<Minute>,
 }
 
@@ -103,8 +105,8 @@ pub fn normalise_named_ending(
     })
 }
 
-/// Returns the ending that a new number implies in the account's `former_custody`, or `None` if that
-/// is empty or is the number's own custody. The ending says nothing about the new number.
+/// Returns the ending that a new number implies in the account's `former_custody`, or `None` if
+/// that is empty or is the number's own custody. The ending says nothing about the new number.
 ///
 /// # Errors
 /// [`FieldError`] of the field `former_custody` if the record is no phone number, or if the country

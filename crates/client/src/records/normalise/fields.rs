@@ -280,7 +280,8 @@ impl Faults {
         time.unwrap_or_default()
     }
 
-    /// Reads an optional whole number, which may be written as text. `expected` describes its range.
+    /// Reads an optional whole number, which may be written as text. `expected` describes its
+    /// range.
     fn number(&mut self, object: &Object<'_>, name: &str, expected: &str) -> Option<u32> {
         let value = object.get(name)?;
         let text = serde_json::from_str::<String>(value.get()).ok();
@@ -428,8 +429,8 @@ fn is_field_name(name: &str) -> bool {
         && name.bytes().filter(u8::is_ascii_digit).count() <= 2
 }
 
-/// Removes MongoDB's type wrappers from a value, as in `{"$date": {"$numberLong": "1797753600000"}}`.
-/// They are at most two deep.
+/// Removes MongoDB's type wrappers from a value, as in
+/// `{"$date": {"$numberLong": "1797753600000"}}`. They are at most two deep.
 pub(super) fn strip_type_wrappers(mut value: &RawValue) -> &RawValue {
     for _ in 0..2 {
         if value.get().starts_with('{')

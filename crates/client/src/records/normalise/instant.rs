@@ -26,7 +26,8 @@ const EARLIEST_SECONDS: u64 = 631_152_000;
 /// Length of `2026-12-21T08:00:00`.
 const DATE_TIME_LENGTH: usize = 19;
 
-/// Parses a timestamp in a form that every release of the edge accepts, without checking that it is in the past.
+/// Parses a timestamp in a form that every release of the edge accepts, without checking that it is
+/// in the past.
 ///
 /// # Errors
 /// [`ParseTimeError`].

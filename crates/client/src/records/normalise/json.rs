@@ -2,7 +2,8 @@
 //! malformed. An invalid record fails on its own.
 //!
 //! The error messages of `serde_json` may quote the input, so they are never passed on. A record
-//! that does not have exactly the API's types is read a second time, [field by field](super::fields).
+//! that does not have exactly the API's types is read a second time, [field by
+//! field](super::fields).
 
 use std::fmt;
 

@@ -3,8 +3,8 @@
 //!
 //! The plans are libphonenumber's. `numbering_plans.py` writes them into a table, because the Rust
 //! crates with this data lag months behind it. A dialling library would also treat a leading 8 or 0
-//! as a prefix, and so read +7 812.. as a different number. This module matches the unchanged number
-//! against the full patterns of all plans that share its calling code.
+//! as a prefix, and so read +7 812.. as a different number. This module matches the unchanged
+//! number against the full patterns of all plans that share its calling code.
 
 use std::sync::OnceLock;
 

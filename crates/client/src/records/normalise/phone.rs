@@ -33,8 +33,8 @@ const TEXT_BYTES: usize = 64;
 /// The calling code of anonymous numbers, which belong to no country and are in no numbering plan.
 const ANONYMOUS: &str = "888";
 
-/// Parses a number: a plus and 7 to 15 ASCII digits, with spaces, hyphens, dots and brackets between
-/// them.
+/// Parses a number: a plus and 7 to 15 ASCII digits, with spaces, hyphens, dots and brackets
+/// between them.
 ///
 /// # Errors
 /// [`FieldError`] of the given field, a code for each malformation.

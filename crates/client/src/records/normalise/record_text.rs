@@ -1,7 +1,8 @@
 //! Reads the usual record in one pass, as texts that point into the call's body.
 //!
-//! The usual record has exactly the API's types. Any other is read by [`super::parse_backend_record`],
-//! which accepts more forms and explains each fault, and is then converted.
+//! The usual record has exactly the API's types. Any other is read by
+//! [`super::parse_backend_record`], which accepts more forms and explains each fault, and is then
+//! converted.
 
 use std::borrow::Cow;
 use std::ops::Deref;

@@ -13,8 +13,9 @@ use bailiwick_types::account::{has_mark, number_or_address, plain};
 use super::may_be_phone;
 use super::numbering::{Plan, dialling_rules, plan_of};
 
-/// The most digits that an area code has with its trunk prefix. A slash after more digits introduces
-/// a second number or another ending, and joining the digits would give somebody else's number.
+/// The most digits that an area code has with its trunk prefix. A slash after more digits
+/// introduces a second number or another ending, and joining the digits would give somebody else's
+/// number.
 const AREA_DIGITS: usize = 6;
 /// The same limit for a number that begins with 00 and a country code.
 const INTERNATIONAL_AREA_DIGITS: usize = 9;

@@ -1,8 +1,8 @@
 //! Stores the records of one call, in any number of groups.
 //!
 //! If a policy keeps phone numbers while they are in use, they go to the lane for lasting periods
-//! (docs/explanation/cryptography.md section 16). A number that cannot be sealed there is not stored at
-//! all, because under an ordinary period it would be lost with that period's keys.
+//! (docs/explanation/cryptography.md section 16). A number that cannot be sealed there is not
+//! stored at all, because under an ordinary period it would be lost with that period's keys.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -22,8 +22,8 @@ use super::{Appended, Sealed, Sealing, SealingError};
 use crate::normalise::ContentTag;
 use crate::records::claim::{Claim, answered};
 
-/// How long records may wait to be sealed. Opening a session can take over a minute, but backends wait
-/// only 20 seconds for an edge, and must learn in time that nothing was stored.
+/// How long records may wait to be sealed. Opening a session can take over a minute, but backends
+/// wait only 20 seconds for an edge, and must learn in time that nothing was stored.
 const QUEUE_TIMEOUT: Duration = Duration::from_secs(15);
 
 /// A record that is ready to be sealed, with the values that are stored beside it.
@@ -37,17 +37,18 @@ pub struct PreparedRecord {
     pub pseudonym_version: u16,
     /// The tag by which vaults tell a duplicate from a different record with the same id.
     pub content: ContentTag,
-    /// The tag of a phone number ([`crate::normalise::RecordKey::number_tag`]). Without it, an answer
-    /// cannot tell whether a record outside its window confirmed the same number or changed it.
+    /// The tag of a phone number ([`crate::normalise::RecordKey::number_tag`]). Without it, an
+    /// answer cannot tell whether a record outside its window confirmed the same number or changed
+    /// it.
     pub number: NumberTag,
-    /// The rank ([`crate::normalise::RecordKey::rank_of`]). Without it, vaults cannot order an account's
-    /// records, endings and deletions within a minute.
+    /// The rank ([`crate::normalise::RecordKey::rank_of`]). Without it, vaults cannot order an
+    /// account's records, endings and deletions within a minute.
     pub rank: Rank,
-    /// The pseudonym of the phone number or address (`bailiwick_threshold::Identifier`). It makes the
-    /// record searchable, if the trust file enables search and the group accepts search tokens.
+    /// The pseudonym of the phone number or address (`bailiwick_threshold::Identifier`). It makes
+    /// the record searchable, if the trust file enables search and the group accepts search tokens.
     pub identifier: Option<SubjectPseudonym>,
-    /// The account id of a searchable record. It is sealed in the record, so that an answer can name
-    /// the account that a search found, and a login can be matched by its port.
+    /// The account id of a searchable record. It is sealed in the record, so that an answer can
+    /// name the account that a search found, and a login can be matched by its port.
     pub account: Option<Zeroizing<String>>,
 }
 
@@ -87,8 +88,8 @@ struct Part {
     records: Vec<PreparedRecord>,
 }
 
-/// Seals and stores records, each in the group among `groups` that it names. All groups must belong to
-/// one cluster, and each takes up to 4,096 records of a call.
+/// Seals and stores records, each in the group among `groups` that it names. All groups must belong
+/// to one cluster, and each takes up to 4,096 records of a call.
 ///
 /// Returns one result for each record, in order. An error means that the record was not stored.
 pub fn store(
@@ -98,8 +99,9 @@ pub fn store(
     store_until(groups, records, |_| Box::pin(std::future::pending()))
 }
 
-/// Does the work of [`store`], but stops waiting for a group when the future that `abandoned` returns
-/// for it completes. Its records are then withdrawn, or [`Sealed::Unknown`] if they are on their way.
+/// Does the work of [`store`], but stops waiting for a group when the future that `abandoned`
+/// returns for it completes. Its records are then withdrawn, or [`Sealed::Unknown`] if they are on
+/// their way.
 pub fn store_until<'a>(
     groups: Vec<&'a Sealing>,
     records: Vec<PreparedRecord>,

@@ -1,9 +1,10 @@
-//! Gathers small calls, so that they share the fixed cost of a block: a signature, a Raft entry, and a
-//! sync on every replica.
+//! Gathers small calls, so that they share the fixed cost of a block: a signature, a Raft entry,
+//! and a sync on every replica.
 //!
-//! Calls leave in waves, for all groups at once. A wave waits for the answers to the previous one. It
-//! also waits briefly for the callers that got those answers, because busy callers send again at once,
-//! and would otherwise take turns in two halves with twice as many blocks. A lone caller never waits.
+//! Calls leave in waves, for all groups at once. A wave waits for the answers to the previous one.
+//! It also waits briefly for the callers that got those answers, because busy callers send again at
+//! once, and would otherwise take turns in two halves with twice as many blocks. A lone caller
+//! never waits.
 //!
 //! A call for a group that is far away or stuck bypasses the waves, and so does a large call. Its
 //! records still share a block with all others that are queued for their group.
@@ -37,8 +38,9 @@ pub(super) struct Inbox {
 /// Whether a group keeps up with the waves. If it has held one up, this is the time that the wave
 /// allowed, in microseconds, and otherwise zero.
 ///
-/// The group comes back when it stores a block within that time. A fixed time would not do: on a busy
-/// cluster, groups outside the waves store many more blocks, so that none of them is quick again.
+/// The group comes back when it stores a block within that time. A fixed time would not do: on a
+/// busy cluster, groups outside the waves store many more blocks, so that none of them is quick
+/// again.
 #[derive(Default)]
 pub(super) struct Pace(AtomicU64);
 

@@ -1,5 +1,5 @@
-//! The records of one call that go into one block, from the moment they are queued until their caller
-//! has the answer.
+//! The records of one call that go into one block, from the moment they are queued until their
+//! caller has the answer.
 
 use tokio::sync::{OwnedSemaphorePermit, oneshot};
 

@@ -1,5 +1,5 @@
-//! A lane is a group's queue for one kind of session, ordinary or lasting. It keeps a session ready,
-//! seals the waiting records as its next block, and tells their callers the outcome.
+//! A lane is a group's queue for one kind of session, ordinary or lasting. It keeps a session
+//! ready, seals the waiting records as its next block, and tells their callers the outcome.
 
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
@@ -87,8 +87,8 @@ impl Lane {
         self.waiting.is_empty()
     }
 
-    /// Seals the waiting records that fit in a block. Returns `None` if no record waits, or if the lane
-    /// has no session. It never waits for one.
+    /// Seals the waiting records that fit in a block. Returns `None` if no record waits, or if the
+    /// lane has no session. It never waits for one.
     pub(super) async fn seal_next(&mut self) -> Option<PendingBlock> {
         if self.awaited.as_ref().is_some_and(JoinHandle::is_finished) {
             self.session_changes().await;
@@ -133,8 +133,8 @@ impl Lane {
         }
     }
 
-    /// Tells the callers of a block its outcome. If the shard has refused the session, the records are
-    /// queued again for a new one. They keep their ids, so nothing is stored twice.
+    /// Tells the callers of a block its outcome. If the shard has refused the session, the records
+    /// are queued again for a new one. They keep their ids, so nothing is stored twice.
     pub(super) async fn settle(&mut self, block: PendingBlock, answer: Answer, at: Instant) {
         let PendingBlock {
             session,
@@ -174,8 +174,8 @@ impl Lane {
         }
     }
 
-    /// Classifies the answer to a block. While the shard is frozen, the same bytes are sent again for
-    /// a moment, because a new session for each attempt would exhaust the edge's rate limit.
+    /// Classifies the answer to a block. While the shard is frozen, the same bytes are sent again
+    /// for a moment, because a new session for each attempt would exhaust the edge's rate limit.
     async fn wait_out_freeze(
         &self,
         sent: &SentBlock,
@@ -218,8 +218,8 @@ impl Lane {
         self.waiting = jobs;
     }
 
-    /// Drops a session that must not seal the next block, and starts to open another. When a session
-    /// in use nears its end, the next one is opened in advance.
+    /// Drops a session that must not seal the next block, and starts to open another. When a
+    /// session in use nears its end, the next one is opened in advance.
     async fn renew_session(&mut self) {
         let state = &self.state;
         let now = state.log_time.now();
@@ -250,15 +250,16 @@ impl Lane {
         }
     }
 
-    /// Returns whether the lane opens a session without waiting for a record, so that even an idle edge
-    /// knows whether it could seal one. The unused sessions of lasting periods would be kept for
-    /// decades, so that lane only tries again after a fault, to stop reporting one that is over.
+    /// Returns whether the lane opens a session without waiting for a record, so that even an idle
+    /// edge knows whether it could seal one. The unused sessions of lasting periods would be kept
+    /// for decades, so that lane only tries again after a fault, to stop reporting one that is
+    /// over.
     fn opens_when_idle(&self) -> bool {
         !self.state.is_lasting || matches!(*lock(&self.state.failed), Some(FailedOpening::Fault(_)))
     }
 
-    /// Waits until a session has opened, has failed to, has expired, or is due to be opened. Nothing is
-    /// lost if the wait is cancelled.
+    /// Waits until a session has opened, has failed to, has expired, or is due to be opened.
+    /// Nothing is lost if the wait is cancelled.
     pub(super) async fn session_changes(&mut self) {
         if let Some(awaited) = &mut self.awaited {
             let opened = awaited.await.unwrap_or(Err(SealingError::Stopped));

@@ -1,14 +1,15 @@
-//! Seals records into signed blocks, and stores the blocks in their groups (docs/explanation/cryptography.md
-//! sections 5 and 6). [`store`] is the way in.
+//! Seals records into signed blocks, and stores the blocks in their groups
+//! (docs/explanation/cryptography.md sections 5 and 6). [`store`] is the way in.
 //!
 //! ```text
 //! call -> a job for each group -> gathering -> the group's writer -> ordinary lane -+-> one Raft entry
 //!         and kind of session                                     -> lasting lane  -+
 //! ```
 //!
-//! Each group has one entry in flight, with at most one block of each lane. A block takes all waiting
-//! records that fit, so batches form while the previous entry is being written. A lane opens its next
-//! session in advance, so callers do not wait when one runs out of time or block numbers.
+//! Each group has one entry in flight, with at most one block of each lane. A block takes all
+//! waiting records that fit, so batches form while the previous entry is being written. A lane
+//! opens its next session in advance, so callers do not wait when one runs out of time or block
+//! numbers.
 //!
 //! A retry sends identical bytes, and a session in an unknown state is never used again. The
 //! `unconfirmed` module checks each acknowledgement with a second voter.
@@ -121,7 +122,8 @@ pub struct SealingIdentity {
     pub high_water: Arc<dyn HighWater>,
 }
 
-/// The queue and the sessions of one shard. When it is dropped, the queued records are still stored.
+/// The queue and the sessions of one shard. When it is dropped, the queued records are still
+/// stored.
 pub struct Sealing {
     inbox: Inbox,
     gatherer: Gatherer,
@@ -168,8 +170,8 @@ impl Sealing {
         })
     }
 
-    /// Seals the records after `time` only in sessions that were opened after it. Each call replaces
-    /// the time of the one before.
+    /// Seals the records after `time` only in sessions that were opened after it. Each call
+    /// replaces the time of the one before.
     pub fn renew_sessions_after(&self, time: Timestamp) {
         for lane in [&self.ordinary, &self.lasting] {
             lane.renew_after.store(time.micros(), Ordering::Relaxed);

@@ -127,7 +127,8 @@ pub(super) struct LaneState {
     /// The id of the most recently read key certificate. Sessions under any other certificate are
     /// no longer used.
     live_id: Mutex<Option<CertificateId>>,
-    /// The time in microseconds after which the sessions that were opened until then are no longer used.
+    /// The time in microseconds after which the sessions that were opened until then are no longer
+    /// used.
     pub(super) renew_after: AtomicU64,
     pub(super) tokens: TokenSupport,
     /// Whether an account id has needed the long padding. From then on all ids get it, so that a
@@ -274,8 +275,8 @@ impl LaneState {
         let period = live.certificate.body().periods.get(live.period).copied();
 
         // The saved start of the newest key period in use (the high-water mark) tracks only periods
-        // that are not lasting. A lasting period, or a week of a reserve, may have begun before that
-        // time, so such a period is too old only if it has also ended by then.
+        // that are not lasting. A lasting period, or a week of a reserve, may have begun before
+        // that time, so such a period is too old only if it has also ended by then.
         let long_period = period
             .filter(|period| self.is_lasting || period.not_after.since(period.not_before) >= WEEK);
         let is_running =
@@ -383,7 +384,8 @@ impl LaneState {
         self.read_into(&mut cached).await
     }
 
-    /// Reads the current key certificate again. The lasting lane does so only once it has needed one.
+    /// Reads the current key certificate again. The lasting lane does so only once it has needed
+    /// one.
     pub(super) async fn refresh_certificate(&self) {
         if self.is_lasting && lock(&self.live_id).is_none() {
             return;
@@ -412,7 +414,8 @@ impl LaneState {
         Ok(live)
     }
 
-    /// Returns whether a session uses the most recently read key certificate, and need not be renewed.
+    /// Returns whether a session uses the most recently read key certificate, and need not be
+    /// renewed.
     pub(super) fn is_live(&self, session: &Session) -> bool {
         let renew_after = Timestamp(self.renew_after.load(Ordering::Relaxed));
         *lock(&self.live_id) == Some(session.certificate)

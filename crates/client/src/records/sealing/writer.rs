@@ -11,8 +11,8 @@ use super::lane::Lane;
 use super::opening::LaneState;
 use crate::compat::append_blocks;
 
-/// Starts a group's writer, with the state of its ordinary and its lasting lane. When the last inbox
-/// is dropped, the writer finishes the queued records and stops.
+/// Starts a group's writer, with the state of its ordinary and its lasting lane. When the last
+/// inbox is dropped, the writer finishes the queued records and stops.
 pub(super) fn start(states: [Arc<LaneState>; 2]) -> Inbox {
     let (deliveries, receiver) = unbounded_channel();
     let pace = Arc::<Pace>::default();
@@ -58,7 +58,8 @@ async fn run(mut lanes: [Lane; 2], mut deliveries: UnboundedReceiver<Delivery>, 
 }
 
 /// Stores one block of each lane that has records and a session. A lane that waits for its session
-/// does not hold up the other. Returns the time of the group's answer, or `None` if nothing was sent.
+/// does not hold up the other. Returns the time of the group's answer, or `None` if nothing was
+/// sent.
 async fn write(lanes: &mut [Lane; 2]) -> Option<Instant> {
     let mut blocks = Vec::new();
     for lane in lanes {

@@ -73,7 +73,8 @@ fn the_settings_reach_the_services_and_keep_the_digest() {
     assert_eq!((&*console.listen, console.idle_minutes), ("0.0.0.0:443", 7));
     assert_eq!(console.tls.unwrap().key, root.join("p1/console.key"));
 
-    // A new administrator rebuilds the tables from the bundle, and a restored folder notices their absence.
+    // A new administrator rebuilds the tables from the bundle, and a restored folder notices their
+    // absence.
     assert!(bundle.has_settings_of(&bundle.own_files().unwrap()));
     assert!(!bundle.has_settings_of(&before.own_files().unwrap()));
 

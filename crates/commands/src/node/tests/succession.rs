@@ -1,5 +1,5 @@
-//! Runs a planned succession and the recovery of a lost key on folders, while a service's TLS identity
-//! and trust file stay loaded.
+//! Runs a planned succession and the recovery of a lost key on folders, while a service's TLS
+//! identity and trust file stay loaded.
 
 use std::sync::Arc;
 
@@ -120,7 +120,8 @@ fn machines_accept_each_other_throughout_a_planned_succession() {
     );
     assert!(why("node join @p/p.bundle --dir @p1").contains("has been replaced"));
 
-    // After a restart, the saved copy with the old signature is still a fallback, but not a new file.
+    // After a restart, the saved copy with the old signature is still a fallback, but not a new
+    // file.
     let config = ApproverConfig::load(&machines[0].config).unwrap();
     std::fs::write(&config.trust, &*first_trust).unwrap();
     assert!(machines[0].trust.read().is_err());

@@ -53,10 +53,12 @@ impl FromStr for Readable {
 /// What reading a file takes.
 #[derive(Clone, Debug, Default, Args)]
 pub struct FileOptions {
-    /// For a file: the policy to check it against; defaults to the issuing state's, from the profile's folder.
+    /// For a file: the policy to check it against; defaults to the issuing state's, from the
+    /// profile's folder.
     #[arg(long, value_name = "FILE")]
     pub policy: Option<PathBuf>,
-    /// Write the documents that the file contains, or the files that came with the request's order, into this folder.
+    /// Write the documents that the file contains, or the files that came with the request's order,
+    /// into this folder.
     #[arg(long, value_name = "FOLDER")]
     pub documents: Option<PathBuf>,
 }
@@ -67,15 +69,16 @@ pub struct ConvertOptions {
     /// The file, as an authority sent it or as a clerk typed it.
     #[arg(value_name = "FILE")]
     pub file: PathBuf,
-    /// A file that came with the order, or the original document if the order was typed in; may be repeated.
+    /// A file that came with the order, or the original document if the order was typed in; may be
+    /// repeated.
     #[arg(long = "attachment", value_name = "FILE")]
     pub attachments: Vec<PathBuf>,
-    /// A field that the file does not state, such as officer=officer-1; may be repeated, also to name several
-    /// accounts.
+    /// A field that the file does not state, such as officer=officer-1; may be repeated, also to
+    /// name several accounts.
     #[arg(long = "set", value_name = "FIELD=VALUE")]
     pub set: Vec<String>,
-    /// Which part to convert, if the file asks for several things; each part becomes an order of its
-    /// own.
+    /// Which part to convert, if the file asks for several things; each part becomes an order of
+    /// its own.
     #[arg(long, default_value_t = 1)]
     pub part: usize,
     /// The policy to check it against; defaults to the issuing state's, from the profile's folder.

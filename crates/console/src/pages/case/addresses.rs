@@ -1,4 +1,5 @@
-//! Tells reviewers which ports and times an order names, and how many accounts used its IP addresses.
+//! Tells reviewers which ports and times an order names, and how many accounts used its IP
+//! addresses.
 
 use bailiwick_answer::Language;
 use bailiwick_api::console::CaseFile;

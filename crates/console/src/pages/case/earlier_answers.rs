@@ -22,7 +22,8 @@ use crate::visit::Visit;
 
 /// The questions that one reviewer must answer to approve a request.
 pub(in crate::pages) struct Questionnaire {
-    /// The questions about each of [`Topic::ALL`]. A topic that was judged before has only its findings.
+    /// The questions about each of [`Topic::ALL`]. A topic that was judged before has only its
+    /// findings.
     pub(super) topics: [Vec<Question>; 3],
     /// The requests for which the reviewer has judged those topics.
     pub(super) earlier: Vec<OfRequest>,
@@ -164,7 +165,8 @@ fn subjects(file: &CaseFile) -> Option<BTreeSet<SubjectPseudonym>> {
     Some(request.scope.iter().map(|line| line.subject).collect())
 }
 
-/// Returns whether the request follows a search, and is about a person whom `reviews` did not cover.
+/// Returns whether the request follows a search, and is about a person whom `reviews` did not
+/// cover.
 fn has_new_people(file: &CaseFile, reviews: &[Review]) -> bool {
     let is_judged = |subject: &SubjectPseudonym| {
         reviews

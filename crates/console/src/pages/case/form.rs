@@ -18,7 +18,8 @@ pub(in crate::pages) struct Form {
     /// The first error to correct: the id of its field, and a message.
     pub(in crate::pages) problem: Option<(String, String)>,
     pub(in crate::pages) questions: Vec<QuestionField>,
-    /// Whether an approval is signed on the same page. The refusal is then folded until it is needed.
+    /// Whether an approval is signed on the same page. The refusal is then folded until it is
+    /// needed.
     pub(in crate::pages) signs_here: bool,
     /// The label of the button that approves the request or lets it continue.
     pub(in crate::pages) approve: &'static str,

@@ -1,8 +1,8 @@
 //! Decides which fields of the order's form a choice makes needless.
 //!
-//! The page hides such a field while it is empty. The page's script also hides it as soon as the choice
-//! is made, and then does not send it. A value that arrives nevertheless is never dropped: its field
-//! stays in view, and a period that contradicts the choice is refused.
+//! The page hides such a field while it is empty. The page's script also hides it as soon as the
+//! choice is made, and then does not send it. A value that arrives nevertheless is never dropped:
+//! its field stays in view, and a period that contradicts the choice is refused.
 
 use bailiwick_intake::Draft;
 
@@ -16,7 +16,8 @@ const LAST: Answers = ("scope.last_address", &["true"]);
 /// The answers to "What is asked for?" that stand for [`LAST`].
 const ASKED_LAST: Answers = ("asked", &["last", "number-last"]);
 const NO_EMERGENCY: Answers = ("priority", &["routine", "high"]);
-/// An order that asks for something else can still get the last address, and reviewers must see that.
+/// An order that asks for something else can still get the last address, and reviewers must see
+/// that.
 const OTHER_EXTENT: Answers = (EXTENT, &["other"]);
 
 /// Returns the answers that make a field needless.

@@ -146,8 +146,8 @@ pub(super) async fn load(visit: &Visit, id: Digest) -> Result<Arc<OrderDraft>, P
     Ok(Arc::new(draft))
 }
 
-/// Changes the typed fields of an order, and returns the result of `change`. No colleague's change is
-/// saved in between.
+/// Changes the typed fields of an order, and returns the result of `change`. No colleague's change
+/// is saved in between.
 pub(super) async fn retype<T>(
     visit: &Visit,
     id: Digest,

@@ -53,7 +53,8 @@ pub(crate) struct TypedName {
     q: String,
 }
 
-/// `GET /orders/{order}/authorities`: returns the value and the text of each match, for the page's script.
+/// `GET /orders/{order}/authorities`: returns the value and the text of each match, for the page's
+/// script.
 pub(crate) async fn options(
     visit: Visit,
     Query(typed): Query<TypedName>,

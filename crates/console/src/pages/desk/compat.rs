@@ -1,5 +1,5 @@
-//! Rebuilds an order that release 1.3.0 has entered. That release guessed the law from the citation,
-//! and the reading of a date from the state, so its forms lack both choices.
+//! Rebuilds an order that release 1.3.0 has entered. That release guessed the law from the
+//! citation, and the reading of a date from the state, so its forms lack both choices.
 
 use bailiwick_envelope::sha256;
 

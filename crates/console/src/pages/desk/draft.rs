@@ -303,7 +303,8 @@ impl OrderDraft {
             let _ = filled.set("scope.day_end", &issue.day_end.to_string());
         }
 
-        // A preservation becomes an order only so that its numbers and addresses can be searched for.
+        // A preservation becomes an order only so that its numbers and addresses can be searched
+        // for.
         let is_order = !self.is_preservation() || preservation::needs_search(&filled);
         let has_authority = filled.value("authority") != Some(NOT_LISTED);
         let is_whole = filled.missing().is_empty() && wrong.is_empty() && is_order && has_authority;
@@ -318,8 +319,8 @@ impl OrderDraft {
         })
     }
 
-    /// Leaves the order unfinished while the meaning of a time zone is open. Release 1.4.0 took `BST`
-    /// for British time, and an order that it has entered stays as it is.
+    /// Leaves the order unfinished while the meaning of a time zone is open. Release 1.4.0 took
+    /// `BST` for British time, and an order that it has entered stays as it is.
     fn with_known_zones(&self, mut stand: DraftStatus) -> DraftStatus {
         let entered = self.arrival.as_ref().and_then(|it| it.entered_order);
         let is_entered = !self.has_unread_zone()
@@ -394,9 +395,9 @@ impl OrderDraft {
         })
     }
 
-    /// Builds the order from all its fields. An order that an earlier release entered keeps its bytes:
-    /// 1.3.0 wrote the time of issue in UTC, and 1.4.0 left a message's kind of case unspecified. Both
-    /// wrote all other times in UTC.
+    /// Builds the order from all its fields. An order that an earlier release entered keeps its
+    /// bytes: 1.3.0 wrote the time of issue in UTC, and 1.4.0 left a message's kind of case
+    /// unspecified. Both wrote all other times in UTC.
     fn finish(&self, filled: &Draft) -> Result<(Order, String), OrderRefusal> {
         let entered = self
             .arrival
@@ -558,7 +559,8 @@ impl OrderDraft {
         files
     }
 
-    /// Returns whether a search that was entered for `searched` serves the order as it is typed now.
+    /// Returns whether a search that was entered for `searched` serves the order as it is typed
+    /// now.
     pub(super) fn is_served_by(&self, searched: &Order) -> bool {
         let stand = self.stand();
         stand

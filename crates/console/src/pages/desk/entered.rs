@@ -132,7 +132,8 @@ impl From<SentRequest> for Attempt {
     }
 }
 
-/// Sends the requests of the case `id` to the desk. The inner error says why it has refused them all.
+/// Sends the requests of the case `id` to the desk. The inner error says why it has refused them
+/// all.
 pub(super) async fn send(
     visit: &Visit,
     id: Digest,
@@ -168,7 +169,8 @@ pub(super) async fn send(
     }
 }
 
-/// `POST /orders/{order}/takeover`: enters the requests that a colleague has not signed in the visitor's name.
+/// `POST /orders/{order}/takeover`: enters the requests that a colleague has not signed in the
+/// visitor's name.
 pub(super) async fn take_over(
     visit: Visit,
     PathParameters(id): PathParameters<Digest>,
@@ -176,7 +178,8 @@ pub(super) async fn take_over(
     let path = format!("/v1/arrivals/{id}/takeover");
     let PlanReply { requests } = visit.post(&path, &Nothing {}).await?;
     if requests.is_empty() {
-        // The desk has only stopped them, because an earlier release has not kept what was asked for.
+        // The desk has only stopped them, because an earlier release has not kept what was asked
+        // for.
         let form = visit.console.address(&format!("/orders/{id}"));
         return Ok(Redirect::to(&form).into_response());
     }
@@ -216,7 +219,8 @@ pub(super) struct Report {
     results: Vec<EntryResult>,
     is_entered: bool,
     has_failure: bool,
-    /// The jurisdictions that need a higher limit or several periods, each with its number of records.
+    /// The jurisdictions that need a higher limit or several periods, each with its number of
+    /// records.
     raisable: Vec<(Jurisdiction, u32)>,
     proposed: Vec<Period>,
 }
@@ -262,7 +266,8 @@ impl Report {
         self.results.push(result);
     }
 
-    /// Explains a failure. If a request for the whole period has too many records, this notes the remedy.
+    /// Explains a failure. If a request for the whole period has too many records, this notes the
+    /// remedy.
     fn failure(
         &mut self,
         visit: &Visit,
@@ -294,7 +299,8 @@ impl Report {
         result
     }
 
-    /// Adds a warning of the plan to the result of its jurisdiction, or explains why that has no request.
+    /// Adds a warning of the plan to the result of its jurisdiction, or explains why that has no
+    /// request.
     pub(super) fn add_warning(&mut self, visit: &Visit, warning: &Warning) {
         let (jurisdiction, subjects) = match warning {
             Warning::Undecided(jurisdiction, subjects) => (*jurisdiction, &subjects[..]),

@@ -1,4 +1,5 @@
-//! Tests what the console sends to the desk's route for entering an order, and what it makes of the reply.
+//! Tests what the console sends to the desk's route for entering an order, and what it makes of the
+//! reply.
 
 use std::sync::Arc;
 

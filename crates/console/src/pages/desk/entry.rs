@@ -50,8 +50,8 @@ pub(super) struct EntryForm {
 }
 
 impl EntryForm {
-    /// Returns the fields that this form sends if the clerk changes nothing. Returns `None` unless it
-    /// enters the people whom a search has found, and there are none to choose from.
+    /// Returns the fields that this form sends if the clerk changes nothing. Returns `None` unless
+    /// it enters the people whom a search has found, and there are none to choose from.
     pub(super) fn as_it_stands(&self) -> Option<HiddenFields> {
         const NAMES: [&str; 7] = [
             "place",
@@ -180,8 +180,8 @@ pub(super) fn accounts_of(subjects: &[String]) -> Vec<String> {
     Demand::preservation(subjects).accounts
 }
 
-/// Builds the fields for the clerk's findings about an order. [`EntryFields::findings`] reads them back.
-/// The `earlier` findings, with which the order's search was entered, are selected.
+/// Builds the fields for the clerk's findings about an order. [`EntryFields::findings`] reads them
+/// back. The `earlier` findings, with which the order's search was entered, are selected.
 fn findings(language: Language, earlier: &IntakeFindings) -> [Field; 3] {
     let answer = earlier
         .dual_criminality
@@ -332,7 +332,8 @@ impl EntryFields {
         self.first_value(name).filter(|given| *given != prefilled)
     }
 
-    /// Returns the number of consecutive periods that the clerk has accepted for a jurisdiction, if any.
+    /// Returns the number of consecutive periods that the clerk has accepted for a jurisdiction, if
+    /// any.
     fn periods(&self, place: Jurisdiction) -> Result<Option<u32>, PageError> {
         let is_divided = self.all(DIVIDE_FIELD).any(|code| code == place.as_str());
         let count = self.first_value(PERIODS_FIELD).unwrap_or_default();

@@ -1,7 +1,7 @@
 //! Turns "to date" and "everything on record" into an ordinary period.
 //!
-//! Both end with the minute of the order's issue. If the order has only a date, they end with that day,
-//! or with the minute of the first entry if that is earlier.
+//! Both end with the minute of the order's issue. If the order has only a date, they end with that
+//! day, or with the minute of the first entry if that is earlier.
 
 use std::time::Duration;
 

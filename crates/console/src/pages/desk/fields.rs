@@ -258,7 +258,8 @@ impl OrderForm<'_> {
             .chain(asked.flat_map(|key| self.search_field(key).into_iter().chain(self.field(key))))
             .collect();
 
-        // Times that come from an authority's message are prefilled in UTC, so only paper has a zone.
+        // Times that come from an authority's message are prefilled in UTC, so only paper has a
+        // zone.
         let is_time = |field: &Field| field.kind == "datetime-local";
         if is_paper && let Some(first) = fields.iter().position(is_time) {
             for field in &mut fields {
@@ -361,8 +362,8 @@ impl OrderForm<'_> {
         })
     }
 
-    /// Returns the field in which the clerk types the name of the authority for `key`. A small register
-    /// needs one only to note an authority that it does not have.
+    /// Returns the field in which the clerk types the name of the authority for `key`. A small
+    /// register needs one only to note an authority that it does not have.
     fn search_field(&self, key: &str) -> Option<Field> {
         let (_, name) = SEARCHES.into_iter().find(|(field, _)| *field == key)?;
         let is_large = self.draft.lists.matches.is_some();

@@ -75,8 +75,8 @@ impl SearchResults {
         }
     }
 
-    /// Returns the subjects for which the search found somebody. One that has only rivals here counts
-    /// until the clerk has sent a `form` that chooses none of them.
+    /// Returns the subjects for which the search found somebody. One that has only rivals here
+    /// counts until the clerk has sent a `form` that chooses none of them.
     pub(super) fn matched(&self, form: Option<&[(String, String)]>) -> Vec<String> {
         let has_rival = |search: &MatchedBy| {
             !search.rivals.is_empty() && form.is_none_or(|form| self.has_choice(search, form))
@@ -135,7 +135,8 @@ pub(super) fn waits(language: Language, people: &[SearchResults]) -> Vec<String>
         .collect()
 }
 
-/// Names the order's addresses that cannot be searched for, because it does not say when they were used.
+/// Names the order's addresses that cannot be searched for, because it does not say when they were
+/// used.
 pub(super) fn without_time(language: Language, order: &Order) -> Vec<String> {
     let addresses = order.scope.addresses();
     addresses
@@ -202,8 +203,8 @@ fn needs_choice(search: &MatchedBy) -> bool {
     !search.is_settled && !search.people.is_empty() && (accounts > 1 || search.is_shared)
 }
 
-/// Builds a selection field for each number or address that singles nobody out, and for the accounts
-/// that fit only by doubtful records.
+/// Builds a selection field for each number or address that singles nobody out, and for the
+/// accounts that fit only by doubtful records.
 pub(super) fn choices(language: Language, people: &[SearchResults]) -> Vec<Field> {
     let mut fields = Vec::new();
     for place in people {

@@ -1,6 +1,6 @@
 //! The page for letters to an authority whose order is refused or cannot be answered yet. The
-//! intake desk drafts a letter, and a clerk edits it, and sends or downloads it as a PDF. The console
-//! keeps neither the text nor the PDF.
+//! intake desk drafts a letter, and a clerk edits it, and sends or downloads it as a PDF. The
+//! console keeps neither the text nor the PDF.
 
 use askama::Template;
 use axum::http::StatusCode;

@@ -25,7 +25,8 @@ const SMALL_REGISTER: &str = "50";
 /// The registered authorities, and the policy of the state that issued an order.
 #[derive(Default)]
 pub(super) struct Lists {
-    /// All authorities of a small register. Of a large one, it has at least those that the order names.
+    /// All authorities of a small register. Of a large one, it has at least those that the order
+    /// names.
     pub(super) authorities: Vec<AuthorityCard>,
     /// For a large register, the matches that each field with an authority offers.
     pub(super) matches: Option<BTreeMap<&'static str, Vec<AuthorityCard>>>,

@@ -1,4 +1,5 @@
-//! Looks up where the accounts of an order have records, and describes the result for each of its targets.
+//! Looks up where the accounts of an order have records, and describes the result for each of its
+//! targets.
 
 use bailiwick_answer::Language;
 use bailiwick_api::desk::{AskedHoldings, OfficeDetail, RecordPlaces};
@@ -23,8 +24,8 @@ pub(super) struct Lookup {
 }
 
 impl Lookup {
-    /// Looks up accounts in each of the clerk's jurisdictions. With the query `last_address`, only each
-    /// account's newest address counts.
+    /// Looks up accounts in each of the clerk's jurisdictions. With the query `last_address`, only
+    /// each account's newest address counts.
     pub(super) async fn everywhere(
         visit: &Visit,
         office: &OfficeDetail,
@@ -42,9 +43,9 @@ impl Lookup {
         }
     }
 
-    /// Looks up the accounts among the targets in `ask`, for the order `id`. The result is cached, because every lookup
-    /// is logged and counts towards a daily limit. Only a jurisdiction that did not answer is asked again.
-    /// Call this only for an order that can be entered.
+    /// Looks up the accounts among the targets in `ask`, for the order `id`. The result is cached,
+    /// because every lookup is logged and counts towards a daily limit. Only a jurisdiction that
+    /// did not answer is asked again. Call this only for an order that can be entered.
     pub(super) async fn for_order(
         visit: &Visit,
         office: &OfficeDetail,
@@ -77,7 +78,8 @@ impl Lookup {
         lookup
     }
 
-    /// Asks the jurisdictions that have not answered yet, and returns whether any of them answers now.
+    /// Asks the jurisdictions that have not answered yet, and returns whether any of them answers
+    /// now.
     async fn ask_again(
         &mut self,
         visit: &Visit,
@@ -116,8 +118,8 @@ impl Lookup {
         places
     }
 
-    /// Describes the result for an order of accounts as a whole, and then for each of `targets`. Phone numbers and IP addresses
-    /// are left out once they have been searched for.
+    /// Describes the result for an order of accounts as a whole, and then for each of `targets`.
+    /// Phone numbers and IP addresses are left out once they have been searched for.
     pub(super) fn lines(
         &self,
         language: Language,

@@ -16,7 +16,8 @@ const OTHER: &str = "other";
 
 /// Returns the offences of speech and politics, the ordinary ones, and those that the law lists.
 ///
-/// A listed offence is exempt from some rules, so it must not replace the wider kind that it resembles.
+/// A listed offence is exempt from some rules, so it must not replace the wider kind that it
+/// resembles.
 pub(super) fn groups(language: Language, law: &Law) -> Vec<OptionGroup> {
     let safeguards = &law.safeguards;
     let mut protected: Vec<&str> = safeguards

@@ -1,5 +1,6 @@
-//! The part of a case's page with the order's form. It shows the order's content, missing fields, the
-//! expected results of the rules, the jurisdictions with records, and whether it can be entered.
+//! The part of a case's page with the order's form. It shows the order's content, missing fields,
+//! the expected results of the rules, the jurisdictions with records, and whether it can be
+//! entered.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -61,7 +62,8 @@ const ENTRY_IGNORED: &str = "ignored=entry";
 pub(super) struct OrderSection {
     shell: Shell,
     pub(super) head: OrderHead,
-    /// Whether the session has results of the order's searches. They stay after their request is entered.
+    /// Whether the session has results of the order's searches. They stay after their request is
+    /// entered.
     pub(super) has_found: bool,
     /// The heading and text that describe the next step for the order.
     ready: [&'static str; 2],
@@ -81,7 +83,8 @@ pub(super) struct OrderSection {
     /// The reasons why the order cannot be entered yet.
     problems: Vec<Problem>,
     facts: Vec<Fact>,
-    /// How the subjects and the period were read, if they do not enter the order as they were typed.
+    /// How the subjects and the period were read, if they do not enter the order as they were
+    /// typed.
     readings: Vec<String>,
     rules: Option<RuleTrial>,
     places: Vec<String>,
@@ -90,13 +93,15 @@ pub(super) struct OrderSection {
     /// The fingerprints of the saved fields, which the form sends back.
     seen: String,
     is_to_sign: bool,
-    /// Whether the clerk must confirm the scope, because it replaces a request for less than the order.
+    /// Whether the clerk must confirm the scope, because it replaces a request for less than the
+    /// order.
     may_widen: bool,
     entry: Option<EntryForm>,
 }
 
 impl OrderSection {
-    /// Changes the heading that invites the clerk to enter the order, for a case that needs no entry.
+    /// Changes the heading that invites the clerk to enter the order, for a case that needs no
+    /// entry.
     pub(super) fn note_entered(&mut self, visit: &Visit) {
         if self.ready[0] == visit.say(desk::READY) {
             self.ready[0] = visit.say(desk::READY_AGAIN);
@@ -108,8 +113,8 @@ impl OrderSection {
         self.would_fail || !self.unprotected.is_empty()
     }
 
-    /// Returns what would be found, and the fields that enter the request after a search as it stands.
-    /// Returns `None` if the clerk has anything to decide or to check on the order's page.
+    /// Returns what would be found, and the fields that enter the request after a search as it
+    /// stands. Returns `None` if the clerk has anything to decide or to check on the order's page.
     pub(super) fn confirmation(self) -> Option<(Vec<String>, HiddenFields)> {
         let is_plain = !self.has_objection() && self.warnings.is_empty() && !self.may_widen;
         let mut fields = self.entry.filter(|_| is_plain)?.as_it_stands()?;
@@ -358,7 +363,8 @@ impl<'a> OrderCheck<'a> {
 }
 
 /// Builds an order's form. `unsaved` has the fields that the clerk has just submitted in vain. With
-/// the query `only=accounts`, it offers to enter the accounts of an order that also names numbers or addresses.
+/// the query `only=accounts`, it offers to enter the accounts of an order that also names numbers
+/// or addresses.
 pub(super) async fn section(
     visit: &Visit,
     id: Digest,
@@ -475,7 +481,8 @@ fn warnings(
 }
 
 /// Returns a redirect to the order's page if its typed fields were changed after the submitted form
-/// was shown. That form's accounts and period would otherwise narrow an order that the clerk has not seen.
+/// was shown. That form's accounts and period would otherwise narrow an order that the clerk has
+/// not seen.
 pub(super) fn reject_outdated(
     visit: &Visit,
     draft: &OrderDraft,

@@ -1,5 +1,5 @@
-//! Tells a clerk that an order matches more records than its limit allows, and offers a higher limit or
-//! consecutive periods.
+//! Tells a clerk that an order matches more records than its limit allows, and offers a higher
+//! limit or consecutive periods.
 
 use bailiwick_answer::Language;
 use bailiwick_casework::entry_plan::Period;
@@ -51,7 +51,8 @@ pub(super) fn explain(
     Explanation::plain(text)
 }
 
-/// The form that enters an order again with a higher limit, and with the clerk's other choices unchanged.
+/// The form that enters an order again with a higher limit, and with the clerk's other choices
+/// unchanged.
 pub(super) struct RaiseForm {
     pub(super) title: &'static str,
     /// The consecutive periods that it enters where the highest limit is too low.
@@ -61,8 +62,8 @@ pub(super) struct RaiseForm {
 }
 
 impl RaiseForm {
-    /// Builds the form from the submitted fields, for the jurisdictions in which the limit was too low. Returns `None`
-    /// if there are none.
+    /// Builds the form from the submitted fields, for the jurisdictions in which the limit was too
+    /// low. Returns `None` if there are none.
     pub(super) fn new(
         language: Language,
         submitted: &[(String, String)],

@@ -1,4 +1,5 @@
-//! Makes the lookups for an order's [plan](bailiwick_casework::plan), and shows the plan to the clerk.
+//! Makes the lookups for an order's [plan](bailiwick_casework::plan), and shows the plan to the
+//! clerk.
 
 use std::collections::BTreeMap;
 

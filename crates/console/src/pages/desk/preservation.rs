@@ -162,9 +162,9 @@ fn hold(order: &Draft, stated: Option<&Draft>, arrival: Digest) -> Result<PlaceH
         signature: None,
     };
 
-    // A hold takes ids without an order's mark. If the clerk has marked every subject, the desk need
-    // not check that they are accounts. Any other subject could be a phone number, even one that the
-    // authority states as a user id.
+    // A hold takes ids without an order's mark. If the clerk has marked every subject, the desk
+    // need not check that they are accounts. Any other subject could be a phone number, even one
+    // that the authority states as a user id.
     let names = order.texts("scope.subjects");
     let are_accounts =
         stated("scope.subjects").is_none() && names.iter().all(|name| has_mark(name));
@@ -232,8 +232,8 @@ pub(crate) async fn enter(
     Ok(entered_page(&visit, visit.say(title), results))
 }
 
-/// Enters a hold on the provider's own initiative. Also returns whether all jurisdictions that allow
-/// holds, and at least one, accepted it.
+/// Enters a hold on the provider's own initiative. Also returns whether all jurisdictions that
+/// allow holds, and at least one, accepted it.
 pub(super) async fn place_everywhere(
     visit: &Visit,
     ask: PlaceHold,

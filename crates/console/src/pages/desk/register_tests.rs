@@ -95,7 +95,8 @@ async fn an_order_is_typed_preserved_and_answered_while_its_authority_waits() {
         assert!(is_preserved(&world.get(&waiting, &mila).await), "{state}");
     }
 
-    // The desk's register gets the authority during the day's wait. The clerk also corrects the account.
+    // The desk's register gets the authority during the day's wait. The clerk also corrects the
+    // account.
     let mut card = court(1);
     card.awaited_in = vec![card.forum];
     *desk.inbox.others.lock().expect("unpoisoned") = vec![card];

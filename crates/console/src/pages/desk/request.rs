@@ -8,7 +8,8 @@ use serde::Deserialize;
 use crate::page_error::PageError;
 use crate::visit::{CasePath, Fields, Visit};
 
-/// Reads a request's order from the desk, which keeps only those that were entered through its console.
+/// Reads a request's order from the desk, which keeps only those that were entered through its
+/// console.
 pub(super) async fn kept_order(
     visit: &Visit,
     of: &OfRequest,

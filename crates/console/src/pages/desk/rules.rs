@@ -1,6 +1,6 @@
 //! Previews how the rules of the issuing state's policy would judge an order, before it is entered.
-//! The preview uses the desk's copy of the policy. Approvers later use their own, and the same check
-//! then explains the rules that they cite.
+//! The preview uses the desk's copy of the policy. Approvers later use their own, and the same
+//! check then explains the rules that they cite.
 
 use bailiwick_answer::Language;
 use bailiwick_api::console::CaseFile;
@@ -35,7 +35,8 @@ pub(super) struct RuleObjection {
     pub(super) refuses: bool,
     /// A sentence with the limit that the order exceeds.
     pub(super) limit: Option<String>,
-    /// The field of the order that the rule refuses, or an empty text if no single field is at fault.
+    /// The field of the order that the rule refuses, or an empty text if no single field is at
+    /// fault.
     pub(super) field: &'static str,
     /// The label of that field, and what the clerk can do about the refusal.
     pub(super) advice: Option<String>,
@@ -106,8 +107,8 @@ pub(super) fn try_rules(
     }))
 }
 
-/// Warns that an emergency about a victim gets no exception under the issuing state's policy, or under
-/// that of one of the `places` in which it would be entered. The order need not be complete.
+/// Warns that an emergency about a victim gets no exception under the issuing state's policy, or
+/// under that of one of the `places` in which it would be entered. The order need not be complete.
 pub(super) async fn victim_warning(
     visit: &Visit,
     draft: &OrderDraft,

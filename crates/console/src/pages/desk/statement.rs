@@ -30,7 +30,8 @@ pub(super) struct StateForm {
     pub(super) is_offered: bool,
     /// Whether the form needs a file upload with another authority's validation.
     pub(super) has_file: bool,
-    /// The value and the label of the button for a validation on paper, which has a form of its own.
+    /// The value and the label of the button for a validation on paper, which has a form of its
+    /// own.
     pub(super) on_paper: Option<(&'static str, &'static str)>,
     /// The value and the label of each button.
     pub(super) buttons: Vec<(&'static str, &'static str)>,
@@ -96,7 +97,8 @@ pub(super) fn facts_in(detail: &RequestDetail) -> Vec<Fact> {
     let facts: &[Fact] = match detail.state {
         state if state.is_open() => &[Fact::Withdrawn],
         RequestState::Closed => &[Fact::Annulled],
-        // A typed order has this as its next step. A signed one needs it only if a target is doubtful.
+        // A typed order has this as its next step. A signed one needs it only if a target is
+        // doubtful.
         RequestState::NoData if !steps.contains(&PendingStep::Comparison) => {
             &[Fact::NoticeSettled, Fact::Compared]
         }
@@ -138,8 +140,8 @@ pub(crate) async fn review(
     Ok(to_sign(&visit, of, shown, statement))
 }
 
-/// Offers a statement for a signature on the case's page: that the request's order was typed correctly,
-/// or else that the authority has confirmed it at the contact that was `called`.
+/// Offers a statement for a signature on the case's page: that the request's order was typed
+/// correctly, or else that the authority has confirmed it at the contact that was `called`.
 pub(super) fn offer_here(
     visit: &Visit,
     of: OfRequest,

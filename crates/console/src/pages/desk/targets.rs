@@ -1,8 +1,8 @@
 //! Turns the subjects that a clerk types, as the court wrote them, into the subjects of an order.
 //!
-//! A national phone number or an address with a port would otherwise be taken for an account without
-//! records. The page shows how it read such a line, and asks about a line that could be two kinds.
-//! Double quotes around such a line say that it is an account id.
+//! A national phone number or an address with a port would otherwise be taken for an account
+//! without records. The page shows how it read such a line, and asks about a line that could be two
+//! kinds. Double quotes around such a line say that it is an account id.
 
 use std::net::IpAddr;
 

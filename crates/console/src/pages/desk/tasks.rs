@@ -1,5 +1,5 @@
-//! The to-do list of an intake desk's console. It has one row for each case, sorted by urgency and then
-//! by deadline. Below it are the cases in progress that need nothing from a clerk.
+//! The to-do list of an intake desk's console. It has one row for each case, sorted by urgency and
+//! then by deadline. Below it are the cases in progress that need nothing from a clerk.
 
 mod filter;
 pub(super) mod overview;
@@ -139,7 +139,8 @@ pub(crate) async fn show(
     }))
 }
 
-/// Returns the most pressing unanswered orders that have no task on the list, and their table's caption.
+/// Returns the most pressing unanswered orders that have no task on the list, and their table's
+/// caption.
 fn waiting_for_others(
     lister: &Lister<'_>,
     list: &TodoList,
@@ -180,8 +181,9 @@ pub(in crate::pages) async fn next_for_panel(
         .and_then(|(task, _)| task.request))
 }
 
-/// Returns the request and the URL of the clerk's next task after a signature for `signed`. Tasks of the
-/// same case come first. Returns `None` unless that task is on another request or enters an order.
+/// Returns the request and the URL of the clerk's next task after a signature for `signed`. Tasks
+/// of the same case come first. Returns `None` unless that task is on another request or enters an
+/// order.
 pub(in crate::pages) async fn next_for_clerk(
     visit: &Visit,
     signed: RequestId,

@@ -1,7 +1,7 @@
 //! Shows the order's one form, followed by a page on which the clerk checks the answers.
 //!
-//! The form's sections are called steps. Until the authority is known it has only the first, because
-//! the choices in the others depend on that authority.
+//! The form's sections are called steps. Until the authority is known it has only the first,
+//! because the choices in the others depend on that authority.
 
 use bailiwick_answer::Language;
 use bailiwick_policy::vocabulary::Extent;
@@ -100,7 +100,8 @@ pub(super) struct StepFields {
 }
 
 impl StepFields {
-    /// Returns the fields in groups, each with the title under which it is folded away, and whether it is open.
+    /// Returns the fields in groups, each with the title under which it is folded away, and whether
+    /// it is open.
     pub(super) fn groups(&self) -> Vec<(Option<&'static str>, bool, &[Field])> {
         self.fields
             .chunk_by(|one, next| one.fold == next.fold)

@@ -1,7 +1,8 @@
 //! Converts between the end that a clerk types and the end that an order stores.
 //!
-//! A court that writes "until 23:59" includes that minute, but an order's ends are exclusive. The exception is a period
-//! of whole hours: "from 18:00 until 19:00" is one hour, and a 61st minute would turn an identification into a history.
+//! A court that writes "until 23:59" includes that minute, but an order's ends are exclusive. The
+//! exception is a period of whole hours: "from 18:00 until 19:00" is one hour, and a 61st minute
+//! would turn an identification into a history.
 
 use std::time::Duration;
 
@@ -43,7 +44,8 @@ pub(super) fn parse_start(text: &str) -> Option<Timestamp> {
         .or_else(|| Timestamp::parse_rfc3339(text).ok())
 }
 
-/// Returns the exclusive end for a typed day, minute or second. `start` is the start of the period, if it is one.
+/// Returns the exclusive end for a typed day, minute or second. `start` is the start of the period,
+/// if it is one.
 pub(super) fn parse_end(text: &str, start: Option<Timestamp>) -> Option<Timestamp> {
     let (typed, length) = parse_span(text)?;
     if length < DAY && is_whole_hours(start, typed) {

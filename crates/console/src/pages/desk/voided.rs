@@ -1,5 +1,6 @@
 //! Enters a request again after a change of policy has voided it. The clerk sends the order's usual
-//! form, which shows what the new policy says, and the new request is the old one's next generation.
+//! form, which shows what the new policy says, and the new request is the old one's next
+//! generation.
 
 use std::sync::Arc;
 
@@ -21,7 +22,8 @@ use crate::visit::{CasePath, Visit};
 /// The rule under which approvers refuse a request that names other policies than theirs.
 const POLICY_RULE: &str = "R28";
 
-/// Returns whether only a change of policy or an upgrade has stopped a request, and its authority still waits.
+/// Returns whether only a change of policy or an upgrade has stopped a request, and its authority
+/// still waits.
 pub(super) fn is_voided(detail: &RequestDetail) -> bool {
     let mut assessments = detail.case.iter().flat_map(|case| &case.assessments);
     detail.wrongly_entered == Some(true)
@@ -32,7 +34,8 @@ pub(super) fn is_voided(detail: &RequestDetail) -> bool {
             || assessments.any(|said| said.rule.as_deref() == Some(POLICY_RULE)))
 }
 
-/// `POST /requests/{jurisdiction}/{request}/renew`: opens the form that enters a voided request again.
+/// `POST /requests/{jurisdiction}/{request}/renew`: opens the form that enters a voided request
+/// again.
 pub(super) async fn renew(visit: Visit, CasePath(of): CasePath) -> Result<Response, PageError> {
     let detail: RequestDetail = visit.read(&of).await?;
     let Some(kept) = kept_order(&visit, &of)
@@ -97,8 +100,8 @@ pub(super) async fn renew(visit: Visit, CasePath(of): CasePath) -> Result<Respon
     Ok(Redirect::to(&visit.console.address(&path)).into_response())
 }
 
-/// Returns whether `draft` replaces a request for records that is still voided. The result of a search
-/// then serves that entry.
+/// Returns whether `draft` replaces a request for records that is still voided. The result of a
+/// search then serves that entry.
 pub(super) async fn follows_search(visit: &Visit, draft: &OrderDraft) -> Result<bool, PageError> {
     let Some(of) = draft.voided() else {
         return Ok(false);
@@ -107,8 +110,8 @@ pub(super) async fn follows_search(visit: &Visit, draft: &OrderDraft) -> Result<
     Ok(is_voided(&detail) && detail.purpose != Purpose::Search)
 }
 
-/// Takes the voided request off the to-do list, once `draft` has been entered in its place. The vaults
-/// replace neither a refused request nor one that is being released.
+/// Takes the voided request off the to-do list, once `draft` has been entered in its place. The
+/// vaults replace neither a refused request nor one that is being released.
 pub(super) async fn finish(
     visit: &Visit,
     id: Digest,

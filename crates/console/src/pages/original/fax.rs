@@ -1,4 +1,5 @@
-//! Has the sandbox draw the faxes among an order's files, and prepares their pages for the template.
+//! Has the sandbox draw the faxes among an order's files, and prepares their pages for the
+//! template.
 
 use bailiwick_intake::{Fax, FaxPage};
 use base64::prelude::{BASE64_STANDARD, Engine};

@@ -56,8 +56,8 @@ impl Fact {
         Self::ALL.into_iter().find(|fact| fact.value() == value)
     }
 
-    /// Returns whether the fact reports an authority's answer or a second check, which the person who entered the
-    /// request may not state.
+    /// Returns whether the fact reports an authority's answer or a second check, which the person
+    /// who entered the request may not state.
     pub(crate) fn is_answer(self) -> bool {
         matches!(
             self,

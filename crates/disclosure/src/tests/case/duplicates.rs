@@ -186,8 +186,8 @@ fn later_generation_of_a_refused_request_is_a_second_attempt() {
     }
 }
 
-/// While the first request is open, its repetition is refused with and without records. A vault that
-/// falsely calls a request with records `no-data` gains nothing.
+/// While the first request is open, its repetition is refused with and without records. A vault
+/// that falsely calls a request with records `no-data` gains nothing.
 #[test]
 fn an_order_that_has_ended_without_records_makes_no_duplicate() {
     let duplicate = refusing_disposition(20, RefusalCode::Duplicate);
@@ -244,8 +244,8 @@ fn log_recall(story: &mut Story, case: &Case) {
 }
 
 /// A correction recalls a request whose records were released but not sent. The corrected order may
-/// ask for the same records, and reviewers are told of the first request. The very same order stays a
-/// duplicate, and so does any after an annulment or an objection.
+/// ask for the same records, and reviewers are told of the first request. The very same order stays
+/// a duplicate, and so does any after an annulment or an objection.
 #[test]
 fn only_a_corrected_order_may_repeat_a_recalled_release() {
     let duplicate = refusing_disposition(20, RefusalCode::Duplicate);

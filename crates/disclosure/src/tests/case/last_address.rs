@@ -25,8 +25,8 @@ fn before_noon(minutes: u32) -> Minute {
     Minute(NOON.minute().0 - minutes)
 }
 
-/// Returns an order that was issued `issued` minutes before noon, with a request whose window begins
-/// `from` minutes before noon and ends at the cut-off. `salt` makes the request unique.
+/// Returns an order that was issued `issued` minutes before noon, with a request whose window
+/// begins `from` minutes before noon and ends at the cut-off. `salt` makes the request unique.
 fn filing(story: &Story, salt: u8, issued: u32, from: u32) -> Filing {
     let mut filing = story.filing(salt);
     let (head, _) = ORDER.split_once("\"scope\"").unwrap();
@@ -120,7 +120,8 @@ fn findings(story: &mut Story, case: &Case) -> Vec<(RuleId, Outcome)> {
         .collect()
 }
 
-/// Attack: a clerk begins the window earlier, and the vaults select all of it or hide its later minute.
+/// Attack: a clerk begins the window earlier, and the vaults select all of it or hide its later
+/// minute.
 #[test]
 fn an_earlier_minute_is_released_neither_with_the_last_nor_in_its_place() {
     let mut story = Story::new();
@@ -214,8 +215,8 @@ fn an_order_with_only_a_date_ends_at_its_first_entry() {
     assert_eq!(enter(&mut story, 4, NOON), None);
 }
 
-/// Attack: a clerk types the order again with another time, or corrects it, to walk back through the
-/// account's logins.
+/// Attack: a clerk types the order again with another time, or corrects it, to walk back through
+/// the account's logins.
 #[test]
 fn one_order_never_opens_a_second_minute() {
     let mut story = Story::new();

@@ -1,4 +1,5 @@
-//! Tests that a refusal by the rights panel sends later requests about the same subjects to the panel.
+//! Tests that a refusal by the rights panel sends later requests about the same subjects to the
+//! panel.
 
 use bailiwick_envelope::approval::{Decision, RefusalCode};
 use bailiwick_envelope::assessment::AssessedDisposition;
@@ -154,7 +155,8 @@ fn a_refusal_under_later_pseudonym_keys_counts_for_a_request_without_them() {
     assert_eq!(story.assess(&later), TO_PANEL);
 }
 
-/// Returns a story in which a search of the case 2026/1 has found subject 1, with the proof of that.
+/// Returns a story in which a search of the case 2026/1 has found subject 1, with the proof of
+/// that.
 fn searched() -> (Story, FoundRecord) {
     let mut story = search::story();
     let filing = story.filing(1);
@@ -319,7 +321,8 @@ fn a_single_approval_before_the_refusal_releases_nothing() {
     assert!(refusal.to_string().contains("R25"), "{refusal}");
 }
 
-/// Attack: two members have consented where three must, and the clerk withdraws before the last vote against.
+/// Attack: two members have consented where three must, and the clerk withdraws before the last
+/// vote against.
 #[test]
 fn a_consent_needs_the_policys_quorum() {
     for (quorum, is_refused) in [("rights-panel = 2", false), ("rights-panel = 3", true)] {

@@ -11,8 +11,8 @@ use super::super::world::{Case, seat};
 use super::story::{Filing, POLICY, Story, register};
 use super::{FORGED, refusing_disposition};
 
-/// Returns a form, its seal, and the SHA-256 of the seal's self-signed certificate. The seal was made with
-/// `openssl cms -sign -binary -outform DER`.
+/// Returns a form, its seal, and the SHA-256 of the seal's self-signed certificate. The seal was
+/// made with `openssl cms -sign -binary -outform DER`.
 pub(super) fn sealed_form() -> ([Vec<u8>; 2], Digest) {
     let files = [
         b"account-1, please".to_vec(),

@@ -1,9 +1,9 @@
 //! The model's lying leader and lying members, and the properties that every run must keep.
 //!
 //! The leader decides which leaves the observed member sees, in which order, and which cosignatures
-//! it gets. Liars cosign every history and hand out their values at any time. [`RunFacts`] records what
-//! has really happened, independently of the member's code, and the properties are checked against
-//! it whenever a value leaves the member.
+//! it gets. Liars cosign every history and hand out their values at any time. [`RunFacts`] records
+//! what has really happened, independently of the member's code, and the properties are checked
+//! against it whenever a value leaves the member.
 
 use std::collections::BTreeSet;
 
@@ -173,7 +173,8 @@ pub(super) struct Protocol {
     world: World,
     case: Case,
     by_passkey: Approval,
-    /// The own reviewer's decisions under which some run has released, to show that runs get so far.
+    /// The own reviewer's decisions under which some run has released, to show that runs get so
+    /// far.
     pub(super) released_under: BTreeSet<OwnApproval>,
 }
 
@@ -358,8 +359,8 @@ impl Protocol {
         });
     }
 
-    /// Has this many members of each committee cosign the world's log, and returns the checkpoint if
-    /// an honest member accepts it. Only the number matters, so the lowest slots sign.
+    /// Has this many members of each committee cosign the world's log, and returns the checkpoint
+    /// if an honest member accepts it. Only the number matters, so the lowest slots sign.
     fn cosign_with(&mut self, signers: [u8; 2]) -> Option<CosignedCheckpoint> {
         let seats: Vec<Seat> = Role::ALL
             .into_iter()
@@ -487,8 +488,8 @@ impl Model for Protocol {
     }
 
     fn apply(&mut self, state: &State, step: &Step) -> Result<State, Violation> {
-        // Records open with the values of `t` members of each committee. Below this many liars, every
-        // opening includes an honest member's values.
+        // Records open with the values of `t` members of each committee. Below this many liars,
+        // every opening includes an honest member's values.
         if self.setup.liars.iter().all(|liars| *liars >= self.quorum()) {
             return Err(Violation::NotApproved);
         }

@@ -2,8 +2,8 @@
 //! (docs/explanation/cryptography.md section 15).
 //!
 //! A record is *doubtful* if a declared thief may have sent it, or if it was stored after a cutoff.
-//! It may be true, so it is selected like any other. It may also be false, so it ends no number. Each
-//! record is therefore judged in the history that has only that record and the *sound* ones.
+//! It may be true, so it is selected like any other. It may also be false, so it ends no number.
+//! Each record is therefore judged in the history that has only that record and the *sound* ones.
 //!
 //! ```text
 //! confirmed    A        B        C?       D?
@@ -120,7 +120,8 @@ impl<'a> SortedRecords<'a> {
         History::of(self.store, records, &self.reports)
     }
 
-    /// Returns the earliest minute with a number that may be in force when the window `from` begins.
+    /// Returns the earliest minute with a number that may be in force when the window `from`
+    /// begins.
     pub(super) fn carried(
         &self,
         rule: CarryRule,

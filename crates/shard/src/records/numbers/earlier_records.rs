@@ -1,5 +1,5 @@
-//! Relates a subject's history to the phone records that the account has under earlier pseudonym keys
-//! or in the other letter case (docs/explanation/cryptography.md section 20).
+//! Relates a subject's history to the phone records that the account has under earlier pseudonym
+//! keys or in the other letter case (docs/explanation/cryptography.md section 20).
 //!
 //! ```text
 //! earlier key   A                        arrives last, and ends at the second A with a lower bound
@@ -21,8 +21,9 @@ use crate::administration::thefts;
 use crate::compat::Feature;
 use crate::machine::Machine;
 
-/// Stores the note of a record whose number has `tag`, unless the subject has no later event. Returns the
-/// first unconfirmed ending of that number, which the record's own pseudonym must get too.
+/// Stores the note of a record whose number has `tag`, unless the subject has no later event.
+/// Returns the first unconfirmed ending of that number, which the record's own pseudonym must get
+/// too.
 pub(super) fn note(
     machine: &mut Machine<'_>,
     periods: &[NumberPeriod],
@@ -98,8 +99,8 @@ pub(super) fn add_tags(endings: &mut [Report], notes: &[Report]) {
     }
 }
 
-/// Returns the id of the last noted record before the subject's `first` own one, if both have the same
-/// number and nothing under this pseudonym may have ended it in between.
+/// Returns the id of the last noted record before the subject's `first` own one, if both have the
+/// same number and nothing under this pseudonym may have ended it in between.
 pub(super) fn repeated_by(
     store: &dyn ReadStore,
     subject: &SubjectPseudonym,

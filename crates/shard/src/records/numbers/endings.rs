@@ -1,6 +1,6 @@
 //! Writes the end of a phone number onto its record. That happens if an edge of an earlier release
-//! ends the number, or if the record of the number that replaced it is deleted. The `reports` module
-//! has all other endings.
+//! ends the number, or if the record of the number that replaced it is deleted. The `reports`
+//! module has all other endings.
 //!
 //! The second case arises because a hold may keep an old number longer than the next one. Without
 //! a recorded end, the old number would be the account's latest again, and an order about a later
@@ -31,12 +31,12 @@ use crate::state::tables::{numbers, subject_key, subjects};
 /// The maximum number of phone numbers that one command may end.
 const ENDINGS_PER_COMMAND: usize = 1_000;
 
-/// The minutes of deleted phone records, by subject. Each says whether all of its records were later than
-/// its first instant.
+/// The minutes of deleted phone records, by subject. Each says whether all of its records were
+/// later than its first instant.
 pub(crate) type DeletedMinutes = BTreeMap<SubjectPseudonym, BTreeMap<Minute, bool>>;
 
-/// Adds the phone records among `gone` to `deleted`. They must not have been erased yet. A retracted record
-/// has replaced no number, and is left out.
+/// Adds the phone records among `gone` to `deleted`. They must not have been erased yet. A
+/// retracted record has replaced no number, and is left out.
 pub(crate) fn note_deleted(
     store: &dyn ReadStore,
     deleted: &mut DeletedMinutes,
@@ -191,7 +191,8 @@ pub(super) fn pass_on(
 
 /// Marks each remaining phone number that one of the `deleted` records had replaced as ended.
 ///
-/// For a subject that no hold or request names, only the key periods that `may_have_older` accepts are read.
+/// For a subject that no hold or request names, only the key periods that `may_have_older` accepts
+/// are read.
 pub(crate) fn after_deletion(
     machine: &mut Machine<'_>,
     deleted: &DeletedMinutes,
@@ -262,7 +263,8 @@ fn end_before(
     for (minute, is_inside) in deleted {
         let records = history.last_before(*minute);
 
-        // Only the first deleted record after a number ends it. An equal tag does not prove a repetition.
+        // Only the first deleted record after a number ends it. An equal tag does not prove a
+        // repetition.
         let Some(first) = records
             .first()
             .filter(|confirmation| ended != Some(confirmation.minute))

@@ -1,4 +1,5 @@
-//! Finds the phone records whose tokens a search has examined (docs/explanation/cryptography.md section 14).
+//! Finds the phone records whose tokens a search has examined (docs/explanation/cryptography.md
+//! section 14).
 //!
 //! Different numbers can have the same tag, so a tag does not prove that a record repeats the one
 //! before it. An examined record needs no such proof: if it has the searched number, the search has

@@ -2,7 +2,8 @@
 //! marks of endings that were passed over.
 //!
 //! # Security
-//! Each event of a subject reads all its rows, so without a limit one sender could slow down the group.
+//! Each event of a subject reads all its rows, so without a limit one sender could slow down the
+//! group.
 
 use bailiwick_envelope::numbers::NumberTag;
 use bailiwick_types::SubjectPseudonym;
@@ -16,8 +17,8 @@ use crate::state::tables::NUMBER_REPORTS;
 /// The most free rows that are kept for one subject, besides those of declared thieves.
 const ROWS_PER_SUBJECT: usize = 512;
 
-/// Returns whether the subject has room for `row`. If not, it gets a mark instead, so that answers say
-/// that they could not check all its reports.
+/// Returns whether the subject has room for `row`. If not, it gets a mark instead, so that answers
+/// say that they could not check all its reports.
 pub(super) fn admit(
     machine: &mut Machine<'_>,
     subject: &SubjectPseudonym,
@@ -34,7 +35,8 @@ pub(super) fn admit(
         return Ok(true);
     }
 
-    // The one mark has the latest time, so that an erasure removes it only if it covers all lost rows.
+    // The one mark has the latest time, so that an erasure removes it only if it covers all lost
+    // rows.
     if let Some(mark) = rows.iter().find(|known| known.cause == Cause::Overflow) {
         if !row.at.is_after(mark.at) {
             return Ok(false);

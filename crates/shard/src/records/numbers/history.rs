@@ -98,8 +98,8 @@ impl Confirmation {
         is_better || is_earlier
     }
 
-    /// Notes a doubtful ending unless an earlier one is known. Within a minute, one with a reason comes
-    /// first. Returns whether it did.
+    /// Notes a doubtful ending unless an earlier one is known. Within a minute, one with a reason
+    /// comes first. Returns whether it did.
     fn note_doubt(&mut self, minute: Minute, doubt: Option<Doubt>) -> bool {
         let is_new = self
             .doubted_at
@@ -161,7 +161,8 @@ impl History {
         Self::read_as_of(store, periods, subject, last, Timestamp(u64::MAX))
     }
 
-    /// Works like [`Self::read`], but ignores the endings that arrived after the log time `arrived`.
+    /// Works like [`Self::read`], but ignores the endings that arrived after the log time
+    /// `arrived`.
     pub(super) fn read_as_of(
         store: &dyn ReadStore,
         periods: &[NumberPeriod],
@@ -193,8 +194,8 @@ impl History {
         Ok(history)
     }
 
-    /// Reads a subject's phone records up to and including the minute `last`, oldest first. Retracted
-    /// records are left out.
+    /// Reads a subject's phone records up to and including the minute `last`, oldest first.
+    /// Retracted records are left out.
     pub(super) fn read_records(
         store: &dyn ReadStore,
         periods: &[NumberPeriod],
@@ -282,7 +283,8 @@ impl History {
         self.apply_with(store, report, None)
     }
 
-    /// Applies an ending that is not relied on. It changes only the result of [`Self::stated_spans`].
+    /// Applies an ending that is not relied on. It changes only the result of
+    /// [`Self::stated_spans`].
     pub(super) fn apply_doubtful(
         &mut self,
         store: &dyn ReadStore,
@@ -360,8 +362,9 @@ impl History {
         Ok(has_changed)
     }
 
-    /// Puts a record in doubt from its own minute on, if the ending names it but is not dated after it.
-    /// The sender's clock may be slow or coarse, so the number has probably ended, at an unknown time.
+    /// Puts a record in doubt from its own minute on, if the ending names it but is not dated after
+    /// it. The sender's clock may be slow or coarse, so the number has probably ended, at an
+    /// unknown time.
     fn doubt_later_record(
         &mut self,
         store: &dyn ReadStore,
@@ -468,8 +471,8 @@ impl History {
             .unwrap_or_default()
     }
 
-    /// Returns whether an earlier release has ended the number in this minute, and the minute has no
-    /// record that another ending could concern.
+    /// Returns whether an earlier release has ended the number in this minute, and the minute has
+    /// no record that another ending could concern.
     pub(super) fn has_old_ending(&self, minute: Minute) -> bool {
         self.until(minute).last().is_some_and(|last| {
             last.rank == Rank::NONE
@@ -488,9 +491,9 @@ impl History {
         self.0.chunk_by(Confirmation::is_same_moment).collect()
     }
 
-    /// Returns the earliest end that is recorded on a record, after the minute in which a number was
-    /// `confirmed`. The end may be stored on an earlier record, because a record can arrive after the ending that
-    /// follows it.
+    /// Returns the earliest end that is recorded on a record, after the minute in which a number
+    /// was `confirmed`. The end may be stored on an earlier record, because a record can arrive
+    /// after the ending that follows it.
     pub(super) fn end_after(&self, confirmed: Minute) -> RowEnd {
         self.0
             .iter()
@@ -727,8 +730,8 @@ fn precedence(end: NumberEnd) -> (Option<Minute>, bool) {
     (end.minute(), !matches!(end, NumberEnd::At(_)))
 }
 
-/// Returns the end that an ending gives a record's number. If the number under another pseudonym may
-/// be the same one, the account may still have it, so the end is only a lower bound.
+/// Returns the end that an ending gives a record's number. If the number under another pseudonym
+/// may be the same one, the account may still have it, so the end is only a lower bound.
 fn reported_end(report: &Report, record: &Confirmation) -> (NumberEnd, EndedBy) {
     let minute = report.at.minute;
     match report.cause {

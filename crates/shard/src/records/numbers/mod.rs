@@ -1,4 +1,5 @@
-//! Works out which phone number an account had at a given time (docs/explanation/cryptography.md section 15).
+//! Works out which phone number an account had at a given time (docs/explanation/cryptography.md
+//! section 15).
 //!
 //! Each key period has a table of its phone records, so that an account's numbers can be found
 //! without reading its IP records. A row has the number's tag, and its end if no later record shows
@@ -49,7 +50,8 @@ struct NumberRow {
     end: RowEnd,
 }
 
-/// The end that is recorded on a phone record. Its first variants are stored like those of [`NumberEnd`].
+/// The end that is recorded on a phone record. Its first variants are stored like those of
+/// [`NumberEnd`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 enum RowEnd {
     Open,
@@ -235,7 +237,8 @@ pub(crate) fn number_records(
     Ok(History::read(store, periods, subject, Minute(u32::MAX))?.number_records())
 }
 
-/// Works like [`number_records`], but ignores the endings that arrived after the log time `arrived`.
+/// Works like [`number_records`], but ignores the endings that arrived after the log time
+/// `arrived`.
 pub(crate) fn number_records_as_of(
     store: &dyn ReadStore,
     periods: &[NumberPeriod],

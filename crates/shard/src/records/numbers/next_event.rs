@@ -1,6 +1,6 @@
 //! Finds the event under one of an account's pseudonyms that ends a number which has arrived under
-//! another: the other letter case of a UUID, or another pseudonym key (docs/explanation/cryptography.md
-//! section 15).
+//! another: the other letter case of a UUID, or another pseudonym key
+//! (docs/explanation/cryptography.md section 15).
 //!
 //! Edges of release 1.1.0 also asked this about numbers of other jurisdictions, and the Raft logs
 //! have those commands.
@@ -30,10 +30,11 @@ pub(super) fn may_compare(machine: &mut Machine<'_>) -> Result<bool, StoreError>
 }
 
 /// Returns the first confirmation or ending that ends the number with `tag`, which the subject has
-/// `confirmed` elsewhere. Once the day's comparisons are used up, the result depends only on minutes.
+/// `confirmed` elsewhere. Once the day's comparisons are used up, the result depends only on
+/// minutes.
 ///
-/// Records that a declared thief may have sent are skipped, because the edge stores the result as an
-/// ending in its own name.
+/// Records that a declared thief may have sent are skipped, because the edge stores the result as
+/// an ending in its own name.
 pub(super) fn find(
     machine: &mut Machine<'_>,
     history: &History,
@@ -49,12 +50,13 @@ pub(super) fn find(
         }
     }
 
-    // An ending concerns only its own jurisdiction, because backends also send one when a user moves.
+    // An ending concerns only its own jurisdiction, because backends also send one when a user
+    // moves.
     let mut endings = Vec::new();
     if confirmed.is_other_case {
         endings = reports::read(machine.reader(), &confirmed.subject, LAST_MINUTE)?;
-        // An unconfirmed ending must not end the other number, so it counts like one whose tag cannot
-        // be compared.
+        // An unconfirmed ending must not end the other number, so it counts like one whose tag
+        // cannot be compared.
         for mut ending in unconfirmed::read(machine.reader(), &confirmed.subject, LAST_MINUTE)? {
             ending.cause = Cause::Number(NumberTag::NONE);
             endings.push(ending);

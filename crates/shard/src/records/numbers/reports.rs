@@ -1,8 +1,8 @@
 //! Stores the endings that edges report (docs/explanation/cryptography.md section 15).
 //!
-//! An ending is a row of its own, and is matched with the subject's phone records whenever those are
-//! read. It therefore has the same effect whether it arrives before or after them. A row stays until
-//! the subject's records are erased, so that a number which is sent again stays ended. Like a
+//! An ending is a row of its own, and is matched with the subject's phone records whenever those
+//! are read. It therefore has the same effect whether it arrives before or after them. A row stays
+//! until the subject's records are erased, so that a number which is sent again stays ended. Like a
 //! tombstone's, its key has only a hash of the pseudonym. The `unconfirmed` module has the endings
 //! that were over the budget.
 //!
@@ -43,14 +43,14 @@ use crate::state::PAGE;
 use crate::state::rows::{Place, SessionRow, parse, read_required, rows_between, write};
 use crate::state::tables::{ENDINGS, NUMBER_REPORTS, UNCONFIRMED_REPORTS, sessions};
 
-/// The most endings that are kept for one subject and instant. Only the first is charged, so without
-/// a limit a backend could fill the store for free. An account has only one number to end.
+/// The most endings that are kept for one subject and instant. Only the first is charged, so
+/// without a limit a backend could fill the store for free. An account has only one number to end.
 const ENDINGS_PER_INSTANT: usize = 8;
-/// The number of a subject's endings at which the shard stops awaiting its late numbers. No budget counts
-/// most of the rows that it keeps for those.
+/// The number of a subject's endings at which the shard stops awaiting its late numbers. No budget
+/// counts most of the rows that it keeps for those.
 const ROWS_WHILE_AWAITING: usize = 512;
-/// How long after the declaration of a theft an edge may still store a copy of the thief's event. The
-/// partitions take the declaration one after another, and the copy's call can be repeated.
+/// How long after the declaration of a theft an edge may still store a copy of the thief's event.
+/// The partitions take the declaration one after another, and the copy's call can be repeated.
 const COPIES_ARRIVE_WITHIN: Duration = Duration::from_secs(3 * 60);
 /// A minute that is later than that of every record.
 pub(super) const LAST_MINUTE: Minute = Minute(u32::MAX);
@@ -78,35 +78,38 @@ pub(super) enum Cause {
     /// A backend ended the number of this record. The record's tag is added once it is known,
     /// because the record may be deleted before later confirmations of its number.
     Record(RecordId, Option<NumberTag>),
-    /// The account confirmed a number that is not stored under this pseudonym, and which differs from the one with this
-    /// tag.
+    /// The account confirmed a number that is not stored under this pseudonym, and which differs
+    /// from the one with this tag.
     Elsewhere(NumberTag),
     /// The account was deleted.
     Deletion,
-    /// The account confirmed the number with this tag, which was too old to store. That ends any other.
+    /// The account confirmed the number with this tag, which was too old to store. That ends any
+    /// other.
     Refused(NumberTag),
     /// This record, whose number has this tag, is stored under an earlier pseudonym key. That ends
     /// nothing.
     EarlierRecord(RecordId, NumberTag),
-    /// The account confirmed a number whose record the retention has deleted. The edge and the time of
-    /// arrival are those of the record's session.
+    /// The account confirmed a number whose record the retention has deleted. The edge and the time
+    /// of arrival are those of the record's session.
     DeletedRecord,
-    /// The ending of this time may concern a number that another pseudonym confirmed in this minute,
-    /// but that pseudonym was not told. That ends nothing.
+    /// The ending of this time may concern a number that another pseudonym confirmed in this
+    /// minute, but that pseudonym was not told. That ends nothing.
     PassedOver(Minute),
-    /// Like `Elsewhere`, but an edge has made the row from the vaults' reply about another pseudonym.
-    /// Before [`Feature::DoubtfulRecords`], such a row was stored as `Elsewhere`.
+    /// Like `Elsewhere`, but an edge has made the row from the vaults' reply about another
+    /// pseudonym. Before [`Feature::DoubtfulRecords`], such a row was stored as `Elsewhere`.
     Relayed(NumberTag),
-    /// The subject had no room for a free row of this time, and maybe for earlier ones. That ends nothing.
+    /// The subject had no room for a free row of this time, and maybe for earlier ones. That ends
+    /// nothing.
     Overflow,
-    /// A backend ended a number, or the one with this tag, in a country whose records this jurisdiction
-    /// kept until this minute. A number that was confirmed since may be another country's.
+    /// A backend ended a number, or the one with this tag, in a country whose records this
+    /// jurisdiction kept until this minute. A number that was confirmed since may be another
+    /// country's.
     KeptUntil(Minute, Option<NumberTag>),
 }
 
 impl Cause {
-    /// Returns whether this ends the number with `tag` that was `confirmed` in this minute, or `None` if
-    /// that cannot be told.
+    /// Returns whether this ends the number with `tag` that was `confirmed` in this minute, or
+    /// `None` if that cannot be told.
     pub(super) fn ends(self, tag: NumberTag, confirmed: Minute) -> Option<bool> {
         match self {
             Self::AnyNumber
@@ -171,8 +174,8 @@ impl Report {
         !is_derived && !self.is_copy
     }
 
-    /// Returns whether a retraction of phone numbers covers this ending. None covers the deletion of an
-    /// account, or a row whose time of arrival is not that of its event.
+    /// Returns whether a retraction of phone numbers covers this ending. None covers the deletion
+    /// of an account, or a row whose time of arrival is not that of its event.
     pub(super) fn is_retracted(
         &self,
         store: &dyn ReadStore,
@@ -188,8 +191,8 @@ impl Report {
         Retracted::read(store)?.has_event(store, subject, Category::Phone, minute, self.stored_at)
     }
 
-    /// Returns whether an edge may have made this row from the vaults' reply about another pseudonym.
-    /// It then names that edge, and not the sender of the event.
+    /// Returns whether an edge may have made this row from the vaults' reply about another
+    /// pseudonym. It then names that edge, and not the sender of the event.
     fn may_be_second_hand(&self, relays_ids: bool) -> bool {
         match self.cause {
             Cause::Number(_) => self.is_copy,
@@ -289,8 +292,8 @@ pub(super) fn read_all(
     read_table(store, NUMBER_REPORTS, subject, last)
 }
 
-/// Reads a subject's rows up to and including the minute `last` from a table of endings, without the
-/// retracted ones.
+/// Reads a subject's rows up to and including the minute `last` from a table of endings, without
+/// the retracted ones.
 pub(super) fn read_table(
     store: &dyn ReadStore,
     table: Table,
@@ -373,7 +376,8 @@ pub(crate) fn record(
                 let history =
                     History::read(machine.reader(), &periods, &ending.subject, LAST_MINUTE)?;
 
-                // This jurisdiction has refused the number, so there is no record that needs an end.
+                // This jurisdiction has refused the number, so there is no record that needs an
+                // end.
                 let is_refused = is_erased && ending.is_other_case;
                 if !is_refused {
                     next = next_event::find(machine, &history, ending, tag)?;
@@ -408,9 +412,9 @@ pub(crate) fn record(
     Ok(Outcome::EndingsRecorded(receipts))
 }
 
-/// Stores backends' endings and their copies as unconfirmed. A confirmation among `endings` is that of
-/// a number which the edge has refused as too old, and ends the number before it. A record under an
-/// earlier key is only noted.
+/// Stores backends' endings and their copies as unconfirmed. A confirmation among `endings` is that
+/// of a number which the edge has refused as too old, and ends the number before it. A record under
+/// an earlier key is only noted.
 pub(crate) fn keep(
     machine: &mut Machine<'_>,
     shard: ShardId,
@@ -473,8 +477,8 @@ impl Charge {
     }
 }
 
-/// Puts an unconfirmed ending into force, and returns false if the budget has no room for it. It keeps
-/// its time of arrival, so that the declaration of a theft can still take it back.
+/// Puts an unconfirmed ending into force, and returns false if the budget has no room for it. It
+/// keeps its time of arrival, so that the declaration of a theft can still take it back.
 pub(super) fn confirm(
     machine: &mut Machine<'_>,
     periods: &[NumberPeriod],
@@ -487,8 +491,8 @@ pub(super) fn confirm(
         let outcome = record_backends_ending(machine, periods, subject, report, charge)?;
         return Ok(outcome != EndingOutcome::OverBudget);
     }
-    // A thief's ending stays without effect, and is kept only for answers to show. A copy is charged
-    // here, because its original may be in another group.
+    // A thief's ending stays without effect, and is kept only for answers to show. A copy is
+    // charged here, because its original may be in another group.
     let is_paid = is_void || charge.pay(machine)?;
     if is_paid {
         store_if_effective(machine, periods, subject, report)?;
@@ -564,20 +568,21 @@ fn may_be_stored(history: &History, at: EventTime, tag: NumberTag) -> bool {
     })
 }
 
-/// Returns the cause for a confirmation that is not stored under this pseudonym. It has the tag of the
-/// replaced number, and never the new one.
+/// Returns the cause for a confirmation that is not stored under this pseudonym. It has the tag of
+/// the replaced number, and never the new one.
 fn replacement(history: &History, at: EventTime, tag: NumberTag) -> Cause {
     let differs = |own: &NumberTag| own.is_same_number(tag) == Some(false);
     let replaced = history.tag_before(at).filter(differs);
     Cause::Elsewhere(replaced.unwrap_or(NumberTag::NONE))
 }
 
-/// Ends a number at the time of another one that was refused, because it is too old or arrived after
-/// the account's erasure.
+/// Ends a number at the time of another one that was refused, because it is too old or arrived
+/// after the account's erasure.
 ///
 /// # Security
-/// An end starts the time for which the law keeps the number, so false numbers could have it deleted
-/// early. Beyond a daily budget, the number is therefore only put in doubt. No reply shows that budget.
+/// An end starts the time for which the law keeps the number, so false numbers could have it
+/// deleted early. Beyond a daily budget, the number is therefore only put in doubt. No reply shows
+/// that budget.
 fn record_late_number(
     machine: &mut Machine<'_>,
     periods: &[NumberPeriod],
@@ -609,12 +614,12 @@ pub(crate) fn spend_on_late_number(machine: &mut Machine<'_>) -> Result<bool, St
     spend_budget(machine, ENDINGS, b"late", 1, ENDINGS_A_DAY)
 }
 
-/// Works like [`record_late_number`] for a number that is too old. If the policy keeps numbers in use,
-/// the number before it can still arrive, so a subject with any phone record gets the row.
+/// Works like [`record_late_number`] for a number that is too old. If the policy keeps numbers in
+/// use, the number before it can still arrive, so a subject with any phone record gets the row.
 ///
 /// # Security
-/// A row that ends no stored number is free, because it can only end a record that arrives later, as a
-/// stored number could. The `free_rows` module limits such rows.
+/// A row that ends no stored number is free, because it can only end a record that arrives later,
+/// as a stored number could. The `free_rows` module limits such rows.
 fn record_old_number(
     machine: &mut Machine<'_>,
     periods: &[NumberPeriod],
@@ -643,8 +648,9 @@ fn record_old_number(
     store(machine, &history, subject, report)
 }
 
-/// Keeps the times of numbers' first records, which the retention is about to delete. Each ends an earlier
-/// number that arrives afterwards, which would otherwise seem to have lasted through this one's period.
+/// Keeps the times of numbers' first records, which the retention is about to delete. Each ends an
+/// earlier number that arrives afterwards, which would otherwise seem to have lasted through this
+/// one's period.
 pub(crate) fn keep_starts(
     machine: &mut Machine<'_>,
     periods: &[NumberPeriod],
@@ -701,7 +707,8 @@ fn store_if_effective(
     }
 }
 
-/// Stores an ending that changes nothing now, if the number that it ends may still arrive and be kept.
+/// Stores an ending that changes nothing now, if the number that it ends may still arrive and be
+/// kept.
 fn store_if_awaited(
     machine: &mut Machine<'_>,
     history: &History,

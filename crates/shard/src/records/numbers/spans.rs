@@ -111,8 +111,8 @@ pub(crate) fn ends(
     Ok(ends)
 }
 
-/// Returns a link for each of a subject's phone records, up to the minute `last`, whose id is `asked`.
-/// Only the subject's first span can continue a record under an earlier key.
+/// Returns a link for each of a subject's phone records, up to the minute `last`, whose id is
+/// `asked`. Only the subject's first span can continue a record under an earlier key.
 pub(crate) fn links(
     store: &dyn ReadStore,
     periods: &[NumberPeriod],
@@ -141,8 +141,8 @@ pub(crate) fn links(
     Ok(found)
 }
 
-/// Returns the doubtful endings, up to the minute `last`, of the numbers that a scope line's subject
-/// may have had in its window.
+/// Returns the doubtful endings, up to the minute `last`, of the numbers that a scope line's
+/// subject may have had in its window.
 pub(crate) fn doubts(
     store: &dyn ReadStore,
     periods: &[NumberPeriod],

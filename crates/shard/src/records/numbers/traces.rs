@@ -1,5 +1,5 @@
-//! Lists the facts about one pseudonym that can affect a number under another pseudonym of its account
-//! (docs/explanation/cryptography.md section 20).
+//! Lists the facts about one pseudonym that can affect a number under another pseudonym of its
+//! account (docs/explanation/cryptography.md section 20).
 //!
 //! Edges pass most events between an account's pseudonyms when they arrive. The look-up of an order
 //! asks about all of those pseudonyms, so it can find the events that did not get across.
@@ -18,7 +18,8 @@ use crate::records::origins::choose_confirmation;
 use crate::state::rows::write;
 use crate::state::tables::NUMBER_REPORTS;
 
-/// Returns a subject's traces. Of its phone records, it leaves out the most reliable of each minute.
+/// Returns a subject's traces. Of its phone records, it leaves out the most reliable of each
+/// minute.
 pub(crate) fn of_subject(
     store: &dyn ReadStore,
     periods: &[NumberPeriod],
@@ -83,8 +84,8 @@ pub(crate) fn of_subject(
     Ok(traces)
 }
 
-/// Returns the minute in which the number with `tag` may have passed to another pseudonym, if it was
-/// still there at the time of `ending`.
+/// Returns the minute in which the number with `tag` may have passed to another pseudonym, if it
+/// was still there at the time of `ending`.
 fn handover_before(
     history: &History,
     handovers: &[Minute],
@@ -99,9 +100,9 @@ fn handover_before(
     (!is_back && !is_other).then_some(minute)
 }
 
-/// Marks the first ending that may concern a number which another pseudonym has `confirmed`, if it is
-/// before the minute `replied` of the one event that the edge is told. `tag` is that number's tag, unless
-/// the day's comparisons are used up.
+/// Marks the first ending that may concern a number which another pseudonym has `confirmed`, if it
+/// is before the minute `replied` of the one event that the edge is told. `tag` is that number's
+/// tag, unless the day's comparisons are used up.
 pub(super) fn mark_passed_over(
     machine: &mut Machine<'_>,
     confirmed: &Ending,

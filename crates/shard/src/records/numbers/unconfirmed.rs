@@ -1,5 +1,5 @@
-//! Keeps the endings that were over the daily budget until they are confirmed (docs/explanation/cryptography.md
-//! section 15).
+//! Keeps the endings that were over the daily budget until they are confirmed
+//! (docs/explanation/cryptography.md section 15).
 //!
 //! ```text
 //! over the budget -> unconfirmed -> the budget has room, or two operators accept it -> in force
@@ -94,8 +94,8 @@ pub(super) fn read_all(
     reports::read_table(store, UNCONFIRMED_REPORTS, subject, last)
 }
 
-/// Stores an ending as unconfirmed. If it is already waiting, it keeps its place in the queue, unless
-/// a thief had sent it.
+/// Stores an ending as unconfirmed. If it is already waiting, it keeps its place in the queue,
+/// unless a thief had sent it.
 pub(super) fn add(
     machine: &mut Machine<'_>,
     subject: &SubjectPseudonym,
@@ -131,8 +131,8 @@ pub(super) fn remove(
     QueueRow::change(machine, |queue| queue.count = queue.count.saturating_sub(1))
 }
 
-/// Records and logs that an operator accepts the endings that had arrived by `until`. That takes effect
-/// if another operator has named the same time.
+/// Records and logs that an operator accepts the endings that had arrived by `until`. That takes
+/// effect if another operator has named the same time.
 pub(crate) fn accept(machine: &mut Machine<'_>, until: Timestamp) -> Result<Outcome, Stop> {
     let by = machine.by.clone();
     let now = machine.stamp;

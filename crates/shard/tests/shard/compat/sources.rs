@@ -1,5 +1,5 @@
-//! Reads the sources of the shard, the client and the vault, to check that they name command versions
-//! only in their `compat` modules.
+//! Reads the sources of the shard, the client and the vault, to check that they name command
+//! versions only in their `compat` modules.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -34,7 +34,8 @@ fn lines_with_version_numbers(source: &str) -> Vec<usize> {
             let before = source[..*start].trim_end_matches(is_separator);
             let mut after = &source[start + word.len()..];
 
-            // A sentence may continue on the next line, but a name such as `CommandVersion` does not.
+            // A sentence may continue on the next line, but a name such as `CommandVersion` does
+            // not.
             if !source[..*start].ends_with(char::is_whitespace) {
                 after = after.lines().next().unwrap_or_default();
             }

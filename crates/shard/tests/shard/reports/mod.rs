@@ -52,7 +52,8 @@ impl Run {
         Self { world, requests }
     }
 
-    /// Lets time pass as a leader does, which ends each quarter and fires each timer when it is due.
+    /// Lets time pass as a leader does, which ends each quarter and fires each timer when it is
+    /// due.
     fn wait_until(&mut self, until: Timestamp) {
         let world = &mut self.world;
         loop {

@@ -1,4 +1,5 @@
-//! The test's own counts. They follow docs/auditors/reports.md, and use none of the product's counting.
+//! The test's own counts. They follow docs/auditors/reports.md, and use none of the product's
+//! counting.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -75,7 +75,8 @@ struct Case {
     entered_at: Timestamp,
     /// The entry from which the quarterly report measures times.
     received_at: Timestamp,
-    /// The time at which the quarterly report counts a search's facts, which is not when they happen.
+    /// The time at which the quarterly report counts a search's facts, which is not when they
+    /// happen.
     counted_at: Option<Timestamp>,
     is_authenticated: bool,
     /// The times of all messages that clerks sent, and of each answer with records, if it was sent.
@@ -106,7 +107,8 @@ fn records_of(user: u8, kind: Category) -> usize {
     }
 }
 
-/// Returns the pseudonym keys. Phone numbers are stored under the first, and addresses under the second.
+/// Returns the pseudonym keys. Phone numbers are stored under the first, and addresses under the
+/// second.
 fn keys() -> PseudonymKey {
     PseudonymKey::new(1, [1; 32]).with_successor(&[2; 32], Minute(0))
 }
@@ -260,8 +262,8 @@ impl Script {
         }
     }
 
-    /// Adds a retraction that covers no record. Of the three `steps`, two put it into effect, and the last
-    /// undoes it.
+    /// Adds a retraction that covers no record. Of the three `steps`, two put it into effect, and
+    /// the last undoes it.
     fn add_retraction(&mut self, entered_at: Timestamp, steps: u32) {
         let retraction = retractions::since(entered_at, entered_at);
         let entered = retraction.clone();
@@ -465,7 +467,8 @@ impl Script {
 
         let mut category = "traffic";
 
-        // Many orders are alike, so that their row has enough disclosures to show users and records.
+        // Many orders are alike, so that their row has enough disclosures to show users and
+        // records.
         if !self.one_in(3) {
             ticket.forum = self.pick(&STATES).0.parse().unwrap();
             ticket.instrument =
@@ -541,7 +544,8 @@ impl Script {
         self.assess_by(case, &Role::ALL, says);
     }
 
-    /// Has two approvers of these committees say the same, with the time that is left until the deadline.
+    /// Has two approvers of these committees say the same, with the time that is left until the
+    /// deadline.
     fn assess_by(&mut self, case: &mut Case, roles: &'static [Role], says: Says) {
         let left = case.due.seconds().wrapping_sub(case.entered_at.seconds()) as u32;
         self.then(case, 60, move |world, id| {
@@ -663,7 +667,8 @@ impl Script {
                 });
                 self.end(case, "withdrawn");
             }
-            // The reviewers never decide, so an emergency lacks its validation, or the request expires.
+            // The reviewers never decide, so an emergency lacks its validation, or the request
+            // expires.
             8 => {
                 self.assess(case, Says::Review);
                 case.now = case

@@ -1,5 +1,5 @@
-//! What the requests to a folder and to a bucket share: their limits, their results and the one loop
-//! that repeats them.
+//! What the requests to a folder and to a bucket share: their limits, their results and the one
+//! loop that repeats them.
 
 use std::time::Duration;
 

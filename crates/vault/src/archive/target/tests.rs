@@ -21,8 +21,8 @@ fn open(lines: &str) -> Target {
     Target::open(&section).expect("a target")
 }
 
-/// Storing an object with this name makes the server refuse the next request as busy, and a further one
-/// for each of its bytes.
+/// Storing an object with this name makes the server refuse the next request as busy, and a further
+/// one for each of its bytes.
 pub(crate) const BUSY: &str = "busy";
 /// Storing an object with this name makes the server refuse conditional writes.
 const UNCONDITIONAL: &str = "unconditional";

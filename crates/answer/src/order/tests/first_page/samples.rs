@@ -1,6 +1,8 @@
-//! Generates the manual's sample letters from the PDFs that the product prints, and tests that the page is current.
+//! Generates the manual's sample letters from the PDFs that the product prints, and tests that the
+//! page is current.
 //!
-//! To rewrite the page, run `BAILIWICK_WRITE_REFERENCE=1 cargo test -p bailiwick-answer --lib sample_letters`.
+//! To rewrite the page, run
+//! `BAILIWICK_WRITE_REFERENCE=1 cargo test -p bailiwick-answer --lib sample_letters`.
 
 mod orders;
 mod situations;
@@ -50,7 +52,8 @@ impl Page {
         self.0 += &format!("\n{sentence}\n\n> {}\n", passages.join("\n>\n> "));
     }
 
-    /// Says when a situation arises, and quotes the passages that `change` brings into the letter of `usual`.
+    /// Says when a situation arises, and quotes the passages that `change` brings into the letter
+    /// of `usual`.
     fn sample(&mut self, usual: &Usual, when: &str, change: impl FnOnce(&mut Answer)) {
         let mut changed = usual.answer.clone();
         change(&mut changed);
@@ -60,7 +63,8 @@ impl Page {
     }
 }
 
-/// Returns the lines of the letter up to its closing phrase, without the pages' feet and the table's head.
+/// Returns the lines of the letter up to its closing phrase, without the pages' feet and the
+/// table's head.
 fn letter_lines(pdf: &[u8]) -> Vec<String> {
     let heads = words::COLUMNS.map(|head| Language::English.of(head));
     let closing = Language::English.of(crate::heading::CLOSING);

@@ -1,5 +1,5 @@
-//! `bailiwick operator jurisdiction change --partitions`: adds groups to the directory, and then has the
-//! home group take them into use. Running it again completes an interrupted run.
+//! `bailiwick operator jurisdiction change --partitions`: adds groups to the directory, and then
+//! has the home group take them into use. Running it again completes an interrupted run.
 
 use std::time::{Duration, Instant};
 

@@ -1,5 +1,5 @@
-//! Takes a change of regions or replicas, or a retirement, to each of a jurisdiction's groups. Running a
-//! command again completes an interrupted run.
+//! Takes a change of regions or replicas, or a retirement, to each of a jurisdiction's groups.
+//! Running a command again completes an interrupted run.
 
 use std::time::{Duration, Instant};
 
@@ -17,8 +17,8 @@ use bailiwick_vault::calls::{CHANGE_RESIDENCY, FOLLOW_RESIDENCY, READ_RESIDENCY}
 
 use super::{Admin, entry_of};
 
-/// How long the command waits for the directory to have rules that are in force. An unused partition
-/// takes up to eleven seconds to copy them.
+/// How long the command waits for the directory to have rules that are in force. An unused
+/// partition takes up to eleven seconds to copy them.
 const FOLLOWED_WITHIN: Duration = Duration::from_secs(15);
 const POLL_INTERVAL: Duration = Duration::from_millis(250);
 
@@ -27,8 +27,8 @@ pub(super) const TWO_OPERATORS: &str = "two operators must run this command with
      second, unless a freeze or another change cancels it";
 
 impl Admin<'_> {
-    /// Returns the rules that a jurisdiction's home group keeps. Returns `None` if the directory alone
-    /// decides, because the jurisdiction has no keys or some vault is too old.
+    /// Returns the rules that a jurisdiction's home group keeps. Returns `None` if the directory
+    /// alone decides, because the jurisdiction has no keys or some vault is too old.
     pub(super) async fn kept_rules(
         &self,
         what: &str,
@@ -49,8 +49,8 @@ impl Admin<'_> {
         Ok(status.has_keys.then_some(rules))
     }
 
-    /// Asks every group for new rules. Returns the field of the output that says what they wait for, if
-    /// they are not in force.
+    /// Asks every group for new rules. Returns the field of the output that says what they wait
+    /// for, if they are not in force.
     pub(super) async fn ask_for_rules(
         &self,
         what: &str,
@@ -117,7 +117,8 @@ impl Admin<'_> {
         Ok(due_at.map(|due_at| ("changes at", due_at.to_string())))
     }
 
-    /// Has the directory take over the rules. It asks the groups' followers too, which may be a moment behind.
+    /// Has the directory take over the rules. It asks the groups' followers too, which may be a
+    /// moment behind.
     async fn update_directory(
         &self,
         what: &str,

@@ -148,8 +148,8 @@ fn retrieve(
     Ok(retrieval)
 }
 
-/// Adds the further regions whose files are in an organisation's folder. Each has its own rehearsal, so
-/// its failure does not fail this one.
+/// Adds the further regions whose files are in an organisation's folder. Each has its own
+/// rehearsal, so its failure does not fail this one.
 fn add_other_regions(source: &mut Source, folder: &Path) -> Result<(), Failure> {
     let mut paths = Vec::new();
     for entry in std::fs::read_dir(folder).for_file(folder)? {

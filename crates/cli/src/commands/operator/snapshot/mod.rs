@@ -210,8 +210,8 @@ pub fn save<'a>(
             }
         }
 
-        // Each download adds a leaf to its home group's log. The home groups come last, so that their
-        // snapshots have all those leaves.
+        // Each download adds a leaf to its home group's log. The home groups come last, so that
+        // their snapshots have all those leaves.
         let mut shards: Vec<_> = shards.into_iter().enumerate().collect();
         shards.sort_by_key(|(_, shard)| shard.is_some_and(|shard| shard.partition == 0));
 

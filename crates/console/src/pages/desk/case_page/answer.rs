@@ -187,8 +187,8 @@ fn add_packages(visit: &Visit, sheet: &mut Sheet, kept: &[PackageLine], has_part
     }
 }
 
-/// Builds the form that opens the records of `of` and e-mails the answer. Returns `None` unless those
-/// records are all that the answer lacks, and it can be e-mailed.
+/// Builds the form that opens the records of `of` and e-mails the answer. Returns `None` unless
+/// those records are all that the answer lacks, and it can be e-mailed.
 pub(super) fn sending_form(visit: &Visit, of: &OfRequest, whole: &WholeCase) -> Option<SheetParts> {
     let mut parts = whole.outline.parts.iter();
     let mut others = whole.rows.iter().filter(|row| row.of != *of);
@@ -217,8 +217,9 @@ pub(super) fn sending_form(visit: &Visit, of: &OfRequest, whole: &WholeCase) -> 
     Some(sheet.into_parts())
 }
 
-/// `POST /requests/{jurisdiction}/{request}/send`: opens a request's records, and e-mails the answer.
-/// If the answer then turns out to be partial or to need a look, it only returns to the case.
+/// `POST /requests/{jurisdiction}/{request}/send`: opens a request's records, and e-mails the
+/// answer. If the answer then turns out to be partial or to need a look, it only returns to the
+/// case.
 pub(in crate::pages::desk) async fn open_and_send(
     visit: Visit,
     CasePath(of): CasePath,

@@ -1,5 +1,5 @@
-//! The steps of a whole case that take one button: giving an answer's passphrase, and entering an order
-//! in the place of a colleague who has not signed it.
+//! The steps of a whole case that take one button: giving an answer's passphrase, and entering an
+//! order in the place of a colleague who has not signed it.
 
 use bailiwick_api::desk::RequestDetail;
 use bailiwick_casework::tasks::{CaseTasks, Duty};
@@ -54,7 +54,8 @@ impl Errand {
         })
     }
 
-    /// Returns the step that takes the case `id` over, if a request waits for a colleague's transcription.
+    /// Returns the step that takes the case `id` over, if a request waits for a colleague's
+    /// transcription.
     pub(super) fn takeover(visit: &Visit, id: Digest, requests: &[RequestDetail]) -> Option<Self> {
         let reader = Reader::new(visit, None);
         let is_unsigned = |detail: &RequestDetail| {

@@ -1,5 +1,5 @@
-//! Merges the timelines of the requests for all versions of an order, its holds and its e-mails into one
-//! history, oldest first.
+//! Merges the timelines of the requests for all versions of an order, its holds and its e-mails
+//! into one history, oldest first.
 
 use bailiwick_api::desk::{OfRequest, RequestDetail};
 use bailiwick_casework::mail::messages::Conversation;

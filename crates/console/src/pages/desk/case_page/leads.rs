@@ -10,13 +10,14 @@ use crate::pages::desk::tasks::task_link;
 use crate::pages::standing::{NextStep, Reader};
 use crate::visit::Visit;
 
-/// Reads the tasks of the case `id`. The page is shown without them, because the to-do list has them too.
+/// Reads the tasks of the case `id`. The page is shown without them, because the to-do list has
+/// them too.
 pub(super) async fn read(visit: &Visit, id: Digest) -> Option<CaseTasks> {
     visit.optional(visit.get(&format!("/v1/arrivals/{id}/tasks")).await)
 }
 
-/// Returns a link for each task that the visitor can do, and for which the page has no form. `part` is
-/// the request whose forms the page shows. Without one, it shows the order's form.
+/// Returns a link for each task that the visitor can do, and for which the page has no form. `part`
+/// is the request whose forms the page shows. Without one, it shows the order's form.
 pub(super) fn links(visit: &Visit, case: &CaseTasks, part: Option<OfRequest>) -> Vec<Link> {
     let reader = Reader::new(visit, None);
     let is_elsewhere = |task: &&CaseTask| match task.duty {

@@ -1,5 +1,5 @@
-//! The one page of a case at an intake desk. It shows the state, then the one thing to do next, then
-//! the history in order of time. Everything else is folded away.
+//! The one page of a case at an intake desk. It shows the state, then the one thing to do next,
+//! then the history in order of time. Everything else is folded away.
 //!
 //! ```text
 //! /orders/<id>              the case, with the order's form until the order is entered
@@ -99,7 +99,8 @@ impl CasePage {
             .is_some_and(|part| !part.steps.is_empty() || !self.errands.is_empty())
     }
 
-    /// Returns whether the visitor comes from the page that compares the typed order with its original.
+    /// Returns whether the visitor comes from the page that compares the typed order with its
+    /// original.
     fn has_just_compared(&self) -> bool {
         self.entered.iter().any(|entered| !entered.is_takeover)
     }
@@ -250,7 +251,8 @@ pub(super) async fn with_order(
     Ok(page(&shown))
 }
 
-/// Shows the case after its order was entered. If the case cannot be read, it shows only the results.
+/// Shows the case after its order was entered. If the case cannot be read, it shows only the
+/// results.
 pub(super) async fn after_entry(visit: &Visit, id: Digest, entered: Entered) -> Response {
     match Box::pin(after_check(visit, id)).await {
         Ok(shown) => page(&CasePage {

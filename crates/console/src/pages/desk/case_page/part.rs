@@ -123,7 +123,8 @@ pub(super) struct PartView {
     pub(super) panel: Option<Form>,
     /// The checklist answers that the panel member has signed.
     pub(super) signed_answers: Option<String>,
-    /// The URL at which the order can be uploaded again, if the visitor can replace or withdraw the request.
+    /// The URL at which the order can be uploaded again, if the visitor can replace or withdraw the
+    /// request.
     pub(super) replace: Option<String>,
     /// The URL of the page about the notice to the users.
     pub(super) user_notice: Option<String>,

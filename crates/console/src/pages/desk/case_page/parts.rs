@@ -78,8 +78,8 @@ pub(super) fn has_outcome(outline: &Outline, wanted: &Outcome) -> bool {
 }
 
 impl WholeCase {
-    /// Reads the case of an arrival. Returns `None` if its order has not been entered, or has a part
-    /// that the visitor may not see.
+    /// Reads the case of an arrival. Returns `None` if its order has not been entered, or has a
+    /// part that the visitor may not see.
     pub(super) async fn read(visit: &Visit, id: Digest) -> Result<Option<Self>, PageError> {
         let (case, outline) = match order_case::read(visit, id, None).await {
             Err(PageError::NotFound) => return Ok(None),
@@ -280,7 +280,8 @@ pub(super) fn awaits_entry(outline: &Outline) -> bool {
             && has_outcome(outline, &Outcome::NotSearched))
 }
 
-/// Returns whether the requests that follow an order's searches have been entered, and none has failed.
+/// Returns whether the requests that follow an order's searches have been entered, and none has
+/// failed.
 pub(super) fn has_followed_searches(case: &OrderCase, outline: &Outline) -> bool {
     let following = || {
         case.requests

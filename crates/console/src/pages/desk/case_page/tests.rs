@@ -269,7 +269,8 @@ async fn one_button_opens_and_sends_only_a_whole_answer() {
             "{page}"
         );
 
-        // The mock's outline still calls the part open afterwards, so the letter would lack the records.
+        // The mock's outline still calls the part open afterwards, so the letter would lack the
+        // records.
         let id = Digest([3; 32]).to_string();
         let part = APPROVED.to_string();
         let form = [

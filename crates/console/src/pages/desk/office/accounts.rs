@@ -1,6 +1,6 @@
 //! The page that opens the records of a person who was found by a phone number or an IP address.
-//! The desk looks for their account in a list that the clerk uploads, and seals it to the recipient.
-//! The console only forwards the list and the sealed result.
+//! The desk looks for their account in a list that the clerk uploads, and seals it to the
+//! recipient. The console only forwards the list and the sealed result.
 
 use axum::extract::multipart::{Multipart, MultipartRejection};
 use axum::response::Response;

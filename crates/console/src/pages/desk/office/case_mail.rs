@@ -75,7 +75,8 @@ pub(in crate::pages::desk) async fn read(
     }
 }
 
-/// Adds the form that sends the answer. `ready` has the hidden fields for the parts that it answers.
+/// Adds the form that sends the answer. `ready` has the hidden fields for the parts that it
+/// answers.
 pub(in crate::pages::desk) fn add_form(
     visit: &Visit,
     sheet: &mut Sheet,
@@ -121,9 +122,9 @@ pub(in crate::pages::desk) fn add_form(
     sheet.add(Part::Form(form));
 }
 
-/// Fetches the answer's letter, its signed list of files, the records of each opened request, and the forms
-/// for refused parts. The inner error says why the answer cannot be mailed. A repeated answer must have all
-/// its records again.
+/// Fetches the answer's letter, its signed list of files, the records of each opened request, and
+/// the forms for refused parts. The inner error says why the answer cannot be mailed. A repeated
+/// answer must have all its records again.
 async fn files(
     visit: &Visit,
     case: OrderCase,
@@ -166,7 +167,8 @@ async fn files(
     let opened: Vec<RequestId> = outline.opened().map(|part| part.request).collect();
     let packed = match answer {
         Ok(answer) => answer.files,
-        // An answer without records has a deadline too, and goes without a list if nobody can sign one.
+        // An answer without records has a deadline too, and goes without a list if nobody can sign
+        // one.
         Err(_) if opened.is_empty() => {
             let printed =
                 tokio::task::spawn_blocking(move || Statement::from_outline(&outline, &[]));
@@ -267,7 +269,8 @@ pub(in crate::pages::desk) async fn send(
     Ok(sheet.show())
 }
 
-/// `POST /orders/{order}/passphrase`: records that the authority has been given the answer's passphrase.
+/// `POST /orders/{order}/passphrase`: records that the authority has been given the answer's
+/// passphrase.
 pub(in crate::pages::desk) async fn note_passphrase(
     visit: Visit,
     PathParameters(id): PathParameters<Digest>,

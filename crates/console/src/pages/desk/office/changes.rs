@@ -1,5 +1,5 @@
-//! What a clerk says about an e-mail: what it contains, which orders it is about, and that its changes
-//! are made. `desk/changes.html` shows an open change.
+//! What a clerk says about an e-mail: what it contains, which orders it is about, and that its
+//! changes are made. `desk/changes.html` shows an open change.
 
 use bailiwick_api::desk::Nothing;
 use bailiwick_casework::mail::changes::{ChangeAnswer, ChangeStatement, Content};

@@ -19,7 +19,8 @@ use crate::visit::{Fields, PathParameters, Visit, parse_field};
 use crate::words::office::holds::SEE_HOLDS;
 use crate::words::office::waiting::NO_ADDRESS;
 
-/// `GET /orders/{order}/confirmation`: shows the draft of the letter, once no hold waits for reviewers.
+/// `GET /orders/{order}/confirmation`: shows the draft of the letter, once no hold waits for
+/// reviewers.
 pub(super) async fn show(
     mut visit: Visit,
     PathParameters(id): PathParameters<Digest>,

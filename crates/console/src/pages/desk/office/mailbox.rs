@@ -149,8 +149,8 @@ pub(super) async fn sort(
     Ok(Redirect::to(&visit.console.address(&next)).into_response())
 }
 
-/// Returns whether a request's records are held back, and adds the check that a restored case needs.
-/// The case's page shows its unread messages itself.
+/// Returns whether a request's records are held back, and adds the check that a restored case
+/// needs. The case's page shows its unread messages itself.
 pub(in crate::pages::desk) async fn add_obstacles(
     visit: &Visit,
     sheet: &mut Sheet,

@@ -121,7 +121,8 @@ pub(super) async fn show(
     render(&visit, &conversation(&visit, id).await?, query.case).await
 }
 
-/// Returns whether an arrival is an e-mail that is not known to be an order, and so has no case's page.
+/// Returns whether an arrival is an e-mail that is not known to be an order, and so has no case's
+/// page.
 fn replaces_case(mail: &Conversation) -> bool {
     (changes::is_unread(mail) && !mail.is_entered)
         || (changes::is_open_change(mail) && !changes::is_order(mail))

@@ -23,7 +23,8 @@ const MESSAGE: Digest = Digest([3; 32]);
 /// A request whose records the mock desk has released.
 const REQUEST: RequestId = RequestId([2; 32]);
 
-/// Makes the desk describe an unverified order with one message, and returns the path of its request.
+/// Makes the desk describe an unverified order with one message, and returns the path of its
+/// request.
 fn serve(world: &World, state: MessageState, change: impl FnOnce(&mut Conversation)) -> String {
     let message = Message {
         id: MESSAGE,

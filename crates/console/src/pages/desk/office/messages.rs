@@ -1,5 +1,6 @@
-//! The parts of a case's page that concern its messages: the unread ones, those that may belong to it,
-//! the sender of its order, and a correction or withdrawal. Each part is a template `desk/messages_*.html`.
+//! The parts of a case's page that concern its messages: the unread ones, those that may belong to
+//! it, the sender of its order, and a correction or withdrawal. Each part is a template
+//! `desk/messages_*.html`.
 
 use bailiwick_casework::mail::messages::{Conversation, Message, MessageState, SenderCheck};
 use bailiwick_types::{Digest, RequestId};

@@ -51,7 +51,8 @@ pub(in crate::pages::desk) fn mixes_orders(case: &OrderCase, outline: &Outline) 
     })
 }
 
-/// Returns whether the letter refuses a part of a European order, which takes the form of Annex III.
+/// Returns whether the letter refuses a part of a European order, which takes the form of Annex
+/// III.
 pub(in crate::pages::desk) fn needs_annex_iii(outline: &Outline, detail: &RequestDetail) -> bool {
     let instrument = detail.case.as_ref().map(|case| &case.instrument);
     detail.state == RequestState::Refused
@@ -72,8 +73,8 @@ pub(super) struct LetterQuery {
     language: String,
 }
 
-/// Returns whether the order has a letter. A withdrawn one has none unless that has been sent, because the
-/// letter would call the stopped requests a refusal.
+/// Returns whether the order has a letter. A withdrawn one has none unless that has been sent,
+/// because the letter would call the stopped requests a refusal.
 pub(in crate::pages::desk) fn has_letter(case: &OrderCase, messages: &Messages) -> bool {
     let mut requests = case.requests.iter();
     !messages.is_withdrawn() || requests.any(|detail| detail.unsent == Some(false))
@@ -110,7 +111,8 @@ pub(super) async fn download(
     Ok(attachment(name, kind, file))
 }
 
-/// Returns the letter's file name, media type and content. The recipient's service prints it if it has records to add.
+/// Returns the letter's file name, media type and content. The recipient's service prints it if it
+/// has records to add.
 pub(super) async fn letter(
     visit: &Visit,
     case: OrderCase,
@@ -139,7 +141,8 @@ pub(super) async fn letter(
     })
 }
 
-/// `POST /orders/{order}/sent`: marks the parts that were ready when the page was shown as answered.
+/// `POST /orders/{order}/sent`: marks the parts that were ready when the page was shown as
+/// answered.
 pub(super) async fn mark_sent(
     visit: Visit,
     PathParameters(id): PathParameters<Digest>,
@@ -160,7 +163,8 @@ pub(super) async fn mark_sent(
     Ok(Redirect::to(&next).into_response())
 }
 
-/// `POST /orders/{order}/missing`: leaves a jurisdiction out of the answer, or repeats the failed look-ups.
+/// `POST /orders/{order}/missing`: leaves a jurisdiction out of the answer, or repeats the failed
+/// look-ups.
 pub(super) async fn settle_missing(
     visit: Visit,
     PathParameters(id): PathParameters<Digest>,

@@ -594,8 +594,8 @@ pub(super) async fn download(
         .ok_or(PageError::NotFound)
 }
 
-/// `GET /changes/{jurisdiction}/{change}/entry.toml`: downloads the entry of a change that two people
-/// have signed.
+/// `GET /changes/{jurisdiction}/{change}/entry.toml`: downloads the entry of a change that two
+/// people have signed.
 pub(super) async fn download_change(
     visit: Visit,
     PathParameters(of): PathParameters<OfChange>,
@@ -611,8 +611,8 @@ pub(super) async fn download_change(
         .ok_or(PageError::NotFound)
 }
 
-/// Returns the page that shows the outcome of a confirmed change. A restriction takes effect at once,
-/// and then only the authority has a page.
+/// Returns the page that shows the outcome of a confirmed change. A restriction takes effect at
+/// once, and then only the authority has a page.
 pub(super) async fn page_after(
     visit: &Visit,
     consent: &PasskeyConsent,

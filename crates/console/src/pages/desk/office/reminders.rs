@@ -1,4 +1,5 @@
-//! Finds the holds, the retractions and the changes to a register that belong on a user's list of things to do.
+//! Finds the holds, the retractions and the changes to a register that belong on a user's list of
+//! things to do.
 
 use std::time::Duration;
 

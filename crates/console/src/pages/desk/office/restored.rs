@@ -11,7 +11,8 @@ use crate::page_error::PageError;
 use crate::visit::{PathParameters, Visit};
 use crate::words::office::mail as w;
 
-/// Says that the case of the arrival `id` comes from the backup of `taken_at`, and asks for its check.
+/// Says that the case of the arrival `id` comes from the backup of `taken_at`, and asks for its
+/// check.
 pub(super) fn add_check(visit: &Visit, sheet: &mut Sheet, id: Digest, taken_at: Moment) {
     sheet.note(w::restored(
         visit.language,

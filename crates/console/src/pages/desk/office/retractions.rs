@@ -1,5 +1,5 @@
-//! The list of retractions of wrong records, the page on which reviewers decide about one, and the page on
-//! which a clerk tells an authority that an answer may be wrong.
+//! The list of retractions of wrong records, the page on which reviewers decide about one, and the
+//! page on which a clerk tells an authority that an answer may be wrong.
 
 use axum::extract::Query;
 use axum::response::{IntoResponse, Redirect, Response};
@@ -186,7 +186,8 @@ pub(super) async fn show(
     Ok(sheet.show())
 }
 
-/// `POST /retractions/{jurisdiction}/{retraction}/review`: describes a decision, and asks for the signature.
+/// `POST /retractions/{jurisdiction}/{retraction}/review`: describes a decision, and asks for the
+/// signature.
 pub(super) async fn review(
     visit: Visit,
     PathParameters(of): PathParameters<OfRetraction>,
@@ -207,7 +208,8 @@ pub(super) async fn review(
     Ok(signing::ask(&visit, sheet, unsigned))
 }
 
-/// `GET /corrections/{jurisdiction}/{request}`: shows the letter which says that an answer may be wrong.
+/// `GET /corrections/{jurisdiction}/{request}`: shows the letter which says that an answer may be
+/// wrong.
 pub(super) async fn show_correction(
     visit: Visit,
     PathParameters(of): PathParameters<OfRequest>,

@@ -1,5 +1,6 @@
 //! Has the recipient's service run an approved search for a phone number or an IP address, and
-//! leads the clerk to the next step: the order about the people found, or a letter if there are none.
+//! leads the clerk to the next step: the order about the people found, or a letter if there are
+//! none.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -27,8 +28,9 @@ use crate::visit::{CasePath, Visit};
 use crate::words::office::{forms, order_case, search as w};
 use crate::words::{desk, layout};
 
-/// `POST /requests/{jurisdiction}/{request}/search`: runs the search, or fetches its kept result. It does
-/// the same for the order's approved searches in other jurisdictions, with which the result is compared.
+/// `POST /requests/{jurisdiction}/{request}/search`: runs the search, or fetches its kept result.
+/// It does the same for the order's approved searches in other jurisdictions, with which the result
+/// is compared.
 pub(in crate::pages::desk) async fn run(
     visit: Visit,
     CasePath(of): CasePath,

@@ -1,5 +1,6 @@
-//! Has a user sign a decision about a hold or a retraction, a change to the register or an erasure with their own
-//! passkey. The console only forwards the signature: the desk or the vaults decide whether it counts.
+//! Has a user sign a decision about a hold or a retraction, a change to the register or an erasure
+//! with their own passkey. The console only forwards the signature: the desk or the vaults decide
+//! whether it counts.
 
 use axum::response::{IntoResponse, Redirect, Response};
 use bailiwick_api::desk::{ChangeTaken, HoldCase, Nothing, ProposedChange, SignedObject};

@@ -1,4 +1,5 @@
-//! Tests of the pages for holds, authorities, lists of accounts, erasures and the report, against mock services.
+//! Tests of the pages for holds, authorities, lists of accounts, erasures and the report, against
+//! mock services.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;

@@ -1,5 +1,5 @@
-//! The page on which clerks extend an order's secrecy, and confirm the notice to its users. The desk
-//! decides what is allowed.
+//! The page on which clerks extend an order's secrecy, and confirm the notice to its users. The
+//! desk decides what is allowed.
 
 use std::time::Duration;
 

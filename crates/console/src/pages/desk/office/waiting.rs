@@ -1,5 +1,6 @@
-//! The page for an order whose authority waits to be registered. The order cannot be entered yet, so
-//! the clerk preserves its accounts' records as a case of the provider's own, and writes to the authority.
+//! The page for an order whose authority waits to be registered. The order cannot be entered yet,
+//! so the clerk preserves its accounts' records as a case of the provider's own, and writes to the
+//! authority.
 
 use std::collections::BTreeMap;
 
@@ -34,8 +35,9 @@ use crate::words::office::waiting as w;
 
 /// The step of its registration for which an order's authority waits.
 pub(in crate::pages::desk) enum Wait {
-    /// The desk's register has no active entry for it. `is_obstacle` is false if the order may be entered
-    /// all the same, because registering the authority would not change how the policy judges it.
+    /// The desk's register has no active entry for it. `is_obstacle` is false if the order may be
+    /// entered all the same, because registering the authority would not change how the policy
+    /// judges it.
     Desk { is_obstacle: bool },
     /// Its entry has not taken effect in these jurisdictions. `forum` is its own state.
     Cluster {
@@ -74,8 +76,8 @@ impl Wait {
         matches!(self, Self::Cluster { .. })
     }
 
-    /// Says why the order must not be entered in its own state or in `wanted`. Approvers would refuse
-    /// it for good, and the authority would be told that it may not order this.
+    /// Says why the order must not be entered in its own state or in `wanted`. Approvers would
+    /// refuse it for good, and the authority would be told that it may not order this.
     pub(in crate::pages::desk) fn obstacle(
         &self,
         language: Language,
@@ -103,8 +105,8 @@ struct OwnCase {
     accounts: Vec<String>,
     /// Whether the order also names a phone number or an IP address, which needs a search.
     has_others: bool,
-    /// The reference of the hold. It changes with the accounts, so the letter never speaks of a hold
-    /// that was placed before they were corrected.
+    /// The reference of the hold. It changes with the accounts, so the letter never speaks of a
+    /// hold that was placed before they were corrected.
     reference: String,
 }
 
@@ -278,8 +280,8 @@ pub(super) async fn show(
     Ok(sheet.show())
 }
 
-/// `POST /orders/{order}/waiting`: enters the hold in each jurisdiction whose policy allows holds. The
-/// order stays on the task list.
+/// `POST /orders/{order}/waiting`: enters the hold in each jurisdiction whose policy allows holds.
+/// The order stays on the task list.
 pub(super) async fn preserve(
     visit: Visit,
     PathParameters(id): PathParameters<Digest>,

@@ -1,5 +1,6 @@
-//! The overview for the head of the team. It counts the unanswered orders by next step and by clerk,
-//! and lists the cases behind each number. It reads nothing but the desk's list of open cases.
+//! The overview for the head of the team. It counts the unanswered orders by next step and by
+//! clerk, and lists the cases behind each number. It reads nothing but the desk's list of open
+//! cases.
 
 use std::collections::{BTreeMap, btree_map};
 use std::time::Duration;

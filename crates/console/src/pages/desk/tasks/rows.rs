@@ -136,7 +136,8 @@ fn next_mail(visit: &Visit, case: &CaseTasks) -> Option<(String, String)> {
     Some((visit.console.address(&path), text))
 }
 
-/// Returns the URL and the task of a case's own open e-mail, unless that is the `shown` task already.
+/// Returns the URL and the task of a case's own open e-mail, unless that is the `shown` task
+/// already.
 fn own_mail(visit: &Visit, case: &CaseTasks, shown: &CaseTask) -> Option<(String, String)> {
     let task = case.tasks.iter().find(|task| is_own_mail(case, task))?;
     let text = visit.say(own_mail_task(task)).to_owned();

@@ -1,5 +1,5 @@
-//! The orders for whose answer an authority waits. The overview counts them, and the lists of cases in
-//! progress show them, so the pages agree.
+//! The orders for whose answer an authority waits. The overview counts them, and the lists of cases
+//! in progress show them, so the pages agree.
 
 use std::cmp::Reverse;
 

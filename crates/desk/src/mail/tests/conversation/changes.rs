@@ -1,4 +1,5 @@
-//! Tests the question what an e-mail contains, across restarts. The model of the courts has the long sequences.
+//! Tests the question what an e-mail contains, across restarts. The model of the courts has the
+//! long sequences.
 
 use bailiwick_api::desk::ArrivalNotes;
 use bailiwick_casework::mail::changes::ChangeStatement::{Close, GiveUp, Mark, No, Yes};
@@ -37,7 +38,8 @@ fn open_change(room: &Mailroom) -> Digest {
     message
 }
 
-/// Delivers an order that changes no other. It arrives at `at`, whatever the time of the other e-mails.
+/// Delivers an order that changes no other. It arrives at `at`, whatever the time of the other
+/// e-mails.
 fn order_at(room: &Mailroom, at: Timestamp) -> Digest {
     let case = new_order(room);
     let dated = room.inbox.update(case, |case| case.received_at = at);

@@ -1,4 +1,5 @@
-//! The routine orders from which the samples start. Their numbers and addresses are reserved for examples.
+//! The routine orders from which the samples start. Their numbers and addresses are reserved for
+//! examples.
 
 use super::*;
 use crate::last_address::{LastAddressSearch, Unasked};

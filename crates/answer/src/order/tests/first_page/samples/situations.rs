@@ -1,4 +1,5 @@
-//! The situations that change a letter, each with the sentence that introduces its sample in the manual.
+//! The situations that change a letter, each with the sentence that introduces its sample in the
+//! manual.
 
 use bailiwick_envelope::approval::RefusalCode;
 use bailiwick_envelope::origin::RecordOrigin;
