@@ -40,11 +40,11 @@ impl CommandVersion {
     /// The first version, which every build supports.
     pub const FIRST: Self = Self(1);
     /// The newest version that this build supports.
-    pub const NEWEST: Self = Self(21);
+    pub const NEWEST: Self = Self(22);
 }
 
-// Releases have the versions 7, 13, 16, 17, 18, 19 and 20, and a released feature never changes its
-// version. Until the next release, give each new feature version 21.
+// Releases have the versions 7, 13 and 16 to 21, and a released feature never changes its version.
+// Until the next release, give each new feature version 22.
 features! {
     /// Enrolments, key certificates, records, decisions, releases, partitions and the directory.
     Basics = 1,
