@@ -12,12 +12,12 @@ use crate::vocabulary::words;
 
 /// Declares the rules. Each rule's doc comment is also the text that `demand` returns at run time.
 macro_rules! rules {
-    ($(#[doc = $demand:literal] $rule:ident = $number:literal,)+) => {
+    ($($(#[doc = $demand:literal])+ $rule:ident = $number:literal,)+) => {
         /// A rule of docs/reference/legal-process.md.
         #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
         #[repr(u8)]
         pub enum RuleId {
-            $(#[doc = $demand] $rule = $number,)+
+            $($(#[doc = $demand])+ $rule = $number,)+
         }
 
         impl RuleId {
@@ -34,7 +34,7 @@ macro_rules! rules {
             /// Returns the rule's requirement in one sentence.
             pub fn demand(self) -> &'static str {
                 match self {
-                    $(Self::$rule => $demand.trim_ascii_start(),)+
+                    $(Self::$rule => concat!($($demand),+).trim_ascii_start(),)+
                 }
             }
         }

@@ -8,12 +8,12 @@ use serde_json::Value;
 
 /// Declares an enum, and lists its values in the desk's OpenAPI document.
 macro_rules! listed {
-    (#[doc = $about:literal] $name:ident { $(#[doc = $doc:literal] $value:ident,)+ }) => {
+    (#[doc = $about:literal] $name:ident { $($(#[doc = $doc:literal])+ $value:ident,)+ }) => {
         #[doc = $about]
         #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
         #[serde(rename_all = "kebab-case")]
         pub enum $name {
-            $(#[doc = $doc] $value,)+
+            $($(#[doc = $doc])+ $value,)+
         }
 
         impl Described for $name {
