@@ -3,15 +3,19 @@
 //! recomputes values instead of trusting stored ones.
 
 use bailiwick_envelope::Canonical;
+use bailiwick_envelope::continuation::TreeHead;
 use bailiwick_envelope::leaf::OpenedLeaf;
 use bailiwick_tlog::{Hash, TreeEdge, empty_root, leaf_hash};
 use bailiwick_types::codec;
 use bailiwick_types::store::Table;
 use bailiwick_types::{ClusterId, Digest, RecordId, ShardId, Timestamp};
 
+use crate::continuation::ContinuationRow;
 use crate::keys::rosters::approvers_of_period;
 use crate::state::rows::ShardState;
-use crate::state::tables::{HOLDS, LEAVES, PERIODS, REQUESTS, STATE, record_ids, records};
+use crate::state::tables::{
+    CONTINUATION, HOLDS, LEAVES, PERIODS, REQUESTS, STATE, record_ids, records,
+};
 
 /// The id of an item that every replica must have.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -51,9 +55,9 @@ pub struct ShardFacts {
     pub is_frozen: bool,
     /// The number of approvers in the newest key certificate, or 0 if it is not known.
     pub approvers: usize,
-    /// The number of sealed records.
+    /// The number of sealed records. It includes late ones, so no operator may be shown it.
     pub records: u64,
-    /// The number of leaves in the transparency log.
+    /// The number of leaves in the transparency log, which is 0 while it waits for a new origin.
     pub leaves: u64,
     /// The log's root, recomputed from the leaves.
     pub root: Hash,
@@ -94,6 +98,7 @@ pub enum AuditError {
 pub struct ShardAudit {
     at: u64,
     state: Option<ShardState>,
+    continuation: Option<ContinuationRow>,
     log: TreeEdge,
     root_then: Option<Hash>,
     records: u64,
@@ -106,6 +111,7 @@ impl ShardAudit {
         Self {
             at: size,
             state: None,
+            continuation: None,
             log: TreeEdge::default(),
             root_then: (size == 0).then(empty_root),
             records: 0,
@@ -121,6 +127,8 @@ impl ShardAudit {
         if table == STATE {
             let state = codec::decode(value).map_err(|_| AuditError::State)?;
             self.state = Some(state);
+        } else if table == CONTINUATION {
+            self.continuation = Some(codec::decode(value).map_err(|_| AuditError::State)?);
         } else if table == LEAVES {
             self.check_leaf(key, value)?;
         } else if table == PERIODS {
@@ -148,9 +156,20 @@ impl ShardAudit {
     ///
     /// # Errors
     /// [`AuditError`] when something is missing.
-    pub fn finish(self) -> Result<ShardFacts, AuditError> {
-        let leaves = self.log.size();
+    pub fn finish(mut self) -> Result<ShardFacts, AuditError> {
         let state = self.state.ok_or(AuditError::NoState)?;
+
+        // A log that waits for its new origin is empty, but the old one's leaves are still there.
+        let stored = TreeHead {
+            leaves: self.log.size(),
+            root: Digest(self.log.root()),
+        };
+        if state.leaves == 0 && self.continuation.is_some_and(|row| row.kept == stored) {
+            self.log = TreeEdge::default();
+            self.root_then = (self.at == 0).then(empty_root);
+        }
+
+        let leaves = self.log.size();
         if state.leaves != leaves {
             return Err(AuditError::Leaves {
                 stated: state.leaves,

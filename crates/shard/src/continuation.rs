@@ -80,7 +80,8 @@ pub(crate) struct ContinuationRow {
     /// The number of logs before this one.
     generation: u32,
     before: String,
-    kept: TreeHead,
+    /// The part of the old log that the shard has.
+    pub(crate) kept: TreeHead,
     reason: String,
     /// Each member's latest signature, with the cosigned tree that it signed for.
     signed: Vec<(TreeHead, MemberSignature)>,

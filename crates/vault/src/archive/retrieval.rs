@@ -163,6 +163,15 @@ enum Obstacle {
     AheadOfPartitions(u64),
 }
 
+/// The result of following a route to its end.
+struct ReplayedRoute {
+    /// The verified snapshot file.
+    path: PathBuf,
+    header: SnapshotHeader,
+    /// The number of records that the leader stated in the route's last object.
+    leaders_count: u64,
+}
+
 struct Reader<'a> {
     catalog: Catalog<'a>,
     work: &'a Path,
@@ -403,7 +412,18 @@ impl<'a> Reader<'a> {
             let text = |name: ObjectName| name.text(self.catalog.key(location(name)).writer());
             let Retrieval { faults, notes, .. } = &mut self.result;
             match outcome.with_context(|| subject.clone())? {
-                Ok((path, header)) => {
+                Ok(ReplayedRoute {
+                    path,
+                    header,
+                    leaders_count,
+                }) => {
+                    if leaders_count != header.records {
+                        notes.push(format!(
+                            "{subject}: its backup gives {} records, but its leader had counted {leaders_count}",
+                            header.records
+                        ));
+                    }
+
                     self.result.ends.push((route.end(), location(route.end())));
                     self.result.files.push(path.clone());
                     self.found.insert(route.base.group, (path, header));
@@ -448,7 +468,7 @@ impl<'a> Reader<'a> {
         copies: &Copies,
         scratch: &Path,
         partitions: &BTreeMap<u16, u64>,
-    ) -> anyhow::Result<Result<(PathBuf, SnapshotHeader), Obstacle>> {
+    ) -> anyhow::Result<Result<ReplayedRoute, Obstacle>> {
         let path = scratch.join("base");
         let fetched = self
             .catalog
@@ -473,6 +493,7 @@ impl<'a> Reader<'a> {
         std::fs::remove_file(&path)?;
 
         let mut header = base.header;
+        let mut records = header.records;
         for name in &route.increments {
             let Some(increment) = self.catalog.fetch_increment(*name, copies).await? else {
                 return Ok(Err(Obstacle::Damaged(*name)));
@@ -485,11 +506,11 @@ impl<'a> Reader<'a> {
             let facts = read_facts(&view, header.shard(), 0)?;
             if (position.term, position.index, position.log_time)
                 != (header.term, header.index, header.log_time)
-                || (facts.records, facts.leaves, facts.root)
-                    != (header.records, header.leaves, header.root)
+                || (facts.leaves, facts.root) != (header.leaves, header.root)
             {
                 return Ok(Err(Obstacle::Differs(name.index)));
             }
+            records = facts.records;
 
             let is_ahead = |(partition, size): (&u16, &u64)| {
                 partitions.get(partition).is_some_and(|has| has < size)
@@ -499,9 +520,15 @@ impl<'a> Reader<'a> {
             }
         }
 
+        // A counter that differs is no reason to lose intact commands, so it only gets a note.
+        let leaders_count = std::mem::replace(&mut header.records, records);
         let saved = replay.save()?;
         let (path, _) = write_file(self.work, saved, &header)?;
-        Ok(Ok((path, header)))
+        Ok(Ok(ReplayedRoute {
+            path,
+            header,
+            leaders_count,
+        }))
     }
 }
 

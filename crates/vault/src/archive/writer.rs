@@ -330,8 +330,8 @@ impl Vault {
         group: &GroupStatus,
         chain: u64,
     ) -> anyhow::Result<()> {
-        // A group that waits for a new origin has no log, and accepts no record. Its snapshot would
-        // not verify, and each failure would delay the first base further.
+        // A group that waits for a new origin has no log, and accepts no record. The backup
+        // from which it was restored has all its data, and a repeated restore must find that one.
         if let Some(home) = shard_of(group).filter(|shard| shard.partition == 0)
             && self.query(home, |store| query::log_size(store)).await? == 0
         {

@@ -41,7 +41,8 @@ pub struct SnapshotHeader {
     pub index: u64,
     /// The group's log time, in microseconds since 1970.
     pub log_time: Timestamp,
-    /// The number of sealed records in the snapshot.
+    /// The group's own count of its records, as `status` shows it. It can differ from the number of
+    /// rows, so nothing is checked against it.
     pub records: u64,
     /// The number of leaves in the audit log, or 0 for the directory.
     pub leaves: u64,

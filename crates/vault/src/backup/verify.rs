@@ -191,8 +191,8 @@ fn verify_shard(
         .unwrap_or_default();
     check_same(path, "shard", stated, facts.shard.to_string())?;
 
-    // The header's count may be higher, because it includes the records of erased key periods.
-    check_same(path, "records", true, facts.records <= header.records)?;
+    // The header's number of records is only a counter, which leaves out late records. The file's
+    // digest shows that no row is missing.
     check_same(path, "leaves", header.leaves, facts.leaves)?;
     check_same(path, "root", header.root, Digest(facts.root))?;
 
