@@ -29,6 +29,7 @@ EVENTS = (
     "no_data refused escalated_refused withdrawn lapsed recalled notices_sent deadline_missed preservation_received "
     "preservation_active preservation_ended"
 ).split()
+OF_DISCLOSURE = ["disclosed", "disclosed_partial", "recalled", "notices_sent"]
 CATEGORIES = ["", "subscriber", "identification", "traffic"]
 PRIORITIES = ["", "routine", "high", "emergency"]
 CODES = (
@@ -126,6 +127,19 @@ def step(classes, data, times=1):
     return count, happened
 
 
+def take_back(classes: dict[tuple[str, ...], dict], data: bytes) -> bool:
+    """Takes an earlier step out of the counts if this one is its reversal, and returns whether it is."""
+    of, events, code, tenths = fields(data)
+    others = number(events) & ~sum(1 << EVENTS.index(event) for event in OF_DISCLOSURE)
+    if not others or not number(events) >> EVENTS.index("recalled") & 1:
+        return False
+    count = classes[class_of(of)]
+    happen(count, others.to_bytes(4, "big"), code, 6 * number(tenths), -1)
+    for name in ("codes", "believed", "decided"):
+        count[name] = {key: times for key, times in count[name].items() if times}
+    return True
+
+
 def total(classes, countries, data):
     form, *rest = fields(data)
     if number(form) == 2:
@@ -221,10 +235,13 @@ def counted(path, policies):
             of, *open_cases = fields(rest[0])
             count = classes.setdefault(class_of(of), nothing())
             count["pending"], count["untold"], count["preserved"] = map(number, open_cases)
+            if count == nothing():
+                del classes[class_of(of)]
         elif number(kind) == TALLY:
             tally(classes.setdefault(class_of(fields(rest[0])[1]), nothing()), rest[0])
         elif number(kind) == STEP:
-            go_on(*step(classes, rest[0]))
+            if not take_back(classes, rest[0]):
+                go_on(*step(classes, rest[0]))
         elif number(kind) == TOTAL and left is None:
             form, following = fields(rest[0])[:2]
             assert number(form) == 1, "the totals have no beginning"

@@ -17,6 +17,8 @@ const DEADLINES_FROM_ARRIVAL: u16 = 17;
 const EXTENSIONS: u16 = 18;
 /// The first command version in which findings can demand the rights panel.
 const PANEL_MARK: u16 = 21;
+/// The first command version in which the report counts an order in only one jurisdiction.
+const FURTHER_PARTS: u16 = 22;
 
 /// Returns whether approvers can assess a request that has ended. If the vaults do not answer, it
 /// assumes that they can.
@@ -42,6 +44,12 @@ pub(crate) async fn counts_from_arrival(cluster: &Cluster) -> Result<bool, CallF
 pub(crate) async fn reads_panel_mark(cluster: &Cluster) -> Result<bool, CallFailure> {
     let reply = cluster.send(None, calls::READ_VERSIONS, &()).await;
     has_version(reply, PANEL_MARK)
+}
+
+/// Returns whether the vaults accept the note that a request or a hold is a further part.
+pub(crate) async fn knows_further_parts(cluster: &Cluster) -> Result<bool, CallFailure> {
+    let reply = cluster.send(None, calls::READ_VERSIONS, &()).await;
+    has_version(reply, FURTHER_PARTS)
 }
 
 /// Sends a note as a file to the vaults of release 1.1.0. Earlier ones accept no notes, which came

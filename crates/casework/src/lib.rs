@@ -65,6 +65,7 @@ pub mod erasure;
 pub mod files;
 pub mod form_times;
 pub mod found;
+pub mod further_parts;
 pub mod gate;
 pub mod holds;
 pub mod intake_notes;

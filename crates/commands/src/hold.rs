@@ -5,6 +5,7 @@ use std::path::PathBuf;
 
 use bailiwick_api::hold::{HoldStep, HoldView};
 use bailiwick_casework::custody::{self, custodies};
+use bailiwick_casework::further_parts::OrderPart;
 use bailiwick_casework::holds::named::HoldName;
 use bailiwick_casework::holds::{self, NewHold};
 use bailiwick_casework::keys::draw;
@@ -30,6 +31,7 @@ use crate::confirmation::{ConfirmOptions, confirm_or_fail};
 use crate::lookup::locate;
 use crate::options::{GlobalOptions, instant};
 use crate::order::served;
+use crate::order::submission::count_order_once;
 use crate::output::{Output, counted};
 
 pub use bailiwick_casework::holds::named;
@@ -245,9 +247,15 @@ async fn place(caller: &Caller, options: &PlaceHold) -> Result<(), Failure> {
         )
         .await
         {
-            Ok(view) => caller
-                .output
-                .fields(&[&fields(&view)[..], &looked].concat()),
+            Ok(view) => {
+                caller
+                    .output
+                    .fields(&[&fields(&view)[..], &looked].concat());
+                if let HoldOrigin::Authority(ticket) = &view.origin {
+                    let forum = ticket.forum;
+                    count_order_once(caller, &OrderPart::Hold(Box::new(view)), forum).await;
+                }
+            }
             // A failure in one jurisdiction does not stop the hold from being placed in the others.
             Err(failure) => missed.push((jurisdiction, failure)),
         }

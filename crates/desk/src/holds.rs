@@ -13,6 +13,7 @@ use bailiwick_api::desk::{
 use bailiwick_api::desk::{OfJurisdiction, SignedObject};
 use bailiwick_api::hold::{DecideHold, HoldStep, HoldView};
 use bailiwick_case::PartChange;
+use bailiwick_casework::further_parts::OrderPart;
 use bailiwick_casework::holds::NewHold;
 use bailiwick_casework::holds::cases::{self, Listing, detail as hold};
 use bailiwick_casework::holds::found::HoldFound;
@@ -367,7 +368,11 @@ async fn place_with(
     let placed = placed?;
     desk.note_hold(&origin).await?;
     desk.list_hold(&placed).await?;
-    Ok(hold(&placed))
+
+    let detail = hold(&placed);
+    desk.count_order_once(OrderPart::Hold(Box::new(placed)))
+        .await;
+    Ok(detail)
 }
 
 /// Returns whether `earlier` is an open hold for the same order, with every subject and kind of

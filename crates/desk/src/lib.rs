@@ -41,6 +41,7 @@ mod entry_plan;
 mod entry_reply;
 mod erasures;
 mod found;
+mod further_parts;
 mod holds;
 mod inbox;
 mod inbox_keys;

@@ -21,6 +21,9 @@ pub enum IntakeNote {
     Aliases(Aliases),
     /// The end of the order's extended secrecy. A time in the past cancels the extension.
     SecretUntil(Timestamp),
+    /// Another jurisdiction counts the order for the report. This note can also be about a hold,
+    /// whose id then takes the place of the request's.
+    FurtherPart,
 }
 
 /// Released programs send a note as if it were a file of the order, under a reserved number.

@@ -26,6 +26,7 @@ pub mod emergency;
 pub mod evaluation;
 pub mod facts;
 pub mod findings;
+#[cfg(feature = "full")]
 pub mod intake_note;
 pub mod last_address;
 pub mod law;

@@ -101,6 +101,23 @@ impl ClassCounts {
         }
     }
 
+    /// Takes back the `events` of an earlier step, which `reversal` repeats. The log states the
+    /// open cases anew afterwards.
+    fn take_back(&mut self, events: CaseEvents, reversal: &CountedStep) {
+        for event in events.iter() {
+            decrement(&mut self.events, event);
+        }
+        if let Some(code) = reversal.refusal {
+            decrement(&mut self.refusals, code);
+        }
+        if events.contains(CaseEvent::Authenticated) {
+            decrement(&mut self.believed_after, reversal.minutes());
+        }
+        if events.contains(CaseEvent::Approved) || events.contains(CaseEvent::Refused) {
+            decrement(&mut self.decided_after, reversal.minutes());
+        }
+    }
+
     /// Returns whether two counts agree on the cases, ignoring their users and records.
     fn has_same_cases(&self, other: &Self) -> bool {
         self.events == other.events
@@ -108,6 +125,13 @@ impl ClassCounts {
             && self.open == other.open
             && self.believed_after == other.believed_after
             && self.decided_after == other.decided_after
+    }
+}
+
+/// Lowers a count by one, and removes it at zero.
+fn decrement<Key: Ord>(counts: &mut BTreeMap<Key, u64>, key: Key) {
+    if let Some(count @ 2..) = counts.remove(&key) {
+        counts.insert(key, count - 1);
     }
 }
 
@@ -219,7 +243,13 @@ impl Counts {
             Some(Counted::Period(next)) if *next > self.period => self.close(leaf)?,
             Some(Counted::Period(_)) => return Err(CountError::NoBeginning(leaf)),
             Some(Counted::Carried(carried)) => {
-                self.class_counts_mut(&carried.class).open = carried.open;
+                let class = self.class_counts_mut(&carried.class);
+                class.open = carried.open;
+
+                // A further part that was taken back leaves no row behind.
+                if *class == ClassCounts::default() {
+                    self.classes.remove(&carried.class);
+                }
             }
             Some(Counted::Tally(tally)) => {
                 let day = tuple.map_or(0, |tuple| u64::from(tuple.day)) * DAY;
@@ -231,8 +261,12 @@ impl Counts {
             }
             Some(Counted::Step(step)) => {
                 let class = self.class_counts_mut(&step.class);
-                class.add_step(step, 1);
-                class.open = class.open.after(step.events);
+                if let Some(events) = step.reversed_events() {
+                    class.take_back(events, step);
+                } else {
+                    class.add_step(step, 1);
+                    class.open = class.open.after(step.events);
+                }
             }
             Some(Counted::Total(total)) => self.add_total(leaf, total)?,
         }

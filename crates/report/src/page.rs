@@ -27,6 +27,11 @@ const PROVIDER_CHARS: usize = 100;
 /// The start of the notes below the table of countries.
 const NOTES: &str = "<p><small>A corrected order makes a second request, if its first version had been entered. \
     Countries that";
+/// The note on orders with records in several jurisdictions. A page of the present design is
+/// recognised by it.
+const PARTS_NOTE: &str = "<p><small>An order counts as one request, wherever its records are kept. Each country that \
+    hands over records gives its own answer, so a request can have several. The country that counts a request is not \
+    told whether another has records, so this page cannot say how many requests found none.</small></p>";
 /// The number of countries that get their own bar in the report's chart of requests.
 const BARS: usize = 15;
 const MONTHS: [&str; 4] = [
@@ -104,6 +109,8 @@ impl Figures {
 pub(crate) enum PageDesign {
     /// The design of all new pages.
     Present,
+    /// The design of the releases that counted each part of an order as a request.
+    ByParts,
     /// The design of the first releases.
     Earlier,
 }
@@ -113,8 +120,18 @@ impl PageDesign {
     pub(crate) fn detect(page: &str) -> Self {
         if page.contains(earlier::STYLE) {
             Self::Earlier
-        } else {
+        } else if page.contains(PARTS_NOTE) {
             Self::Present
+        } else {
+            Self::ByParts
+        }
+    }
+
+    /// Returns the label of the number of disclosures.
+    fn disclosures_label(self) -> &'static str {
+        match self {
+            Self::Earlier | Self::ByParts => "answered",
+            Self::Present => "answers",
         }
     }
 
@@ -122,7 +139,7 @@ impl PageDesign {
     fn render_head(self, period: Quarter, period_text: &str, provider_html: &str) -> String {
         match self {
             Self::Earlier => earlier::render_head(period, period_text),
-            Self::Present => format!(
+            Self::Present | Self::ByParts => format!(
                 "<!doctype html>\n<html lang=\"en\">\n<head>\n<meta charset=\"utf-8\">\n\
                  <meta name=\"viewport\" content=\"width=device-width, initial-scale=1\">\n\
                  <title>Transparency report {period}</title>\n<style>\n{STYLE}</style>\n</head>\n<body>\n\
@@ -136,21 +153,21 @@ impl PageDesign {
     fn closing_html(self) -> &'static str {
         match self {
             Self::Earlier => "</body>\n</html>\n",
-            Self::Present => "</main>\n</body>\n</html>\n",
+            Self::Present | Self::ByParts => "</main>\n</body>\n</html>\n",
         }
     }
 
     fn render_share_bar(self, title: &str, shares: &[Share]) -> String {
         match self {
             Self::Earlier => earlier::render_share_bar(title, shares),
-            Self::Present => draw::render_share_bar(shares),
+            Self::Present | Self::ByParts => draw::render_share_bar(shares),
         }
     }
 
     fn render_bar_chart(self, title: &str, bars: &[Bar]) -> String {
         match self {
             Self::Earlier => earlier::render_bar_chart(title, bars),
-            Self::Present => draw::render_bar_chart(title, bars),
+            Self::Present | Self::ByParts => draw::render_bar_chart(title, bars),
         }
     }
 }
@@ -226,11 +243,14 @@ pub(crate) fn render_page(tables: &Tables, look: PageDesign, provider_html: &str
         .values()
         .filter(|figures| figures.asked.count > 0 || figures.asked.is_least)
         .count();
-    render_summary(&mut html, &all, users, requesting);
+    render_summary(&mut html, &all, users, requesting, look);
     render_outcomes(&mut html, &all, look);
     render_requesting_countries(&mut html, &countries, look);
     render_refusal_reasons(&mut html, tables, look);
-    every_country(&mut html, tables, &countries);
+    every_country(&mut html, tables, &countries, look);
+    if look == PageDesign::Present {
+        let _ = writeln!(html, "{PARTS_NOTE}");
+    }
 
     if drills.count > 0 || drills.is_least {
         let _ = writeln!(
@@ -277,8 +297,16 @@ fn count_with_noun(sum: Sum, singular: &str, plural: &str) -> String {
 }
 
 /// Renders the opening sentence and the four numbers.
-fn render_summary(html: &mut String, all: &Figures, users: Option<Sum>, countries: usize) {
+fn render_summary(
+    html: &mut String,
+    all: &Figures,
+    users: Option<Sum>,
+    countries: usize,
+    look: PageDesign,
+) {
+    let has_answers = all.answered.count > 0 || all.answered.is_least;
     let from = match countries {
+        0 if has_answers && look == PageDesign::Present => "No new request was counted.".to_owned(),
         0 => "No authority asked us for anything.".to_owned(),
         1 => format!(
             "Authorities of one country made {}.",
@@ -297,8 +325,15 @@ fn render_summary(html: &mut String, all: &Figures, users: Option<Sum>, countrie
                 || "some users".to_owned(),
                 |users| count_with_noun(users, "user", "users"),
             );
-            let answered = count_with_noun(all.answered, "was", "were");
-            format!("{answered} answered, with the phone number or IP addresses of {affected}.")
+            let answered = if look == PageDesign::Present {
+                format!(
+                    "We gave {}",
+                    count_with_noun(all.answered, "answer", "answers")
+                )
+            } else {
+                format!("{} answered", count_with_noun(all.answered, "was", "were"))
+            };
+            format!("{answered}, with the phone number or IP addresses of {affected}.")
         }
     };
 
@@ -306,9 +341,12 @@ fn render_summary(html: &mut String, all: &Figures, users: Option<Sum>, countrie
     let _ = writeln!(
         html,
         "<p class=\"lead\">{from} {answered} Nothing but phone numbers and IP addresses can be \
-         asked for here.</p>\n<div class=\"tiles\"><div><b>{}</b>requests</div><div><b>{}</b>answered</div>\
+         asked for here.</p>\n<div class=\"tiles\"><div><b>{}</b>requests</div><div><b>{}</b>{}</div>\
          <div><b>{}</b>refused</div><div><b>{users}</b>users affected</div></div>",
-        all.asked, all.answered, all.refused,
+        all.asked,
+        all.answered,
+        look.disclosures_label(),
+        all.refused,
     );
 }
 
@@ -318,10 +356,15 @@ fn render_outcomes(html: &mut String, all: &Figures, look: PageDesign) {
         count: sum.count,
         colour,
     };
+    // A request without records may have been answered by another jurisdiction.
+    let (answered, without_records) = match look {
+        PageDesign::Present => ("answered with records", Sum::default()),
+        PageDesign::ByParts | PageDesign::Earlier => ("answered", all.without_records),
+    };
     let parts = [
-        share("answered", all.answered, "full"),
+        share(answered, all.answered, "full"),
         share("refused", all.refused, "no"),
-        share("asked for what we do not have", all.without_records, "none"),
+        share("asked for what we do not have", without_records, "none"),
         share("taken back, or out of time", all.erased, "gone"),
         share("not decided yet", all.open, "open"),
     ];
@@ -350,7 +393,12 @@ fn render_requesting_countries(
         label,
         count: figures.asked.count,
         part: figures.answered.count,
-        caption: format!("{} asked, {} answered", figures.asked, figures.answered),
+        caption: if look == PageDesign::Present {
+            let answers = count_with_noun(figures.answered, "answer", "answers");
+            format!("{} asked, {answers}", figures.asked)
+        } else {
+            format!("{} asked, {} answered", figures.asked, figures.answered)
+        },
     };
     let mut bars: Vec<Bar> = requesting
         .iter()
@@ -448,10 +496,17 @@ fn describe_refusal_code(code: &str) -> &str {
     }
 }
 
-fn every_country(html: &mut String, tables: &Tables, countries: &BTreeMap<String, Figures>) {
-    html.push_str(
-        "<h2>Every country</h2>\n<table>\n<tr><th>country</th><th>asked</th><th>answered</th><th>refused</th>\
-         <th>open</th><th>users</th></tr>\n",
+fn every_country(
+    html: &mut String,
+    tables: &Tables,
+    countries: &BTreeMap<String, Figures>,
+    look: PageDesign,
+) {
+    let _ = writeln!(
+        html,
+        "<h2>Every country</h2>\n<table>\n<tr><th>country</th><th>asked</th><th>{}</th><th>refused</th>\
+         <th>open</th><th>users</th></tr>",
+        look.disclosures_label(),
     );
 
     let users: BTreeMap<String, &Cell> = tables

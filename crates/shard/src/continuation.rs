@@ -31,14 +31,15 @@ use crate::state::rows::{CertificateRow, ShardState, parse, read, read_numbered,
 use crate::state::tables::{
     AWAITING, CASE_LEAVES, CASES, CERTIFICATES, CONTINUATION, DOCUMENTS, DRAFT_OF, DRAFTS, FILES,
     LEAVES, LOG_NODES, NOTICES, OPEN_CASES, OPEN_REQUESTS, ORDERS, PADDED, PARTITION_ROOTS, PARTS,
-    REMEMBERED, REMEMBERED_ORDER, REPORT_PERIOD, REPORT_STEPS, REPORT_USERS, REQUEST_NUMBERS,
-    REQUESTS, SECOND_LOOKS, SELECTIONS, TALLIES, TIMERS, TRIAGE, UNCOUNTED, UNSEARCHABLE,
+    REMEMBERED, REMEMBERED_ORDER, REPORT_CASES, REPORT_PERIOD, REPORT_STEPS, REPORT_USERS,
+    REQUEST_NUMBERS, REQUESTS, SECOND_LOOKS, SELECTIONS, TALLIES, TIMERS, TRIAGE, UNCOUNTED,
+    UNSEARCHABLE,
 };
 use crate::{partitions, period_end, retention};
 
 /// The tables of the old log that are dropped. Its leaves stay until the new log begins, because
 /// certificates are served with them.
-const OLD_LOG_TABLES: [Table; 28] = [
+const OLD_LOG_TABLES: [Table; 29] = [
     DRAFTS,
     DRAFT_OF,
     PARTITION_ROOTS,
@@ -66,6 +67,7 @@ const OLD_LOG_TABLES: [Table; 28] = [
     OPEN_CASES,
     REPORT_STEPS,
     REPORT_USERS,
+    REPORT_CASES,
     PADDED,
 ];
 

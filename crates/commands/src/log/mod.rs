@@ -523,7 +523,16 @@ fn describe(content: &LeafContent) -> String {
         }
         LeafContent::CaseStep(step) => {
             let counted = &step.counted;
-            describe_case(step.case, counted.class.forum, counted.events.iter())
+            let forum = counted.class.forum;
+            match counted.reversed_events() {
+                Some(events) => {
+                    let reversed = describe_case(step.case, forum, events.iter());
+                    format!(
+                        "{reversed} (taken back, because another jurisdiction counts the order)"
+                    )
+                }
+                None => describe_case(step.case, forum, counted.events.iter()),
+            }
         }
         LeafContent::QuarterTotal(total) => total.to_string(),
         LeafContent::PeriodClosed(closed) => {

@@ -4,6 +4,7 @@ use std::path::PathBuf;
 
 use bailiwick_casework::custody::own_keys;
 use bailiwick_casework::entry::Entered;
+use bailiwick_casework::further_parts::{OrderPart, count_once};
 use bailiwick_casework::profile::{policies, policies_for, pseudonym_key};
 use bailiwick_casework::reading::wait_for_checks;
 use bailiwick_casework::submission::{
@@ -14,7 +15,7 @@ use bailiwick_daemon::terminal::note;
 use bailiwick_envelope::case::RequestView;
 use bailiwick_envelope::request::Purpose;
 use bailiwick_service::failure::OrFail;
-use bailiwick_types::RejectionCode;
+use bailiwick_types::{Jurisdiction, RejectionCode};
 
 use crate::caller::Caller;
 
@@ -99,7 +100,26 @@ pub(crate) async fn submit_request(
         print_entered_before(&submission.view);
     }
 
+    let forum = submission.view.request.forum;
+    let part = OrderPart::Request(Box::new(submission.view.clone()));
+    count_order_once(caller, &part, forum).await;
+
     Ok(wait_for_checks(&caller.cluster, submission.view).await)
+}
+
+/// Makes the public report count the order of a new part only once, or warns that it may not.
+pub(crate) async fn count_order_once(caller: &Caller, part: &OrderPart, forum: Jurisdiction) {
+    let jurisdictions = own_keys(&caller.profile).into_keys().collect();
+    let policies = policies_for(&caller.profile, forum);
+    let counted = count_once(
+        &caller.cluster,
+        part,
+        jurisdictions,
+        policies.iter().collect(),
+    );
+    if let Err(unreached) = counted.await {
+        note(&unreached.to_string());
+    }
 }
 
 /// Converts the error, and names the option that raises the limit if too many records match. A

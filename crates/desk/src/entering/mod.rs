@@ -14,6 +14,7 @@ use bailiwick_api::schema::{Described, Object, Schemas, words};
 use bailiwick_case::{Case, Change, EnteredOrder, Entry, PartChange, kept_call};
 use bailiwick_casework::entry::{Entered, read_package};
 use bailiwick_casework::entry_plan::PlannedRequest;
+use bailiwick_casework::further_parts::OrderPart;
 use bailiwick_casework::reading::wait_for_checks;
 use bailiwick_casework::review::views;
 use bailiwick_casework::submission::{
@@ -219,10 +220,11 @@ impl Desk {
                 .then(|| accounts.clone()),
             unasked: submission.unasked.named.clone(),
         };
-        let (found, elsewhere, latest) = tokio::join!(
+        let (found, elsewhere, latest, ()) = tokio::join!(
             Box::pin(self.find_parts(search, entry.order.priority)),
             self.elsewhere(call.place.jurisdiction, accounts, sent.order),
             wait_for_checks(&self.cluster, view.clone()),
+            self.count_order_once(OrderPart::Request(Box::new(view.clone()))),
         );
 
         let (records, missing) = found?;

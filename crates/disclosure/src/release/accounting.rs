@@ -401,7 +401,10 @@ pub fn searches<'a>(log: impl IntoIterator<Item = &'a LeafContent>) -> BTreeSet<
                 CaseEvents::default()
             }
             LeafContent::Tally(tally) => tally.events,
-            LeafContent::CaseStep(step) => step.counted.events,
+            // A reversal can follow the release of any other request.
+            LeafContent::CaseStep(step) if step.counted.reversed_events().is_none() => {
+                step.counted.events
+            }
             _ => CaseEvents::default(),
         };
 

@@ -61,6 +61,39 @@ impl CountedStep {
     }
 }
 
+#[cfg(any(feature = "full", not(keyholder_build)))]
+impl CountedStep {
+    /// Returns the events that belong to a disclosure. They are all that a further part of an order
+    /// counts, and they are never taken back.
+    pub fn disclosure_events() -> CaseEvents {
+        CaseEvents::of(&[
+            CaseEvent::Disclosed,
+            CaseEvent::DisclosedPartial,
+            CaseEvent::Recalled,
+            CaseEvent::NoticeSent,
+        ])
+    }
+
+    /// Returns the step that takes this one's events out of the counts again, except those of a
+    /// disclosure. Returns `None` if it has no others.
+    ///
+    /// That step has the event `Recalled` too. No other step combines it with such events, because
+    /// they all come before a disclosure.
+    pub fn reversal(&self) -> Option<Self> {
+        let events = self.events.without(Self::disclosure_events());
+        (!events.is_empty()).then(|| Self {
+            events: events.and(CaseEvents::of(&[CaseEvent::Recalled])),
+            ..self.clone()
+        })
+    }
+
+    /// Returns the events that this step takes back, if it is a [reversal](Self::reversal).
+    pub fn reversed_events(&self) -> Option<CaseEvents> {
+        let events = self.events.without(Self::disclosure_events());
+        (self.events.contains(CaseEvent::Recalled) && !events.is_empty()).then_some(events)
+    }
+}
+
 /// Returns whether the report shows the time taken for any of these events.
 fn is_timed(events: CaseEvents) -> bool {
     let timed = [

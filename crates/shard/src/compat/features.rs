@@ -326,4 +326,8 @@ features! {
     LateRecords = 21,
     /// An ending that names a record puts it in doubt if it is not dated after that record.
     EarlyEndings = 21,
+
+    /// The report counts only the disclosure of an order's further part. A request for the last
+    /// address has a category that does not depend on its windows.
+    OrdersCountedOnce = 22,
 }

@@ -9,6 +9,7 @@ use bailiwick_envelope::hold::HoldAction;
 use bailiwick_envelope::notice::NoticeTerms;
 use bailiwick_envelope::proposal::Change;
 use bailiwick_envelope::statement::Stated;
+use bailiwick_policy::intake_note::IntakeNote;
 
 use super::Feature;
 use super::wire::CommandBody;
@@ -31,6 +32,7 @@ impl CommandBody {
     /// read this content, or treat it differently. The newest features come first.
     fn content_feature(&self) -> Option<Feature> {
         Some(match self {
+            Self::NoteRequest(_, IntakeNote::FurtherPart) => Feature::OrdersCountedOnce,
             Self::ReportEndings { endings, .. } | Self::KeepEndings { endings, .. }
                 if endings
                     .iter()

@@ -168,6 +168,21 @@ pub(super) fn hold_back(
     Ok(true)
 }
 
+/// Drops the events of a search that another jurisdiction counts. Returns `false` if the request is
+/// no search, or has been counted.
+pub(super) fn forget(
+    machine: &mut Machine<'_>,
+    request: &DisclosureRequest,
+    case: &CountedCase,
+) -> Result<bool, StoreError> {
+    let key = key(request, case);
+    let is_held_back = machine.store.get(UNCOUNTED, &key)?.is_some();
+    if is_held_back {
+        machine.store.delete(UNCOUNTED, &key)?;
+    }
+    Ok(is_held_back)
+}
+
 /// Counts the released searches that have expired without a request, in the quarter that is ending.
 pub(super) fn count_expired(
     machine: &mut Machine<'_>,

@@ -78,24 +78,29 @@ impl PeriodRow {
     }
 }
 
-/// The stored formats of a counted case. Add a new format as another variant, and never change this
-/// one.
+/// The stored formats of a counted case. Add a new format as another variant, and never change
+/// these.
 #[derive(Serialize, Deserialize)]
 enum CaseRow {
     First(CountedCase),
+    FurtherPart(CountedCase),
 }
 
 #[derive(Clone, Serialize, Deserialize)]
 pub(super) struct CountedCase {
     /// The index of the case's first leaf in the audit log.
     pub(super) case: u64,
-    class: CaseClass,
+    pub(super) class: CaseClass,
     pub(super) received_at: Timestamp,
     pub(super) happened: CaseEvents,
     /// Whether a correction has reduced the request's scope.
     narrowed: bool,
     /// The subjects that have records in the request's scope.
     users: Vec<SubjectPseudonym>,
+    /// Whether [another jurisdiction](super::further_parts) counts the order. The row's variant
+    /// stores this.
+    #[serde(skip)]
+    pub(super) is_further_part: bool,
 }
 
 /// The events that a case had at one time, with their details. It is stored for
@@ -187,13 +192,31 @@ pub(crate) fn open_cases(store: &dyn ReadStore) -> Result<Vec<(CaseClass, OpenCa
     rows.iter().map(row).collect()
 }
 
-fn load(store: &dyn ReadStore, id: &[u8; 32]) -> Result<Option<CountedCase>, StoreError> {
+pub(super) fn load(
+    store: &dyn ReadStore,
+    id: &[u8; 32],
+) -> Result<Option<CountedCase>, StoreError> {
     let row: Option<CaseRow> = read(store, TALLIES, id)?;
-    Ok(row.map(|CaseRow::First(case)| case))
+    Ok(row.map(|row| match row {
+        CaseRow::First(case) => case,
+        CaseRow::FurtherPart(case) => CountedCase {
+            is_further_part: true,
+            ..case
+        },
+    }))
 }
 
-fn save(machine: &mut Machine<'_>, id: &[u8; 32], case: CountedCase) -> Result<(), StoreError> {
-    write(machine.store, TALLIES, id, &CaseRow::First(case))
+pub(super) fn save(
+    machine: &mut Machine<'_>,
+    id: &[u8; 32],
+    case: CountedCase,
+) -> Result<(), StoreError> {
+    let row = if case.is_further_part {
+        CaseRow::FurtherPart(case)
+    } else {
+        CaseRow::First(case)
+    };
+    write(machine.store, TALLIES, id, &row)
 }
 
 /// Starts counting a request that was just logged, before its row is stored. It counts as a new
@@ -214,7 +237,7 @@ pub(crate) fn receive(
     let class = CaseClass {
         forum: request.forum,
         instrument: ticket.map(|ticket| ticket.instrument.clone()),
-        category: Some(asked_category(request)),
+        category: Some(asked_category(machine, request)?),
         priority: ticket.map(|ticket| ticket.priority),
     };
 
@@ -231,6 +254,7 @@ pub(crate) fn receive(
                 happened: CaseEvents::default(),
                 narrowed: false,
                 users,
+                is_further_part: false,
             };
             searches::begin(machine, request, case)?
         }
@@ -269,12 +293,25 @@ fn scope_minutes(scope: &[ScopeLine]) -> u64 {
         .sum()
 }
 
-fn asked_category(request: &DisclosureRequest) -> AskedCategory {
-    match DataCategory::of(request.purpose, &request.scope, IDENTIFY_MINUTES) {
+fn asked_category(
+    machine: &Machine<'_>,
+    request: &DisclosureRequest,
+) -> Result<AskedCategory, StoreError> {
+    // The window for the last address depends on the account's records, here and elsewhere.
+    let has_fitted_windows =
+        request.asks_for_last_address() && machine.has(Feature::OrdersCountedOnce)?;
+    let identify_minutes = if has_fitted_windows {
+        u32::MAX
+    } else {
+        IDENTIFY_MINUTES
+    };
+
+    let category = DataCategory::of(request.purpose, &request.scope, identify_minutes);
+    Ok(match category {
         DataCategory::Subscriber => AskedCategory::Subscriber,
         DataCategory::Identification => AskedCategory::Identification,
         DataCategory::Traffic => AskedCategory::Traffic,
-    }
+    })
 }
 
 /// Returns the subjects that have records in the scope of a request that was just logged. In a
@@ -371,6 +408,7 @@ pub(crate) fn count_retraction(
         happened: CaseEvents::default(),
         narrowed: false,
         users: Vec::new(),
+        is_further_part: false,
     };
 
     let minutes = machine.stamp.since(entered_at).as_secs() / 60;
@@ -586,6 +624,7 @@ pub(crate) fn receive_hold(
         happened: CaseEvents::default(),
         narrowed: false,
         users: Vec::new(),
+        is_further_part: false,
     };
     save(machine, &id.0, case)
 }
@@ -629,6 +668,13 @@ fn count(
     }
 
     case.happened = case.happened.and(step.events);
+    if case.is_further_part {
+        step.events = totals::of_disclosure(step.events);
+        if step.events.is_empty() {
+            return save(machine, id, case);
+        }
+    }
+
     let minutes = machine.stamp.since(case.received_at).as_secs() / 60;
     step.minutes = u32::try_from(minutes).unwrap_or(u32::MAX);
 
@@ -653,12 +699,9 @@ pub(super) fn log(
     said: &Step,
 ) -> Result<(), StoreError> {
     let new = said.events;
-    let class = case.class.to_bytes();
-    let open: Option<OpenCases> = read(machine.reader(), OPEN_CASES, &class)?;
-    match open.unwrap_or_default().after(new) {
-        none if none == OpenCases::default() => machine.store.delete(OPEN_CASES, &class)?,
-        open => write(machine.store, OPEN_CASES, &class, &open)?,
-    }
+    let before = open_in_class(machine.reader(), &case.class)?;
+    let open = before.after(new);
+    save_open(machine, &case.class, open)?;
 
     let disclosed = new.contains(CaseEvent::Disclosed);
     let users = case.users.iter().filter(|_| disclosed);
@@ -696,5 +739,45 @@ pub(super) fn log(
     };
 
     machine.log(content)?;
+
+    // A disclosure ends a pending request, but a further part has not been counted as one.
+    if disclosed && case.is_further_part {
+        let pending = before.pending;
+        restate_open(machine, &case.class, OpenCases { pending, ..open })?;
+    }
+
+    Ok(())
+}
+
+/// Returns the numbers of open cases in one row of the report.
+pub(super) fn open_in_class(
+    store: &dyn ReadStore,
+    class: &CaseClass,
+) -> Result<OpenCases, StoreError> {
+    Ok(read(store, OPEN_CASES, &class.to_bytes())?.unwrap_or_default())
+}
+
+fn save_open(
+    machine: &mut Machine<'_>,
+    class: &CaseClass,
+    open: OpenCases,
+) -> Result<(), StoreError> {
+    if open == OpenCases::default() {
+        machine.store.delete(OPEN_CASES, &class.to_bytes())
+    } else {
+        write(machine.store, OPEN_CASES, &class.to_bytes(), &open)
+    }
+}
+
+/// Sets the numbers of open cases in a row, and logs them, because they do not follow from its
+/// steps.
+pub(super) fn restate_open(
+    machine: &mut Machine<'_>,
+    class: &CaseClass,
+    open: OpenCases,
+) -> Result<(), StoreError> {
+    save_open(machine, class, open)?;
+    let class = class.clone();
+    machine.log(LeafContent::Carried(CarriedCases { class, open }))?;
     Ok(())
 }

@@ -10,7 +10,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use bailiwick_envelope::Canonical;
 use bailiwick_envelope::leaf::LeafContent;
 use bailiwick_envelope::step::{CaseStep, CountedStep};
-use bailiwick_envelope::tally::{CaseClass, CaseEvent, OpenCases, UserTag};
+use bailiwick_envelope::tally::{CaseClass, CaseEvent, CaseEvents, OpenCases, UserTag};
 use bailiwick_envelope::total::{CROWD, Disclosed, QuarterTotal};
 use bailiwick_types::Jurisdiction;
 use bailiwick_types::store::{ReadStore, StoreError};
@@ -20,7 +20,7 @@ use super::tally;
 use crate::compat::{Feature, has_feature};
 use crate::machine::Machine;
 use crate::state::rows::{corrupt, parse, read, rows_between, write};
-use crate::state::tables::{REPORT_STEPS, REPORT_USERS};
+use crate::state::tables::{REPORT_CASES, REPORT_STEPS, REPORT_USERS};
 
 /// The number of rows read at a time.
 const PAGE: usize = 1024;
@@ -50,12 +50,12 @@ pub(crate) fn add(
     step: &CaseStep,
     users: &BTreeSet<UserTag>,
 ) -> Result<(), StoreError> {
-    let key = step.counted.to_bytes();
-    let mut row: StepRow = read(machine.reader(), REPORT_STEPS, &key)?.unwrap_or_default();
-    row.times = row.times.saturating_add(1);
-    row.users += u64::from(step.users);
-    row.records += u64::from(step.records);
-    write(machine.store, REPORT_STEPS, &key, &row)?;
+    add_step(machine, &step.counted, step)?;
+    if machine.has(Feature::OrdersCountedOnce)? {
+        let key = [step.case.to_be_bytes(), machine.state.leaves.to_be_bytes()].concat();
+        machine.store.put(REPORT_CASES, &key, &step.to_bytes())?;
+    }
+
     if counts_users(machine.reader(), &step.counted.class)? {
         for user in users {
             let key = [&step.counted.class.forum.as_bytes()[..], &user.0].concat();
@@ -63,6 +63,58 @@ pub(crate) fn add(
         }
     }
     Ok(())
+}
+
+/// Counts `counted` once more, with the users and records of `step`.
+fn add_step(
+    machine: &mut Machine<'_>,
+    counted: &CountedStep,
+    step: &CaseStep,
+) -> Result<(), StoreError> {
+    let key = counted.to_bytes();
+    let mut row: StepRow = read(machine.reader(), REPORT_STEPS, &key)?.unwrap_or_default();
+    row.times = row.times.saturating_add(1);
+    row.users += u64::from(step.users);
+    row.records += u64::from(step.records);
+    write(machine.store, REPORT_STEPS, &key, &row)
+}
+
+/// Returns the steps that a case has added to this quarter's totals, in order.
+pub(super) fn steps_of_case(store: &dyn ReadStore, case: u64) -> Result<Vec<CaseStep>, StoreError> {
+    store
+        .scan_prefix(REPORT_CASES, &case.to_be_bytes(), usize::MAX)?
+        .iter()
+        .map(|(_, step)| CaseStep::from_bytes(step).map_err(|_| corrupt(REPORT_CASES)))
+        .collect()
+}
+
+/// Takes a step out of the totals, except for the events that belong to a disclosure.
+pub(super) fn keep_only_disclosure(
+    machine: &mut Machine<'_>,
+    step: &CaseStep,
+) -> Result<(), StoreError> {
+    let key = step.counted.to_bytes();
+    let mut row: StepRow = read(machine.reader(), REPORT_STEPS, &key)?.unwrap_or_default();
+    row.times = row.times.saturating_sub(1);
+    row.users = row.users.saturating_sub(step.users.into());
+    row.records = row.records.saturating_sub(step.records.into());
+    if row.times == 0 {
+        machine.store.delete(REPORT_STEPS, &key)?;
+    } else {
+        write(machine.store, REPORT_STEPS, &key, &row)?;
+    }
+
+    let events = of_disclosure(step.counted.events);
+    if events.is_empty() {
+        return Ok(());
+    }
+    let counted = CountedStep::new(step.counted.class.clone(), events, None, 0);
+    add_step(machine, &counted, step)
+}
+
+/// Returns those of `events` that belong to a disclosure.
+pub(super) fn of_disclosure(events: CaseEvents) -> CaseEvents {
+    events.without(events.without(CountedStep::disclosure_events()))
 }
 
 /// Returns whether the users of these cases count as disclosed to a country's authorities.
@@ -78,6 +130,9 @@ pub(crate) fn close(machine: &mut Machine<'_>) -> Result<(), StoreError> {
     let totals = totals(machine.reader())?;
     machine.store.drop_table(REPORT_STEPS)?;
     machine.store.drop_table(REPORT_USERS)?;
+    if machine.has(Feature::OrdersCountedOnce)? {
+        machine.store.drop_table(REPORT_CASES)?;
+    }
     let begin = QuarterTotal::Begin {
         leaves: u32::try_from(totals.len()).unwrap_or(u32::MAX),
     };

@@ -9,15 +9,18 @@ use bailiwick_envelope::request::DisclosureRequest;
 use bailiwick_policy::intake_note::{Aliases, INTAKE_NOTE_FILE, IntakeNote};
 use bailiwick_types::limits::NOTICE_AWAITED;
 use bailiwick_types::store::{ReadStore, StoreError};
-use bailiwick_types::{RequestId, Timestamp};
+use bailiwick_types::{HoldId, RequestId, Timestamp};
 
 use super::triage::illegal_event;
 use crate::administration::enrolment::check_service;
+use crate::cases::hold_rows;
 use crate::cases::order_files::part_key;
 use crate::cases::request_rows::{self, has_entered, order_digest};
+use crate::compat::Feature;
 use crate::machine::{Machine, Stop};
 use crate::outcome::Outcome;
 use crate::rejection::{CaseRejection, RequestRejection};
+use crate::report::further_parts;
 use crate::state::rows::{parse, write};
 use crate::state::tables::{FILES, NOTICES};
 
@@ -27,6 +30,14 @@ pub(crate) fn store_note(
     id: RequestId,
     note: Option<IntakeNote>,
 ) -> Result<Outcome, Stop> {
+    let is_further_part =
+        note == Some(IntakeNote::FurtherPart) && machine.has(Feature::OrdersCountedOnce)?;
+    if is_further_part && hold_rows::load(machine.reader(), HoldId(id.0))?.is_some() {
+        check_service(machine)?;
+        further_parts::mark(machine, &id.0, None)?;
+        return Ok(Outcome::Accepted);
+    }
+
     let row = request_rows::load(machine.reader(), &id)?.ok_or(RequestRejection::Unknown(id))?;
     check_service(machine)?;
     let request = &row.request;
@@ -58,6 +69,11 @@ pub(crate) fn store_note(
             let until = until.min(machine.stamp.plus(NOTICE_AWAITED));
             write(machine.store, NOTICES, &key, &until)?;
         }
+        IntakeNote::FurtherPart if is_further_part => {
+            further_parts::mark(machine, &id.0, Some(request))?;
+        }
+        // Replicas of earlier builds take this note for a file that does not decode.
+        IntakeNote::FurtherPart => return Err(RequestRejection::Files.into()),
     }
 
     Ok(Outcome::Accepted)

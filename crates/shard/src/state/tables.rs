@@ -105,6 +105,7 @@
 //! 92    -    OPEN_CASES        canonical class                              OpenCases
 //! 93    -    REPORT_STEPS      canonical step                               how often, of how many users and records
 //! 94    -    REPORT_USERS      forum 2 | tag 16                             (empty)
+//! 220   -    REPORT_CASES      case u64 | leaf u64                          a canonical CaseStep of this quarter
 //! 95    -    ERASURES          period u32                                   ErasureRow
 //! 96    -    ROSTERS           certificate u32 | update u32                 LoggedUpdate
 //! 97    -    CAPSULES          period u32                                   CapsulesRow
@@ -244,6 +245,7 @@ pub(crate) const TALLIES: Table = Table::new(91);
 pub(crate) const OPEN_CASES: Table = Table::new(92);
 pub(crate) const REPORT_STEPS: Table = Table::new(93);
 pub(crate) const REPORT_USERS: Table = Table::new(94);
+pub(crate) const REPORT_CASES: Table = Table::new(220);
 pub(crate) const ERASURES: Table = Table::new(95);
 pub(crate) const ROSTERS: Table = Table::new(96);
 pub(crate) const CAPSULES: Table = Table::new(97);
