@@ -401,7 +401,7 @@ fn a_changed_cell_is_named() {
     }
 
     let mut files = right.clone();
-    let page = files["index.html"].replacen("<b>2</b>answered", "<b>1</b>answered", 1);
+    let page = files["index.html"].replacen("<b>2</b>answers", "<b>1</b>answers", 1);
     files.insert("index.html".to_owned(), page);
     assert_eq!(check(&files, &[part]).unwrap_err().file, "index.html");
 }

@@ -265,6 +265,20 @@ fn a_released_report_is_verified_as_before() {
     assert!(short.contains("France,2026-Q4,2,2\n"), "{short}");
 }
 
+/// Release 7ac9827b published this report, whose page has another wording than today's.
+#[test]
+fn a_report_of_release_7ac9827b_still_verifies() {
+    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/report/7ac9827b");
+    let (openings, mut files) = read_published_report(&folder);
+    let parts = [part(&openings)];
+    let tables = check(&files, &parts).unwrap().tables;
+    assert_ne!(tables.page(None), files["index.html"]);
+
+    let changed = files["index.html"].replacen("11 were answered", "10 were answered", 1);
+    files.insert("index.html".to_owned(), changed);
+    assert_eq!(check(&files, &parts).unwrap_err().file, "index.html");
+}
+
 /// A page in the earlier design verifies with either of the commands that such pages have shown,
 /// and a changed number on it is detected.
 #[test]
