@@ -83,6 +83,8 @@ pub use command::{
     ListedBlock, MemberRefusal, OrderWithFiles, PartClaim, PlannedMember, PlannedPeriod,
     SubmittedOrder,
 };
+#[doc(hidden)]
+pub use job::kinds::{JOB_KINDS, job_kind};
 pub use keys::rosters;
 pub use log::tiles;
 pub use losses::record as record_loss;

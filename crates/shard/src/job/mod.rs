@@ -4,6 +4,7 @@
 
 pub(crate) mod block_commands;
 pub(crate) mod conversion;
+pub(crate) mod kinds;
 
 use bailiwick_envelope::Signature;
 use bailiwick_envelope::acknowledgement::SessionAcknowledgement;

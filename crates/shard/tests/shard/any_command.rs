@@ -1,6 +1,6 @@
 //! Tests that no committed command can stop a replica: any command in any state must give an
 //! outcome. An error would end the process, and would do so again at every restart, because the
-//! command stays in the Raft log.
+//! command stays in the Raft log. Every state that is reached must also survive a backup.
 
 use std::collections::BTreeSet;
 
@@ -20,13 +20,15 @@ use bailiwick_envelope::refusal::SignedRefusal;
 use bailiwick_envelope::statement::Stated;
 use bailiwick_envelope::ticket::TicketPriority;
 use bailiwick_shard::{
-    Command, CommandBody, CommandVersion, Entry, MemberRefusal, OrderWithFiles, Outcome, query,
+    Command, CommandBody, CommandVersion, Entry, JOB_KINDS, MemberRefusal, OrderWithFiles, Outcome,
+    job_kind, query,
 };
-use bailiwick_types::store::MemoryStore;
+use bailiwick_types::store::{MemoryStore, StoreError};
 use bailiwick_types::{CommandKey, Digest, Minute, Role, Timestamp, codec};
 use rand::rngs::StdRng;
 use rand::{RngExt, SeedableRng};
 
+use crate::backups::check_backup;
 use crate::changes::{change, enrolment, entry, propose};
 use crate::erasures::{erase, first_period, keep, settle};
 use crate::holds::{agree, order, place};
@@ -125,6 +127,42 @@ fn a_case() -> World {
     let approval = Box::new(approval);
     world.by("person-3", CommandBody::DecideByPasskey { approval });
     world
+}
+
+/// Runs two requests without an order. One gets a file and a sealed objection, and an approver
+/// refuses the other. An edge then stores an ending as unconfirmed.
+fn plain_requests() -> World {
+    let mut world = stocked();
+    world.adopt();
+    let request = world.enter(1, None, |_| {});
+    let scan = SealedFile {
+        number: 0,
+        sealed: vec![7; 40].into(),
+    };
+    for part in FilePart::of(&scan) {
+        world.by("intake-1", CommandBody::KeepFilePart { request, part });
+    }
+
+    let role = Role::LegalReview;
+    let code = RefusalCode::Overbroad;
+    world.decide(request, role, 3, Decision::Refuse(code));
+    let reason = crate::decisions::reason(request, 3, &[7; 40]);
+    world.by(&format!("person-{role}-3"), reason);
+
+    let request = world.submitted(1, 2);
+    world.approve(request);
+    let assessment = world.assessment(request, role, 1, Says::Refuse { rule: 9, code });
+    world.by("member", CommandBody::RefuseRequest { assessment });
+
+    world.by("edge-1", crate::unconfirmed::over_budget(&world));
+    world
+}
+
+/// Returns a further partition that has copied the replacement of an approver.
+fn a_copied_roster() -> World {
+    let (_, mut further, copy) = crate::signed::with_successor();
+    further.by("leader", copy);
+    further
 }
 
 /// Stores records, places a hold on some of them, and runs their key period to its end.
@@ -365,6 +403,8 @@ fn simple(world: &World) -> Vec<(&'static str, CommandBody)> {
 fn stories() -> Vec<World> {
     let mut worlds = vec![
         a_case(),
+        plain_requests(),
+        a_copied_roster(),
         an_ended_period(false),
         an_ended_period(true),
         changes_of_people(),
@@ -378,6 +418,8 @@ fn stories() -> Vec<World> {
         crate::extensions::history(),
         crate::home_proofs::history(),
         crate::retractions::history(),
+        crate::late_records::history(true),
+        crate::further_parts::history(),
     ];
     worlds.extend(partitions());
     worlds.extend(crate::growth::histories());
@@ -426,6 +468,21 @@ fn stamp(rng: &mut StdRng, now: Timestamp, own: Timestamp) -> Timestamp {
     }
 }
 
+/// Applies a command, and adds the kind of its job to `done` unless it is rejected.
+fn apply(
+    store: &mut MemoryStore,
+    stamp: Timestamp,
+    command: &[u8],
+    done: &mut BTreeSet<&'static str>,
+) -> Result<(), StoreError> {
+    let outcome = bailiwick_shard::apply(store, stamp, command)?;
+    let outcome = Outcome::from_bytes(&outcome).expect("an outcome");
+    if !matches!(outcome, Outcome::Rejected(_)) {
+        done.extend(job_kind(store, codec::decode(command).expect("a command")));
+    }
+    Ok(())
+}
+
 #[test]
 fn no_command_stops_a_replica_whatever_its_state() {
     let stories = stories();
@@ -447,6 +504,15 @@ fn no_command_stops_a_replica_whatever_its_state() {
     // These command numbers are reserved, and no value can have them.
     assert_eq!(missing, [14, 27, 28, 39, 43], "no story has the others");
 
+    let mut done = BTreeSet::new();
+    for story in &stories {
+        let mut store = MemoryStore::default();
+        for (stamp, command) in &story.history {
+            apply(&mut store, *stamp, command, &mut done).expect("memory");
+        }
+        check_backup(&store);
+    }
+
     let seeds = std::env::var("BAILIWICK_SEEDS").map_or(256, |seeds| seeds.parse().unwrap());
     for seed in 0..seeds {
         let mut rng = StdRng::seed_from_u64(seed);
@@ -466,8 +532,8 @@ fn no_command_stops_a_replica_whatever_its_state() {
             for (own, command) in history.iter().skip(from).take(rng.random_range(1..8)) {
                 let command = mutated_command(&mut rng, command);
                 now = now.max(stamp(&mut rng, now, *own));
-                match bailiwick_shard::apply(&mut store, now, &command) {
-                    Ok(outcome) => drop(Outcome::from_bytes(&outcome).expect("an outcome")),
+                match apply(&mut store, now, &command, &mut done) {
+                    Ok(()) => {}
                     // The changed bytes may look like a command of a newer build, which is meant to
                     // stop the replica.
                     Err(error) => assert!(
@@ -482,5 +548,15 @@ fn no_command_stops_a_replica_whatever_its_state() {
         let size = query::log_size(&store).expect("memory");
         query::leaves(&store, size.saturating_sub(500), 500)
             .unwrap_or_else(|error| panic!("seed {seed}: {error}"));
+        check_backup(&store);
     }
+
+    let missing: Vec<_> = JOB_KINDS
+        .iter()
+        .filter(|kind| !done.contains(*kind))
+        .collect();
+    assert!(
+        missing.is_empty(),
+        "no history that was backed up has carried out {missing:?}"
+    );
 }

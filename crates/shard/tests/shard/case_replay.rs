@@ -16,6 +16,7 @@ use bailiwick_types::store::MemoryStore;
 use bailiwick_types::{Digest, RequestId, Role};
 use proptest::prelude::*;
 
+use crate::backups::check_backup;
 use crate::orders::*;
 use crate::replay::{dump, restore, run};
 use crate::world::*;
@@ -270,5 +271,6 @@ proptest! {
         let tail = run(&mut half, &world.history[cut..]);
         prop_assert_eq!(dump(&half), dump(&full));
         prop_assert_eq!(&tail[..], &outcomes[cut..]);
+        check_backup(&full);
     }
 }

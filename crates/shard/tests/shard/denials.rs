@@ -25,6 +25,7 @@ use bailiwick_types::{Category, Digest, RequestId, Role};
 use rand::rngs::StdRng;
 use rand::{RngExt, SeedableRng};
 
+use crate::backups::check_backup;
 use crate::compat::version_before;
 use crate::holds;
 use crate::orders::{person, stock_among, ticket};
@@ -296,7 +297,7 @@ fn run_in_both(seed: u64, shards: &[World; 3]) -> Result<State, String> {
 
     let mut steps = Vec::new();
     let mut answers = (Vec::new(), Vec::new());
-    loop {
+    let left = loop {
         let with = full.view(full_id);
         let without = empty.view(empty_id);
         let state = with.state;
@@ -316,7 +317,7 @@ fn run_in_both(seed: u64, shards: &[World; 3]) -> Result<State, String> {
             let RequestView { state, refusal, .. } = empty.view(empty_id);
             let waits = order.is_notified && state == State::HeldForAuthority;
             assert!(waits || (state, refusal) == denial, "seed {seed}: {state}");
-            return Ok(state);
+            break state;
         }
 
         let with = without_selection(with);
@@ -327,7 +328,7 @@ fn run_in_both(seed: u64, shards: &[World; 3]) -> Result<State, String> {
             ));
         }
         if state.is_end() || steps.len() == 12 {
-            return Ok(left);
+            break left;
         }
 
         let step = invent_step(rng, state);
@@ -340,7 +341,11 @@ fn run_in_both(seed: u64, shards: &[World; 3]) -> Result<State, String> {
             commands_left == 0
         });
         steps.push(step);
-    }
+    };
+
+    check_backup(&full.store);
+    check_backup(&empty.store);
+    Ok(left)
 }
 
 fn shards(version: CommandVersion) -> [World; 3] {
@@ -422,6 +427,7 @@ fn run_hold(seed: u64, mut world: World) -> Vec<(Outcome, Phase)> {
         };
     }
 
+    check_backup(&world.store);
     seen
 }
 

@@ -15,6 +15,7 @@ use bailiwick_types::{Category, Minute, RecordId, Role, SubjectPseudonym};
 use rand::rngs::StdRng;
 use rand::{RngExt, SeedableRng};
 
+use crate::backups::check_backup;
 use crate::partitions::{collect_parts, enter};
 use crate::retention::{kept, sweep, write};
 use crate::signed::{refused, send, staff, trust};
@@ -505,6 +506,9 @@ fn no_record_is_missed_while_partitions_are_added_amid_lost_and_repeated_command
             (0..50).for_each(|step| model.step(step));
             (0..SUBJECTS).for_each(|number| model.check_request(number, 100 + number));
             model.check_holds();
+            for group in &model.groups.0 {
+                check_backup(&group.store);
+            }
 
             model
                 .stored

@@ -12,6 +12,7 @@ use bailiwick_types::store::{MemoryStore, ReadStore, Table, WriteStore};
 use bailiwick_types::{Category, Digest, Minute, RequestId, Timestamp};
 use proptest::prelude::*;
 
+use crate::backups::check_backup;
 use crate::changes;
 use crate::erasures::{erase, first_period, settle};
 use crate::replay::run;
@@ -402,6 +403,7 @@ proptest! {
         prop_assert_eq!(world.now, before);
         let mut replica = MemoryStore::default();
         run(&mut replica, &world.history);
+        check_backup(&replica);
         prop_assert_eq!(replica, world.store);
     }
 }

@@ -51,6 +51,22 @@ fn send(world: &mut World, records: Vec<SealedRecord>) -> Vec<u16> {
     }
 }
 
+/// Returns a shard that has received a login after its account's deletion. It has kept the login
+/// only if the account `is_held`.
+pub fn history(is_held: bool) -> World {
+    let mut world = ready();
+    if is_held {
+        hold(&mut world, 400, 0);
+    }
+    delete(&mut world, time(1, 0), false);
+    purge(&mut world);
+
+    let late = record(&mut world, 1, Category::Ip, 40);
+    send(&mut world, vec![late]);
+    assert_eq!(kept(&world, 1), usize::from(is_held));
+    world
+}
+
 /// Returns every count that a metric or `status` shows.
 fn counts(world: &World) -> [u64; 5] {
     let info = query::shard_info(&world.store).unwrap().unwrap();

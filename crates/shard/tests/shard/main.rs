@@ -7,6 +7,7 @@
 
 mod any_command;
 mod audit;
+mod backups;
 mod block_lists;
 mod block_tree;
 mod case_replay;
@@ -25,6 +26,7 @@ mod entries;
 mod erasures;
 mod extensions;
 mod finding;
+mod further_parts;
 mod growth;
 mod held_model;
 mod history;

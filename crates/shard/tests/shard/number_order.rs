@@ -13,6 +13,7 @@ use bailiwick_types::{Category, Minute, RecordId, Timestamp};
 use rand::rngs::StdRng;
 use rand::{RngExt, SeedableRng};
 
+use crate::backups::check_backup;
 use crate::compat::version_before;
 use crate::deletions::purge;
 use crate::numbers::{self, ago, enter_scope, hold, ready, selected, spans};
@@ -291,6 +292,7 @@ fn every_order_of_arrival_gives_the_history_of_the_model() {
                     "seed {seed}, from {from}: {events:?}"
                 );
             }
+            check_backup(&world.store);
         });
     }
 }

@@ -13,6 +13,7 @@ use bailiwick_types::{Category, Minute, Role, Slot, SubjectPseudonym};
 use rand::rngs::StdRng;
 use rand::{RngExt, SeedableRng};
 
+use crate::backups::check_backup;
 use crate::holds::{order, place};
 use crate::signed::publish;
 use crate::world::*;
@@ -162,6 +163,8 @@ fn run_history(seed: u64, coverage: &mut Coverage) {
         });
         assert_eq!(Some(schedule(&world).len()), agreed.min(), "seed {seed}");
     }
+
+    check_backup(&world.store);
 }
 
 #[test]

@@ -9,6 +9,7 @@ use bailiwick_types::store::{MemoryStore, ReadStore, Row, Table, WriteStore};
 use bailiwick_types::{CommandKey, Digest, RequestId, Role, Timestamp, codec};
 use proptest::prelude::*;
 
+use crate::backups::check_backup;
 use crate::compat::version_before;
 use crate::world::*;
 
@@ -234,6 +235,7 @@ proptest! {
         let tail = run(&mut second, &history[cut..]);
         prop_assert_eq!(dump(&second), dump(&full));
         prop_assert_eq!(&tail[..], &outcomes[cut..]);
+        check_backup(&full);
     }
 
     /// Arbitrary bytes are rejected as malformed, and change nothing.

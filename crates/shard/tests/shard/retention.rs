@@ -19,6 +19,7 @@ use bailiwick_types::store::{MemoryStore, ReadStore};
 use bailiwick_types::{HoldId, Minute, RequestId, RequestState, Role, Timestamp};
 use proptest::prelude::*;
 
+use crate::backups::check_backup;
 use crate::changes;
 use crate::compat::version_before;
 use crate::holds::{agree, order, place};
@@ -605,6 +606,7 @@ proptest! {
             bailiwick_shard::apply(&mut replica, *stamp, command).unwrap();
         }
         prop_assert_eq!(replica.tables().unwrap(), world.store.tables().unwrap());
+        check_backup(&replica);
         prop_assert_eq!(replica, world.store);
     }
 }

@@ -17,6 +17,7 @@ use rand::rngs::StdRng;
 use rand::seq::SliceRandom;
 use rand::{RngExt, SeedableRng};
 
+use crate::backups::check_backup;
 use crate::deletions::send;
 use crate::kept::allow;
 use crate::number_order::{event_time, report_all, store, store_for};
@@ -280,6 +281,7 @@ fn answers_are_those_of_a_world_without_the_retracted_events() {
         for _ in 0..4 {
             compare(&world, &mut rng, &sent, &taken, seed);
         }
+        check_backup(&world.store);
     }
 
     assert!(all_deleted > 20, "{all_deleted}");

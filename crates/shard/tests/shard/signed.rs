@@ -778,7 +778,7 @@ fn worthless_statements_block_no_others() {
 
 /// Returns a home group and a partition a day after the home group replaced the third workflow
 /// approver, with the command that copies the update. The successor has the key of `take_slots`.
-fn with_successor() -> (World, World, CommandBody) {
+pub fn with_successor() -> (World, World, CommandBody) {
     let mut home = World::partitioned(2);
     home.adopt();
     let mut further = World::further(&home, 1);

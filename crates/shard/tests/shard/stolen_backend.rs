@@ -12,6 +12,7 @@ use bailiwick_types::{Category, Minute, SubjectPseudonym};
 use rand::rngs::StdRng;
 use rand::{RngExt, SeedableRng};
 
+use crate::backups::check_backup;
 use crate::deletions::purge;
 use crate::holds::{agree, order, place};
 use crate::numbers::ago;
@@ -322,5 +323,6 @@ fn no_sequence_of_calls_removes_more_than_the_budgets_or_a_held_number() {
             0,
             "seed {seed}: {calls:?}"
         );
+        check_backup(&world.store);
     }
 }

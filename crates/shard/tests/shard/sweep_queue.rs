@@ -13,6 +13,7 @@ use bailiwick_types::store::{ReadStore, Row, Table};
 use bailiwick_types::{Category, Minute, Timestamp};
 use proptest::prelude::*;
 
+use crate::backups::check_backup;
 use crate::changes;
 use crate::compat::version_before;
 use crate::cost::CountingStore;
@@ -294,5 +295,6 @@ proptest! {
                 }
             }
         }
+        check_backup(&world.store);
     }
 }

@@ -22,6 +22,7 @@ use bailiwick_report::{Openings, Part, Tables, check_totals};
 use bailiwick_shard::{CommandBody, Entry, Outcome, query};
 use bailiwick_types::{Digest, Quarter, RequestId, Timestamp};
 
+use crate::backups::check_backup;
 use crate::orders::{stock_among, stocked, ticket};
 use crate::world::{DAY, World, jurisdiction, policy};
 use model::Model;
@@ -213,6 +214,7 @@ fn every_figure_of_both_reports_equals_the_tests_own_count() {
         for number in Vec::from_iter(run.requests.keys().copied()) {
             run.refresh(number);
         }
+        check_backup(&run.world.store);
 
         for quarter in quarters {
             used.extend(check_quarter(&run, &model, quarter, seed));
