@@ -3,7 +3,7 @@
 //! and restored. Data must never end up in a region that its jurisdiction does not allow.
 
 mod backup;
-mod desk;
+pub(crate) mod desk;
 #[cfg(feature = "tools")]
 mod edge_clock;
 mod failover;

@@ -10,6 +10,7 @@ mod day;
 mod evidence;
 mod lead;
 mod numbers;
+mod restored;
 mod search;
 mod silence;
 mod team;

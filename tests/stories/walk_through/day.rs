@@ -55,7 +55,16 @@ const PEOPLE: [(&str, &str, &str); 7] = [
 /// Starts and sets up the cluster. The court is added to the German register, because only
 /// registered authorities can validate an order.
 pub(crate) async fn start(binary: &str) -> anyhow::Result<Running> {
-    let mut cluster = prepared_blank_cluster(binary, prepare).await?;
+    start_with(binary, |_| Ok(())).await
+}
+
+/// Works like [`start`], and lets `adapt` change the cluster's folder before anything runs.
+pub(crate) async fn start_with(
+    binary: &str,
+    adapt: impl Fn(&Path) -> anyhow::Result<()>,
+) -> anyhow::Result<Running> {
+    let prepare_all = |root: &Path| prepare(root).and_then(|()| adapt(root));
+    let mut cluster = prepared_blank_cluster(binary, prepare_all).await?;
     let operator = cluster.stage.operator().map_err(failed)?;
     let nodes = NodesFile::load(&cluster.root().join("nodes.toml")).map_err(failed)?;
     operator.initialise(nodes.nodes).await?;
