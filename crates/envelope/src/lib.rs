@@ -56,6 +56,8 @@ pub use requests::{
     approval, assessment, case, evidence, found, letter_case, notice, order, panel, refusal,
     release, request, second_look, selection, statement, ticket,
 };
+#[cfg(any(feature = "full", not(keyholder_build)))]
+pub use retention::retraction_review;
 pub use retention::{closing, consent, erasure, hold, index, preservation, proposal, retraction};
 pub use tags::{HashTag, HpkeTag, MacTag, SignatureTag, hash, hash_each, mac, sha256, sha256_each};
 

@@ -355,6 +355,9 @@ fn dispatch(machine: &mut Machine<'_>, key: CommandKey, job: Job) -> Result<Outc
         } => subject_erasure::delete_account(machine, shard, backend.as_ref(), subject, at),
         Job::PurgeErased => retention::purge::step(machine),
         Job::Retraction(step) => retractions::apply(machine, step),
+        Job::EnterRetraction(retraction, size) => {
+            retractions::enter_sized(machine, *retraction, size)
+        }
         Job::Forget => ended_cases::forget(machine),
 
         Job::SetPartitions { count } => partitions::set_count(machine, count),

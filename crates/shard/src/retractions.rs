@@ -4,7 +4,7 @@
 //! ```text
 //! waiting -> in effect -> final (after seven days; the records are then deleted)
 //! waiting -> refused | lapsed
-//! in effect -> undone
+//! in effect | final -> undone (deleted records stay gone)
 //! ```
 //! The home group collects the decisions. Each other partition gets a copy, and checks the
 //! signatures and the seven days for itself.
@@ -14,6 +14,7 @@ use bailiwick_envelope::retraction::{
     RETRACTED_ACCOUNTS, RETRACTIONS_PER_PAGE, RetractedCount, Retraction, RetractionAction,
     RetractionPhase, RetractionState,
 };
+use bailiwick_envelope::retraction_review::RetractionSize;
 use bailiwick_envelope::schedule::DAY;
 use bailiwick_envelope::signers::Right;
 use bailiwick_envelope::tally::CaseEvent;
@@ -23,6 +24,7 @@ use bailiwick_types::{Digest, HoldId, Name};
 
 use crate::administration::enrolment::check_sender;
 use crate::administration::root::{reviewer_keys, root};
+use crate::compat::Feature;
 use crate::daily_budget::spend_budget;
 use crate::machine::{Machine, Stop, check_text};
 use crate::outcome::Outcome;
@@ -34,7 +36,7 @@ use crate::rejection::{Rejection, RetractionRejection, TextField};
 use crate::report::tally;
 use crate::retention::retracted as deletion;
 use crate::state::rows::{array, parse, read, read_required, rows_after, write};
-use crate::state::tables::{ERASED_TODAY, HOLD_ENDS, RETRACTIONS};
+use crate::state::tables::{ERASED_TODAY, HOLD_ENDS, RETRACTION_SIZES, RETRACTIONS};
 
 /// The number of retractions that may be entered in a day. Each tells a clerk a number of records,
 /// so without a limit they could be used to trace an account's activity.
@@ -48,6 +50,14 @@ const DECISIONS: usize = 256;
 /// [`StoreError`] when the disk fails.
 pub fn load(store: &dyn ReadStore, id: Digest) -> Result<Option<RetractionState>, StoreError> {
     read(store, RETRACTIONS, &id.0)
+}
+
+/// Returns the size that a retraction had at its entry, unless it was entered without one.
+///
+/// # Errors
+/// [`StoreError`] when the disk fails.
+pub fn size(store: &dyn ReadStore, id: Digest) -> Result<Option<RetractionSize>, StoreError> {
+    read(store, RETRACTION_SIZES, &id.0)
 }
 
 /// Returns the next [`RETRACTIONS_PER_PAGE`] retractions, by id.
@@ -71,6 +81,22 @@ pub(crate) fn apply(machine: &mut Machine<'_>, step: RetractionStep) -> Result<O
         RetractionStep::Decide(decision) => decide(machine, *decision)?,
         RetractionStep::Copy(state) => copy(machine, *state)?,
         RetractionStep::Delete => return delete(machine),
+    }
+    Ok(Outcome::Accepted)
+}
+
+/// Enters a retraction, and keeps its size. A repeated entry changes neither.
+pub(crate) fn enter_sized(
+    machine: &mut Machine<'_>,
+    retraction: Retraction,
+    size: RetractionSize,
+) -> Result<Outcome, Stop> {
+    let id = retraction.id();
+    let is_new = load(machine.reader(), id)?.is_none();
+    enter(machine, retraction, size.records.into())?;
+
+    if is_new {
+        write(machine.store, RETRACTION_SIZES, &id.0, &size)?;
     }
     Ok(Outcome::Accepted)
 }
@@ -164,7 +190,10 @@ fn decide(machine: &mut Machine<'_>, decision: SignedHoldDecision) -> Result<(),
     if action == RetractionAction::Agree {
         machine.check_not_frozen()?;
     }
-    if !state.allows(action, machine.stamp) {
+    let is_too_late = action == RetractionAction::Undo
+        && state.phase == RetractionPhase::Final
+        && !machine.has(Feature::LateUndoing)?;
+    if is_too_late || !state.allows(action, machine.stamp) {
         return Err(RetractionRejection::Phase(state.phase_at(machine.stamp)).into());
     }
 
@@ -303,8 +332,14 @@ pub(crate) fn log_all(machine: &mut Machine<'_>) -> Result<(), StoreError> {
     for id in retracted::ids_in_effect(machine.reader())? {
         let state: RetractionState = read_required(machine.reader(), RETRACTIONS, &id.0)?;
         machine.log(state.phase.leaf(id))?;
+
         // The lost part of the log may have undone it, so the reviewers get their seven days again.
-        if state.phase == RetractionPhase::InEffect && machine.state.shard.partition == 0 {
+        // A further partition has nothing to pause until the retraction is final.
+        let is_paused = match state.phase {
+            RetractionPhase::Final => machine.has(Feature::LateUndoing)?,
+            _ => machine.state.shard.partition == 0,
+        };
+        if is_paused {
             deletion::schedule(machine, id, machine.stamp)?;
         }
     }

@@ -537,6 +537,14 @@ operations! {
     CountRetracted = 0x0794, "count-retracted", VAULTS => Vault;
     /// Tell a partition of a retraction that has taken effect.
     CopyRetraction = 0x0795, "copy-retraction", VAULTS => Vault;
+    /// Enter a retraction with the pseudonyms of its accounts, so that its count is exact.
+    EnterNamedRetraction = 0x0796, "enter-named-retraction", &[Intake] => Vault;
+    /// Read a retraction's size. A reviewer also learns whether a hold or a request covers it.
+    ReviewRetraction = 0x0797, "review-retraction", &[Intake, ApproverWorkflow, ApproverLegalReview, Reviewer, Recipient, Operator, Auditor] => Vault;
+    /// Count the records and endings of a retraction in a further partition.
+    MeasureRetraction = 0x0798, "measure-retraction", VAULTS => Vault;
+    /// Compare a retraction's records in a further partition with the holds and requests.
+    FindProtection = 0x0799, "find-protection", VAULTS => Vault;
     /// Look up a subject in one of its several partitions. The caller asks the others too.
     LookUpPart = 0x0753, "look-up-part", &[Intake, Auditor] => Vault;
     /// Look up an order's accounts in one of their several partitions. The caller asks the others

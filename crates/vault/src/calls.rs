@@ -2,15 +2,19 @@
 //! this crate stands beside that type. All other calls are in [`bailiwick_client::calls`] and
 //! [`bailiwick_service::calls`].
 
+use std::collections::BTreeSet;
+
 use bailiwick_api::cluster::Accepted;
 use bailiwick_client::calls::{Call, SignedCall};
 use bailiwick_consensus::{GroupReport, ReplicaComparison};
 use bailiwick_envelope::residency::Residency;
-use bailiwick_envelope::retraction::{RetractedCount, Retraction, RetractionState};
+use bailiwick_envelope::retraction::{RecordFilter, RetractedCount, Retraction, RetractionState};
+use bailiwick_envelope::retraction_review::{Protection, RetractionSize};
 use bailiwick_shard::directory::DirectoryCommandBody;
+use bailiwick_shard::query::ProtectedLines;
 use bailiwick_shard::{CopiedLayout, ResidencyRow, ResidencyStatus};
 use bailiwick_transport::Procedure;
-use bailiwick_types::{CommandKey, Jurisdiction, ShardId};
+use bailiwick_types::{CommandKey, Jurisdiction, ShardId, SubjectPseudonym};
 
 /// The call of [`Procedure::ChangeDirectory`].
 pub const CHANGE_DIRECTORY: Call<(CommandKey, DirectoryCommandBody), Accepted> =
@@ -25,6 +29,14 @@ pub(crate) const COPY_LAYOUT: Call<(ShardId, CopiedLayout), Accepted> =
 /// The call of [`Procedure::CountRetracted`].
 pub(crate) const COUNT_RETRACTED: Call<(ShardId, Retraction), RetractedCount> =
     Call::new(Procedure::CountRetracted);
+/// The call of [`Procedure::MeasureRetraction`].
+pub(crate) const MEASURE_RETRACTION: Call<
+    (ShardId, Retraction, BTreeSet<SubjectPseudonym>),
+    RetractionSize,
+> = Call::new(Procedure::MeasureRetraction);
+/// The call of [`Procedure::FindProtection`].
+pub(crate) const FIND_PROTECTION: Call<(ShardId, RecordFilter, ProtectedLines), Protection> =
+    Call::new(Procedure::FindProtection);
 /// The call of [`Procedure::CopyRetraction`].
 pub(crate) const COPY_RETRACTION: Call<(ShardId, RetractionState), Accepted> =
     Call::new(Procedure::CopyRetraction);

@@ -31,7 +31,8 @@ use super::Vault;
 use super::access::root::COPY_SIGNERS;
 use super::calls::{
     CHANGE_DIRECTORY, CHANGE_RESIDENCY, COPY_LAYOUT, COPY_RETRACTION, COUNT_RETRACTED,
-    FOLLOW_RESIDENCY, READ_REPLICAS, READ_RESIDENCY, REPORT_GROUPS,
+    FIND_PROTECTION, FOLLOW_RESIDENCY, MEASURE_RETRACTION, READ_REPLICAS, READ_RESIDENCY,
+    REPORT_GROUPS,
 };
 use super::cluster::services::check_report_size;
 use super::confirmation::REPEAT_READING;
@@ -154,6 +155,8 @@ impl Vault {
             answer(calls::PREVIEW_THEFT, |m| self.preview_theft(m));
             answer(calls::ENTER_RETRACTION, |m| self.enter_retraction(call, m));
             answer(calls::DECIDE_RETRACTION, |m| self.decide_retraction(call, m));
+            answer(calls::ENTER_NAMED_RETRACTION, |m| self.enter_named_retraction(call, m));
+            answer(calls::REVIEW_RETRACTION, |m| self.review_retraction(peer, m));
             answer(calls::READ_RETRACTIONS, |m| self.read_retractions(peer, m));
             answer(calls::READ_RECORD_BLOCKS, |m| self.read_record_blocks(peer, m));
             answer(calls::PUBLISH_EXTENDED_SIGNERS, |m| self.publish_extended_signers(peer, m));
@@ -325,6 +328,8 @@ impl Vault {
             answer(COPY_LAYOUT, |m| self.copy_layout(peer, m));
             answer(COPY_RETRACTION, |m| self.copy_retraction(peer, m));
             answer(COUNT_RETRACTED, |m| self.count_retracted(peer, m));
+            answer(MEASURE_RETRACTION, |m| self.measure_retraction(peer, m));
+            answer(FIND_PROTECTION, |m| self.find_protection(peer, m));
             answer(calls::MIRROR_HOME, |m| self.mirror_home(peer, m));
             answer(calls::CHECK_RELEASE, |m| self.check_release(peer, m));
             answer(calls::CHECK_NOTIFIED, |m| self.check_notified(peer, m));

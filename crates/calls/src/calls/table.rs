@@ -2,6 +2,8 @@
 //! messages this library does not offer are in `bailiwick_service::calls` and
 //! `bailiwick_vault::calls`.
 
+use std::collections::BTreeSet;
+
 use bailiwick_api::cluster::Accepted;
 use bailiwick_api::confirmations::{ConfirmationPage, LookUpConfirmations};
 use bailiwick_api::{
@@ -19,10 +21,11 @@ use bailiwick_envelope::proposal::RetentionTerms;
 use bailiwick_envelope::reserve::AbsentMember;
 use bailiwick_envelope::residency::ResidencyEvent;
 use bailiwick_envelope::retraction::{Retraction, RetractionState};
+use bailiwick_envelope::retraction_review::RetractionReview;
 use bailiwick_envelope::search::SearchGap;
 use bailiwick_envelope::theft::{Theft, TheftDeclaration, TheftPreview};
 use bailiwick_transport::Procedure;
-use bailiwick_types::{Minute, Name, ShardId, SubjectPseudonym, Timestamp};
+use bailiwick_types::{Digest, Minute, Name, ShardId, SubjectPseudonym, Timestamp};
 
 use super::{Call, SignedCall};
 
@@ -57,6 +60,8 @@ calls! {
     REPORT_BACKENDS = ReportBackends: Call<(ShardId, Vec<Name>), Accepted>;
     ENTER_RETRACTION = EnterRetraction: Call<(ShardId, Retraction), RetractionState>;
     DECIDE_RETRACTION = DecideRetraction: Call<(ShardId, SignedHoldDecision), RetractionState>;
+    ENTER_NAMED_RETRACTION = EnterNamedRetraction: Call<(ShardId, Retraction, BTreeSet<SubjectPseudonym>), RetractionState>;
+    REVIEW_RETRACTION = ReviewRetraction: Call<(ShardId, Digest, Option<SignedHoldDecision>), RetractionReview>;
     PREVIEW_THEFT = PreviewTheft: Call<(ShardId, Theft), TheftPreview>;
     GROW = Grow: SignedCall<(ShardId, u16), bool>;
     READ_RESIDENCY_EVENTS = ReadResidencyEvents: Call<ShardId, Vec<ResidencyEvent>>;

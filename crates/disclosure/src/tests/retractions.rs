@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use bailiwick_envelope::hold::HoldDecision;
 use bailiwick_envelope::leaf::LeafContent;
-use bailiwick_envelope::retraction::RetractionPhase::{InEffect, Refused, Undone, Waiting};
+use bailiwick_envelope::retraction::RetractionPhase::{Final, InEffect, Refused, Undone, Waiting};
 use bailiwick_envelope::retraction::{
     AccountHash, RecordFilter, RetractedCount, Retraction, RetractionAction, RetractionPhase,
     RetractionState,
@@ -130,7 +130,11 @@ fn a_signed_and_logged_retraction_excuses_a_missing_record() {
         logged_after: &[Undone],
         ..HONEST
     };
-    for story in [HONEST, undone_later] {
+    let undone_late = Story {
+        logged_before: &[Waiting, InEffect, Final],
+        ..undone_later
+    };
+    for story in [HONEST, undone_later, undone_late] {
         assert!(story.passes_the_index(|_| ()));
         assert!(story.passes_a_third_vault());
     }
@@ -154,10 +158,11 @@ fn a_vaults_word_for_a_retraction_excuses_nothing() {
         |it| it.accounts = [AccountHash::of(&subject(2))].into(),
     ];
 
-    let logs: [[&'static [RetractionPhase]; 2]; 5] = [
+    let logs: [[&'static [RetractionPhase]; 2]; 6] = [
         [&[], &[]],
         [&[Waiting], &[InEffect]],
         [&[Waiting, InEffect, Undone], &[]],
+        [&[Waiting, InEffect, Final, Undone], &[]],
         [&[Waiting, InEffect, Undone, InEffect], &[]],
         [&[Waiting, Refused, InEffect], &[]],
     ];

@@ -19,7 +19,7 @@ use serde::{Deserialize, Serialize};
 use crate::hold::{HoldAction, HoldStatement, SignedHoldDecision};
 use crate::tags::{HashTag, hash};
 
-/// How long a retraction waits for its reviewers, and how long they can then undo it.
+/// How long a retraction waits for its reviewers, and how long its records then stay stored.
 pub const RETRACTION_DELAY: Duration = Duration::from_secs(7 * 86_400);
 /// The most pseudonyms that one retraction can name. They take 64 KiB.
 pub const RETRACTED_ACCOUNTS: usize = 4096;
@@ -234,9 +234,10 @@ impl RetractionAction {
 pub enum RetractionPhase {
     /// It waits for the reviewers, and has no effect yet.
     Waiting = 1,
-    /// The records are left out, and the reviewers can undo that.
+    /// The records are left out, and none has been deleted yet.
     InEffect = 2,
-    /// The records are left out, and are deleted as soon as nothing keeps them.
+    /// The records are left out, and are deleted as soon as nothing keeps them. The reviewers can
+    /// still undo that for the remaining ones.
     Final = 3,
     /// The reviewers have undone it.
     Undone = 4,
@@ -294,9 +295,9 @@ impl RetractionMarker {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct RetractedCount {
-    /// The number of records. Endings are not counted.
+    /// The number of records, or an upper limit. Endings are not counted.
     pub records: u64,
-    /// Whether a vault stopped counting at its limit.
+    /// Whether a vault of release 1.6.0 stopped counting at its limit.
     pub has_more: bool,
 }
 
@@ -347,7 +348,7 @@ impl RetractionState {
         match action {
             RetractionAction::Agree => phase == RetractionPhase::Waiting || phase.hides_records(),
             RetractionAction::Refuse => phase == RetractionPhase::Waiting,
-            RetractionAction::Undo => phase == RetractionPhase::InEffect,
+            RetractionAction::Undo => phase.hides_records(),
         }
     }
 }

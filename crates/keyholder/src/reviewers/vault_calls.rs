@@ -17,7 +17,7 @@ use super::protocol::Fault;
 
 /// The calls that a reviewer may make in their own jurisdictions. Each request begins with its
 /// shard.
-const IN_OWN_JURISDICTION: [Procedure; 18] = [
+const IN_OWN_JURISDICTION: [Procedure; 19] = [
     Procedure::Decide,
     Procedure::DecideHoldByPasskey,
     Procedure::DecideRetraction,
@@ -35,6 +35,7 @@ const IN_OWN_JURISDICTION: [Procedure; 18] = [
     Procedure::ReadRequest,
     Procedure::ReadRetractions,
     Procedure::ReviewQueue,
+    Procedure::ReviewRetraction,
     Procedure::SearchCases,
 ];
 

@@ -330,4 +330,10 @@ features! {
     /// The report counts only the disclosure of an order's further part. A request for the last
     /// address has a category that does not depend on its windows.
     OrdersCountedOnce = 22,
+    /// A retraction is entered with its numbers of records and endings, and a group counts its
+    /// endings by the hour of their arrival.
+    RetractionSizes = 22,
+    /// Reviewers can undo a retraction after its records' deletion has begun. A log that continues
+    /// under a new origin pauses that deletion.
+    LateUndoing = 22,
 }

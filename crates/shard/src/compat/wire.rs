@@ -27,6 +27,8 @@ use bailiwick_envelope::refusal::SignedRefusal;
 use bailiwick_envelope::release::ReleaseIntent;
 use bailiwick_envelope::request::DisclosureRequest;
 use bailiwick_envelope::reserve::{AbsentMember, KeyReserve};
+use bailiwick_envelope::retraction::Retraction;
+use bailiwick_envelope::retraction_review::RetractionSize;
 use bailiwick_envelope::roster::SignedRosterUpdate;
 use bailiwick_envelope::second_look::SecondLook;
 use bailiwick_envelope::signers::SignerRoster;
@@ -663,6 +665,8 @@ pub enum CommandBody {
     Residency(ResidencyStep),
     /// A step in retracting wrong records.
     Retraction(RetractionStep),
+    /// A clerk enters a retraction, whose records and endings the leader has counted.
+    EnterRetraction(Box<Retraction>, RetractionSize),
 }
 
 impl CommandBody {

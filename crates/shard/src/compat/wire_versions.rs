@@ -184,6 +184,7 @@ impl CommandBody {
             Self::RecordLoss { .. } => Feature::Losses,
             Self::Residency(_) => Feature::Residency,
             Self::Retraction(_) => Feature::Retractions,
+            Self::EnterRetraction(..) => Feature::RetractionSizes,
             Self::KeepObjection { .. } => Feature::SealedObjections,
         }
     }

@@ -28,6 +28,8 @@ use bailiwick_envelope::refusal::SignedRefusal;
 use bailiwick_envelope::release::ReleaseIntent;
 use bailiwick_envelope::request::DisclosureRequest;
 use bailiwick_envelope::reserve::{AbsentMember, KeyReserve};
+use bailiwick_envelope::retraction::Retraction;
+use bailiwick_envelope::retraction_review::RetractionSize;
 use bailiwick_envelope::roster::SignedRosterUpdate;
 use bailiwick_envelope::second_look::SecondLook;
 use bailiwick_envelope::statement::CaseStatement;
@@ -189,6 +191,7 @@ pub(crate) enum Job {
     },
     PurgeErased,
     Retraction(RetractionStep),
+    EnterRetraction(Box<Retraction>, RetractionSize),
     Forget,
 
     // Partitions

@@ -92,10 +92,14 @@ pub use crate::requests::triage_row::awaiting_assessment;
 pub use crate::retention::account_deletions::{account_deletions, subject_deletions};
 pub use crate::retention::partitioned::may_delete_until;
 pub use crate::retention::purge::is_due as must_purge;
-pub use crate::retention::retracted::{count as count_retracted, next_due as due_retraction};
+pub use crate::retention::retracted::next_due as due_retraction;
+pub use crate::retention::retraction_holds::{ProtectedLines, is_reviewers_enquiry};
+pub use crate::retention::retraction_size::{
+    COUNTING_EFFORT, count as count_retracted, measure as measure_retraction,
+};
 pub use crate::retention::subject_records::kept_by_policy;
 pub use crate::retention::view as retention;
-pub use crate::retractions::{load as retraction, page as retractions};
+pub use crate::retractions::{load as retraction, page as retractions, size as retraction_size};
 pub use cases::{CasePage, CaseQuery, search_cases};
 pub use confirmations::{confirmations, number_traces, record_blocks};
 pub use holds::{held_evidence, holds, kept_by_holds, urgent_holds};

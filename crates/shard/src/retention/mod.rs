@@ -27,6 +27,8 @@ pub(crate) mod numbers;
 pub(crate) mod partitioned;
 pub(crate) mod purge;
 pub(crate) mod retracted;
+pub(crate) mod retraction_holds;
+pub(crate) mod retraction_size;
 pub(crate) mod subject_erasure;
 pub(crate) mod subject_records;
 

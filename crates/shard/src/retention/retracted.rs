@@ -1,4 +1,4 @@
-//! Counts the records of a retraction, and deletes them once it can no longer be undone.
+//! Deletes the records of a retraction, once it has been in effect for seven days.
 //!
 //! Unlike an erasure, this leaves no tombstone, and ends no earlier phone number. Records that a
 //! hold, an open request or the policy's minimum keeps are looked at again each day.
@@ -7,9 +7,7 @@ use std::collections::BTreeMap;
 
 use bailiwick_envelope::block::SealedRecord;
 use bailiwick_envelope::leaf::LeafContent;
-use bailiwick_envelope::retraction::{
-    RETRACTION_DELAY, RetractedCount, Retraction, RetractionState,
-};
+use bailiwick_envelope::retraction::{RETRACTION_DELAY, RecordFilter, Retraction, RetractionState};
 use bailiwick_envelope::schedule::DAY;
 use bailiwick_types::limits::HEADER_CLOCK_SKEW;
 use bailiwick_types::store::{ReadStore, StoreError};
@@ -35,9 +33,6 @@ use crate::state::rows::{
 };
 use crate::state::tables::{Position, RETRACTION_PASSES, records, sessions};
 
-/// The most batches that a count reads in one partition, so that it answers in time.
-const COUNTED_BATCHES: usize = 128;
-
 /// A key period, and the key of the last record that was examined in it.
 type Cursor = (u32, Vec<u8>);
 
@@ -47,6 +42,18 @@ struct PassRow {
     due: Timestamp,
     after: Cursor,
     has_kept: bool,
+}
+
+/// Returns whether a session that expires at this time has no block from a filter's time.
+pub(super) fn is_over_before(expires_at: Timestamp, filter: &RecordFilter) -> bool {
+    expires_at.plus(HEADER_CLOCK_SKEW) < filter.stored_from
+}
+
+/// Returns whether a session that was opened at this time, and every later one, has no block from a
+/// filter's time. Sessions are numbered by log time, from which a header's and a block's time may
+/// differ.
+pub(super) fn is_opened_after(opened_at: Timestamp, filter: &RecordFilter) -> bool {
+    filter.stored_until.plus(HEADER_CLOCK_SKEW * 3) < opened_at
 }
 
 /// Examines up to [`RECORDS_PER_STEP`] records of the next key period that has any from the
@@ -81,13 +88,10 @@ fn next_batch(
             let (number, row) = row?;
             let session: SessionRow = parse(sessions(period), &row)?;
             let end = [&number[..], &[u8::MAX; 5]].concat();
-            if end <= last || session.expires_at.plus(HEADER_CLOCK_SKEW) < filter.stored_from {
+            if end <= last || is_over_before(session.expires_at, filter) {
                 continue;
             }
-
-            // Sessions are numbered by log time, from which a header's and a block's time may
-            // differ.
-            if filter.stored_until.plus(HEADER_CLOCK_SKEW * 3) < session.opened_at || room == 0 {
+            if is_opened_after(session.opened_at, filter) || room == 0 {
                 break;
             }
 
@@ -112,24 +116,6 @@ fn next_batch(
     }
 
     Ok(None)
-}
-
-/// Counts the records of this partition that a retraction covers.
-///
-/// # Errors
-/// [`StoreError`] when the disk fails.
-pub fn count(store: &dyn ReadStore, retraction: &Retraction) -> Result<RetractedCount, StoreError> {
-    let mut count = RetractedCount::default();
-    let mut after = Cursor::default();
-    for _ in 0..COUNTED_BATCHES {
-        let Some((covered, next)) = next_batch(store, retraction, &after)? else {
-            return Ok(count);
-        };
-        count.records += covered.len() as u64;
-        after = next;
-    }
-    count.has_more = true;
-    Ok(count)
 }
 
 /// Schedules the deletion of a retraction's records for seven days after `since`.

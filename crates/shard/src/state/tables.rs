@@ -130,6 +130,9 @@
 //! 201   -    RETRACTED         (empty)                                      a list of InEffect
 //!                              retraction 32 | hash of subject 16           (empty)
 //! 202   -    RETRACTION_PASSES retraction 32                                PassRow
+//! 203   -    RETRACTION_SIZES  retraction 32                                RetractionSize
+//! 204   -    ENDING_COUNTS     hour of arrival u32                          how many endings, u64
+//!                              (empty)                                      since when all count, Timestamp
 //! 116   -    LOSSES            "open" or "closed"                           its start, or a list of Loss
 //! 122   -    UNCONFIRMED_REPORTS  as in NUMBER_REPORTS                      Report
 //! 123   -    UNCONFIRMED_QUEUE    arrival u64 | the key in table 122        the subject
@@ -261,6 +264,8 @@ pub(crate) const AWAITED_NUMBERS: Table = Table::new(191);
 pub(crate) const RETRACTIONS: Table = Table::new(200);
 pub(crate) const RETRACTED: Table = Table::new(201);
 pub(crate) const RETRACTION_PASSES: Table = Table::new(202);
+pub(crate) const RETRACTION_SIZES: Table = Table::new(203);
+pub(crate) const ENDING_COUNTS: Table = Table::new(204);
 pub(crate) const LOSSES: Table = Table::new(116);
 pub(crate) const SIGNER_ROSTERS: Table = Table::new(130);
 pub(crate) const ROSTER_EXTENSIONS: Table = Table::new(141);

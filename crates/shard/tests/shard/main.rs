@@ -62,6 +62,7 @@ mod requests;
 mod reserves;
 mod residency;
 mod retention;
+mod retraction_review;
 mod retractions;
 mod rosters;
 mod sealed;

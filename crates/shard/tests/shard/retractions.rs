@@ -10,14 +10,16 @@ use bailiwick_envelope::retraction::{
     AccountHash, RecordFilter, RetractedCount, Retraction, RetractionAction, RetractionPhase,
     RetractionState,
 };
+use bailiwick_envelope::retraction_review::{Amount, RetractionSize};
 use bailiwick_shard::rejection::RetractionRejection;
-use bailiwick_shard::{CommandBody, Outcome, Rejection, RetractionStep, query};
+use bailiwick_shard::{CommandBody, Feature, Outcome, Rejection, RetractionStep, query};
 use bailiwick_types::{Category, Role, Timestamp};
 use rand::rngs::StdRng;
 use rand::seq::SliceRandom;
 use rand::{RngExt, SeedableRng};
 
 use crate::backups::check_backup;
+use crate::compat::version_before;
 use crate::deletions::send;
 use crate::kept::allow;
 use crate::number_order::{event_time, report_all, store, store_for};
@@ -119,6 +121,11 @@ pub fn history() -> World {
     let copy = RetractionStep::Copy(Box::new(state(&world, &retraction)));
     world.by("vault-1", CommandBody::Retraction(copy));
     assert_eq!(delete_after(&mut world, 7), 1);
+    act(&mut world, &retraction, Undo, &Role::ALL);
+
+    let size = RetractionSize::new(Amount::AtMost(1), Amount::Exactly(0));
+    let sized = CommandBody::EnterRetraction(Box::new(since(START, world.now)), size);
+    assert_eq!(world.by("intake-1", sized), Outcome::Accepted);
     world
 }
 
@@ -174,6 +181,36 @@ impl Taken {
             kind,
             account,
             retraction,
+        }
+    }
+}
+
+/// Compares a retraction's size with the model's. It may be an upper limit only if the effort is
+/// small, or if the pseudonym of its account is withheld.
+fn check_size(world: &World, taken: &Taken, sent: &[Sent], seed: u64) {
+    let [records, endings] = [false, true].map(|is_ending| {
+        let is_covered = |event: &&Sent| event.is_ending == is_ending && taken.covers(event);
+        sent.iter().filter(is_covered).count() as u64
+    });
+    let measure = |account: Option<u8>, effort| {
+        let subjects = account.map(subject).into_iter().collect();
+        query::measure_retraction(&world.store, &taken.retraction, &subjects, effort).unwrap()
+    };
+
+    let exact = RetractionSize::new(Amount::Exactly(records), Amount::Exactly(endings));
+    assert_eq!(measure(taken.account, 1000), exact, "seed {seed}");
+
+    for effort in 0..20 {
+        let size = measure(None, effort);
+        for (amount, truth) in [(size.records, records), (size.endings, endings)] {
+            let is_true = match amount {
+                Amount::AtMost(limit) => truth <= limit,
+                _ => amount == Amount::Exactly(truth),
+            };
+            assert!(
+                is_true,
+                "seed {seed}, effort {effort}: {amount} for {truth}"
+            );
         }
     }
 }
@@ -255,6 +292,7 @@ fn answers_are_those_of_a_world_without_the_retracted_events() {
                     let covered = sent.iter().filter(|it| !it.is_ending && new.covers(it));
                     let count = query::count_retracted(&world.store, &new.retraction).unwrap();
                     assert_eq!(count.records, covered.count() as u64, "seed {seed}");
+                    check_size(&world, &new, &sent, seed);
                     enter(&mut world, &new.retraction);
                     act(&mut world, &new.retraction, Agree, &Role::ALL);
                     taken.push(new);
@@ -465,10 +503,70 @@ fn only_a_days_budget_of_records_is_deleted_in_a_day() {
     }
     let retraction = retract(&mut world, START);
     assert_eq!(delete_after(&mut world, 7), 10_000);
+    assert_eq!(delete_after(&mut world.clone(), 1), 1000);
+
+    // An undoing saves the rest.
+    act(&mut world, &retraction, Undo, &Role::ALL);
+    assert_eq!(delete_after(&mut world, 1), 0);
+    assert_eq!(kept(&world, 1), 1000);
+}
+
+/// The retraction is stored, and becomes final, as in the release that could not undo it then.
+#[test]
+fn a_held_record_comes_back_after_the_seventh_day_once_all_vaults_are_upgraded() {
+    let mut world = World::governed();
+    world.adopt_version(version_before(Feature::LateUndoing));
+    store(&mut world, Some(1), ago(40).start());
+    store_for(&mut world, 2, Some(2), ago(41).start());
+    let mut hold = holds::order(&world, 1, 1);
+    hold.scope = window(45, 35);
+    holds::place(&mut world, &hold);
+    holds::agree(&mut world, hold.id(), HoldAction::Place, hold.expires_at);
+    let retraction = retract(&mut world, START);
+    assert_eq!(delete_after(&mut world, 20), 1);
+
+    // A replica of that release rejects the undoing, so this one must too.
     let late = deciding(signed(&retraction, Undo, Role::Workflow));
     let expected = RetractionRejection::Phase(RetractionPhase::Final);
     assert_eq!(rejection(&mut world, "member", late), expected);
-    assert_eq!(delete_after(&mut world, 1), 1000);
+
+    world.adopt();
+    act(&mut world, &retraction, Undo, &[Role::Workflow]);
+    assert_eq!(kept(&world, 1), 0);
+    act(&mut world, &retraction, Undo, &[Role::LegalReview]);
+    assert_eq!([kept(&world, 1), kept(&world, 2)], [1, 0]);
+    assert!(state(&world, &retraction).was_undone_late());
+    assert_eq!(logged_phases(&world).last(), Some(&RetractionPhase::Undone));
+
+    holds::agree(&mut world, hold.id(), HoldAction::Release, hold.expires_at);
+    assert_eq!(delete_after(&mut world, 2), 0);
+}
+
+/// Continues the log under a new origin, as after a restore.
+fn restore(world: &mut World) {
+    let next = continuation::ended(world, "a fire");
+    for role in Role::ALL {
+        for number in 1..=2 {
+            continuation::sign(world, &next, role, number);
+        }
+    }
+    let unfrozen = world.by("operator", CommandBody::Unfreeze);
+    assert_eq!(unfrozen, Outcome::Accepted);
+}
+
+#[test]
+fn a_restore_pauses_a_deletion_because_a_late_undoing_may_be_lost() {
+    let mut world = ready();
+    // The policy keeps this record for two days after the retraction's seventh.
+    store(&mut world, Some(1), ago(21).start());
+    retract(&mut world, START);
+    assert_eq!(delete_after(&mut world, 7), 0);
+    assert_eq!(delete_after(&mut world.clone(), 3), 1);
+
+    restore(&mut world);
+    assert_eq!(logged_phases(&world), [RetractionPhase::Final]);
+    assert_eq!(delete_after(&mut world, 6), 0);
+    assert_eq!(delete_after(&mut world, 1), 1);
 }
 
 #[test]
@@ -478,17 +576,7 @@ fn after_a_restore_the_reviewers_have_seven_days_again() {
     retract(&mut world, START);
     world.now = world.now.plus(DAY);
 
-    let next = continuation::ended(&mut world, "a fire");
-    for role in Role::ALL {
-        for number in 1..=2 {
-            continuation::sign(&mut world, &next, role, number);
-        }
-    }
-
-    assert_eq!(
-        world.by("operator", CommandBody::Unfreeze),
-        Outcome::Accepted
-    );
+    restore(&mut world);
     assert_eq!(logged_phases(&world), [RetractionPhase::InEffect]);
     assert_eq!(delete_after(&mut world, 6), 0);
     assert_eq!(delete_after(&mut world, 1), 1);
@@ -550,11 +638,14 @@ fn a_partition_checks_the_signatures_and_the_seven_days_itself() {
     assert_eq!(delete_after(&mut hurried, 6), 0);
     assert_eq!(delete_after(&mut hurried, 1), 3);
 
+    // An undoing also reaches a partition that has been told to delete.
+    further.by("vault-1", copying(&agreed, RetractionPhase::Final));
     act(&mut home, &retraction, Undo, &Role::ALL);
     further.by(
         "vault-1",
         copying(&state(&home, &retraction), RetractionPhase::Undone),
     );
     further.by("vault-1", copying(&agreed, RetractionPhase::Final));
+    assert_eq!(delete_after(&mut further, 9), 0);
     assert_eq!(kept(&further, account), 3);
 }

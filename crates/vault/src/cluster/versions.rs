@@ -162,7 +162,8 @@ impl Versions {
             .store(Arc::new(KnownVersions { in_force, nodes }));
     }
 
-    fn check(&self, needed: CommandVersion) -> Result<(), Refusal> {
+    /// Checks that every vault can apply commands of this version, and names those that cannot.
+    pub(crate) fn check(&self, needed: CommandVersion) -> Result<(), Refusal> {
         let known = self.known.load();
         if needed <= known.in_force.min(self.newest) {
             return Ok(());

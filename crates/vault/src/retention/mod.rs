@@ -6,5 +6,6 @@ pub(crate) mod earlier_owners;
 mod holds;
 mod maintenance;
 mod pace;
+mod retraction_review;
 mod retractions;
 mod subjects;

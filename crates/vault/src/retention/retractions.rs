@@ -1,23 +1,24 @@
 //! Handles the calls about retractions of wrong records, and copies those to the other partitions.
 
+use std::collections::BTreeSet;
+
 use bailiwick_api::Refusal;
 use bailiwick_api::cluster::Accepted;
 use bailiwick_client::calls;
 use bailiwick_envelope::evidence::Evidence;
 use bailiwick_envelope::hold::SignedHoldDecision;
 use bailiwick_envelope::index::IndexedRecord;
-use bailiwick_envelope::retraction::{RetractedCount, Retraction, RetractionState};
+use bailiwick_envelope::retraction::{
+    Retraction, RetractionAction, RetractionPhase, RetractionState,
+};
 use bailiwick_shard::{CommandBody, Feature, RetractionStep, query};
-use bailiwick_types::{Digest, Identity, ShardId};
-use futures::future::try_join_all;
+use bailiwick_types::{Digest, Identity, ShardId, SubjectPseudonym};
 
 use crate::Vault;
-use crate::calls::{COPY_RETRACTION, COUNT_RETRACTED};
+use crate::calls::COPY_RETRACTION;
 use crate::proposals::CallContext;
 
 impl Vault {
-    /// Counts a retraction's records and enters it. The clerk learns the count only from a logged
-    /// entry.
     pub(crate) async fn enter_retraction(
         &self,
         call: &CallContext<'_>,
@@ -25,27 +26,48 @@ impl Vault {
     ) -> Result<RetractionState, Refusal> {
         self.versions
             .serve(Feature::Retractions.version(), calls::ENTER_RETRACTION)?;
+        self.count_and_enter(call, shard, retraction, BTreeSet::new())
+            .await
+    }
+
+    /// Enters a retraction with its accounts' pseudonyms. Only the count uses them, and they are
+    /// not stored.
+    pub(crate) async fn enter_named_retraction(
+        &self,
+        call: &CallContext<'_>,
+        (shard, retraction, subjects): (ShardId, Retraction, BTreeSet<SubjectPseudonym>),
+    ) -> Result<RetractionState, Refusal> {
+        let needed = Feature::RetractionSizes.version();
+        self.versions.serve(needed, calls::ENTER_NAMED_RETRACTION)?;
+        self.count_and_enter(call, shard, retraction, subjects)
+            .await
+    }
+
+    /// Counts a retraction's records and enters it. The clerk learns the count only from a logged
+    /// entry.
+    async fn count_and_enter(
+        &self,
+        call: &CallContext<'_>,
+        shard: ShardId,
+        retraction: Retraction,
+        subjects: BTreeSet<SubjectPseudonym>,
+    ) -> Result<RetractionState, Refusal> {
         self.check_enrolled(call.peer, shard).await?;
         self.open_report_period(shard).await;
 
-        let own = retraction.clone();
-        let mut count = self
-            .query(shard, move |store| query::count_retracted(store, &own))
-            .await?;
-        let others = (1..self.partitions(shard).await?).map(|partition| {
-            let message = (ShardId { partition, ..shard }, retraction.clone());
-            async move { self.call_group(message.0, COUNT_RETRACTED, &message).await }
-        });
-
-        for part in try_join_all(others).await? {
-            count.records = count.records.saturating_add(part.records);
-            count.has_more |= part.has_more;
-        }
-
         let id = retraction.id();
-        let step = RetractionStep::Enter(Box::new(retraction), count);
-        self.propose(call, shard, CommandBody::Retraction(step))
-            .await?;
+        let needed = Feature::RetractionSizes.version();
+        let body = if self.versions.all_vaults_support(needed) {
+            let size = self
+                .measure_everywhere(shard, &retraction, subjects)
+                .await?;
+            CommandBody::EnterRetraction(Box::new(retraction), size)
+        } else {
+            let count = self.count_everywhere(shard, &retraction).await?;
+            CommandBody::Retraction(RetractionStep::Enter(Box::new(retraction), count))
+        };
+
+        self.propose(call, shard, body).await?;
         self.read_retraction(shard, id).await
     }
 
@@ -60,6 +82,18 @@ impl Vault {
         self.check_enrolled(call.peer, shard).await?;
 
         let id = Digest(decision.statement.hold.0);
+
+        // The group would reject a late undoing too, but could not say which vault to upgrade.
+        let known = self
+            .query(shard, move |store| query::retraction(store, id))
+            .await?;
+        if let Some(state) = known
+            && state.phase == RetractionPhase::Final
+            && state.retraction.action_of(&decision) == Some(RetractionAction::Undo)
+        {
+            self.versions.check(Feature::LateUndoing.version())?;
+        }
+
         let step = RetractionStep::Decide(Box::new(decision));
         self.propose(call, shard, CommandBody::Retraction(step))
             .await?;
@@ -76,7 +110,7 @@ impl Vault {
         Ok(state)
     }
 
-    async fn read_retraction(
+    pub(super) async fn read_retraction(
         &self,
         shard: ShardId,
         id: Digest,
@@ -164,18 +198,5 @@ impl Vault {
                 .await?;
         }
         Ok(Accepted)
-    }
-
-    pub(crate) async fn count_retracted(
-        &self,
-        peer: &Identity,
-        (shard, retraction): (ShardId, Retraction),
-    ) -> Result<RetractedCount, Refusal> {
-        self.check_region(peer, shard.jurisdiction)?;
-        self.check_home(peer, shard.jurisdiction)?;
-        self.query(shard, move |store| {
-            query::count_retracted(store, &retraction)
-        })
-        .await
     }
 }

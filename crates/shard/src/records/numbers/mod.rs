@@ -10,6 +10,7 @@
 pub(crate) mod checks;
 mod doubtful_records;
 mod earlier_records;
+pub(crate) mod ending_counts;
 pub(crate) mod endings;
 pub(crate) mod examined;
 pub(crate) mod expiring;

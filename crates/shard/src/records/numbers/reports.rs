@@ -27,8 +27,8 @@ use serde::{Deserialize, Serialize};
 
 use super::history::History;
 use super::{
-    NumberPeriod, checks, earlier_records, endings, free_rows, next_event, number_periods,
-    unconfirmed,
+    NumberPeriod, checks, earlier_records, ending_counts, endings, free_rows, next_event,
+    number_periods, unconfirmed,
 };
 use crate::administration::retention_terms::retention_terms;
 use crate::administration::thefts;
@@ -174,17 +174,22 @@ impl Report {
         !is_derived && !self.is_copy
     }
 
-    /// Returns whether a retraction of phone numbers covers this ending. None covers the deletion
-    /// of an account, or a row whose time of arrival is not that of its event.
+    /// Returns whether a retraction can cover this ending. None covers the deletion of an account,
+    /// or a row whose time of arrival is not that of its event.
+    pub(super) fn can_be_retracted(&self) -> bool {
+        !matches!(
+            self.cause,
+            Cause::Deletion | Cause::DeletedRecord | Cause::Overflow
+        )
+    }
+
+    /// Returns whether a retraction of phone numbers covers this ending.
     pub(super) fn is_retracted(
         &self,
         store: &dyn ReadStore,
         subject: &SubjectPseudonym,
     ) -> Result<bool, StoreError> {
-        if matches!(
-            self.cause,
-            Cause::Deletion | Cause::DeletedRecord | Cause::Overflow
-        ) {
+        if !self.can_be_retracted() {
             return Ok(false);
         }
         let minute = self.at.minute;
@@ -738,6 +743,7 @@ pub(super) fn store(
     if let Cause::Record(id, tag) = &mut report.cause {
         *tag = history.tag_of_record(machine.reader(), *id, report.at.minute)?;
     }
+    ending_counts::note(machine, &report)?;
     write(machine.store, NUMBER_REPORTS, &report.key(subject), &report)?;
     if let Some(last) = history.since(Minute(0)).last()
         && checks::are_used(machine.reader())?
