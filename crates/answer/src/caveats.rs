@@ -4,8 +4,11 @@
 //! Whether a sentence appears may depend only on the order and on what the letter says anyway. It
 //! must not show whether an account was deleted or banned, or has records in another jurisdiction.
 
-use crate::language::Language;
+use crate::language::{Language, Text};
 use crate::texts::caveats as text;
+
+/// The sentence in every answer and denial, whether or not any record was deleted or retracted.
+pub const NOT_INCLUDED: Text = text::NOT_INCLUDED;
 
 /// The statements of a letter from which a reader could conclude too much.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -31,6 +34,7 @@ impl Denials {
             (self.last_address, text::NEWEST_ONLY),
             (self.records, text::NO_INFERENCE),
             (true, text::KINDS),
+            (true, text::NOT_INCLUDED),
         ]
         .into_iter()
         .filter(|(applies, _)| *applies)

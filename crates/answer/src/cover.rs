@@ -61,6 +61,9 @@ pub struct Cover {
     /// Whether the answer must say that it leaves out retracted records.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub has_retractions: bool,
+    /// Whether a retraction that was undone late may have deleted records of the answer.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub has_late_undoing: bool,
     /// The times of storage whose data may be lost, as far as they can affect the answer.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub losses: Vec<Period>,

@@ -16,6 +16,9 @@ use crate::unsearched;
 pub const MAY_LACK_RECORDS: Text = crate::texts::letter::MAY_LACK_RECORDS;
 /// The sentence in every answer whose kinds and dates a retraction of wrong records concerns.
 pub const RETRACTED: Text = crate::texts::letter::RETRACTED;
+/// The reservation in every answer whose kinds and dates belong to a retraction that was undone
+/// after the deletion of its records could begin.
+pub const UNDONE_LATE: Text = crate::texts::letter::UNDONE_LATE;
 
 /// The type and contents of a letter to an authority.
 #[derive(Clone, Debug, PartialEq, Eq)]

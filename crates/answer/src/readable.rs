@@ -310,6 +310,7 @@ impl Annex<'_> {
         document.paragraph(self.say(text::I_CERTIFY_THE_FOLLOWING));
 
         let may_be_incomplete = self.cover.may_lack_records
+            || self.cover.has_late_undoing
             || self.cover.unreadable_records > 0
             || !self.cover.losses.is_empty();
         let mut statements = text.statements_about(self.records, self.language);

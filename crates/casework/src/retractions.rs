@@ -1,20 +1,24 @@
 //! Reads the retractions of wrong records, and decides what they mean for a request's result.
 
-use bailiwick_client::intake::{list_requests, read_request};
+pub mod answers;
+pub mod review;
+
+use std::ops::RangeInclusive;
+
 use bailiwick_client::{CallFailure, Cluster, SendError, calls};
 use bailiwick_daemon::failure::Failure;
 use bailiwick_envelope::case::RequestView;
 use bailiwick_envelope::loss::MINUTE_LEAD;
 use bailiwick_envelope::request::{Purpose, ScopeLine};
-use bailiwick_envelope::retraction::{RETRACTIONS_PER_PAGE, RetractionState};
+use bailiwick_envelope::retraction::{RETRACTION_DELAY, RETRACTIONS_PER_PAGE, RetractionState};
 use bailiwick_envelope::search::FoundRecord;
 use bailiwick_service::failure::OrFail;
 use bailiwick_types::limits::{HEADER_CLOCK_SKEW, SESSION_LIFETIME_CEILING};
-use bailiwick_types::{Category, Jurisdiction, ShardId, Timestamp};
+use bailiwick_types::{Category, Digest, Jurisdiction, ShardId, Timestamp};
 use futures::future::join_all;
 use tokio::time::timeout;
 
-use crate::losses::{READ_TIMEOUT, has_result};
+use crate::losses::READ_TIMEOUT;
 
 /// The retractions of one jurisdiction, the oldest first, and perhaps those of others.
 #[derive(Clone, Debug, Default)]
@@ -99,6 +103,11 @@ impl Retractions {
         ))
     }
 
+    /// Returns the retraction with this id.
+    pub fn find(&self, id: Digest) -> Option<&RetractionState> {
+        self.0.iter().find(|state| state.retraction.id() == id)
+    }
+
     fn in_effect(&self) -> impl Iterator<Item = &RetractionState> {
         self.0.iter().filter(|state| state.phase.hides_records())
     }
@@ -106,9 +115,32 @@ impl Retractions {
     /// Returns whether a request's result must say that it leaves out retracted records. This
     /// ignores the retractions' accounts, so it shows nothing about the request's.
     pub fn must_mention(&self, view: &RequestView) -> bool {
-        let lines = || view.request.scope.iter();
-        self.in_effect()
-            .any(|state| lines().any(|line| overlaps(state, line)))
+        self.must_mention_for(&view.request.scope, view.logged_at)
+    }
+
+    /// Works like [`Self::must_mention`] for a result that rests on these lines.
+    ///
+    /// A retraction of phone numbers concerns every date, so its note would be in every later
+    /// answer. It therefore ends after the seven days in which the true numbers are sent again.
+    pub(crate) fn must_mention_for(&self, lines: &[ScopeLine], selected_at: Timestamp) -> bool {
+        self.in_effect().any(|state| {
+            let is_recent = state
+                .effective_at
+                .is_none_or(|since| selected_at < since.plus(RETRACTION_DELAY));
+            lines.iter().any(|line| {
+                overlaps_in(state, line, Category::Ip)
+                    || (is_recent && overlaps_in(state, line, Category::Phone))
+            })
+        })
+    }
+
+    /// Returns whether a retraction may have deleted records of these lines before it was undone.
+    /// This too ignores the retractions' accounts.
+    pub(crate) fn may_have_deleted(&self, lines: &[ScopeLine]) -> bool {
+        self.0
+            .iter()
+            .filter(|state| state.was_undone_late())
+            .any(|state| lines.iter().any(|line| overlaps(state, line)))
     }
 
     /// Returns whether any retraction is in effect.
@@ -151,13 +183,10 @@ impl Retractions {
             let retraction = &state.retraction;
             let is_abroad = retraction.jurisdiction != request.jurisdiction;
 
-            // The stored records were wrong until the retraction, or incomplete until it was
-            // undone.
-            let (from, until) = match state.undone_at {
-                Some(undone_at) => (state.effective_at?, undone_at),
-                None if is_abroad => return None,
-                None => (retraction.filter.stored_from, state.effective_at?),
-            };
+            if is_abroad && state.undone_at.is_none() {
+                return None;
+            }
+            let (from, until) = wrong_time(state)?.into_inner();
 
             let concerns = |line: &ScopeLine| {
                 // Another jurisdiction has other pseudonyms.
@@ -177,49 +206,38 @@ impl Retractions {
 
         self.0.iter().filter_map(outdated_at).max()
     }
-
-    /// Lists a jurisdiction's requests whose results these retractions have outdated.
-    ///
-    /// # Errors
-    /// [`CallFailure`] when the vaults do not answer.
-    pub async fn outdated_requests(
-        &self,
-        cluster: &Cluster,
-        jurisdiction: Jurisdiction,
-    ) -> Result<Vec<RequestView>, CallFailure> {
-        let mut outdated = Vec::new();
-        let mut after = None;
-        loop {
-            let page = list_requests(cluster, jurisdiction, after, 1000, false).await?;
-            for summary in &page.requests {
-                let view = read_request(cluster, jurisdiction, summary.id).await?;
-                if (has_result(&view) || view.state.is_open())
-                    && self.outdated_at(&view, AnswerFacts::default()).is_some()
-                {
-                    outdated.push(view);
-                }
-            }
-
-            after = page.requests.last().map(|last| last.id);
-            if !page.more || after.is_none() {
-                return Ok(outdated);
-            }
-        }
-    }
 }
 
-/// Returns whether a retraction has a kind and a date that can affect a line. A phone number of any
-/// date can, because it lasts until the next one, and ends the one before it.
+/// Returns the time during which answers were wrong: the stored records were false until the
+/// retraction, or incomplete until it was undone. There is none before it has taken effect.
+fn wrong_time(state: &RetractionState) -> Option<RangeInclusive<Timestamp>> {
+    let effective_at = state.effective_at?;
+    Some(match state.undone_at {
+        Some(undone_at) => effective_at..=undone_at,
+        None => state.retraction.filter.stored_from..=effective_at,
+    })
+}
+
+/// Returns whether a retraction has a kind and a date that can affect a line.
 fn overlaps(state: &RetractionState, line: &ScopeLine) -> bool {
+    Category::ALL
+        .into_iter()
+        .any(|kind| overlaps_in(state, line, kind))
+}
+
+/// Works like [`overlaps`] for one kind. A phone number of any date can affect a line, because it
+/// lasts until the next one, and ends the one before it.
+fn overlaps_in(state: &RetractionState, line: &ScopeLine, kind: Category) -> bool {
     let filter = &state.retraction.filter;
     let latest = filter
         .stored_until
         .plus(MINUTE_LEAD + HEADER_CLOCK_SKEW)
         .minute();
     let is_in_window = filter.from < line.to && line.from < filter.to && line.from <= latest;
-    line.categories
-        .iter()
-        .any(|kind| filter.kinds.contains(kind) && (*kind == Category::Phone || is_in_window))
+
+    line.categories.contains(&kind)
+        && filter.kinds.contains(&kind)
+        && (kind == Category::Phone || is_in_window)
 }
 
 #[cfg(test)]
@@ -233,12 +251,12 @@ mod tests {
     use super::*;
     use crate::standing::tests::request;
 
-    fn day(number: u64) -> Timestamp {
+    pub(super) fn day(number: u64) -> Timestamp {
         Timestamp::from_seconds(number * 86_400)
     }
 
     /// Returns a request that was entered on this day, about one kind of record of days 1 to 5.
-    fn entered(on: u64, kind: Category) -> RequestView {
+    pub(super) fn entered(on: u64, kind: Category) -> RequestView {
         let mut view = request(
             "DE".parse().expect("a code"),
             "ada",
@@ -256,7 +274,7 @@ mod tests {
 
     /// Returns a retraction of the records of one kind that were stored on day 10. It took effect
     /// on day 20.
-    fn retracted(kind: Category, accounts: &[SubjectPseudonym]) -> Retractions {
+    pub(super) fn retracted(kind: Category, accounts: &[SubjectPseudonym]) -> Retractions {
         let mut filter = RecordFilter::new(day(10), day(11));
         filter.kinds = [kind].into();
         let place = "DE".parse().expect("a code");
@@ -310,6 +328,44 @@ mod tests {
             .map(|on| undone.outdated_at(&entered(on, Category::Ip), AnswerFacts::default()));
         assert_eq!(outdated, [None, Some(day(23)), None]);
         assert!(!undone.must_mention(&entered(24, Category::Ip)));
+    }
+
+    #[test]
+    fn the_note_about_numbers_ends_after_seven_days_and_that_about_addresses_stays() {
+        for (kind, entered_on, is_mentioned) in [
+            (Category::Phone, 26, true),
+            (Category::Phone, 27, false),
+            (Category::Ip, 26, true),
+            (Category::Ip, 300, true),
+        ] {
+            let found = retracted(kind, &[]).must_mention(&entered(entered_on, kind));
+            assert_eq!(found, is_mentioned, "{kind} on day {entered_on}");
+        }
+    }
+
+    #[test]
+    fn a_late_undoing_leaves_a_reservation_for_its_kinds_and_dates() {
+        let stranger = [SubjectPseudonym([9; 16])];
+        for (wrong, undone_on, asked, from_day, has_reservation) in [
+            (Category::Ip, 26, Category::Ip, 1, false),
+            (Category::Ip, 27, Category::Ip, 1, true),
+            (Category::Ip, 27, Category::Ip, 12, false),
+            (Category::Ip, 27, Category::Phone, 1, false),
+            (Category::Phone, 27, Category::Phone, 12, true),
+        ] {
+            let mut undone = retracted(wrong, &stranger);
+            undone.0[0].phase = RetractionPhase::Undone;
+            undone.0[0].undone_at = Some(day(undone_on));
+
+            let mut lines = entered(300, asked).request.scope;
+            lines[0].from = day(from_day).minute();
+            lines[0].to = day(from_day + 4).minute();
+            let found = undone.may_have_deleted(&lines);
+            assert_eq!(
+                found, has_reservation,
+                "{wrong} {undone_on} {asked} {from_day}"
+            );
+        }
     }
 
     #[test]

@@ -103,6 +103,9 @@ impl Sources<'_> {
             if retractions.must_mention(view) {
                 facts.with_retractions.push(view.id);
             }
+            if retractions.may_have_deleted(&view.request.scope) {
+                facts.with_late_undoing.push(view.id);
+            }
         }
 
         Ok(facts)

@@ -7,12 +7,16 @@ use std::path::{Path, PathBuf};
 use bailiwick_casework::correspondence::OrderSaid;
 use bailiwick_casework::custody::own_keys;
 use bailiwick_casework::gate::{Ask, say};
+use bailiwick_casework::losses;
 use bailiwick_casework::profile::{policies_for, pseudonym_key};
 use bailiwick_casework::retractions::Retractions;
+use bailiwick_casework::retractions::answers::complete_from;
+use bailiwick_casework::retractions::review::{Reader, Review};
 use bailiwick_casework::sources::Sources;
 use bailiwick_client::named::RequestName;
-use bailiwick_client::{calls, now};
+use bailiwick_client::{SendError, calls, now};
 use bailiwick_daemon::failure::Failure;
+use bailiwick_daemon::terminal::note;
 use bailiwick_envelope::case::RequestView;
 use bailiwick_envelope::hold::{HoldDecision, SignedHoldDecision};
 use bailiwick_envelope::letter_case::all_spellings;
@@ -20,9 +24,10 @@ use bailiwick_envelope::retraction::{
     AccountHash, RETRACTED_ACCOUNTS, RETRACTION_DELAY, RecordFilter, Retraction, RetractionAction,
     RetractionState,
 };
+use bailiwick_envelope::retraction_review::Protection;
 use bailiwick_service::failure::OrFail;
 use bailiwick_threshold::pseudonym;
-use bailiwick_types::{Category, Jurisdiction, Minute, ShardId};
+use bailiwick_types::{Category, Jurisdiction, Minute, ShardId, SubjectPseudonym};
 use clap::{Args, Subcommand};
 use serde::Serialize;
 
@@ -41,7 +46,7 @@ pub enum RetractionVerb {
     Agree(RetractionDecision),
     /// Refuse a retraction that is waiting, and sign that on this device.
     Refuse(RetractionDecision),
-    /// Sign that the records of a retraction count again; this is possible for seven days.
+    /// Sign that the records of a retraction count again, as far as they are still stored.
     Undo(RetractionDecision),
     /// List retractions.
     List {
@@ -58,7 +63,7 @@ pub enum RetractionVerb {
         #[arg(long, value_name = "FILE")]
         accounts: Option<PathBuf>,
     },
-    /// List the requests whose results may be wrong because of a retraction.
+    /// List the delivered answers that may be wrong because of a retraction.
     Answers(RetractionName),
     /// Write the letter which says that an earlier answer may be wrong.
     Letter {
@@ -153,7 +158,8 @@ pub fn run(verb: &RetractionVerb, global: &GlobalOptions) -> Result<(), Failure>
             }
         };
 
-        caller.output.fields(&fields(&state));
+        let review = review(caller, &state).await?;
+        caller.output.fields(&fields(&state, review));
         Ok(())
     })
 }
@@ -179,8 +185,10 @@ async fn enter(caller: &Caller, options: &EnterRetraction) -> Result<RetractionS
     let reason = options.reason.clone();
     let clerk = profile.name.clone();
     let mut retraction = Retraction::new(jurisdiction, filter, reason, clerk, now());
+    let mut subjects = BTreeSet::new();
     if let Some(file) = &options.accounts {
-        retraction.accounts = read_accounts(caller, jurisdiction, file)?;
+        subjects = read_accounts(caller, jurisdiction, file)?;
+        retraction.accounts = subjects.iter().map(AccountHash::of).collect();
 
         // An empty list would mean all accounts.
         if !(1..=RETRACTED_ACCOUNTS).contains(&retraction.accounts.len()) {
@@ -196,16 +204,38 @@ async fn enter(caller: &Caller, options: &EnterRetraction) -> Result<RetractionS
     }
 
     let home = ShardId::home(jurisdiction);
-    let message = (home, retraction);
-    let entered = caller.cluster.send(home, calls::ENTER_RETRACTION, &message);
-    entered.await.or_fail("could not enter the retraction")
+    let cluster = &caller.cluster;
+    let named = (home, retraction.clone(), subjects);
+    let entered = match cluster
+        .send(home, calls::ENTER_NAMED_RETRACTION, &named)
+        .await
+    {
+        Err(SendError::TooOld(_)) => {
+            let message = (home, retraction);
+            cluster.send(home, calls::ENTER_RETRACTION, &message).await
+        }
+        entered => entered,
+    };
+    entered.or_fail("could not enter the retraction")
+}
+
+/// Reads the size of a retraction, and for a reviewer also what protects its records.
+async fn review(caller: &Caller, state: &RetractionState) -> Result<Review, Failure> {
+    let mut reader = Reader::Other;
+    if caller.profile.reviewer.is_some() {
+        let (section, key) = caller.profile.reviewer()?;
+        let enquiry = state.retraction.enquiry();
+        let signed = HoldDecision::sign(enquiry, section.role, section.slot, &key);
+        reader = Reader::Reviewer(Box::new(signed.into()));
+    }
+    Ok(Review::read(&caller.cluster, state, reader).await)
 }
 
 fn read_accounts(
     caller: &Caller,
     jurisdiction: Jurisdiction,
     file: &Path,
-) -> Result<BTreeSet<AccountHash>, Failure> {
+) -> Result<BTreeSet<SubjectPseudonym>, Failure> {
     let text = std::fs::read_to_string(file).map_err(|error| Failure::file(file, &error))?;
     let key = pseudonym_key(&caller.profile, jurisdiction)?;
     Ok(text
@@ -214,12 +244,12 @@ fn read_accounts(
         .filter(|line| !line.trim().is_empty())
         .flat_map(all_spellings)
         .flat_map(|account| key.all_pseudonyms(pseudonym(&key, &account)))
-        .map(|subject| AccountHash::of(&subject))
         .collect())
 }
 
 fn check_accounts(caller: &Caller, retraction: &Retraction, file: &Path) -> Result<(), Failure> {
-    let listed = read_accounts(caller, retraction.jurisdiction, file)?;
+    let subjects = read_accounts(caller, retraction.jurisdiction, file)?;
+    let listed: BTreeSet<AccountHash> = subjects.iter().map(AccountHash::of).collect();
     if !listed.is_empty() && listed == retraction.accounts {
         return Ok(());
     }
@@ -245,11 +275,15 @@ async fn decide(
             "Once a reviewer of each committee has agreed, answers leave these records out, and they are \
              deleted after seven days"
         }
-        RetractionAction::Undo => "Once a reviewer of each committee has signed, they count again",
+        RetractionAction::Undo => {
+            "Once a reviewer of each committee has signed, the records that are still stored count \
+             again. After `deleted_from`, every answer for these kinds and dates gets a reservation"
+        }
         _ => "The retraction then never takes effect",
     };
 
-    let facts: Vec<String> = fields(&state)
+    let review = review(caller, &state).await?;
+    let facts: Vec<String> = fields(&state, review)
         .into_iter()
         .map(|(name, value)| format!("{name}: {}", crate::output::printable(&value)))
         .collect();
@@ -271,7 +305,7 @@ async fn decide(
         .cluster
         .send(home, calls::DECIDE_RETRACTION, &message);
     let state = decided.await.or_fail("could not record the decision")?;
-    caller.output.fields(&fields(&state));
+    caller.output.fields(&fields(&state, review));
 
     Ok(())
 }
@@ -298,7 +332,27 @@ async fn find(caller: &Caller, name: &RetractionName) -> Result<RetractionState,
     })
 }
 
-fn fields(state: &RetractionState) -> Vec<(&'static str, String)> {
+/// Says whether a hold or an open request covers any of a retraction's records.
+fn protection_fields(protection: Protection) -> [(&'static str, String); 2] {
+    let describe = |is_covered: bool, warning: &str| {
+        if is_covered {
+            warning.to_owned()
+        } else if protection.is_incomplete {
+            "could not be checked; are all vaults running and upgraded?".to_owned()
+        } else {
+            "none".to_owned()
+        }
+    };
+
+    let held = "some of these records are under a hold; tell nobody";
+    let requested = "an open request asks for some of these records";
+    [
+        ("holds", describe(protection.by_hold, held)),
+        ("open_requests", describe(protection.by_request, requested)),
+    ]
+}
+
+fn fields(state: &RetractionState, review: Review) -> Vec<(&'static str, String)> {
     let retraction = &state.retraction;
     let filter = &retraction.filter;
     let kinds: Vec<String> = filter.kinds.iter().map(ToString::to_string).collect();
@@ -319,17 +373,12 @@ fn fields(state: &RetractionState) -> Vec<(&'static str, String)> {
         }
     };
 
-    let at_least = if state.count.has_more {
-        "at least "
-    } else {
-        ""
-    };
-
     let mut fields = vec![
         ("retraction", retraction.id().to_string()),
         ("jurisdiction", retraction.jurisdiction.to_string()),
         ("state", state.phase_at(now()).as_str().to_owned()),
-        ("records", format!("{at_least}{}", state.count.records)),
+        ("records", review.size.records.to_string()),
+        ("endings", review.size.endings.to_string()),
         ("stored_from", filter.stored_from.to_string()),
         ("stored_until", filter.stored_until.to_string()),
         ("dated_from", limit(filter.from, 0)),
@@ -346,6 +395,10 @@ fn fields(state: &RetractionState) -> Vec<(&'static str, String)> {
         ("entered_by", retraction.entered_by.to_string()),
         ("signed", signed.join(", ")),
     ];
+
+    if let Some(protection) = review.protection {
+        fields.extend(protection_fields(protection));
+    }
 
     let effective_at = state.effective_at.filter(|_| state.phase.hides_records());
     fields.extend(effective_at.map(|at| ("deleted_from", at.plus(RETRACTION_DELAY).to_string())));
@@ -388,18 +441,39 @@ async fn list(caller: &Caller, jurisdiction: Option<Jurisdiction>) -> Result<(),
 async fn answers(caller: &Caller, name: &RetractionName) -> Result<(), Failure> {
     let state = find(caller, name).await?;
     let jurisdiction = state.retraction.jurisdiction;
-    let outdated = Retractions(vec![state])
-        .outdated_requests(&caller.cluster, jurisdiction)
+    let losses = losses::read(&caller.cluster, ShardId::home(jurisdiction))
+        .await
+        .or_fail(format!(
+            "could not find out whether {jurisdiction} has lost requests"
+        ))?;
+    let complete_from = complete_from(&state, &losses, now());
+    let answers = Retractions(vec![state])
+        .wrong_answers(&caller.cluster, jurisdiction)
         .await
         .or_fail(format!("could not read the requests of {jurisdiction}"))?;
+
     let line = |view: &RequestView| Line {
         id: view.id.to_string(),
         state: view.state.to_string(),
         entered_at: view.logged_at.to_string(),
         about: format!("{}, {}", view.request.authority, view.request.reference),
     };
-    let lines: Vec<Line> = outdated.iter().map(line).collect();
+    let lines: Vec<Line> = answers.delivered.iter().map(line).collect();
     caller.output.list(&lines, &COLUMNS);
+
+    if let Some(from) = complete_from {
+        note(&format!(
+            "warning: this list is complete only from {from} on, because earlier requests have \
+             been deleted, or were lost in a restore; look for earlier answers in your own files"
+        ));
+    }
+    for view in &answers.unacknowledged {
+        note(&format!(
+            "note: request {} was released, but no delivery is logged; it needs the letter only \
+             if it was opened with --no-acknowledgement and sent",
+            view.id
+        ));
+    }
     Ok(())
 }
 

@@ -568,6 +568,12 @@ fn reporting() -> Routes {
             letters::nobody_found,
         ),
         get(
+            "/v1/retractions/{jurisdiction}/{retraction}",
+            "readRetraction",
+            "Read a retraction of wrong records, with its numbers of records and endings.",
+            super::corrections::read_retraction,
+        ),
+        get(
             "/v1/corrections/{jurisdiction}/{request}",
             "writeCorrection",
             "Draft the letter which says that an earlier answer may be wrong.",

@@ -26,6 +26,8 @@ pub(super) struct OutlineFile {
     may_lack_records: bool,
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     has_retractions: bool,
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    has_late_undoing: bool,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     losses: Vec<Period>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -62,6 +64,7 @@ impl From<Outline> for OutlineFile {
             parts: outline.parts,
             may_lack_records: outline.may_lack_records,
             has_retractions: outline.has_retractions,
+            has_late_undoing: outline.has_late_undoing,
             losses: outline.losses,
             unsearched_before: outline.unsearched_before,
             leaves_out_places: outline.leaves_out_places,
@@ -93,6 +96,7 @@ impl From<OutlineFile> for Outline {
             parts: file.parts,
             may_lack_records: file.may_lack_records,
             has_retractions: file.has_retractions,
+            has_late_undoing: file.has_late_undoing,
             losses: file.losses,
             unsearched_before: file.unsearched_before,
             leaves_out_places: file.leaves_out_places,

@@ -69,6 +69,9 @@ pub struct Outline {
     /// Whether the letter must say that it leaves out retracted records. It too is written only if
     /// it is set.
     pub has_retractions: bool,
+    /// Whether a retraction that was undone late may have deleted records of a result. It too is
+    /// written only if it is set.
+    pub has_late_undoing: bool,
     /// The times of storage whose data may be lost, as far as they can affect a result. The list
     /// too is written only if it has entries.
     pub losses: Vec<Period>,

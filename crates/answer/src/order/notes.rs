@@ -12,9 +12,10 @@ use bailiwick_types::{Category, Jurisdiction};
 
 use super::letter::OrderLetter;
 use super::{Outcome, Part, Status, words};
+use crate::cover::Cover;
 use crate::language::Language;
 use crate::last_address::Unasked;
-use crate::letter::MAY_LACK_RECORDS;
+use crate::letter::{MAY_LACK_RECORDS, RETRACTED, UNDONE_LATE};
 use crate::loss::{self, Statements};
 use crate::pdf::Paragraph;
 use crate::readable::format_period;
@@ -135,27 +136,22 @@ impl OrderLetter<'_> {
             }
         }
 
-        let is_hidden = |(number, _): &(usize, &Part)| {
-            let enclosure = self.enclosure(*number);
-            enclosure.is_some_and(|enclosure| enclosure.cover.may_lack_records)
+        let any_cover = |says: fn(&Cover) -> bool| {
+            sources
+                .iter()
+                .filter_map(|(number, _)| self.enclosure(*number))
+                .any(|enclosure| says(&enclosure.cover))
         };
-        if self.outline.may_lack_records || sources.iter().any(is_hidden) {
+        if self.outline.may_lack_records || any_cover(|cover| cover.may_lack_records) {
             reservations.push(self.say(MAY_LACK_RECORDS).to_owned());
         }
-
-        let leaves_out = |(number, _): &(usize, &Part)| {
-            let enclosure = self.enclosure(*number);
-            enclosure.is_some_and(|enclosure| enclosure.cover.has_retractions)
-        };
-        if self.outline.has_retractions || sources.iter().any(leaves_out) {
-            reservations.push(self.say(crate::letter::RETRACTED).to_owned());
+        if self.outline.has_retractions || any_cover(|cover| cover.has_retractions) {
+            reservations.push(self.say(RETRACTED).to_owned());
         }
-
-        let is_lossy = |(number, _): &(usize, &Part)| {
-            let enclosure = self.enclosure(*number);
-            enclosure.is_some_and(|enclosure| !enclosure.cover.losses.is_empty())
-        };
-        if !self.outline.losses.is_empty() || sources.iter().any(is_lossy) {
+        if self.outline.has_late_undoing || any_cover(|cover| cover.has_late_undoing) {
+            reservations.push(self.say(UNDONE_LATE).to_owned());
+        }
+        if !self.outline.losses.is_empty() || any_cover(|cover| !cover.losses.is_empty()) {
             reservations.extend(self.about_losses());
         }
 

@@ -55,6 +55,7 @@ pub(super) fn describe(
         parts: part.into_iter().collect(),
         may_lack_records: false,
         has_retractions: false,
+        has_late_undoing: false,
         losses: Vec::new(),
         unsearched_before: cover.unsearched_before,
         leaves_out_places: false,

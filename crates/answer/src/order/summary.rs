@@ -84,9 +84,11 @@ impl Summary<'_> {
                 .extend(user.introduction.clone().map(Paragraph::Bold));
             let (numbers, addresses): (Vec<&AnswerRecord>, Vec<&AnswerRecord>) =
                 user.records.iter().partition(|record| record.is_phone());
-            for number in numbers {
+            for number in &numbers {
                 self.add_number(number);
             }
+            let about_all = reservations::of_numbers(&numbers, language);
+            self.paragraphs.extend(self.notes.cite(about_all));
 
             self.add_addresses(&addresses, &uses);
         }

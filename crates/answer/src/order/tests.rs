@@ -44,6 +44,7 @@ fn outline(parts: Vec<Part>) -> Outline {
         parts,
         may_lack_records: false,
         has_retractions: false,
+        has_late_undoing: false,
         losses: Vec::new(),
         unsearched_before: None,
         leaves_out_places: false,
@@ -508,6 +509,26 @@ fn results_from_the_time_of_a_theft_have_a_reservation() {
         let letter = text_of(&print(&outline, &[enclosure]).bytes).unwrap();
         letter.matches("At the time of our search").count()
     };
+    assert_eq!(count(no_data(), false, false), 0);
+    assert_eq!(count(no_data(), true, false), 1);
+    assert_eq!(count(refused(), true, false), 0);
+    assert_eq!(count(Status::Opened, false, true), 1);
+}
+
+#[test]
+fn results_after_a_late_undoing_have_a_reservation() {
+    let count = |status, in_outline, in_package| {
+        let mut outline = outline(vec![part("DE", &[0, 2], status)]);
+        outline.has_late_undoing = in_outline;
+        let file = serde_json::to_vec(&outline).unwrap();
+        let outline: Outline = serde_json::from_slice(&file).unwrap();
+
+        let mut enclosure = enclosure();
+        enclosure.cover.has_late_undoing = in_package;
+        let letter = text_of(&print(&outline, &[enclosure]).bytes).unwrap();
+        letter.matches("We had retracted").count()
+    };
+
     assert_eq!(count(no_data(), false, false), 0);
     assert_eq!(count(no_data(), true, false), 1);
     assert_eq!(count(refused(), true, false), 0);

@@ -58,7 +58,7 @@ pub use other_work::{
     SignedErasure,
 };
 #[cfg(any(feature = "full", not(keyholder_build)))]
-pub use retractions::{CorrectionTask, OfRetraction, RetractionCase};
+pub use retractions::{CorrectionTask, OfRetraction, RetractionCase, RetractionProtection};
 #[cfg(any(feature = "full", not(keyholder_build)))]
 pub use user_notices::{
     CancelExtension, ConfirmNotice, ExtendSecrecy, NoticeCase, NoticeDelivery, NoticeStage,

@@ -3,6 +3,7 @@
 
 use bailiwick_api::desk::{Nothing, OfRetraction, Pending, RetractionCase, SignedObject};
 use bailiwick_casework::retractions::Retractions;
+use bailiwick_casework::retractions::review::{Reader, Review};
 use bailiwick_client::{calls, now};
 use bailiwick_envelope::Canonical;
 use bailiwick_envelope::certificate::TrustRoster;
@@ -66,6 +67,23 @@ pub(super) async fn add_to(console: &Call<Console>, pending: &mut Pending) -> Re
     }
 
     Ok(())
+}
+
+/// Reads one retraction, with its size and with what protects its records.
+pub(super) async fn read(
+    console: Call<Console>,
+    params: OfRetraction,
+) -> Result<RetractionCase, Problem> {
+    let roster = &console.place(params.jurisdiction)?.roster;
+    let retractions = Retractions::read(&console.cluster, params.jurisdiction).await?;
+    let state = retractions
+        .find(params.retraction)
+        .ok_or_else(|| Problem::missing("retraction", "no retraction has this id"))?;
+
+    let mut case = with_offers(&console, roster, state);
+    let review = Review::read(&console.cluster, state, Reader::Console).await;
+    review.add_to(&mut case);
+    Ok(case)
 }
 
 pub(super) async fn submit_decision(

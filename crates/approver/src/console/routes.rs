@@ -51,6 +51,12 @@ pub(super) fn routes() -> Vec<Route<Arc<Console>>> {
             "Hand in a decision about a preservation that a reviewer signed with a passkey.",
             holds::submit_hold_decision,
         ),
+        get(
+            "/v1/retractions/{jurisdiction}/{retraction}",
+            "readRetraction",
+            "Read a retraction, and whether a hold or an open request covers any of its records.",
+            retractions::read,
+        ),
         post(
             "/v1/retractions/{jurisdiction}/{retraction}/decisions",
             "handInRetractionDecision",

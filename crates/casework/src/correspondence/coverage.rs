@@ -46,6 +46,8 @@ pub struct Coverage {
     pub may_lack_records: bool,
     /// Whether the letter must say that it leaves out retracted records.
     pub has_retractions: bool,
+    /// Whether a retraction that was undone late may have deleted records of the request.
+    pub has_late_undoing: bool,
     /// The times of storage whose data may be lost, as far as they can make a denial of records
     /// false.
     pub losses: Vec<Period>,

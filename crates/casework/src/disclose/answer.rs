@@ -29,7 +29,7 @@ use bailiwick_envelope::theft::DeclaredTheft;
 use bailiwick_envelope::{HashTag, hash};
 use bailiwick_service::failure::OrFail;
 use bailiwick_threshold::Identifier;
-use bailiwick_types::{Category, Digest, RequestId, SubjectPseudonym, Timestamp};
+use bailiwick_types::{Category, Digest, Minute, RequestId, SubjectPseudonym, Timestamp};
 
 use super::encryption::AuthorityCertificate;
 use super::handout::Handout;
@@ -140,8 +140,9 @@ impl Answer {
         answer.cover.may_lack_records |= hides_numbers;
 
         let retractions = Retractions::for_answer(cluster, view, answer.is_found).await?;
-        answer.cover.has_retractions =
-            retractions.must_mention(view) || answer.is_found && retractions.hide_records();
+        let lines = answer.lines_with_search(view);
+        answer.cover.has_retractions = retractions.must_mention_for(&lines, view.logged_at);
+        answer.cover.has_late_undoing = retractions.may_have_deleted(&lines);
 
         let inquiry = answer.inquiry(view);
         answer.cover.losses = inquiry
@@ -149,6 +150,30 @@ impl Answer {
             .await
             .or_fail("could not find out whether records have been lost")?;
         Ok(answer)
+    }
+
+    /// Returns the request's lines. If a search has chosen its accounts, a further line has the
+    /// kinds and dates of the records on which that choice can depend.
+    fn lines_with_search(&self, view: &RequestView) -> Vec<ScopeLine> {
+        let mut lines = view.request.scope.clone();
+        if !self.is_found {
+            return lines;
+        }
+
+        let targets = self.people.values().flat_map(Person::targets);
+        let mut kinds: BTreeSet<Category> = targets.map(|target| target.kind()).collect();
+        if kinds.is_empty() {
+            kinds.extend(Category::ALL);
+        }
+
+        let ordered_from = self.cover.ordered.map(|period| period.from.minute());
+        lines.extend(view.request.scope.first().map(|line| ScopeLine {
+            subject: line.subject,
+            categories: kinds.into_iter().collect(),
+            from: ordered_from.unwrap_or(Minute(0)),
+            to: Minute(u32::MAX),
+        }));
+        lines
     }
 
     /// Describes the stored events on which the answer depends.
@@ -337,6 +362,7 @@ impl Answer {
                 may_lack_records: false,
                 unreadable_records: 0,
                 has_retractions: false,
+                has_late_undoing: false,
                 losses: Vec::new(),
                 unsearched_before: note.limits.unsearched_before,
                 forum: Some(view.request.forum),

@@ -37,6 +37,8 @@ pub struct Facts {
     pub outdated: Vec<RequestId>,
     /// Those of `requests` whose result must say that it leaves out retracted records.
     pub with_retractions: Vec<RequestId>,
+    /// Those of `requests` whose records a retraction may have deleted before it was undone.
+    pub with_late_undoing: Vec<RequestId>,
     /// Those of `requests` whose result a desk knows to have been sent.
     pub sent: Vec<RequestId>,
     /// The lead of the order's accounts, unless it names none.
@@ -313,10 +315,14 @@ impl Facts {
             }
         }
 
-        outline.has_retractions = outline.parts.iter().any(|part| {
-            let has_result = !matches!(part.status, Status::Open | Status::Refused(_));
-            has_result && !part.is_unmentioned && self.with_retractions.contains(&part.request)
-        });
+        let states_result = |requests: &[RequestId]| {
+            outline.parts.iter().any(|part| {
+                let has_result = !matches!(part.status, Status::Open | Status::Refused(_));
+                has_result && !part.is_unmentioned && requests.contains(&part.request)
+            })
+        };
+        outline.has_retractions = states_result(&self.with_retractions);
+        outline.has_late_undoing = states_result(&self.with_late_undoing);
 
         let missing = self.notes.iter().flat_map(|notes| notes.missing.clone());
         let entered = outline.parts.len();

@@ -129,6 +129,7 @@ fn letter(facts: &Facts, content: Content<'_>) -> Result<Statement, Obstacle> {
         facts.check_heard(view)?;
         coverage.other_parts = facts.other_parts(view);
         coverage.has_retractions = draft.is_denial() && facts.with_retractions.contains(&view.id);
+        coverage.has_late_undoing = draft.is_denial() && facts.with_late_undoing.contains(&view.id);
     }
 
     let is_denial = draft.is_denial();

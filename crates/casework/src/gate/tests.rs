@@ -178,7 +178,11 @@ fn a_denial_mentions_an_earlier_retraction_and_is_withheld_after_a_later_one() {
     let mentions = |facts: &Facts| {
         let letter = letter_about(facts, &views[0]).unwrap();
         let outline = outline_of(facts, Language::English);
-        [letter.contains("retracted"), outline.has_retractions]
+        assert!(letter.contains("Deleted and retracted records are not included."));
+        [
+            letter.contains("We have retracted"),
+            outline.has_retractions,
+        ]
     };
     let mut facts = facts(&views);
     assert_eq!(mentions(&facts), [false; 2]);
@@ -187,6 +191,23 @@ fn a_denial_mentions_an_earlier_retraction_and_is_withheld_after_a_later_one() {
     facts.outdated = vec![views[0].id];
     assert_eq!(letter_about(&facts, &views[0]), Err(Obstacle::Retracted));
     assert_eq!(said(&facts), [Outcome::Open]);
+}
+
+#[test]
+fn a_denial_after_a_late_undoing_has_a_reservation() {
+    let views = [part("DE", NoData)];
+    let mut facts = facts(&views);
+    for is_due in [false, true] {
+        if is_due {
+            facts.with_late_undoing = vec![views[0].id];
+        }
+        let letter = letter_about(&facts, &views[0]).unwrap();
+        assert_eq!(letter.contains("We had retracted"), is_due);
+        assert_eq!(
+            outline_of(&facts, Language::English).has_late_undoing,
+            is_due
+        );
+    }
 }
 
 #[test]

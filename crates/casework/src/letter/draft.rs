@@ -1,10 +1,10 @@
 //! The content of a refusal, of questions or of a denial about one request, and what its writer may
 //! see of it.
 
-use bailiwick_answer::caveats::Denials;
+use bailiwick_answer::caveats::{Denials, NOT_INCLUDED};
 use bailiwick_answer::grounds::Grounds;
 use bailiwick_answer::impossibility::Certificate;
-use bailiwick_answer::letter::{MAY_LACK_RECORDS, RETRACTED};
+use bailiwick_answer::letter::{MAY_LACK_RECORDS, RETRACTED, UNDONE_LATE};
 use bailiwick_answer::reply::is_unsearchable;
 use bailiwick_answer::{Heading, Language, Reply, loss, unsearched};
 use bailiwick_api::desk::LetterText;
@@ -138,19 +138,22 @@ impl<'a> Draft<'a> {
                 last_address: request.last_address_lines().next().is_some(),
             };
             reservations.push(denials.caveats(self.language));
+        } else {
+            reservations.push(self.language.of(NOT_INCLUDED).to_owned());
         }
 
-        let hidden = self.language.of(MAY_LACK_RECORDS).to_owned();
+        let coverage = self.coverage;
+        for (applies, text) in [
+            (coverage.may_lack_records, MAY_LACK_RECORDS),
+            (coverage.has_retractions, RETRACTED),
+            (coverage.has_late_undoing, UNDONE_LATE),
+        ] {
+            if applies {
+                reservations.push(self.language.of(text).to_owned());
+            }
+        }
+        reservations.extend(loss::reservation(&coverage.losses, self.language));
         reservations
-            .into_iter()
-            .chain(self.coverage.may_lack_records.then_some(hidden))
-            .chain(
-                self.coverage
-                    .has_retractions
-                    .then(|| self.language.of(RETRACTED).to_owned()),
-            )
-            .chain(loss::reservation(&self.coverage.losses, self.language))
-            .collect()
     }
 
     /// Returns whether the reply says anything about the request's records, so that it needs the

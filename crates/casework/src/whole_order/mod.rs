@@ -269,6 +269,7 @@ impl WholeOrder<'_> {
             unsearched_before: scope.and_then(|scope| scope.unsearched_before()),
             leaves_out_places: false,
             has_retractions: false,
+            has_late_undoing: false,
             parts,
             targets,
         }

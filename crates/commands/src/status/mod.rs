@@ -13,6 +13,7 @@ mod older_records;
 mod production;
 mod pseudonym_keys;
 mod reserves;
+mod retractions;
 mod services;
 mod thefts;
 mod unreported;
@@ -202,6 +203,9 @@ struct Document {
     /// The jurisdictions' later pseudonym keys.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pseudonym_keys: Vec<pseudonym_keys::KeyRow>,
+    /// The retractions that are in their first seven days.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    retractions: Vec<retractions::RetractionRow>,
     /// How long each approver's reserve of keys lasts.
     key_reserves: Vec<ReserveRow>,
     /// All problems that need an operator, one line each.
@@ -557,6 +561,7 @@ async fn read_status(
         thefts: TheftReport::default(),
         losses: losses::LossReport::default(),
         pseudonym_keys: Vec::new(),
+        retractions: Vec::new(),
         key_reserves: Vec::new(),
         problems: Vec::new(),
         at_risk: at_risk(&description, &nodes, only),
@@ -597,7 +602,7 @@ async fn read_status(
         .filter_map(|group| group.shard)
         .filter(|shard| only.is_none_or(|jurisdiction| shard.jurisdiction == jurisdiction))
         .collect();
-    let homes = shards
+    let homes: Vec<Jurisdiction> = shards
         .iter()
         .filter(|shard| shard.partition == 0 && !document.stopped.contains(&shard.jurisdiction))
         .map(|shard| shard.jurisdiction)
@@ -609,6 +614,7 @@ async fn read_status(
         .flat_map(|system| &system.jurisdictions)
         .filter(|row| !document.stopped.contains(&row.health.jurisdiction))
         .collect();
+    document.retractions = retractions::RetractionRow::read(cluster, &homes).await;
     let (key_reserves, pseudonym_keys, without_root, losses, thefts) = tokio::join!(
         Box::pin(ReserveRow::read(&operator, trust, reported)),
         pseudonym_keys::KeyRow::read(cluster, homes),
@@ -727,6 +733,10 @@ fn print(document: &Document, up: usize, output: Output) {
             "{jurisdiction} has no root of signing keys, so its leading vault can unfreeze, recall and\n  \
              erase on its own word. To fix this, run `bailiwick operator signers {jurisdiction}`."
         ));
+    }
+
+    for row in &document.retractions {
+        output.say(&row.line());
     }
 
     let keys = document

@@ -265,6 +265,7 @@ mod tests {
             thefts: Default::default(),
             losses: Default::default(),
             pseudonym_keys: Vec::new(),
+            retractions: Vec::new(),
             key_reserves: Vec::new(),
             problems: Vec::new(),
             stopped: BTreeSet::new(),

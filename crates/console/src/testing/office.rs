@@ -64,6 +64,7 @@ impl Office {
             "/v1/arrivals/{arrival}/passphrase",
             "/v1/arrivals/{arrival}/takeover",
             "/v1/register/{jurisdiction}",
+            "/v1/retractions/{*rest}",
             "/v1/changes/{*rest}",
             "/v1/erasures/{jurisdiction}",
             "/v1/reports/{quarter}",

@@ -124,6 +124,7 @@ table! {
     "POST /v1/letters/{jurisdiction}/{request}", Program | Clerk, Jurisdiction, "write-letter";
     "POST /v1/letters/{jurisdiction}/{request}/sent", Program | Clerk, Jurisdiction, "mark-sent";
     "POST /v1/letters/{jurisdiction}/{request}/nobody-found", Clerk, Jurisdiction, "write-letter";
+    "GET /v1/retractions/{jurisdiction}/{retraction}", Clerk, Jurisdiction;
     "GET /v1/corrections/{jurisdiction}/{request}", Clerk, Jurisdiction, "write-letter";
     "POST /v1/corrections/{jurisdiction}/{request}/sent", Clerk, Jurisdiction, "mark-corrected";
     "GET /v1/holds/{jurisdiction}", Program | Clerk, Jurisdiction;
@@ -165,6 +166,7 @@ table! {
     "GET /v1/preservations", Reviewer, Jurisdiction, "list-holds";
     "GET /v1/preservations/{jurisdiction}/{hold}", Reviewer, Jurisdiction, "read-hold";
     "POST /v1/preservations/{jurisdiction}/{hold}/decisions", Reviewer, Jurisdiction, "decide-hold";
+    "GET /v1/retractions/{jurisdiction}/{retraction}", Reviewer, Jurisdiction;
     "POST /v1/retractions/{jurisdiction}/{retraction}/decisions", Reviewer, Jurisdiction, "decide-retraction";
 }
 

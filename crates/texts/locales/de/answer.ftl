@@ -181,6 +181,7 @@ caveats-closed-account = Ein geschlossenes oder gesperrtes Konto hat möglicherw
 caveats-newest-only = Lassen mehrere Rechtsräume eine Anordnung zu, gilt nur die neueste ihrer Adressen als die letzte; in den übrigen können ältere erfasst sein.
 caveats-no-inference = Dies steht in jeder solchen Antwort und besagt nicht, ob etwas davon geschehen ist.
 caveats-kinds = Wir antworten hier nur zu Telefonnummern und IP-Adressen.
+caveats-not-included = Gelöschte und zurückgenommene Datensätze sind nicht enthalten.
 
 ## date: Dates.
 
@@ -299,6 +300,7 @@ letter-covered = Diese Antwort umfasst die Daten, die wir in folgendem Rechtsrau
 letter-shared-address = Bei einigen IPv4-Adressen ist der Quellport nicht bekannt. Andere Personen können dieselbe Adresse zur selben Zeit benutzt haben.
 letter-may-lack-records = Zum Zeitpunkt unserer Suche hatten Unbefugte möglicherweise Datensätze entfernt oder verborgen. Diese Antwort kann deshalb unvollständig sein. Wo sie erklärt, dass keine Daten gespeichert sind oder gefunden wurden, beweist das nicht, dass es keine gibt.
 letter-retracted = Wir haben einige gespeicherte Datensätze der angefragten Arten zurückgenommen, weil sie sich als falsch erwiesen haben. Diese Antwort lässt solche Datensätze aus. Das bedeutet nicht, dass einer von ihnen Ihre Anordnung betraf.
+letter-undone-late = Wir hatten einige gespeicherte Datensätze der angefragten Arten zurückgenommen und haben dies inzwischen rückgängig gemacht. Einige können in der Zwischenzeit gelöscht worden sein. Diese Antwort kann deshalb unvollständig sein, und eine Telefonnummer kann früher geendet haben als angegeben. Das bedeutet nicht, dass einer dieser Datensätze Ihre Anordnung betraf.
 letter-reason = Begründung:
 letter-records-enclosed = Anzahl der Datensätze in der beigefügten Antwort: { $records }. Alle Zeiten sind in UTC angegeben.
 letter-concerns-only-part-order = Das betrifft nur einen Teil Ihrer Anordnung. Den übrigen Teil beantworten wir gesondert.
@@ -545,6 +547,7 @@ record-uncertain = {" "}(unsicher)
 ## reservations: The reservations that can apply to one record.
 
 reservations-may-be-forged = Dieses Ergebnis ist möglicherweise gefälscht. Die in der Anlage gekennzeichneten Datensätze können gespeichert worden sein, als Unbefugte Datensätze hinzufügen konnten.
+reservations-simultaneous-numbers = Unsere Daten ordnen diesem Konto für dieselbe Zeit mehr als eine Telefonnummer zu. Mindestens eine davon kann falsch oder veraltet sein, und wir können nicht sagen, welche.
 
 ## retention: Tells an authority that its order reaches back further than records are kept.
 

@@ -215,6 +215,7 @@ caveats-closed-account = A closed or banned account may have no current number, 
 caveats-newest-only = If several jurisdictions accept an order, only the newest address among them counts as the last, and the others may have older ones.
 caveats-no-inference = We state this in every such answer, so it does not show whether any of it has happened.
 caveats-kinds = We answer here only for phone numbers and IP addresses.
+caveats-not-included = Deleted and retracted records are not included.
 
 ## date: Dates.
 
@@ -397,6 +398,7 @@ letter-shared-address = For some IPv4 addresses the source port is not known. Ot
 # The reservation in every answer whose records were selected between a theft and its declaration.
 letter-may-lack-records = At the time of our search, an unauthorised person may have removed or hidden records. This answer may therefore be incomplete. Where it says that we hold or found no data, that does not prove that there are none.
 letter-retracted = We have retracted some stored records of the requested kinds, because we found them to be wrong. This answer leaves such records out. That does not mean that any of them concerned your order.
+letter-undone-late = We had retracted some stored records of the requested kinds, and have since reversed that. Some may have been deleted in the meantime. This answer may therefore be incomplete, and a phone number may have ended earlier than it shows. That does not mean that any of them concerned your order.
 
 letter-reason = Reason:
 
@@ -780,6 +782,7 @@ record-uncertain = {" "}(uncertain)
 ## reservations: The reservations that can apply to one record.
 
 reservations-may-be-forged = This result may be forged. The records that the annex marks may have been stored while an unauthorised person was able to add records.
+reservations-simultaneous-numbers = Our records give this account more than one phone number for the same time. At least one of them may be wrong or out of date, and we cannot say which.
 
 ## retention: Tells an authority that its order reaches back further than records are kept.
 

@@ -2334,9 +2334,9 @@ retractions-intro = A retraction takes wrong records out of all answers. A clerk
 retractions-waiting = Waiting for reviewers
 retractions-waiting-means = The records still appear in answers. The retraction lapses seven days after its entry.
 retractions-in-effect = In effect
-retractions-in-effect-means = Answers leave the records out. For seven days, a reviewer of each committee can undo that.
-retractions-final = Final
-retractions-final-means = The records are deleted as soon as no hold, request or law keeps them.
+retractions-in-effect-means = Answers leave the records out. A reviewer of each committee can undo that. After seven days, the deletion of the records begins.
+retractions-final = In effect for over seven days
+retractions-final-means = The records are deleted as soon as no hold, request or law keeps them. A reviewer of each committee can still undo the retraction, but deleted records stay gone.
 retractions-ended = Without effect
 retractions-ended-means = The retraction was refused or undone, or has lapsed. Its records count.
 retractions-agree = Agree to the retraction
@@ -2344,9 +2344,25 @@ retractions-agree-effect = Once a reviewer of each committee has agreed, answers
 retractions-refuse = Refuse the retraction
 retractions-refuse-effect = The retraction never takes effect. Your signature alone decides that.
 retractions-undo = Undo the retraction
-retractions-undo-effect = Once a reviewer of each committee has signed, the records appear in answers again, and are not deleted.
+retractions-undo-effect = Once a reviewer of each committee has signed, the records that are still stored appear in answers again. After the retraction's seventh day some may be gone, and every answer for these kinds and dates then has a reservation.
 retractions-reason = Why the records are wrong
 retractions-records = Number of records
+retractions-endings = Number of reports that a phone number has ended
+
+# Values: $number
+retractions-at-most = at most { $number }
+
+retractions-not-known = not known
+retractions-by-hold = Some of these records are under a hold. While the retraction is in effect, no authority gets them. Do not tell the clerk or anybody else.
+retractions-by-request = An open request asks for some of these records. If the retraction takes effect or is undone, its answer is withheld, and the order must be entered again.
+retractions-unprotected = No hold and no open request covers any of these records.
+retractions-unchecked = The vaults could not check all holds and open requests, so one may cover some of these records. Reload the page, or ask an operator whether all vaults are running and upgraded.
+retractions-to-notice-waiting = A retraction waits for other reviewers
+retractions-to-notice = A retraction is in effect: check it before its records are deleted
+
+# Values: $jurisdiction, $time
+retractions-complete-from = In { $jurisdiction }, the list of answers that may be wrong is complete only from { $time } on. Earlier requests have been deleted, or were lost in a restore. Look for earlier answers in your own files.
+
 retractions-accounts = Pseudonyms of accounts
 retractions-all-accounts = All accounts
 retractions-stored-from = Stored from

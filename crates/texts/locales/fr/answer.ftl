@@ -181,6 +181,7 @@ caveats-closed-account = Un compte fermé ou banni peut ne pas avoir de numéro 
 caveats-newest-only = Si plusieurs ressorts admettent une injonction, seule la plus récente de leurs adresses compte comme la dernière, et les autres peuvent en avoir de plus anciennes.
 caveats-no-inference = Ces précisions figurent dans toute réponse de ce type et n'indiquent pas si l'un de ces cas s'est produit.
 caveats-kinds = Nous ne répondons ici que pour les numéros de téléphone et les adresses IP.
+caveats-not-included = Les données supprimées ou retirées ne sont pas incluses.
 
 ## date: Dates.
 
@@ -303,6 +304,7 @@ letter-covered = Cette réponse porte sur les données que nous conservons dans 
 letter-shared-address = Pour certaines adresses IPv4, le port source n'est pas connu. D'autres personnes ont pu utiliser la même adresse au même moment.
 letter-may-lack-records = Au moment de notre recherche, une personne non autorisée avait peut-être supprimé ou masqué des données. Cette réponse peut donc être incomplète. Lorsqu'elle indique que nous ne détenons ou n'avons trouvé aucune donnée, cela ne prouve pas qu'il n'en existe aucune.
 letter-retracted = Nous avons retiré certaines données enregistrées des types demandés, parce qu'elles se sont révélées erronées. Cette réponse omet de telles données. Cela ne signifie pas que l'une d'elles concernait votre injonction.
+letter-undone-late = Nous avions retiré certaines données enregistrées des types demandés, puis nous avons annulé ce retrait. Certaines ont pu être supprimées entre-temps. Cette réponse peut donc être incomplète, et un numéro de téléphone a pu prendre fin plus tôt qu'elle ne l'indique. Cela ne signifie pas que l'une de ces données concernait votre injonction.
 letter-reason = Motif :
 letter-records-enclosed = Nombre de données dans la réponse ci-jointe : { $records }. Toutes les heures sont indiquées en UTC.
 letter-concerns-only-part-order = Cela ne concerne qu'une partie de votre injonction. Nous répondons séparément pour le reste.
@@ -549,6 +551,7 @@ record-uncertain = {" "}(incertain)
 ## reservations: The reservations that can apply to one record.
 
 reservations-may-be-forged = Ce résultat est peut-être falsifié. Les données signalées dans l'annexe ont pu être stockées alors qu'une personne non autorisée était en mesure d'en ajouter.
+reservations-simultaneous-numbers = Nos données attribuent à ce compte plusieurs numéros de téléphone pour le même moment. Au moins l'un d'eux peut être erroné ou périmé, et nous ne pouvons pas dire lequel.
 
 ## retention: Tells an authority that its order reaches back further than records are kept.
 

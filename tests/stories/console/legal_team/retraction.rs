@@ -4,7 +4,7 @@
 use std::time::Duration;
 
 use anyhow::{Context, ensure};
-use bailiwick_devcluster::layout::INTAKE;
+use bailiwick_devcluster::layout::{INTAKE, OPERATOR};
 use bailiwick_tests::development::Development;
 use serde_json::json;
 
@@ -54,6 +54,13 @@ impl Story<'_> {
             self.is_in(STATE, state).await?;
         }
 
+        // A reviewer who has not signed sees it too.
+        self.open_home("ben", desk).await?;
+        self.click(RETRACTION).await?;
+        self.browser.find("button[value='releases']").await?;
+        let id = entered["retraction"].as_str().context("an id")?;
+        check_commands(cluster, id).await?;
+
         self.browser.open(desk).await?;
         self.browser.find(CORRECTION).await?;
         ensure!(self.corrections().await? == 1, "other answers are in doubt");
@@ -70,4 +77,27 @@ impl Story<'_> {
         let links = self.browser.script(ADDRESSES, json!([CORRECTION])).await?;
         Ok(links.as_array().context("addresses")?.len())
     }
+}
+
+/// Checks what the commands tell a reviewer, a clerk and an operator about a retraction in effect.
+async fn check_commands(cluster: &Development, id: &str) -> anyhow::Result<()> {
+    let run = async |person: &str, command: &str| {
+        let profile = cluster.layout.profile(person).display().to_string();
+        let options = ["--jurisdiction", "FR", "--profile", &profile];
+        said(command.split(' ').chain(options)).await
+    };
+
+    let show = format!("retraction show {id}");
+    let for_reviewer = run("ben", &show).await?;
+    ensure!(for_reviewer["holds"] == "none", "{for_reviewer}");
+    ensure!(for_reviewer["endings"] == "0", "{for_reviewer}");
+    let for_clerk = run(INTAKE, &show).await?;
+    ensure!(for_clerk.get("holds").is_none(), "{for_clerk}");
+
+    let answers = run(INTAKE, &format!("retraction answers {id}")).await?;
+    ensure!(answers.as_array().map(Vec::len) == Some(1), "{answers}");
+
+    let status = run(OPERATOR, "status").await?;
+    ensure!(status["retractions"][0]["id"] == id, "{status}");
+    Ok(())
 }

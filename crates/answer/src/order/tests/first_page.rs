@@ -638,3 +638,30 @@ fn a_found_account_without_records_has_the_doubts_about_its_link() {
     ];
     assert_says(&pages[0], &said);
 }
+
+#[test]
+fn two_numbers_for_the_same_time_have_a_reservation() {
+    let other = "+493023125119";
+    let later = "2026-08-01T10:00:00Z";
+    let ended = json!({ "until": later });
+
+    for (first, account, value, second, has_reservation) in [
+        (json!({}), "ada", other, json!({}), true),
+        (ended.clone(), "ada", other, ended.clone(), true),
+        (ended.clone(), "ada", other, json!({ "from": later }), false),
+        (json!({}), "ada", NUMBER, json!({ "suspect": true }), false),
+        (json!({}), "bob", other, json!({}), false),
+    ] {
+        let records = [
+            record("ada", NUMBER, "07-12", first),
+            record(account, value, "08-01", second),
+        ];
+        let cover = cover(&["ada", "bob"], &[Category::Phone]);
+        let letter = printed("two-numbers", &cover, Language::English, &records);
+
+        let text = letter.pages.concat();
+        let found = text.contains("more than one phone number for the same time");
+        assert_eq!(found, has_reservation, "{text}");
+        assert!(text.contains("Deleted and retracted records are not included."));
+    }
+}

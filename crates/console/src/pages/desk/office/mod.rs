@@ -43,6 +43,8 @@ mod yearly_report;
 #[cfg(test)]
 mod message_tests;
 #[cfg(test)]
+mod retraction_tests;
+#[cfg(test)]
 pub(super) mod tests;
 
 use std::sync::Arc;

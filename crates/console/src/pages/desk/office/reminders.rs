@@ -1,6 +1,7 @@
 //! Finds the holds, the retractions and the changes to a register that belong on a user's list of
 //! things to do.
 
+use std::collections::BTreeSet;
 use std::time::Duration;
 
 use bailiwick_api::desk::{HoldCase, HoldDetail, Pending};
@@ -107,18 +108,17 @@ pub(crate) async fn reminders(visit: &Visit) -> (Vec<Reminder>, Option<String>) 
             })
         });
 
-    let awaited = pending
-        .retractions
-        .iter()
-        .filter(|case| retractions::is_awaited(case));
-    let decisions = awaited.map(|case| Reminder {
-        link: console.address(&retractions::path(case)),
-        authority: visit.say(retraction_words::RETRACTION).to_owned(),
-        reference: case.reason.clone(),
-        jurisdiction: case.jurisdiction,
-        task: visit.say(retraction_words::TO_DECIDE),
-        in_charge: visit.say(w::FOR_REVIEWERS).to_owned(),
-        due: case.entered_at.0.plus(PATIENCE),
+    let decisions = pending.retractions.iter().filter_map(|case| {
+        let task = retractions::task(console.config.serves, case)?;
+        Some(Reminder {
+            link: console.address(&retractions::path(case)),
+            authority: visit.say(retraction_words::RETRACTION).to_owned(),
+            reference: case.reason.clone(),
+            jurisdiction: case.jurisdiction,
+            task: visit.say(task),
+            in_charge: visit.say(w::FOR_REVIEWERS).to_owned(),
+            due: case.entered_at.0.plus(PATIENCE),
+        })
     });
 
     let letters = pending.corrections.iter().map(|task| Reminder {
@@ -146,6 +146,20 @@ pub(crate) async fn reminders(visit: &Visit) -> (Vec<Reminder>, Option<String>) 
         .iter()
         .map(|jurisdiction| jurisdiction.as_str())
         .collect();
-    let notice = (!missing.is_empty()).then(|| format!("{unread} ({})", missing.join(", ")));
+    let mut notices = BTreeSet::new();
+    if !missing.is_empty() {
+        notices.insert(format!("{unread} ({})", missing.join(", ")));
+    }
+    for case in &pending.retractions {
+        notices.extend(retractions::recent_incompleteness(
+            visit,
+            case,
+            clock::now(),
+        ));
+    }
+
+    let notice = notices
+        .into_iter()
+        .reduce(|all, next| format!("{all} {next}"));
     (reminders, notice)
 }

@@ -3,9 +3,12 @@
 
 use axum::extract::Query;
 use axum::response::{IntoResponse, Redirect, Response};
-use bailiwick_api::desk::{LetterText, Nothing, OfRequest, OfRetraction, Pending, RetractionCase};
+use bailiwick_api::desk::{
+    LetterText, Nothing, OfRequest, OfRetraction, Pending, RetractionCase, RetractionProtection,
+};
 use bailiwick_envelope::hold::{HoldAction, SignedHoldDecision};
-use bailiwick_types::Name;
+use bailiwick_envelope::retraction::RETRACTION_DELAY;
+use bailiwick_types::{Name, Timestamp};
 
 use super::holds::ActionForm;
 use super::sheet::{Button, Form, NO_HINT, Part, Row, Sheet, link};
@@ -16,6 +19,7 @@ use crate::visit::{Fields, PathParameters, Visit};
 use crate::words::desk::tables;
 use crate::words::office::{forms, holds, retractions as w};
 use crate::words::{Text, cases};
+use crate::{Serves, moments};
 
 pub(super) fn path(case: &RetractionCase) -> String {
     format!("/retractions/{}/{}", case.jurisdiction, case.id)
@@ -48,13 +52,52 @@ fn offers(case: &RetractionCase) -> Result<Vec<SignedHoldDecision>, PageError> {
 }
 
 /// Returns whether a retraction waits for a decision that the signed-in reviewer can give.
-pub(super) fn is_awaited(case: &RetractionCase) -> bool {
+fn is_awaited(case: &RetractionCase) -> bool {
     let is_missing = |offer: &SignedHoldDecision| match offer.statement.action {
         HoldAction::Place => true,
         HoldAction::Release => !case.opposed_by.is_empty(),
         HoldAction::Refuse | HoldAction::Extend => false,
     };
     offers(case).is_ok_and(|offers| offers.iter().any(is_missing))
+}
+
+/// Returns what the start page says about a retraction, if it lists it. Every reviewer sees a
+/// recent one, so that two of them cannot have records deleted unnoticed.
+pub(super) fn task(serves: Serves, case: &RetractionCase) -> Option<Text> {
+    if is_awaited(case) {
+        Some(w::TO_DECIDE)
+    } else if serves == Serves::Desk || !case.is_recent {
+        None
+    } else if case.changed_at.is_some() {
+        Some(w::TO_NOTICE)
+    } else {
+        Some(w::TO_NOTICE_WAITING)
+    }
+}
+
+/// Says from when the tasks that a retraction has caused are complete, unless they all are.
+fn incompleteness(visit: &Visit, case: &RetractionCase) -> Option<String> {
+    let first_minute = case.corrections_complete_from?.0.minute().end();
+    let from = moments::at(visit.language, first_minute);
+    Some(w::complete_from(
+        visit.language,
+        case.jurisdiction.as_str(),
+        &from,
+    ))
+}
+
+/// Works like [`incompleteness`] for the to-do list, which says so for seven days after the
+/// retraction's last change, or after a later restore.
+pub(super) fn recent_incompleteness(
+    visit: &Visit,
+    case: &RetractionCase,
+    now: Timestamp,
+) -> Option<String> {
+    let since = case.changed_at?.0.max(case.corrections_complete_from?.0);
+    if since.plus(RETRACTION_DELAY) <= now {
+        return None;
+    }
+    incompleteness(visit, case)
 }
 
 /// `GET /retractions`: lists the retractions.
@@ -90,12 +133,51 @@ pub(super) async fn list(visit: Visit) -> Result<Response, PageError> {
 }
 
 async fn read(visit: &Visit, of: &OfRetraction) -> Result<RetractionCase, PageError> {
-    let pending: Pending = visit.get("/v1/pending").await?;
-    pending
-        .retractions
-        .into_iter()
-        .find(|case| case.id == of.retraction)
-        .ok_or(PageError::NotFound)
+    let route = format!("/v1/retractions/{}/{}", of.jurisdiction, of.retraction);
+    let case: RetractionCase = visit.get(&route).await?;
+    if case.id != of.retraction {
+        return Err(PageError::NotFound);
+    }
+    Ok(case)
+}
+
+/// Formats a number of records or endings.
+fn amount(visit: &Visit, number: Option<u32>, is_limit: bool) -> String {
+    match number {
+        None => visit.say(w::NOT_KNOWN).to_owned(),
+        Some(number) if is_limit => w::at_most(visit.language, &number.to_string()),
+        Some(number) => number.to_string(),
+    }
+}
+
+/// Tells a reviewer whether a hold or an open request covers any of the records.
+fn add_protection(sheet: &mut Sheet, visit: &Visit, protection: RetractionProtection) {
+    let mut is_unprotected = true;
+    for (applies, text) in [
+        (protection.by_hold, w::BY_HOLD),
+        (protection.by_request, w::BY_REQUEST),
+        (protection.is_incomplete, w::UNCHECKED),
+    ] {
+        if applies {
+            sheet.note(visit.say(text));
+            is_unprotected = false;
+        }
+    }
+
+    if is_unprotected {
+        sheet.text(visit.say(w::UNPROTECTED));
+    }
+}
+
+/// Adds all that is known about a retraction.
+fn add_details(sheet: &mut Sheet, visit: &Visit, case: &RetractionCase) {
+    if let Some(protection) = case.protection {
+        add_protection(sheet, visit, protection);
+    }
+    if let Some(note) = incompleteness(visit, case) {
+        sheet.note(note);
+    }
+    sheet.add(Part::Facts(facts(visit, case)));
 }
 
 fn facts(visit: &Visit, case: &RetractionCase) -> Vec<Fact> {
@@ -106,7 +188,12 @@ fn facts(visit: &Visit, case: &RetractionCase) -> Vec<Fact> {
         .map(|kind| tables::kind(language, *kind))
         .collect();
 
-    let at_least = if case.has_more { "≥ " } else { "" };
+    // A count that stopped early would make a large retraction look small.
+    let records = if case.has_more {
+        None
+    } else {
+        Some(case.records)
+    };
     let accounts = match case.accounts {
         0 => visit.say(w::ALL_ACCOUNTS).to_owned(),
         count => count.to_string(),
@@ -115,7 +202,14 @@ fn facts(visit: &Visit, case: &RetractionCase) -> Vec<Fact> {
     let mut facts = vec![
         fact(visit.say(w::REASON), case.reason.as_str()),
         fact(visit.say(forms::JURISDICTION), case.jurisdiction.as_str()),
-        fact(visit.say(w::RECORDS), format!("{at_least}{}", case.records)),
+        fact(
+            visit.say(w::RECORDS),
+            amount(visit, records, case.is_records_limit),
+        ),
+        fact(
+            visit.say(w::ENDINGS),
+            amount(visit, case.endings, case.is_endings_limit),
+        ),
         fact(visit.say(w::ACCOUNTS), accounts),
         fact(
             tables::field(language, "scope.kinds").unwrap_or_default(),
@@ -161,7 +255,7 @@ pub(super) async fn show(
         name,
         meaning,
     });
-    sheet.add(Part::Facts(facts(&visit, &case)));
+    add_details(&mut sheet, &visit, &case);
 
     let button = |offer: &SignedHoldDecision| Button {
         text: visit.say(describe(offer)[0]),
@@ -203,7 +297,7 @@ pub(super) async fn review(
     let [name, effect] = describe(&offer);
     let mut sheet = Sheet::below(&visit, name, &visit.path);
     sheet.text(visit.say(effect));
-    sheet.add(Part::Facts(facts(&visit, &case)));
+    add_details(&mut sheet, &visit, &case);
     let unsigned = SignableItem::Retraction(case.jurisdiction, offer);
     Ok(signing::ask(&visit, sheet, unsigned))
 }

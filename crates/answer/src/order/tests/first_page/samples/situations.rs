@@ -294,8 +294,22 @@ pub(super) fn add_missing_records(page: &mut Page, usual: &Usual) {
 
     page.sample(
         usual,
-        "Records of the order's kinds and period were [retracted](../clerks/retract.md), whether or not they belong to its accounts.",
+        "Records of the order's kinds and period were [retracted](../clerks/retract.md), whether or not they belong to its accounts. For phone numbers, that was less than seven days before the request.",
         |answer| answer.cover.has_retractions = true,
+    );
+    page.sample(
+        usual,
+        "Such a retraction was undone after its seventh day.",
+        |answer| answer.cover.has_late_undoing = true,
+    );
+    page.sample(
+        usual,
+        "An account has two numbers for the same time.",
+        |answer| {
+            answer
+                .records
+                .push(number(json!({ "value": "+493023125119" })))
+        },
     );
     page.sample(
         usual,
