@@ -10,6 +10,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
 use crate::desk::redacted_debug;
+use crate::moment::Moment;
 use crate::schema::{Described, Schemas, enumerations, shapes};
 
 /// The maximum number of records in one call.
@@ -375,6 +376,16 @@ shapes! {
         /// Whether the same holds for a phone number. An ending then cannot name a number's digits.
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         pub conceals_numbers: bool,
+        /// The present time by the slowest clock that dates what is stored. The edge's clock dates
+        /// records, and the vaults' clocks date endings.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        pub earliest_time: Option<Moment>,
+        /// The present time by the fastest of those clocks.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        pub latest_time: Option<Moment>,
+        /// The jurisdictions that kept another country's records earlier, and so also end its numbers.
+        #[serde(default, skip_serializing_if = "Vec::is_empty")]
+        pub earlier_custodies: Vec<Jurisdiction>,
     }
 
     /// The result of checking one record without storing it.

@@ -420,6 +420,14 @@ async fn check_batch(
         .and_then(Result::ok)
         .and_then(|described| described.cluster)
         .map(|cluster| cluster.to_string());
+
+    let earlier = edge.config.earlier_custody.iter();
+    let earlier: BTreeSet<_> = earlier.map(|custody| custody.kept_in).collect();
+    reply.earlier_custodies = earlier.into_iter().collect();
+
+    let times = edge.storing_times();
+    reply.earliest_time = Some((*times.start()).into());
+    reply.latest_time = Some((*times.end()).into());
     Ok(Json(reply))
 }
 

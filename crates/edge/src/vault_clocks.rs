@@ -2,6 +2,7 @@
 //! differs from it.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::ops::RangeInclusive;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
@@ -32,6 +33,10 @@ pub(super) struct VaultClocks {
     /// Every failed call to a silent region clears the client's own copy.
     description: Option<ClusterDescription>,
     faults: BTreeMap<Jurisdiction, String>,
+    /// How far the slowest jurisdiction without a fault was behind the edge at the last reading.
+    behind: Duration,
+    /// How far the fastest one was ahead.
+    ahead: Duration,
 }
 
 /// Keeps the edge's health report about its clock up to date.
@@ -43,14 +48,22 @@ pub(super) async fn follow(current: Arc<Current<Edge>>) {
         let times = edge.served_vault_times().await;
 
         // The comparison is void if the edge's clock was set meanwhile.
-        if !agree(asked_at, clock::now()) {
+        let answered_at = clock::now();
+        if !agree(asked_at, answered_at) {
             continue;
         }
 
         let mut clocks = lock(&edge.vault_clocks);
         let before = std::mem::take(&mut clocks.faults);
+        clocks.behind = Duration::ZERO;
+        clocks.ahead = Duration::ZERO;
         for (jurisdiction, time) in times {
             if agree(asked_at, time) {
+                // The vaults have read their clocks at some time during the call.
+                let behind = Duration::from_micros(asked_at.0.saturating_sub(time.0));
+                let ahead = Duration::from_micros(time.0.saturating_sub(answered_at.0));
+                clocks.behind = clocks.behind.max(behind);
+                clocks.ahead = clocks.ahead.max(ahead);
                 continue;
             }
 
@@ -68,6 +81,14 @@ impl Edge {
     /// Returns a line for each jurisdiction whose vaults disagree with the edge's clock.
     pub(super) fn clock_faults(&self) -> Vec<String> {
         lock(&self.vault_clocks).faults.values().cloned().collect()
+    }
+
+    /// Returns the earliest and the latest time that a record or an ending would get if it were
+    /// stored now.
+    pub(super) fn storing_times(&self) -> RangeInclusive<Timestamp> {
+        let clocks = lock(&self.vault_clocks);
+        let now = clock::now();
+        now.minus(clocks.behind)..=now.plus(clocks.ahead)
     }
 
     pub(super) async fn served_vault_times(&self) -> VaultTimes {

@@ -5,7 +5,7 @@
 //! progress file is deleted when every row has an answer. Importing the same file again then sends
 //! all rows again, but stores nothing twice.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fs::File;
 use std::io::BufReader;
 use std::path::{Path, PathBuf};
@@ -13,7 +13,7 @@ use std::time::{Duration, Instant};
 
 use bailiwick_daemon::failure::Failure;
 use bailiwick_daemon::files::replace;
-use bailiwick_types::Digest;
+use bailiwick_types::{Digest, Jurisdiction, Timestamp};
 use serde::{Deserialize, Serialize};
 
 use super::refused::beside;
@@ -45,6 +45,22 @@ pub struct Progress {
     /// first only time options were recorded.
     #[serde(default, rename = "times")]
     pub options: String,
+    /// What the import's runs have changed so far. Release 1.6.0 did not record it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub trace: Option<Trace>,
+}
+
+/// The facts about an import that a retraction needs, and that its file does not show.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Trace {
+    /// The cluster's time before the first run sent its first row.
+    pub stored_from: Timestamp,
+    /// The jurisdictions that the edge has named in its results.
+    pub jurisdictions: BTreeSet<Jurisdiction>,
+    /// Whether an earlier run has read the file with other options, and so may have stored other
+    /// dates and kinds.
+    pub has_other_readings: bool,
 }
 
 impl Progress {
@@ -92,6 +108,12 @@ impl Journal {
         .filter(|before| before.digest == digest);
         let has_line_ids = before.as_ref().is_some_and(Progress::used_line_ids);
 
+        // An edge that cannot name its cluster at the moment most likely still has the same one.
+        let trace = before
+            .as_ref()
+            .filter(|before| cluster.is_none() || before.cluster == cluster)
+            .and_then(|before| before.trace.clone());
+
         let mut progress = before
             .filter(|before| cluster.is_some() && before.cluster == cluster)
             .unwrap_or_default();
@@ -108,6 +130,7 @@ impl Journal {
                 digest,
                 cluster,
                 has_line_ids,
+                trace,
                 ..progress
             },
             waiting: BTreeMap::new(),
@@ -124,6 +147,9 @@ impl Journal {
             (self.before, self.progress.lines) = (0, 0);
             self.again.clear();
             self.progress.options = options;
+            if let Some(trace) = &mut self.progress.trace {
+                trace.has_other_readings = true;
+            }
         }
         self
     }
@@ -140,6 +166,40 @@ impl Journal {
     /// Returns the last line of the imported file up to which every row has been stored or refused.
     pub fn answered(&self) -> u64 {
         self.progress.lines
+    }
+
+    /// Returns what the import's runs have changed, once one of them has called [`Self::begin`].
+    pub fn trace(&self) -> Option<&Trace> {
+        self.progress.trace.as_ref()
+    }
+
+    /// Saves `now` as the start of the import, unless an interrupted run has saved one. Call it before
+    /// the first row is sent. Returns the start.
+    ///
+    /// # Errors
+    /// Returns the I/O error if the progress file cannot be written.
+    pub fn begin(&mut self, now: Timestamp) -> std::io::Result<Timestamp> {
+        let trace = self.progress.trace.get_or_insert(Trace {
+            stored_from: now,
+            jurisdictions: BTreeSet::new(),
+            has_other_readings: false,
+        });
+        trace.stored_from = trace.stored_from.min(now);
+        let stored_from = trace.stored_from;
+
+        self.is_ahead = true;
+        self.save()?;
+
+        // The first batch's progress is still saved at once.
+        self.saved_at = None;
+        Ok(stored_from)
+    }
+
+    /// Records that rows have reached these jurisdictions.
+    pub(crate) fn add_jurisdictions(&mut self, jurisdictions: &BTreeSet<Jurisdiction>) {
+        if let Some(trace) = &mut self.progress.trace {
+            trace.jurisdictions.extend(jurisdictions);
+        }
     }
 
     /// Returns the options that affect how the file is read.
@@ -294,6 +354,24 @@ mod tests {
             0,
             "begun once more, all is sent"
         );
+    }
+
+    #[test]
+    fn an_import_keeps_its_start_until_it_has_ended() {
+        let folder = tempfile::tempdir().unwrap();
+        let file = folder.path().join("records.csv");
+        let begin = |mut journal: Journal, now| journal.begin(Timestamp(now)).unwrap().0;
+        assert_eq!(begin(open(&file, FILE, "a"), 10), 10);
+        assert_eq!(begin(open(&file, FILE, "a"), 20), 10, "it was killed");
+        assert_eq!(begin(Journal::open(&file, FILE, None).unwrap(), 20), 10);
+
+        let mut corrected = open(&file, FILE, "a").with_options("+01:00:00".to_owned());
+        assert_eq!(corrected.begin(Timestamp(30)).unwrap(), Timestamp(10));
+        assert!(corrected.trace().unwrap().has_other_readings);
+
+        corrected.end().unwrap();
+        assert_eq!(begin(open(&file, FILE, "a"), 40), 40);
+        assert_eq!(begin(open(&file, FILE, "b"), 50), 50, "another cluster");
     }
 
     /// After the user corrects the time zone, rows that were stored with the wrong one must be sent

@@ -37,6 +37,8 @@ pub struct Survey {
     pub has_numbers: bool,
     /// Whether a record has an IP address.
     pub has_addresses: bool,
+    /// The number of rows which state that an account has no phone number.
+    pub without_number: u64,
 }
 
 /// Runs the first pass over a whole file. `reading.times` is not set yet, because this pass
@@ -50,6 +52,7 @@ pub fn survey(path: &Path, reading: &Reading, options: &TimeOptions) -> Result<S
     let mut rows = 0;
     let mut foreign_ids = 0;
     let mut without_id = 0;
+    let mut without_number = 0;
     let mut guessable_accounts = 0;
     let mut has_numbers = false;
     let mut has_addresses = false;
@@ -67,6 +70,10 @@ pub fn survey(path: &Path, reading: &Reading, options: &TimeOptions) -> Result<S
             accounts.add(&record.account);
             has_numbers |= record.phone.is_some();
             has_addresses |= record.ip.is_some();
+            if reading.mapping.has_numbers() {
+                let phone = record.phone.as_ref();
+                without_number += u64::from(phone.is_some_and(|phone| phone.number.is_empty()));
+            }
             without_id += u64::from(record.id.is_none());
             guessable_accounts += u64::from(number_or_address(&record.account).is_some());
             foreign_ids += u64::from(record.id.as_deref().is_some_and(is_foreign));
@@ -90,6 +97,7 @@ pub fn survey(path: &Path, reading: &Reading, options: &TimeOptions) -> Result<S
         guessable_accounts,
         has_numbers,
         has_addresses,
+        without_number,
         rounding: accounts.rounding(),
         times: forms
             .settle(options, reading.mapping.phone_time())

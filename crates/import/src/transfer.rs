@@ -9,7 +9,7 @@
 //!
 //! HTTP is hidden behind [`Sink`], and the caller prints the results.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -83,6 +83,8 @@ pub struct Summary {
     pub refused: u64,
     /// The number of refused rows that are already past their retention time.
     pub past_retention: u64,
+    /// The number of refused rows whose account has been deleted or erased since.
+    pub erased: u64,
     /// The number of records whose outcome is unknown.
     pub unknown: u64,
     /// The jurisdictions of the records that were stored now or before.
@@ -92,9 +94,13 @@ pub struct Summary {
     pub fallback: u64,
     /// Why rows were refused.
     pub reasons: Vec<Reason>,
-    /// The earliest and the latest date of the rows that were stored.
+    /// The earliest and the latest date of the rows that this run or an interrupted one has sent. Even
+    /// a refused row can end a number.
     #[serde(skip)]
     pub dates: Option<(Timestamp, Timestamp)>,
+    /// The former custodies that those rows name, as they are written.
+    #[serde(skip)]
+    pub former_custodies: BTreeSet<String>,
 }
 
 /// Returns whether a record goes to the jurisdiction that the edge's configuration calls `unknown`.
@@ -103,6 +109,11 @@ pub(super) fn is_fallback(basis: Option<CustodyBasis>) -> bool {
         basis,
         Some(CustodyBasis::Unknown | CustodyBasis::Unserved | CustodyBasis::Unplanned)
     )
+}
+
+/// Returns whether a row was refused because its account has been deleted or erased.
+fn is_erased(error: &FieldError) -> bool {
+    error.code.as_str() == FieldErrorCode::ERASED
 }
 
 /// How many records each jurisdiction has.
@@ -153,10 +164,6 @@ impl Summary {
         self.duplicate += batch.duplicate;
         self.unknown += batch.unknown;
         self.fallback += batch.fallback;
-        for date in &batch.dates {
-            let (first, last) = self.dates.unwrap_or((*date, *date));
-            self.dates = Some((first.min(*date), last.max(*date)));
-        }
         for (jurisdiction, count) in &batch.places.0 {
             *self.places.0.entry(jurisdiction.clone()).or_default() += count;
         }
@@ -165,10 +172,27 @@ impl Summary {
         }
     }
 
+    /// Notes what a row can change. `has_numbers` says whether it states an account's number.
+    fn note_row(&mut self, row: &mut RecordInput, has_numbers: bool) {
+        if let Some(date) = time_of(row).and_then(|(_, text)| parse_instant(text).ok()) {
+            let (first, last) = self.dates.unwrap_or((date, date));
+            self.dates = Some((first.min(date), last.max(date)));
+        }
+
+        // A wrong column must not fill the memory, and nothing longer is a country's code.
+        if has_numbers
+            && let Some(country) = row.id.as_deref().map(str::trim)
+            && country.len() == 2
+        {
+            self.former_custodies.insert(country.to_uppercase());
+        }
+    }
+
     /// Counts a refused row.
     pub fn refuse(&mut self, line: u64, error: &FieldError) {
         self.refused += 1;
         self.past_retention += u64::from(error.code.as_str() == FieldErrorCode::PAST_RETENTION);
+        self.erased += u64::from(is_erased(error));
         let known = self
             .reasons
             .iter_mut()
@@ -219,8 +243,8 @@ struct BatchResults {
     unknown: u64,
     places: Places,
     fallback: u64,
-    /// The dates of the rows that were stored.
-    dates: Vec<Timestamp>,
+    /// The jurisdictions that the results name, also those of refused rows.
+    jurisdictions: BTreeSet<Jurisdiction>,
 }
 
 /// Sends the rows of a file to the edge, except those that an interrupted import has already
@@ -269,7 +293,7 @@ async fn send_due<S: Sink>(
     let mut has_withheld = false;
     loop {
         while !ended && calls.len() < pace.in_flight {
-            let lines = next_lines(&mut source, journal, &mut summary.skipped)
+            let lines = next_lines(&mut source, journal, &mut summary)
                 .map_err(|fault| file_changed_failure(&fault))?;
             if lines.is_empty() {
                 ended = true;
@@ -286,16 +310,21 @@ async fn send_due<S: Sink>(
             break;
         };
 
-        let batch = edge.finished(done)?;
+        let mut batch = edge.finished(done)?;
         summary.add(&batch.answered);
         has_withheld |= batch.answered.withheld > 0;
 
+        journal.add_jurisdictions(&batch.answered.jurisdictions);
+
+        // A deleted account's rows cannot be corrected, and must not outlive it in a further file.
+        let lines = batch.answered.refused.iter().map(|row| row.line).collect();
+        batch.answered.refused.retain(|row| !is_erased(&row.error));
         let disk = |error| journal_failed(&error);
         refused.keep(&batch.answered.refused).map_err(disk)?;
+
         if batch.answered.unknown > 0 {
             ended = true;
         } else {
-            let lines = batch.answered.refused.iter().map(|row| row.line).collect();
             journal
                 .answer(batch.number, batch.last, lines)
                 .map_err(disk)?;
@@ -363,17 +392,21 @@ fn twins_failed(error: &std::io::Error) -> Failure {
 fn next_lines(
     source: &mut Source,
     journal: &Journal,
-    skipped: &mut u64,
+    summary: &mut Summary,
 ) -> Result<Vec<Line>, FileFault> {
     let mut lines = Vec::new();
     while lines.len() < BATCH_RECORDS {
-        let Some(line) = source.next().transpose()? else {
+        let Some(mut line) = source.next().transpose()? else {
             break;
         };
+        if let Ok(row) = &mut line.record {
+            summary.note_row(row, source.has_numbers());
+        }
+
         if journal.is_due(line.number) {
             lines.push(line)
         } else {
-            *skipped += 1
+            summary.skipped += 1
         }
     }
     Ok(lines)
@@ -585,6 +618,7 @@ impl Batch {
         }
 
         for (mut row, result) in std::mem::take(&mut self.pending).into_iter().zip(results) {
+            self.answered.jurisdictions.extend(result.custody);
             if matches!(
                 result.status,
                 RecordStatus::Stored | RecordStatus::Duplicate
@@ -596,9 +630,6 @@ impl Batch {
             match result.status {
                 RecordStatus::Stored => {
                     self.answered.stored += 1;
-                    let date =
-                        time_of(&mut row.record).and_then(|(_, text)| parse_instant(text).ok());
-                    self.answered.dates.extend(date);
                     self.answered.withheld += u64::from(result.id.is_none());
                 }
                 RecordStatus::Duplicate => self.answered.duplicate += 1,

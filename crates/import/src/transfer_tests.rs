@@ -62,6 +62,26 @@ async fn an_interrupted_import_goes_on_and_stores_nothing_twice() {
     assert_eq!((again.stored, again.duplicate, again.refused), (0, 5499, 1));
 }
 
+/// The rows of the first run are skipped, but a retraction must still select them.
+#[tokio::test]
+async fn a_continued_import_has_the_dates_of_the_whole_file() {
+    let folder = tempfile::tempdir().unwrap();
+    let path = file(&folder, 5500);
+    let text = std::fs::read_to_string(&path).unwrap();
+    std::fs::write(&path, text.replacen("2026-12-21", "2026-12-01", 1)).unwrap();
+    let stopped = Arc::new(FakeEdge {
+        stop_after: Some(3),
+        ..FakeEdge::default()
+    });
+    import(&stopped, &path).await.unwrap_err();
+
+    let summary = import(&restarted(&stopped), &path).await.unwrap();
+    assert!(summary.skipped > 0);
+    let (first, last) = summary.dates.unwrap();
+    assert_eq!(first, parse_instant("2026-12-01T08:00:00Z").unwrap());
+    assert_eq!(last, parse_instant("2026-12-21T08:00:00Z").unwrap());
+}
+
 /// Most programs write a JSON array on one line, so the line number says nothing about the
 /// progress.
 #[tokio::test]

@@ -109,6 +109,9 @@ pub(super) async fn an_account_is_deleted_everywhere(cluster: &Running) -> anyho
         .err()
         .context("the import has stored erased records")?;
     ensure!(said.contains("the account was deleted"), "{said}");
+    ensure!(said.contains("no row needs a correction"), "{said}");
+    let copy = cluster.root().join("three-places.csv.refused.csv");
+    ensure!(!copy.exists(), "the deleted account's rows were copied");
 
     let old = ip(
         "del-1",

@@ -1,6 +1,8 @@
 //! `bailiwick record import`: the options and the output of an import. `bailiwick-import` reads and
 //! sends the file.
 
+mod selection;
+
 use std::iter::once;
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -22,13 +24,14 @@ use bailiwick_import::text::encoding;
 use bailiwick_import::times::TimeOptions;
 use bailiwick_import::transfer::{FIRST_PATIENCE, Pace, Summary, journal_failed, transfer};
 use bailiwick_service::failure::calls::edge_failure;
-use bailiwick_types::{Category, Digest, Jurisdiction, Timestamp};
+use bailiwick_types::{Category, Digest, Jurisdiction};
 use clap::Args;
 use indicatif::{ProgressBar, ProgressStyle};
 use serde::Serialize;
 
 use crate::connect::edge;
 use crate::output::{self, Output};
+use selection::{Selection, Start};
 
 pub use bailiwick_import::{
     columns, dry_run, fault, identity, journal, refused, rounded, source, survey, table, text,
@@ -251,6 +254,12 @@ pub(super) async fn run(
         };
         checked.dates.extend(survey.times.shown());
         output.document(&checked, || check_text(&checked));
+        if survey.without_number > 0 {
+            output::note(&format!(
+                "{} of {} rows have no number, and would end their account's number",
+                survey.without_number, survey.rows
+            ));
+        }
         note_fallback(checked.refused.fallback, "would go");
 
         return refused_rows(
@@ -276,8 +285,8 @@ pub(super) async fn run(
         output::note(&format!("{shown}; --dates can say otherwise"));
     }
 
+    let start = Start::save(&described, &survey, &mut journal).map_err(disk)?;
     let begun = Instant::now();
-    let stored_from = bailiwick_client::now();
     let mut progress = Progress::new(survey.rows);
     let pace = Pace {
         in_flight: usize::from(options.in_flight),
@@ -287,7 +296,7 @@ pub(super) async fn run(
 
     let watch = |summary: &Summary| progress.update(summary);
     let sink = Arc::new(
-        EdgeSink::new(edge)
+        EdgeSink::new(edge.clone())
             .with_endings(options.endings)
             .with_numbers(options.numbers),
     );
@@ -296,14 +305,20 @@ pub(super) async fn run(
     let moved = transfer(sink, source, survey.digest, kept, pace, watch).await;
     progress.end();
 
+    let elapsed = begun.elapsed();
     let summary = moved?;
-    let mut document = ImportSummary::new(&summary, begun.elapsed());
-    document.selection = selection(&summary, &survey, stored_from);
-    output.document(&document, || summary_text(&summary, options.numbers));
-    if let Some(selection) = document.selection.as_ref().filter(|_| !output.is_json()) {
-        output::note(&format!(
-            "if these records turn out to be wrong, `bailiwick retraction enter` selects them with: {selection}"
-        ));
+    let selection = start.finish(&edge, &summary, &journal).await;
+    let without_number = options.numbers.then_some(survey.without_number);
+    let document = ImportSummary {
+        without_number,
+        selection: selection.as_ref(),
+        ..ImportSummary::new(&summary, elapsed)
+    };
+    output.document(&document, || summary_text(&summary, without_number));
+    if let Some(selection) = &selection
+        && !output.is_json()
+    {
+        output::note(&selection.advice());
     }
 
     note_fallback(summary.fallback, "went");
@@ -325,10 +340,12 @@ pub(super) async fn run(
         salt::discard(file).map_err(disk)?;
     }
 
-    let remedy = format!(
-        "correct the refused rows in {} and import that file",
-        refused.path().display()
-    );
+    let remedy = if summary.erased < summary.refused {
+        let path = refused.path().display();
+        format!("correct the refused rows in {path} and import that file")
+    } else {
+        "no row needs a correction; remove the rows of deleted accounts from your export".to_owned()
+    };
     refused_rows(&summary, survey.rows, &remedy)
 }
 
@@ -498,9 +515,11 @@ struct ImportSummary<'a> {
     summary: &'a Summary,
     seconds: f64,
     records_per_second: u64,
-    /// The options of `retraction enter` that select the records which this run has stored.
+    /// With `--numbers`, how many of the file's rows end an account's number.
     #[serde(skip_serializing_if = "Option::is_none")]
-    selection: Option<String>,
+    without_number: Option<u64>,
+    #[serde(flatten)]
+    selection: Option<&'a Selection>,
 }
 
 impl<'a> ImportSummary<'a> {
@@ -509,6 +528,7 @@ impl<'a> ImportSummary<'a> {
         Self {
             summary,
             seconds,
+            without_number: None,
             selection: None,
             records_per_second: (summary.stored as f64 / seconds.max(0.001)) as u64,
         }
@@ -524,24 +544,10 @@ fn past_retention(summary: &Summary) -> String {
     }
 }
 
-/// Returns the options with which a retraction selects the records that were stored since
-/// `stored_from`.
-fn selection(summary: &Summary, survey: &Survey, stored_from: Timestamp) -> Option<String> {
-    let (from, to) = summary.dates?;
-    let kind = match (survey.has_numbers, survey.has_addresses) {
-        (true, true) => "",
-        (false, true) => " --kind ip",
-        (_, false) => " --kind phone",
-    };
-    let now = bailiwick_client::now();
-    Some(format!(
-        "--stored-from {stored_from} --stored-until {now} --from {from} --to {to}{kind}"
-    ))
-}
-
-fn summary_text(summary: &Summary, has_numbers: bool) -> String {
+/// `without_number` is given if the rows state numbers.
+fn summary_text(summary: &Summary, without_number: Option<u64>) -> String {
     // The edge does not say whether it already had a row that states a number.
-    let mut words = if has_numbers {
+    let mut words = if without_number.is_some() {
         format!("accepted {}", summary.stored)
     } else {
         format!(
@@ -551,6 +557,9 @@ fn summary_text(summary: &Summary, has_numbers: bool) -> String {
     };
     words += &format!(", refused {}", summary.refused);
     words += &past_retention(summary);
+    if summary.erased > 0 {
+        words += &format!(" ({} of deleted accounts)", summary.erased);
+    }
 
     for (count, word) in [
         (summary.unknown, "unknown"),
@@ -561,10 +570,14 @@ fn summary_text(summary: &Summary, has_numbers: bool) -> String {
         }
     }
 
-    match summary.stored + summary.duplicate {
-        0 => words,
-        _ => format!("{words}; in {}", summary.places),
+    if summary.stored + summary.duplicate > 0 {
+        words += &format!("; in {}", summary.places);
     }
+    if let Some(rows) = without_number {
+        words += &format!("; rows without a number: {rows}");
+    }
+
+    words
 }
 
 fn check_text(checked: &Checked) -> String {
