@@ -103,7 +103,12 @@ impl Annex<'_> {
         };
 
         let heads = [text::ACCOUNT, text::DATA, when, text::RECORDS];
-        let none = self.say(text::NONE);
+
+        // Nobody knows to which account and kind an unreadable record belongs.
+        let none = self.say(match self.cover.unreadable_records {
+            0 => text::NONE,
+            _ => text::NONE_READABLE,
+        });
         let rows = periods.into_iter().map(|((account, kind), periods)| {
             let periods: Vec<String> = periods
                 .into_iter()
@@ -126,7 +131,13 @@ impl Annex<'_> {
         let is_missing = |lookup: &Lookup| {
             !counts.contains_key(&(lookup.account.as_str(), lookup.kind.as_str()))
         };
-        if self.cover.asked.iter().any(is_missing) {
+        if !self.cover.asked.iter().any(is_missing) {
+            return;
+        }
+
+        if self.cover.unreadable_records > 0 {
+            document.paragraph(self.say(text::MAY_BE_UNREADABLE));
+        } else {
             let search = name_search(self.cover.searched_at, self.language);
             document.paragraph(&text::where_table_says_none(self.language, &search));
         }

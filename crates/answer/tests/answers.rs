@@ -606,7 +606,7 @@ fn a_later_confirmation_is_stated_in_place_of_an_end() {
     );
 
     for sentence in [
-        "the account confirmed a number again on 2026-12-02 09:41.",
+        "a number was reported again for 2026-12-02 09:41.",
         "We could not ask every other jurisdiction",
     ] {
         assert!(text.contains(sentence), "{sentence}: {text}");

@@ -14,6 +14,8 @@ annex-as-of-utc = Stand (UTC)
 annex-period-searched-utc = Durchsuchter Zeitraum (UTC)
 annex-records = Datensätze
 annex-none = keine
+annex-none-readable = keine lesbar
+annex-may-be-unreadable = Wo die Tabelle „keine lesbar“ nennt, können solche Daten unter den Datensätzen sein, die wir nicht lesen konnten.
 annex-where-table-says-none = { $search } hat keine solchen Daten ergeben, wo die Tabelle „keine“ nennt.
 annex-matched-logins = Weitere Datensätze, über die unsere Suche ein Konto gefunden hat: { $count }.
 annex-found-by = Gefunden über:
@@ -25,9 +27,9 @@ annex-last-of = letzter von { $count }
 annex-phone-number = Telefonnummer
 annex-from-utc = Erfasst ab (UTC)
 annex-or-earlier = { $minute } oder früher
-annex-last-confirmed-utc = Letzte Bestätigung in dieser Anlage (UTC)
+annex-last-confirmed-utc = Letzte Meldung in dieser Anlage (UTC)
 annex-until-utc = Erfasst bis (UTC)
-annex-last-confirmation = letzte Bestätigung:
+annex-last-confirmation = letzte Meldung:
 annex-ip-address = IP-Adresse
 annex-time-utc = Zeit (UTC)
 annex-source-port = Quellport
@@ -166,7 +168,7 @@ authenticity-certified-3 = Die Datensätze in dieser Antwort stimmen mit den bei
 authenticity-only-prompt = Für die unter Nummer { $statement } gezählten Datensätze, und nur für diese, bescheinige ich außerdem aus eigener Kenntnis des Geschäftsbetriebs des Anbieters:
 authenticity-us-statement-1 = Ich verwahre diese Datensätze oder bin aus anderem Grund geeignet, sie zu bescheinigen.
 authenticity-us-statement-2 = Ich erteile diese Bescheinigung für die Zwecke der Federal Rules of Evidence 803(6), 902(11) und 902(12) und von 18 U.S.C. § 3505, soweit diese anwendbar sind.
-authenticity-us-prompt-records-1 = a) Sie wurden zur Zeit der verzeichneten Anmeldungen oder Bestätigungen oder kurz danach erstellt, und zwar von einer Person, die davon Kenntnis hatte, oder aus Angaben, die eine solche Person übermittelt hat.
+authenticity-us-prompt-records-1 = a) Sie wurden zur Zeit der verzeichneten Anmeldungen oder Änderungen oder kurz danach erstellt, und zwar von einer Person, die davon Kenntnis hatte, oder aus Angaben, die eine solche Person übermittelt hat.
 authenticity-us-prompt-records-2 = b) Sie wurden im Rahmen einer regelmäßig ausgeübten Geschäftstätigkeit des Anbieters aufbewahrt.
 authenticity-us-prompt-records-3 = c) Solche Datensätze zu erstellen, war ständige Übung dieser Geschäftstätigkeit.
 authenticity-us-prompt-records-4 = d) Ihre Kopien in dieser Antwort sind Duplikate der gespeicherten Originale.
@@ -211,20 +213,20 @@ doubt-mark-unmatched = mögliches Ende gemeldet für { $minute } (betrifft mögl
 doubt-mark-other = Ende gemeldet für { $minute } (möglicherweise gefälscht)
 doubt-ended-latest = ; erfasst längstens bis { $minute }
 doubt-reservation-unconfirmed = Unser Dienst hat gemeldet, dass dieses Konto am { $minute } UTC eine Telefonnummer aufgegeben hat oder umgezogen ist. Die Bestätigung dieser Meldung steht aus, weil ungewöhnlich viele solche Meldungen eingegangen sind. Möglicherweise hatte das Konto die Nummer seitdem nicht mehr.
-doubt-reservation-unmatched = Unser Dienst hat gemeldet, dass dieses Konto am { $minute } UTC eine Telefonnummer aufgegeben oder bestätigt hat. Welche Nummer diese Meldung betrifft, können wir nicht feststellen. Möglicherweise hatte das Konto die Nummer seitdem nicht mehr.
+doubt-reservation-unmatched = Unser Dienst hat gemeldet, dass dieses Konto am { $minute } UTC eine Telefonnummer aufgegeben hat oder hatte. Welche Nummer diese Meldung betrifft, können wir nicht feststellen. Möglicherweise hatte das Konto die Nummer seitdem nicht mehr.
 doubt-reservation-other = Uns wurde gemeldet, dass dieses Konto am { $minute } UTC eine Telefonnummer aufgegeben oder ersetzt hat oder umgezogen ist. Die Meldung kann gefälscht sein, weil Unbefugte bei ihrem Eingang möglicherweise solche Meldungen senden konnten. Ob das Konto die Nummer seitdem hatte, wissen wir nicht.
 
 ## elsewhere: A later confirmation of a phone number in another jurisdiction.
 
-elsewhere-confirmed-again = das Konto hat am { $minute } erneut eine Nummer bestätigt
+elsewhere-confirmed-again = für { $minute } wurde erneut eine Nummer gemeldet
 elsewhere-may-be-forged = { $minute } (möglicherweise gefälscht)
 elsewhere-ended-at-the-latest = { $confirmation }; erfasst längstens bis { $minute }
-elsewhere-may-have-lost-number = Das Konto hat am { $minute } erneut eine Nummer bestätigt. Möglicherweise hatte es die Nummer aus Ihrer Anordnung danach nicht mehr.
-elsewhere-stored-late = Eine spätere Bestätigung ist auf einen Zeitpunkt vor dem Zeitraum datiert, wurde aber am Tag der Anordnung oder später gespeichert. Wir haben das Konto deshalb nicht ausgeschlossen.
-elsewhere-not-asked = Wir konnten nicht in jedem anderen Rechtsraum nachfragen, ob das Konto erneut eine Nummer bestätigt hat.
+elsewhere-may-have-lost-number = Unser Dienst hat für { $minute } erneut eine Nummer dieses Kontos gemeldet. Möglicherweise hatte das Konto die Nummer aus Ihrer Anordnung danach nicht mehr.
+elsewhere-stored-late = Eine spätere Meldung einer Nummer ist auf einen Zeitpunkt vor dem Zeitraum datiert, wurde aber am Tag der Anordnung oder später gespeichert. Wir haben das Konto deshalb nicht ausgeschlossen.
+elsewhere-not-asked = Wir konnten nicht in jedem anderen Rechtsraum nachfragen, ob für das Konto erneut eine Nummer gemeldet wurde.
 elsewhere-period-not-checked = Wir konnten nicht alle Meldungen zu diesem Konto prüfen. Möglicherweise hat es diese Nummer früher als angegeben erhalten oder aufgegeben.
-elsewhere-holder-not-checked = Dass unsere Suche zu einem Konto geführt hat, beweist nicht, dass es diese Nummer im Zeitraum hatte, denn wir konnten nicht prüfen, ob es in einem anderen Rechtsraum eine Nummer bestätigt hatte.
-elsewhere-former-holder = Ein Konto hatte { $number } bestätigt, hat aber am { $minute }, vor dem Zeitraum Ihrer Anordnung, erneut eine Nummer bestätigt. Wir können deshalb nicht sagen, dass es diese Nummer in dem Zeitraum hatte, und nennen es nicht.
+elsewhere-holder-not-checked = Dass unsere Suche zu einem Konto geführt hat, beweist nicht, dass es diese Nummer im Zeitraum hatte, denn wir konnten nicht prüfen, ob für das Konto in einem anderen Rechtsraum eine Nummer gemeldet worden war.
+elsewhere-former-holder = Ein Konto war mit { $number } erfasst, aber unser Dienst hat für { $minute }, vor dem Zeitraum Ihrer Anordnung, erneut eine Nummer dieses Kontos gemeldet. Wir können deshalb nicht sagen, dass es diese Nummer in dem Zeitraum hatte, und nennen es nicht.
 
 ## failed_rule: Explanations and remedies that several rules share.
 
@@ -360,7 +362,7 @@ links-shared = Daten in mehr als einem Rechtsraum enthalten { $target }. Sie zei
 links-missing-search = Unsere Suche in einem anderen Rechtsraum wurde nicht oder nicht vollständig ausgeführt. Ein Konto dort kann besser zu { $target } passen.
 links-unnamed-late = Ein Datensatz, der { $target } einem Konto zuordnet, wurde am Tag der Anordnung oder später gespeichert.
 links-unnamed-suspect = Ein Datensatz, der { $target } einem Konto zuordnet, ist möglicherweise gefälscht. Er kann gespeichert worden sein, als Unbefugte Datensätze hinzufügen konnten.
-links-unnamed-end = Uns wurde gemeldet, dass ein Konto, zu dem { $target } geführt hat, vor dem Ende des Zeitraums eine Telefonnummer aufgegeben oder bestätigt hat. Diese Meldung ist noch nicht bestätigt, kann gefälscht sein oder kann eine andere Nummer betreffen. Möglicherweise hatte das Konto die Nummer nicht mehr.
+links-unnamed-end = Uns wurde gemeldet, dass ein Konto, zu dem { $target } geführt hat, vor dem Ende des Zeitraums eine Telefonnummer aufgegeben hat oder hatte. Diese Meldung ist noch nicht bestätigt, kann gefälscht sein oder kann eine andere Nummer betreffen. Möglicherweise hatte das Konto die Nummer nicht mehr.
 links-after-order = Ein Datensatz, der { $target } dem Konto { $account } zuordnet, wurde am { $stored } UTC gespeichert, { $issued }.
 links-ignored-end = Eine Meldung, dass das Konto { $account } vor dem Zeitraum die Nummer { $target } aufgegeben oder ersetzt hat oder umgezogen ist, wurde am { $stored } UTC gespeichert, { $issued }. Wir haben das Konto deshalb nicht ausgeschlossen.
 links-since-time = nach Erlass der Anordnung ({ $time } UTC)
@@ -393,10 +395,10 @@ order-only-last-address = Wir nennen nur die letzte Adresse. Frühere Nutzungen 
 order-part-of-period = Diese Antwort umfasst nur einen Teil des betrachteten Zeitraums. Die Anlage nennt den Teil, den wir durchsucht haben.
 order-period-end = Jeder Zeitraum schließt sein Ende aus. Die Zeit nach dem betrachteten Zeitraum umfasst diese Antwort nicht.
 order-unsearched-before = Ihre Anordnung verlangt alle gespeicherten Daten. Unsere Richtlinie begrenzt den Zeitraum einer Anordnung; die Zeit vor dem { $start } UTC haben wir deshalb nicht durchsucht. Diese Antwort besagt nicht, ob frühere Daten vorliegen. Eine weitere Anordnung kann einen früheren Zeitraum nennen.
-order-on-record = Eine Bestätigung zeigt, dass das Konto die Nummer in diesem Moment hatte. Eine Nummer bleibt erfasst, bis unser Dienst ihr Ende, eine andere Nummer, die Löschung des Kontos oder einen Umzug in einen anderen Rechtsraum meldet. Das Konto kann sie schon vorher gehabt, früher verloren oder nach einem Umzug behalten haben.
+order-on-record = Eine gemeldete Zeit zeigt nicht, dass die Nummer damals geprüft wurde. Eine Nummer bleibt erfasst, bis unser Dienst ihr Ende, eine andere Nummer, die Löschung des Kontos oder einen Umzug in einen anderen Rechtsraum meldet. Das Konto kann sie schon vorher gehabt, früher verloren oder nach einem Umzug behalten haben.
 order-spelling = Jedes Konto haben wir in der Schreibweise der Tabelle gesucht. Konten mit ähnlichem Namen umfasst unsere Antwort nicht.
 order-refusal = Gründe der Ablehnung
-order-no-inference = Eine Ablehnung nennen wir bei jeder Kennung, die sie betreffen könnte, auch wenn zu dieser keine Daten gespeichert sind. Sie besagt nicht, ob oder wo solche Daten gespeichert sind.
+order-no-inference = Eine Ablehnung nennen wir bei jeder Kennung, die sie betreffen könnte. Sie besagt nicht, ob oder wo zu dieser Kennung Daten gespeichert sind.
 order-package-opening = wir beantworten Ihre Anordnung wie folgt:
 order-left-out = Ihre Anordnung nennt außerdem Folgendes, das diese Antwort nicht umfasst:
 order-note = Hinweis { $number }:
@@ -406,8 +408,8 @@ order-partial-search = Unsere Suche hat möglicherweise nicht alle betroffenen D
 order-results-for = Ergebnisse zu { $account }:
 order-results-above = Die Ergebnisse zu { $account } stehen oben.
 order-number = Telefonnummer:
-order-confirmed = Bestätigt am { $first }
-order-confirmed-again = Bestätigt am { $first }; in dieser Anlage zuletzt am { $last }
+order-confirmed = Gemeldet für { $first }
+order-confirmed-again = Gemeldet für { $first }; in dieser Anlage zuletzt für { $last }
 order-until = im Rechtsraum { $place } erfasst bis { $end }
 order-at-least-until = im Rechtsraum { $place } erfasst mindestens bis { $end }
 order-end = Ende { $end }
@@ -553,7 +555,7 @@ reservations-simultaneous-numbers = Unsere Daten ordnen diesem Konto für diesel
 
 retention-addresses = Im Rechtsraum { $place } bewahren wir IP-Adressen { $days } auf, zur Zeit unserer Suche also ab dem { $day }, { $time } UTC.
 retention-ended-numbers = Im Rechtsraum { $place } bewahren wir eine Telefonnummer nach ihrem Ende { $days } auf, zur Zeit unserer Suche also bei einem Ende ab dem { $day }, { $time } UTC.
-retention-confirmed-numbers = Im Rechtsraum { $place } bewahren wir eine Telefonnummer nach ihrer Bestätigung { $days } auf, zur Zeit unserer Suche also bei einer Bestätigung ab dem { $day }, { $time } UTC.
+retention-confirmed-numbers = Im Rechtsraum { $place } bewahren wir eine Telefonnummer ab ihrer gemeldeten Zeit { $days } auf, zur Zeit unserer Suche also bei einer Zeit ab dem { $day }, { $time } UTC.
 retention-older = Ältere werden gelöscht, sofern sie nicht gesichert wurden.
 retention-day = Tag
 retention-days = Tage
@@ -563,18 +565,18 @@ retention-days = Tage
 storage-unknown = unbekannt
 storage-storage-late = später gespeichert
 storage-storage-suspect = möglicherweise gefälscht
-storage-start-last-confirmation-end = Beginn, letzte Bestätigung und Ende einer Telefonnummer können aus anderen Meldungen des Dienstes stammen. Ich bescheinige nicht, wann diese erfolgt sind.
+storage-start-last-confirmation-end = Beginn, zuletzt gemeldete Zeit und Ende einer Telefonnummer können aus anderen Meldungen des Dienstes stammen. Ich bescheinige nicht, wann diese erfolgt sind.
 
 ## storage, statement: The certificate's statements about when records were stored.
 
-storage-statement-prompt = Datensätze, die die Systeme des Anbieters zur Zeit der Anmeldung oder Bestätigung oder kurz danach gespeichert haben, das heißt binnen zwei Stunden: { $count }.
+storage-statement-prompt = Datensätze, die die Systeme des Anbieters zur Zeit der Anmeldung oder Änderung oder kurz danach gespeichert haben, das heißt binnen zwei Stunden: { $count }.
 storage-statement-late = Datensätze, die erst später gespeichert wurden, etwa durch einen Import aus einem anderen System: { $count }. Die Tabellen kennzeichnen sie mit „später gespeichert“. Ihre Zeiten hat der Dienst des Anbieters bei der Übergabe angegeben. Ich bescheinige nicht, dass sie zu diesen Zeiten aufgezeichnet wurden.
 storage-statement-suspect = Datensätze, die möglicherweise gespeichert wurden, als Unbefugte Datensätze hinzufügen konnten: { $count }. Die Tabellen kennzeichnen sie mit „möglicherweise gefälscht“. Ich bescheinige nicht, dass sie vom Dienst des Anbieters stammen.
 storage-statement-unknown = Datensätze, bei denen diese Antwort nicht zeigt, wie bald sie gespeichert wurden: { $count }. Ich bescheinige nicht, dass sie zu den angegebenen Zeiten aufgezeichnet wurden.
 
 ## unsearched: Tells an authority which stored records a search could not look at.
 
-unsearched-phone = Telefonnummern, bestätigt zwischen
+unsearched-phone = Telefonnummern, gemeldet für Zeiten zwischen
 unsearched-ip = IP-Adressen, erfasst zwischen
 unsearched-and = und
 unsearched-no-tokens = sie sind so gespeichert, dass sie nur über das Konto abrufbar sind

@@ -21,6 +21,8 @@ annex-as-of-utc = As of (UTC)
 annex-period-searched-utc = Period searched (UTC)
 annex-records = Records
 annex-none = none
+annex-none-readable = none readable
+annex-may-be-unreadable = Where the table says "none readable", there may be such records among those that we could not read.
 
 # Values: $search
 annex-where-table-says-none = { $search } found no such records where the table says "none".
@@ -43,9 +45,9 @@ annex-from-utc = On record from (UTC)
 # Values: $minute
 annex-or-earlier = { $minute } or earlier
 
-annex-last-confirmed-utc = Last confirmation in this annex (UTC)
+annex-last-confirmed-utc = Last report in this annex (UTC)
 annex-until-utc = On record until (UTC)
-annex-last-confirmation = last confirmation:
+annex-last-confirmation = last report:
 annex-ip-address = IP address
 annex-time-utc = Time (UTC)
 annex-source-port = Source port
@@ -200,7 +202,7 @@ authenticity-only-prompt = For the records that statement { $statement } counts,
 
 authenticity-us-statement-1 = I am the custodian of these records, or another person who is qualified to certify them.
 authenticity-us-statement-2 = I make this certificate for the purposes of Federal Rules of Evidence 803(6), 902(11) and 902(12) and of 18 U.S.C. § 3505, as far as they apply.
-authenticity-us-prompt-records-1 = (a) They were made at or near the time of the logins or confirmations that they record, by, or from information transmitted by, a person with knowledge of those matters.
+authenticity-us-prompt-records-1 = (a) They were made at or near the time of the logins or changes that they record, by, or from information transmitted by, a person with knowledge of those matters.
 authenticity-us-prompt-records-2 = (b) They were kept in the course of a regularly conducted business activity of the provider.
 authenticity-us-prompt-records-3 = (c) Making such records was a regular practice of that activity.
 authenticity-us-prompt-records-4 = (d) Their copies in this answer are duplicates of the stored originals.
@@ -260,7 +262,7 @@ doubt-ended-latest = ; on record until { $minute } at the latest
 doubt-reservation-unconfirmed = Our service reported that this account gave up a phone number or moved at { $minute } UTC. That report is waiting for confirmation, because unusually many such reports arrived. The account may not have had the number since then.
 
 # Values: $minute
-doubt-reservation-unmatched = Our service reported that this account gave up or confirmed a phone number at { $minute } UTC. We cannot establish which number that report concerns. The account may not have had the number since then.
+doubt-reservation-unmatched = Our service reported that this account gave up or had a phone number at { $minute } UTC. We cannot establish which number that report concerns. The account may not have had the number since then.
 
 # Values: $minute
 doubt-reservation-other = We received a report that this account gave up or replaced a phone number, or moved, at { $minute } UTC. It may be forged, because an unauthorised person may have been able to send such reports when it arrived. The account may or may not have had the number since then.
@@ -268,7 +270,7 @@ doubt-reservation-other = We received a report that this account gave up or repl
 ## elsewhere: A later confirmation of a phone number in another jurisdiction.
 
 # Values: $minute
-elsewhere-confirmed-again = the account confirmed a number again on { $minute }
+elsewhere-confirmed-again = a number was reported again for { $minute }
 
 # Values: $minute
 elsewhere-may-be-forged = { $minute } (may be forged)
@@ -277,19 +279,19 @@ elsewhere-may-be-forged = { $minute } (may be forged)
 elsewhere-ended-at-the-latest = { $confirmation }; on record until { $minute } at the latest
 
 # Values: $minute
-elsewhere-may-have-lost-number = The account confirmed a number again on { $minute }. It may not have had the number in your order after that.
+elsewhere-may-have-lost-number = Our service reported a number of this account again for { $minute }. The account may not have had the number in your order after that.
 
-elsewhere-stored-late = A later confirmation is dated before the period, but was stored on or after the order's date. We therefore did not rule the account out.
+elsewhere-stored-late = A later report of a number is dated before the period, but was stored on or after the order's date. We therefore did not rule the account out.
 
-elsewhere-not-asked = We could not ask every other jurisdiction whether the account confirmed a number again.
+elsewhere-not-asked = We could not ask every other jurisdiction whether a number was reported again for the account.
 
 elsewhere-period-not-checked = We could not check all reports about this account. It may have got this number, or given it up, earlier than stated.
 
 # The reservation about an account that a number led to, and whose id no opened record shows.
-elsewhere-holder-not-checked = That our search led to an account does not prove that it had this number during the period, because we could not check whether it had confirmed a number in another jurisdiction.
+elsewhere-holder-not-checked = That our search led to an account does not prove that it had this number during the period, because we could not check whether a number had been reported for it in another jurisdiction.
 
 # Values: $number, $minute
-elsewhere-former-holder = An account had confirmed { $number }, but it confirmed a number again on { $minute }, before the period of your order. We therefore cannot say that it had this number during the period, and do not name it.
+elsewhere-former-holder = An account was on record with { $number }, but our service reported a number of that account again for { $minute }, before the period of your order. We therefore cannot say that it had this number during the period, and do not name it.
 
 ## failed_rule: Explanations and remedies that several rules share.
 
@@ -496,7 +498,7 @@ links-unnamed-late = A record that links { $target } to an account was stored on
 links-unnamed-suspect = A record that links { $target } to an account may be forged. It may have been stored while an unauthorised person was able to add records.
 
 # Values: $target
-links-unnamed-end = An account to which { $target } led is reported to have given up or confirmed a phone number before the end of the period. That report is waiting for confirmation, may be forged, or may concern another number. The account may no longer have had the number.
+links-unnamed-end = An account to which { $target } led is reported to have given up or had a phone number before the end of the period. That report is waiting for confirmation, may be forged, or may concern another number. The account may no longer have had the number.
 
 # Values: $target, $account, $stored, $issued
 links-after-order = A record that links { $target } to account { $account } was stored at { $stored } UTC, { $issued }.
@@ -548,11 +550,11 @@ order-period-end = Each period runs until just before its end. This answer cover
 order-unsearched-before = Your order asks for everything on record. Our policy limits the period that one order can cover, so we did not search the time before { $start } UTC. This answer does not say whether earlier records exist. A further order can name an earlier period.
 
 # The explanation in every letter that has a result about a phone number.
-order-on-record = A confirmation shows that the account had the number at that moment. A number stays on record until our service reports its end, another number, the account's deletion or a move to another jurisdiction. The account may have had it earlier, lost it sooner, or kept it after a move.
+order-on-record = A reported time does not show that anybody checked the number then. A number stays on record until our service reports its end, another number, the account's deletion or a move to another jurisdiction. The account may have had it earlier, lost it sooner, or kept it after a move.
 
 order-spelling = We have looked up each account as it is spelt in the table. Our answer does not cover accounts with a similar name.
 order-refusal = Reasons for the refusal
-order-no-inference = We state a refusal for every target that it could concern, whether or not we hold data about that target. It does not say whether we hold such data, or where.
+order-no-inference = We state a refusal for every target that it could concern. It does not say whether we hold data about that target, or where.
 order-package-opening = We answer your order as follows:
 order-left-out = Your order also names the following, which this answer does not cover:
 
@@ -576,10 +578,10 @@ order-results-above = The results for { $account } are given above.
 order-number = Phone number:
 
 # Values: $first
-order-confirmed = Confirmed { $first }
+order-confirmed = Reported for { $first }
 
 # Values: $first, $last
-order-confirmed-again = Confirmed { $first }; last confirmed in this annex { $last }
+order-confirmed-again = Reported for { $first }; last reported in this annex for { $last }
 
 # Values: $place, $end
 order-until = on record in { $place } until { $end }
@@ -793,7 +795,7 @@ retention-addresses = In { $place } we keep IP addresses for { $days }. At the t
 retention-ended-numbers = In { $place } we keep a phone number for { $days } after its end. At the time of our search, that meant ends from { $day }, { $time } UTC.
 
 # Values: $place, $days, $day, $time
-retention-confirmed-numbers = In { $place } we keep a phone number for { $days } after its confirmation. At the time of our search, that meant confirmations from { $day }, { $time } UTC.
+retention-confirmed-numbers = In { $place } we keep a phone number for { $days } after its reported time. At the time of our search, that meant times from { $day }, { $time } UTC.
 
 retention-older = Older ones are deleted unless they have been preserved.
 retention-day = day
@@ -804,12 +806,12 @@ retention-days = days
 storage-unknown = unknown
 storage-storage-late = stored later
 storage-storage-suspect = may be forged
-storage-start-last-confirmation-end = The start, the last confirmation and the end of a phone number can come from other reports of the provider's service. I do not certify when those were made.
+storage-start-last-confirmation-end = The start, the last reported time and the end of a phone number can come from other reports of the provider's service. I do not certify when those were made.
 
 ## storage, statement: The certificate's statements about when records were stored.
 
 # Values: $count (number)
-storage-statement-prompt = Records that the provider's systems stored at or near the time of the login or confirmation, that is, within two hours: { $count }.
+storage-statement-prompt = Records that the provider's systems stored at or near the time of the login or change, that is, within two hours: { $count }.
 
 # Values: $count (number)
 storage-statement-late = Records that were stored later, for example by an import from another system: { $count }. The tables mark them "stored later". Their times are those that the provider's service gave when it delivered them, and I do not certify that they were recorded at those times.
@@ -822,7 +824,7 @@ storage-statement-unknown = Records for which this answer does not show how soon
 
 ## unsearched: Tells an authority which stored records a search could not look at.
 
-unsearched-phone = phone numbers confirmed between
+unsearched-phone = phone numbers reported for times between
 unsearched-ip = IP addresses seen between
 unsearched-and = and
 unsearched-no-tokens = they were stored in a form that can be looked up only by account

@@ -14,6 +14,8 @@ annex-as-of-utc = Situation au (UTC)
 annex-period-searched-utc = Période examinée (UTC)
 annex-records = Résultats
 annex-none = aucun
+annex-none-readable = aucun lisible
+annex-may-be-unreadable = Là où le tableau indique « aucun lisible », de telles données peuvent figurer parmi celles que nous n'avons pas pu lire.
 annex-where-table-says-none = { $search } n'a trouvé aucune donnée de ce type là où le tableau indique « aucun ».
 annex-matched-logins = Autres données, par lesquelles notre recherche a trouvé un compte : { $count }.
 annex-found-by = Trouvé par :
@@ -25,9 +27,9 @@ annex-last-of = dernière de { $count }
 annex-phone-number = Numéro
 annex-from-utc = Enregistré depuis (UTC)
 annex-or-earlier = { $minute } ou avant
-annex-last-confirmed-utc = Dernière confirmation dans cette annexe (UTC)
+annex-last-confirmed-utc = Dernier signalement dans cette annexe (UTC)
 annex-until-utc = Enregistré jusqu'au (UTC)
-annex-last-confirmation = dernière confirmation :
+annex-last-confirmation = dernier signalement :
 annex-ip-address = Adresse IP
 annex-time-utc = Heure (UTC)
 annex-source-port = Port source
@@ -166,7 +168,7 @@ authenticity-certified-3 = Les données de cette réponse sont des copies confor
 authenticity-only-prompt = Pour les données dénombrées au point { $statement }, et pour elles seules, j'atteste en outre, d'après ma connaissance personnelle de l'activité du fournisseur :
 authenticity-us-statement-1 = J'ai la garde de ces données, ou je suis qualifié(e) à un autre titre pour les attester.
 authenticity-us-statement-2 = J'établis cette attestation aux fins des règles 803(6), 902(11) et 902(12) des Federal Rules of Evidence et de 18 U.S.C. § 3505, dans la mesure où ces textes s'appliquent.
-authenticity-us-prompt-records-1 = a) Elles ont été établies au moment des connexions ou des confirmations qu'elles consignent ou peu après, par une personne qui en avait connaissance ou à partir d'informations transmises par une telle personne.
+authenticity-us-prompt-records-1 = a) Elles ont été établies au moment des connexions ou des modifications qu'elles consignent ou peu après, par une personne qui en avait connaissance ou à partir d'informations transmises par une telle personne.
 authenticity-us-prompt-records-2 = b) Elles ont été conservées dans le cadre d'une activité commerciale que le fournisseur exerce régulièrement.
 authenticity-us-prompt-records-3 = c) L'établissement de telles données était une pratique habituelle de cette activité.
 authenticity-us-prompt-records-4 = d) Leurs copies dans cette réponse sont des duplicatas des originaux stockés.
@@ -215,20 +217,20 @@ doubt-mark-unmatched = fin possible signalée pour le { $minute } (concerne peut
 doubt-mark-other = fin signalée pour le { $minute } (peut-être falsifiée)
 doubt-ended-latest = {" "}; enregistré au plus tard jusqu'au { $minute }
 doubt-reservation-unconfirmed = Notre service a signalé que ce compte a abandonné un numéro de téléphone ou a déménagé le { $minute } UTC. Ce signalement est en attente de confirmation, car nous en avons reçu un nombre inhabituel. Il se peut que le compte n'ait plus eu ce numéro depuis lors.
-doubt-reservation-unmatched = Notre service a signalé que ce compte a abandonné ou confirmé un numéro de téléphone le { $minute } UTC. Nous ne pouvons pas établir quel numéro ce signalement concerne. Il se peut que le compte n'ait plus eu ce numéro depuis lors.
+doubt-reservation-unmatched = Notre service a signalé que ce compte a abandonné ou avait un numéro de téléphone le { $minute } UTC. Nous ne pouvons pas établir quel numéro ce signalement concerne. Il se peut que le compte n'ait plus eu ce numéro depuis lors.
 doubt-reservation-other = Nous avons reçu un signalement selon lequel ce compte a abandonné ou remplacé un numéro de téléphone, ou a déménagé, le { $minute } UTC. Il est peut-être falsifié, car une personne non autorisée a pu être en mesure d'envoyer de tels signalements au moment de sa réception. Nous ne savons pas si le compte a eu ce numéro depuis lors.
 
 ## elsewhere: A later confirmation of a phone number in another jurisdiction.
 
-elsewhere-confirmed-again = le compte a de nouveau confirmé un numéro le { $minute }
+elsewhere-confirmed-again = un numéro a de nouveau été signalé pour le { $minute }
 elsewhere-may-be-forged = { $minute } (peut-être falsifié)
 elsewhere-ended-at-the-latest = { $confirmation } ; enregistré au plus tard jusqu'au { $minute }
-elsewhere-may-have-lost-number = Le compte a de nouveau confirmé un numéro le { $minute }. Il se peut qu'il n'ait plus eu ensuite le numéro indiqué dans votre injonction.
-elsewhere-stored-late = Une confirmation ultérieure est datée d'avant la période, mais a été stockée à la date de l'injonction ou plus tard. Nous n'avons donc pas écarté ce compte.
-elsewhere-not-asked = Nous n'avons pas pu demander dans tous les autres ressorts si le compte a de nouveau confirmé un numéro.
+elsewhere-may-have-lost-number = Notre service a de nouveau signalé un numéro de ce compte pour le { $minute }. Il se peut que le compte n'ait plus eu ensuite le numéro indiqué dans votre injonction.
+elsewhere-stored-late = Un signalement ultérieur d'un numéro est daté d'avant la période, mais a été stocké à la date de l'injonction ou plus tard. Nous n'avons donc pas écarté ce compte.
+elsewhere-not-asked = Nous n'avons pas pu demander dans tous les autres ressorts si un numéro a de nouveau été signalé pour le compte.
 elsewhere-period-not-checked = Nous n'avons pas pu vérifier tous les signalements concernant ce compte. Il se peut qu'il ait obtenu ou abandonné ce numéro plus tôt qu'indiqué.
-elsewhere-holder-not-checked = Que notre recherche ait mené à un compte ne prouve pas qu'il avait ce numéro pendant la période, car nous n'avons pas pu vérifier s'il avait confirmé un numéro dans une autre juridiction.
-elsewhere-former-holder = Un compte avait confirmé le { $number }, mais il a de nouveau confirmé un numéro le { $minute }, avant la période visée par votre injonction. Nous ne pouvons donc pas affirmer qu'il avait ce numéro pendant cette période, et ne le désignons pas.
+elsewhere-holder-not-checked = Que notre recherche ait mené à un compte ne prouve pas qu'il avait ce numéro pendant la période, car nous n'avons pas pu vérifier si un numéro avait été signalé pour lui dans une autre juridiction.
+elsewhere-former-holder = Un compte était enregistré avec le { $number }, mais notre service a de nouveau signalé un numéro de ce compte pour le { $minute }, avant la période visée par votre injonction. Nous ne pouvons donc pas affirmer qu'il avait ce numéro pendant cette période, et ne le désignons pas.
 
 ## failed_rule: Explanations and remedies that several rules share.
 
@@ -364,7 +366,7 @@ links-shared = Des données de plusieurs ressorts contiennent { $target }. Elles
 links-missing-search = Notre recherche dans un autre ressort n'a pas eu lieu ou n'a pas abouti. Un compte peut y correspondre mieux à { $target }.
 links-unnamed-late = Une donnée qui rattache { $target } à un compte a été stockée à la date de l'injonction ou plus tard.
 links-unnamed-suspect = Une donnée qui rattache { $target } à un compte est peut-être falsifiée. Elle a pu être stockée alors qu'une personne non autorisée était en mesure d'ajouter des données.
-links-unnamed-end = Selon un signalement, un compte auquel { $target } a mené a abandonné ou confirmé un numéro de téléphone avant la fin de la période. Ce signalement est en attente de confirmation, a pu être falsifié ou concerne peut-être un autre numéro. Il se peut que le compte n'ait plus eu ce numéro.
+links-unnamed-end = Selon un signalement, un compte auquel { $target } a mené a abandonné ou avait un numéro de téléphone avant la fin de la période. Ce signalement est en attente de confirmation, a pu être falsifié ou concerne peut-être un autre numéro. Il se peut que le compte n'ait plus eu ce numéro.
 links-after-order = Une donnée qui rattache { $target } au compte { $account } a été stockée le { $stored } UTC, { $issued }.
 links-ignored-end = Un signalement selon lequel le compte { $account } a abandonné ou remplacé le { $target }, ou a déménagé, avant la période a été stocké le { $stored } UTC, { $issued }. Nous n'avons donc pas écarté ce compte.
 links-since-time = après l'émission de l'injonction ({ $time } UTC)
@@ -397,10 +399,10 @@ order-only-last-address = Nous n'indiquons que la dernière adresse. D'éventuel
 order-part-of-period = Cette réponse ne porte que sur une partie de la période retenue. L'annexe indique la partie que nous avons examinée.
 order-period-end = Chaque période exclut sa fin. Cette réponse ne va pas au-delà de la période retenue.
 order-unsearched-before = Votre injonction demande toutes les données enregistrées. Notre politique limite la période d'une injonction, et nous n'avons donc pas examiné la période antérieure au { $start } UTC. Cette réponse n'indique pas s'il existe des données plus anciennes. Une autre injonction peut viser une période antérieure.
-order-on-record = Une confirmation montre que le compte avait le numéro à ce moment. Un numéro reste enregistré jusqu'à ce que notre service signale sa fin, un autre numéro, la suppression du compte ou un déménagement dans un autre ressort. Le compte a pu l'avoir avant, le perdre plus tôt ou le garder après un déménagement.
+order-on-record = Une date signalée ne montre pas que le numéro a alors été vérifié. Un numéro reste enregistré jusqu'à ce que notre service signale sa fin, un autre numéro, la suppression du compte ou un déménagement dans un autre ressort. Le compte a pu l'avoir avant, le perdre plus tôt ou le garder après un déménagement.
 order-spelling = Nous avons recherché chaque compte tel qu'il est orthographié dans le tableau. Notre réponse ne porte pas sur les comptes dont le nom est voisin.
 order-refusal = Motifs du refus
-order-no-inference = Nous indiquons un refus pour chaque identifiant qu'il pourrait concerner, que nous détenions ou non des données à son sujet. Il n'indique ni si nous détenons de telles données, ni où.
+order-no-inference = Nous indiquons un refus pour chaque identifiant qu'il pourrait concerner. Il n'indique ni si nous détenons des données à son sujet, ni où.
 order-package-opening = Nous répondons comme suit à votre injonction :
 order-left-out = Votre injonction désigne aussi les éléments suivants, sur lesquels cette réponse ne porte pas :
 order-note = Remarque { $number } :
@@ -410,8 +412,8 @@ order-partial-search = Notre recherche n'a peut-être pas porté sur toutes les 
 order-results-for = Résultats pour { $account } :
 order-results-above = Les résultats pour { $account } figurent ci-dessus.
 order-number = Numéro de téléphone :
-order-confirmed = Confirmé le { $first }
-order-confirmed-again = Confirmé le { $first } ; dernière confirmation dans cette annexe le { $last }
+order-confirmed = Signalé pour le { $first }
+order-confirmed-again = Signalé pour le { $first } ; en dernier lieu dans cette annexe pour le { $last }
 order-until = enregistré dans le ressort { $place } jusqu'au { $end }
 order-at-least-until = enregistré dans le ressort { $place } au moins jusqu'au { $end }
 order-end = terme { $end }
@@ -557,7 +559,7 @@ reservations-simultaneous-numbers = Nos données attribuent à ce compte plusieu
 
 retention-addresses = Dans le ressort { $place }, nous conservons les adresses IP pendant { $days }, soit, au moment de notre recherche, depuis le { $day }, { $time } UTC.
 retention-ended-numbers = Dans le ressort { $place }, nous conservons un numéro de téléphone pendant { $days } après sa fin, soit, au moment de notre recherche, ceux encore utilisés le { $day }, { $time } UTC, ou depuis.
-retention-confirmed-numbers = Dans le ressort { $place }, nous conservons un numéro de téléphone pendant { $days } après sa confirmation, soit, au moment de notre recherche, ceux confirmés depuis le { $day }, { $time } UTC.
+retention-confirmed-numbers = Dans le ressort { $place }, nous conservons un numéro de téléphone pendant { $days } après sa date signalée, soit, au moment de notre recherche, ceux datés à partir du { $day }, { $time } UTC.
 retention-older = Les données plus anciennes sont supprimées, sauf mesure de conservation.
 retention-day = jour
 retention-days = jours
@@ -567,18 +569,18 @@ retention-days = jours
 storage-unknown = inconnu
 storage-storage-late = stocké plus tard
 storage-storage-suspect = peut-être falsifié
-storage-start-last-confirmation-end = Le début, la dernière confirmation et la fin d'un numéro de téléphone peuvent provenir d'autres signalements du service du fournisseur. Je n'atteste pas la date à laquelle ceux-ci ont été faits.
+storage-start-last-confirmation-end = Le début, la dernière date signalée et la fin d'un numéro de téléphone peuvent provenir d'autres signalements du service du fournisseur. Je n'atteste pas la date à laquelle ceux-ci ont été faits.
 
 ## storage, statement: The certificate's statements about when records were stored.
 
-storage-statement-prompt = Données que les systèmes du fournisseur ont stockées au moment de la connexion ou de la confirmation ou peu après, c'est-à-dire dans les deux heures : { $count }.
+storage-statement-prompt = Données que les systèmes du fournisseur ont stockées au moment de la connexion ou de la modification ou peu après, c'est-à-dire dans les deux heures : { $count }.
 storage-statement-late = Données stockées ultérieurement, par exemple lors d'une importation depuis un autre système : { $count }. Elles portent la mention « stocké plus tard » dans les tableaux. Leurs dates sont celles que le service du fournisseur a indiquées en les transmettant, et je n'atteste pas qu'elles ont été enregistrées à ces dates.
 storage-statement-suspect = Données qui ont pu être stockées alors qu'une personne non autorisée était en mesure d'en ajouter : { $count }. Elles portent la mention « peut-être falsifié » dans les tableaux. Je n'atteste pas qu'elles proviennent du service du fournisseur.
 storage-statement-unknown = Données pour lesquelles cette réponse n'établit pas dans quel délai elles ont été stockées : { $count }. Je n'atteste pas qu'elles ont été enregistrées aux dates qu'elles indiquent.
 
 ## unsearched: Tells an authority which stored records a search could not look at.
 
-unsearched-phone = des numéros de téléphone confirmés entre
+unsearched-phone = des numéros de téléphone signalés pour des dates entre
 unsearched-ip = des adresses IP observées entre
 unsearched-and = et
 unsearched-no-tokens = leur forme de stockage ne permet qu'une consultation par compte

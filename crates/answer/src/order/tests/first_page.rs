@@ -224,7 +224,7 @@ fn every_file_has_the_first_and_the_last_confirmation_of_a_number() {
     assert_eq!(times, ("2026-07-12T10:00:30Z", "2026-12-18T10:00:30Z"));
     assert_says(&answer.csv, &[",last_confirmed_at,", times.0, times.1]);
 
-    let both = "Confirmed 2026-07-12 10:00:30; last confirmed in this annex 2026-12-18";
+    let both = "Reported for 2026-07-12 10:00:30; last reported in this annex for 2026-12-18";
     assert_says(&answer.pages[0], &[both]);
     let again = printed("confirmed", &cover, Language::English, &answer.records);
     assert_eq!(again.csv, answer.csv);
@@ -293,6 +293,18 @@ fn the_times_of_a_number_are_times_on_record_and_are_explained_once() {
     let pages = printed("logins", &addresses, Language::English, &logins).pages;
     assert!(!pages[0].contains(explanation), "{}", pages[0]);
     assert_says(&pages[1], &["\"tcp\" and \"login\" are also the defaults"]);
+}
+
+#[test]
+fn an_annex_with_unreadable_records_denies_nothing() {
+    let mut cover = cover(&["ada", "bob"], &[Category::Phone]);
+    cover.unreadable_records = 1;
+    let records = [record("ada", NUMBER, "07-12", json!({}))];
+    let pages = printed("unreadable", &cover, Language::English, &records).pages;
+
+    let text = pages.concat();
+    assert_says(&text, &["Where the table says \"none readable\""]);
+    assert!(!text.contains("found no such records"), "{text}");
 }
 
 #[test]
