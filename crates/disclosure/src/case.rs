@@ -20,7 +20,7 @@ pub mod subjects;
 mod unsigned_emergencies;
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::time::Duration;
+use std::ops::Range;
 
 use bailiwick_envelope::Canonical;
 use bailiwick_envelope::approval::{Decision, RefusalCode};
@@ -36,7 +36,7 @@ use bailiwick_policy::case::{
     NotificationFact, OfficerFact, SignedBy,
 };
 use bailiwick_policy::law::CategoryTerms;
-use bailiwick_policy::order::Validator;
+use bailiwick_policy::order::{CURRENT_NUMBER_SLACK, Validator};
 use bailiwick_policy::panel::demanding_panel;
 use bailiwick_policy::vocabulary::{AuthorityStatus, Party, Priority};
 use bailiwick_policy::{
@@ -54,10 +54,6 @@ use crate::follower::ended_requests::OFFICER_KNOWN;
 use crate::order_history::CaseHistory;
 use crate::subjects::SubjectsConfirmed;
 use crate::trust::{JurisdictionTrust, PanelMember, PolicyCopies, Seat};
-
-/// How long before its log time a request for the current phone number may have been prepared. This
-/// allows for the clerk's clock and for retries.
-const CURRENT_NUMBER_SLACK: Duration = Duration::from_secs(15 * 60);
 
 /// The approver's own data, from which it assembles the facts of a case.
 #[derive(Clone, Copy, Debug)]
@@ -208,7 +204,8 @@ impl KnownCase {
             Some(case) => {
                 let logged = logged.ok_or(CaseRefusal::NoTicket)?;
                 let order = read_order(case, logged, request)?;
-                check_scope(&order, request, subjects, place.logged_at)?;
+                let allowed = allowed_window(&order, request, place, sources);
+                check_scope(&order, request, subjects, allowed)?;
                 subjects
                     .last_addresses()
                     .check_order(&order, request, place, sources)?;
@@ -336,27 +333,54 @@ fn check_names(
     }
 }
 
-/// Checks that a request asks for no more than its order. It may ask for less.
+/// Returns the order's period for the request that was logged at `place`, rounded outward to whole
+/// minutes. The end is exclusive.
 ///
-/// The order's time window is rounded outward to whole minutes. A search asks for no records, so
-/// its kinds are not compared: they are those of the numbers and addresses in the order. The
-/// request that follows it may open the logins that matched, whatever kinds the order asks for.
+/// An order without a period asks for the current phone number, so the window begins at about the
+/// request's log time. An earlier one would also select numbers that have been replaced. If such an
+/// order is repeated after a retraction, the window is the minute of its first entry.
 ///
-/// An order without a period asks for the current phone number, so the request's window must begin
-/// at about `logged_at`. An earlier one would also select numbers that have been replaced. The
-/// search for an address, and the logins that it matched, must lie around a time that the order
-/// gives.
+/// # Security
+/// That minute is unknown while an earlier request is unread. Rule R15 then fails for any
+/// window that begins before the present.
+fn allowed_window(
+    order: &Order,
+    request: &DisclosureRequest,
+    place: LeafPlace,
+    sources: &CaseSources<'_>,
+) -> Range<Minute> {
+    let scope = &order.scope;
+    let (start, end) = scope.minutes();
+    let earlier = sources.earlier;
+    let Some(minutes) = earlier.minutes_before_retraction(sources.follower, place, request, scope)
+    else {
+        return start..end;
+    };
+
+    match minutes.first() {
+        Some(first) => *first..Minute(first.0.saturating_add(1)),
+        None => {
+            let (earliest, _) = scope.window_at(place.logged_at.minus(CURRENT_NUMBER_SLACK));
+            earliest.minute()..end
+        }
+    }
+}
+
+/// Checks that a request asks for no more than its order, whose period is `allowed`. It may ask for
+/// less.
+///
+/// A search asks for no records, so its kinds are not compared: they are those of the numbers and
+/// addresses in the order. The request that follows it may open the logins that matched, whatever
+/// kinds the order asks for. The search for an address, and the logins that it matched, must lie
+/// around a time that the order gives.
 fn check_scope(
     order: &Order,
     request: &DisclosureRequest,
     subjects: &SubjectsConfirmed,
-    logged_at: Timestamp,
+    allowed: Range<Minute>,
 ) -> Result<(), CaseRefusal> {
     let order_scope = &order.scope;
     let accounts = &subjects.document().accounts;
-    let (earliest, _) = order_scope.window_at(logged_at.minus(CURRENT_NUMBER_SLACK));
-    let from = earliest.minute();
-    let (_, to) = order_scope.minutes();
     let is_search = request.purpose == Purpose::Search;
     let mut lines = request.scope.iter();
 
@@ -384,7 +408,7 @@ fn check_scope(
         }
 
         if !subjects.is_matched_logins(line) {
-            return !covers((from, to));
+            return !covers((allowed.start, allowed.end));
         }
 
         !order_scope.covers_logins(line.from, line.to)

@@ -170,6 +170,9 @@ pub struct EarlierFact {
     pub answered: bool,
     /// Whether the earlier request asked for the last address.
     pub is_for_last_address: bool,
+    /// Whether a retraction, or its undoing, lets the authority repeat the earlier request. It then
+    /// does not count as `answered`.
+    pub may_be_repeated: bool,
 }
 
 /// When the rights panel refused an earlier request about one of a request's subjects.

@@ -26,6 +26,10 @@ use crate::vocabulary::{
 
 pub use bailiwick_types::limits::ORDER_BYTES;
 
+/// How long before its log time a request for the current phone number may have been prepared. This
+/// allows for the clerk's clock and for retries.
+pub const CURRENT_NUMBER_SLACK: Duration = Duration::from_secs(15 * 60);
+
 /// The offence that the order names.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
 #[serde(from = "OffenceFile")]
@@ -129,6 +133,27 @@ impl OrderScope {
         let tick = Duration::from_micros(1);
         let at = now.min(self.to.minus(tick)).max(self.from);
         (at, at.plus(tick))
+    }
+
+    /// Returns the minute for which a request has asked for the current phone number, if it has these
+    /// `lines` and can have been entered for this order at `logged_at`.
+    ///
+    /// # Security
+    /// A repetition of the order may open that minute. Anything can be entered as a request, so the
+    /// minute counts only if this order allowed it at that time.
+    pub fn current_minute(&self, lines: &[ScopeLine], logged_at: Timestamp) -> Option<Minute> {
+        if !self.is_current || logged_at < self.from {
+            return None;
+        }
+
+        let (earliest, _) = self.window_at(logged_at.minus(CURRENT_NUMBER_SLACK));
+        let (latest, _) = self.window_at(logged_at.plus(CURRENT_NUMBER_SLACK));
+        lines
+            .iter()
+            .filter(|line| line.categories == [Category::Phone])
+            .filter(|line| line.to.0.saturating_sub(line.from.0) == 1)
+            .map(|line| line.from)
+            .find(|minute| (earliest.minute()..=latest.minute()).contains(minute))
     }
 
     /// Returns the window rounded outward to whole minutes: its first minute, and the first minute

@@ -63,6 +63,7 @@ words! {
         AnsweredBefore = "request: same authority, case and scope as an earlier one",
         AskedElsewhere = "earlier: the same order or subject was asked elsewhere",
         LastAddressAskedBefore = "earlier: the last address of the same subject was asked for before",
+        RepeatedAfterRetraction = "earlier: the same case and scope were entered before a retraction or its undoing",
         NoEmergencyForCategory = "priority: no emergency for this category of data",
         ThreatMissing = "threat: none stated",
         EmergencyOfficerUnknown = "officer: not in the register",

@@ -479,6 +479,7 @@ fn earlier(word: EarlierWord, request: &DisclosureRequest) -> Vec<EarlierFact> {
         documents: request.documents,
         answered: true,
         is_for_last_address: false,
+        may_be_repeated: false,
     };
     match word {
         EarlierWord::None => Vec::new(),

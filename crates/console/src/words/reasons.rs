@@ -90,6 +90,7 @@ fn texts_of(reason: Reason) -> Text {
         Reason::AnsweredBefore => ANSWERED_BEFORE,
         Reason::AskedElsewhere => ASKED_ELSEWHERE,
         Reason::LastAddressAskedBefore => LAST_ADDRESS_ASKED_BEFORE,
+        Reason::RepeatedAfterRetraction => REPEATED_AFTER_RETRACTION,
         Reason::NoEmergencyForCategory => NO_EMERGENCY_FOR_CATEGORY,
         Reason::ThreatMissing => THREAT_MISSING,
         Reason::EmergencyOfficerUnknown => EMERGENCY_OFFICER_UNKNOWN,

@@ -5,6 +5,8 @@
 //! another. The check does not count as made until the approver has read every earlier request. A
 //! vault may claim to have deleted a request only if that request ended long ago.
 
+mod repetition;
+
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
@@ -23,6 +25,7 @@ use bailiwick_types::{
 use crate::facts::{LeafPlace, RequestHistory, utc_day};
 use crate::follower::LogFollower;
 use crate::follower::daily_releases::DailyRelease;
+use crate::order_history::CaseHistory;
 use crate::trust::Seat;
 
 /// The longest time in which an emergency's recall can count as a correction, under any policy.
@@ -399,8 +402,7 @@ impl EarlierRequests {
     /// # Security
     /// An order's digest changes whenever a clerk types it again, so it cannot identify the order.
     /// Within a case, an order is new only if it was issued after the earlier request's entry, and
-    /// is no later generation. A correction can change the reference too, so in any case of the
-    /// authority it must also have been issued after that request's recall.
+    /// is no later generation.
     pub(crate) fn entries_of_order(
         &self,
         follower: &LogFollower,
@@ -427,8 +429,7 @@ impl EarlierRequests {
             let is_same_case = is_same_reference(&earlier.reference, &request.reference)
                 || searchable(&earlier.reference) == searchable(&request.reference);
             let is_repeated = is_same_case && issued_at <= entered_at.unwrap_or(end);
-            let is_corrected = (is_same_case && earlier.generation < request.generation)
-                || recall.is_some_and(|recall| issued_at <= recall.logged_at);
+            let is_corrected = is_same_case && earlier.generation < request.generation;
             if earlier.authority != request.authority || !(is_repeated || is_corrected) {
                 continue;
             }
@@ -504,13 +505,15 @@ impl EarlierRequests {
                 // A correction can recall a request between its release and its answer. The
                 // request stays in this list, so reviewers must still judge the repetition.
                 let may_ask_again = !released || may_be_corrected(follower, id, request.id(), law);
+                let may_be_repeated = self.may_be_repeated(follower, id, place, law);
                 related.push(EarlierFact {
                     authority: earlier.authority.clone(),
                     reference: earlier.reference.clone(),
                     scope: earlier.scope.clone(),
                     documents: earlier.documents,
-                    answered: !(is_over && may_ask_again),
+                    answered: !(may_be_repeated || (is_over && may_ask_again)),
                     is_for_last_address: earlier.last_address_end.is_some(),
+                    may_be_repeated,
                 });
             }
         }
@@ -561,16 +564,29 @@ fn may_be_corrected(
     };
 
     let later_order = orders.case(later).and_then(|case| case.order());
-    let Some(((order, logged), (later_order, _))) = case.order().zip(later_order) else {
+    let Some(((order, _), (later_order, _))) = case.order().zip(later_order) else {
         return false;
     };
 
-    let is_overruled = case.statements().iter().any(|(statement, _)| {
+    order.ticket.order != later_order.ticket.order
+        && !is_overruled(case)
+        && !may_lack_validation(case, recall, law)
+}
+
+/// Returns whether an order was annulled or objected to.
+fn is_overruled(case: &CaseHistory) -> bool {
+    case.statements().iter().any(|(statement, _)| {
         matches!(statement.what, Stated::Annulled | Stated::EnforcingObjected)
-    });
-    let may_lack_validation = order.ticket.priority == TicketPriority::Emergency
-        && logged.logged_at.plus(emergency_correction_time(law)) <= recall.logged_at;
-    order.ticket.order != later_order.ticket.order && !is_overruled && !may_lack_validation
+    })
+}
+
+/// Returns whether an order is an emergency whose `recall` came so late that its validation may have
+/// been missed.
+fn may_lack_validation(case: &CaseHistory, recall: LeafPlace, law: Option<&Law>) -> bool {
+    case.order().is_some_and(|(order, logged)| {
+        order.ticket.priority == TicketPriority::Emergency
+            && logged.logged_at.plus(emergency_correction_time(law)) <= recall.logged_at
+    })
 }
 
 /// Returns the time in which an emergency's recall can count as a correction. Vaults also recall an

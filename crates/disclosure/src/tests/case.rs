@@ -9,6 +9,7 @@ mod last_address;
 mod lead;
 mod panel_refusals;
 mod passkeys;
+mod repetitions;
 mod seals;
 mod search;
 mod story;

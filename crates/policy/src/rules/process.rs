@@ -20,7 +20,7 @@ use crate::vocabulary::Party;
 /// Checks R20: the same authority has not already had an answer for this case and scope, whether in
 /// one window or in several. Other requests with the same documents or subjects may indicate order
 /// shopping, and are flagged for the reviewers. So are repeated orders for the last address, which
-/// could add up to a history.
+/// could add up to a history, and orders that are repeated after a retraction.
 pub(super) fn not_answered_before(context: &Context<'_>) -> Ruling {
     let case = context.case()?;
     let request = context.facts.request;
@@ -29,17 +29,23 @@ pub(super) fn not_answered_before(context: &Context<'_>) -> Ruling {
     };
 
     let evidence = format!("{} earlier requests", earlier.len());
-    let known: Vec<&ScopeLine> = earlier
-        .iter()
-        .filter(|previous| {
-            previous.answered
-                && previous.authority == request.authority
-                && is_same_reference(&previous.reference, &request.reference)
-        })
-        .flat_map(|previous| &previous.scope)
-        .collect();
-    if !known.is_empty() && request.scope.iter().all(|line| is_covered(line, &known)) {
+    let repeats = |counts: fn(&EarlierFact) -> bool| {
+        let known: Vec<&ScopeLine> = earlier
+            .iter()
+            .filter(|previous| {
+                counts(previous)
+                    && previous.authority == request.authority
+                    && is_same_reference(&previous.reference, &request.reference)
+            })
+            .flat_map(|previous| &previous.scope)
+            .collect();
+        !known.is_empty() && request.scope.iter().all(|line| is_covered(line, &known))
+    };
+    if repeats(|previous| previous.answered) {
         return failed(Code::Duplicate, Reason::AnsweredBefore, evidence);
+    }
+    if repeats(|previous| previous.may_be_repeated) {
+        return context.reviewed(Reason::RepeatedAfterRetraction, evidence);
     }
 
     let shares_subject = |previous: &EarlierFact| {

@@ -14,6 +14,7 @@ use super::{Context, Ruling, failed, not_applicable, passed, unknown};
 use crate::case::{AttributionPoint, CaseFacts};
 use crate::facts::{RequestFacts, Stage};
 use crate::measurement::Measurement;
+use crate::order::CURRENT_NUMBER_SLACK;
 use crate::policy::Policy;
 use crate::reason::Reason;
 use crate::vocabulary::Route;
@@ -115,16 +116,21 @@ pub(super) fn window_bounded(context: &Context<'_>) -> Ruling {
         return failed(Code::Overbroad, Reason::WindowTooLong, evidence);
     }
 
+    // Without the earlier requests, the approver cannot tell which minute an order without a period
+    // has opened before. R20 says so too, but a policy need not enable it.
+    let recently = facts.now.minus(CURRENT_NUMBER_SLACK).minute();
+    let is_past = !is_search && request.scope.iter().any(|line| line.from < recently);
+    if let Some(case) = facts.case
+        && (is_last || (case.order.scope.is_current && is_past))
+        && case.earlier.is_none()
+    {
+        return Err(unknown(Reason::EarlierNotLookedUp, &evidence));
+    }
+
     if let Some(case) = facts.case
         && let Some(ruling) = points_exact(case, context, &evidence)
     {
         return ruling;
-    }
-
-    // Without the earlier requests, the approver cannot tell whether the order has opened another
-    // minute. R20 says so too, but a policy need not enable it.
-    if is_last && facts.case.is_some_and(|case| case.earlier.is_none()) {
-        return Err(unknown(Reason::EarlierNotLookedUp, &evidence));
     }
 
     let history = |line: &ScopeLine| {

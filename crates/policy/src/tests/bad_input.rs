@@ -128,6 +128,7 @@ fn identity() -> Vec<(&'static str, String)> {
                     scope: w.request.scope.clone(),
                     answered: true,
                     is_for_last_address: false,
+                    may_be_repeated: false,
                     documents: w.request.documents,
                 };
                 w.case.earlier = Some(vec![earlier]);

@@ -144,6 +144,7 @@ fn r20_not_answered_before() {
                 documents: w.request.documents,
                 answered: true,
                 is_for_last_address: false,
+                may_be_repeated: false,
             };
             change(&mut fact);
             w.case.earlier = Some(vec![fact]);
@@ -184,6 +185,7 @@ fn r20_finds_an_order_that_is_entered_in_another_way() {
                 documents: Digest([1; 32]),
                 answered: true,
                 is_for_last_address: false,
+                may_be_repeated: false,
             }]);
             world.request.reference = "epoc-2026-0471".to_owned();
             change(world);

@@ -222,7 +222,7 @@ fn an_order_that_has_ended_without_records_makes_no_duplicate() {
     }
 }
 
-fn log_release(story: &mut Story, case: &Case) {
+pub(super) fn log_release(story: &mut Story, case: &Case) {
     let seat = seat(Role::Workflow, 2);
     story.world.log_leaf(LeafContent::Release(ReleaseIntent {
         request: case.request.id(),
@@ -235,7 +235,7 @@ fn log_release(story: &mut Story, case: &Case) {
     }));
 }
 
-fn log_recall(story: &mut Story, case: &Case) {
+pub(super) fn log_recall(story: &mut Story, case: &Case) {
     story.world.log_leaf(LeafContent::Recall {
         request: case.request.id(),
         reason: "corrected".to_owned(),

@@ -7,9 +7,10 @@ use bailiwick_envelope::assessment::AssessedDisposition;
 use bailiwick_envelope::extensions::RequestProperties;
 use bailiwick_envelope::leaf::LeafContent;
 use bailiwick_envelope::release::ReleaseIntent;
+use bailiwick_envelope::retraction::RetractionPhase;
 use bailiwick_policy::{Outcome, Reason, RuleId};
 use bailiwick_threshold::pseudonym;
-use bailiwick_types::{Category, Minute, Role, Timestamp};
+use bailiwick_types::{Category, Digest, Minute, Role, Timestamp};
 
 use super::super::world::{Case, NOON, SecondVoter, name, pseudonym_key, seat};
 use super::story::{Filing, HOUR, ORDER, POLICY, Story};
@@ -104,7 +105,7 @@ fn a_policy_decides_whether_it_is_identification_or_allowed_at_all() {
     }
 }
 
-fn findings(story: &mut Story, case: &Case) -> Vec<(RuleId, Outcome)> {
+pub(super) fn findings(story: &mut Story, case: &Case) -> Vec<(RuleId, Outcome)> {
     story.world.sync();
     let (_, known) = story
         .world
@@ -228,12 +229,15 @@ fn one_order_never_opens_a_second_minute() {
     log_release(&mut story, &first);
     log_recall(&mut story, &first);
 
-    let mut other_reference = filing(&story, 3, 57, 60);
-    other_reference.request.reference = "2026/3".to_owned();
-    other_reference.order = other_reference.order.replace("2026/1", "2026/3");
-
-    let corrected = story.submit_filing(other_reference);
+    let corrected = enter(&mut story, 3, 57, 60);
     assert_eq!(story.case_refusal(&corrected), CaseRefusal::SecondMinute);
+
+    // A retraction changes nothing about that.
+    story
+        .world
+        .log_leaf(RetractionPhase::InEffect.leaf(Digest([1; 32])));
+    let repeated = enter(&mut story, 4, 57, 60);
+    assert_eq!(story.case_refusal(&repeated), CaseRefusal::SecondMinute);
 
     // Without the earlier requests, the approver cannot tell.
     story.world.earlier = EarlierRequests::default();
@@ -249,6 +253,24 @@ fn one_order_never_opens_a_second_minute() {
 
     let corrected = enter(&mut story, 2, 10, 55);
     assert_eq!(story.assess(&corrected), AssessedDisposition::Review);
+}
+
+#[test]
+fn a_recall_stops_no_order_in_another_case() {
+    let mut story = Story::new();
+    let first = enter(&mut story, 1, 10, 55);
+    log_release(&mut story, &first);
+    log_recall(&mut story, &first);
+
+    let mut other = filing(&story, 2, 57, 60);
+    other.request.reference = "2026/2".to_owned();
+    other.order = other.order.replace("2026/1", "2026/2");
+    let other = story.submit_filing(other);
+    assert_eq!(story.assess(&other), AssessedDisposition::Review);
+
+    let reason = Reason::LastAddressAskedBefore;
+    let finding = (RuleId::R20, Outcome::NeedsHuman { reason });
+    assert!(findings(&mut story, &other).contains(&finding));
 }
 
 /// Attack: a clerk types the reference with other separators, so that it passes for another case.
