@@ -11,6 +11,7 @@ mod evidence;
 mod lead;
 mod numbers;
 mod restored;
+mod retraction;
 mod search;
 mod silence;
 mod team;
@@ -25,5 +26,8 @@ async fn an_order_goes_the_way_that_the_script_shows() -> anyhow::Result<()> {
     tokio::task::block_in_place(|| pages::run("deploy/local/orders.sh", binary, &folder))?;
     day::of_a_team(&cluster).await?;
     evidence::holds_for_outsiders(&cluster).await?;
-    Box::pin(silence::of_the_us(&cluster, binary)).await
+    Box::pin(silence::of_the_us(&cluster, binary)).await?;
+
+    // This comes last, because later answers would mention the retraction.
+    Box::pin(retraction::ends_with_the_true_answer(&cluster)).await
 }

@@ -35,6 +35,9 @@ pub struct AnswerLimits {
     /// The searches whose gaps have yet to be read.
     #[serde(skip)]
     searches: Vec<RequestId>,
+    /// The limit of phone numbers, if the order has no period. It can affect a repetition.
+    #[serde(skip)]
+    number_retention: Option<RetentionLimit>,
 }
 
 impl AnswerLimits {
@@ -54,10 +57,27 @@ impl AnswerLimits {
                 _ => (kind, start(Some(ordered), now)),
             });
         let starts = starts(request, Some(ordered), now).chain(searched);
+        let number_retention = if ordered.is_current {
+            affecting(custody, vec![(Category::Phone, Timestamp(0))], now).pop()
+        } else {
+            None
+        };
+
         Self {
             retention: affecting(custody, starts.collect(), now),
+            number_retention,
             unsearched_before: ordered.unsearched_before(),
             ..Self::default()
+        }
+    }
+
+    /// Notes that an order without a period asks for the phone number of an earlier time.
+    pub(crate) fn add_number_at(&mut self, time: Timestamp) {
+        if let Some(limit) = self.number_retention.take()
+            && time < limit.kept_from
+            && !self.retention.contains(&limit)
+        {
+            self.retention.push(limit);
         }
     }
 

@@ -39,6 +39,16 @@ impl EnteredBefore {
         request: &'a DisclosureRequest,
         is_signed: bool,
     ) -> BoxFuture<'a, Result<Self, CallFailure>> {
+        Self::find_except(cluster, request, is_signed, &[])
+    }
+
+    /// Works like [`Self::find`], but does not take the `repeated` requests for duplicates.
+    pub(crate) fn find_except<'a>(
+        cluster: &'a Cluster,
+        request: &'a DisclosureRequest,
+        is_signed: bool,
+        repeated: &'a [RequestId],
+    ) -> BoxFuture<'a, Result<Self, CallFailure>> {
         Box::pin(async move {
             let jurisdiction = request.jurisdiction;
             let subjects = request.scope.iter().map(|line| line.subject).collect();
@@ -47,7 +57,7 @@ impl EnteredBefore {
             for summary in found
                 .requests
                 .iter()
-                .filter(|summary| is_alive(summary, request))
+                .filter(|summary| is_alive(summary, request) && !repeated.contains(&summary.id))
             {
                 let view = read_request(cluster, jurisdiction, summary.id).await?;
                 before.note(view, request, is_signed);
@@ -117,8 +127,12 @@ pub fn withdraw_unsigned<'a>(
 
 /// Returns whether `summary` belongs to the same case as `request` and has not ended.
 fn is_alive(summary: &RequestSummary, request: &DisclosureRequest) -> bool {
-    !summary.state.is_end()
-        && (summary.forum, &summary.authority) == (request.forum, &request.authority)
+    !summary.state.is_end() && is_of_case(summary, request)
+}
+
+/// Returns whether `summary` belongs to the same case as `request`.
+pub(crate) fn is_of_case(summary: &RequestSummary, request: &DisclosureRequest) -> bool {
+    (summary.forum, &summary.authority) == (request.forum, &request.authority)
         && is_same_reference(&summary.reference, &request.reference)
 }
 

@@ -27,7 +27,7 @@ use bailiwick_policy::last_address::LastAddress;
 use bailiwick_policy::{is_same_reference, searchable};
 use bailiwick_threshold::PseudonymKey;
 use bailiwick_types::account::unmarked;
-use bailiwick_types::{Category, Jurisdiction, Minute, RequestState, ShardId, SubjectPseudonym};
+use bailiwick_types::{Category, Jurisdiction, Minute, ShardId, SubjectPseudonym};
 use futures::future::{BoxFuture, join_all};
 
 use crate::confirmations::ConfirmationLookup;
@@ -371,29 +371,16 @@ async fn earlier_entries(
     let list = find_requests(lookup.cluster, place, subjects, None).await?;
     let mut entries = Vec::new();
     for summary in list.requests {
-        let is_same_case = is_one_case(&summary.reference, &request.reference);
-
-        // A correction recalls the earlier request, and can change the reference.
-        let may_be_corrected = matches!(
-            summary.state,
-            RequestState::Recalled | RequestState::Withdrawn
-        );
-        if summary.authority != request.authority || !(is_same_case || may_be_corrected) {
+        if summary.authority != request.authority
+            || !is_one_case(&summary.reference, &request.reference)
+        {
             continue;
         }
 
         let view = read_request(lookup.cluster, place, summary.id).await?;
-        let is_same_order = cutoff.issued_at() <= view.logged_at
-            || (is_same_case && view.request.generation < request.generation);
-
-        // A request with another reference and another cut-off belongs to another order.
-        let ends = cutoff.end(cutoff.issued_at())..=cutoff.end(view.logged_at);
-        if is_same_order
-            && view
-                .request
-                .last_address_lines()
-                .any(|line| is_same_case || ends.contains(&line.to))
-        {
+        let is_same_order =
+            cutoff.issued_at() <= view.logged_at || view.request.generation < request.generation;
+        if is_same_order && view.request.last_address_lines().next().is_some() {
             entries.push(view);
         }
     }

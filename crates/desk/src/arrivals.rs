@@ -194,8 +194,9 @@ pub(super) async fn add(
 
     let now = clock::now();
     let received_at = new.received_at.map_or(now, |at| at.0.min(now));
+    let finished = desk.case_to_repeat(&files).await;
     let id = desk
-        .in_inbox(move |inbox| inbox.add(new.title, received_at, &files))
+        .in_inbox(move |inbox| inbox.add_after(finished, new.title, received_at, &files))
         .await?
         .ok_or_else(|| {
             tracing::warn!("the inbox is full, and refuses new orders: raise inbox_gib");

@@ -61,6 +61,7 @@ mod pending;
 mod preservations;
 mod reload;
 pub mod reminders;
+mod repetitions;
 mod reports;
 mod requests;
 mod routes;

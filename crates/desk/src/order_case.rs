@@ -190,6 +190,7 @@ pub(super) async fn read(desk: Call<Desk>, asked: OfOrderCase) -> Result<OrderCa
         let mut detail = views::unsignable(view);
         desk.add_own_facts(&mut detail);
         desk.mark_voided(view, &mut detail);
+        desk.mark_outdated(view, &mut detail).await;
         case.requests.push(detail);
     }
     case.outline = serde_json::to_string(&outline).expect("an outline's keys are numbers");

@@ -139,6 +139,7 @@ pub(super) async fn read(desk: Call<Desk>, asked: WatchRequest) -> Result<Reques
     detail.contact = desk.contact_to_call(&view);
     desk.add_own_facts(&mut detail);
     desk.mark_voided(&view, &mut detail);
+    desk.mark_outdated(&view, &mut detail).await;
 
     let lacks_findings = missing_finding(&view).is_some();
     Ok(RequestReply {

@@ -28,19 +28,27 @@ fn is_voided(view: &RequestView, current: impl Fn(Jurisdiction) -> Option<Digest
 }
 
 impl Desk {
-    /// Marks a voided request, or one that has skipped its checks, as one to enter again, unless it
-    /// has expired, or its order was withdrawn or corrected.
+    /// Marks a voided request, or one that has skipped its checks, as one to enter again.
     pub(crate) fn mark_voided(&self, view: &RequestView, detail: &mut RequestDetail) {
         let current = |place| Some(self.policies.get(&place)?.policy.digest());
-        if (is_voided(view, current) || has_skipped_checks(view))
-            && detail.unsent == Some(true)
-            && clock::now() < view.request.not_after
-            && let Some((_, case, _)) = self.inbox.of_request(detail.jurisdiction, view.id)
-            && !case.mail.versions.is_withdrawn()
-            && !case.mail.versions.is_replaced(view.id)
+        if (is_voided(view, current) || has_skipped_checks(view)) && self.awaits_reply(view, detail)
         {
             detail.wrongly_entered = Some(true);
         }
+    }
+
+    /// Returns whether a request's authority still waits for it. It does not if the request has
+    /// expired, or its order was withdrawn or corrected.
+    pub(crate) fn awaits_reply(&self, view: &RequestView, detail: &RequestDetail) -> bool {
+        detail.unsent == Some(true)
+            && clock::now() < view.request.not_after
+            && self
+                .inbox
+                .of_request(detail.jurisdiction, view.id)
+                .is_some_and(|(_, case, _)| {
+                    let versions = &case.mail.versions;
+                    !versions.is_withdrawn() && !versions.is_replaced(view.id)
+                })
     }
 }
 

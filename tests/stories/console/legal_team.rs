@@ -2,6 +2,7 @@
 //! provider's backend use other tools, to sign orders and to store records.
 
 mod one_order;
+mod repetition;
 mod retraction;
 mod user_notice;
 
@@ -159,7 +160,10 @@ impl Story<'_> {
         Box::pin(self.report(&desk)).await.context("the report")?;
         Box::pin(self.retraction(cluster, &desk))
             .await
-            .context("the retraction")
+            .context("the retraction")?;
+        Box::pin(self.repetition(cluster, &court, &desk))
+            .await
+            .context("the repeated order")
     }
 
     /// The police ask for records to be preserved, and the clerk corrects the hold. A reviewer

@@ -18,7 +18,7 @@ use bailiwick_types::{Jurisdiction, RequestId, RequestState, Timestamp};
 
 use crate::correspondence::coverage::{OtherParts, classify};
 use crate::same_case::is_refused_by_panel;
-use crate::standing::{MissingPart, Obstacle, PartStanding, Stage, Standing, has_result};
+use crate::standing::{MissingPart, Obstacle, PartStanding, Stage, Standing, has_result, repeats};
 
 /// What is known about an order. The default knows nothing, and so allows no denial.
 #[derive(Clone, Default)]
@@ -194,10 +194,14 @@ impl Facts {
     /// Says what the other requests that the authority may hear about mean for a letter about
     /// `view`.
     pub(super) fn other_parts(&self, view: &RequestView) -> OtherParts {
+        // An outdated answer that `view` repeats is not another part of the order.
+        let is_repeated =
+            |other: &RequestView| self.outdated.contains(&other.id) && repeats(view, other);
         self.requests
             .iter()
             .chain(&self.namesakes)
             .filter(|other| other.id != view.id && self.check_heard(other).is_ok())
+            .filter(|other| !is_repeated(other))
             .map(|other| classify(view, other))
             .max()
             .unwrap_or_default()

@@ -7,6 +7,8 @@ use bailiwick_policy::Order;
 use bailiwick_testkit::requests::{in_review, request};
 use bailiwick_types::Timestamp;
 
+use bailiwick_types::RequestState;
+
 use super::*;
 use crate::entry::tests::ORDER;
 use crate::submission::SubmissionError;

@@ -22,8 +22,8 @@ use bailiwick_types::Jurisdiction;
 use crate::comparison::NOT_COMPARED;
 use crate::reading::NOT_READ;
 
-pub(crate) use part::refusal_of;
 pub use part::{PartStanding, Stage, is_denial};
+pub(crate) use part::{refusal_of, repeats};
 pub use whereabouts::{Cause, Finding, MissingChoice, MissingPart, Whereabouts};
 
 /// What may be said about an order at present.

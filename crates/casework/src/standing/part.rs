@@ -94,7 +94,7 @@ pub fn is_denial(view: &RequestView) -> bool {
 }
 
 /// Returns whether `later` asks the same jurisdiction for everything that `earlier` did.
-fn repeats(later: &RequestView, earlier: &RequestView) -> bool {
+pub(crate) fn repeats(later: &RequestView, earlier: &RequestView) -> bool {
     let new = &later.request;
     let old = &earlier.request;
     earlier.logged_at < later.logged_at

@@ -1,8 +1,9 @@
 //! Enters a prepared request at the vaults. The desk and all commands call [`submit`], and differ
 //! only in their [`Options`]. The steps are:
 //!
-//! 1. Add the other letter case of each UUID, look for the accounts' phone numbers and last
-//!    addresses in other jurisdictions, and bind the cover note and the extensions to the request.
+//! 1. Add the other letter case of each UUID, adapt an order that is repeated after a retraction,
+//!    look for the accounts' phone numbers and last addresses in other jurisdictions, and bind the
+//!    cover note and the extensions to the request.
 //! 2. Look for a request that was already entered for the same order.
 //! 3. Check that the order is unambiguous, and that the approvers can authenticate it.
 //! 4. Encrypt the order to the approvers, and submit it with the request and the small files.
@@ -13,6 +14,7 @@ mod arrival;
 mod attachments;
 mod error;
 mod lead;
+mod repetition;
 mod restore;
 #[cfg(test)]
 mod tests;
@@ -138,6 +140,10 @@ pub fn submit<'a>(
             return Err(SubmissionError::TooManySpellings);
         }
 
+        let repeated = Box::pin(repetition::adapt(cluster, &mut entered, options.pseudonyms))
+            .await
+            .map_err(SubmissionError::Lookup)?;
+
         let jurisdiction = entered.request.jurisdiction;
         entered.limits.read_gaps(cluster, jurisdiction).await;
         let files = options.files;
@@ -201,7 +207,8 @@ pub fn submit<'a>(
         let before = if options.duplicates == Duplicates::Ignore {
             EnteredBefore::default()
         } else {
-            EnteredBefore::find(cluster, &entered.request, entered.ticket.is_some())
+            let is_signed = entered.ticket.is_some();
+            EnteredBefore::find_except(cluster, &entered.request, is_signed, &repeated)
                 .await
                 .map_err(SubmissionError::Lookup)?
         };

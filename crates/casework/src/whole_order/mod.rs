@@ -205,7 +205,7 @@ impl WholeOrder<'_> {
     /// Describes the order and the state of its requests, as far as the gate lets the authority
     /// hear them.
     pub fn outline_for(&self, facts: &Facts) -> Outline {
-        let mut outline = self.describe(|view| facts.check_heard(view).is_ok());
+        let mut outline = self.describe(|view| facts.check_heard(view).is_ok(), &facts.outdated);
         facts.complete(&mut outline);
         outline
     }
@@ -213,10 +213,10 @@ impl WholeOrder<'_> {
     /// Describes the order and the state of its requests, without the gate's checks.
     #[deprecated(note = "use `outline_for`")]
     pub fn outline(&self) -> Outline {
-        self.describe(|_| true)
+        self.describe(|_| true, &[])
     }
 
-    fn describe(&self, is_heard: impl Fn(&RequestView) -> bool) -> Outline {
+    fn describe(&self, is_heard: impl Fn(&RequestView) -> bool, outdated: &[RequestId]) -> Outline {
         let mut targets: Vec<Target> = Vec::new();
         for target in self
             .order
@@ -237,7 +237,7 @@ impl WholeOrder<'_> {
         let scope = self.order.scope.as_ref().filter(|scope| !scope.is_current);
         let heard = || self.requests.iter().filter(|it| is_heard(&it.view));
         let latest = heard().next_back().map(|it| &it.view.request);
-        let mut parts = self.parts(&targets);
+        let mut parts = self.parts(&targets, outdated);
         for part in &mut parts {
             part.is_unmentioned = heard().all(|it| it.view.id != part.request);
         }
@@ -275,12 +275,17 @@ impl WholeOrder<'_> {
         }
     }
 
-    /// Describes the requests that are neither void nor replaced.
-    fn parts(&self, targets: &[Target]) -> Vec<Part> {
+    /// Describes the requests that are neither void nor replaced. A repetition replaces those that a
+    /// retraction has `outdated`, even if they have disclosed records.
+    fn parts(&self, targets: &[Target], outdated: &[RequestId]) -> Vec<Part> {
         let mut parts: Vec<(Part, &RequestView)> = Vec::new();
         for request in self.requests {
             if let Some(part) = self.part(request, targets) {
                 parts.retain(|(earlier, view)| {
+                    if outdated.contains(&view.id) && repeats(&part, earlier) {
+                        return false;
+                    }
+
                     !replaces(&part, earlier, view)
                         || (matches!(earlier.status, Status::NoData { .. })
                             && self.leaves_out_people(&request.view, view))
@@ -585,6 +590,13 @@ fn target(subject: &str, order: &OrderSaid) -> Target {
         kind,
         ports: ports.into_iter().collect(),
     }
+}
+
+/// Returns whether a later request asks for all that the order has about an earlier one's targets.
+fn repeats(later: &Part, earlier: &Part) -> bool {
+    (later.jurisdiction, later.is_search) == (earlier.jurisdiction, earlier.is_search)
+        && earlier.targets.is_subset(&later.targets)
+        && !later.is_narrowed
 }
 
 /// Returns whether a later request takes the place of an earlier one that disclosed nothing. A

@@ -35,7 +35,15 @@ fn outline(
     requests: &[OrderRequest<'_>],
     searches: &[SearchSummary],
 ) -> Outline {
-    let whole = WholeOrder {
+    whole_order(order, requests, searches).outline()
+}
+
+fn whole_order<'a>(
+    order: &'a OrderSaid,
+    requests: &'a [OrderRequest<'a>],
+    searches: &'a [SearchSummary],
+) -> WholeOrder<'a> {
+    WholeOrder {
         heading: Heading {
             sender: Vec::new(),
             signatory: Vec::new(),
@@ -50,8 +58,30 @@ fn outline(
         requests,
         searches,
         policies: &[],
+    }
+}
+
+#[test]
+fn a_repetition_replaces_an_answer_only_if_that_is_outdated() {
+    let key = PseudonymKey::new(1, [1; 32]);
+    let requests = [1, 2].map(|number| {
+        let mut view = view_about(&Vec::from_iter(pseudonyms(&key, "ada")));
+        view.id = RequestId([number; 32]);
+        view.state = RequestState::Delivered;
+        request(view, &key)
+    });
+    let order = OrderSaid {
+        targets: vec!["ada".to_owned()],
+        ..OrderSaid::default()
     };
-    whole.outline()
+
+    let [first, second] = [1, 2].map(|number| RequestId([number; 32]));
+    let listed = |outdated: &[RequestId]| {
+        let outline = whole_order(&order, &requests, &[]).describe(|_| true, outdated);
+        Vec::from_iter(outline.parts.iter().map(|part| part.request))
+    };
+    assert_eq!(listed(&[]), [first, second]);
+    assert_eq!(listed(&[first]), [second]);
 }
 
 #[test]

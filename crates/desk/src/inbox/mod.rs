@@ -109,15 +109,20 @@ impl Inbox {
     /// Stores files as a new arrival. If the same files are sent again, in any order, this reopens
     /// the existing arrival. Until its order is entered, the earlier of the two dates counts.
     /// Returns `None` if the inbox has no room.
-    pub(super) fn add(
+    ///
+    /// The case `finished` is not reopened, because its order may be entered again.
+    pub(super) fn add_after(
         &self,
+        finished: Option<Digest>,
         title: String,
         received_at: Timestamp,
         contents: &[Vec<u8>],
     ) -> io::Result<Option<Digest>> {
         let _adding = self.adding.lock().unwrap_or_else(PoisonError::into_inner);
         let files: Vec<Digest> = contents.iter().map(|file| sha256(file)).collect();
-        if let Some((id, _)) = self.select(|known| known.has_files(&files)).pop() {
+        if let Some((id, _)) = self.latest_with_files(&files)
+            && Some(id) != finished
+        {
             // The files of a correction lead to the case that they have corrected.
             if let Some((case, _)) = self.select(|case| case.mail.versions.rests_on(id)).pop() {
                 return Ok(Some(case));
@@ -128,6 +133,25 @@ impl Inbox {
         let id = Digest(bailiwick_random::bytes());
         let has_room = self.insert(id, title, received_at, contents, MailRecord::default())?;
         Ok(has_room.then_some(id))
+    }
+
+    /// Works like [`Self::add_after`] where no order may be entered again.
+    #[cfg(test)]
+    pub(super) fn add(
+        &self,
+        title: String,
+        received_at: Timestamp,
+        contents: &[Vec<u8>],
+    ) -> io::Result<Option<Digest>> {
+        self.add_after(None, title, received_at, contents)
+    }
+
+    /// Returns the case that has exactly these files. Of several, it prefers one that is waiting, and
+    /// then the one that arrived last.
+    pub(super) fn latest_with_files(&self, files: &[Digest]) -> Option<(Digest, Case)> {
+        self.select(|known| known.has_files(files))
+            .into_iter()
+            .max_by_key(|(_, case)| (case.is_waiting(), case.received_at))
     }
 
     /// Stores an e-mail as the arrival `id`, unless a clerk has uploaded the same files. Returns

@@ -137,7 +137,7 @@ pub(super) async fn finish(
 
     if !detail.state.is_end() {
         let path = format!("{}/withdrawal", visit.upstream_path(&of));
-        let reason = "it was entered again under a new policy".to_owned();
+        let reason = "it was entered again".to_owned();
         let _: RequestDetail = visit.post(&path, &Withdrawal { reason }).await?;
     } else {
         let path = format!("/v1/letters/{}/{}/sent", of.jurisdiction, of.request);

@@ -1,0 +1,187 @@
+//! Adapts the request for an order that is entered again after a retraction or its undoing. The
+//! approvers decide for themselves whether they accept the repetition (R20).
+
+use bailiwick_client::intake::{find_requests, read_request};
+use bailiwick_client::{CallFailure, Cluster};
+use bailiwick_envelope::case::RequestView;
+use bailiwick_envelope::request::Purpose;
+use bailiwick_envelope::sha256;
+use bailiwick_threshold::PseudonymKey;
+use bailiwick_types::{Category, Minute, RequestId, Timestamp};
+
+use crate::entered_before::is_of_case;
+use crate::entry::Entered;
+use crate::losses::has_result;
+use crate::retractions::Retractions;
+
+/// Adapts `entered` if its case has requests about the same subjects from before the latest
+/// retraction or undoing. Returns those of them that have a result, which must not stand in for it.
+/// `key` is the pseudonym key of the request's jurisdiction.
+pub(super) async fn adapt(
+    cluster: &Cluster,
+    entered: &mut Entered,
+    key: &PseudonymKey,
+) -> Result<Vec<RequestId>, CallFailure> {
+    let request = &entered.request;
+    let jurisdiction = request.jurisdiction;
+    let subjects = request.scope.iter().map(|line| line.subject).collect();
+    let mut found = find_requests(cluster, jurisdiction, subjects, None).await?;
+    found.requests.retain(|other| is_of_case(other, request));
+    if found.requests.is_empty() {
+        return Ok(Vec::new());
+    }
+
+    let Some(changed_at) = Retractions::read(cluster, jurisdiction).await?.changed_at() else {
+        return Ok(Vec::new());
+    };
+    let mut views = Vec::new();
+    for summary in found.requests {
+        views.push(read_request(cluster, jurisdiction, summary.id).await?);
+    }
+
+    Ok(adapt_to(entered, views, changed_at, key))
+}
+
+/// Does the work of [`adapt`], once the `views` of the case's requests are known.
+fn adapt_to(
+    entered: &mut Entered,
+    mut views: Vec<RequestView>,
+    changed_at: Timestamp,
+    key: &PseudonymKey,
+) -> Vec<RequestId> {
+    views.retain(|view| view.logged_at <= changed_at);
+    let repeated: Vec<RequestId> = views
+        .iter()
+        .filter(|view| has_result(view))
+        .map(|view| view.id)
+        .collect();
+    let first_minute = first_minute(entered, &views);
+    if repeated.is_empty() && first_minute.is_none() {
+        return repeated;
+    }
+
+    let request = &mut entered.request;
+    if let Some(minute) = first_minute {
+        for line in &mut request.scope {
+            if line.categories == [Category::Phone] {
+                (line.from, line.to) = (minute, Minute(minute.0.saturating_add(1)));
+            }
+        }
+        entered.limits.add_number_at(minute.start());
+    }
+
+    // The desk derives the salt from its call, so the same call would otherwise give the same request.
+    // A retry of the repetition still does.
+    request.salt = sha256(&[&request.salt[..], &changed_at.0.to_be_bytes()].concat()).0;
+
+    // The salt has lost its mark of the pseudonym keys, and an earlier minute can need fewer of them.
+    if request.purpose != Purpose::Search {
+        let aliases = key.aliases_in(&request.scope);
+        request
+            .scope
+            .retain(|line| !aliases.contains_key(&line.subject));
+        key.cover(&mut request.scope, &mut request.salt);
+    }
+
+    repeated
+}
+
+/// Returns the minute for which an order without a period was first entered, if that was among the
+/// `earlier` requests.
+fn first_minute(entered: &Entered, earlier: &[RequestView]) -> Option<Minute> {
+    if entered.request.purpose == Purpose::Search {
+        return None;
+    }
+
+    let ordered = entered.ordered.as_ref()?;
+    earlier
+        .iter()
+        .filter_map(|view| ordered.current_minute(&view.request.scope, view.logged_at))
+        .min()
+}
+
+#[cfg(test)]
+mod tests {
+    use bailiwick_envelope::case::Awaited;
+    use bailiwick_envelope::schedule::DAY;
+    use bailiwick_policy::Policy;
+    use bailiwick_testkit::requests::in_review;
+    use bailiwick_types::RequestState;
+
+    use super::*;
+    use crate::entry::Entry;
+    use crate::entry::tests::{ORDER, POLICY, ask, entry};
+
+    const CURRENT_NUMBER: &str =
+        r#"{"subjects": ["ada"], "kinds": ["phone"], "purpose": "identify"}"#;
+
+    fn key() -> PseudonymKey {
+        PseudonymKey::new(1, [1; 32])
+    }
+
+    fn day(number: u32) -> Timestamp {
+        let first = Timestamp::parse_rfc3339("2026-11-24T08:00:00Z").expect("an instant");
+        first.plus(DAY * number)
+    }
+
+    /// Prepares an order for the current number, always with the same salts.
+    fn entered_on(number: u32) -> Entered {
+        let policy = Policy::parse(POLICY).expect("a policy");
+        let key = key();
+        let (head, _) = ORDER.split_once("\"scope\"").expect("a scope");
+        let order = format!("{head}\"scope\": {CURRENT_NUMBER}}}");
+        let entry = Entry {
+            now: day(number),
+            ..entry(&policy, &key)
+        };
+        entry.prepare(&ask(order, Vec::new())).expect("an order")
+    }
+
+    fn logged(entered: &Entered, on: u32, state: RequestState) -> RequestView {
+        RequestView {
+            state,
+            logged_at: day(on),
+            ..in_review(entered.request.clone(), Awaited::Recipient)
+        }
+    }
+
+    #[test]
+    fn a_repetition_is_a_new_request_for_the_first_minute() {
+        for state in [RequestState::Delivered, RequestState::NoData] {
+            let first = logged(&entered_on(0), 0, state);
+            let mut again = entered_on(2);
+            let repeated = adapt_to(&mut again, vec![first.clone()], day(1), &key());
+            assert_eq!(repeated, [first.id]);
+            assert_eq!(again.request.scope, first.request.scope);
+            assert_ne!(again.request.id(), first.id);
+
+            // A retry finds the repetition too, and must give the same request.
+            let views = vec![first.clone(), logged(&again, 2, state)];
+            let mut retry = entered_on(3);
+            assert_eq!(adapt_to(&mut retry, views, day(1), &key()), [first.id]);
+            assert_eq!(retry.request.id(), again.request.id());
+        }
+    }
+
+    #[test]
+    fn an_open_request_stands_and_a_later_one_changes_nothing() {
+        let open = logged(&entered_on(0), 0, RequestState::InReview);
+        let mut again = entered_on(2);
+        assert_eq!(adapt_to(&mut again, vec![open.clone()], day(1), &key()), []);
+        assert_eq!(again.request.scope, open.request.scope);
+
+        let later = logged(&entered_on(2), 2, RequestState::Delivered);
+        let mut again = entered_on(3);
+        assert_eq!(adapt_to(&mut again, vec![later], day(1), &key()), []);
+        assert_eq!(again.request, entered_on(3).request);
+    }
+
+    #[test]
+    fn a_late_repetition_says_that_its_number_may_have_been_deleted() {
+        let mut again = entered_on(0);
+        again.limits.retention.clear();
+        again.limits.add_number_at(day(0).minus(DAY * 4000));
+        let kinds = Vec::from_iter(again.limits.retention.iter().map(|limit| limit.kind));
+        assert_eq!(kinds, [Category::Phone]);
+    }
+}
