@@ -198,10 +198,7 @@ impl Case {
     /// unknown sender.
     pub fn may_be_evicted(&self) -> bool {
         let may_hold = self.is_open_mail() || self.done_at().is_some();
-        self.mail.is_untrusted
-            && self.is_discarded()
-            && self.cases().next().is_none()
-            && (!may_hold || self.verified_senders().is_empty())
+        self.mail.is_untrusted && self.is_discarded() && self.cases().next().is_none() && !may_hold
     }
 
     /// Returns whether the arrival has exactly these files, in any order.

@@ -9,7 +9,7 @@ use crate::part::Part;
 use crate::reading::Sender;
 use crate::{Case, RequestKey};
 
-/// Some e-mails of each verified sender, with their times of arrival.
+/// Some e-mails of each sender, with their times of arrival.
 type MailIndex = BTreeMap<Sender, BTreeSet<(Timestamp, Digest)>>;
 
 /// Everything that the inbox has, except for the files.
@@ -151,7 +151,7 @@ impl Cases {
             .extend(case.unread_in().into_iter().map(|other| (other, id)));
 
         if let Some(index) = self.index_for(&case) {
-            for sender in case.verified_senders() {
+            for sender in case.counts_as() {
                 index
                     .entry(sender)
                     .or_default()
@@ -180,7 +180,7 @@ impl Cases {
         }
 
         if let Some(index) = self.index_for(&case) {
-            for sender in case.verified_senders() {
+            for sender in case.counts_as() {
                 let mails = index.entry(sender.clone()).or_default();
                 mails.remove(&(case.received_at, id));
                 if mails.is_empty() {

@@ -89,7 +89,7 @@ impl Comparison {
         if mail.mail.sender.is_none()
             || !mail.mail.may_change_order()
             || mail.mail.fingerprint == order.fingerprint
-            || (!authorities.is_empty() && authorities.is_disjoint(&mail.verified_senders()))
+            || (!authorities.is_empty() && authorities.is_disjoint(&mail.counts_as()))
             || (self.is_confirmed && !self.unseen.contains(&id) && !case.is_unanswered())
         {
             return false;
@@ -143,7 +143,7 @@ pub(crate) fn upgraded(
         ..Reading::default()
     };
 
-    let senders = mail.verified_senders();
+    let senders = mail.counts_as();
     let mut is_holding = false;
     let mut names_emergency = false;
     for order in orders.iter().filter(|_| old.answer != ChangeAnswer::No) {
@@ -152,7 +152,8 @@ pub(crate) fn upgraded(
         };
 
         if old.is_pending(mail, order, case) {
-            is_holding = true;
+            // An order that is entered only now meets a closed note as a finished change.
+            is_holding |= reading.done_at.is_none() || !case.entries.is_empty();
             names_emergency |= case.is_entered_emergency() && old.names(mail, order.id, case);
         } else if mail.mail.sender.is_some() && !order.senders.is_disjoint(&senders) {
             reading.cleared.extend(order.clearance);

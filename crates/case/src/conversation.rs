@@ -4,13 +4,15 @@ use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
 use bailiwick_casework::mail::changes::{ChangeAnswer, ChangeNote};
-use bailiwick_casework::mail::messages::{Conversation, EarlierCase, Message, MessageState};
+use bailiwick_casework::mail::messages::{
+    ChangedOrder, Conversation, EarlierCase, Message, MessageState,
+};
 use bailiwick_casework::mail::note::MailNote;
 use bailiwick_casework::tasks::LISTED_MAILS;
 use bailiwick_policy::Order;
 use bailiwick_types::Digest;
 
-use crate::reading::{ReadingState, Sender};
+use crate::reading::ReadingState;
 use crate::reference::has_reference;
 use crate::{Case, Cases, RequestKey};
 
@@ -33,6 +35,22 @@ impl Case {
             }
         }
         subjects.join(", ")
+    }
+
+    /// Returns the order's reference, or its title until that has been typed.
+    fn name(&self) -> String {
+        self.references()
+            .next()
+            .unwrap_or_else(|| self.subject().to_owned())
+    }
+
+    /// Iterates over the cases that this e-mail has corrected or withdrawn.
+    fn changed(&self) -> impl Iterator<Item = Digest> {
+        self.mail
+            .reading
+            .iter()
+            .flat_map(|reading| &reading.changed)
+            .copied()
     }
 
     fn answer(&self, is_visible: bool) -> Option<ChangeAnswer> {
@@ -80,13 +98,14 @@ impl Cases {
                     .last()
                     .filter(|_| may_see(mail))
                     .map(|comment| comment.text.clone()),
+                changed: self.changed_orders(mail, &may_see),
                 ..mail.describe(other, Some((id, case)))
             });
 
-        let (earlier, untyped) = if case.is_open_change() {
-            (self.likely_orders(case, &may_see), self.untyped(id, case))
+        let earlier = if case.is_open_change() {
+            self.orders_in_question(case, &may_see)
         } else {
-            Default::default()
+            Vec::new()
         };
 
         let versions = &case.mail.versions;
@@ -96,19 +115,9 @@ impl Cases {
             messages,
             later: later.collect(),
             earlier,
-            untyped: untyped
-                .into_iter()
-                .take(LISTED_MAILS)
-                .map(|(other, case)| case.describe(other, None))
-                .collect(),
+            untyped: Vec::new(),
             answer: case.answer(is_visible),
-            changed: case
-                .mail
-                .reading
-                .iter()
-                .flat_map(|reading| &reading.changed)
-                .copied()
-                .collect(),
+            changed: case.changed().collect(),
             clearance: self
                 .standing_order(id)
                 .filter(|_| is_visible)
@@ -153,65 +162,66 @@ impl Cases {
         })
     }
 
-    /// Lists the orders that a change is most likely to be about: those that its text names, and
-    /// then the newest unanswered ones. The list only saves the clerk a search, so a forged sender
-    /// gets one too.
-    fn likely_orders(&self, mail: &Case, may_see: impl Fn(&Case) -> bool) -> Vec<EarlierCase> {
-        let mut senders = mail.verified_senders();
-        senders.extend(mail.senders().cloned().map(Sender::Authority));
-        let changed = mail.mail.reading.as_ref().map(|reading| &reading.changed);
-        let mut likely = self.collect(|id, case| {
-            let is_other = case.mail.fingerprint != mail.mail.fingerprint
-                && changed.is_none_or(|changed| !changed.contains(&id));
-            let order = self.standing_order(id).filter(|order| {
-                is_other && may_see(case) && !order.senders.is_disjoint(&senders)
-            })?;
+    /// Describes the orders that an e-mail has corrected or withdrawn.
+    fn changed_orders(&self, mail: &Case, may_see: impl Fn(&Case) -> bool) -> Vec<ChangedOrder> {
+        mail.changed()
+            .filter_map(|id| Some((id, self.get(id)?)))
+            .filter(|(_, case)| may_see(case))
+            .map(|(id, case)| ChangedOrder {
+                id,
+                name: case.name(),
+                subjects: case.subjects(),
+            })
+            .collect()
+    }
+
+    /// Lists the orders that an open change may be about: those that its text names, and then the
+    /// unfinished ones, the newest first.
+    ///
+    /// The list must never be cut. *Done* releases every order that the change holds back, and
+    /// this list is the only place at which the clerk has seen them.
+    fn orders_in_question(&self, mail: &Case, may_see: impl Fn(&Case) -> bool) -> Vec<EarlierCase> {
+        let senders = mail.counts_as();
+        let mut orders = self.collect(|id, case| {
+            let is_own = case.mail.fingerprint == mail.mail.fingerprint;
+            if is_own || !may_see(case) || mail.changed().any(|changed| changed == id) {
+                return None;
+            }
+            let order = self.standing_order(id)?;
+            if order.senders.is_disjoint(&senders) && !mail.is_unread_in(id) {
+                return None;
+            }
 
             let is_named = case
                 .references()
                 .chain([id.short().to_string()])
                 .any(|name| has_reference(&mail.mail.words, &name));
+            if !is_named && !case.is_unanswered() && !case.awaits_passphrase() {
+                return None;
+            }
 
-            (is_named || case.is_unanswered() || case.awaits_passphrase()).then_some((
-                !is_named,
-                Reverse(case.received_at),
-                id,
-                order.clearance,
-            ))
-        });
-        likely.sort_unstable();
-
-        let describe = |(is_unnamed, _, id, clearance): (bool, _, Digest, Option<Digest>)| {
-            let case = self.get(id)?;
+            let reading = mail.mail.reading.as_ref()?;
             Some(EarlierCase {
                 id,
-                name: case
-                    .references()
-                    .next()
-                    .unwrap_or_else(|| case.subject().to_owned()),
+                name: case.name(),
                 at: case.received_at,
                 is_open: case.is_unanswered(),
-                is_compared: mail
-                    .mail
-                    .reading
-                    .iter()
-                    .any(|reading| clearance.is_some_and(|own| reading.cleared.contains(&own))),
-                is_named: !is_unnamed,
+                is_compared: order
+                    .clearance
+                    .is_some_and(|own| reading.cleared.contains(&own)),
+                is_named,
                 orders: case
                     .entered_orders()
                     .into_iter()
                     .map(str::to_owned)
                     .collect(),
-                clearance,
+                clearance: order.clearance,
                 subjects: case.subjects(),
             })
-        };
+        });
 
-        likely
-            .into_iter()
-            .take(LISTED_MAILS)
-            .filter_map(describe)
-            .collect()
+        orders.sort_by_key(|order| (!order.is_named, Reverse(order.at)));
+        orders
     }
 
     /// Returns the note to the reviewers of each request that still needs its reply.

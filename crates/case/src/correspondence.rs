@@ -55,7 +55,7 @@ pub struct MailRecord {
     pub confirms_receipt: bool,
     /// The id by which replies to the e-mail are recognised.
     pub thread_id: Option<Digest>,
-    /// The first words of a verified e-mail, which may name the reference of an order.
+    /// The first words of the e-mail, which may name the reference of an order.
     pub words: String,
     /// The registered authority that has sent the e-mail, if the mail server vouches for that.
     pub sender: Option<Name>,

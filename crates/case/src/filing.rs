@@ -186,6 +186,8 @@ impl Case {
             is_order: !self.mail.is_aside,
             is_holding: false,
             note: None,
+            changed: Vec::new(),
+            comments: Vec::new(),
         }
     }
 

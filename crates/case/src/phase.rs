@@ -229,7 +229,8 @@ fn add_own_reading(
     if let Some(task) = tasks.iter_mut().find(|task| task.duty == Duty::SortMail) {
         task.due = task.due.min(Some(read_by.into()));
     } else if case.is_open_change() {
-        tasks.push(reading(id, Urgency::Routine, None));
+        // A clerk who is unsure calls an e-mail a change, so it may still be an emergency order.
+        tasks.push(reading(id, urgency_of(case), Some(read_by)));
     } else if case.is_unread()
         && !cases.is_unattended
         && !is_task_of_other_case(cases, case)

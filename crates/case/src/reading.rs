@@ -3,6 +3,10 @@
 //!
 //! A change can also overtake its order. One with which a clerk is done therefore still meets each
 //! order that existed when it arrived, and whose present text was entered only after she was done.
+//!
+//! Some courts have no DMARC record, and anybody can forge their address. An unverified e-mail
+//! therefore holds back only the orders that came unverified from its address, until a clerk calls
+//! it a change. From then on it counts as if it were verified.
 
 use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
@@ -15,6 +19,7 @@ use bailiwick_policy::vocabulary::Priority;
 use bailiwick_types::{Digest, Name, RequestId, Timestamp};
 use serde::{Deserialize, Serialize};
 
+use crate::reference::has_reference;
 use crate::{Case, Cases};
 
 /// How long an order whose date of issue is unknown may have been under way.
@@ -60,6 +65,8 @@ pub enum ReadingState {
 pub(crate) enum Sender {
     Authority(Name),
     Address(String),
+    /// Anybody who writes under this address.
+    Unverified(String),
 }
 
 /// The facts that decide whether an e-mail could change a case's order.
@@ -71,10 +78,17 @@ pub(crate) struct StandingOrder {
     pub(crate) senders: BTreeSet<Sender>,
     /// The value that stands for this version of the order, once it has been entered.
     pub(crate) clearance: Option<Digest>,
-    /// For an emergency, the time before which no e-mail can have been about it.
-    issued_at: Option<Timestamp>,
+    /// The facts that only an order has which was entered as an emergency.
+    emergency: Option<Emergency>,
     /// See [`Case::under_way`]. It is `None` while the order awaits an entry.
     under_way: Option<RangeInclusive<Timestamp>>,
+}
+
+/// The facts that spare an emergency the wait for some unread e-mails.
+struct Emergency {
+    /// The time before which no e-mail can have been about it.
+    issued_at: Option<Timestamp>,
+    references: Vec<String>,
 }
 
 /// The field in which an order says how urgent it is.
@@ -118,34 +132,41 @@ impl Case {
             .any(|reading| reading.marked.contains(&case))
     }
 
-    /// Returns the address from which this e-mail has verifiably come.
-    fn verified_address(&self) -> Option<Sender> {
-        let is_vouched = matches!(
-            self.mail.check,
-            Some(SenderCheck::Verified | SenderCheck::Unregistered)
-        );
-        self.mail
-            .address
-            .clone()
-            .filter(|_| is_vouched)
-            .map(Sender::Address)
+    /// Returns whether the mail server vouches for this e-mail's address.
+    fn is_verified(&self) -> bool {
+        self.mail.sender.is_some()
+            || matches!(
+                self.mail.check,
+                Some(SenderCheck::Verified | SenderCheck::Unregistered)
+            )
     }
 
-    /// Returns who has verifiably sent this e-mail.
-    pub(crate) fn verified_senders(&self) -> BTreeSet<Sender> {
-        let authorities = self.senders().filter(|_| self.mail.sender.is_some());
-        authorities
+    /// Returns the senders whose orders this e-mail can hold back.
+    pub(crate) fn counts_as(&self) -> BTreeSet<Sender> {
+        let address = self.mail.address.clone();
+        let is_called_change = self.is_open_change() || self.done_at().is_some();
+        if !self.is_verified() && !is_called_change {
+            return address.map(Sender::Unverified).into_iter().collect();
+        }
+
+        self.senders()
             .cloned()
             .map(Sender::Authority)
-            .chain(self.verified_address())
+            .chain(address.map(Sender::Address))
             .collect()
     }
 
-    /// Returns whether a clerk must compare the order with a change before that can be closed, and
-    /// cannot yet.
-    fn is_untyped(&self) -> bool {
-        self.is_waiting()
-            && (self.typed("reference").is_none() || self.typed("scope.subjects").is_none())
+    /// Returns the senders who can hold back an order because it came in this e-mail.
+    fn origins(&self) -> Vec<Sender> {
+        let Some(address) = &self.mail.address else {
+            return Vec::new();
+        };
+
+        let mut origins = vec![Sender::Address(address.clone())];
+        if !self.is_verified() {
+            origins.push(Sender::Unverified(address.clone()));
+        }
+        origins
     }
 
     /// Returns the JSON of each version of the order that has been entered, oldest first.
@@ -181,17 +202,38 @@ impl Case {
         })
     }
 
-    /// Returns whether this e-mail of the order's sender must be compared with `order`. A message
-    /// that is unread in the case holds it back anyway.
-    pub(crate) fn meets(&self, order: &StandingOrder) -> bool {
-        let is_in_question = self.is_open_mail() || self.may_have_overtaken(order);
-        let Some(reading) = self.mail.reading.as_ref().filter(|_| is_in_question) else {
+    /// Returns whether `order` goes on although this e-mail of its sender is unread.
+    fn spares(&self, reading: &Reading, order: &StandingOrder) -> bool {
+        if reading.spares_later_orders && self.received_at < order.received_at {
+            return true;
+        }
+        let Some(emergency) = &order.emergency else {
             return false;
         };
 
-        let is_too_early = order.issued_at.is_some_and(|at| self.received_at < at)
-            || (reading.spares_later_orders && self.received_at < order.received_at);
-        let is_skipped = self.is_unread() && is_too_early;
+        // A forger must know the reference in order to delay an emergency.
+        let is_quoted = |reference: &String| has_reference(&self.mail.words, reference);
+        let is_credible = self.is_verified() || emergency.references.iter().any(is_quoted);
+        !is_credible || emergency.issued_at.is_some_and(|at| self.received_at < at)
+    }
+
+    /// Returns whether this e-mail counts as one of the order's sender, and must be compared with
+    /// the order.
+    pub(crate) fn holds(&self, order: &StandingOrder) -> bool {
+        !self.counts_as().is_disjoint(&order.senders) && self.meets(order)
+    }
+
+    /// Returns whether this e-mail of the order's sender must be compared with `order`. A message
+    /// that is unread in the case holds it back anyway.
+    fn meets(&self, order: &StandingOrder) -> bool {
+        let is_in_question = self.is_open_mail() || self.may_have_overtaken(order);
+        let Some(reading) = &self.mail.reading else {
+            return false;
+        };
+        if !is_in_question || (self.is_unread() && self.spares(reading, order)) {
+            return false;
+        }
+
         let is_cleared = order
             .clearance
             .is_some_and(|own| reading.cleared.contains(&own));
@@ -199,15 +241,13 @@ impl Case {
 
         self.mail.may_change_order()
             && self.mail.fingerprint != order.fingerprint
-            && !is_skipped
             && !is_decided
             && !self.is_unread_in(order.id)
     }
 }
 
 impl Cases {
-    /// Returns the authority of a case's order, and the verified addresses from which its versions
-    /// came.
+    /// Returns the authority of a case's order, and the addresses from which its versions came.
     pub(crate) fn senders_of(&self, case: &Case) -> BTreeSet<Sender> {
         let addresses = case
             .mail
@@ -216,7 +256,7 @@ impl Cases {
             .iter()
             .filter_map(|correction| self.get(correction.change.message))
             .chain([case])
-            .filter_map(Case::verified_address);
+            .flat_map(Case::origins);
         case.senders()
             .cloned()
             .chain(case.authority())
@@ -242,10 +282,10 @@ impl Cases {
                 let orders = case.entered_orders().concat();
                 sha256(format!("{id} {count} {orders}").as_bytes())
             }),
-            issued_at: case
-                .is_entered_emergency()
-                .then(|| case.issued_at())
-                .flatten(),
+            emergency: case.is_entered_emergency().then(|| Emergency {
+                issued_at: case.issued_at(),
+                references: case.references().collect(),
+            }),
             under_way: case.under_way.clone().filter(|_| is_entered),
         })
     }
@@ -313,9 +353,7 @@ impl Cases {
         let Some(mail) = self.get(id) else {
             return Vec::new();
         };
-        let senders = mail.verified_senders();
-        let is_met =
-            |order: StandingOrder| mail.meets(&order) && !senders.is_disjoint(&order.senders);
+        let is_met = |order: StandingOrder| mail.holds(&order);
         self.collect(|other, case| {
             let is_held = (case.is_unanswered() || case.awaits_passphrase())
                 && (mail.is_unread_in(other) || self.standing_order(other).is_some_and(is_met));
@@ -345,51 +383,19 @@ impl Cases {
     /// Returns whether the e-mail `id` comes from somebody who has, or can get, an order to hold
     /// back.
     pub(crate) fn can_hold(&self, id: Digest, mail: &Case) -> bool {
-        let is_of_address = |address: Sender| {
-            self.iter().any(|(other, case)| {
-                other != id
-                    && case.verified_address().as_ref() == Some(&address)
-                    && (self.standing_order(other).is_some()
-                        || case.cases().any(|own| self.rests_on(own, other)))
-            })
+        let senders = mail.counts_as();
+        let has_brought_order = |(other, case): (Digest, &Case)| {
+            other != id
+                && case.mail.address == mail.mail.address
+                && case.origins().iter().any(|origin| senders.contains(origin))
+                && (self.standing_order(other).is_some()
+                    || case.cases().any(|own| self.rests_on(own, other)))
         };
-        mail.mail.sender.is_some() || mail.verified_address().is_some_and(is_of_address)
+        mail.senders().next().is_some() || self.iter().any(has_brought_order)
     }
 
     fn rests_on(&self, case: Digest, message: Digest) -> bool {
         self.get(case)
             .is_some_and(|case| case.mail.versions.rests_on(message))
-    }
-
-    /// Returns the arrivals that the change `id` may be about, and that no clerk could recognise
-    /// yet. That includes those which came after it, because closing it would release them too.
-    pub(crate) fn untyped(&self, id: Digest, mail: &Case) -> Vec<(Digest, &Case)> {
-        let senders = mail.verified_senders();
-        let changed: BTreeSet<Digest> = mail
-            .mail
-            .reading
-            .iter()
-            .flat_map(|reading| &reading.changed)
-            .copied()
-            .chain([id])
-            .collect();
-
-        let is_in_question = |(other, case): &(Digest, &Case)| {
-            if changed.contains(other) || case.mail.fingerprint == mail.mail.fingerprint {
-                return false;
-            }
-            let has_no_authority = || case.senders().next().is_none() && case.authority().is_none();
-            (case.is_unread() && !case.verified_senders().is_disjoint(&senders))
-                || (case.is_untyped()
-                    && (has_no_authority() || !self.senders_of(case).is_disjoint(&senders)))
-        };
-
-        let mut untyped: Vec<_> = self
-            .iter()
-            .filter(|_| !senders.is_empty())
-            .filter(is_in_question)
-            .collect();
-        untyped.sort_by_key(|(_, case)| case.received_at);
-        untyped
     }
 }

@@ -45,7 +45,6 @@ conflicts! {
     INBOX_FULL: "files", "inbox_full", "the inbox is full: ask the desk's operator to raise inbox_gib";
     NOT_ASKED: "changes", "not_asked", "it does not fit the e-mail's present answer";
     HAS_CHANGED: "changes", "has_changed", "the e-mail has corrected or withdrawn an order";
-    UNTYPED: "changes", "untyped", "the sender has an unread e-mail or an untyped order, which the change may be about";
     NOTE_LENGTH: "note", "length", "it is empty or too long";
     UNEXPLAINED: "note", "unexplained", "the e-mail has changed no order, so it needs an explanation";
     REPEATED: "id", "mailed_before", "this form has been sent before: see the case's page";
@@ -60,6 +59,13 @@ conflicts! {
 impl Refused {
     /// The inbox does not have the case.
     pub const NO_ARRIVAL: Self = Self::missing("arrival", "the desk's inbox does not have it");
+
+    /// Release 1.6.0 did not let a clerk finish a change before its sender's orders were typed.
+    pub const UNTYPED: Self = Self::conflict(
+        "changes",
+        "untyped",
+        "the sender has an unread e-mail or an untyped order, which the change may be about",
+    );
 
     /// Creates the refusal of an event that does not fit the present state.
     pub const fn conflict(field: &'static str, code: &'static str, reason: &'static str) -> Self {

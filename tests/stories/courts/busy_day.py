@@ -4,10 +4,14 @@ Usage: busy_day.py
 """
 
 import collections
+import contextlib
+import io
 import os
 import sys
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
+from unittest import mock
 
+import rule
 from generator import FIRST_COURT, USUAL_SEEDS, Choice, Generator
 
 from model import Case, Kind, Link, Mail, Model, Situation, Stage
@@ -95,6 +99,24 @@ def play_busy_day(seed: int) -> None:
     print(f"busy day {seed}: {ends}, {others} statements for {len(CHANGES)} changes")
 
 
+def check_leak(name: str, replacement: Callable, generator: type[Generator]) -> None:
+    """The model must notice if this function of its rule works as it did in release 1.6.0."""
+    with mock.patch.object(rule, name, replacement), contextlib.redirect_stderr(io.StringIO()):
+        for seed in range(CONVERSATIONS):
+            try:
+                play(generator(seed, Model()))
+            except AssertionError as fault:
+                assert "is answered, although" in str(fault), fault
+                return
+    raise AssertionError(f"no changed order is answered with the former {name}")
+
+
+def check_former_rules() -> None:
+    listed, is_of_sender = rule.listed, rule.is_of_sender
+    check_leak("listed", lambda change, cases: listed(change, cases)[:20], BusyDay)
+    check_leak("is_of_sender", lambda mail, case: mail.is_verified and is_of_sender(mail, case), Generator)
+
+
 def main() -> None:
     factor = int(os.environ.get("BAILIWICK_COURTS_SEEDS", 1))
     missing = set(Situation)
@@ -105,8 +127,10 @@ def main() -> None:
     assert not missing, f"the usual seeds no longer lead to {missing}: choose others"
     for seed in range(CONVERSATIONS * factor):
         play(Generator(seed, Model()))
-    for seed in range(factor):
+    # The court lacks DMARC on the first day.
+    for seed in range(factor + 1):
         play_busy_day(seed)
+    check_former_rules()
 
 
 if __name__ == "__main__":

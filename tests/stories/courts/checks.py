@@ -85,7 +85,13 @@ class Checks:
     def find_ids(self) -> None:
         """The desk has each e-mail once."""
         ids = self.office.ids
-        for item in self.ask("/v1/mail")["items"] + self.ask("/v1/arrivals")["arrivals"]:
+        items = self.ask("/v1/mail")["items"] + self.ask("/v1/arrivals")["arrivals"]
+        for mail in self.received():
+            if mail.is_automatic and mail.name not in ids:
+                # An automatic reply is on no list, and only in the history of its case.
+                history = self.ask(f"/v1/arrivals/{self.office.case_id(mail.about)}/messages")["messages"]
+                items += [{"title": message["title"], "arrival": message["id"]} for message in history]
+        for item in items:
             if name := re.search(r"mail-\d+-\d+", item["title"]):
                 assert ids.setdefault(name[0], item["arrival"]) == item["arrival"], f"the desk has {name[0]} twice"
         for mail in self.received():
@@ -100,11 +106,11 @@ class Checks:
         is_finished = mail.reading is Reading.CLOSED and mail.seen is not None
         compare(f"the reading of {mail}", answer, "a closed note" if is_finished else ANSWERS[mail.reading])
         compare(f"the cases that {mail} has changed", set(conversation["changed"]), self.case_ids(mail.changed))
-        waiting = self.case_ids([] if mail.is_automatic else mail.unread_in)
+        waiting = self.case_ids(mail.unread_in)
         compare(f"the cases that wait for {mail}", set(conversation["unread_in"]), waiting)
         if mail.reading is Reading.CHANGE:
-            untyped = set(self.ids(rule.untyped(mail, self.model.mails, self.model.cases)))
-            compare(f"what {mail} waits for", {other["id"] for other in conversation["untyped"]}, untyped)
+            listed = [self.office.case_id(case) for case in rule.listed(mail, self.model.cases)]
+            compare(f"the orders that {mail} lists", [case["id"] for case in conversation["earlier"]], listed)
         if mail.place is Place.ORDER:
             later = [other["id"] for other in conversation["later"]]
             compare(f"the later e-mails of {mail}", later, self.ids(self.model.later(mail.case)))
@@ -167,7 +173,7 @@ class Checks:
             assert DUTIES[case.stage] in duties, f"{case} is {case.stage.name}, but its tasks are {duties}"
 
     def check_open_mail(self, rows: list[Json]) -> None:
-        """Each open e-mail is somebody's task, and an unread order must be read within hours."""
+        """Each open e-mail is somebody's task, and an unread order or a change is due within hours."""
         tasks = [(row.get("arrival"), task) for row in rows for task in row["tasks"]]
         unsorted = {item["arrival"] for item in self.ask("/v1/mail")["items"]}
         for mail in self.received():
@@ -176,7 +182,8 @@ class Checks:
             if mail.reading is Reading.CLOSED:
                 compare(f"the reading tasks of the closed {mail}", own, [])
             elif mail.reading is Reading.CHANGE:
-                compare(f"the tasks of the change {mail}", [task["duty"] for task in own], ["read-message"])
+                deadlines = [(task["duty"], datetime.datetime.fromisoformat(task["due"])) for task in own]
+                compare(f"the tasks of the change {mail}", deadlines, [("read-message", mail.arrived_at + READING)])
             elif mail.place is Place.ORDER:
                 deadlines = [datetime.datetime.fromisoformat(task["due"]) for task in own]
                 compare(f"the time for reading {mail}", deadlines, [mail.arrived_at + READING])
@@ -194,9 +201,9 @@ class Checks:
                 others = [row["title"] for row, other in above if not (other and other.is_emergency)]
                 compare(f"the other rows above the emergency {case}", others, [])
         waiting = [case for case in listed if case and case.is_waiting and case.order.is_genuine]
-        to_enter = [case for case in waiting if not (case.order.is_unread or case.owes_passphrase)]
+        to_enter = [case for case in waiting if not (case.order.is_open or case.owes_passphrase)]
         to_enter = [case for case in to_enter if not self.model.unread(case)]
-        by_urgency = sorted(to_enter, key=lambda case: (not case.is_emergency, case.due))
+        by_urgency = sorted(to_enter, key=lambda case: (not case.is_emergency, not case.is_urgent, case.due))
         compare("the sequence of the orders to enter", list(map(str, to_enter)), list(map(str, by_urgency)))
 
     def check_case_pages(self) -> None:

@@ -8,6 +8,7 @@ from collections.abc import Iterable, Iterator
 from typing import Any
 
 import clerk
+import rule
 from clerk import Mention
 
 from model import COURTS, STRANGER, Case, Kind, Link, Mail, Model, Place, Reading, Stage
@@ -16,7 +17,7 @@ from model import COURTS, STRANGER, Case, Kind, Link, Mail, Model, Place, Readin
 Choice = tuple[float, tuple]
 
 # The seeds that a real desk plays. Together they lead to every situation, which keeps that run short.
-USUAL_SEEDS = [431, 840, 304]
+USUAL_SEEDS = [96, 247, 254]
 ORDERS = 5
 OTHER_MAILS = 11
 MAILS_A_DAY = 6
@@ -51,6 +52,8 @@ class Generator:
         self.orders_left, self.others_left = ORDERS, OTHER_MAILS
         # An address of the first court that the register does not have.
         self.department = f"abteilung-{seed}@{FIRST_COURT.split('@')[1]}"
+        # The addresses whose domain has no DMARC record, so that none of their e-mails is verified.
+        self.without_dmarc = {FIRST_COURT, self.department} if seed % 3 == 0 else set()
 
     def steps(self) -> Iterator[tuple[str, list]]:
         """Yields each step as a method's name and its arguments, until all e-mails are written and no work remains."""
@@ -125,8 +128,12 @@ class Generator:
         return self.random.random() < 0.1
 
     def work_on_change(self, mail: Mail) -> Iterator[Choice]:
-        """A clerk looks among the typed orders, and is done as soon as she has dealt with all that she can find."""
-        typed = {case: case.row for case in self.model.cases if case.was_entered and case.order.court == mail.court}
+        """A clerk looks among the listed orders, and is done as soon as she has dealt with all that she can find."""
+        cases = rule.listed(mail, self.model.cases)
+        if mail.is_explained:
+            # The list has no answered orders. She searches for one only once the court has named it.
+            cases += [case for case in self.model.cases if case.stage is Stage.ANSWERED]
+        typed = {case: case.row for case in cases if case.was_entered}
         found, is_clear = list(mail.unread_in), True
         for mention, meant in mail.mentions.items():
             rows = clerk.find(mention, list(typed.values()))
@@ -142,7 +149,7 @@ class Generator:
                 yield 2, (self.model.effect(mail, case), mail, case)
         if not is_clear:
             yield 0.5, ("ask_court", mail)
-        elif not to_change and self.model.can_finish(mail):
+        elif not to_change:
             yield 4, ("finish", mail)
 
     def sorting(self) -> Iterator[Choice]:
@@ -174,8 +181,6 @@ class Generator:
 
     def mistakes(self, mail: Mail) -> Iterator[Choice]:
         """The rule cannot make up for a change that a clerk overlooks, so she errs only in other ways."""
-        if mail.reading is Reading.CHANGE and not self.model.can_finish(mail):
-            yield 0.2, ("finish_in_vain", mail)
         # An e-mail cannot leave a case that it has changed.
         if mail.reading is Reading.CHANGE and mail.place is Place.UNREAD and mail.case not in mail.changed:
             yield 0.3, ("dismiss", mail, mail.case)
@@ -188,6 +193,7 @@ class Generator:
         self.invented += 1
         number = f"{self.seed}-{self.invented}"
         court = FIRST_COURT if sender == self.department else sender
+        is_verified &= sender not in self.without_dmarc
         details |= {"account": f"account-{number}", "day": self.invented // MAILS_A_DAY}
         return Mail(f"mail-{number}", kind, sender, is_verified, court, len(self.model.mails), **details)
 
@@ -260,7 +266,10 @@ class Generator:
         meant = [case, *sharing] if is_whole else [case]
         self.meant.update(meant)
         mail.meanings.update(dict.fromkeys(meant, kind))
-        mail.mentions[Mention(*self.pick(details), is_whole=is_whole)] = meant
+        mention = Mention(*self.pick(details), is_whole=is_whole)
+        mail.mentions[mention] = meant
+        if not mail.is_verified and self.random.random() < 0.5:
+            mail.quoted = mention.reference
 
     def junk(self) -> Mail:
         """Invents a stranger's emergency, or a forged one in a court's name."""
@@ -271,8 +280,7 @@ class Generator:
     def follow_up(self, case: Case) -> Mail:
         self.others_left -= 1
         own, court = case.order.sender, case.order.court
-        # An order in an old thread gets no acknowledgement to quote or answer, and an unregistered address may not.
-        links = [Link.NONE, Link.THREAD] if case.order.about or own != court else list(Link)
+        links = list(Link) if case.has_number else [Link.NONE, Link.THREAD]
         if self.random.random() < 0.15:
             meanings = {case: Kind.REMINDER}
             return self.mail(Kind.REMINDER, own, True, about=case, link=links[-1], is_automatic=True, meanings=meanings)

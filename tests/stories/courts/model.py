@@ -40,8 +40,8 @@ Situation = enum.Enum(
     DELIVERED_TWICE RESTARTED_WITH_UNREAD HELD_BY_LATER_MAIL ORDER_IN_THREAD WITHDRAWN_BY_LATER_MAIL
     AUTOMATIC_REPLY_AFTER_APPROVAL NEW_ORDER_CHANGED_ANOTHER CHANGED_TWO_ORDERS CHANGED_BEFORE_ARRIVAL
     CHANGED_DESPITE_WRONG_REFERENCE CHANGED_SHARED_REFERENCE ANSWERED_FOR_VICTIM SAID_YES SAID_NO ASKED_AGAIN
-    EMERGENCY_DID_NOT_WAIT EMERGENCY_OVERTAKEN HELD_BY_DEPARTMENT HELD_AFTER_DONE DONE_TOO_EARLY DONE_WITH_REASON
-    HELD_WITHOUT_DATE
+    EMERGENCY_DID_NOT_WAIT EMERGENCY_OVERTAKEN HELD_BY_DEPARTMENT HELD_AFTER_DONE DONE_BEFORE_ENTRY DONE_WITH_REASON
+    HELD_WITHOUT_DATE HELD_WITHOUT_DMARC HELD_BY_UNVERIFIED_CHANGE EMERGENCY_IGNORED_UNVERIFIED
     """,
 )
 
@@ -62,6 +62,8 @@ class Mail:
     is_genuine: bool = True
     about: Case | None = None
     link: Link = Link.NONE
+    # The authority's reference in the text of an unverified e-mail.
+    quoted: str | None = None
     # What its scans really say about other orders. The desk cannot read them.
     meanings: dict[Case, Kind] = dataclasses.field(default_factory=dict)
     # How its scans describe those orders, and the orders that each description really means.
@@ -108,6 +110,10 @@ class Mail:
         return self.reading in (Reading.UNREAD, Reading.CHANGE)
 
     @property
+    def is_called_change(self) -> bool:
+        return self.reading is Reading.CHANGE or (self.reading is Reading.CLOSED and self.seen is not None)
+
+    @property
     def has_order(self) -> bool:
         return self.is_genuine and self.kind in (Kind.ORDER, Kind.EMERGENCY)
 
@@ -118,6 +124,11 @@ class Mail:
 
     def is_from_court_of(self, case: Case) -> bool:
         return self.is_verified and self.sender == case.known_court
+
+    def names(self, case: Case) -> bool:
+        """Whether its text has the case's number, or its reference as a clerk has typed it."""
+        has_number = self.about is case and self.link is Link.NUMBER
+        return has_number or (case.was_entered and self.quoted == case.order.reference)
 
     def describe(self) -> str:
         about = f" about {self.about} (link: {self.link.name})" if self.about else ""
@@ -134,6 +145,7 @@ class Case:
     version: Mail
     due: datetime.datetime | None = None
     stage: Stage = Stage.WAITING
+    corrections: list[Mail] = dataclasses.field(default_factory=list)
     entered: list[Mail] = dataclasses.field(default_factory=list)
     # How many of those versions differ from the one before.
     texts: int = 0
@@ -148,18 +160,28 @@ class Case:
         return self.order.name
 
     @property
+    def is_urgent(self) -> bool:
+        return self.order.kind is Kind.EMERGENCY and self.order.sender in COURTS
+
+    @property
     def is_emergency(self) -> bool:
-        return self.order.kind is Kind.EMERGENCY and self.order.is_verified and self.order.sender in COURTS
+        """The desk believes an unverified emergency only once a clerk has typed it."""
+        return self.is_urgent and (self.order.is_verified or self.was_entered)
 
     @property
     def is_about_victim(self) -> bool:
         """Whether it looks for a missing person, and names no offence. That is so for half of the emergencies."""
-        return self.is_emergency and self.order.sequence % 4 < 2
+        return self.is_urgent and self.order.sequence % 4 < 2
 
     @property
     def known_court(self) -> str | None:
         """The desk learns the authority of an unregistered address only when the order is typed."""
         return self.order.court if self.was_entered or self.order.sender in COURTS else None
+
+    @property
+    def has_number(self) -> bool:
+        """Whether the court has an acknowledgement to quote or answer. An unregistered address may get none."""
+        return self.order.is_verified and self.order.sender in COURTS and not self.order.about
 
     @property
     def is_open(self) -> bool:
@@ -211,7 +233,7 @@ class Model:
 
     def unread(self, case: Case) -> list[Mail]:
         """Returns the e-mails in a case that hold its records back."""
-        return [mail for mail in self.mails if case in mail.unread_in and not mail.is_automatic]
+        return [mail for mail in self.mails if case in mail.unread_in]
 
     def later(self, case: Case) -> list[Mail]:
         """Returns the e-mails that a case's page shows beside the order. Above a form, those are only changes."""
@@ -219,9 +241,6 @@ class Model:
 
     def is_held(self, case: Case) -> bool:
         return any(rule.meets(mail, case) for mail in self.mails) or bool(self.unread(case))
-
-    def can_finish(self, mail: Mail) -> bool:
-        return not any(rule.untyped(mail, self.mails, self.cases))
 
     def effect(self, mail: Mail, case: Case) -> str:
         """Returns the step that says truthfully what an e-mail still means for a case."""
@@ -245,6 +264,8 @@ class Model:
                 is_overtaken = is_earlier and mail.is_unread and case in mail.meanings
                 self._note(Situation.EMERGENCY_OVERTAKEN, case.is_emergency and is_overtaken)
                 self._note(Situation.HELD_BY_DEPARTMENT, mail.sender not in COURTS)
+                self._note(Situation.HELD_WITHOUT_DMARC, mail.is_unread and not mail.is_verified)
+                self._note(Situation.HELD_BY_UNVERIFIED_CHANGE, case.order.is_verified and not mail.is_verified)
                 self._note(Situation.HELD_AFTER_DONE, not mail.is_open)
                 self._note(Situation.HELD_WITHOUT_DATE, is_earlier and not mail.is_open and not case.is_dated)
                 self._note(Situation.ASKED_AGAIN, any(case is cleared for cleared, _ in mail.cleared))
@@ -276,6 +297,8 @@ class Model:
             if case.stage is Stage.QUEUED and not self.is_held(case):
                 skipped = [mail for mail in self.mails if mail.is_unread and rule.is_of_sender(mail, case)]
                 self._note(Situation.EMERGENCY_DID_NOT_WAIT, any(not mail.cleared for mail in skipped))
+                unproven = [mail for mail in skipped if not mail.is_verified and not rule.precedes(mail, case)]
+                self._note(Situation.EMERGENCY_IGNORED_UNVERIFIED, any(not mail.cleared for mail in unproven))
                 self._check_order_stands(case)
                 case.stage, case.owes_passphrase = Stage.ANSWERED, True
                 self.answers.append((case, case.version.account))
@@ -286,6 +309,7 @@ class Model:
         case.stage = Stage.ENTERED
         case.texts += case.entered[-1:] != [case.version]
         case.entered.append(case.version)
+        case.due = min(case.due, case.version.arrived_at + case.time_allowed)
 
     def approve(self, case: Case) -> None:
         case.stage = Stage.APPROVED
@@ -345,6 +369,7 @@ class Model:
     def finish(self, mail: Mail) -> None:
         """A clerk is done with a change."""
         self._note(Situation.DONE_WITH_REASON, not mail.changed)
+        self._note(Situation.DONE_BEFORE_ENTRY, any(case.is_waiting for case in rule.listed(mail, self.cases)))
         mail.reading = Reading.CLOSED
         if mail.seen is None:
             mail.seen = {case: case.texts for case in self.cases}
@@ -354,16 +379,10 @@ class Model:
             self.discard(mail)
         self._end_matches(mail)
 
-    def finish_in_vain(self, mail: Mail) -> None:
-        self._note(Situation.DONE_TOO_EARLY)
-
     def read(self, mail: Mail, case: Case) -> None:
         self._clear(mail, case)
         mail.settled.add(case)
-        if case is mail.case:
-            mail.place = Place.READ
-        else:
-            mail.also_in[case] = True
+        self._mark_read(mail, case)
 
     def correct(self, mail: Mail, case: Case) -> None:
         self._note(Situation.CORRECTED_AFTER_APPROVAL, case.stage in (Stage.APPROVED, Stage.OPENED))
@@ -372,6 +391,7 @@ class Model:
         case.due = due if case.stage is Stage.ANSWERED else min(due, case.due)
         case.has_skipped_version |= case.version not in case.entered
         case.version = mail
+        case.corrections.append(mail)
         self._stop_answer(case)
         for later in self._later_changes(case):
             later.settled.discard(case)
@@ -421,6 +441,8 @@ class Model:
             mail.case = next((case for case in matches if mail.is_from_court_of(case)), mail.about)
             for case in matches:
                 self._make_unread(mail, case)
+                if mail.is_automatic:
+                    self._mark_read(mail, case)
         elif mail.sender in COURTS:
             self._start_case(mail)
         else:
@@ -456,10 +478,14 @@ class Model:
         is_latest = case.version is case.order or not self._later_changes(case)
         assert is_latest, f"{case} is answered as {case.version} has it, which was replaced"
         for mail in self.mails:
-            is_of_sender = mail.is_verified and mail.sender in (case.order.sender, case.order.court)
+            is_believed = mail.is_verified or mail.is_called_change
+            is_of_sender = is_believed and mail.sender in (case.order.sender, case.order.court)
+            # A court without DMARC is believed as far as its order was. A forger must not stall an emergency.
+            is_like_order = mail.sender == case.order.sender and not case.order.is_verified
+            is_like_order &= not case.is_urgent or mail.quoted == case.order.reference
             is_reply = mail.about is case and mail.link is not Link.NONE
             # A clerk who has dismissed the e-mail from this case has said something false.
-            if (is_of_sender or is_reply) and case not in mail.left:
+            if (is_of_sender or is_like_order or is_reply) and case not in mail.left:
                 assert self.effect(mail, case) == "read", f"{case} is answered, although {mail} has changed it"
 
     def _clear(self, mail: Mail, case: Case) -> None:
@@ -475,6 +501,12 @@ class Model:
     def _mark(self, mail: Mail, case: Case) -> None:
         mail.marked.add(case)
         self._make_unread(mail, case)
+
+    def _mark_read(self, mail: Mail, case: Case) -> None:
+        if case is mail.case:
+            mail.place = Place.READ
+        else:
+            mail.also_in[case] = True
 
     def _move(self, mail: Mail, case: Case) -> None:
         self._take_out(mail)

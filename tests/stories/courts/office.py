@@ -77,7 +77,7 @@ class Office:
 
     def case_number(self, case: Case) -> str:
         """Returns the number that the court was given, or will find in its first letter."""
-        if case.order.about or case.order.sender not in COURTS:
+        if not case.has_number:
             return self.case_id(case)[:8]
         return re.search(r"\b[0-9a-f]{8}\b", self.acknowledgements(case.order)[0]["Subject"])[0]
 
@@ -137,7 +137,7 @@ class Office:
         elif mail.link is Link.REPLY:
             headers["In-Reply-To"] = self.acknowledgements(mail.about.order)[0]["Message-ID"]
         lines = [f"{name}: {value}" for name, value in headers.items()]
-        lines += ["", f"An invented {mail.kind.name.lower()}: {mail.account}.", ""]
+        lines += ["", f"An invented {mail.kind.name.lower()}: {mail.account}.", mail.quoted or "", ""]
         (self.services.maildir / f"new/{next(self.deliveries):06}").write_text("\n".join(lines))
 
     def restart(self) -> None:
@@ -165,14 +165,14 @@ class Office:
         else:
             typed |= {"offence.label": f"sold tickets that never existed, as {version} says", "offence.code": "fraud"}
             typed |= {"subject_role": "suspect", "offence.maximum_years": "5", "terms_violation": "true"}
-        if case.is_emergency:
+        if case.is_urgent:
             typed |= {"threat.victim": "child", "threat.statement": "An invented danger."}
         return typed
 
     def enter(self, case: Case) -> None:
         path = self.order_page(case)
         self.store_number(target(case, case.version.account))
-        first = {"authority": COURTS[case.order.court], "priority": "emergency" if case.is_emergency else "routine"}
+        first = {"authority": COURTS[case.order.court], "priority": "emergency" if case.is_urgent else "routine"}
         page = self.clerk.submit(self.clerk.load(path), path, first)
         page = self.clerk.submit(page, path, self.typed_order(case))
         page = self.clerk.submit(page, "/enter", {"dual": "both", "conflict": "none", "protected": "none"})
@@ -319,13 +319,6 @@ class Office:
     def finish(self, mail: Mail) -> None:
         self.press("done", mail, **{"changes-note": "" if mail.changed else "It changes none of our orders."})
 
-    def finish_in_vain(self, mail: Mail) -> None:
-        """The page has no button, and the desk refuses that of an older page."""
-        path = self.mail_page(mail)
-        assert "done" not in self.clerk.load(path).labels, f"{mail} offers Done too early"
-        page = self.clerk.post(path, {"changes": "close", "changes-note": "It changes none of our orders."})
-        assert page.status == 409, f"Done was not refused for {mail}: {page}"
-
     def read(self, mail: Mail, case: Case) -> None:
         self.press("read", mail, case)
 
@@ -336,7 +329,7 @@ class Office:
         self.change("withdraw", mail, case)
 
     def change(self, action: str, mail: Mail, case: Case) -> None:
-        """Changes the order in whose case an e-mail is unread, or else one that is listed, or else types its number."""
+        """Changes the order in whose case an e-mail is unread, or else one that is listed, or else an answered one."""
         if case in mail.unread_in:
             self.press(action, mail, case)
         else:
@@ -344,6 +337,7 @@ class Office:
             if line := re.search(rf'id="order-(\d+)" href="[^"]*/{self.case_id(case)}/case"', page.source):
                 self.clerk.press(page, f"{action}-{line[1]}", {})
             else:
+                assert not case.is_open, f"{mail} does not list {case}: {page}"
                 self.clerk.press(page, f"{action}-other", {"case": self.case_number(case)})
         # The desk stops the old requests in the background if the vaults are slow, and says when it has.
         path = f"/v1/arrivals/{self.case_id(case)}/messages"

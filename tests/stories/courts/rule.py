@@ -6,16 +6,17 @@ Its functions are pure. They read only what the desk knows, and never what a sca
 from __future__ import annotations
 
 import typing
-from collections.abc import Iterator
 
 if typing.TYPE_CHECKING:
     from model import Case, Mail
 
 
 def is_of_sender(mail: Mail, case: Case) -> bool:
-    """Whether the e-mail verifiably comes from the order's authority, or from the address that sent the order."""
-    is_same_address = mail.is_verified and case.order.is_verified and mail.sender == case.order.sender
-    return is_same_address or mail.is_from_court_of(case)
+    """Whether the e-mail counts as one of the order's authority, or of an address that sent the order."""
+    from_same_address = [version for version in (case.order, *case.corrections) if version.sender == mail.sender]
+    if mail.is_verified or mail.is_called_change:
+        return bool(from_same_address) or mail.sender == case.known_court
+    return any(not version.is_verified for version in from_same_address)
 
 
 def precedes(mail: Mail, case: Case) -> bool:
@@ -38,15 +39,23 @@ def meets(mail: Mail, case: Case) -> bool:
         return False
     if not case.is_entered:
         return True
-    is_skipped = mail.is_unread and case.is_emergency and precedes(mail, case)
+    is_unproven = not mail.is_verified and mail.quoted != case.order.reference
+    is_skipped = mail.is_unread and case.is_emergency and (precedes(mail, case) or is_unproven)
     return not is_skipped and case.clearance not in mail.cleared
 
 
-def untyped(change: Mail, mails: list[Mail], cases: list[Case]) -> Iterator[Mail]:
-    """Yields the arrivals that must be read or typed before a clerk can be done with a change."""
-    if not change.is_verified:
-        return
-    recognised = [change, *(case.order for case in change.changed)]
-    unread = [mail for mail in mails if mail.is_unread and mail.is_verified and mail.sender == change.sender]
-    waiting = [case for case in cases if case.is_waiting and (is_of_sender(change, case) or not case.known_court)]
-    yield from (mail for mail in unread + [case.order for case in waiting] if mail not in recognised)
+def rank(change: Mail, case: Case) -> tuple[bool, int]:
+    """A change's page begins with the orders that its text names, and then has the newest."""
+    return not change.names(case), -case.order.sequence
+
+
+def listed(change: Mail, cases: list[Case]) -> list[Case]:
+    """Returns the orders that the page of an open change lists, in their sequence."""
+
+    def is_listed(case: Case) -> bool:
+        if case.is_withdrawn or case.order is change or case in change.changed:
+            return False
+        is_in_question = is_of_sender(change, case) or case in change.unread_in
+        return is_in_question and (case.is_open or case.owes_passphrase or change.names(case))
+
+    return sorted(filter(is_listed, cases), key=lambda case: rank(change, case))

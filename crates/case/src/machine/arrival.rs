@@ -16,8 +16,10 @@ impl Work<'_> {
         // form.
         case.notes.emergency = case.mail.is_emergency();
         let mail = &case.mail;
+        // A bounce is often marked as an automatic reply too, but somebody must act on it.
+        let is_no_task = mail.is_report || (mail.is_auto_reply && !mail.is_bounce);
         let needs_no_reading =
-            mail.is_explained || (!mail.may_change_order() && mail.reply_to.is_some());
+            mail.is_explained || is_no_task || (mail.is_bounce && mail.reply_to.is_some());
         case.mail.reading = case.is_mailed().then(|| Reading {
             state: if needs_no_reading {
                 ReadingState::Closed
@@ -28,9 +30,12 @@ impl Work<'_> {
             ..Reading::default()
         });
 
-        if case.mail.is_report {
+        if is_no_task {
             for other in Vec::from_iter(case.cases()) {
                 case.mark_read(other, self.now);
+            }
+            if case.mail.reply_to.is_none() {
+                case.discard(self.now);
             }
         }
 
@@ -78,7 +83,15 @@ impl Work<'_> {
             case.notes.emergency |= later.is_emergency() && case.notes.typed.is_empty();
             case.mail.fingerprint = later.fingerprint;
             case.mail.is_untrusted &= later.is_untrusted;
-            case.mail.is_auto_reply &= later.is_auto_reply;
+            if case.mail.is_auto_reply && !later.is_auto_reply {
+                // A forger's copy with that header must not bury the genuine e-mail.
+                case.mail.is_auto_reply = false;
+                case.restore();
+                for other in Vec::from_iter(case.cases()) {
+                    case.keep_unread_in(other);
+                }
+            }
+
             case.mail.sender = later.sender;
             case.mail.authorities = later.authorities;
             case.mail.check = later.check;
@@ -93,13 +106,8 @@ impl Work<'_> {
             case.mail.dispatches.extend(later.dispatches);
 
             // It may have been closed only because it could hold nothing back.
-            if let Some(reading) = case
-                .mail
-                .reading
-                .as_mut()
-                .filter(|reading| reading.state == ReadingState::Closed)
-            {
-                reading.state = ReadingState::Unread;
+            if case.reading_state() == Some(ReadingState::Closed) && !case.mail.is_auto_reply {
+                case.set_reading_state(ReadingState::Unread);
             }
         })
     }
@@ -162,7 +170,8 @@ impl Work<'_> {
     }
 
     /// A reply is kept as long as its case, and a case until its replies have been read. A done
-    /// change is kept while an authority waits for an order that it holds back.
+    /// change is kept while an authority waits for an order that it holds back. It is also kept
+    /// until the arrivals that waited at its *Done* have been entered, and can be compared with it.
     pub(super) fn expire(&mut self, kept: Duration) -> Result<(), Refused> {
         let cases = self.cases;
         let now = self.now;
@@ -180,7 +189,17 @@ impl Work<'_> {
             holding.extend(cases.overtaking(&order).map(|(id, _)| id));
         }
 
+        let unentered = cases.collect(|_, case| {
+            let may_be_order = case.is_waiting() || (case.is_unread() && case.entries.is_empty());
+            may_be_order.then_some(case.received_at)
+        });
+        let waiting_since = unentered.into_iter().min();
+
         for (id, case) in cases.iter().filter(|(_, case)| case.has_expired(kept, now)) {
+            if waiting_since.is_some_and(|since| case.done_at().is_some_and(|at| since <= at)) {
+                continue;
+            }
+
             let mut homes = case.cases().filter_map(|home| cases.get(home));
             let is_awaited =
                 holding.contains(&id) || (cases.has_unread_message(id) && !case.mail.is_aside);

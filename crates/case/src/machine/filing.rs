@@ -19,9 +19,7 @@ impl Work<'_> {
 
         // An e-mail that holds the case back can be filed like one that matches it, and so can any
         // open change.
-        let is_later = order.iter().any(|order| {
-            message.meets(order) && !message.verified_senders().is_disjoint(&order.senders)
-        });
+        let is_later = order.iter().any(|order| message.holds(order));
         let is_in = message.is_in(case) || is_later || (is_change && message.is_open_change());
         self.check_filing(id, &message, action, case, is_in)?;
 

@@ -10,6 +10,9 @@ use crate::{Case, Refused};
 
 impl Case {
     pub(super) fn set_reading_state(&mut self, state: ReadingState) {
+        // A clerk's word counts for more than the e-mail's header.
+        self.mail.is_auto_reply &= state != ReadingState::Change;
+
         if let Some(reading) = &mut self.mail.reading {
             reading.state = state;
             if state != ReadingState::Closed {
@@ -136,10 +139,6 @@ impl Work<'_> {
     fn finish(&mut self, id: Digest, reading: &Reading) -> Result<(), Refused> {
         let mail = self.get(id)?;
         let now = self.now;
-        if !self.cases.untyped(id, mail).is_empty() {
-            return Err(Refused::UNTYPED);
-        }
-
         let is_order = |case: &Digest| {
             self.cases
                 .get(*case)

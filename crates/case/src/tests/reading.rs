@@ -1,12 +1,14 @@
 //! Tests when an e-mail is due, and which orders a change meets once it is done.
 
 use bailiwick_casework::mail::changes::{ChangeAnswer, ChangeNote, ChangeStatement, Content};
-use bailiwick_casework::mail::messages::FilingAction;
-use bailiwick_casework::tasks::{Duty, Phase};
+use bailiwick_casework::mail::messages::{FilingAction, SenderCheck};
+use bailiwick_casework::mail::service::words;
+use bailiwick_casework::tasks::{CaseTask, Duty, Phase, Urgency};
 use bailiwick_types::Digest;
 
-use super::desk::{Desk, HOUR, Paper, START, answer, filed, name};
-use crate::{Change, Event, Refused, Seen, apply, phase};
+use super::desk::{Desk, HOUR, Paper, START, answer, filed, mail, name};
+use crate::correspondence::MailRecord;
+use crate::{CaseLink, Change, Event, Refused, Seen, apply, phase};
 
 impl Desk {
     pub(super) fn read(&mut self, id: Digest, content: Content) {
@@ -27,6 +29,35 @@ impl Desk {
         let note = "We do not have this order.".to_owned();
         self.state(id, ChangeStatement::Close { note });
         id
+    }
+
+    /// Receives an e-mail in the name of the court `north`, with further facts.
+    fn receive_with(&mut self, change: impl FnOnce(&mut MailRecord)) -> Digest {
+        let id = self.new_id();
+        let mut case = mail(id, "office@north.example", Some("north"), self.now);
+        change(&mut case.mail);
+        self.change(id, Change::Arrived(Box::new(case)));
+        id
+    }
+
+    fn receive_unverified(&mut self, text: &str) -> Digest {
+        self.receive_with(|mail| {
+            mail.sender = None;
+            mail.check = Some(SenderCheck::Unverified);
+            mail.words = words(text);
+        })
+    }
+
+    fn unverified_order(&mut self, paper: &Paper) -> Digest {
+        let id = self.receive_unverified("");
+        self.read(id, Content::NewOrder);
+        self.enter(id, paper);
+        id
+    }
+
+    fn tasks(&self, id: Digest) -> Vec<CaseTask> {
+        let state = phase(&self.cases, id, &Seen::default(), self.now);
+        state.expect("the case").tasks
     }
 
     fn done_change(&mut self) -> Digest {
@@ -232,4 +263,135 @@ fn a_finished_change_has_a_closed_note_and_only_other_closed_emails_have_a_no() 
         ..ChangeNote::default()
     };
     assert_eq!(desk.conversation(id).answer, Some(ChangeAnswer::Yes(open)));
+}
+
+#[test]
+fn an_unverified_email_holds_more_orders_the_more_credible_it_is() {
+    let mut desk = Desk::new();
+    let emergency = Paper {
+        is_emergency: true,
+        ..Paper::new("child", START)
+    };
+    let orders = [
+        desk.unverified_order(&Paper::new("routine", START)),
+        desk.unverified_order(&emergency),
+        desk.order(&Paper::new("verified", START)),
+    ];
+    let held = |desk: &Desk| orders.map(|id| desk.cases.is_held_by_mail(id));
+
+    for (text, is_emergency_held) in [("2027/other", false), ("Ref. 2027/child", true)] {
+        let letter = desk.receive_unverified(text);
+        assert_eq!(held(&desk), [true, is_emergency_held, false], "{text}");
+
+        // Discarding it unread says nothing about the orders.
+        desk.change(letter, filed(FilingAction::Discard, None, name("ada")));
+        assert_eq!(held(&desk), [true, is_emergency_held, false], "{text}");
+
+        desk.read(letter, Content::Change);
+        assert_eq!(held(&desk), [true; 3], "{text}");
+        desk.finish(letter);
+        assert_eq!(held(&desk), [false; 3], "{text}");
+    }
+}
+
+#[test]
+fn a_change_lists_every_order_that_done_releases() {
+    let mut desk = Desk::new();
+    let mut orders = Vec::from_iter(
+        (0..25).map(|number| desk.order(&Paper::new(&format!("user-{number}"), START))),
+    );
+    let foreign = desk.receive_from("office@south.example", Some("south"));
+    desk.read(foreign, Content::NewOrder);
+    orders.push(foreign);
+
+    let change = desk.receive_with(|mail| mail.other_cases.push(CaseLink::unread(foreign)));
+    desk.read(change, Content::Change);
+    assert!(orders.iter().all(|id| desk.cases.is_held_by_mail(*id)));
+    let listed = desk.conversation(change).earlier;
+    assert!(listed.iter().map(|case| &case.id).eq(orders.iter().rev()));
+
+    desk.finish(change);
+    assert!(!orders.iter().any(|id| desk.cases.is_held_by_mail(*id)));
+}
+
+#[test]
+fn an_order_that_is_typed_after_done_is_asked_about_however_late() {
+    let kept = HOUR * 100;
+    let mut desk = Desk::new();
+    let withdrawn = desk.order(&Paper::new("withdrawn", START));
+    let untyped = desk.receive();
+    let change = desk.receive();
+    desk.read(change, Content::Change);
+    desk.change(
+        change,
+        filed(FilingAction::Withdraw, Some(withdrawn), name("ada")),
+    );
+    desk.finish(change);
+    let unplaced = desk.done_change();
+
+    desk.now = desk.now.plus(kept);
+    desk.happen(Event::Expired(kept));
+    desk.read(untyped, Content::NewOrder);
+    desk.enter(untyped, &Paper::new("untyped", START));
+    assert_eq!(desk.later(untyped), [change, unplaced]);
+
+    let page = desk.conversation(untyped);
+    let changed = &page.later[0].changed;
+    assert!(
+        matches!(&changed[..], [order] if order.id == withdrawn && order.subjects == "withdrawn")
+    );
+    let hidden = desk
+        .cases
+        .conversation(untyped, |case| !case.mail.versions.is_withdrawn());
+    assert!(hidden.expect("the case").later[0].changed.is_empty());
+}
+
+#[test]
+fn an_open_change_keeps_the_deadline_and_the_urgency_of_an_unread_email() {
+    for (is_verified, urgency) in [(true, Urgency::Emergency), (false, Urgency::Claimed)] {
+        let mut desk = Desk::new();
+        let id = desk.receive_with(|mail| {
+            mail.is_urgent = true;
+            mail.sender = is_verified.then(|| name("north"));
+        });
+        let unread = desk.tasks(id).remove(0);
+        assert_eq!(unread.rank(), (urgency, START.plus(HOUR * 4)));
+
+        desk.read(id, Content::Change);
+        assert_eq!(desk.tasks(id), [unread]);
+    }
+}
+
+#[test]
+fn an_automatic_reply_is_no_task_unless_it_is_a_bounce_or_a_clerk_doubts_it() {
+    let mut desk = Desk::new();
+    let case = desk.order(&Paper::new("suspect", START));
+    for (home, is_bounce) in [(Some(case), false), (None, false), (Some(case), true)] {
+        let reply = desk.receive_with(|mail| {
+            mail.is_auto_reply = true;
+            mail.is_bounce = is_bounce;
+            mail.is_aside = home.is_some();
+            mail.reply_to = home;
+        });
+        assert_eq!(desk.tasks(reply).is_empty(), !is_bounce);
+        let history = desk.conversation(case).messages;
+        assert_eq!(history.iter().any(|mail| mail.id == reply), home.is_some());
+        assert!(!desk.cases.is_held_by_mail(case));
+    }
+
+    let doubted = desk.receive_with(|mail| mail.is_auto_reply = true);
+    desk.read(doubted, Content::Change);
+    assert_eq!(desk.later(case), [doubted]);
+}
+
+#[test]
+fn a_copy_that_calls_itself_automatic_does_not_bury_the_genuine_email() {
+    for is_automatic in [true, false] {
+        let mut desk = Desk::new();
+        let id = desk.receive_with(|mail| mail.is_auto_reply = true);
+        let mut later = mail(id, "office@north.example", Some("north"), desk.now).mail;
+        later.is_auto_reply = is_automatic;
+        desk.change(id, Change::Redelivered(String::new(), Box::new(later)));
+        assert_eq!(desk.tasks(id).is_empty(), is_automatic);
+    }
 }

@@ -1,6 +1,6 @@
 //! Tests that the upgrade sets nothing free that an e-mail held back in release 1.5.0.
 
-use bailiwick_casework::mail::changes::{ChangeAnswer, ChangeNote};
+use bailiwick_casework::mail::changes::{ChangeAnswer, ChangeNote, Content};
 use bailiwick_casework::mail::service::words;
 use bailiwick_types::{Digest, Timestamp};
 use serde_json::{Value, json};
@@ -159,4 +159,21 @@ fn a_closed_note_counts_as_done_and_becomes_a_comment() {
         (desk.later(overtaken), desk.later(newer)),
         (vec![MAIL], vec![])
     );
+}
+
+#[test]
+fn a_closed_note_stays_closed_for_an_untyped_order_and_still_holds_it_back() {
+    let mut desk = Desk::new();
+    let untyped = desk.receive();
+    desk.read(untyped, Content::NewOrder);
+    let at = desk.now;
+    desk.upgrade(at, "", noted("a withdrawal", Some(at)));
+    assert!(
+        desk.cases
+            .get(MAIL)
+            .is_some_and(|mail| !mail.is_open_mail())
+    );
+
+    desk.enter(untyped, &Paper::new("untyped", START));
+    assert_eq!(desk.later(untyped), [MAIL]);
 }

@@ -46,7 +46,7 @@ pub struct Conversation {
     /// The authority's reference for the order, once it has been typed.
     #[serde(default)]
     pub reference: String,
-    /// The sender's orders that this open change is most likely to be about.
+    /// The orders that this open change may be about. They include all that it holds back.
     #[serde(default)]
     pub earlier: Vec<EarlierCase>,
     /// How far the clerks have come with this arrival, if it is an e-mail.
@@ -62,8 +62,7 @@ pub struct Conversation {
     /// The cases that this e-mail has corrected or withdrawn.
     #[serde(default)]
     pub changed: Vec<Digest>,
-    /// The oldest of the sender's arrivals that must be read or typed before this change can be
-    /// closed.
+    /// Always empty. Release 1.6.0 listed the arrivals for which this change had to wait.
     #[serde(default)]
     pub untyped: Vec<Message>,
     /// The clerks' comments, oldest first.
@@ -161,6 +160,23 @@ pub struct Message {
     /// The latest comment on it.
     #[serde(default)]
     pub note: Option<String>,
+    /// The orders that it has corrected or withdrawn, if it is one of [`Conversation::later`].
+    #[serde(default)]
+    pub changed: Vec<ChangedOrder>,
+    /// The clerks' comments on it, if it is one of [`Conversation::messages`].
+    #[serde(default)]
+    pub comments: Vec<Comment>,
+}
+
+/// An order that an e-mail has corrected or withdrawn.
+#[derive(Clone, Serialize, Deserialize)]
+pub struct ChangedOrder {
+    /// The case.
+    pub id: Digest,
+    /// See [`EarlierCase::name`].
+    pub name: String,
+    /// See [`Conversation::subjects`].
+    pub subjects: String,
 }
 
 /// Where a message has been filed.

@@ -85,6 +85,8 @@ message! {
         due: Option<Moment>,
         /// How far the case has come. Earlier releases omit it.
         phase: Option<Phase>,
+        /// Whether the arrival is an e-mail whose changes are unfinished. Earlier releases omit it.
+        is_open_change: Option<bool>,
         /// The urgency of the most urgent task.
         urgency: Urgency,
         /// The clerk who has taken the case.
@@ -147,6 +149,7 @@ impl CaseTasks {
             received_at,
             due: None,
             phase: None,
+            is_open_change: None,
             urgency: Urgency::Routine,
             assignee: None,
             tasks: Vec::new(),

@@ -39,7 +39,6 @@ pub(super) fn for_code(code: &str, field: &str) -> Option<Text> {
         ("not_in_case", _) => crate::texts::case_mail::NOT_IN_CASE,
         ("not_asked", "changes") => crate::texts::case_mail::NOT_ASKED,
         ("has_changed", "changes") => crate::texts::case_mail::HAS_CHANGED,
-        ("untyped", "changes") => crate::texts::case_mail::UNTYPED,
         ("not_unsigned", _) => crate::texts::case_page::NOT_UNSIGNED,
         ("length", "text") => crate::texts::case_page::COMMENT_LENGTH,
         ("unexplained", "note") => crate::texts::case_mail::UNEXPLAINED,

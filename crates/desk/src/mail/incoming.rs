@@ -78,7 +78,7 @@ impl Sender {
         self.check == SenderCheck::Verified
     }
 
-    /// Returns the words of `mail` that may name an order's reference.
+    /// Returns the words of `mail` by whose references it can join a case.
     fn words<'a>(&self, mail: &'a Incoming) -> &'a str {
         if self.is_verified() { &mail.words } else { "" }
     }
@@ -143,7 +143,7 @@ impl Matches {
             is_report,
             confirms_receipt: self.confirms_receipt,
             thread_id: mail.message_id.as_deref().map(thread_id),
-            words: sender.words(mail).to_owned(),
+            words: mail.words.clone(),
             sender: sender
                 .authorities
                 .first()

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
+use bailiwick_case::reading::ReadingState;
 use bailiwick_case::{Case, CaseState, Cases, Reader, Seen, phase, phase_of_request};
 use bailiwick_casework::tasks::{Actor, CaseTasks, Urgency};
 use bailiwick_daemon::access::Post;
@@ -213,6 +214,7 @@ fn name(listed: &mut CaseTasks, id: Digest, case: &Case) {
     listed.title.clone_from(&case.title);
     listed.assignee.clone_from(&case.assignee);
     listed.sender = case.mail.sole_sender();
+    listed.is_open_change = Some(case.reading_state() == Some(ReadingState::Change));
 
     let typed = |name: &str| {
         let field = case.notes.typed.iter().find(|field| field.name == name);

@@ -582,11 +582,18 @@ case_mail-has-changed-case = This e-mail has changed the order in case
 case_mail-changed = Changed
 case_mail-answered = No answer is due
 case_mail-done-title = When every order is changed
-case_mail-done-hint = If an order has not arrived yet, leave this e-mail open. It is then shown beside each order of its sender.
+case_mail-done-hint = Done lets all orders in the list go on. An order that is entered later is still compared with this e-mail.
 case_mail-done-reason = If it changes no order, say why
 case_mail-done-comment = Comment (optional)
 case_mail-done = Done
-case_mail-untyped = The sender has e-mails that are unread, or orders whose reference and accounts are not typed yet. The change may be about them, so it stays open until they are.
+case_mail-narrow = Account or reference
+case_mail-all-orders = Show all orders
+case_mail-list-grown = A further order has been entered since you opened this page. Look through the list again before you choose Done.
+case_mail-already-changed = It has already changed this other order:
+
+# Values: $count (number), $total (number)
+case_mail-narrowed = Orders that match: { $count } of { $total }.
+
 case_mail-named = Reference matches
 case_mail-not-entered = Not entered yet
 case_mail-issued = Issued

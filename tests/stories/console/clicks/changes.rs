@@ -12,7 +12,7 @@ use super::{Order, SEND_ANSWER, Team};
 
 /// The subject of the e-mail with the withdrawal.
 const LETTER: &str = "Letter from the registry";
-const WITHDRAWAL_CLICKS: usize = 6;
+const WITHDRAWAL_CLICKS: usize = 4;
 const TAKEN_OVER: &str = "a colleague has taken the order over";
 /// A script that asks for the letter of the page's case, and returns the status.
 const LETTER_STATUS: &str = "

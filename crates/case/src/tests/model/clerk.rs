@@ -16,6 +16,9 @@ use crate::plan::Step;
 use crate::tests::desk::{answer, filed};
 use crate::{CaseState, Change, Event, RequestKey, planned_call};
 
+/// The number of orders that a change's page listed in release 1.6.0.
+const SHORT_LIST: usize = 20;
+
 impl Day {
     pub(super) fn work_on(&mut self, id: Digest, state: &CaseState) -> Result<(), Halt> {
         let Some(task) = state
@@ -49,7 +52,11 @@ impl Day {
     }
 
     fn page(&self, id: Digest) -> Conversation {
-        self.cases.conversation(id, |_| true).expect("the case")
+        let mut page = self.cases.conversation(id, |_| true).expect("the case");
+        if self.logic == Logic::ShortList {
+            page.earlier.truncate(SHORT_LIST);
+        }
+        page
     }
 
     fn state(&mut self, mail: Digest, statement: ChangeStatement, clerk: Name) -> Result<(), Halt> {
@@ -99,7 +106,12 @@ impl Day {
             (None, Some(_)) => Content::Change,
             (None, None) => Content::Neither,
         };
-        self.state(mail, ChangeStatement::Read { content }, clerk)
+        let outcome = self.state(mail, ChangeStatement::Read { content }, clerk);
+        // A crash may have come before or after her answer was stored.
+        if self.cases.get(mail).is_some_and(|mail| !mail.is_unread()) {
+            self.courts.note_reading(mail);
+        }
+        outcome
     }
 
     fn make_change(&mut self, mail: Digest, case: Digest, clerk: Name) -> Result<(), Halt> {
@@ -125,6 +137,9 @@ impl Day {
             _ => return self.change(mail, filed(FilingAction::Discard, None, clerk)),
         }
 
+        if page.earlier.len() > SHORT_LIST {
+            self.count("over 20 orders listed");
+        }
         let listed = page
             .earlier
             .iter()
@@ -132,8 +147,8 @@ impl Day {
         if let Some(case) = listed.map(|case| case.id).or_else(|| self.search(page)) {
             return self.make_change(mail, case, clerk);
         }
-        if !page.untyped.is_empty() {
-            return Ok(());
+        if page.earlier.iter().any(|case| case.subjects.is_empty()) {
+            self.count("done before an order is typed");
         }
         if page.changed.is_empty() {
             self.count("done without a change");

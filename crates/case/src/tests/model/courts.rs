@@ -1,6 +1,6 @@
 //! The courts' orders and e-mails of one day, and the truth about them.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use bailiwick_envelope::sha256;
@@ -27,6 +27,11 @@ pub(super) struct Order {
     pub(super) newest: usize,
     /// The oldest version whose account the withdrawal names, once that has arrived.
     withdrawn: Option<usize>,
+    /// Whether it has come from an officer's own address.
+    is_from_officer: bool,
+    /// The changes that have arrived, but that anybody could have forged. They bind the desk only
+    /// once a clerk has read them.
+    unproven: BTreeMap<Digest, Amendment>,
     /// The versions and jurisdictions whose records the court has.
     pub(super) answers: BTreeSet<(usize, Jurisdiction)>,
 }
@@ -82,12 +87,19 @@ pub(super) struct Courts {
     pub(super) orders: Vec<Order>,
     /// The e-mails that have yet to arrive.
     pub(super) post: Vec<Letter>,
+    /// The court whose domain has no DMARC record, so that none of its e-mails is verified.
+    pub(super) without_dmarc: Option<&'static str>,
 }
 
 impl Courts {
-    pub(super) fn new(dice: &mut Dice) -> Self {
-        let mut courts = Self::default();
-        for _ in 0..2 + dice.below(2) {
+    pub(super) fn new(dice: &mut Dice, is_crowded: bool) -> Self {
+        let mut courts = Self {
+            without_dmarc: dice.one_in(3).then_some("north"),
+            ..Self::default()
+        };
+
+        let count = if is_crowded { 36 } else { 2 + dice.below(2) };
+        for _ in 0..count {
             let court = if dice.one_in(4) { "south" } else { "north" };
             let turn = dice.below(10);
             let mut letter = Letter {
@@ -137,6 +149,8 @@ impl Courts {
             case: None,
             newest: 0,
             withdrawn: None,
+            is_from_officer: letter.is_from_officer,
+            unproven: BTreeMap::new(),
             answers: BTreeSet::new(),
         });
     }
@@ -218,12 +232,36 @@ impl Courts {
         self.post.push(letter);
     }
 
+    /// Returns whether an order must wait for a letter that nobody has read.
+    fn is_credible(&self, letter: &Letter, number: usize) -> bool {
+        let order = &self.orders[number];
+        let is_in_thread = letter.thread == Some(number) && order.case.is_some();
+        if self.without_dmarc != Some(letter.court) || is_in_thread {
+            return true;
+        }
+
+        let paper = &order.versions[0];
+        letter.is_from_officer == order.is_from_officer
+            && (!paper.is_emergency || letter.text == paper.reference)
+    }
+
+    /// Records that a clerk has called a letter a change.
+    pub(super) fn note_reading(&mut self, letter: Digest) {
+        for order in &mut self.orders {
+            order.unproven.remove(&letter);
+        }
+    }
+
     /// Records that the desk has stored a letter, and returns the kinds of event that this is.
     pub(super) fn note_arrival(&mut self, letter: &Letter) -> Vec<&'static str> {
         let is_other = letter.order.is_none() && letter.change.is_none();
         let mut kinds = vec![
             ("wrong reference", letter.has_wrong_reference),
             ("delay report", letter.is_delay_report),
+            (
+                "e-mail without DMARC",
+                self.without_dmarc == Some(letter.court),
+            ),
             ("other e-mail", is_other && !letter.is_delay_report),
         ];
         if let Some(number) = letter.order {
@@ -242,7 +280,13 @@ impl Courts {
         }
 
         if let Some(change) = &letter.change {
+            let is_credible = self.is_credible(letter, change.order);
+            kinds.push(("change that may be forged", !is_credible));
+
             let order = &mut self.orders[change.order];
+            if !is_credible {
+                order.unproven.insert(letter.id, change.clone());
+            }
             if change.is_withdrawal {
                 order.withdrawn = Some(change.named);
                 kinds.extend([
@@ -272,12 +316,18 @@ impl Courts {
         &self.orders[order].versions[version]
     }
 
-    /// Checks that the court still wants the records of a version.
+    /// Checks that the court still wants the records of a version, as far as the desk must believe.
     pub(super) fn check_wanted(&self, (order, version): Version) -> Result<(), Fault> {
         let order = &self.orders[order];
-        if order.is_withdrawn() {
+        let (withdrawals, corrections): (Vec<_>, Vec<_>) = order
+            .unproven
+            .values()
+            .partition(|change| change.is_withdrawal);
+        let newest = order.newest - corrections.len();
+
+        if withdrawals.is_empty() && order.withdrawn.is_some_and(|named| named <= newest) {
             Err(Fault::LeftAfterWithdrawal)
-        } else if version < order.newest {
+        } else if version < newest {
             Err(Fault::LeftAfterCorrection)
         } else {
             Ok(())

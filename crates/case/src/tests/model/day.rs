@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use bailiwick_casework::mail::Delivery;
 use bailiwick_casework::mail::changes::{ChangeAnswer, ChangeNote, ChangeStatement};
+use bailiwick_casework::mail::messages::SenderCheck;
 use bailiwick_casework::mail::service::{Incoming, words};
 use bailiwick_casework::tasks::Duty;
 use bailiwick_policy::Order;
@@ -12,7 +13,7 @@ use bailiwick_types::{Digest, Name, RequestState, Timestamp};
 
 use super::courts::{Courts, Letter, Version, time};
 use super::vaults::{Request, Vaults};
-use super::{Crashes, Dice, Fault, Halt, Logic, Tally};
+use super::{Crashes, Dice, Fault, Halt, Logic, Tally, is_crowded};
 use crate::compat::Comparison;
 use crate::plan::Step;
 use crate::tests::desk::{mail, name, store};
@@ -23,11 +24,14 @@ use crate::{
 
 /// The number of turns after which the clerks must have finished.
 const TURNS: usize = 700;
+/// The same for a crowded day.
+const CROWDED_TURNS: usize = 6000;
 
 pub(super) struct Day {
     pub(super) dice: Dice,
     pub(super) logic: Logic,
     crashes: Crashes,
+    turns: usize,
     pub(super) now: Timestamp,
     pub(super) courts: Courts,
     pub(super) vaults: Vaults,
@@ -47,7 +51,12 @@ impl Day {
     pub(super) fn new(seed: u64, logic: Logic, crashes: Crashes) -> Self {
         let mut dice = Dice(seed);
         Self {
-            courts: Courts::new(&mut dice),
+            courts: Courts::new(&mut dice, is_crowded(seed)),
+            turns: if is_crowded(seed) {
+                CROWDED_TURNS
+            } else {
+                TURNS
+            },
             dice,
             logic,
             crashes,
@@ -66,13 +75,13 @@ impl Day {
     pub(super) fn live(mut self) -> Result<Tally, Fault> {
         let mut todo = Vec::new();
         let mut listed_for = None;
-        for turn in 0..TURNS {
+        for turn in 0..self.turns {
             self.now = time(turn);
             self.survive(Self::receive_mail)?;
             self.review();
             self.survive(Self::work_in_background)?;
             self.survive(Self::send_mail)?;
-            if self.logic == Logic::OldComparison {
+            if matches!(self.logic, Logic::OldComparison | Logic::VerifiedOnly) {
                 self.survive(Self::clear_by_old_rule)?;
             }
 
@@ -323,11 +332,18 @@ impl Day {
             self.now,
         );
         let mail = &mut case.mail;
-        mail.words = court.map_or_else(String::new, |_| words(&letter.text));
+        mail.words = words(&letter.text);
+        let mut named = Vec::new();
+        if self.courts.without_dmarc == Some(letter.court) {
+            mail.check = Some(SenderCheck::Unverified);
+            mail.sender = None;
+            mail.is_untrusted = true;
+        } else {
+            named = self
+                .cases
+                .find_by_reference(letter.id, &mail.authorities, &mail.words, &cases);
+        }
 
-        let named = self
-            .cases
-            .find_by_reference(letter.id, &mail.authorities, &mail.words, &cases);
         mail.is_aside |= !cases.is_empty();
         mail.reply_to = cases.first().copied();
         mail.other_cases
@@ -401,7 +417,7 @@ impl Day {
         Ok(())
     }
 
-    /// Clears each order of the e-mails that did not hold it back in release 1.5.0.
+    /// Clears each order of the e-mails that did not hold it back in an earlier release.
     fn clear_by_old_rule(&mut self) -> Result<(), Halt> {
         let mut clearances = Vec::new();
         for (id, case) in self.cases.iter() {
@@ -424,8 +440,12 @@ impl Day {
                     ..Comparison::default()
                 };
 
-                let holds = old.is_pending(mail, &order, case)
-                    && (!case.is_entered_emergency() || old.names(mail, id, case));
+                let holds = if self.logic == Logic::VerifiedOnly {
+                    mail.mail.check != Some(SenderCheck::Unverified)
+                } else {
+                    old.is_pending(mail, &order, case)
+                        && (!case.is_entered_emergency() || old.names(mail, id, case))
+                };
                 clearances.extend(
                     order
                         .clearance

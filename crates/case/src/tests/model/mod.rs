@@ -24,7 +24,7 @@ const DAYS: u64 = 2000;
 /// How often each kind of thing has happened.
 type Tally = BTreeMap<&'static str, usize>;
 
-/// The desk's logic. Each variant after the first brings back one behaviour of release 1.5.0.
+/// The desk's logic. Each variant after the first brings back one behaviour of an earlier release.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Logic {
     Present,
@@ -34,6 +34,10 @@ enum Logic {
     EntryWithoutPlan,
     /// A request that was taken back needs nothing more.
     SettledRecall,
+    /// Only verified e-mails hold an order back, as in release 1.6.0.
+    VerifiedOnly,
+    /// A change's page lists only 20 orders, as in release 1.6.0.
+    ShortList,
 }
 
 /// When the desk crashes.
@@ -95,6 +99,11 @@ impl Dice {
     }
 }
 
+/// Returns whether a court has over 20 open orders on the day with this seed.
+fn is_crowded(seed: u64) -> bool {
+    seed % 500 == 499
+}
+
 fn live(seed: u64, logic: Logic, crashes: Crashes) -> Result<Tally, Fault> {
     Day::new(seed, logic, crashes).live()
 }
@@ -138,6 +147,10 @@ fn thousands_of_days_have_no_fault_and_every_kind_of_event() {
         "wrong reference",
         "delay report",
         "other e-mail",
+        "e-mail without DMARC",
+        "change that may be forged",
+        "over 20 orders listed",
+        "done before an order is typed",
         "yes",
         "yes to a done change",
         "no",
@@ -182,6 +195,22 @@ fn a_day_has_no_fault_whichever_effect_the_desk_crashes_after() {
 #[test]
 fn the_old_comparison_lets_the_records_of_a_withdrawn_order_leave() {
     assert_found(Logic::OldComparison, Fault::LeftAfterWithdrawal);
+}
+
+#[test]
+fn ignoring_unverified_mail_lets_the_records_of_a_withdrawn_order_leave() {
+    assert_found(Logic::VerifiedOnly, Fault::LeftAfterWithdrawal);
+}
+
+#[test]
+fn a_list_of_twenty_orders_lets_the_records_of_a_changed_order_leave() {
+    let has_leak = |seed| {
+        matches!(
+            live(seed, Logic::ShortList, Crashes::Random(25)),
+            Err(Fault::LeftAfterWithdrawal | Fault::LeftAfterCorrection)
+        )
+    };
+    assert!((0..5 * DAYS).filter(|seed| is_crowded(*seed)).any(has_leak));
 }
 
 #[test]

@@ -256,6 +256,11 @@ impl FormInput {
         self.values.push((name.to_owned(), value.to_string()));
     }
 
+    /// Returns whether the form has a field, which may be empty.
+    pub(super) fn has(&self, name: &str) -> bool {
+        self.values.iter().any(|(key, _)| key == name)
+    }
+
     /// Returns the non-empty lines of all fields with this name.
     pub(super) fn lines(&self, name: &str) -> Vec<&str> {
         self.values

@@ -19,6 +19,7 @@ use bailiwick_casework::mail::Mailbox;
 use bailiwick_casework::tasks::{Duty, TodoList};
 use bailiwick_types::{Jurisdiction, RequestId};
 
+pub(super) use filter::has_words;
 pub(super) use rows::task_link;
 
 use super::office::reminders::reminders;

@@ -538,7 +538,8 @@ fn an_automatic_reply_holds_nothing_back_unless_a_clerk_moves_it_in() -> io::Res
     });
     send_all(&room);
     assert!(is_answered(&room) && !is_held(&room, case));
-    assert_eq!(kinds(&room), [ItemKind::Reply]);
+    assert!(kinds(&room).is_empty() && stored(&room, unmatched).is_discarded());
+    assert_eq!(states(&room, case), [MessageState::Read]);
     assert_eq!(file(&room, Move, unmatched, case), Ok(()));
     assert!(is_held(&room, case));
     Ok(())

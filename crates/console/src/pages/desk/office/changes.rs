@@ -1,9 +1,11 @@
 //! What a clerk says about an e-mail: what it contains, which orders it is about, and that its
 //! changes are made. `desk/changes.html` shows an open change.
 
+use std::collections::BTreeSet;
+
 use bailiwick_api::desk::Nothing;
 use bailiwick_casework::mail::changes::{ChangeAnswer, ChangeStatement, Content};
-use bailiwick_casework::mail::messages::{Conversation, EarlierCase, Message, MessageState};
+use bailiwick_casework::mail::messages::{Conversation, EarlierCase, MessageState};
 use bailiwick_policy::Order;
 use bailiwick_types::Digest;
 
@@ -11,16 +13,22 @@ use super::messages::conversation;
 use super::sheet::FormInput;
 use crate::page_error::PageError;
 use crate::pages::case::facts::{Value, instant, issued};
+use crate::pages::desk::tasks::has_words;
 use crate::visit::{Visit, parse_field};
 
 /// The data for `desk/changes.html`.
 pub(super) struct OpenChange {
-    /// The orders that it is most likely to be about.
+    /// The orders that it may be about, as far as they fit the `search`.
     pub(super) orders: Vec<CaseLine>,
+    /// The number of those orders without a search.
+    pub(super) total: usize,
+    pub(super) search: String,
+    /// The versions of the entered orders, which the form for *Done* sends back.
+    pub(super) listed: String,
+    /// The reason that the clerk has given, if *Done* was refused because the list had grown.
+    pub(super) refused_reason: Option<String>,
     /// The cases that it has corrected or withdrawn.
     pub(super) changed: Vec<Digest>,
-    /// The arrivals that must be read or typed before it can be closed.
-    pub(super) untyped: Vec<Message>,
     /// Whether the e-mail also has a new order.
     pub(super) is_order: bool,
     /// Whether that order has been entered.
@@ -38,7 +46,7 @@ pub(super) struct CaseLine {
 
 impl OpenChange {
     /// Describes the e-mail, if it is an open change.
-    pub(super) fn new(visit: &Visit, mail: &Conversation) -> Option<Self> {
+    pub(super) fn new(visit: &Visit, mail: &Conversation, search: &str) -> Option<Self> {
         let language = visit.language;
         let describe = |order: Order| {
             let date = issued(language, order.issued_at, order.issued_offset);
@@ -55,21 +63,50 @@ impl OpenChange {
             case: case.clone(),
         };
 
+        let is_found = |case: &&EarlierCase| {
+            let text = format!("{} {} {}", case.id.short(), case.name, case.subjects);
+            has_words(&text, search)
+        };
+
         is_open_change(mail).then(|| Self {
-            orders: mail.earlier.iter().map(line).collect(),
+            orders: mail.earlier.iter().filter(is_found).map(line).collect(),
+            total: mail.earlier.len(),
+            search: search.trim().to_owned(),
+            listed: Vec::from_iter(uncompared(mail)).join(" "),
+            refused_reason: None,
             changed: mail.changed.clone(),
-            untyped: mail.untyped.clone(),
             is_order: is_order(mail),
             is_entered: mail.is_entered,
         })
     }
 
-    /// Returns whether the e-mail has the reference of an order that it has not changed.
-    pub(super) fn names_further_order(&self) -> bool {
-        self.orders
+    /// Returns whether the clerk needs the list although the page begins with something else.
+    pub(super) fn is_list_unfolded(&self) -> bool {
+        let names_further_order = self
+            .orders
             .iter()
-            .any(|line| line.case.is_named && !line.is_changed)
+            .any(|line| line.case.is_named && !line.is_changed);
+        names_further_order || !self.search.is_empty() || self.refused_reason.is_some()
     }
+}
+
+/// Iterates over the versions of the entered orders that *Done* would release.
+fn uncompared(mail: &Conversation) -> impl Iterator<Item = String> {
+    mail.earlier
+        .iter()
+        .filter(|case| !case.is_compared)
+        .filter_map(|case| Some(case.clearance?.short()))
+}
+
+/// Returns whether a form chooses *Done*, and would release an order that was entered after its
+/// page had been loaded.
+pub(super) fn releases_unseen_order(form: &FormInput, mail: &Conversation) -> bool {
+    if form.text("changes") != "close" || !form.has("listed") {
+        return false;
+    }
+    let listed = form.text("listed");
+    let listed: BTreeSet<&str> = listed.split(' ').collect();
+    uncompared(mail).any(|version| !listed.contains(version.as_str()))
 }
 
 /// Returns the path of an e-mail's page, for a clerk who comes from `case`.

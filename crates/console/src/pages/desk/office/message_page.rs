@@ -3,6 +3,7 @@
 
 use askama::Template;
 use axum::extract::Query;
+use axum::http::StatusCode;
 use axum::response::{IntoResponse, Redirect, Response};
 use bailiwick_casework::mail::messages::{
     Comment, Conversation, Filing, FilingAction, FilingResult, MessageState,
@@ -31,6 +32,8 @@ struct MessagePage {
     state: &'static str,
     /// The URL to which the page's decisions are posted.
     action: String,
+    /// The case from which the clerk has come.
+    from: Option<Digest>,
     /// The case from which the clerk has come, or else the one that the message belongs to.
     back: Option<Digest>,
     /// Whether the message is among the unsorted or the discarded e-mails.
@@ -54,11 +57,12 @@ struct CommentLine {
 }
 
 impl MessagePage {
-    fn new(visit: &Visit, subject: &Subject<'_>, from: Option<Digest>) -> Self {
+    fn new(visit: &Visit, subject: &Subject<'_>, query: &CaseQuery) -> Self {
         let mail = subject.mail;
+        let from = query.case;
         let id = subject.mail.own.id;
         let is_asked = decisions::is_asked(mail);
-        let change = OpenChange::new(visit, mail);
+        let change = OpenChange::new(visit, mail, &query.q);
         let is_shown = |case: &Digest| {
             is_asked
                 || subject.case_id() == Some(*case)
@@ -87,6 +91,7 @@ impl MessagePage {
             message: MessageLine::new(visit, subject.message),
             state: visit.say(state),
             action: visit.console.address(&changes::page_of(id, from)),
+            from,
             back: from
                 .or(subject.case_id())
                 .filter(|case| *case != id || !replaces_case(mail)),
@@ -107,9 +112,12 @@ impl MessagePage {
 }
 
 /// The query that selects one of the cases that a message may be about.
-#[derive(Deserialize)]
+#[derive(Default, Deserialize)]
+#[serde(default)]
 pub(super) struct CaseQuery {
     case: Option<Digest>,
+    /// The words that narrow the list of an open change.
+    q: String,
 }
 
 /// `GET /mail/{message}`: shows a message.
@@ -118,7 +126,8 @@ pub(super) async fn show(
     PathParameters(id): PathParameters<Digest>,
     Query(query): Query<CaseQuery>,
 ) -> Result<Response, PageError> {
-    render(&visit, &conversation(&visit, id).await?, query.case).await
+    let mail = conversation(&visit, id).await?;
+    Ok(page(&build(&visit, &mail, &query).await?))
 }
 
 /// Returns whether an arrival is an e-mail that is not known to be an order, and so has no case's
@@ -134,19 +143,22 @@ pub(in crate::pages::desk) async fn in_place_of_case(
     id: Digest,
 ) -> Result<Option<Response>, PageError> {
     match conversation(visit, id).await {
-        Ok(mail) if replaces_case(&mail) => render(visit, &mail, None).await.map(Some),
+        Ok(mail) if replaces_case(&mail) => {
+            let shown = build(visit, &mail, &CaseQuery::default()).await?;
+            Ok(Some(page(&shown)))
+        }
         Ok(_) | Err(PageError::NotFound) => Ok(None),
         Err(page_error) => Err(page_error),
     }
 }
 
-/// Shows a message to a clerk who comes from the case `from`.
-async fn render(
+/// Builds the page of a message.
+async fn build(
     visit: &Visit,
     mail: &Conversation,
-    from: Option<Digest>,
-) -> Result<Response, PageError> {
-    let id = mail.own.id;
+    query: &CaseQuery,
+) -> Result<MessagePage, PageError> {
+    let (id, from) = (mail.own.id, query.case);
     let home = mail.own.case.filter(|case| Some(*case) != from);
     for case in from.into_iter().chain(home).filter(|case| *case != id) {
         let case = conversation(visit, case).await?;
@@ -159,7 +171,7 @@ async fn render(
                 case: &case,
                 message: listed.unwrap_or(&mail.own),
             };
-            return Ok(page(&MessagePage::new(visit, &subject, from)));
+            return Ok(MessagePage::new(visit, &subject, query));
         }
     }
 
@@ -168,7 +180,7 @@ async fn render(
         case: mail,
         message: &mail.own,
     };
-    Ok(page(&MessagePage::new(visit, &subject, from)))
+    Ok(MessagePage::new(visit, &subject, query))
 }
 
 fn parse_filing(form: &FormInput) -> Option<Filing> {
@@ -212,6 +224,14 @@ pub(super) async fn file(
 ) -> Result<Response, PageError> {
     let form = FormInput::new(fields);
     let mail = conversation(&visit, id).await?;
+    if changes::releases_unseen_order(&form, &mail) {
+        let mut shown = build(&visit, &mail, &query).await?;
+        if let Some(change) = &mut shown.change {
+            change.refused_reason = Some(form.text("changes-note"));
+        }
+        return Ok((StatusCode::CONFLICT, page(&shown)).into_response());
+    }
+
     let next = if let Some(statement) = changes::parse(&form, &mail)? {
         let back = query.case.filter(|case| *case != id);
         changes::state(&visit, id, back, &statement).await?

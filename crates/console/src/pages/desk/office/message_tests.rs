@@ -6,8 +6,8 @@ use axum::http::StatusCode;
 use bailiwick_api::desk::{KeptOrder, Nothing, RequestDetail};
 use bailiwick_casework::mail::changes::{ChangeAnswer, ChangeNote, ChangeStatement, Content};
 use bailiwick_casework::mail::messages::{
-    Comment, Conversation, EarlierCase, Filing, FilingAction, FilingResult, Message, MessageState,
-    NewComment, OrderChange, SenderCheck,
+    ChangedOrder, Comment, Conversation, EarlierCase, Filing, FilingAction, FilingResult, Message,
+    MessageState, NewComment, OrderChange, SenderCheck,
 };
 use bailiwick_casework::tasks::{CaseTask, CaseTasks, Duty, Urgency};
 use bailiwick_daemon::clock;
@@ -178,10 +178,10 @@ async fn an_unread_e_mail_asks_one_question_in_the_place_of_its_form() {
 }
 
 #[tokio::test]
-async fn a_change_offers_its_orders_and_is_done_only_when_all_are_typed() {
+async fn a_change_offers_its_orders_and_needs_a_reason_if_it_changes_none() {
     let world = World::at(&Arc::default());
     let ada = world.cookie();
-    for (has_untyped, has_changed) in [(true, false), (false, false), (false, true)] {
+    for has_changed in [false, true] {
         serve_mail(&world, ChangeAnswer::Yes(ChangeNote::default()), |mail| {
             mail.own.state = MessageState::Unsorted;
             mail.earlier.push(EarlierCase {
@@ -189,7 +189,7 @@ async fn a_change_offers_its_orders_and_is_done_only_when_all_are_typed() {
                 orders: vec![ORDER.to_owned()],
                 ..EarlierCase::default()
             });
-            mail.untyped.extend(has_untyped.then(Message::default));
+
             mail.changed.extend(has_changed.then_some(CASE));
         });
 
@@ -199,8 +199,8 @@ async fn a_change_offers_its_orders_and_is_done_only_when_all_are_typed() {
             "{page}"
         );
         assert!(!page.contains(r#"id="typing""#) && !has_button(&page, "neither"));
-        assert_eq!(has_button(&page, "done"), !has_untyped);
-        assert_eq!(page.contains("say why"), !has_untyped && !has_changed);
+        assert!(has_button(&page, "done"));
+        assert_eq!(page.contains("say why"), !has_changed);
     }
 
     let fields = [("changes", "close"), ("changes-note", " by telephone ")];
@@ -211,6 +211,69 @@ async fn a_change_offers_its_orders_and_is_done_only_when_all_are_typed() {
     assert_eq!(statements(&world), [ChangeStatement::Close { note }]);
 }
 
+/// Makes the desk describe an open change that holds back this many orders.
+fn serve_change(world: &World, count: u8) {
+    serve_mail(world, ChangeAnswer::Yes(ChangeNote::default()), |mail| {
+        mail.own.state = MessageState::Unsorted;
+        mail.earlier.extend((0..count).map(|number| EarlierCase {
+            id: Digest([number; 32]),
+            name: format!("{number} Js/27"),
+            subjects: format!("Zoë-{number}x"),
+            clearance: Some(Digest([100 + number; 32])),
+            ..EarlierCase::default()
+        }));
+    });
+}
+
+#[tokio::test]
+async fn a_change_lists_all_its_orders_until_the_clerk_narrows_them() {
+    let world = World::at(&Arc::default());
+    let ada = world.cookie();
+    serve_change(&world, 30);
+    for (search, count) in [
+        ("", 30),
+        ("zoe-29x", 1),
+        ("27+Js%2F27+27x", 1),
+        ("%3Ci%3E", 0),
+    ] {
+        let page = world
+            .get(&format!("/mail/{MESSAGE}?q={search}"), &ada)
+            .await
+            .text;
+        assert_eq!(page.matches(r#"id="order-"#).count(), count, "{search}");
+        let note = format!("Orders that match: {count} of 30.");
+        assert_eq!(page.contains(&note), !search.is_empty(), "{page}");
+        assert!(!page.contains("<i>"));
+    }
+}
+
+#[tokio::test]
+async fn done_releases_no_order_that_was_entered_after_the_page_was_loaded() {
+    let world = World::at(&Arc::default());
+    let ada = world.cookie();
+    let path = format!("/mail/{MESSAGE}");
+    for (shown, present) in [(0, 1), (2, 3), (2, 2), (3, 2)] {
+        serve_change(&world, shown);
+        let page = world.get(&path, &ada).await.text;
+        let (_, rest) = page.split_once(r#"name="listed" value=""#).expect("a list");
+        let (listed, _) = rest.split_once('"').expect("its end");
+
+        serve_change(&world, present);
+        let before = statements(&world).len();
+        let fields = [
+            ("changes", "close"),
+            ("changes-note", "Not ours"),
+            ("listed", listed),
+        ];
+        let reply = world.post(&path, &fields, &ada).await;
+        let is_refused = present > shown;
+        assert_eq!(statements(&world).len() == before, is_refused);
+        for text in ["A further order has been entered", "Not ours</textarea>"] {
+            assert_eq!(reply.text.contains(text), is_refused, "{text}");
+        }
+    }
+}
+
 #[tokio::test]
 async fn a_case_asks_about_each_open_e_mail_without_a_default() {
     let world = World::at(&Arc::default());
@@ -219,6 +282,11 @@ async fn a_case_asks_about_each_open_e_mail_without_a_default() {
     for is_entered in [false, true] {
         let request = serve(&world, MessageState::Suggested, |case| {
             case.later = std::mem::take(&mut case.messages);
+            case.later[0].changed.push(ChangedOrder {
+                id: Digest([4; 32]),
+                name: "7 Js 1/27".to_owned(),
+                subjects: "account-0815".to_owned(),
+            });
             case.subjects = "account-4711".to_owned();
             case.clearance = is_entered.then_some(clearance);
         });
@@ -226,6 +294,7 @@ async fn a_case_asks_about_each_open_e_mail_without_a_default() {
         let (_, later) = page.split_once(r#"id="later" open"#).expect("an open list");
         let (later, _) = later.split_once("</details>").expect("its end");
         assert!(later.contains(&format!("/orders/{MESSAGE}/original")));
+        assert!(later.contains("7 Js 1/27</a> · account-0815"));
         assert!(later.contains("account-4711") && !later.contains("checked"));
         assert!(!page.contains(r#"id="next""#), "{page}");
 

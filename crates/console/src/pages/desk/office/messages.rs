@@ -2,7 +2,9 @@
 //! it, the sender of its order, and a correction or withdrawal. Each part is a template
 //! `desk/messages_*.html`.
 
-use bailiwick_casework::mail::messages::{Conversation, Message, MessageState, SenderCheck};
+use bailiwick_casework::mail::messages::{
+    ChangedOrder, Conversation, Message, MessageState, SenderCheck,
+};
 use bailiwick_types::{Digest, RequestId};
 
 use super::changes;
@@ -49,6 +51,8 @@ pub(in crate::pages::desk) struct MessageLine {
     pub(in crate::pages::desk) is_order: bool,
     /// The latest comment on it.
     pub(in crate::pages::desk) note: Option<String>,
+    /// The orders that it has corrected or withdrawn.
+    pub(in crate::pages::desk) changed: Vec<ChangedOrder>,
 }
 
 impl MessageLine {
@@ -71,6 +75,7 @@ impl MessageLine {
             is_emergency: message.is_emergency,
             is_order: message.is_order,
             note: message.note.clone(),
+            changed: message.changed.clone(),
         }
     }
 }

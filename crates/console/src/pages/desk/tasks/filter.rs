@@ -93,15 +93,21 @@ impl Filter {
     }
 }
 
+/// Returns whether `text` has every word of a search. Letter case and accents are ignored.
+pub(in crate::pages::desk) fn has_words(text: &str, search: &str) -> bool {
+    if search.trim().is_empty() {
+        return true;
+    }
+    let text = unaccented(text);
+    search
+        .split_whitespace()
+        .all(|word| text.contains(&unaccented(word)))
+}
+
 impl TaskQuery {
-    /// Returns whether `text` has every word of the search. Letter case and accents are ignored.
+    /// Returns whether the search finds `text`.
     pub(super) fn finds(&self, text: &str) -> bool {
-        let mut words = self.q.split_whitespace().peekable();
-        if words.peek().is_none() {
-            return true;
-        }
-        let text = unaccented(text);
-        words.all(|word| text.contains(&unaccented(word)))
+        has_words(text, &self.q)
     }
 
     /// Lists the filters, each with the number of `rows` that it includes.

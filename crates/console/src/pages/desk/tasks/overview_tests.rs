@@ -117,6 +117,22 @@ async fn every_number_leads_to_exactly_its_cases() {
 }
 
 #[tokio::test]
+async fn an_open_change_is_counted_by_the_time_for_reading_it() {
+    let mut change = order(1, &[Duty::ReadMessage], 4);
+    change.due = None;
+    change.is_open_change = Some(true);
+    change.tasks[0].message = change.arrival;
+    let world = world_with(TodoList::new(vec![change]));
+
+    for query in ["due=day", "step=finish-change&due=all"] {
+        assert_eq!(
+            listed(&world, &format!("/overview?{query}")).await,
+            [1].into()
+        );
+    }
+}
+
+#[tokio::test]
 async fn the_cases_in_progress_are_the_orders_of_the_overview() {
     let world = team();
     let open = listed(&world, "/cases?state=open").await;

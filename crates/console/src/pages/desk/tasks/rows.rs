@@ -140,19 +140,20 @@ fn next_mail(visit: &Visit, case: &CaseTasks) -> Option<(String, String)> {
 /// already.
 fn own_mail(visit: &Visit, case: &CaseTasks, shown: &CaseTask) -> Option<(String, String)> {
     let task = case.tasks.iter().find(|task| is_own_mail(case, task))?;
-    let text = visit.say(own_mail_task(task)).to_owned();
+    let text = visit.say(own_mail_task(case)).to_owned();
     (task != shown).then(|| (task_link(visit, case, task), text))
 }
 
-fn is_own_mail(case: &CaseTasks, task: &CaseTask) -> bool {
+pub(super) fn is_own_mail(case: &CaseTasks, task: &CaseTask) -> bool {
     task.message.is_some() && task.message == case.arrival
 }
 
-/// Names the task of an open e-mail. Only an unread one has a deadline.
-fn own_mail_task(task: &CaseTask) -> Text {
-    match task.due {
-        Some(_) => todo::READ_MAIL,
-        None => todo::FINISH_CHANGE,
+/// Names the task of a case's own open e-mail.
+fn own_mail_task(case: &CaseTasks) -> Text {
+    if case.is_open_change == Some(true) {
+        todo::FINISH_CHANGE
+    } else {
+        todo::READ_MAIL
     }
 }
 
@@ -182,7 +183,7 @@ impl Lister<'_> {
             let mut step = NextStep::new(&reader, task, request_of(case, task));
             step.assign(case.assignee.as_ref());
             if is_own_mail(case, task) {
-                step.name = self.visit.say(own_mail_task(task));
+                step.name = self.visit.say(own_mail_task(case));
             }
 
             (task, step)
@@ -336,6 +337,7 @@ mod tests {
         let change = CaseTasks {
             arrival: Some(Digest([4; 32])),
             tasks: vec![reading(4)],
+            is_open_change: Some(true),
             ..CaseTasks::new(clock::now().into())
         };
         let unentered = CaseTasks {
@@ -349,10 +351,8 @@ mod tests {
 
         let unread = CaseTasks {
             arrival: Some(Digest([6; 32])),
-            tasks: vec![CaseTask {
-                due: Some(clock::now().into()),
-                ..reading(6)
-            }],
+            tasks: vec![reading(6)],
+            is_open_change: Some(false),
             ..change.clone()
         };
 

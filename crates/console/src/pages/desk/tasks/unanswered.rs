@@ -3,19 +3,20 @@
 
 use std::cmp::Reverse;
 
+use bailiwick_api::moment::Moment;
 use bailiwick_casework::tasks::{CaseTasks, Duty, Phase, TodoList, Urgency};
 use bailiwick_daemon::clock;
 use bailiwick_types::{Name, Timestamp};
 
 use super::filter::TaskQuery;
-use super::rows::{authority_of, searched_text, task_link, title_of};
+use super::rows::{authority_of, is_own_mail, searched_text, task_link, title_of};
 use crate::pages::cases::{case_number, query};
 use crate::pages::jurisdiction_sentence;
 use crate::pages::standing::{Deadline, duty_name};
 use crate::visit::Visit;
 use crate::words::{cases, overview, todo};
 
-/// An unanswered order, or a stranger's e-mail that may be one.
+/// An unanswered order, or an open e-mail that may be one.
 pub(in crate::pages) struct Unanswered<'a> {
     pub(super) case: &'a CaseTasks,
     pub(super) step: Step,
@@ -28,6 +29,8 @@ pub(in crate::pages) struct Unanswered<'a> {
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Step {
     Task(Duty),
+    /// The case is an e-mail whose changes are unfinished.
+    Change,
     Vaults,
 }
 
@@ -55,7 +58,12 @@ pub(in crate::pages) struct OrderRow {
 
 impl Step {
     fn of(case: &CaseTasks) -> Self {
-        match case.tasks.first().map(|task| task.duty) {
+        let next = case.tasks.first();
+        if case.is_open_change == Some(true) && next.is_some_and(|task| is_own_mail(case, task)) {
+            return Self::Change;
+        }
+
+        match next.map(|task| task.duty) {
             // The two committees decide side by side, and their tasks have one name.
             Some(Duty::ApproveLegal) => Self::Task(Duty::ApproveWorkflow),
             Some(duty) => Self::Task(duty),
@@ -65,8 +73,10 @@ impl Step {
 
     /// Returns the step's value in a URL.
     pub(super) fn word(self) -> String {
-        let Self::Task(duty) = self else {
-            return "vaults".to_owned();
+        let duty = match self {
+            Self::Task(duty) => duty,
+            Self::Change => return "finish-change".to_owned(),
+            Self::Vaults => return "vaults".to_owned(),
         };
         let word = serde_json::json!(duty);
         word.as_str().unwrap_or_default().to_owned()
@@ -76,6 +86,7 @@ impl Step {
         match self {
             Self::Task(Duty::ReadMessage) => visit.say(todo::READ_MAIL),
             Self::Task(duty) => duty_name(visit.language, duty),
+            Self::Change => visit.say(todo::FINISH_CHANGE),
             Self::Vaults => visit.say(overview::AT_THE_VAULTS),
         }
     }
@@ -120,8 +131,11 @@ impl<'a> Unanswered<'a> {
         // An answer that has left is of no use to the authority without its passphrase.
         let last_due = || case.tasks.iter().find_map(|task| task.due);
         let due = match case.phase {
-            Some(Phase::ToSend) => case.due.or_else(last_due)?.0,
-            _ => case.due?.0,
+            Some(Phase::ToSend) => case.due.or_else(last_due),
+            _ => case.due,
+        };
+        let Some(Moment(due)) = due else {
+            return Self::open_change(case);
         };
 
         // Until it has been read, any e-mail may be an emergency.
@@ -136,6 +150,20 @@ impl<'a> Unanswered<'a> {
             step: Step::of(case),
             clerk: Clerk::of(case),
             due: read_by.map_or(due, |read_by| due.min(read_by.0)),
+        })
+    }
+
+    /// A clerk who is unsure calls an e-mail a change, so it counts until she is done with it.
+    fn open_change(case: &'a CaseTasks) -> Option<Self> {
+        if case.is_open_change != Some(true) {
+            return None;
+        }
+        let task = case.tasks.iter().find(|task| is_own_mail(case, task))?;
+        Some(Self {
+            case,
+            step: Step::Change,
+            clerk: Clerk::of(case),
+            due: task.due?.0,
         })
     }
 
@@ -171,7 +199,9 @@ impl<'a> Unanswered<'a> {
     fn link(&self, visit: &Visit) -> String {
         let case = self.case;
         let path = match (case.arrival, case.tasks.first()) {
-            (Some(id), _) if self.is_unsorted() => format!("/mail/{id}"),
+            (Some(id), _) if self.is_unsorted() || self.step == Step::Change => {
+                format!("/mail/{id}")
+            }
             (_, Some(task)) => return task_link(visit, case, task),
             (Some(id), None) => format!("/orders/{id}/case"),
             (None, None) => format!("/cases{}", query(&[("q", &case.number)])),

@@ -1,7 +1,6 @@
 //! Tests the question what an e-mail contains, across restarts. The model of the courts has the
 //! long sequences.
 
-use bailiwick_api::desk::ArrivalNotes;
 use bailiwick_casework::mail::changes::ChangeStatement::{Close, GiveUp, Mark, No, Yes};
 
 use super::*;
@@ -87,24 +86,25 @@ fn an_e_mail_holds_earlier_and_later_orders_until_it_is_read() -> io::Result<()>
 }
 
 #[test]
-fn a_change_is_not_done_before_its_senders_mail_is_read_and_typed() -> io::Result<()> {
+fn a_court_without_dmarc_can_stop_an_emergency_by_its_reference() -> io::Result<()> {
     let data = tempfile::tempdir()?;
     let room = open(&data);
-    let message = open_change(&room);
-    let order = deliver(&room, &from(COURT));
-    let finish = || state_as(&room, "mila", message, done("It names no order of ours."));
-    assert_eq!(finish(), refused(Refused::UNTYPED));
+    let unverified = |mail| Incoming {
+        is_authenticated: false,
+        ..mail
+    };
+    let case = deliver(&room, &unverified(from(COURT)));
+    read_as(&room, case, Content::NewOrder);
+    let order = r#"{"reference": "26/0808", "priority": "emergency"}"#.to_owned();
+    record(&room, case, entry(request(), Some(order)));
 
-    read_as(&room, order, Content::NewOrder);
-    assert_eq!(finish(), refused(Refused::UNTYPED));
-    assert!(matches!(&page(&room, message).untyped[..], [only] if only.id == order));
+    deliver(&room, &unverified(from(COURT)));
+    deliver(&room, &unverified(with_reference(STRANGER)));
+    assert!(!is_held(&room, case));
 
-    let field = |name: &str| TypedField::new(name.to_owned(), "26/0808".to_owned());
-    let mut notes = ArrivalNotes::default();
-    notes.typed = vec![field("reference"), field("scope.subjects")];
-    room.inbox.change(order, Change::Typed(notes), MONDAY)?;
-    assert_eq!(finish(), Ok(()));
-    assert!(stored(&open(&data), message).is_discarded());
+    let withdrawal = deliver(&room, &unverified(with_reference(COURT)));
+    assert_eq!(later(&open(&data), case), [withdrawal]);
+    assert!(!post_answer(&room, case, 1));
     Ok(())
 }
 
