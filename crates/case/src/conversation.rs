@@ -80,10 +80,16 @@ impl Cases {
         let case = self.get(id)?;
         let home = case.mail.reply_to.filter(|_| case.mail.is_aside);
         let home = home.and_then(|home| Some((home, self.get(home)?)));
+        let is_visible = may_see(case);
         let mut messages = self.collect(|other, message| {
-            message
-                .is_in(id)
-                .then(|| message.describe(other, Some((id, case))))
+            if !message.is_in(id) {
+                return None;
+            }
+            let mut described = message.describe(other, Some((id, case)));
+            if is_visible && may_see(message) {
+                described.comments.clone_from(&message.comments);
+            }
+            Some(described)
         });
         messages.sort_by_key(|message| message.at);
 
@@ -109,7 +115,7 @@ impl Cases {
         };
 
         let versions = &case.mail.versions;
-        let is_visible = may_see(case);
+
         Some(Conversation {
             own: case.describe(id, home),
             messages,

@@ -183,6 +183,30 @@
     warn();
   };
 
+  // Any other form leaves the page, and a comment or a letter is then lost. The first click therefore only warns.
+  const guardDraft = (field) => {
+    let warned;
+    const warn = (event) => {
+      field.setCustomValidity("");
+      const button = event.target.closest("button");
+      const isUnsaved = field.value.trim() && field.value !== field.defaultValue;
+      if (!button?.form || button.form === field.form || button === warned || !isUnsaved) return;
+      warned = button;
+      event.preventDefault();
+      event.stopPropagation();
+      field.closest("details")?.setAttribute("open", "");
+      field.setCustomValidity(field.dataset.draft);
+      field.reportValidity();
+    };
+    document.addEventListener("click", warn, true);
+    // Downloading a letter does not leave its page.
+    field.form.addEventListener("submit", () => (field.defaultValue = field.value));
+    field.addEventListener("input", () => {
+      warned = undefined;
+      field.setCustomValidity("");
+    });
+  };
+
   // A field that the chosen kind of order does not need is hidden, and is not sent.
   const hideNeedless = (form) => {
     const button = form.querySelector("[name=step]");
@@ -322,6 +346,7 @@
     part.querySelectorAll("form[data-sign-here]:has([data-prepares])").forEach(signHere);
     part.querySelectorAll("form:has([data-hidden-if])").forEach(hideNeedless);
     part.querySelectorAll("form[data-unsaved]").forEach(guardUnsaved);
+    part.querySelectorAll("[data-draft]").forEach(guardDraft);
     part.querySelectorAll(":is(#authority_name, #validator_name)[type=search]").forEach(offerMatches);
     part.querySelectorAll("time").forEach(addOwnTime);
     part.querySelectorAll("input[type=datetime-local]").forEach(showOwnTime);

@@ -7,11 +7,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 
-use bailiwick_api::queue::QUEUE_PAGE;
 use bailiwick_casework::mail::service::Outgoing;
 use bailiwick_casework::tasks::{Actor, CaseTask, CaseTasks, Duty, Urgency};
 use bailiwick_client::CallFailure;
-use bailiwick_client::queue::{QueueAsk, review_queue};
 use bailiwick_daemon::clock;
 use bailiwick_daemon::current::Current;
 use bailiwick_envelope::sha256;
@@ -161,25 +159,8 @@ fn work_of(case: &CaseTasks, task: &CaseTask) -> Option<Work> {
 
 /// Adds the open requests to `requests`. Returns whether every jurisdiction has answered.
 async fn add_requests(desk: &Desk, requests: &mut Vec<OpenRequest>) -> Result<bool, CallFailure> {
-    let mut queued = BTreeSet::new();
-    let mut is_whole = true;
-    let mut ask = QueueAsk {
-        limit: QUEUE_PAGE,
-        ..QueueAsk::default()
-    };
-    loop {
-        let page = review_queue(&desk.cluster, &ask).await?;
-        is_whole &= page.missing.is_empty();
-        for entry in &page.entries {
-            queued.insert((entry.jurisdiction, entry.id));
-            requests.push(desk.queued_request(entry));
-        }
-
-        ask.after = page.next;
-        if ask.after.is_none() {
-            break;
-        }
-    }
+    let is_whole = desk.read_whole_queue(requests).await?;
+    let queued = requests.iter().map(OpenRequest::key).collect();
 
     let beyond = desk
         .last_views

@@ -463,6 +463,9 @@ impl Story<'_> {
             "{letter}"
         );
 
+        // The script has fetched the letter, so the page takes the edited text to be unsaved.
+        self.click("form[action$='/sent'] button").await?;
+        browser.find("#letter-text:invalid:focus").await?;
         self.click("form[action$='/sent'] button").await?;
         browser
             .find(".tabs a:first-child[aria-current]")

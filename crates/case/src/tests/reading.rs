@@ -395,3 +395,23 @@ fn a_copy_that_calls_itself_automatic_does_not_bury_the_genuine_email() {
         assert_eq!(desk.tasks(id).is_empty(), is_automatic);
     }
 }
+
+#[test]
+fn the_reason_for_done_is_in_the_history_of_the_changed_case() {
+    let mut desk = Desk::new();
+    let case = desk.order(&Paper::new("suspect", START));
+    let change = desk.receive();
+    desk.read(change, Content::Change);
+    desk.change(
+        change,
+        filed(FilingAction::Withdraw, Some(case), name("ada")),
+    );
+    let note = "The judge has confirmed it.".to_owned();
+    desk.state(change, ChangeStatement::Close { note: note.clone() });
+
+    assert_eq!(desk.conversation(case).messages[0].comments[0].text, note);
+    let hidden = desk
+        .cases
+        .conversation(case, |case| case.entries.is_empty());
+    assert!(hidden.expect("the case").messages[0].comments.is_empty());
+}

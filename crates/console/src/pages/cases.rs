@@ -15,6 +15,7 @@ use super::desk::{OrderRow, Unanswered, doubts};
 use super::standing::{Reader, RequestStatus};
 use super::{Shell, jurisdiction_sentence, page};
 use crate::page_error::PageError;
+use crate::pages::paging::Paging;
 use crate::visit::Visit;
 use crate::words::{self, Text, arrival, cases, codes, queue};
 use crate::{Serves, moments};
@@ -228,31 +229,24 @@ fn search_link(visit: &Visit, asked: &SearchQuery, state: &str, cursor: (&str, &
     format!("{}{fields}", visit.console.address("/cases"))
 }
 
-/// Builds a desk's page of the cases in progress, which are its unanswered orders. Its cursor is
-/// the number of orders on earlier pages, and any other cursor leads to the first page.
+/// Builds a desk's page of the cases in progress, which are its unanswered orders.
 fn unanswered_page(visit: &Visit, asked: &SearchQuery, list: &TodoList) -> CasesPage {
     let found = Unanswered::search(visit, list, &asked.q);
-    let offset = asked
-        .after
-        .parse()
-        .ok()
-        .filter(|at| *at < found.len())
-        .unwrap_or(0);
-    let end = found.len().min(offset + ORDERS_PER_PAGE);
+    let link = |after: &str| search_link(visit, asked, &asked.state, ("after", after));
+    let paging = Paging::new(found.len(), ORDERS_PER_PAGE, &asked.after, link);
+    let shown = &found[paging.rows.clone()];
 
-    let link = |at: usize| search_link(visit, asked, &asked.state, ("after", &at.to_string()));
-    let shown = &found[offset..end];
     CasesPage {
         notes: doubts(visit, list),
         counts: cases::page_range(
             visit.language,
-            offset as u32,
+            paging.rows.start as u32,
             shown.len() as u32,
             found.len() as u32,
         ),
         orders: shown.iter().map(|order| order.row(visit)).collect(),
-        previous: (offset > 0).then(|| link(offset.saturating_sub(ORDERS_PER_PAGE))),
-        next: (end < found.len()).then(|| link(end)),
+        previous: paging.previous,
+        next: paging.next,
         ..cases_page(visit, asked, &CaseList::default())
     }
 }

@@ -9,6 +9,7 @@ pub(crate) mod desk;
 pub(crate) mod enrol;
 mod navigation;
 pub(crate) mod original;
+mod paging;
 pub(crate) mod queue;
 pub mod second_look;
 pub(crate) mod sign;

@@ -20,6 +20,7 @@ use bailiwick_api::desk::{Nothing, OfArrival, OfRequest};
 use bailiwick_case::RequestKey;
 use bailiwick_casework::tasks::{CaseTasks, TodoList};
 use bailiwick_client::intake::{find_request, read_request};
+use bailiwick_client::office_queue::Office;
 use bailiwick_daemon::clock;
 use bailiwick_service::access::forbidden;
 use bailiwick_service::http::{Call, Problem};
@@ -84,6 +85,32 @@ impl Desk {
         read
     }
 
+    /// The vaults select only the most urgent requests for a desk. This adds the others, so that
+    /// the next step of each is known. If that fails, `queue` says that it is cut.
+    async fn add_rest_of_queue(
+        &self,
+        queue: &mut Office,
+        requests: &mut BTreeMap<RequestKey, OpenRequest>,
+    ) {
+        queue.more |= queue.waiting.iter().any(|own| !requests.contains_key(own));
+        if !queue.more && !queue.more_panel {
+            return;
+        }
+
+        let mut queued = Vec::new();
+        if self.read_whole_queue(&mut queued).await.unwrap_or(false) {
+            queue.more = false;
+            queue.more_panel = false;
+        }
+
+        let now = clock::now();
+        for request in queued {
+            if queue.waiting.contains(&request.key()) || request.needs_office(now) {
+                requests.entry(request.key()).or_insert(request);
+            }
+        }
+    }
+
     /// Reads the case `id` with all its requests that `viewer` may see.
     async fn whole_case(&self, viewer: &Viewer, id: Digest) -> Result<Option<CaseTasks>, Problem> {
         let case = self.inbox.get(id).ok_or_else(no_such_arrival)?;
@@ -116,12 +143,14 @@ fn first_requests(list: &TodoList) -> Vec<RequestKey> {
 /// Sorts the cases by what the queue says about them, and then reads the first ones in full.
 pub(super) async fn list(desk: Call<Desk>, _: Nothing) -> Result<TodoList, Problem> {
     let viewer = desk.viewer(&desk.caller)?;
-    let (queue, beyond) = desk.office_requests().await?;
+    let (mut queue, beyond) = desk.office_requests().await?;
     let queued = queue.entries.iter().map(|entry| desk.queued_request(entry));
     let mut requests: BTreeMap<RequestKey, OpenRequest> = queued
         .chain(beyond.iter().map(|view| desk.open_request(view)))
         .map(|request| (request.key(), request))
         .collect();
+    desk.add_rest_of_queue(&mut queue, &mut requests).await;
+
     let mut wanted = first_requests(&desk.open_cases(&viewer, requests.values()));
 
     let elsewhere = desk.others.to_open(&desk.inbox);

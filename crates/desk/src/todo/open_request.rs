@@ -2,19 +2,19 @@
 
 use bailiwick_api::desk::RequestDetail;
 use bailiwick_api::moment::Moment;
-use bailiwick_api::queue::QueueEntry;
+use bailiwick_api::queue::{QUEUE_PAGE, QueueEntry};
 use bailiwick_case::RequestKey;
 use bailiwick_casework::review::views;
-use bailiwick_casework::tasks::RequestStanding;
+use bailiwick_casework::tasks::{Actor, RequestStanding, request_tasks};
 use bailiwick_client::CallFailure;
 use bailiwick_client::office_queue::{Office, office_queue};
+use bailiwick_client::queue::{QueueAsk, review_queue};
 use bailiwick_envelope::case::RequestView;
-use bailiwick_types::{Jurisdiction, Name};
+use bailiwick_types::{Jurisdiction, Name, Timestamp};
 
 use crate::Desk;
 
-/// The maximum number of one jurisdiction's queued requests that appear in the clerks' to-do list,
-/// most urgent first. The rights panel has a separate limit of the same size.
+/// The maximum number of one jurisdiction's queued requests that the vaults select for the clerks, most urgent first. The rights panel has a separate limit of the same size.
 const MAX_TASKS: u32 = 200;
 
 /// A request that may have tasks.
@@ -31,8 +31,15 @@ pub(crate) struct OpenRequest {
 }
 
 impl OpenRequest {
-    pub(super) fn key(&self) -> RequestKey {
+    pub(crate) fn key(&self) -> RequestKey {
         (self.standing.of.jurisdiction, self.standing.of.request)
+    }
+
+    /// Returns whether the request's review waits for a clerk or for the rights panel.
+    pub(super) fn needs_office(&self, now: Timestamp) -> bool {
+        request_tasks(&self.standing, now).iter().any(|task| {
+            task.step.is_some() && matches!(task.duty.actor(), Actor::Clerk | Actor::Panel)
+        })
     }
 }
 
@@ -51,6 +58,29 @@ impl Desk {
             .beyond(&self.cluster, &self.inbox, &queue.waiting)
             .await;
         Ok((queue, beyond))
+    }
+
+    /// Adds every queued request to `requests`. Returns whether every jurisdiction has answered.
+    pub(crate) async fn read_whole_queue(
+        &self,
+        requests: &mut Vec<OpenRequest>,
+    ) -> Result<bool, CallFailure> {
+        let mut is_whole = true;
+        let mut ask = QueueAsk {
+            limit: QUEUE_PAGE,
+            ..QueueAsk::default()
+        };
+
+        loop {
+            let page = review_queue(&self.cluster, &ask).await?;
+            is_whole &= page.missing.is_empty();
+            requests.extend(page.entries.iter().map(|entry| self.queued_request(entry)));
+
+            ask.after = page.next;
+            if ask.after.is_none() {
+                return Ok(is_whole);
+            }
+        }
     }
 
     pub(crate) fn queued_request(&self, entry: &QueueEntry) -> OpenRequest {

@@ -539,7 +539,8 @@ case_mail-nothing = No e-mail is waiting here.
 case_mail-not-working = E-mail is not working properly. Tell the desk's operator.
 case_mail-of-cases-title = About cases
 case_mail-of-cases-meaning = Read each reply, because it can contain a new order or withdraw one.
-case_mail-more = More e-mails appear when these are sorted.
+case_mail-more = This list has further e-mails.
+case_mail-all-mail = Show all e-mails
 case_mail-take = This is a new order
 case_mail-noted = Take off the list
 case_mail-discard = Discard
@@ -633,7 +634,6 @@ case_mail-discard-hint = It leaves the list. You can undo that until the desk de
 case_mail-undo = Put back on the list
 case_mail-undo-hint = Its deadline still counts from its arrival.
 case_mail-move = It contains no new order: move it into that case
-case_mail-move-to-a-case = Move into a case
 case_mail-move-label = Number of the case that it belongs to
 case_mail-state-order = Order
 case_mail-state-unsorted = Not sorted
@@ -747,6 +747,13 @@ case_page-by-hand = Download it, or send it in another way
 # Values: $until
 case_page-package = This file has the records, a letter and a list of its files. It is kept until { $until }.
 case_page-held-back = Held back
+case_page-released = Released
+case_page-released-meaning = Records or the result of a search have been released, and the answer has not been sent.
+case_page-to-send = To send
+case_page-to-send-meaning = An answer, its passphrase or a confirmation has yet to reach the authority.
+case_page-latest-comment = Latest comment
+case_page-commented-mail = commented on an e-mail
+case_page-unsaved-text = This text is not saved. If you choose the other button again, it is lost.
 case_page-unconfirmed = The order goes to the reviewers once it has been confirmed.
 
 ## cases: The texts for finding cases, and for a case's summary, next steps and timeline.
@@ -785,6 +792,8 @@ cases-none-found = No request matches. Check the spelling, use fewer words, or c
 cases-pages = Pages
 cases-newer = Newer cases
 cases-older = Older cases
+cases-previous-page = Previous page
+cases-next-page = Next page
 cases-received = Entered
 cases-next-step = Next step
 cases-in-charge = In charge
@@ -1911,7 +1920,6 @@ overview-at-the-vaults = Waiting at the vaults
 overview-unknown-clerk = Not known at the moment
 overview-chosen = Selected cases
 overview-none = No case is left here.
-overview-cut = Only the cases that are due first are listed.
 overview-more = The vaults have more requests than the desk reads at once. Some next steps are therefore uncertain, and orders that were entered elsewhere may be missing.
 
 # Values: $jurisdictions

@@ -2,12 +2,30 @@
 
 use axum::response::{IntoResponse, Redirect, Response};
 use bailiwick_api::desk::Nothing;
-use bailiwick_casework::mail::messages::NewComment;
-use bailiwick_types::Digest;
+use bailiwick_casework::mail::messages::{Comment, NewComment};
+use bailiwick_types::{Digest, Name};
 use serde::Deserialize;
 
 use crate::page_error::PageError;
+use crate::pages::case::facts::{Value, instant};
 use crate::visit::{Fields, PathParameters, Visit, own_path};
+
+/// A comment, as a page shows it.
+pub(super) struct CommentLine {
+    pub(super) by: Name,
+    pub(super) at: Value,
+    pub(super) text: String,
+}
+
+impl CommentLine {
+    pub(super) fn new(visit: &Visit, comment: &Comment) -> Self {
+        Self {
+            by: comment.by.clone(),
+            at: instant(visit.language, comment.at),
+            text: comment.text.clone(),
+        }
+    }
+}
 
 /// The data for `templates/desk/comment.html`.
 pub(super) struct CommentForm {

@@ -26,6 +26,7 @@ use super::office::reminders::reminders;
 use super::packages;
 use super::signer::signer;
 use crate::page_error::PageError;
+use crate::pages::paging::Paging;
 use crate::pages::{Shell, jurisdiction_sentence, page};
 use crate::visit::Visit;
 use crate::words::{self, cases, desk, queue, todo};
@@ -33,7 +34,7 @@ use filter::{Filter, TaskQuery, View};
 use rows::{Lister, Row, Seats};
 use unanswered::{OrderRow, Unanswered};
 
-/// The maximum number of rows. Further ones appear as these are done, or in a search.
+/// The number of rows on one page.
 const ROWS: usize = 200;
 /// The maximum number of cases in progress below the to-do list. The list of cases has them all.
 const IN_PROGRESS: usize = 25;
@@ -55,6 +56,7 @@ struct TasksPage {
     empty: &'static str,
     counts: String,
     rows: Vec<Row>,
+    paging: Paging,
     /// The unanswered orders that wait for others, and the caption of their table.
     orders: Vec<OrderRow>,
     order_counts: String,
@@ -107,7 +109,9 @@ pub(crate) async fn show(
         .filter(|row| Filter::Overdue.includes(row))
         .count();
     let more = if is_panel { list.more_panel } else { list.more };
-    let is_cut = more || rows.len() > ROWS;
+    let link = |after: &str| format!("{}{}", visit.console.address("/"), asked.page(after));
+    let paging = Paging::new(rows.len(), ROWS, &asked.after, link);
+    let is_cut = more || (paging.previous.is_none() && paging.next.is_some());
     let is_narrowed = asked.filter != Filter::All || !asked.q.trim().is_empty();
     let (orders, order_counts) = waiting_for_others(&lister, &list, &asked);
 
@@ -134,7 +138,8 @@ pub(crate) async fn show(
             (false, false) => desk::NO_TASKS,
         }),
         counts: desk::counts(visit.language, rows.len(), overdue),
-        rows: rows.into_iter().take(ROWS).collect(),
+        rows: rows.drain(paging.rows.clone()).collect(),
+        paging,
         orders,
         order_counts,
     }))

@@ -1,7 +1,7 @@
 //! Builds the top of a case's page: its name, its one number, its state and its deadline.
 
 use bailiwick_api::desk::ArrivalDetail;
-use bailiwick_casework::tasks::{CaseTasks, Duty};
+use bailiwick_casework::tasks::{CaseTask, CaseTasks, Duty, Phase};
 use bailiwick_daemon::clock;
 use bailiwick_types::Digest;
 
@@ -15,6 +15,7 @@ use crate::pages::sign::confirmation_texts;
 use crate::pages::standing::Deadline;
 use crate::session::PreviousCase;
 use crate::visit::Visit;
+use crate::words::Text;
 use crate::words::codes::State;
 use crate::words::{case_page as w, cases, office, queue};
 
@@ -40,6 +41,10 @@ pub(super) struct CaseHead {
     pub(super) title: String,
     pub(super) number: String,
     pub(super) state: State,
+    /// Whether that is the state of the case's only request, which says more than its phase.
+    is_state_of_request: bool,
+    /// Whether the order or the shown request has ended without records.
+    pub(super) is_stopped: bool,
     /// A sentence with the reason for a refusal.
     pub(super) reason: Option<String>,
     pub(super) emergency: Option<&'static str>,
@@ -55,6 +60,42 @@ pub(super) struct CaseHead {
     pub(super) can_confirm_holds: bool,
 }
 
+fn badge(visit: &Visit, name: Text, meaning: Option<Text>, colour: &'static str) -> State {
+    State {
+        name: visit.say(name),
+        meaning: meaning.map_or("", |meaning| visit.say(meaning)),
+        colour,
+    }
+}
+
+/// Describes a case's phase. `has_sent` says whether an answer has left, because a case can also
+/// end without one.
+fn phase_badge(visit: &Visit, phase: Phase, has_sent: bool) -> State {
+    match phase {
+        Phase::Unread | Phase::ToType => badge(visit, w::RECEIVED, None, "open"),
+        Phase::Cleared => badge(visit, w::RELEASED, Some(w::RELEASED_MEANING), "yes"),
+        Phase::ToSend => badge(visit, w::TO_SEND, Some(w::TO_SEND_MEANING), "yes"),
+        Phase::Sent if has_sent => {
+            badge(visit, cases::ANSWER_SENT, Some(w::ANSWERED_MEANING), "yes")
+        }
+        Phase::Sent | Phase::Message | Phase::Closed => {
+            badge(visit, cases::CLOSED_ARRIVAL, None, "")
+        }
+        Phase::Withdrawn => badge(
+            visit,
+            office::mail::STATE_WITHDRAWN,
+            Some(office::mail::WITHDRAWN),
+            "no",
+        ),
+        Phase::Entering | Phase::Checking => in_progress(visit),
+    }
+}
+
+/// This is also true of a case whose phase the desk cannot tell at the moment.
+fn in_progress(visit: &Visit) -> State {
+    badge(visit, cases::OPEN, None, "open")
+}
+
 impl CaseHead {
     pub(super) fn of_order(
         visit: &Visit,
@@ -64,18 +105,17 @@ impl CaseHead {
     ) -> Self {
         let language = visit.language;
         let arrival = order.arrival.as_ref();
-        let received = State {
-            name: visit.say(w::RECEIVED),
-            meaning: "",
-            colour: "open",
-        };
-
         Self {
             logged: None,
             previous: visit.session.previous(None),
             title: order.title.clone(),
             number: id.short(),
-            state: whole.map_or(received, |whole| whole.state(visit)),
+            state: match whole {
+                Some(_) => in_progress(visit),
+                None => phase_badge(visit, Phase::ToType, false),
+            },
+            is_state_of_request: false,
+            is_stopped: false,
             reason: None,
             emergency: order.is_emergency.then(|| visit.say(queue::EMERGENCY)),
             arrived: arrival.map(|arrival| instant(language, arrival.received_at.0)),
@@ -96,28 +136,33 @@ impl CaseHead {
             self.arrived = Some(instant(visit.language, messages.conversation.own.at));
         }
         if messages.is_withdrawn() {
-            self.state = State {
-                name: visit.say(office::mail::STATE_WITHDRAWN),
-                meaning: visit.say(office::mail::WITHDRAWN),
-                colour: "no",
-            };
+            self.state = phase_badge(visit, Phase::Withdrawn, false);
+            self.is_stopped = true;
             (self.due, self.reason, self.correctable_time) = (None, None, None);
         }
     }
 
-    /// Replaces a state that promises records, while the case is held back.
-    pub(super) fn note_hold(&mut self, visit: &Visit) {
-        if self.state.colour == "yes" && self.due.is_some() {
-            self.state = State {
-                name: visit.say(w::HELD_BACK),
-                meaning: "",
-                colour: "open",
-            };
+    /// Takes the state from the desk's phase. No state promises records while they are held back.
+    pub(super) fn note_phase(
+        &mut self,
+        visit: &Visit,
+        case: &CaseTasks,
+        whole: Option<&WholeCase>,
+        is_held_back: bool,
+    ) {
+        let uses_records =
+            |task: &CaseTask| matches!(task.duty, Duty::Find | Duty::Open | Duty::Send);
+        if is_held_back && case.tasks.iter().any(uses_records) {
+            self.state = badge(visit, w::HELD_BACK, None, "open");
+        } else if let Some(phase) = case.phase
+            && !self.is_state_of_request
+        {
+            self.state = phase_badge(visit, phase, whole.is_some_and(WholeCase::has_sent));
         }
     }
 
-    /// Corrects the state of a case without requests that no longer waits to be entered.
-    pub(super) fn note_closing(&mut self, visit: &Visit, order: &OrderHead, case: &CaseTasks) {
+    /// Removes the deadline of a case without requests that no longer waits to be entered.
+    pub(super) fn note_closing(&mut self, order: &OrderHead, case: &CaseTasks) {
         let has = |duty| case.tasks.iter().any(|task| task.duty == duty);
         if has(Duty::Enter) || has(Duty::Preserve) || has(Duty::SortMail) {
             return;
@@ -128,11 +173,6 @@ impl CaseHead {
             .any(|arrival| arrival.notes.preservation);
         self.can_confirm_holds = is_preservation && !has(Duty::ConfirmHolds);
         self.due = None;
-        (self.state.name, self.state.colour) = if has(Duty::ConfirmHolds) {
-            (visit.say(cases::OPEN), "open")
-        } else {
-            (visit.say(cases::CLOSED_ARRIVAL), "")
-        };
     }
 
     /// A case with one part has that part's state.
@@ -166,7 +206,9 @@ impl CaseHead {
             number: request
                 .arrival
                 .map_or_else(|| case_number(detail.id), |id| id.short()),
-            state: several.map_or(state, |whole| whole.state(visit)),
+            state: several.map_or(state, |_| in_progress(visit)),
+            is_state_of_request: several.is_none(),
+            is_stopped: detail.state.is_end() && !detail.state.is_disclosed(),
             reason: status.reason.clone().filter(|_| several.is_none()),
             emergency: status.is_emergency.then(|| visit.say(queue::EMERGENCY)),
             arrived: Some(instant(visit.language, arrived)),

@@ -218,7 +218,7 @@ fn desk_entries(visit: &Visit, messages: &Messages) -> Vec<Entry> {
         .collect()
 }
 
-/// Returns the clerks' comments, and their calls about a passphrase.
+/// Returns the clerks' comments on a case and on its messages, and their calls about a passphrase.
 fn remarks(visit: &Visit, conversation: &Conversation) -> Vec<Entry> {
     let comments = conversation.comments.iter().map(|comment| Entry {
         who: comment.by.to_string(),
@@ -233,5 +233,18 @@ fn remarks(visit: &Visit, conversation: &Conversation) -> Vec<Entry> {
         who: by.to_string(),
         ..Entry::new(visit, *at, visit.say(w::EVENT_PASSPHRASE).to_owned())
     });
-    comments.chain(calls).collect()
+    let mut entries: Vec<Entry> = comments.chain(calls).collect();
+
+    for message in &conversation.messages {
+        for comment in &message.comments {
+            let what = visit.say(case_page::COMMENTED_MAIL).to_owned();
+            entries.push(Entry {
+                who: comment.by.to_string(),
+                link: Some(MessageLine::new(visit, message).link),
+                note: Some(comment.text.clone()),
+                ..Entry::new(visit, comment.at, what)
+            });
+        }
+    }
+    entries
 }

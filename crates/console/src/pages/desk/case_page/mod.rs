@@ -298,10 +298,12 @@ async fn at_order(
 
     let mut head = CaseHead::of_order(visit, id, &section.head, whole.as_ref());
     let tasks = leads::read(visit, id).await;
-    if let Some(tasks) = tasks.as_ref().filter(|_| whole.is_none()) {
-        head.note_closing(visit, &section.head, tasks);
+    if let Some(tasks) = &tasks {
+        head.note_phase(visit, tasks, whole.as_ref(), false);
+        if whole.is_none() {
+            head.note_closing(&section.head, tasks);
+        }
     }
-
     head.note_changes(visit, &messages);
     Ok(CasePage {
         shell: Shell::in_section(visit, visit.say(case::TITLE), "/cases"),
@@ -362,8 +364,8 @@ async fn at_part(
     let requests = with_other_parts(request.detail(), whole.as_ref());
     let history = history::of_case(visit, &requests, &facts.messages).await;
     let mut head = CaseHead::of_part(visit, &request, whole.as_ref());
-    if facts.is_held_back {
-        head.note_hold(visit);
+    if let Some(tasks) = &facts.tasks {
+        head.note_phase(visit, tasks, whole.as_ref(), facts.is_held_back);
     }
 
     head.note_changes(visit, &facts.messages);

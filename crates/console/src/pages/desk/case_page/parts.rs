@@ -19,7 +19,7 @@ use crate::pages::standing::{Deadline, Reader, RequestStatus};
 use crate::visit::Visit;
 use crate::words::codes::State;
 use crate::words::office::order_case as w;
-use crate::words::{arrival, case_page, cases, desk};
+use crate::words::{arrival, desk};
 
 /// All requests of an order that the desk keeps.
 pub(super) struct WholeCase {
@@ -192,29 +192,6 @@ impl WholeCase {
     pub(super) fn due(&self) -> Option<Deadline> {
         let deadlines = self.rows.iter().filter_map(|row| row.due.as_ref());
         deadlines.min_by_key(|due| due.instant).cloned()
-    }
-
-    pub(super) fn state(&self, visit: &Visit) -> State {
-        let is_due = self
-            .case
-            .requests
-            .iter()
-            .any(|detail| detail.unsent == Some(true));
-
-        let goes_on = awaits_entry(&self.outline) && self.rows.iter().any(|row| row.has_work);
-        let ([name, meaning], colour) = if self.is_partial() || goes_on {
-            (w::OPEN, "open")
-        } else if self.has_sent() && !is_due {
-            ([cases::ANSWER_SENT, case_page::ANSWERED_MEANING], "yes")
-        } else {
-            (w::READY, "yes")
-        };
-
-        State {
-            name: visit.say(name),
-            meaning: visit.say(meaning),
-            colour,
-        }
     }
 }
 

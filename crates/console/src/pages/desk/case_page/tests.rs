@@ -160,6 +160,43 @@ async fn a_voided_request_is_offered_again_with_its_findings_and_a_refused_one_i
 }
 
 #[tokio::test]
+async fn a_case_with_several_parts_has_the_badge_of_its_phase() {
+    use bailiwick_casework::tasks::{CaseTask, CaseTasks, Duty, Phase, Urgency};
+
+    let world = World::at(&Arc::default());
+    let ada = world.cookie();
+    let id = two_parts(&world, &ada, Status::Refused(Vec::new())).await;
+    for (phase, duty, is_held_back, badge) in [
+        (Phase::Checking, Duty::CallBack, true, "In progress"),
+        (Phase::Cleared, Duty::Open, false, "Released"),
+        (Phase::Cleared, Duty::Open, true, "Held back"),
+        (Phase::ToSend, Duty::Letter, false, "To send"),
+        (Phase::Sent, Duty::Notice, false, "Closed"),
+    ] {
+        let case = CaseTasks {
+            phase: Some(phase),
+            tasks: vec![CaseTask::new(duty, Urgency::Routine, None)],
+            ..CaseTasks::new(clock::now().into())
+        };
+        world
+            .office
+            .answer(&format!("/v1/arrivals/{id}/tasks"), &case);
+        let mut kept = KeptOrder::new(ORDER.to_owned(), id);
+        kept.has_unread_mail = Some(is_held_back);
+        world
+            .office
+            .answer(&format!("/v1{}/order", path(APPROVED)), &kept);
+
+        let page = world.get(&path(APPROVED), &ada).await.text;
+        let lead = page.lines().find(|line| line.contains(r#"class="lead""#));
+        assert!(
+            lead.is_some_and(|lead| lead.contains(&format!(">{badge}</b>"))),
+            "{lead:?}"
+        );
+    }
+}
+
+#[tokio::test]
 async fn every_address_of_a_case_shows_its_state_its_next_step_and_its_history() {
     let world = World::at(&Arc::default());
     let ada = world.cookie();

@@ -2,6 +2,8 @@
 //! not be delivered, and those of unknown senders.
 
 use askama::Template;
+use axum::extract::Query;
+use axum::extract::rejection::QueryRejection;
 use axum::http::StatusCode;
 use axum::response::{IntoResponse, Redirect, Response};
 use bailiwick_api::desk::{Nothing, OfRequest};
@@ -20,9 +22,9 @@ use crate::visit::{Fields, Visit};
 use crate::words::office::mail as w;
 use crate::words::{self, Text};
 
-/// The maximum number of e-mails in each of the two lists.
+/// The number of e-mails with which each of the two lists begins.
 const ROWS: usize = 40;
-/// The maximum number of discarded e-mails that are listed. The search finds the others.
+/// The same for the discarded e-mails.
 const DISCARDED_ROWS: usize = 200;
 
 #[derive(Template)]
@@ -32,6 +34,7 @@ struct MailboxPage {
     faults: Vec<String>,
     lists: Vec<List>,
     discarded: Vec<Row>,
+    has_more_discarded: bool,
 }
 
 struct List {
@@ -48,8 +51,6 @@ struct Row {
     number: usize,
     arrival: Digest,
     link: String,
-    /// The URL behind the title. A stranger's e-mail only has to be read, and is sorted in its row.
-    title_link: String,
     title: String,
     kind: &'static str,
     at: Value,
@@ -60,23 +61,22 @@ struct Row {
     can_dismiss: bool,
 }
 
-fn row(visit: &Visit, number: usize, item: &MailItem) -> Row {
+fn row(visit: &Visit, number: usize, item: &MailItem, is_discarded: bool) -> Row {
     let case = item.case.map(|(id, is_entered)| {
         let page = if is_entered { "/case" } else { "" };
         visit.console.address(&format!("/orders/{id}{page}"))
     });
     let failed_case = case.clone().filter(|_| item.kind == ItemKind::Failure);
     let id = item.arrival;
-    let link = failed_case.unwrap_or_else(|| visit.console.address(&format!("/mail/{id}")));
+    let path = match item.kind {
+        ItemKind::Unknown if !is_discarded => format!("/orders/{id}"),
+        _ => format!("/mail/{id}"),
+    };
 
     Row {
         number,
         arrival: id,
-        title_link: match item.kind {
-            ItemKind::Unknown => visit.console.address(&format!("/orders/{id}/original")),
-            _ => link.clone(),
-        },
-        link,
+        link: failed_case.unwrap_or_else(|| visit.console.address(&path)),
         title: item.title.clone(),
         kind: visit.say(w::item(item.kind)),
         at: instant(visit.language, item.at),
@@ -86,8 +86,25 @@ fn row(visit: &Visit, number: usize, item: &MailItem) -> Row {
     }
 }
 
+/// The query that asks for the whole lists.
+#[derive(Deserialize)]
+pub(super) struct MailboxQuery {
+    #[serde(default)]
+    all: bool,
+}
+
 /// `GET /mail`: lists the e-mails to be sorted.
-pub(super) async fn show(visit: Visit) -> Result<Response, PageError> {
+pub(super) async fn show(
+    visit: Visit,
+    asked: Result<Query<MailboxQuery>, QueryRejection>,
+) -> Result<Response, PageError> {
+    let Query(asked) = asked.map_err(|_| PageError::Malformed)?;
+    let [rows, discarded_rows] = if asked.all {
+        [usize::MAX; 2]
+    } else {
+        [ROWS, DISCARDED_ROWS]
+    };
+
     let mailbox: Mailbox = visit.get("/v1/mail").await?;
     let (strangers, of_cases): (Vec<_>, Vec<_>) = mailbox
         .items
@@ -99,11 +116,11 @@ pub(super) async fn show(visit: Visit) -> Result<Response, PageError> {
         heading: visit.say(heading),
         hint: visit.say(hint),
         dismiss: visit.say(dismiss),
-        is_cut: items.len() > ROWS,
+        is_cut: items.len() > rows,
         rows: items
             .into_iter()
-            .take(ROWS)
-            .map(|(number, item)| row(&visit, number, item))
+            .take(rows)
+            .map(|(number, item)| row(&visit, number, item, false))
             .collect(),
     };
 
@@ -118,10 +135,11 @@ pub(super) async fn show(visit: Visit) -> Result<Response, PageError> {
         discarded: mailbox
             .discarded
             .iter()
-            .take(DISCARDED_ROWS)
+            .take(discarded_rows)
             .zip(mailbox.items.len()..)
-            .map(|(item, number)| row(&visit, number, item))
+            .map(|(item, number)| row(&visit, number, item, true))
             .collect(),
+        has_more_discarded: mailbox.discarded.len() > discarded_rows,
         faults: mailbox.faults,
         lists,
     }))

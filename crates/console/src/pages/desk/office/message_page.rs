@@ -6,9 +6,9 @@ use axum::extract::Query;
 use axum::http::StatusCode;
 use axum::response::{IntoResponse, Redirect, Response};
 use bailiwick_casework::mail::messages::{
-    Comment, Conversation, Filing, FilingAction, FilingResult, MessageState,
+    Conversation, Filing, FilingAction, FilingResult, MessageState,
 };
-use bailiwick_types::{Digest, Name};
+use bailiwick_types::Digest;
 use serde::Deserialize;
 
 use super::changes::{self, OpenChange};
@@ -16,8 +16,7 @@ use super::decisions::{self, Choice, Decisions, Subject};
 use super::messages::{MessageLine, conversation};
 use super::sheet::FormInput;
 use crate::page_error::PageError;
-use crate::pages::case::facts::{Value, instant};
-use crate::pages::desk::comments::CommentForm;
+use crate::pages::desk::comments::{CommentForm, CommentLine};
 use crate::pages::{Shell, page};
 use crate::visit::{Fields, PathParameters, Visit};
 use crate::words;
@@ -50,12 +49,6 @@ struct MessagePage {
     comment: Option<CommentForm>,
 }
 
-struct CommentLine {
-    by: Name,
-    at: Value,
-    text: String,
-}
-
 impl MessagePage {
     fn new(visit: &Visit, subject: &Subject<'_>, query: &CaseQuery) -> Self {
         let mail = subject.mail;
@@ -69,12 +62,7 @@ impl MessagePage {
                 || mail.earlier.iter().any(|listed| listed.id == *case)
         };
 
-        let line = |comment: &Comment| CommentLine {
-            by: comment.by.clone(),
-            at: instant(visit.language, comment.at),
-            text: comment.text.clone(),
-        };
-
+        let line = |comment| CommentLine::new(visit, comment);
         let state = match subject.message.state {
             _ if changes::is_unread(mail) => w::STATE_UNREAD,
             _ if change.is_some() => w::OPEN_CHANGE,
@@ -130,10 +118,11 @@ pub(super) async fn show(
     Ok(page(&build(&visit, &mail, &query).await?))
 }
 
-/// Returns whether an arrival is an e-mail that is not known to be an order, and so has no case's
+/// Returns whether an arrival is a message that is not known to be an order, and so has no case's
 /// page.
 fn replaces_case(mail: &Conversation) -> bool {
-    (changes::is_unread(mail) && !mail.is_entered)
+    mail.own.state == MessageState::Unsorted
+        || (changes::is_unread(mail) && !mail.is_entered)
         || (changes::is_open_change(mail) && !changes::is_order(mail))
 }
 

@@ -9,6 +9,7 @@ use bailiwick_casework::mail::messages::{
     ChangedOrder, Comment, Conversation, EarlierCase, Filing, FilingAction, FilingResult, Message,
     MessageState, NewComment, OrderChange, SenderCheck,
 };
+use bailiwick_casework::mail::{ItemKind, MailItem, Mailbox};
 use bailiwick_casework::tasks::{CaseTask, CaseTasks, Duty, Urgency};
 use bailiwick_daemon::clock;
 use bailiwick_envelope::case::{Correction, PendingStep};
@@ -178,6 +179,41 @@ async fn an_unread_e_mail_asks_one_question_in_the_place_of_its_form() {
 }
 
 #[tokio::test]
+async fn a_strangers_e_mail_leads_to_its_question_and_a_cut_list_to_the_rest() {
+    let world = World::at(&Arc::default());
+    let ada = world.cookie();
+    let item = MailItem {
+        arrival: MESSAGE,
+        kind: ItemKind::Unknown,
+        title: "A first order".to_owned(),
+        at: clock::now(),
+        case: None,
+        is_emergency: false,
+    };
+    let mailbox = Mailbox {
+        items: vec![item.clone(); 41],
+        discarded: vec![item; 201],
+        faults: Vec::new(),
+    };
+    world.office.answer("/v1/mail", &mailbox);
+
+    for (path, rows, links) in [("/mail", 240, 2), ("/mail?all=true", 242, 0)] {
+        let page = world.get(path, &ada).await.text;
+        assert_eq!(page.matches(">A first order</a>").count(), rows);
+        assert_eq!(page.matches("/mail?all=true").count(), links);
+        assert!(page.contains(&format!(r#"href="/orders/{MESSAGE}" id="mail-0""#)));
+    }
+
+    for answer in [ChangeAnswer::Open, ChangeAnswer::No] {
+        serve_mail(&world, answer, |mail| {
+            mail.own.state = MessageState::Unsorted
+        });
+        let page = world.get(&format!("/orders/{MESSAGE}"), &ada).await.text;
+        assert!(has_button(&page, "new-order") && has_button(&page, "change"));
+    }
+}
+
+#[tokio::test]
 async fn a_change_offers_its_orders_and_needs_a_reason_if_it_changes_none() {
     let world = World::at(&Arc::default());
     let ada = world.cookie();
@@ -343,9 +379,16 @@ async fn a_comment_is_sent_as_typed_and_shown_as_text() {
             at: clock::now(),
             text: "<i>Call after two".to_owned(),
         });
+        case.messages[0].comments.push(Comment {
+            by: name("ada"),
+            at: clock::now(),
+            text: "The judge has confirmed it".to_owned(),
+        });
     });
     let page = world.get(&request, &ada).await.text;
     assert!(page.contains("<b>noah</b> commented") && page.contains("Call after two"));
+    let (top, rest) = page.split_once(r#"id="next""#).expect("a next step");
+    assert!(top.contains("Call after two") && rest.contains("The judge has confirmed it"));
     assert!(has_button(&page, "add-comment") && !page.contains("<i>Call"));
 
     let route = format!("/v1/arrivals/{CASE}/comments");

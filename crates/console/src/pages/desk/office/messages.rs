@@ -10,6 +10,7 @@ use bailiwick_types::{Digest, RequestId};
 use super::changes;
 use crate::page_error::PageError;
 use crate::pages::case::facts::{Value, instant};
+use crate::pages::desk::comments::CommentLine;
 use crate::visit::Visit;
 use crate::words::office::mail as w;
 use crate::words::{case_page, todo};
@@ -30,6 +31,7 @@ pub(in crate::pages::desk) struct Messages {
     pub(in crate::pages::desk) own: Option<MessageLine>,
     /// The task of the order's own e-mail, while that is open.
     pub(in crate::pages::desk) own_task: Option<&'static str>,
+    pub(in crate::pages::desk) latest_comment: Option<CommentLine>,
 }
 
 /// One message, as a page shows it.
@@ -138,6 +140,10 @@ impl Messages {
             order: (order.sender != SenderCheck::Uploaded).then(|| MessageLine::new(visit, order)),
             own: Some(MessageLine::new(visit, &conversation.own)),
             own_task: own_task.map(|task| visit.say(task)),
+            latest_comment: conversation
+                .comments
+                .last()
+                .map(|comment| CommentLine::new(visit, comment)),
             conversation,
         })
     }

@@ -17,6 +17,8 @@ pub(crate) struct TaskQuery {
     pub(super) show: String,
     pub(super) q: String,
     pub(super) filter: Filter,
+    /// The cursor of the list's page.
+    pub(super) after: String,
 }
 
 /// A part of the to-do list.
@@ -108,6 +110,17 @@ impl TaskQuery {
     /// Returns whether the search finds `text`.
     pub(super) fn finds(&self, text: &str) -> bool {
         has_words(text, &self.q)
+    }
+
+    /// Returns the query for another page of the same list.
+    pub(super) fn page(&self, after: &str) -> String {
+        let filter = FILTERS.iter().find(|(filter, ..)| *filter == self.filter);
+        query(&[
+            ("show", &self.show),
+            ("q", self.q.trim()),
+            ("filter", filter.map_or("", |(_, word, _)| word)),
+            ("after", after),
+        ])
     }
 
     /// Lists the filters, each with the number of `rows` that it includes.

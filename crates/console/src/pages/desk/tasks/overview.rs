@@ -18,6 +18,7 @@ use super::ROWS;
 use super::unanswered::{OrderRow, Step, Unanswered, doubts};
 use crate::page_error::PageError;
 use crate::pages::cases::query;
+use crate::pages::paging::Paging;
 use crate::pages::{Shell, page};
 use crate::visit::Visit;
 use crate::words::{self, Text, cases, overview};
@@ -39,6 +40,8 @@ pub(crate) struct Selection {
     step: String,
     clerk: String,
     due: String,
+    /// The cursor of the list's page.
+    after: String,
 }
 
 #[derive(Template)]
@@ -53,7 +56,7 @@ struct OverviewPage {
     chosen: Option<String>,
     counts: String,
     orders: Vec<OrderRow>,
-    is_cut: bool,
+    paging: Paging,
 }
 
 struct Table {
@@ -161,7 +164,9 @@ impl Counter<'_> {
 
     /// Returns whether an order is behind the selected number.
     fn selects(&self, order: &Unanswered<'_>) -> bool {
-        let Selection { step, clerk, due } = self.asked;
+        let Selection {
+            step, clerk, due, ..
+        } = self.asked;
         let has_step = if step.is_empty() {
             !order.is_unsorted()
         } else {
@@ -219,11 +224,17 @@ pub(crate) async fn show(
         .collect();
     chosen.sort_by_key(|order| order.due);
 
-    let orders: Vec<_> = chosen
-        .iter()
-        .take(ROWS)
-        .map(|order| order.row(&visit))
-        .collect();
+    let link = |after: &str| {
+        let fields = query(&[
+            ("step", &asked.step),
+            ("clerk", &asked.clerk),
+            ("due", &asked.due),
+            ("after", after),
+        ]);
+        format!("{}{fields}#cases", visit.console.address("/overview"))
+    };
+    let paging = Paging::new(chosen.len(), ROWS, &asked.after, link);
+    let shown = &chosen[paging.rows.clone()];
 
     Ok(page(&OverviewPage {
         shell: Shell::for_visit(&visit, visit.say(overview::TITLE)),
@@ -231,8 +242,13 @@ pub(crate) async fn show(
         columns: COLUMNS.map(|(_, heading)| visit.say(heading)),
         chosen: has_list.then(|| chosen_name(&visit, &tables)),
         tables,
-        counts: cases::page_range(visit.language, 0, orders.len() as u32, chosen.len() as u32),
-        is_cut: chosen.len() > ROWS,
-        orders,
+        counts: cases::page_range(
+            visit.language,
+            paging.rows.start as u32,
+            shown.len() as u32,
+            chosen.len() as u32,
+        ),
+        orders: shown.iter().map(|order| order.row(&visit)).collect(),
+        paging,
     }))
 }

@@ -160,18 +160,27 @@ async fn to_do_lists_every_order_although_the_desk_has_not_read_its_requests() {
 }
 
 #[tokio::test]
-async fn a_long_list_is_cut_in_the_overview_and_has_pages_among_the_cases() {
+async fn every_long_list_leads_to_its_rest() {
     let orders = (0..10_000).map(|number| order(number, &[Duty::Enter], 100 + u64::from(number)));
     let world = world_with(TodoList::new(orders.collect()));
     let path = "/overview?step=enter&due=later";
     assert_eq!(listed(&world, path).await, (0..200).collect());
     for (path, texts) in [
-        (path, ["Cases 1 to 200 of 10,000", "Only the cases that"]),
+        (path, ["Cases 1 to 200 of 10,000", "after=200#cases"]),
+        (
+            "/?filter=orders",
+            ["There are more", "filter=orders&#38;after=200"],
+        ),
         ("/cases?state=open&after=200", ["after=0\"", "after=400\""]),
     ] {
         let page = world.get(path, &world.cookie()).await.text;
         assert!(texts.iter().all(|text| page.contains(text)), "{path}");
     }
+    for list in [path, "/?filter=orders"] {
+        let last = listed(&world, &format!("{list}&after=9900")).await;
+        assert_eq!(last, (9900..10_000).collect(), "{list}");
+    }
+
     let last = listed(&world, "/cases?state=open&after=9800").await;
     assert_eq!(last, (0..200).collect());
 }
