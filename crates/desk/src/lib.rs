@@ -252,6 +252,7 @@ pub fn run(config: DeskConfig, stop: CancellationToken) -> BoxFuture<'static, an
 
         let mut registry = Registry::default();
         let metrics = reminders::ReminderMetrics::register(&mut registry);
+        registry.register_collector(Box::new(inbox::RoomMetrics(desk.inbox.clone())));
         let sender = config
             .reminders
             .as_ref()
@@ -450,6 +451,7 @@ impl Health for Desk {
             .chain(self.console.fault(Instant::now()))
             .chain(disk_space::fault(&self.config.data))
             .chain(self.inbox.faults())
+            .chain(self.inbox.room_fault())
             .chain(backup)
             .chain(self.trust_comparison.faults())
             .chain(self.register.fault())

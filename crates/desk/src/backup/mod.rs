@@ -2,10 +2,11 @@
 //! today's copy up to date. docs/operators/desk-backup.md explains how it is used.
 //!
 //! ```text
-//! owner           a random id, which the data folder of the desk that writes here has too
-//! <day>/state     all cases, as JSON; it is written after the originals that it names
-//! <day>/state-<n> the same, from one run of a desk that has damage and may therefore lack cases
-//! <day>/<name>    one file that an authority has sent
+//! owner                  a random id, which the data folder of the desk that writes here has too
+//! <day>/state            all cases, as JSON; it is written after the originals that it names
+//! <day>/state-<n>        the same, from one run of a desk that has damage and may lack cases
+//! <day>/changes-<state>  the cases that have been saved or deleted since that state was written
+//! <day>/<name>           one file that an authority has sent
 //! ```
 //!
 //! A desk with damage replaces no state but its own, and its newest sound copy and all later ones
@@ -35,22 +36,40 @@ use serde::{Deserialize, Serialize};
 pub use restore::DeskBackup;
 pub(crate) use writer::{BackupHealth, keep_writing};
 
-/// The newest version of [`State`]. It is the first byte of the file's plaintext, and the time of
+/// The newest version of [`State`] and [`Changes`]. It is the first byte of the file's plaintext, and the time of
 /// the copy follows it.
-const VERSION: u8 = 3;
+const VERSION: u8 = 4;
 const STATE: &str = "state";
 /// The start of the name of a state that a desk with damage has written.
 const PARTIAL_STATE: &str = "state-";
+/// The start of the name of a state's [`Changes`], and their place.
+const CHANGES: &str = "changes-";
 const OWNER: &str = "owner";
 
-/// Everything that a desk knows, except for the originals.
+/// Everything that a desk knows, except for the originals. The writer only borrows the cases.
 #[derive(Serialize, Deserialize)]
-struct State {
-    arrivals: BTreeMap<Digest, Case>,
+#[serde(bound(deserialize = "C: Deserialize<'de>, P: Deserialize<'de>"))]
+struct State<C = Case, P = Part> {
+    arrivals: BTreeMap<Digest, C>,
     /// The parts that belong to none of those cases.
     #[serde(default)]
-    parts: BTreeMap<RequestId, Part>,
+    parts: BTreeMap<RequestId, P>,
     book_began_at: Timestamp,
+}
+
+/// Everything that has changed since a [`State`] was written. `None` stands for a deletion.
+#[derive(Serialize, Deserialize)]
+struct Changes<C = Case, P = Part> {
+    /// The SHA-256 of that state's file. A state that has replaced it already has these changes.
+    since: Digest,
+    arrivals: BTreeMap<Digest, Option<C>>,
+    parts: BTreeMap<RequestId, Option<P>>,
+}
+
+/// Returns the path of the changes that belong to the state at `path`.
+fn changes_path(path: &Path) -> PathBuf {
+    let name = path.file_name().unwrap_or_default().to_string_lossy();
+    path.with_file_name(format!("{CHANGES}{name}"))
 }
 
 /// Returns the day of a time in UTC, such as `2027-01-31`.

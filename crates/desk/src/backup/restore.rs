@@ -7,10 +7,14 @@ use std::path::{Path, PathBuf};
 use anyhow::{Context, ensure};
 use bailiwick_daemon::data_lock::DataLock;
 use bailiwick_daemon::{files, service};
+use bailiwick_envelope::sha256;
 use bailiwick_service::backup_key::BackupKey;
 use bailiwick_types::{Digest, Timestamp};
 
-use super::{OWNER, STATE, State, VERSION, day_of, days, original_name, place, states};
+use super::{
+    CHANGES, Changes, OWNER, STATE, State, VERSION, changes_path, day_of, days, original_name,
+    place, states,
+};
 use crate::inbox::compat::OldLists;
 use crate::inbox::{Inbox, OWN_ID};
 use crate::{DeskConfig, custodies, inbox};
@@ -39,15 +43,26 @@ struct StateFile {
     state: State,
 }
 
-impl StateFile {
-    fn read(path: &Path, key: &BackupKey) -> anyhow::Result<Self> {
+/// A decrypted state, or its changes.
+struct Plaintext {
+    /// The SHA-256 of the encrypted file.
+    digest: Digest,
+    version: u8,
+    taken_at: Timestamp,
+    json: Vec<u8>,
+}
+
+impl Plaintext {
+    /// Reads a file of the `kind` [`STATE`] or [`CHANGES`].
+    fn read(path: &Path, kind: &str, key: &BackupKey) -> anyhow::Result<Self> {
         let sealed =
             std::fs::read(path).with_context(|| format!("cannot read {}", path.display()))?;
-        let plaintext = key
-            .open(place(STATE), &sealed)
+        let mut plaintext = key
+            .open(place(kind), &sealed)
             .with_context(|| format!("{} is damaged, or belongs to another key", path.display()))?;
-        let (&[version, time @ ..], json) = plaintext
-            .split_first_chunk::<9>()
+
+        let &[version, time @ ..] = plaintext
+            .first_chunk::<9>()
             .context("the copy has no header")?;
         ensure!(
             version <= VERSION,
@@ -55,12 +70,64 @@ impl StateFile {
             path.display()
         );
 
-        let mut state: State = serde_json::from_slice(json)?;
-        if version == 1 {
-            state.parts = serde_json::from_slice::<OldLists>(json)?.into_parts();
+        plaintext.drain(..9);
+        Ok(Self {
+            digest: sha256(&sealed),
+            version,
+            taken_at: Timestamp(u64::from_be_bytes(time)),
+            json: plaintext,
+        })
+    }
+}
+
+impl State {
+    /// Applies the changes in the file at `path`, if it exists and belongs to the state's file with
+    /// this `digest`. Returns their time.
+    fn catch_up(
+        &mut self,
+        path: &Path,
+        digest: Digest,
+        key: &BackupKey,
+    ) -> anyhow::Result<Option<Timestamp>> {
+        if !path.try_exists()? {
+            return Ok(None);
+        }
+        let plaintext = Plaintext::read(path, CHANGES, key)?;
+        let changes: Changes = serde_json::from_slice(&plaintext.json)?;
+        if changes.since != digest {
+            return Ok(None);
         }
 
-        let taken_at = Timestamp(u64::from_be_bytes(time));
+        apply(&mut self.arrivals, changes.arrivals);
+        apply(&mut self.parts, changes.parts);
+        Ok(Some(plaintext.taken_at))
+    }
+}
+
+fn apply<K: Ord, V>(values: &mut BTreeMap<K, V>, changes: BTreeMap<K, Option<V>>) {
+    for (key, change) in changes {
+        match change {
+            Some(value) => values.insert(key, value),
+            None => values.remove(&key),
+        };
+    }
+}
+
+impl StateFile {
+    /// Reads a state with its changes. If those are damaged, it adds the reason to `skipped`.
+    fn read(path: &Path, key: &BackupKey, skipped: &mut Vec<String>) -> anyhow::Result<Self> {
+        let plaintext = Plaintext::read(path, STATE, key)?;
+        let mut state: State = serde_json::from_slice(&plaintext.json)?;
+        if plaintext.version == 1 {
+            state.parts = serde_json::from_slice::<OldLists>(&plaintext.json)?.into_parts();
+        }
+
+        let mut taken_at = plaintext.taken_at;
+        match state.catch_up(&changes_path(path), plaintext.digest, key) {
+            Ok(changed_at) => taken_at = changed_at.unwrap_or(taken_at),
+            Err(error) => skipped.push(format!("{error:#}")),
+        }
+
         Ok(Self {
             copied_at: state.arrivals.keys().map(|id| (*id, taken_at)).collect(),
             taken_at,
@@ -108,7 +175,7 @@ impl DeskBackup {
         for name in days.iter().rev().filter(|name| **name <= last_day) {
             let mut copies = Vec::new();
             for path in states(&folder.join(name))? {
-                match StateFile::read(&path, &key) {
+                match StateFile::read(&path, &key, &mut skipped) {
                     Ok(copy) => copies.push(copy),
                     Err(error) => skipped.push(format!("{error:#}")),
                 }

@@ -92,7 +92,10 @@ fn a_desk_with_other_keys_gets_every_case_and_duty_back() -> anyhow::Result<()> 
     }
 
     assert_eq!(
-        (new.complete_since(MONDAY.plus(DAY)), new.snapshot().1.len()),
+        (
+            new.complete_since(MONDAY.plus(DAY)),
+            new.look(|cases| cases.lone().len())
+        ),
         (MONDAY, 1)
     );
     assert_eq!(new.file(case, &sha256(b"order 2"))?, b"order 2");
@@ -184,6 +187,73 @@ fn a_desk_with_damage_takes_no_case_out_of_its_backup() -> anyhow::Result<()> {
         assert_eq!(mended.due_replies().len(), 3);
     }
 
+    Ok(())
+}
+
+#[test]
+fn an_update_writes_only_what_has_changed() -> anyhow::Result<()> {
+    let site = Site::new()?;
+    let inbox = open(&site.path("old"), 1)?;
+    let minute = |count: u64| MONDAY.plus(Duration::from_secs(60 * count));
+    let state = site.path("backup").join(day_of(MONDAY)).join(STATE);
+    let changes = changes_path(&state);
+
+    let mut cases = Vec::new();
+    for number in 1..=10 {
+        cases.push(enter(&inbox, number, false)?);
+    }
+    let mut writer = site.writer("old", &inbox);
+    writer.update(minute(0))?;
+    let whole = std::fs::read(&state)?;
+    writer.update(minute(1))?;
+    assert!(!changes.exists(), "an idle desk writes nothing");
+
+    inbox.remove(cases[0].0)?;
+    writer.update(minute(2))?;
+    inbox.change_part(cases[1].1, PartChange::Settled)?;
+    writer.update(minute(3))?;
+    let changed = std::fs::read(&changes)?;
+    assert!(std::fs::read(&state)? == whole && changed.len() < whole.len() / 3);
+
+    let read = || -> anyhow::Result<_> {
+        let backup = site.backup(minute(9))?;
+        Ok((backup.taken_at(), backup.arrivals(), backup.skipped().len()))
+    };
+    assert_eq!(read()?, (minute(3), 9, 0));
+    site.restore("new", 2)?;
+    let restored = open(&site.path("new"), 2)?;
+    assert_eq!(restored.due_replies(), inbox.due_replies());
+
+    // Damaged changes are reported, and lost ones are written again.
+    std::fs::write(&changes, "?")?;
+    assert_eq!(read()?, (minute(0), 10, 1));
+    std::fs::remove_file(&changes)?;
+    writer.update(minute(4))?;
+    assert_eq!(read()?, (minute(4), 9, 0));
+
+    // A crash can leave the changes of an earlier state beside a new one.
+    site.writer("old", &inbox).update(minute(5))?;
+    assert!(!changes.exists());
+    std::fs::write(&changes, changed)?;
+    assert_eq!(read()?, (minute(5), 9, 0));
+    Ok(())
+}
+
+#[test]
+fn a_failed_update_loses_no_change() -> anyhow::Result<()> {
+    let site = Site::new()?;
+    let inbox = open(&site.path("old"), 1)?;
+    let mut writer = site.writer("old", &inbox);
+    writer.update(MONDAY)?;
+
+    let changes = changes_path(&site.path("backup").join(day_of(MONDAY)).join(STATE));
+    std::fs::create_dir(&changes)?;
+    enter(&inbox, 1, false)?;
+    writer.update(MONDAY).expect_err("a folder is in the way");
+
+    std::fs::remove_dir(&changes)?;
+    writer.update(MONDAY)?;
+    assert_eq!(site.backup(MONDAY)?.arrivals(), 1);
     Ok(())
 }
 

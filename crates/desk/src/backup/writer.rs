@@ -5,21 +5,27 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, ensure};
+use bailiwick_case::Case;
 use bailiwick_daemon::{clock, files};
 use bailiwick_envelope::sha256;
 use bailiwick_service::backup_key::WriterKey;
 use bailiwick_types::{Digest, Timestamp};
+use serde::Serialize;
 
 use super::{
-    OWNER, PARTIAL_STATE, STATE, State, VERSION, day_of, days, newest_sound_day, original_name,
-    place,
+    CHANGES, Changes, OWNER, PARTIAL_STATE, STATE, State, VERSION, changes_path, day_of, days,
+    newest_sound_day, original_name, place,
 };
 use crate::config::DeskBackupSection;
-use crate::inbox::{Inbox, OWN_ID};
+use crate::inbox::{Changed, Inbox, OWN_ID};
 
 const DAY: Duration = Duration::from_secs(86_400);
 /// How long one update may take. The first of a day copies the whole inbox.
 const PATIENCE: Duration = Duration::from_secs(3600);
+
+/// The number of changed cases and parts above which the whole state is written again. An update
+/// therefore writes about 4 MB at most, at 4 kB a case.
+const MAX_CHANGES: usize = 1000;
 
 /// The state of the backup, for the desk's health.
 #[derive(Default)]
@@ -49,8 +55,39 @@ pub(super) struct Writer {
     inbox: Arc<Inbox>,
     /// The name under which this run of the desk writes its state while it has damage.
     partial_state: String,
-    /// The path and the digest of the last state that was written with all its originals.
-    written: Option<(PathBuf, Digest)>,
+    /// The last state that was written, unless an update has failed since.
+    written: Option<WrittenState>,
+}
+
+/// A state that is in the backup with all its originals.
+struct WrittenState {
+    path: PathBuf,
+    /// The SHA-256 of its file.
+    digest: Digest,
+    /// Everything that has changed since it was written.
+    changed: Changed,
+}
+
+/// The contents of a file that is about to be written.
+struct Draft {
+    plaintext: Vec<u8>,
+    /// The SHA-256 of the originals of each case that it has.
+    originals: Vec<(Digest, Vec<Digest>)>,
+}
+
+impl Draft {
+    fn new<'a>(
+        contents: &impl Serialize,
+        cases: impl Iterator<Item = (Digest, &'a Case)>,
+        now: Timestamp,
+    ) -> anyhow::Result<Self> {
+        let mut plaintext = [&[VERSION][..], &now.0.to_be_bytes()].concat();
+        serde_json::to_writer(&mut plaintext, contents)?;
+        Ok(Self {
+            plaintext,
+            originals: cases.map(|(id, case)| (id, case.files.clone())).collect(),
+        })
+    }
 }
 
 /// Updates the backup for as long as the desk runs.
@@ -143,51 +180,111 @@ impl Writer {
     }
 
     fn copy(&mut self, key: &WriterKey, now: Timestamp) -> anyhow::Result<()> {
-        let state = self.read_state(now);
-        let json = serde_json::to_vec(&state)?;
         let copy = self.section.folder.join(day_of(now));
-        let partial = copy.join(&self.partial_state);
         let path = if self.inbox.faults().is_empty() {
             copy.join(STATE)
         } else {
-            partial.clone()
+            copy.join(&self.partial_state)
         };
 
-        let written = Some((path.clone(), sha256(&json)));
-        if self.written == written && path.exists() {
-            return Ok(());
+        // The inbox tells of each change only once, so a failure leads to a whole state.
+        if let Some(mut written) = self.written.take()
+            && written.path == path
+            && path.exists()
+            && self.write_changes(key, &mut written, &copy, now)?
+        {
+            self.written = Some(written);
+        } else {
+            self.written = Some(self.write_state(key, &copy, path, now)?);
         }
+        Ok(())
+    }
 
-        files::create_private_folder(&copy)?;
-        let unreadable = self.copy_originals(key, &state, &copy)?;
-        let path = if unreadable == 0 { path } else { partial };
-        let plaintext = [&[VERSION][..], &now.0.to_be_bytes(), &json].concat();
-        files::replace(&path, &key.seal(place(STATE), &plaintext)?)?;
-        files::sync_parent(&copy)?;
+    /// Brings the changes since a state up to date. Returns false if a new state is needed, because
+    /// they are too many or an original is damaged.
+    fn write_changes(
+        &self,
+        key: &WriterKey,
+        written: &mut WrittenState,
+        copy: &Path,
+        now: Timestamp,
+    ) -> anyhow::Result<bool> {
+        let path = changes_path(&written.path);
+        let is_lost = written.changed.count() > 0 && !path.exists();
+        let draft = self.inbox.look_at_changes(|cases, latest| {
+            if latest.count() == 0 && !is_lost {
+                return None;
+            }
+            written.changed.add(latest);
+
+            let Changed { cases: ids, parts } = &written.changed;
+            let changes = Changes {
+                since: written.digest,
+                arrivals: ids.iter().map(|id| (*id, cases.get(*id))).collect(),
+                parts: parts.iter().map(|id| (*id, cases.lone().get(id))).collect(),
+            };
+            let saved = ids.iter().filter_map(|id| Some((*id, cases.get(*id)?)));
+            Some(Draft::new(&changes, saved, now))
+        });
+        let Some(draft) = draft.transpose()? else {
+            return Ok(true);
+        };
+
+        if written.changed.count() > MAX_CHANGES || self.copy_originals(key, &draft, copy)? > 0 {
+            return Ok(false);
+        }
+        files::replace(&path, &key.seal(place(CHANGES), &draft.plaintext)?)?;
+        Ok(true)
+    }
+
+    /// Writes all cases to `path`, or to this run's own state if an original is damaged.
+    fn write_state(
+        &self,
+        key: &WriterKey,
+        copy: &Path,
+        path: PathBuf,
+        now: Timestamp,
+    ) -> anyhow::Result<WrittenState> {
+        let book_began_at = self.inbox.complete_since(now);
+        let draft = self.inbox.look_at_changes(|cases, _| {
+            let state = State {
+                arrivals: cases.iter().collect(),
+                parts: cases.lone().iter().map(|(id, part)| (*id, part)).collect(),
+                book_began_at,
+            };
+            Draft::new(&state, cases.iter(), now)
+        })?;
+
+        files::create_private_folder(copy)?;
+        let unreadable = self.copy_originals(key, &draft, copy)?;
+        let path = if unreadable == 0 {
+            path
+        } else {
+            copy.join(&self.partial_state)
+        };
+
+        let sealed = key.seal(place(STATE), &draft.plaintext)?;
+        files::replace(&path, &sealed)?;
+        files::optional(std::fs::remove_file(changes_path(&path)))?;
+        files::sync_parent(copy)?;
         ensure!(
             unreadable == 0,
             "it lacks {unreadable} originals, which are damaged in the inbox"
         );
 
-        self.written = written;
-        Ok(())
-    }
-
-    fn read_state(&self, now: Timestamp) -> State {
-        let (arrivals, parts) = self.inbox.snapshot();
-        State {
-            arrivals,
-            parts,
-            book_began_at: self.inbox.complete_since(now),
-        }
+        Ok(WrittenState {
+            path,
+            digest: sha256(&sealed),
+            changed: Changed::default(),
+        })
     }
 
     /// Adds the originals that `copy` lacks. Returns the number of those that cannot be read.
-    fn copy_originals(&self, key: &WriterKey, state: &State, copy: &Path) -> anyhow::Result<usize> {
+    fn copy_originals(&self, key: &WriterKey, draft: &Draft, copy: &Path) -> anyhow::Result<usize> {
         let inbox = &self.inbox;
         let mut unreadable = 0;
-        for (id, arrival) in &state.arrivals {
-            for file in &arrival.files {
+        for (id, originals) in &draft.originals {
+            for file in originals {
                 let name = original_name(key, *id, file);
                 if copy.join(&name).exists() {
                     continue;

@@ -109,6 +109,7 @@ impl Inbox {
         self.mark_unread(id, &unread_in)?;
         self.write(id, CASE, &serde_json::to_vec(&case)?)?;
         cases.insert(id, case);
+        self.changed().cases.insert(id);
         if before.is_none() {
             self.note_growth(cases);
         }
@@ -149,6 +150,7 @@ impl Inbox {
         }
 
         cases.set_lone(request, part);
+        self.changed().parts.insert(request.1);
         if is_new {
             self.note_growth(cases);
         }
@@ -162,6 +164,7 @@ impl Inbox {
         self.mark_unwanted(id)?;
         self.remove_file(id, CASE)?;
         cases.remove(id);
+        self.changed().cases.insert(id);
         let folder = self.folder.join(id.to_string());
         for entry in std::fs::read_dir(&folder)? {
             let entry = entry?;

@@ -90,6 +90,7 @@ impl Inbox {
             keys: ArcSwap::from_pointee(keys),
             contents: Mutex::default(),
             max_bytes,
+            changed: Mutex::default(),
             adding: Mutex::default(),
             unreadable: 0,
             has_hidden_cases: false,

@@ -16,11 +16,13 @@
 //! A case's files are encrypted and authenticated, so a copy of the data folder alone reveals no
 //! order. The module `inbox_keys` provides the keys. The header and the lone parts have checksums.
 
+mod changed;
 mod checked;
 pub(super) mod compat;
 mod effects;
 mod load;
 mod parts;
+mod room;
 #[cfg(test)]
 pub(super) mod testing;
 #[cfg(test)]
@@ -40,7 +42,9 @@ use bailiwick_threshold::{DecapsulationKey, hpke};
 use bailiwick_types::limits::ORDER_BYTES;
 use bailiwick_types::{Digest, Jurisdiction, RequestId, Timestamp};
 
+pub(super) use changed::Changed;
 pub(super) use effects::{not_saved, problem};
+pub(super) use room::RoomMetrics;
 
 /// The file in the data folder with the id by which the desk recognises its backup folder.
 pub(crate) const OWN_ID: &str = "backup-owner";
@@ -61,6 +65,8 @@ pub(super) struct Inbox {
     /// before the desk's keys changed.
     keys: ArcSwap<Vec<DecapsulationKey>>,
     contents: Mutex<Cases>,
+    /// What the backup has yet to learn of.
+    changed: Mutex<Changed>,
     /// The maximum size of all arrivals, including closed ones that are still kept.
     pub(super) max_bytes: u64,
     /// A mutex that is locked while an arrival is added, so that two arrivals cannot both claim the

@@ -1,13 +1,13 @@
 //! Reads the parts of the inbox's cases. A part is stored with its case, or in a file of
 //! its own if the inbox has no case for it.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::io;
 use std::path::PathBuf;
 
 use bailiwick_case::part::Part;
-use bailiwick_case::{Case, PartChange, RequestKey};
-use bailiwick_types::{Digest, Name, RequestId, Timestamp};
+use bailiwick_case::{PartChange, RequestKey};
+use bailiwick_types::{Name, RequestId, Timestamp};
 
 use super::Inbox;
 
@@ -48,13 +48,6 @@ impl Inbox {
             .parts()
             .filter_map(|(request, part)| value((part.jurisdiction, *request), part))
             .collect()
-    }
-
-    /// Copies all cases, and the parts that belong to none of them, at one moment.
-    pub(crate) fn snapshot(&self) -> (BTreeMap<Digest, Case>, BTreeMap<RequestId, Part>) {
-        let contents = self.lock();
-        let cases = contents.iter().map(|(id, case)| (id, case.clone()));
-        (cases.collect(), contents.lone().clone())
     }
 
     /// Adds what another copy of a request's part knows.

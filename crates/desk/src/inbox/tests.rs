@@ -183,7 +183,7 @@ fn a_part_returns_to_a_case_that_can_be_read_again() -> io::Result<()> {
     let inbox = reopen(data.path())?;
     let part = &inbox.get(id).expect("the case").parts[&request.1];
     assert!(!part.is_due && part.sent_at() == Some(later) && part.facts.is_some());
-    assert!(inbox.snapshot().1.is_empty() && inbox.faults().is_empty());
+    assert!(inbox.look(|cases| cases.lone().is_empty()) && inbox.faults().is_empty());
     assert_eq!(inbox.complete_since(later), MONDAY);
     Ok(())
 }
@@ -296,7 +296,10 @@ fn the_old_lists_move_into_the_cases_wherever_a_crash_interrupts_that() -> io::R
         }
 
         assert_eq!(inbox.due_replies(), [parts[0].0].into());
-        assert_eq!((inbox.began_at, inbox.snapshot().1.len()), (MONDAY, 1));
+        assert_eq!(
+            (inbox.began_at, inbox.look(|cases| cases.lone().len())),
+            (MONDAY, 1)
+        );
         assert!(inbox.faults().is_empty(), "step {step}");
     }
 

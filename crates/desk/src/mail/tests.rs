@@ -263,6 +263,41 @@ fn unknown_senders_are_listed_apart_and_cannot_fill_the_inbox() -> io::Result<()
 }
 
 #[test]
+fn the_inbox_warns_before_it_is_full_and_then_leaves_an_order_in_the_mailbox() -> io::Result<()> {
+    let data = tempfile::tempdir()?;
+    let room = open(&data);
+    let receive = |room: &Mailroom, mail: &Incoming, byte: u8| {
+        let files = [vec![byte; INBOX_BYTES as usize / 20]];
+        room.receive(mail, &files, &register(), MONDAY)
+    };
+
+    let mut warned = Vec::new();
+    let refused = loop {
+        let mail = from(COURT);
+        if receive(&room, &mail, warned.len() as u8)?.is_err() {
+            break mail;
+        }
+        let (_, used) = room.inbox.measure(|_| true);
+        let is_warned = room.inbox.room_fault().is_some();
+        assert_eq!(is_warned, used * 5 >= INBOX_BYTES * 4);
+        warned.push(is_warned);
+    };
+    assert!(warned.contains(&false) && warned.contains(&true));
+    assert!(room.inbox.faults().is_empty(), "it is no damage");
+
+    // The mail service offers the e-mail again, and the operator has raised the limit.
+    let keys = vec![DecapsulationKey::from_bytes(&[1; 32])];
+    let room = Mailroom::new(
+        Inbox::open(data.path(), keys, 2 * INBOX_BYTES)?.into(),
+        KEPT,
+    );
+    assert_eq!(receive(&room, &refused, u8::MAX)?, Ok(()));
+    assert_eq!(room.inbox.measure(Case::is_waiting).0, warned.len() + 1);
+    assert_eq!(room.inbox.room_fault(), None);
+    Ok(())
+}
+
+#[test]
 fn a_request_is_answered_only_while_its_e_mail_is_delivered() -> io::Result<()> {
     let data = tempfile::tempdir()?;
     let room = open(&data);

@@ -1,0 +1,42 @@
+//! Remembers which cases have changed, so that the backup need not copy the others again.
+
+use std::collections::BTreeSet;
+use std::sync::{MutexGuard, PoisonError};
+
+use bailiwick_case::Cases;
+use bailiwick_types::{Digest, RequestId};
+
+use super::Inbox;
+
+/// Cases and lone parts that have been saved or deleted.
+#[derive(Default)]
+pub(crate) struct Changed {
+    pub(crate) cases: BTreeSet<Digest>,
+    pub(crate) parts: BTreeSet<RequestId>,
+}
+
+impl Changed {
+    pub(crate) fn count(&self) -> usize {
+        self.cases.len() + self.parts.len()
+    }
+
+    pub(crate) fn add(&mut self, other: Self) {
+        self.cases.extend(other.cases);
+        self.parts.extend(other.parts);
+    }
+}
+
+impl Inbox {
+    /// The caller must have locked the cases.
+    pub(super) fn changed(&self) -> MutexGuard<'_, Changed> {
+        self.changed.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// Reads the cases like [`Self::look`], with what has changed since the last such call. Only
+    /// the backup's one writer may call this.
+    pub(crate) fn look_at_changes<T>(&self, read: impl FnOnce(&Cases, Changed) -> T) -> T {
+        let cases = self.lock();
+        let changed = std::mem::take(&mut *self.changed());
+        read(&cases, changed)
+    }
+}
