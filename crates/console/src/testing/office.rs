@@ -46,6 +46,7 @@ impl Office {
     pub(super) fn router(self: &Arc<Self>) -> Router {
         [
             "/v1/pending",
+            "/v1/mail",
             "/v1/arrivals/{arrival}/notice",
             "/v1/arrivals/{arrival}/missing",
             "/v1/arrivals/{arrival}/case",
