@@ -301,7 +301,17 @@ impl Work<'_> {
         request: RequestKey,
         was_answered: bool,
     ) -> Result<(), Refused> {
-        self.change_part(request, PartChange::Settled)?;
+        // A trace knows a lost request only by its reference, which several orders can share. If
+        // it has found that of another order, then that order must be entered again.
+        let case = self.get(id)?;
+        let is_own =
+            case.request_keys().contains(&request) || case.mail.requests.contains(&request.1);
+        if is_own || was_answered {
+            self.change_part(request, PartChange::Settled)?;
+        } else {
+            self.change_part(request, PartChange::TakenBack)?;
+        }
+
         self.update(id, |case| {
             let versions = &mut case.mail.versions;
             versions.to_stop.retain(|(other, _)| *other != request);

@@ -226,3 +226,23 @@ fn the_passphrase_waits_for_a_later_email_and_is_not_given_for_a_changed_order()
         assert_eq!(duties(&desk, id, Reader::Person), expected);
     }
 }
+
+#[test]
+fn an_order_stays_unanswered_if_the_trace_for_another_one_stops_its_request() {
+    let mut desk = Desk::new();
+    let [cancelled, other] = [(); 2].map(|()| desk.receive());
+    let paper = Paper::new("suspect", START);
+    let step = paper.step(place("DE"), name("ada"), START);
+    let call = step.call;
+    desk.change(cancelled, Change::Planned(vec![step]));
+    desk.change(cancelled, Change::Abandoned(call, name("ada")));
+
+    // The other order has the same reference, and the desk has yet to record its request.
+    let request = (place("DE"), RequestId([9; 32]));
+    let effects = desk.change(cancelled, Change::Traced(call, vec![request.1]));
+    assert!(matches!(effects[..], [Effect::Stop(key, ..)] if key == request));
+    desk.change(other, paper.entered(request, 0, name("ada")));
+
+    desk.change(cancelled, Change::Stopped(request, false));
+    assert!(desk.cases.get(other).is_some_and(Case::is_unanswered));
+}
