@@ -33,6 +33,8 @@ pub(crate) struct Answer {
     /// The PDF of a letter that was written before the reviewers had decided.
     pub(crate) early_letter: Option<Vec<u8>>,
     pub(crate) choices: Choices,
+    /// Whether the order was searched in its court's state, and no request followed there.
+    pub(crate) has_open_search: bool,
 }
 
 /// The files in which one request discloses its records.
@@ -307,8 +309,10 @@ impl Clerk<'_> {
             );
         }
 
+        let mut is_searched_at_home = false;
         for search in &searches {
             if self.review_search(search)? {
+                is_searched_at_home |= self.is_at_home(search);
                 let file = self.file(&format!("{}.found", search.place));
                 self.run("desk-1", &format!("disclose search {search} --out {file}"))?;
                 found += &format!(" --found {file}");
@@ -359,14 +363,23 @@ impl Clerk<'_> {
             letter,
             early_letter: None,
             choices,
+            has_open_search: is_searched_at_home && !self.is_led(&entered),
         })
+    }
+
+    /// Returns whether a request is in the state of the order's court.
+    pub(crate) fn is_at_home(&self, request: &Request) -> bool {
+        request.place == self.order.forum
+    }
+
+    pub(crate) fn is_led(&self, entered: &[Request]) -> bool {
+        entered.iter().any(|request| self.is_at_home(request))
     }
 
     /// Checks that an order with an account was entered in its court's state, whoever has records.
     pub(crate) fn check_lead(&self, entered: &[Request]) -> Result<()> {
-        let is_led = entered.iter().any(|it| it.place == self.order.forum);
         ensure!(
-            is_led || self.order.targets.iter().all(Target::needs_search),
+            self.is_led(entered) || self.order.targets.iter().all(Target::needs_search),
             "the lead is not among {entered:?}"
         );
         Ok(())
@@ -395,6 +408,7 @@ impl Clerk<'_> {
             letter: self.letter(any, &whole, "pdf")?,
             early_letter,
             choices: Choices::new(),
+            has_open_search: false,
         })
     }
 

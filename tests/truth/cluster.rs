@@ -7,7 +7,7 @@ use std::net::{TcpListener, TcpStream};
 use std::os::unix::process::CommandExt;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
-use std::sync::{Arc, Mutex};
+use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, Result, bail, ensure};
@@ -36,7 +36,8 @@ pub(crate) struct Cluster {
     program: PathBuf,
     port: u16,
     pub(crate) clock: Clock,
-    process: Child,
+    /// `bailiwick dev`, which leads the process group of all services.
+    process: Mutex<Child>,
     /// The services that the test has started itself, by name.
     restarted: Mutex<BTreeMap<String, Child>>,
     folder: TempDir,
@@ -45,13 +46,7 @@ pub(crate) struct Cluster {
 impl Drop for Cluster {
     fn drop(&mut self) {
         // This fails if all processes have already ended.
-        let _ = kill_process_group(Pid::from_child(&self.process), Signal::KILL);
-        let _ = self.process.wait();
-        if let Ok(restarted) = self.restarted.get_mut() {
-            for vault in restarted.values_mut() {
-                let _ = vault.wait();
-            }
-        }
+        let _ = self.stop(Signal::KILL);
     }
 }
 
@@ -85,22 +80,25 @@ impl Cluster {
         now: Time,
         searches_abroad: bool,
     ) -> Result<Self> {
-        let is_free = |first: &u16| {
-            (*first..first + PORTS).all(|port| TcpListener::bind(("127.0.0.1", port)).is_ok())
-        };
-
         // Several test programs may search at once, so each starts at another place.
         let places = FREE_PORTS.step_by(PORTS.into());
         let skipped = std::process::id() as usize % places.len();
         let port = port
-            .or_else(|| places.clone().skip(skipped).chain(places).find(is_free))
+            .or_else(|| {
+                places
+                    .clone()
+                    .skip(skipped)
+                    .chain(places)
+                    .find(|first| are_free(*first))
+            })
             .context("no free ports")?;
 
         let mut folder = tempfile::tempdir()?;
         folder.disable_cleanup(std::env::var_os("BAILIWICK_TESTS_KEEP").is_some());
         let clock = Clock::starting_at(folder.path().join("clock"), now)?;
+        let process = spawn(program, port, &clock, folder.path(), searches_abroad)?;
         let cluster = Self {
-            process: spawn(program, port, &clock, folder.path(), searches_abroad)?,
+            process: Mutex::new(process),
             program: program.to_owned(),
             port,
             clock,
@@ -113,10 +111,37 @@ impl Cluster {
     }
 
     /// Stops all services in good order, and starts them again.
-    pub(crate) fn restart(&mut self) -> Result<()> {
-        kill_process_group(Pid::from_child(&self.process), Signal::TERM)?;
-        self.process.wait()?;
-        self.process = spawn(
+    pub(crate) fn restart(&self) -> Result<()> {
+        self.stop(Signal::TERM)?;
+        self.start_again()
+    }
+
+    /// Kills all services, as a power cut does.
+    pub(crate) fn kill(&self) -> Result<()> {
+        self.stop(Signal::KILL)?;
+
+        // The services are children of `dev`, so only their ports show that they are gone.
+        wait_for(|| Ok(are_free(self.port).then_some(())))
+    }
+
+    fn stop(&self, signal: Signal) -> Result<()> {
+        let mut process = self.process();
+        kill_process_group(Pid::from_child(&process), signal)?;
+        process.wait()?;
+
+        let mut restarted = self.restarted.lock().expect("no panic holds it");
+        while let Some((_, mut service)) = restarted.pop_first() {
+            service.wait()?;
+        }
+        Ok(())
+    }
+
+    fn process(&self) -> MutexGuard<'_, Child> {
+        self.process.lock().expect("no panic holds it")
+    }
+
+    pub(crate) fn start_again(&self) -> Result<()> {
+        *self.process() = spawn(
             &self.program,
             self.port,
             &self.clock,
@@ -161,6 +186,12 @@ impl Cluster {
         self.port + 4
     }
 
+    /// Returns the address at which a vault publishes a jurisdiction's log.
+    pub(crate) fn published_log(&self, code: &str) -> String {
+        let vault = if code == "US" { 4 } else { 1 };
+        format!("http://127.0.0.1:{}/log/{code}", self.port + 50 + vault)
+    }
+
     /// Returns a path in the folder in which commands run. The cluster's own files are in `dev`.
     pub(crate) fn path(&self, name: &str) -> PathBuf {
         self.folder.path().join(name)
@@ -170,23 +201,23 @@ impl Cluster {
         self.path(&format!("dev/logs/{service}.log"))
     }
 
-    /// Kills one of this cluster's vaults, and waits until it is gone.
-    pub(crate) fn kill_vault(&self, name: &str) -> Result<()> {
-        if let Some(mut vault) = self
+    /// Kills one of this cluster's services, and waits until it is gone.
+    pub(crate) fn kill_service(&self, name: &str) -> Result<()> {
+        if let Some(mut service) = self
             .restarted
             .lock()
             .expect("no panic holds it")
             .remove(name)
         {
-            vault.kill()?;
-            vault.wait()?;
+            service.kill()?;
+            service.wait()?;
             return Ok(());
         }
 
         let config = format!("{name}.toml");
         let own_folder = self.folder.path().canonicalize()?;
         let folder = |process: Pid| PathBuf::from(format!("/proc/{}", process.as_raw_nonzero()));
-        let vault = fs::read_dir("/proc")?
+        let service = fs::read_dir("/proc")?
             .filter_map(|entry| Pid::from_raw(entry.ok()?.file_name().to_str()?.parse().ok()?))
             .filter(|process| {
                 fs::read_link(folder(*process).join("cwd")).is_ok_and(|cwd| cwd == own_folder)
@@ -196,9 +227,9 @@ impl Cluster {
                     .is_ok_and(|arguments| find(&arguments, config.as_bytes()).is_some())
             })
             .with_context(|| format!("{name} is not running"))?;
-        kill_process(vault, Signal::KILL)?;
+        kill_process(service, Signal::KILL)?;
 
-        wait_for(|| Ok((!folder(vault).exists()).then_some(())))
+        wait_for(|| Ok((!folder(service).exists()).then_some(())))
     }
 
     /// Starts a vault that was killed. It ends with the rest of the cluster.
@@ -226,7 +257,7 @@ impl Cluster {
             .stdin(Stdio::null())
             .stdout(log.try_clone()?)
             .stderr(log)
-            .process_group(self.process.id().try_into()?)
+            .process_group(self.process().id().try_into()?)
             .spawn()?;
         self.restarted
             .lock()
@@ -313,6 +344,10 @@ impl Cluster {
         })
         .with_context(|| format!("{path} last answered {last_reply:.600}"))
     }
+}
+
+fn are_free(first_port: u16) -> bool {
+    (first_port..first_port + PORTS).all(|port| TcpListener::bind(("127.0.0.1", port)).is_ok())
 }
 
 /// Runs `bailiwick dev` in a process group of its own. `timeout` ends it if the test is killed.

@@ -56,7 +56,7 @@ impl<'a> BadDisk<'a> {
             random: Random::new(seed),
         };
         disk.take_the_lead(GERMANY)?;
-        cluster.kill_vault(&disk.vault)?;
+        cluster.kill_service(&disk.vault)?;
         disk.damage_small_tables(GERMANY)?;
         cluster.start_vault(&disk.vault)?;
         Ok(disk)

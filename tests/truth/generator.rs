@@ -139,6 +139,7 @@ pub(crate) fn generate(seed: u64, now: Time, searches_abroad: bool, random: &mut
                 searches_abroad,
                 conceals_numbers: false,
                 awaits_country: false,
+                lost_at: None,
                 accounts: Vec::new(),
             },
             events: Vec::new(),

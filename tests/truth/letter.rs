@@ -283,7 +283,7 @@ impl<'b> Reader<'_, 'b> {
                     number: joined(number),
                     from: time::parse(latest_start.unwrap_or(from))?,
                     last_confirmed: time::parse(last_confirmed)?,
-                    end: parse_end(until)?,
+                    end: parse_end(&self.judge.without_mark_of_loss(until))?,
                 };
                 self.add_record(fact, latest_start.is_some(), stored, text)
             }
@@ -602,6 +602,10 @@ impl<'b> Reader<'_, 'b> {
                 COVERED,
             ),
             (has_default, "are also the defaults"),
+            (
+                world.is_restored() && self.place.is_some(),
+                "may be incomplete or out of date",
+            ),
         ] {
             let text = format!("the letter lacks `{sentence}`");
             self.judge.require(
@@ -638,7 +642,7 @@ impl<'b> Reader<'_, 'b> {
                 !has_data,
                 Class::NoData,
             ),
-            ("may be incomplete", false, Class::Outcome),
+            ("may be incomplete", world.is_restored(), Class::Outcome),
             ("still in use", false, Class::NoEnd),
         ] {
             if prose.contains(sentence) {

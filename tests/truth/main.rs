@@ -6,6 +6,7 @@
 #![cfg(feature = "tools")]
 
 mod backend;
+mod backups;
 mod browser;
 mod cells;
 mod clerk;
@@ -28,10 +29,12 @@ mod preservation;
 mod random;
 mod record;
 mod records;
+mod report;
 mod results;
 mod rows;
 mod sentences;
 mod settings;
+mod status;
 mod tally;
 mod theft;
 mod time;
@@ -59,8 +62,10 @@ use crate::orders::Order;
 use crate::random::Random;
 use crate::record::Record;
 use crate::records::{Judge, Links};
+use crate::report::SentOrder;
 use crate::tally::{Case, Class, Limit, Tally, count};
 use crate::timeline::Stage;
+use crate::world::Place;
 
 /// How many statements the two seeds of a default run must have.
 const STATEMENTS: usize = 2_500;
@@ -103,6 +108,7 @@ fn every_statement_to_a_court_is_true() -> Result<()> {
     let growth: Option<u8> = setting("GROWTH")?;
     let installation: Option<u8> = setting("INSTALLATION")?;
     let later_country: Option<u8> = setting("LATER_COUNTRY")?;
+    let restore: Option<u8> = setting("RESTORE")?;
 
     let mut total = Tally::default();
     for seed in first_seed.. {
@@ -111,6 +117,7 @@ fn every_statement_to_a_court_is_true() -> Result<()> {
             is_installation: installation.map_or(seed == first_seed + 1, |switch| switch > 0),
             adds_country: later_country.map_or(seed == first_seed, |switch| switch > 0),
             has_damage: damage.map_or(seed == first_seed, |switch| switch > 0),
+            is_restored: restore.map_or(seed % 5 == 2, |switch| switch > 0),
             partitions: 1 + u16::from(growth.map_or(seed == first_seed + 1, |switch| switch > 0)),
         };
         let tally = run
@@ -157,6 +164,8 @@ fn every_statement_to_a_court_is_true() -> Result<()> {
             Case::StatedNumber,
             Case::DateInTheEast,
             Case::DateInTheWest,
+            Case::OvertakenLogin,
+            Case::Restored,
         ] {
             assert!(cases.contains_key(&case), "the run did not meet {case:?}");
         }
@@ -173,6 +182,8 @@ struct Run {
     /// Whether DE keeps another country's users at first.
     adds_country: bool,
     has_damage: bool,
+    /// Whether all vaults are restored from their backups before the orders arrive.
+    is_restored: bool,
     /// The number of partitions to which DE and FR grow.
     partitions: u16,
 }
@@ -185,17 +196,15 @@ impl Run {
         let mut story = generator::generate(self.seed, present, searches_abroad, &mut random);
         let mut tally = Tally::default();
         let start = story.world.during(Stage::History).from;
-        let mut cluster = Cluster::start(program, setting("PORT")?, start, searches_abroad)?;
+        let cluster = Cluster::start(program, setting("PORT")?, start, searches_abroad)?;
         if self.is_installation {
             settings::use_those_of_an_installation(&cluster)?;
         }
         if self.adds_country {
             settings::keep_later_country(&cluster, &mut story)?;
         }
-
-        if self.is_installation || self.adds_country {
-            cluster.restart()?;
-        }
+        backups::turn_on(&cluster)?;
+        cluster.restart()?;
 
         // One jurisdiction exceeds its budget for endings on the first day, and the other today.
         let mut floods = [("FR", FLOOD), ("DE", FLOOD)];
@@ -237,7 +246,8 @@ impl Run {
             settings::add_later_country(&cluster, &mut story)?;
         }
 
-        operator::add_pseudonym_keys(&mut cluster, &mut random)?;
+        operator::add_pseudonym_keys(&cluster, &mut random)?;
+        check_cluster(&cluster, Stage::History, &[floods[0].0])?;
 
         let now = story.world.now;
         cluster.move_clock(now)?;
@@ -272,14 +282,23 @@ impl Run {
             .transpose()?;
 
         let changed_today = backend.act_today()?;
+        check_cluster(&cluster, Stage::Present, &backend.exhausted)?;
+
         begin(Stage::Late)?;
         wrong_import::import_and_retract(&cluster, backend.story)?;
         backend.deliver(Stage::Late, None)?;
         backend.report_late_ends()?;
+        check_cluster(&cluster, Stage::Late, &backend.exhausted)?;
+
         begin(Stage::Theft)?;
         backend.steal_and_declare()?;
-        begin(Stage::Orders)?;
+        let exhausted = backend.exhausted;
+        if self.is_restored {
+            story.world.lost_at = Some(backups::lose_and_restore_vaults(&cluster)?);
+        }
+        check_cluster(&cluster, Stage::Theft, &exhausted)?;
 
+        begin(Stage::Orders)?;
         let mut orders = court::invent(&story, &changed_today, &mut random);
         let stated = service.finish(&mut story)?;
         orders.extend(court::invent_about(&story, stated, &mut random));
@@ -287,7 +306,7 @@ impl Run {
         if self.is_installation {
             let first = settings::take_first_of_each_officer(&mut orders);
             tally.add(answer_orders(&cluster, &story, &first, 1, bad_disk)?);
-            settings::raise_order_budgets(&mut cluster)?;
+            settings::raise_order_budgets(&cluster)?;
             bad_disk = None;
         }
 
@@ -298,9 +317,18 @@ impl Run {
             self.partitions,
             bad_disk,
         )?);
+        check_cluster(&cluster, Stage::Orders, &exhausted)?;
+        report::check(&cluster, &wrong_import::PLACES, &mut tally)?;
 
         Ok(tally)
     }
+}
+
+/// Does what an operator does every day: rehearses a restore, and runs `status --check`.
+fn check_cluster(cluster: &Cluster, stage: Stage, exhausted: &[Place]) -> Result<()> {
+    backups::rehearse(cluster)
+        .and_then(|()| status::check(cluster, exhausted))
+        .with_context(|| format!("after the stage {stage:?}"))
 }
 
 /// Lets the clerks work, while FR grows to `partitions` and its files are damaged.
@@ -378,6 +406,8 @@ fn check_refusal(judge: &mut Judge<'_>, refusal: Option<String>) {
 fn check_answer(judge: &mut Judge<'_>, answer: &Answer) -> Result<()> {
     let order = judge.order;
     judge.choices.clone_from(&answer.choices);
+    judge.tally.orders.push(SentOrder::new(order, answer));
+
     let mut records = Vec::new();
     let mut links = Links::new();
     for Package {
@@ -394,6 +424,10 @@ fn check_answer(judge: &mut Judge<'_>, answer: &Answer) -> Result<()> {
 
         for value in &filed {
             let record = Record::from_json(value, place)?;
+            let is_uncertain = judge.world.is_restored() && !record.fact.is_login();
+            let is_marked = value["period_uncertain"] == true;
+            judge.require(is_marked == is_uncertain, Class::End, &[], &record.text);
+
             let subjects = value["found_by"]
                 .as_str()
                 .into_iter()

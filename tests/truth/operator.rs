@@ -8,7 +8,7 @@ use crate::cluster::{Cluster, wait_for};
 use crate::random::Random;
 use crate::time::iso;
 
-const JURISDICTIONS: [&str; 3] = ["DE", "FR", "US"];
+pub(crate) const JURISDICTIONS: [&str; 3] = ["DE", "FR", "US"];
 
 /// Raises a jurisdiction's number of partitions to `partitions`, unless that is 1.
 pub(crate) fn grow(cluster: &Cluster, code: &str, partitions: u16) -> Result<()> {
@@ -21,7 +21,7 @@ pub(crate) fn grow(cluster: &Cluster, code: &str, partitions: u16) -> Result<()>
 }
 
 /// Gives each jurisdiction a new pseudonym key, which starts about a quarter of an hour later.
-pub(crate) fn add_pseudonym_keys(cluster: &mut Cluster, random: &mut Random) -> Result<()> {
+pub(crate) fn add_pseudonym_keys(cluster: &Cluster, random: &mut Random) -> Result<()> {
     for code in JURISDICTIONS {
         let path = cluster.path(&format!("dev/keys/pseudonym-{code}.key"));
         let key: String = (0..4).map(|_| format!("{:016x}", random.next())).collect();

@@ -34,6 +34,7 @@ pub(crate) fn answer_typed_order(clerk: &Clerk<'_>) -> Result<Answer> {
     let mut office = Office::open_for(clerk)?;
     let case = office.type_order()?;
     let mut requests = office.enter()?;
+    let mut is_searched_at_home = false;
     if clerk.order.needs_search() {
         let searches = requests;
         ensure!(
@@ -47,6 +48,7 @@ pub(crate) fn answer_typed_order(clerk: &Clerk<'_>) -> Result<Answer> {
             if clerk.review_search(search)? {
                 clerk.state_after(search, &UNRELEASED)?;
                 approved = Some(search);
+                is_searched_at_home |= clerk.is_at_home(search);
             }
         }
 
@@ -85,6 +87,7 @@ pub(crate) fn answer_typed_order(clerk: &Clerk<'_>) -> Result<Answer> {
         letter: letter.body,
         early_letter: None,
         choices: office.choices,
+        has_open_search: is_searched_at_home && !clerk.is_led(&requests),
     })
 }
 

@@ -88,6 +88,14 @@ impl Judge<'_> {
         self.tally.cases.insert((case, key));
     }
 
+    /// Removes the mark that the end of a number must have after a restore, and only then.
+    pub(crate) fn without_mark_of_loss(&mut self, end: &str) -> String {
+        const MARK: &str = " (uncertain)";
+        let is_true = end.ends_with(MARK) == self.world.is_restored();
+        self.check(is_true, Class::End, &[], &format!("a number ends `{end}`"));
+        end.replace(MARK, "")
+    }
+
     pub(crate) fn is_same(&self, name: &str, account: &Account) -> bool {
         self.world
             .account(name)

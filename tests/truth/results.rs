@@ -13,7 +13,7 @@ use crate::sentences::{Claim, Notes, Sentence};
 use crate::tally::{Case, Class};
 use crate::time::{self, DAY, MINUTE, Time, iso, long_date, minute};
 use crate::timeline::Stage;
-use crate::world::{Account, End, Holding, KEPT_IN_DE, Place};
+use crate::world::{Account, End, Holding, KEPT_IN_DE, Place, World};
 use crate::wrong_import;
 
 /// What has been read of the table so far.
@@ -196,6 +196,14 @@ impl Results {
                 judge.meet(Case::RefusedSearch, &target.subject());
             }
 
+            // Every order asks for numbers, which any loss can affect.
+            if is_at_home && judge.world.is_restored() {
+                let is_stated = self.says(target, None, Claim::Loss);
+                let text = format!("the letter does not mention the loss, for {target:?}");
+                judge.require(is_stated, Class::Withheld, &[], &text);
+                judge.meet(Case::Restored, "");
+            }
+
             let kept_from = judge.world.during(Stage::Orders).from - KEPT_IN_DE;
             if is_at_home && order.forum == "DE" && order.window_of(target).from < kept_from {
                 let claims = [Claim::KeptAddresses, Claim::KeptNumbers];
@@ -235,7 +243,8 @@ impl Results {
                 continue;
             };
 
-            let is_noted = self.mentions_retraction || record.place != "DE";
+            let is_noted =
+                self.mentions_retraction || !wrong_import::PLACES.contains(&record.place);
             let text = "the letter does not say that it leaves out retracted records";
             judge.require(is_noted, Class::Withheld, &[], text);
 
@@ -403,10 +412,11 @@ impl<'a, 'b> Row<'a, 'b> {
             }
             (Claim::Confirmed, [first @ last, end])
             | (Claim::ConfirmedTwice, [first, last, end]) => {
+                let end = &self.judge.without_mark_of_loss(end);
                 let on_record = format!("on record in {} ", self.place);
                 let end = end
                     .strip_prefix(&on_record)
-                    .map_or((*end).to_owned(), |end| end.replacen("until ", "", 1));
+                    .map_or(end.clone(), |end| end.replacen("until ", "", 1));
                 let fact = Fact::Number {
                     number: self.value.clone(),
                     from: minute(time::parse(first)?),
@@ -716,6 +726,8 @@ impl<'a, 'b> Row<'a, 'b> {
             }
             (Claim::DifferentPeople, _) => (!self.truth()?.deletions.is_empty(), Class::User),
             (Claim::MissingSearch, _) => (order.has_refused_search(target), Class::Outcome),
+            (Claim::Loss, [periods, _]) => (is_time_of_loss(world, periods)?, Class::Storage),
+            (Claim::LossEffect, _) => (world.is_restored(), Class::Outcome),
             (Claim::Failure, _) => (false, Class::Outcome),
             _ => bail!("the test cannot check {claim:?} with {values:?}"),
         })
@@ -834,6 +846,23 @@ impl<'a, 'b> Row<'a, 'b> {
         self.records()
             .filter(|record| record.user == self.user && record.fact.value() == self.value)
     }
+}
+
+/// Returns whether each period includes the loss of the vaults, and begins after the stage before.
+fn is_time_of_loss(world: &World, periods: &str) -> Result<bool> {
+    let Some(lost_at) = world.lost_at else {
+        return Ok(false);
+    };
+
+    for period in periods.split(", ") {
+        let times = period.trim_start_matches("between ");
+        let (from, to) = times.split_once(" and ").context("not a period")?;
+        let possible = world.during(Stage::Theft).from..=lost_at;
+        if !possible.contains(&time::parse(from)?) || time::parse(to)? < lost_at {
+            return Ok(false);
+        }
+    }
+    Ok(true)
 }
 
 fn newest_login<'a>(records: impl Iterator<Item = &'a Record>) -> Option<Time> {

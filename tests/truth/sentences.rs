@@ -65,7 +65,9 @@ pub(crate) enum Claim {
     KeptAddresses,
     KeptNumbers,
     DifferentPeople,
-    /// Something has gone wrong that never does in the test, such as a loss or a gap in a search.
+    Loss,
+    LossEffect,
+    /// Something has gone wrong that never does in the test, such as a gap in a search.
     Failure,
     /// An explanation that states nothing about the world.
     Remark,
@@ -158,6 +160,10 @@ const RESERVATIONS: &[(&str, Claim)] = &[
     ("Records in more than one jurisdiction have {}. They do not show {}. ", Claim::TwoPlaces),
     ("A later use of this account may be on record in {}. We looked for its last address {}. ", Claim::LastUseNotAsked),
     ("Our search in another jurisdiction {}. An account there {}. ", Claim::MissingSearch),
+    ("After a failure of our systems, we may have lost data that they stored {} (UTC). Those data can also concern earlier dates. This answer may therefore be incomplete. Where it says {}. ", Claim::Loss),
+    ("A new phone number, or the end of one, may be among the lost data. The start and the end of a number are therefore uncertain, {}. ", Claim::LossEffect),
+    ("Our search for a phone number or an IP address may have missed an account, {}. ", Claim::LossEffect),
+    ("A deletion may have been lost too, {}. ", Claim::LossEffect),
     ("We could not {}. ", Claim::Failure),
     ("Our search may not have examined {}. ", Claim::Failure),
     ("If you can name the account, {}. ", Claim::Remark),

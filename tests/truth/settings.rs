@@ -63,7 +63,7 @@ pub(crate) fn take_first_of_each_officer(orders: &mut Vec<Order>) -> Vec<Order> 
 }
 
 /// Raises the budgets for orders, as the administrators do when the officers have used theirs up.
-pub(crate) fn raise_order_budgets(cluster: &mut Cluster) -> Result<()> {
+pub(crate) fn raise_order_budgets(cluster: &Cluster) -> Result<()> {
     for key in ORDER_BUDGETS {
         tell_approvers(cluster, &format!("{key} = 1000"))?;
     }
@@ -186,7 +186,7 @@ fn has_key(line: &str, key: &str) -> bool {
 }
 
 /// Puts a line in place of all those in a file that have the same key.
-fn replace(file: &Path, new: &str) -> Result<()> {
+pub(crate) fn replace(file: &Path, new: &str) -> Result<()> {
     let (key, _) = new.split_once(" = ").context("not a setting")?;
     let text = fs::read_to_string(file)?;
     let is_present = text.lines().any(|line| has_key(line, key));

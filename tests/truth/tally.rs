@@ -2,6 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use crate::report::SentOrder;
+
 /// The ways in which the product can fail the test.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Class {
@@ -36,6 +38,8 @@ pub(crate) enum Class {
     RefusedEvent,
     /// The order could not be taken to its answer, or the answer could not be read.
     Unanswered,
+    /// The public report does not agree with the orders and their answers.
+    Report,
 }
 
 /// The wrong results that the manual admits, because no stored record could prevent them.
@@ -83,6 +87,8 @@ pub(crate) enum Case {
     StatedNumber,
     /// A held login is disclosed, which may have arrived only after its account's deletion.
     OvertakenLogin,
+    /// An answer comes from vaults that were restored from their backups.
+    Restored,
 }
 
 #[derive(Debug, Default)]
@@ -92,6 +98,8 @@ pub(crate) struct Tally {
     /// Each has its order and its account, so that it counts once for all files of an answer.
     pub(crate) limits: BTreeSet<(Limit, String)>,
     pub(crate) cases: BTreeSet<(Case, String)>,
+    /// The orders that were answered, for the comparison with the public report.
+    pub(crate) orders: Vec<SentOrder>,
 }
 
 impl Tally {
@@ -113,6 +121,7 @@ impl Tally {
         self.faults.extend(other.faults);
         self.limits.extend(other.limits);
         self.cases.extend(other.cases);
+        self.orders.extend(other.orders);
     }
 }
 

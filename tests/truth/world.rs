@@ -238,6 +238,8 @@ pub(crate) struct World {
     pub(crate) conceals_numbers: bool,
     /// Whether the vaults have a jurisdiction that the edge does not serve yet.
     pub(crate) awaits_country: bool,
+    /// When all vaults lost their disks, if they were restored from their backups.
+    pub(crate) lost_at: Option<Time>,
     pub(crate) accounts: Vec<Account>,
 }
 
@@ -253,6 +255,10 @@ impl World {
     /// Returns whether some of an account's numbers can be concealed.
     pub(crate) fn conceals(&self, account: &Account) -> bool {
         self.conceals_numbers || account.sends_rows
+    }
+
+    pub(crate) fn is_restored(&self) -> bool {
+        self.lost_at.is_some()
     }
 
     pub(crate) fn during(&self, stage: Stage) -> Window {
