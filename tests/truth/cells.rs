@@ -71,7 +71,7 @@ pub(crate) fn parse_end(text: &str) -> Result<StatedEnd> {
         }
     }
 
-    let again = "the account confirmed a number again on ";
+    let again = "a number was reported again for ";
     for (before, after, cause) in [
         (again, " (may be forged)", Doubt::MayHaveMoved),
         (again, "", Doubt::ConfirmedAgain),

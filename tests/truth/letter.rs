@@ -323,7 +323,7 @@ impl<'b> Reader<'_, 'b> {
         text: String,
     ) -> Result<()> {
         let account = self.judge.world.account(&self.heading);
-        let mark = match stored.split_once(" last confirmation: ") {
+        let mark = match stored.split_once(" last report: ") {
             None => self.check_storage(stored, &[fact.time()], &text)?,
             Some((first, last)) => {
                 let holdings = account.into_iter().flat_map(|account| &account.holdings);
