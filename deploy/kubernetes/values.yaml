@@ -27,7 +27,8 @@ vault:
   # The ports of the bucket and of outside witnesses. The vaults' own port is always open.
   destinationPorts: [443]
   # Further keys for vault.toml.
-  config: ""
+  config: |
+    cache_mib_per_group = 8
 
 edge:
   names: [edge-1, edge-2]

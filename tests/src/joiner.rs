@@ -101,6 +101,7 @@ impl Joiner {
             listen: address.clone(),
             health: format!("127.0.0.1:{}", port + 1),
             cache_mib: known.cache_mib,
+            cache_mib_per_group: known.cache_mib_per_group,
             max_group_records: known.max_group_records,
             tls: TlsFiles {
                 certificate: authority.join(format!("{name}.pem")),

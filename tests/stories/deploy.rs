@@ -69,6 +69,37 @@ fn told(command: &mut Command, install: &str) -> anyhow::Result<String> {
 }
 
 #[test]
+fn the_inventories_for_four_of_six_differ_only_in_their_committees() -> anyhow::Result<()> {
+    let read = |name: String| -> anyhow::Result<(String, usize, Vec<String>)> {
+        let text = std::fs::read_to_string(shipped(&format!("ansible/inventories/{name}.yml")))?;
+        let mut quorum = String::new();
+        let mut approvers = 0;
+        let mut rest = Vec::new();
+
+        // The first line is a comment that names the size.
+        for line in text.lines().skip(1) {
+            if let Some(value) = line.trim().strip_prefix("bailiwick_quorum: ") {
+                quorum = value.to_owned();
+            } else if line.contains(": {bailiwick_invite: ") {
+                approvers += 1;
+            } else {
+                rest.push(line.to_owned());
+            }
+        }
+
+        Ok((quorum, approvers, rest))
+    };
+
+    for organisation in ["provider", "counsel"] {
+        let (quorum, approvers, rest) = read(organisation.to_owned())?;
+        assert_eq!((quorum.as_str(), approvers), ("2", 3));
+        let larger = read(format!("{organisation}-4-of-6"))?;
+        assert_eq!(larger, ("4".to_owned(), 6, rest));
+    }
+    Ok(())
+}
+
+#[test]
 fn the_playbook_merges_the_inventorys_settings() -> anyhow::Result<()> {
     let script = shipped("../tests/stories/deploy/ansible_settings.py");
     told(Command::new("python3").arg(script), TOOLS).map(drop)

@@ -19,6 +19,11 @@ fn reviewers_with_only_passkeys_enrol_before_the_first_bundle_and_approve() -> a
     run_script("passkeys.py")
 }
 
+#[test]
+fn after_a_lost_quorum_a_new_cluster_answers_and_admits_the_loss() -> anyhow::Result<()> {
+    run_script("lost_quorum.py")
+}
+
 fn run_script(name: &str) -> anyhow::Result<()> {
     if !is_isolated() {
         return run_isolated();

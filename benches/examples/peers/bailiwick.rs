@@ -55,6 +55,7 @@ impl Bailiwick {
             configure_backups(root, 1)?;
             if let Some(cache_mib) = options.cache_mib {
                 configure_vaults(root, "cache_mib", &i64::from(cache_mib).into())?;
+                configure_vaults(root, "cache_mib_per_group", &0_i64.into())?;
             }
 
             rewrite(&root.join("edge-1/edge-1.toml"), |edge| {

@@ -78,7 +78,7 @@ const OPERATOR_GROUPS: [(&str, &[&str]); 6] = [
     ),
     (
         "Backups and recovery",
-        &["snapshot", "recover", "restore-desk"],
+        &["snapshot", "recover", "lost", "restore-desk"],
     ),
     (
         "Attacks and thefts",

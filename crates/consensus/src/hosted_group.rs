@@ -185,6 +185,9 @@ impl HostedGroup {
         })
         .await
         .map_err(HostError::storage)?;
+        let row_bytes = options.row_bytes_among(wal.groups().len());
+        tracing::debug!(row_bytes, "the memory for the new rows of all groups");
+        row_budget.set_limit(row_bytes);
         machine.join_budget(row_budget);
 
         let member = match known {

@@ -47,7 +47,9 @@ pub use membership::report::{GroupReport, MemberReport};
 pub use membership::steps::{Judge, Step, Wanted, next_step};
 pub use network::ceiling::JURISDICTION_PREFIX;
 pub use network::regions::REGIONS_FILE;
-pub use options::{Clock, Fatal, HostOptions, Incarnations, Placement, RaftTimings, SystemClock};
+pub use options::{
+    Clock, Fatal, HostOptions, Incarnations, MemoryGrowth, Placement, RaftTimings, SystemClock,
+};
 pub use raft::command_of_record;
 pub use repair::dropped_entries::DROPPED_NOTE;
 pub use repair::former_store::FORMER_STORE;

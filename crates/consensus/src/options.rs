@@ -169,6 +169,8 @@ pub struct HostOptions {
     pub row_bytes: usize,
     /// The memory for the Bloom filters of all groups, above which only the busy ones are kept.
     pub filter_bytes: usize,
+    /// The memory that the rows, the filters and the stores get on top of their own limits.
+    pub growth: MemoryGrowth,
     /// The write-ahead log's options.
     pub wal: WalOptions,
     /// The record stores' options. `cache_bytes` is the total, which is divided among the stores.
@@ -201,6 +203,7 @@ impl HostOptions {
             backup_bytes: 0,
             row_bytes: 0,
             filter_bytes: 0,
+            growth: MemoryGrowth::default(),
             wal: WalOptions::new(node),
             store: RecordStoreOptions::default(),
         };
@@ -226,12 +229,46 @@ impl HostOptions {
         self.wal.cache_bytes = sixteenth.max(LEAST_CACHE_BYTES);
     }
 
+    /// Returns the memory for new rows on a node that has `groups` groups.
+    pub(crate) fn row_bytes_among(&self, groups: usize) -> usize {
+        self.row_bytes + 7 * self.growth.sixteenth(groups)
+    }
+
+    /// Returns the memory for Bloom filters on a node that has `groups` groups.
+    pub(crate) fn filter_bytes_among(&self, groups: usize) -> usize {
+        self.filter_bytes + 2 * self.growth.sixteenth(groups)
+    }
+
     /// Returns the options for one record store on a node that has `groups` groups.
     pub(crate) fn store_among(&self, groups: usize) -> RecordStoreOptions {
+        let together = self.store.cache_bytes + 3 * self.growth.sixteenth(groups);
         RecordStoreOptions {
-            cache_bytes: cache_share(self.store.cache_bytes, groups),
+            cache_bytes: cache_share(together, groups),
             ..self.store.clone()
         }
+    }
+}
+
+/// How a node's memory budget grows with its groups. By default it does not grow.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct MemoryGrowth {
+    /// What each group after the first adds.
+    pub bytes_per_group: usize,
+    /// The most that all groups add together.
+    pub most_bytes: usize,
+}
+
+impl MemoryGrowth {
+    /// Returns the memory that is added on a node that has `groups` groups.
+    pub fn added_bytes(self, groups: usize) -> usize {
+        let further = groups.saturating_sub(1);
+        further
+            .saturating_mul(self.bytes_per_group)
+            .min(self.most_bytes)
+    }
+
+    fn sixteenth(self, groups: usize) -> usize {
+        self.added_bytes(groups) / 16
     }
 }
 

@@ -1,16 +1,18 @@
 //! Decides whether a jurisdiction can store records and answer orders, and lists its problems.
 
-use bailiwick_types::limits::CHECKPOINT_AGE;
 use bailiwick_types::{Jurisdiction, Name, PeerRole, Role, Timestamp};
 use serde::Serialize;
 
 use crate::margin::{Holder, KeyMargin, key_margin};
 use crate::members::{Member, MemberKind, MemberState};
-use crate::observation::Observation;
+use crate::observation::{Committee, Observation};
+use crate::releases::{Attendance, Obstacle};
+use crate::survey::Survey;
 
 const DAY_SECONDS: u64 = 24 * 60 * 60;
 /// Keys that end within this many days are reported as a problem.
 const KEY_WARNING_DAYS: u64 = 5;
+const LOST_QUORUM: &str = "docs/operators/lost-quorum.md";
 
 /// The health of one jurisdiction.
 #[derive(Clone, Debug, Serialize)]
@@ -61,6 +63,11 @@ impl Headcount {
 
 /// Compares a jurisdiction's expected members with their reports.
 pub fn assess(observation: &Observation, now: Timestamp) -> Assessment {
+    assess_with(observation, &Survey::default(), now)
+}
+
+/// Works like [`assess`], and also considers what `survey` has found.
+pub fn assess_with(observation: &Observation, survey: &Survey, now: Timestamp) -> Assessment {
     let needs = &observation.needs;
     let jurisdiction = needs.jurisdiction;
     let mut health = Assessment {
@@ -76,8 +83,8 @@ pub fn assess(observation: &Observation, now: Timestamp) -> Assessment {
         problems: Vec::new(),
         warnings: Vec::new(),
     };
-    health.workflow = health.add_committee(observation, Role::Workflow, now);
-    health.legal_review = health.add_committee(observation, Role::LegalReview, now);
+    health.workflow = health.add_committee(observation, survey, Role::Workflow, now);
+    health.legal_review = health.add_committee(observation, survey, Role::LegalReview, now);
 
     let edges: &[Name] = if needs.retired { &[] } else { &needs.edges };
     health.edges = Headcount {
@@ -106,11 +113,23 @@ pub fn assess(observation: &Observation, now: Timestamp) -> Assessment {
         health.problems.extend(no_edge.into_iter().chain(few_keys));
     }
 
-    let works = !needs.frozen && health.has_quorums();
+    if let Some(due) = survey.unclosed_since {
+        health.problems.push(format!(
+            "{jurisdiction}: an order waits if it covers a record whose keys are due, because the \
+             vaults have not begun to destroy those due since {due}. After a jump of the clocks or \
+             a long outage, they wait for a day"
+        ));
+    }
+
+    let works = !needs.frozen && !survey.lacks_leader && health.has_quorums();
     let refusing = &observation.refusing;
     let takes_records = needs.keys_until > now && health.edges.is_enough() && refusing.is_empty();
     health.stores_records = needs.retired || (works && takes_records);
-    health.answers_orders &= works && !refusing.iter().any(|group| group.refuses_orders);
+
+    let orders_wait = survey.has_undeclared_theft
+        || survey.unclosed_since.is_some()
+        || refusing.iter().any(|group| group.refuses_orders);
+    health.answers_orders &= works && !orders_wait;
     health
 }
 
@@ -131,52 +150,69 @@ impl Assessment {
             .count()
     }
 
-    fn add_committee(&mut self, observed: &Observation, role: Role, now: Timestamp) -> Headcount {
-        let jurisdiction = self.jurisdiction;
+    fn add_committee(
+        &mut self,
+        observed: &Observation,
+        survey: &Survey,
+        role: Role,
+        now: Timestamp,
+    ) -> Headcount {
         let first = self.members.len();
-        let mut committees = observed.committees.iter();
-        let count = match committees.find(|committee| committee.role == role) {
-            Some(committee) => {
-                let holders = Holder::all(observed, committee, now);
-                self.members.extend(holders.iter().map(|holder| {
-                    let name = &holder.approver.name;
-                    Member::judge(observed, MemberKind::of(role), name, Some(holder.state))
-                }));
-
-                let added = self.members[first..].iter();
-                let count = Headcount {
-                    ready: added.filter(|member| member.is_ready).count(),
-                    all: holders.len(),
-                    needed: committee.needed.into(),
-                };
-                if let Some((margin, is_open)) = key_margin(role, &holders, &observed.periods) {
-                    self.add_margin(margin, is_open || !count.is_enough());
-                }
-
-                count
-            }
+        let committee = observed.committees.iter().find(|known| known.role == role);
+        let holders = committee.map_or_else(Vec::new, |known| Holder::all(observed, known, now));
+        let count = match committee {
+            Some(committee) => self.add_approvers(observed, committee, &holders),
             None => self.add_unnamed_committee(observed, role),
         };
 
-        let can_release = |member: &&Member| {
-            let report = observed
-                .sighting(PeerRole::approver(role), &member.name)
-                .and_then(|seen| seen.service.in_jurisdiction(jurisdiction));
-            let offset_ms = member.clock_offset_ms.unwrap_or(0).unsigned_abs();
-            member.is_ready
-                && report.is_none_or(|report| !report.lacks_order_budget)
-                && u128::from(offset_ms) < CHECKPOINT_AGE.as_millis()
+        let attendance = Attendance {
+            role,
+            count,
+            members: &self.members[first..],
+            holders: &holders,
         };
+        let obstacle = attendance.obstacle(observed, survey);
+        self.answers_orders &= obstacle.is_none();
 
-        let releasing = self.members[first..].iter().filter(can_release).count();
-        self.answers_orders &= releasing >= count.needed;
+        let margin = committee.and_then(|_| key_margin(role, &holders, &observed.periods));
+        if margin.as_ref().is_some_and(|margin| margin.most < 0) {
+            self.problems.push(format!(
+                "{}: some stored records cannot be opened, because too few {role} approvers have \
+                 their keys on disk: see {LOST_QUORUM}",
+                self.jurisdiction
+            ));
+        } else if let Some(obstacle) = obstacle {
+            self.add_obstacle(role, obstacle);
+        }
+        self.key_margins.extend(margin);
+
         if !count.is_enough() {
-            // `status --check` gives the first problem as its reason, and this one stops all work.
-            let problem = format!("{jurisdiction}: the {role} committee has no quorum");
-            self.problems.insert(0, problem);
+            self.add_missing_quorum(role, committee, survey);
         }
 
         count
+    }
+
+    /// Judges the approvers of a committee whose members are known.
+    fn add_approvers(
+        &mut self,
+        observed: &Observation,
+        committee: &Committee,
+        holders: &[Holder<'_>],
+    ) -> Headcount {
+        let kind = MemberKind::of(committee.role);
+        let mut ready = 0;
+        for holder in holders {
+            let member = Member::judge(observed, kind, &holder.approver.name, Some(holder.state));
+            ready += usize::from(member.is_ready);
+            self.members.push(member);
+        }
+
+        Headcount {
+            ready,
+            all: holders.len(),
+            needed: committee.needed.into(),
+        }
     }
 
     /// Counts the connected approvers of a committee whose members are unknown.
@@ -213,29 +249,52 @@ impl Assessment {
         }
     }
 
-    /// Adds a margin. `has_ready_holders` is false if an absence stops the orders for some records.
-    fn add_margin(&mut self, margin: KeyMargin, has_ready_holders: bool) {
-        let jurisdiction = self.jurisdiction;
-        let role = margin.role;
-        let finding = if margin.most < 0 {
-            Some(format!(
-                "cannot be opened, because too few {role} approvers have their keys on disk"
-            ))
-        } else if has_ready_holders {
-            None
-        } else {
-            Some(format!(
-                "cannot be opened until more {role} approvers with their keys are ready"
-            ))
+    fn add_obstacle(&mut self, role: Role, obstacle: Obstacle) {
+        let finding = match obstacle {
+            Obstacle::Quorum => return,
+            Obstacle::Cosignatures { present, needed } => format!(
+                "only {present} {role} approvers can cosign the log, and {needed} must before an \
+                 order is answered"
+            ),
+            Obstacle::Keys => format!(
+                "some stored records cannot be opened until more {role} approvers with their keys \
+                 are ready"
+            ),
+            Obstacle::Reviewers(line) => line,
         };
+        self.problems
+            .push(format!("{}: {finding}", self.jurisdiction));
+    }
 
-        if let Some(finding) = finding {
-            self.answers_orders = false;
-            self.problems
-                .push(format!("{jurisdiction}: some stored records {finding}"));
+    /// Puts its lines first, because `status --check` gives the first problem as its reason, and
+    /// this one stops all work.
+    fn add_missing_quorum(&mut self, role: Role, in_office: Option<&Committee>, survey: &Survey) {
+        let jurisdiction = self.jurisdiction;
+        let problem = format!("{jurisdiction}: the {role} committee has no quorum");
+        self.problems.insert(0, problem);
+
+        let certified = survey.certified.iter().find(|known| known.role == role);
+        let (Some(in_office), Some(certified)) = (in_office, certified) else {
+            return;
+        };
+        let kept = certified
+            .members
+            .iter()
+            .filter(|old| {
+                in_office
+                    .members
+                    .iter()
+                    .any(|new| new.identity == old.identity)
+            })
+            .count();
+        if kept < usize::from(certified.needed) {
+            let problem = format!(
+                "{jurisdiction}: new keys need {} {role} approvers of the newest key certificate, \
+                 but the roster keeps {kept}: see {LOST_QUORUM}",
+                certified.needed
+            );
+            self.problems.insert(1, problem);
         }
-
-        self.key_margins.push(margin);
     }
 }
 

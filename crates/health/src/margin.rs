@@ -8,7 +8,6 @@ use bailiwick_envelope::key_check::{CertificateKeys, Holding};
 use bailiwick_types::{CertificateId, Jurisdiction, Name, PeerRole, Role, Timestamp};
 use serde::Serialize;
 
-use crate::members::is_ready;
 use crate::observation::{Approver, Committee, Observation, Sighting, StoredPeriod};
 
 /// The age after which a signed check says nothing. Approvers sign one every few seconds.
@@ -67,7 +66,6 @@ pub(crate) enum KeyState {
 pub(crate) struct Holder<'a> {
     pub(crate) approver: &'a Approver,
     pub(crate) state: KeyState,
-    is_ready: bool,
     certificates: BTreeMap<CertificateId, &'a CertificateKeys>,
 }
 
@@ -108,7 +106,6 @@ impl<'a> Holder<'a> {
         let mut holder = Self {
             approver,
             state: KeyState::Unknown,
-            is_ready: seen.is_some_and(|seen| is_ready(&seen.service, jurisdiction)),
             certificates: BTreeMap::new(),
         };
         let Some(seen) = seen else { return holder };
@@ -161,18 +158,17 @@ impl<'a> Holder<'a> {
     }
 }
 
-/// Returns a committee's margin, and whether every record may have a quorum of ready approvers with
-/// its keys. Returns `None` if no record is stored.
+/// Returns a committee's margin, or `None` if no record is stored.
 pub(crate) fn key_margin(
     role: Role,
     holders: &[Holder<'_>],
     periods: &[StoredPeriod],
-) -> Option<(KeyMargin, bool)> {
-    let smallest = |counts: fn(&Holder<'_>, Option<Holding>) -> bool| {
+) -> Option<KeyMargin> {
+    let smallest = |counts: fn(Option<Holding>) -> bool| {
         let spare = |period: &StoredPeriod| {
             let counted = holders
                 .iter()
-                .filter(|holder| counts(holder, holder.holding(period, role)));
+                .filter(|holder| counts(holder.holding(period, role)));
             counted.count() as i32 - i32::from(period.threshold(role).needed())
         };
         periods.iter().map(spare).min()
@@ -189,15 +185,32 @@ pub(crate) fn key_margin(
         listed.map(|holder| holder.approver.name.clone()).collect()
     };
 
-    let margin = KeyMargin {
+    Some(KeyMargin {
         role,
-        least: smallest(|_, holding| holding == Some(Holding::Held))?,
-        most: smallest(|_, holding| may_hold(holding))?,
+        least: smallest(|holding| holding == Some(Holding::Held))?,
+        most: smallest(may_hold)?,
         lacking: named(|holding| !may_hold(holding)),
         unknown: named(|holding| holding.is_none()),
-    };
-    let ready = smallest(|holder, holding| holder.is_ready && may_hold(holding))?;
-    Some((margin, ready >= 0))
+    })
+}
+
+/// Returns whether, for each of `periods`, a quorum of the approvers that `is_counted` accepts may
+/// have its keys. That is assumed for a committee whose members are unknown.
+pub(crate) fn has_holders<'a>(
+    role: Role,
+    holders: &[Holder<'_>],
+    periods: impl IntoIterator<Item = &'a StoredPeriod>,
+    is_counted: impl Fn(&Name) -> bool,
+) -> bool {
+    holders.is_empty()
+        || periods.into_iter().all(|period| {
+            let count = holders
+                .iter()
+                .filter(|holder| is_counted(&holder.approver.name))
+                .filter(|holder| may_hold(holder.holding(period, role)))
+                .count();
+            count >= usize::from(period.threshold(role).needed())
+        })
 }
 
 fn may_hold(holding: Option<Holding>) -> bool {

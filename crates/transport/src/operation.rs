@@ -557,6 +557,8 @@ operations! {
     LookUpLastAddresses = 0x0761, "look-up-last-addresses", &[Intake] => Vault;
     /// Erase a subject's records in one of its several partitions. The caller asks the others too.
     EraseSubjectPart = 0x0755, "erase-subject-part", &[Intake] => Vault;
+    /// Declare that the records of an earlier cluster are lost.
+    DeclareLoss = 0x026f, "declare-loss", OPERATORS => Vault;
     /// Read the times for which a restore or a recovery may have lost a group's writes.
     ReadLosses = 0x0268, "read-losses", &[Intake, ApproverWorkflow, ApproverLegalReview, Reviewer, Recipient, Operator, Auditor] => Vault;
 }

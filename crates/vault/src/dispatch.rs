@@ -160,6 +160,7 @@ impl Vault {
             answer(calls::READ_RETRACTIONS, |m| self.read_retractions(peer, m));
             answer(calls::READ_RECORD_BLOCKS, |m| self.read_record_blocks(peer, m));
             answer(calls::PUBLISH_EXTENDED_SIGNERS, |m| self.publish_extended_signers(peer, m));
+            answer(calls::DECLARE_LOSS, |m| self.declare_loss(call, m));
             answer(calls::READ_LOSSES, |m| self.query(m, |store| bailiwick_shard::query::losses(store)));
             answer_signed(calls::CONSENT_TO_DELETION, |m, p| self.consent_to_deletion(call, m, p));
             reply(READ_DIRECTORY, || self.linearizable_directory());

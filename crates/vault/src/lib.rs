@@ -42,6 +42,7 @@ pub mod data_folder;
 mod dispatch;
 mod group_labels;
 mod keys;
+mod memory;
 mod messages;
 mod metrics;
 mod partitions;

@@ -252,6 +252,9 @@ fn host_options(
         ..RaftTimings::default()
     };
     options.set_memory_budget(usize::from(config.cache_mib) << 20);
+    if let Some(mib_per_group) = config.cache_mib_per_group {
+        options.growth = crate::memory::growth(config.cache_mib, mib_per_group);
+    }
 
     if config.backup.is_some() {
         options.backup_bytes = crate::archive::WAITING_BYTES;

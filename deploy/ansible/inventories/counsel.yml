@@ -3,6 +3,7 @@ all:
   vars:
     bailiwick_organisation: counsel
     bailiwick_committee: legal-review
+    bailiwick_quorum: 2
     bailiwick_domain: example.org
     ansible_host: "{{ inventory_hostname }}.example.org"
     bailiwick_package: bailiwick_amd64.deb

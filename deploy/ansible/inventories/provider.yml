@@ -3,6 +3,8 @@ all:
   vars:
     bailiwick_organisation: provider
     bailiwick_committee: workflow
+    # How many of the approvers below must agree. Choose their number before the first record.
+    bailiwick_quorum: 2
     # Both organisations give the same trust domain, which never changes.
     bailiwick_domain: example.org
     ansible_host: "{{ inventory_hostname }}.example.org"

@@ -1,13 +1,21 @@
+- name: Warn that the inventory has no quorum
+  ansible.builtin.debug:
+    msg: >-
+      Warning: the inventory has no bailiwick_quorum. A new committee then gets the default for its size, and a committee
+      that grows keeps its quorum. Read "Choose the size of the committees" in the operator's guide.
+  when: bailiwick_quorum is not defined
+
 - name: Admit what is new
   vars:
     cards: "{{ pending.stdout_lines | select('search', '[.](card|passkey)$') | list }}"
     # They keep the inventory's order, because the first one becomes the default jurisdiction.
     policies: "{{ bailiwick_policies | default([]) | map('basename') | map('regex_replace', '^', 'incoming/') | select('in', pending.stdout_lines) | list }}"
-    lists: "{{ pending.stdout_lines | select('match', 'incoming/(register|clerks|regions)$') | list }}"
+    lists: "{{ pending.stdout_lines | select('match', 'incoming/(register|clerks|regions|quorum)$') | list }}"
     admit: >-
       {{ ['bailiwick', 'org', 'admit'] + cards + ['--policy'] | product(policies) | flatten + (region_options or '').split()
          + (['--register', 'incoming/register'] if 'incoming/register' in lists else [])
          + ['--clerk'] | product(bailiwick_clerks if 'incoming/clerks' in lists else []) | flatten
+         + (['--needed', bailiwick_quorum | string] if 'incoming/quorum' in lists else [])
          + bailiwick_admit_options | default([]) }}
   when: (cards + policies + lists) | length > 0
   block:

@@ -22,6 +22,7 @@
       register: "{{ lookup('ansible.builtin.template', 'register.toml.j2') if bailiwick_register is defined else '' }}"
       clerks: "{{ bailiwick_clerks | default([]) | join(' ') }}"
       regions: "{{ region_options }}"
+      quorum: "{{ bailiwick_quorum | default('') | string }}"
     own_files: >-
       {{ query('ansible.builtin.fileglob', exchange ~ '/cards/*.card', exchange ~ '/cards/*.passkey')
          + [inventory_dir] | product(bailiwick_policies | default([])) | map('path_join') | list }}

@@ -14,7 +14,7 @@ from follow import HAS_USERS, PEOPLE, SERVERS, SPARES, Host, address, check_owne
 
 # These guides need another set-up, or other tests follow them.
 OTHER_GUIDES = [
-    "desk-backup", "drill", "hand-written", "invitations", "mail", "passkey-reviewers", "publishing", "restore", "restore-by-hand", "sizing", "succession",
+    "desk-backup", "drill", "hand-written", "invitations", "lost-quorum", "mail", "passkey-reviewers", "publishing", "restore", "restore-by-hand", "sizing", "succession",
 ]
 GUIDES = sorted(f"operators/{page.name}" for page in (follow.REPOSITORY / "docs/operators").iterdir() if page.stem not in OTHER_GUIDES)
 PAGES = ["runbooks.md", "backup.md", "reference/signed-commands.md", *GUIDES]

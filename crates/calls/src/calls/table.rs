@@ -65,6 +65,7 @@ calls! {
     PREVIEW_THEFT = PreviewTheft: Call<(ShardId, Theft), TheftPreview>;
     GROW = Grow: SignedCall<(ShardId, u16), bool>;
     READ_RESIDENCY_EVENTS = ReadResidencyEvents: Call<ShardId, Vec<ResidencyEvent>>;
+    DECLARE_LOSS = DeclareLoss: Call<(ShardId, Timestamp), Accepted>;
     READ_LOSSES = ReadLosses: Call<ShardId, Vec<Loss>>;
     CONSENT_TO_DELETION = ConsentToDeletion: SignedCall<root::ConsentToDeletion, Accepted>;
     CHANGE_POLICY = ChangePolicy: Call<cluster::ChangePolicy, Accepted>;

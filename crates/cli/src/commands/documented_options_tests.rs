@@ -23,7 +23,8 @@ const PAGES: [&str; 11] = [
     "runbooks.md",
 ];
 
-const OTHER_PROGRAMS: [&str; 7] = [
+const OTHER_PROGRAMS: [&str; 8] = [
+    "aws s3api ",
     "cargo ",
     "curl ",
     "docker build ",

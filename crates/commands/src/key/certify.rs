@@ -418,7 +418,8 @@ pub(crate) fn watch<'a>(
                     format!("the certificate of {jurisdiction} is not valid yet"),
                     format!("{told}; the missing members have not answered"),
                     "make sure that they run, or use their reserves with `bailiwick key rotate`; \
-                     `bailiwick key show` shows when all have signed",
+                     `bailiwick key show` shows when all have signed. If a committee has lost its \
+                     quorum for good, see docs/operators/lost-quorum.md",
                 ));
             }
 

@@ -9,6 +9,7 @@ use bailiwick_daemon::accepted_bundle;
 use bailiwick_daemon::failure::{Failure, ForFile, WithRemedy};
 use bailiwick_daemon::joined::{BUNDLE_FILE, MemberFolder, NODE_FILE};
 use bailiwick_daemon::terminal::note;
+use bailiwick_service::config::vault::CACHE_MIB_PER_GROUP;
 use clap::Args;
 
 use super::console::{self, add_console, apply_console_settings};
@@ -134,6 +135,8 @@ pub(super) fn run(options: &JoinOptions, output: Output) -> Result<(), Failure> 
             text.push_str(
                 "desk = true    # `disclose` asks the bundle's first desk about unread mail\n",
             );
+        } else if kind == Kind::Vault {
+            text += &format!("cache_mib_per_group = {CACHE_MIB_PER_GROUP}\n");
         }
 
         write_public(&config, &text)?;

@@ -200,6 +200,7 @@ fn a_host_changes_its_tls_key_without_a_restart() {
     run("node join @p/p.bundle --yes --dir @v1");
 
     let config = VaultConfig::load(&root.join("v1/vault.toml")).unwrap();
+    assert_eq!(config.cache_mib_per_group, Some(8));
     let tls = TlsIdentity::load(config.tls.clone(), config.trust_domain).unwrap();
     let old_key = read("v1/tls/key.pem");
     let old_certificate = CertificateDer::from_pem_file(&config.tls.certificate).unwrap();

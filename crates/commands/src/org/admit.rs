@@ -11,6 +11,7 @@ use bailiwick_policy::Policy;
 use bailiwick_types::{Jurisdiction, Name, Region};
 use clap::Args;
 
+use super::committee;
 use super::consequences::{AcceptOptions, Consequences, TheftTimeOptions};
 use super::folder::{OrgFolder, refusal};
 use super::read;
@@ -53,7 +54,7 @@ pub struct AdmitOptions {
     /// Confirm that the records of this edge will no longer open; may be repeated.
     #[arg(long, value_name = "EDGE")]
     pub close_records: Vec<Name>,
-    /// The quorum of your committee. The first default is 3 of 4, or 2 of 3.
+    /// The quorum of your committee. The first default is 2 of 3, 3 of 4, 4 of 5, 4 of 6 or 5 of 7.
     #[arg(long, value_name = "COUNT")]
     pub needed: Option<u8>,
     /// The policy of a new jurisdiction, or a new version of a policy; may be repeated.
@@ -131,6 +132,11 @@ pub(super) fn run(
         note(&format!("warning: {warning}"));
     }
 
+    let has_cluster = folder.organisation.peer().is_some();
+    for line in committee::describe_change(&before, roster, has_cluster) {
+        note(&line);
+    }
+
     let consequences = Consequences::between(&folder, &before, roster)?;
     consequences.show();
     if options.confirm.dry_run {
@@ -146,11 +152,6 @@ pub(super) fn run(
     compare(&newcomers, options)?;
     consequences.save()?;
     folder.write(&signed, output)?;
-
-    if roster.quorum() == (2, 3) && before.quorum() != (2, 3) {
-        note("warning: with 2 of 3 approvers, a few liars can hide a recall; 3 of 4 is safer");
-    }
-
     Ok(())
 }
 

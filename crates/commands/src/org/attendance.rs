@@ -55,7 +55,8 @@ impl RemainingApprovers {
         let sentence = format!(
             "no vault is connected to {}, so only {present} of the committee's remaining approvers \
              can agree to this change, and {needed} must. No record would be stored or opened until \
-             enough of them are back, and never again if they stay away. Start them first",
+             enough of them are back, and never again if they stay away. Start them first. \
+             If their keys are gone, see docs/operators/lost-quorum.md",
             listed(absent, "")
         );
         (present < usize::from(needed)).then_some((Outage::LostKeys, sentence))

@@ -3,6 +3,7 @@
 
 mod admit;
 mod attendance;
+mod committee;
 mod consequences;
 mod courier;
 mod earlier_custody;

@@ -218,8 +218,9 @@ impl RecentDepartures {
         let sentence = format!(
             "with {} gone within two days, only {kept} of the {committee} approvers may have the keys \
              of stored records, and {needed} are needed. Those records would never open again. \
-             Replace one approver at a time, with all steps of \"An approver is replaced\" in \
-             docs/operations.md",
+             Replace one approver at a time, with all steps of \
+             docs/operators/replace-an-approver.md. If their keys are gone already, see \
+             docs/operators/lost-quorum.md",
             listed(names, "")
         );
         (kept < usize::from(needed)).then_some((Outage::LostKeys, sentence))

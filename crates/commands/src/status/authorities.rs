@@ -1,4 +1,5 @@
-//! Finds the jurisdictions in which no authority could send an order.
+//! Finds the jurisdictions in which no authority of the operator's own register could send an
+//! order. The approvers have registers of their own, so this is no part of the verdict.
 
 use bailiwick_ceremony::Bundle;
 use bailiwick_client::Cluster;
@@ -7,37 +8,39 @@ use bailiwick_envelope::Canonical;
 use bailiwick_envelope::ticket::DRILL;
 use bailiwick_policy::vocabulary::AuthorityStatus;
 use bailiwick_policy::{AuthorityEntry, Policy, Register};
-use bailiwick_types::Name;
+use bailiwick_types::{Jurisdiction, Name};
 use tokio::time::timeout;
 
 use super::{Document, MAX_ELECTION_TIME};
 
-/// Corrects the verdict for each jurisdiction whose policy accepts only registered authorities.
-pub(super) async fn judge(document: &mut Document, cluster: &Cluster, bundle: &Bundle) {
+/// Returns a jurisdiction's policy if it accepts only registered authorities.
+pub(super) fn policy_with_register(bundle: &Bundle, jurisdiction: Jurisdiction) -> Option<Policy> {
+    bundle
+        .rosters()
+        .provider
+        .jurisdictions
+        .iter()
+        .find(|served| served.code == jurisdiction)
+        .and_then(|served| served.parsed_policy().ok())
+        .filter(|policy| policy.law().is_some())
+}
+
+/// Adds a line for each working jurisdiction that has such a policy, but no authority.
+pub(super) async fn note_missing(document: &mut Document, cluster: &Cluster, bundle: &Bundle) {
     let Some(system) = &mut document.system else {
         return;
     };
 
-    let rosters = bundle.rosters();
-    for row in &mut system.jurisdictions {
-        let policy = rosters
-            .provider
-            .jurisdictions
-            .iter()
-            .find(|served| served.code == row.health.jurisdiction)
-            .and_then(|served| served.parsed_policy().ok());
-        let Some(policy) = policy.filter(|policy| policy.law().is_some()) else {
-            continue;
-        };
-
-        if !row.has_quorums_with_register {
-            row.health.answers_orders = false;
-        } else if has_authority(cluster, bundle, &policy).await == Some(false) {
-            row.health.answers_orders = false;
+    for row in &system.jurisdictions {
+        let jurisdiction = row.health.jurisdiction;
+        if !document.stopped.contains(&jurisdiction)
+            && let Some(policy) = policy_with_register(bundle, jurisdiction)
+            && has_authority(cluster, bundle, &policy).await == Some(false)
+        {
             system.lacks_register = true;
             system.warnings.push(format!(
-                "{0}: no authority that the policy accepts is in effect: see `bailiwick authority list {0}`",
-                row.health.jurisdiction
+                "{jurisdiction}: no authority that the policy accepts is in effect: see `bailiwick \
+                 authority list {jurisdiction}`"
             ));
         }
     }

@@ -6,6 +6,7 @@ mod authorities;
 mod backups;
 mod bundles;
 mod custody;
+mod evidence;
 mod faults;
 mod losses;
 mod margins;
@@ -23,6 +24,7 @@ use std::time::Duration;
 
 use bailiwick_api::approver::Unfollowed;
 use bailiwick_api::cluster::{GroupStatus, NodeStatus, RefusingGroup, VersionsInForce};
+use bailiwick_ceremony::Bundle;
 use bailiwick_client::operator::Operator;
 use bailiwick_client::signing::read_root;
 use bailiwick_client::{CallFailure, Cluster, TrustFile, calls};
@@ -40,6 +42,7 @@ use crate::output::{Output, listed, printable};
 use backups::{BackupRow, describe_backups};
 use bundles::BundleRow;
 use custody::CustodyRules;
+use evidence::Evidence;
 use faults::{GroupFault, at_risk, ensure_no_faults, group_name, leaderless_groups};
 use margins::{FaultyReplica, describe_spares, spare_vaults};
 use older_records::OlderRecords;
@@ -251,31 +254,23 @@ impl Ability {
 }
 
 impl Document {
-    /// Judges one job of the jurisdictions. A jurisdiction is unable if it lacks a working group,
-    /// if `can` returns `false` for its report, if it has no report and `refuses` returns `true`,
-    /// or if `is_affected` returns `true` for one of its refusing groups.
+    /// Sums up one job of the jurisdictions. `can` reads the verdict of each that has a report.
+    /// Any other is unable if it lacks a working group, or is among `refusing`.
     fn ability(
         &self,
         can: fn(&JurisdictionRow) -> bool,
-        refuses: fn(&UncheckedJurisdiction) -> bool,
-        is_affected: fn(&RefusingGroup) -> bool,
+        refusing: impl Iterator<Item = Jurisdiction>,
     ) -> Ability {
         let rows = self.system.iter().flat_map(|system| &system.jurisdictions);
         let mut unable = self.stopped.clone();
-        let refusing = self.refusing.iter().filter(|group| is_affected(group));
-        unable.extend(refusing.map(|group| group.shard.jurisdiction));
-        unable.extend(
-            rows.clone()
-                .filter(|row| !can(row))
-                .map(|row| row.health.jurisdiction),
-        );
-
-        unable.extend(
-            self.unreported
-                .iter()
-                .filter(|unreported| refuses(unreported))
-                .map(|unreported| unreported.jurisdiction),
-        );
+        unable.extend(refusing);
+        for row in rows.clone() {
+            if can(row) {
+                unable.remove(&row.health.jurisdiction);
+            } else {
+                unable.insert(row.health.jurisdiction);
+            }
+        }
 
         if !unable.is_empty() {
             Ability::No(unable)
@@ -294,11 +289,13 @@ impl Document {
     }
 
     fn ability_to_store(&self) -> Ability {
-        self.ability(
-            |row| row.health.stores_records,
-            UncheckedJurisdiction::refuses_records,
-            |_| true,
-        )
+        let groups = self.refusing.iter().map(|group| group.shard.jurisdiction);
+        let unreported = self
+            .unreported
+            .iter()
+            .filter(|unreported| unreported.refuses_records())
+            .map(|unreported| unreported.jurisdiction);
+        self.ability(|row| row.health.stores_records, groups.chain(unreported))
     }
 
     fn ability_to_answer(&self) -> Ability {
@@ -308,23 +305,25 @@ impl Document {
             .flat_map(|system| system.older_records.unknown.iter().copied())
             .collect();
 
-        let mut waiting: BTreeSet<Jurisdiction> = self.thefts.waiting().collect();
-        match self.ability(
-            |row| row.health.answers_orders,
-            UncheckedJurisdiction::refuses_orders,
-            |group| group.refuses_orders,
-        ) {
-            Ability::No(codes) => {
-                waiting.extend(codes);
-                Ability::No(waiting)
-            }
-            _ if !waiting.is_empty() => Ability::No(waiting),
+        let groups = self
+            .refusing
+            .iter()
+            .filter(|group| group.refuses_orders)
+            .map(|group| group.shard.jurisdiction);
+        let unreported = self
+            .unreported
+            .iter()
+            .filter(|unreported| unreported.refuses_orders())
+            .map(|unreported| unreported.jurisdiction);
+        let refusing = groups.chain(unreported).chain(self.thefts.waiting());
+
+        match self.ability(|row| row.health.answers_orders, refusing) {
             Ability::Yes if !unknown.is_empty() => Ability::Unknown(unknown),
             Ability::Unknown(codes) => {
                 unknown.extend(codes);
                 Ability::Unknown(unknown)
             }
-            Ability::Yes => Ability::Yes,
+            known => known,
         }
     }
 
@@ -413,15 +412,11 @@ pub fn run(only: Option<Jurisdiction>, check: bool, global: &GlobalOptions) -> R
         let joined = MemberFolder::from_config(&global.profile_path()?)?;
         let refused_bundle = joined.as_ref().and_then(|joined| joined.refresh().err());
         let bundle = joined.as_ref().map(MemberFolder::accepted).transpose()?;
-        let thefts: Vec<Theft> = bundle
-            .iter()
-            .flat_map(|bundle| bundle.rosters().provider.edge_thefts())
-            .collect();
 
         let until = Instant::now() + MAX_ELECTION_TIME;
         let (mut document, up) = loop {
-            let (document, up) =
-                Box::pin(read_status(&caller.cluster, trust.as_ref(), &thefts, only)).await?;
+            let reading = read_status(&caller.cluster, trust.as_ref(), bundle.as_ref(), only);
+            let (document, up) = Box::pin(reading).await?;
             let is_settled = document.faults.is_empty()
                 && document
                     .unreported
@@ -436,8 +431,7 @@ pub fn run(only: Option<Jurisdiction>, check: bool, global: &GlobalOptions) -> R
 
         if let Some(bundle) = &bundle {
             document.bundles = BundleRow::read_all(&caller.cluster, bundle).await;
-            authorities::judge(&mut document, &caller.cluster, bundle).await;
-            document.answers_orders = document.ability_to_answer().to_bool();
+            authorities::note_missing(&mut document, &caller.cluster, bundle).await;
             let mut missing = MissingPart::list(&bundle.services, &document.backups);
             missing.extend(document.system.iter().flat_map(MissingPart::reported));
             document.missing_for_production = Some(missing);
@@ -473,7 +467,7 @@ pub fn run(only: Option<Jurisdiction>, check: bool, global: &GlobalOptions) -> R
 async fn read_status(
     cluster: &Cluster,
     trust: Option<&TrustFile>,
-    expected_thefts: &[Theft],
+    bundle: Option<&Bundle>,
     only: Option<Jurisdiction>,
 ) -> Result<(Document, usize), Failure> {
     let what = "could not reach the cluster";
@@ -554,8 +548,7 @@ async fn read_status(
         bundles: Vec::new(),
         stores_records: None,
         answers_orders: None,
-        system: services
-            .map(|services| Overview::evaluate(&services, &observations, trust, only, now)),
+        system: None,
         unreported,
         without_root: Vec::new(),
         thefts: TheftReport::default(),
@@ -580,12 +573,33 @@ async fn read_status(
         down,
     };
 
-    if let Some(system) = &mut document.system {
-        let working = system
-            .jurisdictions
-            .iter_mut()
-            .filter(|row| !document.stopped.contains(&row.health.jurisdiction));
-        system.older_records = OlderRecords::read(cluster, trust, &nodes, working).await;
+    let shards: Vec<ShardId> = description
+        .groups
+        .iter()
+        .filter_map(|group| group.shard)
+        .filter(|shard| only.is_none_or(|jurisdiction| shard.jurisdiction == jurisdiction))
+        .collect();
+    let thefts: Vec<Theft> = bundle
+        .iter()
+        .flat_map(|bundle| bundle.rosters().provider.edge_thefts())
+        .collect();
+    document.thefts = TheftReport::read(cluster, shards.clone(), &document.stopped, &thefts).await;
+
+    if let Some(services) = &services {
+        let mut evidence = Evidence::list(services, &observations, trust, only);
+        for entry in &mut evidence {
+            entry.add_groups(&document);
+        }
+
+        // This skips the jurisdictions that answer no orders for one of the causes so far.
+        let older_records = OlderRecords::read(cluster, trust, &nodes, &mut evidence, now).await;
+        for entry in &mut evidence {
+            entry.add_roster(&document, bundle);
+        }
+
+        let mut system = Overview::evaluate(services, &evidence, only, now);
+        system.older_records = older_records;
+        document.system = Some(system);
     }
 
     let working = document
@@ -596,12 +610,6 @@ async fn read_status(
         .filter(|jurisdiction| !document.stopped.contains(jurisdiction))
         .collect();
 
-    let shards: Vec<ShardId> = description
-        .groups
-        .iter()
-        .filter_map(|group| group.shard)
-        .filter(|shard| only.is_none_or(|jurisdiction| shard.jurisdiction == jurisdiction))
-        .collect();
     let homes: Vec<Jurisdiction> = shards
         .iter()
         .filter(|shard| shard.partition == 0 && !document.stopped.contains(&shard.jurisdiction))
@@ -615,16 +623,14 @@ async fn read_status(
         .filter(|row| !document.stopped.contains(&row.health.jurisdiction))
         .collect();
     document.retractions = retractions::RetractionRow::read(cluster, &homes).await;
-    let (key_reserves, pseudonym_keys, without_root, losses, thefts) = tokio::join!(
+    let (key_reserves, pseudonym_keys, without_root, losses) = tokio::join!(
         Box::pin(ReserveRow::read(&operator, trust, reported)),
         pseudonym_keys::KeyRow::read(cluster, homes),
         jurisdictions_without_root(cluster, working),
-        losses::LossReport::read(cluster, shards.clone(), &document.stopped),
-        TheftReport::read(cluster, shards, &document.stopped, expected_thefts)
+        losses::LossReport::read(cluster, shards, &document.stopped),
     );
     document.key_reserves = key_reserves;
     document.without_root = without_root;
-    document.thefts = thefts;
     document.losses = losses;
     document.pseudonym_keys = pseudonym_keys;
     document.conclude();

@@ -5,13 +5,13 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use bailiwick_api::compat::{EMPTY_REGISTER, NO_DESK_BACKUP, WARNING};
 use bailiwick_api::services::{ConnectedService, JurisdictionNeeds, Services};
-use bailiwick_client::TrustFile;
 use bailiwick_health::{
-    Assessment, Headcount, Member, MemberKind, Observation, applies_to, assess, days_left, is_ready,
+    Assessment, Headcount, Member, MemberKind, applies_to, days_left, is_ready,
 };
-use bailiwick_types::{Digest, Jurisdiction, Name, PeerRole, Role, Timestamp};
+use bailiwick_types::{Digest, Jurisdiction, Name, PeerRole, Timestamp};
 use serde::Serialize;
 
+use super::evidence::Evidence;
 use super::older_records::OlderRecords;
 use crate::output::Output;
 
@@ -28,7 +28,7 @@ pub(super) struct Overview {
     same_trust: bool,
     /// Whether all approvers and desks that report have the policy in force.
     same_policy: bool,
-    /// Whether older records would open, which takes further calls to find out.
+    /// The remarks on older records, which take further calls.
     pub(super) older_records: OlderRecords,
     /// The services' warnings, which `--check` ignores.
     pub(super) warnings: Vec<String>,
@@ -49,9 +49,6 @@ pub(super) struct JurisdictionRow {
     pub(super) health: Assessment,
     #[serde(skip)]
     pub(super) ready_approvers: BTreeSet<Name>,
-    /// Whether each committee has enough ready approvers that know an active authority.
-    #[serde(skip)]
-    pub(super) has_quorums_with_register: bool,
 }
 
 fn describe(count: &Headcount) -> String {
@@ -75,12 +72,10 @@ struct Expiry {
 }
 
 impl Overview {
-    /// Evaluates the services' reports. The trust file, if there is one, supplies the names of the
-    /// expected approvers.
+    /// Evaluates the services' reports, with a row for each jurisdiction in `evidence`.
     pub(super) fn evaluate(
         services: &Services,
-        observations: &[Observation],
-        trust: Option<&TrustFile>,
+        evidence: &[Evidence],
         only: Option<Jurisdiction>,
         now: Timestamp,
     ) -> Self {
@@ -90,18 +85,9 @@ impl Overview {
             ..Self::default()
         };
 
-        let is_shown = |jurisdiction| only.is_none_or(|only| only == jurisdiction);
-        for needs in services
-            .jurisdictions
-            .iter()
-            .filter(|needs| is_shown(needs.jurisdiction))
-        {
-            let observed = observations
-                .iter()
-                .find(|seen| seen.needs.jurisdiction == needs.jurisdiction);
-            let observation = crate::health::complete(observed, needs, services, trust);
-            overview.add_jurisdiction(assess(&observation, now), &services.connected);
-            overview.compare_configurations(needs, &services.connected);
+        for entry in evidence {
+            overview.add_jurisdiction(entry.assess(now), &services.connected);
+            overview.compare_configurations(&entry.observation.needs, &services.connected);
         }
 
         let shown: Vec<&ConnectedService> = services
@@ -137,33 +123,20 @@ impl Overview {
             .splice(place..place, health.problems.iter().cloned());
         self.warnings.extend(health.warnings.iter().cloned());
         self.same_policy &= !health.members.iter().any(|member| member.lacks_policy);
-
-        let unregistered = self.find_empty_registers(health.jurisdiction, connected);
-        let has_register = |role, count: &Headcount| {
-            let without = unregistered
-                .iter()
-                .filter(|member| member.role == PeerRole::approver(role));
-            count.ready >= count.needed + without.count()
-        };
+        self.note_empty_registers(health.jurisdiction, connected);
 
         let is_ready_approver = |member: &&Member| {
             member.is_ready && matches!(member.role, MemberKind::Workflow | MemberKind::LegalReview)
         };
         let ready_approvers = health.members.iter().filter(is_ready_approver);
         self.jurisdictions.push(JurisdictionRow {
-            has_quorums_with_register: has_register(Role::Workflow, &health.workflow)
-                && has_register(Role::LegalReview, &health.legal_review),
             ready_approvers: ready_approvers.map(|member| member.name.clone()).collect(),
             health,
         });
     }
 
-    /// Returns the ready approvers that know no active authority, and names them in one warning.
-    fn find_empty_registers<'a>(
-        &mut self,
-        jurisdiction: Jurisdiction,
-        connected: &'a [ConnectedService],
-    ) -> Vec<&'a ConnectedService> {
+    /// Names the ready approvers that know no active authority in one warning.
+    fn note_empty_registers(&mut self, jurisdiction: Jurisdiction, connected: &[ConnectedService]) {
         let line = format!("{WARNING}{jurisdiction}: {EMPTY_REGISTER}");
         let found: Vec<&ConnectedService> = connected
             .iter()
@@ -184,8 +157,6 @@ impl Overview {
                 names.join(", ")
             ));
         }
-
-        found
     }
 
     fn compare_configurations(
@@ -349,6 +320,8 @@ impl Overview {
 mod tests {
     #![allow(clippy::unwrap_used, reason = "a test that cannot set up has failed")]
     use bailiwick_api::services::{JurisdictionReport, ServiceReport};
+    use bailiwick_client::TrustFile;
+    use bailiwick_types::Role;
 
     use super::*;
     use crate::status::production::MissingPart;
@@ -396,7 +369,8 @@ mod tests {
         services.jurisdictions.push(needs);
         change(&mut services);
 
-        Overview::evaluate(&services, &[], Some(&trust), None, day(0))
+        let evidence = Evidence::list(&services, &[], Some(&trust), None);
+        Overview::evaluate(&services, &evidence, None, day(0))
     }
 
     fn report(services: &mut Services, index: usize) -> &mut ServiceReport {
@@ -425,10 +399,10 @@ mod tests {
     }
 
     #[test]
-    fn empty_registers_count_against_their_own_committee() {
-        for (members, names, has_quorums) in [
-            ([0, 3], "workflow-1, legal-1", true),
-            ([3, 4], "legal-1, legal-2", false),
+    fn empty_registers_are_named_in_one_warning() {
+        for (members, names) in [
+            ([0, 3], "workflow-1, legal-1"),
+            ([3, 4], "legal-1, legal-2"),
         ] {
             let overview = judge(|services| {
                 for index in members {
@@ -440,10 +414,6 @@ mod tests {
             let line = format!("FR: no active authority is in the register of {names}");
             assert_eq!(overview.warnings, [line]);
             assert!(overview.lacks_register && overview.problems.is_empty());
-            assert_eq!(
-                overview.jurisdictions[0].has_quorums_with_register,
-                has_quorums
-            );
         }
     }
 

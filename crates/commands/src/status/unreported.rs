@@ -177,6 +177,7 @@ mod tests {
     use bailiwick_types::{GroupId, NodeId, PeerRole, ShardId};
 
     use super::super::Document;
+    use super::super::evidence::Evidence;
     use super::super::services::Overview;
     use super::*;
 
@@ -259,7 +260,10 @@ mod tests {
             bundles: Vec::new(),
             stores_records: None,
             answers_orders: None,
-            system: services.map(|services| Overview::evaluate(services, &[], None, None, day(0))),
+            system: services.map(|services| {
+                let evidence = Evidence::list(services, &[], None, None);
+                Overview::evaluate(services, &evidence, None, day(0))
+            }),
             unreported,
             without_root: Vec::new(),
             thefts: Default::default(),

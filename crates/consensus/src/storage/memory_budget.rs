@@ -20,7 +20,7 @@ const FILTER_PERIOD: Duration = Duration::from_secs(10);
 
 /// The memory for the rows that a node's groups have not written to disk yet.
 pub(crate) struct RowBudget {
-    limit_bytes: usize,
+    limit_bytes: AtomicUsize,
     used_bytes: AtomicUsize,
     machines: Mutex<Vec<WeakMachine>>,
 }
@@ -28,10 +28,18 @@ pub(crate) struct RowBudget {
 impl RowBudget {
     pub(crate) fn new(limit_bytes: usize) -> Arc<Self> {
         Arc::new(Self {
-            limit_bytes,
+            limit_bytes: AtomicUsize::new(limit_bytes),
             used_bytes: AtomicUsize::new(0),
             machines: Mutex::default(),
         })
+    }
+
+    pub(crate) fn set_limit(&self, bytes: usize) {
+        self.limit_bytes.store(bytes, Ordering::Relaxed);
+    }
+
+    fn limit(&self) -> usize {
+        self.limit_bytes.load(Ordering::Relaxed)
     }
 
     /// Adds a group, and returns the share in which it counts its rows.
@@ -68,7 +76,7 @@ impl RowShare {
     /// already.
     pub(super) fn group_to_checkpoint(&self) -> Option<GroupMachine> {
         let budget = &self.budget;
-        if budget.used_bytes.load(Ordering::Relaxed) < budget.limit_bytes / 3 * 2 {
+        if budget.used_bytes.load(Ordering::Relaxed) < budget.limit() / 3 * 2 {
             return None;
         }
         lock(&budget.machines)
@@ -80,7 +88,7 @@ impl RowShare {
     /// Returns whether this group must write its rows to disk before it applies more entries.
     pub(super) fn must_wait(&self) -> bool {
         let used = self.budget.used_bytes.load(Ordering::Relaxed);
-        used >= self.budget.limit_bytes && self.bytes() * lock(&self.budget.machines).len() >= used
+        used >= self.budget.limit() && self.bytes() * lock(&self.budget.machines).len() >= used
     }
 }
 
@@ -101,7 +109,7 @@ pub(crate) async fn limit_filters(host: Weak<Host>) {
             let groups = host.all();
             let stores = || groups.iter().map(|group| group.machine.store());
             let used: usize = stores().map(|store| store.filter_bytes()).sum();
-            if used > host.options().filter_bytes {
+            if used > host.options().filter_bytes_among(groups.len()) {
                 stores().for_each(|store| store.drop_idle_filters());
             }
             Ok(())

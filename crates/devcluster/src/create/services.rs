@@ -10,6 +10,7 @@ use bailiwick_ceremony::configuration::{Generator, Paths};
 use bailiwick_ceremony::{Bundle, Kind, Member};
 use bailiwick_edge::config::EdgeConfig;
 use bailiwick_keyholder::config::ApproverConfig;
+use bailiwick_service::config::vault::CACHE_MIB_PER_GROUP;
 use bailiwick_service::config::{PublicSection, VaultConfig};
 use serde::de::DeserializeOwned;
 
@@ -82,6 +83,7 @@ impl Maker {
         let number = u16::try_from(config.node.0)?;
         Ok(VaultConfig {
             health: local(self.ports.vault_health(number)),
+            cache_mib_per_group: Some(CACHE_MIB_PER_GROUP),
             tls: tls(config.name.as_str()),
             public: Some(PublicSection {
                 listen: local(self.ports.vault_public(number)),

@@ -5,10 +5,11 @@
 //! values are computed only under a cosigned tree that contains that one
 //! (docs/decisions/0018-one-checkpoint.md).
 
+use bailiwick_envelope::reserve::signers_needed;
 use bailiwick_tlog::cosignature::claimed_time;
 use bailiwick_tlog::{Hash, NoteVerifier, SignedCheckpoint};
 use bailiwick_types::limits::{CHECKPOINT_AGE, STAMP_LEAD};
-use bailiwick_types::{Jurisdiction, Role, Timestamp};
+use bailiwick_types::{Jurisdiction, Role, Threshold, Timestamp};
 
 use crate::follower::{LogFollower, PersistedFollower};
 use crate::trust::JurisdictionTrust;
@@ -358,8 +359,9 @@ fn check_recomputed_root(
 /// never below two, so an empty committee can never suffice.
 fn cosignatures_needed(trust: &JurisdictionTrust, role: Role) -> usize {
     let committee = trust.roster().committee(role);
-    let majority = committee.members.len() / 2 + 1;
-    majority.max(usize::from(committee.needed)).max(2)
+    let quorum = committee.needed.max(2);
+    let size = u8::try_from(committee.members.len()).unwrap_or(u8::MAX);
+    usize::from(Threshold::new(quorum, size).map_or(quorum.max(size), signers_needed))
 }
 
 /// Checks that a role has at least `required` fresh cosignatures, and no fewer than

@@ -39,5 +39,6 @@ mod signer;
 mod subjects;
 mod succession;
 mod trust;
+mod verdict;
 mod voters;
 mod world;

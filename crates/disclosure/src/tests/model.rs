@@ -47,7 +47,7 @@ fn assert_no_fork(members: u8, liars: [u8; 2]) {
 /// One whole committee lies, and so do `t - 1` members of the other.
 #[test]
 fn no_run_releases_without_approvals_a_cosigned_leaf_or_after_a_stop() {
-    for (members, liars) in [(3, [1, 3]), (4, [2, 4])] {
+    for (members, liars) in [(3, [1, 3]), (4, [2, 4]), (6, [3, 6])] {
         let (outcome, protocol) = explore_model(members, liars, Leader::OneHistory, None);
         let states = outcome.unwrap();
         assert!(states > 100, "{states} states were searched");
@@ -93,6 +93,15 @@ fn one_liar_in_each_committee_does_not_fork_three_of_four() {
     assert_no_fork(4, [1, 1]);
     assert_no_fork(4, [1, 4]);
     let (outcome, _) = explore_model(4, [2, 2], Leader::TwoHistories, None);
+    let violation = outcome.unwrap_err().violation;
+    assert_eq!(violation, Violation::RecalledInAnotherHistory);
+}
+
+#[test]
+fn one_liar_in_each_committee_does_not_fork_four_of_six() {
+    assert_no_fork(6, [1, 1]);
+    assert_no_fork(6, [1, 6]);
+    let (outcome, _) = explore_model(6, [2, 2], Leader::TwoHistories, None);
     let violation = outcome.unwrap_err().violation;
     assert_eq!(violation, Violation::RecalledInAnotherHistory);
 }

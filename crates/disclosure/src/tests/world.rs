@@ -29,7 +29,7 @@ use bailiwick_threshold::{
 use bailiwick_tlog::{Checkpoint, MerkleTree, SignedCheckpoint, leaf_hash, sign_checkpoint};
 use bailiwick_types::{
     Category, Digest, Minute, Name, RecordId, Role, SelectionId, ShardId, Slot, SubjectPseudonym,
-    Timestamp,
+    Threshold, Timestamp,
 };
 use rand::SeedableRng as _;
 use rand::rngs::StdRng;
@@ -195,21 +195,25 @@ impl World {
 
     /// Creates a world whose only session belongs to this shard.
     pub(crate) fn for_shard(shard: ShardId) -> Self {
-        Self::with_shard_and_members(shard, 3)
+        Self::with_shard_and_threshold(shard, Threshold::new(2, 3).unwrap())
     }
 
-    /// Creates a world without records whose committees have this many members. The quorum is a
-    /// majority.
-    pub(crate) fn with_members(count: u8) -> Self {
-        Self::with_shard_and_members(ShardId::home(france()), count)
+    /// Creates a world without records whose committees have this size and quorum.
+    pub(crate) fn with_threshold(threshold: Threshold) -> Self {
+        Self::with_shard_and_threshold(ShardId::home(france()), threshold)
     }
 
-    fn with_shard_and_members(shard: ShardId, count: u8) -> Self {
+    fn with_shard_and_threshold(shard: ShardId, threshold: Threshold) -> Self {
         let mut rng = StdRng::seed_from_u64(7);
         let recipient = DecapsulationKey::from_bytes(&[9; 32]);
-        let mut members = members(count);
+        let mut members = members(threshold.members());
         let edge = signing_key("edge");
-        let trust_text = trust_text(&members, &recipient.encapsulation_key(), &edge);
+        let trust_text = trust_text(
+            &members,
+            threshold.needed(),
+            &recipient.encapsulation_key(),
+            &edge,
+        );
         let trust = TrustFile::parse(&trust_text)
             .unwrap()
             .jurisdiction(france())

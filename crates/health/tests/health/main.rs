@@ -4,3 +4,4 @@
 mod margins;
 mod members;
 mod samples;
+mod survey;

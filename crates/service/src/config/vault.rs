@@ -42,6 +42,10 @@ pub struct VaultConfig {
     /// The memory for new rows and all caches, in MiB for all groups together.
     #[serde(default = "default_cache_mib")]
     pub cache_mib: u16,
+    /// The MiB that each further group adds to `cache_mib`, up to a quarter of the machine's or
+    /// container's memory in all.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub cache_mib_per_group: Option<u16>,
     /// The number of records at which a group that this vault leads refuses new sessions. The
     /// default and maximum is two billion.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -278,6 +282,9 @@ pub struct WitnessSection {
     #[serde(default)]
     pub every_checkpoint: bool,
 }
+
+/// The `cache_mib_per_group` that a new vault's configuration gets.
+pub const CACHE_MIB_PER_GROUP: u16 = 8;
 
 /// Returns the default memory budget, which is about half of what a busy vault takes.
 pub fn default_cache_mib() -> u16 {

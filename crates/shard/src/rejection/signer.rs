@@ -50,7 +50,8 @@ reasons! {
         /// A new key certificate keeps too few approvers of the previous one.
         #[error(
             "the new keys must keep {needed} {role} approvers of the previous key certificate, \
-             but keep {kept}: replace approvers one at a time, and certify keys after each"
+             but keep {kept}: replace approvers one at a time, and certify keys after each. \
+             If the others are lost, see docs/operators/lost-quorum.md"
         )]
         Succession { role: Role, kept: u8, needed: u8 } => CertificateSuccession,
         /// Too few operators have signed the end of a freeze.

@@ -3,6 +3,7 @@
 
 pub(super) mod authorities;
 mod enrolments;
+mod losses;
 pub(super) mod root;
 pub(super) mod seats;
 mod signers;

@@ -8,6 +8,7 @@ pub mod endings;
 pub mod enrol;
 pub mod freeze;
 pub mod jurisdiction;
+pub mod loss;
 pub mod policy;
 pub mod recover;
 pub mod restore_desk;
@@ -31,6 +32,7 @@ use endings::EndingsOptions;
 use enrol::EnrolVerb;
 use freeze::FreezeOptions;
 use jurisdiction::JurisdictionVerb;
+use loss::LossOptions;
 use policy::PolicyVerb;
 use recover::RecoverArguments;
 use restore_desk::RestoreDeskOptions;
@@ -86,6 +88,8 @@ pub enum OperatorVerb {
     Snapshot(SnapshotVerb),
     /// Make a stopped survivor the only voter of groups that have lost their quorum, offline.
     Recover(RecoverArguments),
+    /// Declare that the records of an earlier cluster are lost, so that letters say so.
+    Lost(LossOptions),
     /// Give a stopped desk the cases from its backup, or only verify that backup.
     RestoreDesk(RestoreDeskOptions),
     /// Check a service on this machine: files, certificate, ports, disk, clock, log, peers.
@@ -117,6 +121,7 @@ pub(super) fn run(verb: &OperatorVerb, global: &GlobalOptions) -> Result<(), Fai
         OperatorVerb::Signers { code: jurisdiction } => signers::run(*jurisdiction, global),
         OperatorVerb::Snapshot(verb) => snapshot::run(verb, global),
         OperatorVerb::Recover(options) => recover::run(options, global.output()),
+        OperatorVerb::Lost(options) => loss::declare(options, global),
         OperatorVerb::RestoreDesk(options) => restore_desk::run(options, global.output()),
         OperatorVerb::Diagnose(options) => diagnose::diagnose(options, global.output()),
         OperatorVerb::Drill(options) => drill::run(options, global.output()),

@@ -15,7 +15,7 @@ use bailiwick_envelope::release::SealedPartial;
 use bailiwick_envelope::second_look::{LookAction, SecondLookWait};
 use bailiwick_testkit::search::Model;
 use bailiwick_threshold::{DecapsulationKey, open_partial};
-use bailiwick_types::{Role, SelectionId};
+use bailiwick_types::{Role, SelectionId, Threshold};
 
 use super::member::{Member, Phase, observed_seat};
 use crate::checks::CosignedCheckpoint;
@@ -181,7 +181,8 @@ pub(super) struct Protocol {
 impl Protocol {
     /// Returns the model and its initial state, in which one request is logged.
     pub(super) fn new(setup: Setup) -> (Self, State) {
-        let mut world = World::with_members(setup.members);
+        let majority = Threshold::new(setup.members / 2 + 1, setup.members).unwrap();
+        let mut world = World::with_threshold(majority);
         world.trust.second_look = SecondLookWait::NONE;
         let own_reviewer = TrustedReviewer {
             person: world.member(observed_seat()).person.clone(),

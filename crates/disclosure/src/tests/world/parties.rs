@@ -35,12 +35,6 @@ pub(super) fn members(count: u8) -> Vec<MemberWorld> {
     members
 }
 
-/// Returns the threshold of two equally large committees with these members, which is a majority.
-fn threshold(members: &[MemberWorld]) -> Threshold {
-    let count = members.len() as u8 / 2;
-    Threshold::new(count / 2 + 1, count).unwrap()
-}
-
 fn hex(bytes: &[u8]) -> String {
     bytes.iter().fold(String::new(), |mut text, byte| {
         write!(text, "{byte:02x}").unwrap();
@@ -51,6 +45,7 @@ fn hex(bytes: &[u8]) -> String {
 /// Returns the text of the trust file.
 pub(super) fn trust_text(
     members: &[MemberWorld],
+    needed: u8,
     recipient: &EncapsulationKey,
     edge: &SigningKey,
 ) -> String {
@@ -74,7 +69,6 @@ pub(super) fn trust_text(
     );
     append_people(&mut text);
 
-    let needed = threshold(members).needed();
     for role in Role::ALL {
         write!(text, "[jurisdictions.roster.{role}]\nneeded = {needed}\n").unwrap();
         for member in members.iter().filter(|member| member.seat.role == role) {
@@ -183,8 +177,9 @@ pub(crate) fn offered_body(
         erase_by: NOON.plus(30 * day),
     };
 
+    let size = members.len() as u8 / 2;
     let committee = |role: Role| Committee {
-        threshold: threshold(members),
+        threshold: Threshold::new(trust.roster().committee(role).needed, size).unwrap(),
         members: offers
             .iter()
             .filter(|offer| offer.role == role)

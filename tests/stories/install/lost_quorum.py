@@ -1,0 +1,117 @@
+"""Follows docs/operators/lost-quorum.md, from two destroyed approvers to an answered order:
+lost_quorum.py PROGRAM FOLDER. Run it as root in new network, mount and process namespaces.
+"""
+
+import re
+from collections.abc import Iterable
+
+import follow
+from follow import COURT, Host, Reader, Step, order_steps, read_guide, require, wait_for
+
+PAGE = "operators/lost-quorum.md"
+LOST = ["legal-3", "legal-4"]
+ALICE = ("alice", "+33199001234")
+SENTENCE = r"we may have lost data that they stored between .*? \(UTC\)"
+
+
+def section(page: str, title: str) -> list[Step]:
+    steps = [step for step in read_guide(page) if step.section == title]
+    require(steps, f"{page} has no commands under {title}")
+    return steps
+
+
+def follow_steps(reader: Reader, steps: Iterable[Step]) -> None:
+    for step in steps:
+        reader.follow(step)
+
+
+def run(reader: Reader, host: str, command: str) -> None:
+    reader.follow(Step("", [host], command, []))
+
+
+def said(host: Host, command: str) -> str:
+    """Returns a command's output as one line, whether it succeeds or not."""
+    output = host.run(command)[1]
+    print(f"{host.name}$ {command}\n{output}", end="", flush=True)
+    return " ".join(output.split())
+
+
+def check_no_copies(hosts: dict[str, Host]) -> None:
+    """The way back must work without a copy of a lost approver's identity key."""
+    keys = [(name, file.read_bytes()) for name, host in hosts.items() for file in host.root.rglob("*.key")]
+    for name in LOST:
+        identity = hosts[name].path("/etc/bailiwick/identity.key").read_bytes()
+        owners = {owner for owner, key in keys if key == identity}
+        require(owners == {name}, f"the identity key of {name} is on {owners}")
+
+
+def check_refusals(reader: Reader) -> None:
+    """Tries to replace the lost approvers. Each refusal must lead to the page."""
+    hosts = reader.hosts
+    for name in LOST:
+        hosts[name].destroy()
+        hosts[name] = Host(name)
+        run(reader, name, f"bailiwick node init approver {name} && scp {name}.card counsel:/var/lib/bailiwick-org")
+    wait_for(lambda: "has no quorum" in hosts["olga"].run("bailiwick status")[1], "status does not notice the loss")
+
+    for name in LOST:
+        admit = f"bailiwick org admit {name}.card --replaces {name} --departure lost"
+        refusal = said(hosts["counsel"], admit)
+        require("nothing was admitted" in refusal and PAGE in refusal, f"the refusal of {name} does not name the page")
+        run(reader, "counsel", f"{admit} --accept lost-keys")
+    run(reader, "counsel", "scp counsel.roster provider:/var/lib/bailiwick-org")
+    require(PAGE in said(hosts["provider"], "bailiwick org trust counsel.roster"), "`org trust` does not name the page")
+    run(reader, "provider", "bailiwick org trust counsel.roster --accept lost-keys")
+    for name in follow.ADMINS:
+        run(reader, name, "hand_out")
+
+    for command in ["bailiwick status", "bailiwick key certify FR --wait-seconds 5"]:
+        require(PAGE in said(hosts["olga"], command), f"`{command}` does not name the page")
+
+
+def replace_all_machines(hosts: dict[str, Host]) -> Reader:
+    for host in hosts.values():
+        host.destroy()
+    hosts.clear()
+    follow.ip("link delete hub")
+    follow.create_hosts(hosts)
+    return Reader(hosts)
+
+
+def letter_without_records(clerk: Host, account: str, reference: str) -> str:
+    enter = order_steps((account, ""), reference)[0].command
+    COURT.deliver(enter, clerk.path(clerk.home))
+    require("no-data" in said(clerk, enter), f"the new cluster has records of {account}")
+    return said(clerk, f"bailiwick request letter {reference} --language en")
+
+
+def main(hosts: dict[str, Host]) -> None:
+    set_up, whole_path = section("install.md", "Set up"), section("install.md", "Check the whole path")
+    follow.create_hosts(hosts)
+    reader = Reader(hosts)
+    # The guide's steps end here with a stored number, and an open order for it.
+    follow_steps(reader, [*set_up, *whole_path[:6]])
+    check_no_copies(hosts)
+
+    check_refusals(reader)
+    follow_steps(reader, section(PAGE, "Close the old cluster"))
+    run(reader, "olga", "grep 2027/1 FR-requests.txt && ls old-cluster/FR-*")
+
+    reader = replace_all_machines(hosts)
+    for step in set_up:
+        reader.follow(step._replace(command=step.command.replace("--domain ", "--domain second.")))
+    follow_steps(reader, [*section(PAGE, "Start a new cluster"), *whole_path[:2]])
+
+    # Only the first account had a record in the old cluster.
+    letters = [letter_without_records(hosts["mila"], *order) for order in [(ALICE[0], "2027/2"), ("nobody", "2027/3")]]
+    sentences = [re.findall(SENTENCE, letter) for letter in letters]
+    require(sentences[0] and sentences[0] == sentences[1], f"the letters say {sentences}")
+
+    # The backend sends the number again, and the open order is answered under its old reference.
+    follow_steps(reader, whole_path[2:])
+    run(reader, "olga", "bailiwick status --check")
+    print("== the new cluster has answered the open order")
+
+
+if __name__ == "__main__":
+    follow.run_story(main)
