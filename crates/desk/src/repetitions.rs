@@ -33,6 +33,7 @@ impl Desk {
             if let Some(changed_at) = retractions.changed_at()
                 && let Ok(Some(view)) = find_request(&self.cluster, jurisdiction, request).await
                 && view.logged_at <= changed_at
+                && !view.state.is_open()
             {
                 return Some(id);
             }
