@@ -4,7 +4,7 @@
 
 use bailiwick_api::cases::ReadHistory;
 use bailiwick_client::intake::{list_requests, read_request};
-use bailiwick_client::{CallFailure, Cluster, calls};
+use bailiwick_client::{CallFailure, Cluster, SendError, calls};
 use bailiwick_envelope::case::RequestView;
 use bailiwick_envelope::leaf::LeafContent;
 use bailiwick_envelope::loss::Loss;
@@ -216,7 +216,12 @@ async fn delivered_at(
     }
 
     let ask = ReadHistory::new(view.request.jurisdiction, view.id);
-    let leaves = cluster.send(ask.shard, calls::READ_HISTORY, &ask).await?;
+    let leaves = match cluster.send(ask.shard, calls::READ_HISTORY, &ask).await {
+        // A recipient may list requests, but may not read their histories. Without the time, the
+        // list can only be longer.
+        Err(SendError::Failed(CallFailure::NotAuthorised(_))) => Vec::new(),
+        leaves => leaves?,
+    };
     let delivery = leaves
         .iter()
         .find(|leaf| matches!(leaf.content, LeafContent::Delivery { .. }));
