@@ -9,6 +9,7 @@ use anyhow::{Context, Result, ensure};
 use crate::cluster::{Cluster, wait_for};
 use crate::operator::JURISDICTIONS;
 use crate::settings;
+use crate::status;
 use crate::time::Time;
 
 /// A region of a development cluster.
@@ -142,6 +143,7 @@ pub(crate) fn lose_and_restore_vaults(cluster: &Cluster) -> Result<Time> {
     for approver in APPROVERS {
         cluster.kill_service(approver)?;
     }
+    status::require_problems_with(cluster, &APPROVERS)?;
     rehearse(cluster)?;
     cluster.kill()?;
     let lost_at = cluster.clock.now();

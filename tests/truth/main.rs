@@ -65,7 +65,6 @@ use crate::records::{Judge, Links};
 use crate::report::SentOrder;
 use crate::tally::{Case, Class, Limit, Tally, count};
 use crate::timeline::Stage;
-use crate::world::Place;
 
 /// How many statements the two seeds of a default run must have.
 const STATEMENTS: usize = 2_500;
@@ -247,7 +246,7 @@ impl Run {
         }
 
         operator::add_pseudonym_keys(&cluster, &mut random)?;
-        check_cluster(&cluster, Stage::History, &[floods[0].0])?;
+        check_cluster(&cluster, Stage::History)?;
 
         let now = story.world.now;
         cluster.move_clock(now)?;
@@ -282,21 +281,20 @@ impl Run {
             .transpose()?;
 
         let changed_today = backend.act_today()?;
-        check_cluster(&cluster, Stage::Present, &backend.exhausted)?;
+        check_cluster(&cluster, Stage::Present)?;
 
         begin(Stage::Late)?;
         wrong_import::import_and_retract(&cluster, backend.story)?;
         backend.deliver(Stage::Late, None)?;
         backend.report_late_ends()?;
-        check_cluster(&cluster, Stage::Late, &backend.exhausted)?;
+        check_cluster(&cluster, Stage::Late)?;
 
         begin(Stage::Theft)?;
         backend.steal_and_declare()?;
-        let exhausted = backend.exhausted;
         if self.is_restored {
             story.world.lost_at = Some(backups::lose_and_restore_vaults(&cluster)?);
         }
-        check_cluster(&cluster, Stage::Theft, &exhausted)?;
+        check_cluster(&cluster, Stage::Theft)?;
 
         begin(Stage::Orders)?;
         let mut orders = court::invent(&story, &changed_today, &mut random);
@@ -317,7 +315,7 @@ impl Run {
             self.partitions,
             bad_disk,
         )?);
-        check_cluster(&cluster, Stage::Orders, &exhausted)?;
+        check_cluster(&cluster, Stage::Orders)?;
         report::check(&cluster, &wrong_import::PLACES, &mut tally)?;
 
         Ok(tally)
@@ -325,9 +323,9 @@ impl Run {
 }
 
 /// Does what an operator does every day: rehearses a restore, and runs `status --check`.
-fn check_cluster(cluster: &Cluster, stage: Stage, exhausted: &[Place]) -> Result<()> {
+fn check_cluster(cluster: &Cluster, stage: Stage) -> Result<()> {
     backups::rehearse(cluster)
-        .and_then(|()| status::check(cluster, exhausted))
+        .and_then(|()| status::require_no_problem(cluster))
         .with_context(|| format!("after the stage {stage:?}"))
 }
 

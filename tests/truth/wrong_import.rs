@@ -1,5 +1,5 @@
-//! Imports a file that gives users the numbers and logins of others, and then retracts it. The
-//! world knows nothing of this file, so any trace of it in an answer is a false statement.
+//! Imports files that give users the numbers and logins of others, and then retracts them. The
+//! world knows nothing of these files, so any trace of them in an answer is a false statement.
 
 use std::fs;
 
@@ -20,37 +20,54 @@ pub(crate) const NOTE: &str = "We have retracted some stored records of the requ
 /// The jurisdictions that get wrong records.
 pub(crate) const PLACES: [Place; 2] = ["DE", "FR"];
 
-const FILE: &str = "wrong.csv";
-const HEADING: &str = "account,residence,phone,confirmed_at,address,port,seen_at\n";
+const RECORDS_HEADING: &str = "account,residence,phone,confirmed_at,address,port,seen_at\n";
+const ROWS_HEADING: &str = "account,residence,number,since,former_custody\n";
 
 pub(crate) fn import_and_retract(cluster: &Cluster, story: &Story) -> Result<()> {
     let mut random = Random::new(story.seed.rotate_left(16));
     let numbers = wrong_numbers(story, &mut random);
     let logins = wrong_logins(story, &mut random);
-    fs::write(cluster.path(FILE), [HEADING, &numbers, &logins].concat())?;
+    let records = [RECORDS_HEADING, &numbers, &logins].concat();
+    fs::write(cluster.path("wrong.csv"), records)?;
 
-    // The edge refuses some rows as erased or too old, so the import fails. A hold may keep those
-    // all the same.
-    let output = cluster.run("backend-1", &format!("record import {FILE}"))?;
-    let imported = output.documents().pop().context(output.stderr)?;
-    let selection = imported["selection"].as_str().context("no selection")?;
-    let accepted = imported["accepted"].as_u64().context("no count")?;
-    ensure!(accepted > 0, "no wrong row was stored: {imported}");
-
-    let mut retracted = 0;
-    for place in PLACES {
-        retracted += retract(cluster, selection, place)?;
-    }
+    let imported = import(cluster, "wrong.csv")?;
+    let retracted = retract_import(cluster, &imported)?;
     ensure!(
-        retracted >= accepted,
+        imported["accepted"].as_u64() <= Some(retracted),
         "the reviewers saw only {retracted} records of {imported}"
     );
 
-    Ok(())
+    let rows = [ROWS_HEADING, &wrong_changes(story, &mut random)].concat();
+    fs::write(cluster.path("wrong-rows.csv"), rows)?;
+    let imported = import(cluster, "wrong-rows.csv --numbers")?;
+    retract_import(cluster, &imported).map(drop)
+}
+
+/// Returns the summary of an import. The edge refuses some rows as erased or too old, so the
+/// command fails. A hold may keep those all the same.
+fn import(cluster: &Cluster, arguments: &str) -> Result<Value> {
+    let output = cluster.run("backend-1", &format!("record import {arguments}"))?;
+    let imported = output.documents().pop().context(output.stderr)?;
+    ensure!(
+        imported["accepted"].as_u64() > Some(0),
+        "no wrong row was stored: {imported}"
+    );
+    Ok(imported)
+}
+
+/// Enters the options that an import has printed, in the jurisdictions that it has named. Returns
+/// the number of records that the reviewers were shown.
+fn retract_import(cluster: &Cluster, imported: &Value) -> Result<u64> {
+    let selection = imported["selection"].as_str().context("no selection")?;
+    let places: Vec<String> = serde_json::from_value(imported["selection_in"].clone())?;
+    places
+        .iter()
+        .map(|place| retract(cluster, selection, place))
+        .sum()
 }
 
 /// Has both committees retract a selection. Returns the number of records that they were shown.
-fn retract(cluster: &Cluster, selection: &str, place: Place) -> Result<u64> {
+fn retract(cluster: &Cluster, selection: &str, place: &str) -> Result<u64> {
     let run = |person, command: &str| -> Result<Value> {
         let command = format!("retraction {command} --jurisdiction {place}");
         let mut documents = cluster.run(person, &command)?.checked()?.documents();
@@ -92,6 +109,27 @@ fn wrong_numbers(story: &Story, random: &mut Random) -> String {
             if !is_true {
                 rows += &format!("{},{place},{number},{},,,\n", user.name, iso(at));
             }
+        }
+    }
+    rows
+}
+
+/// States that every second user has moved abroad with a stranger's number, or has none any more.
+fn wrong_changes(story: &Story, random: &mut Random) -> String {
+    let accounts = &story.world.accounts;
+    let mut rows = String::new();
+    for user in accounts.iter().step_by(2) {
+        let name = &user.name;
+        let since = iso(wrong_time(story, user, random));
+        let place = wrong_place(user, random);
+
+        if random.percent(50) {
+            let abroad = if place == "DE" { "FR" } else { "DE" };
+            let stranger = random.pick(accounts);
+            let number = &random.pick(&stranger.holdings).number;
+            rows += &format!("{name},{abroad},{number},{since},{place}\n");
+        } else {
+            rows += &format!("{name},{place},,{since},\n");
         }
     }
     rows
