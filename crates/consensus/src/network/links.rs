@@ -246,13 +246,13 @@ impl Links {
                     && peer.region == *region
             })?
             .id;
-        let is_same = read(&self.certified)
-            .get(&node)
-            .map(|it| it == region)
-            .unwrap_or_else(|| {
-                let mut certified = write(&self.certified);
-                certified.entry(node).or_insert_with(|| region.clone()) == region
-            });
+
+        // The read lock must be released before the write lock is taken.
+        let known = read(&self.certified).get(&node).map(|own| own == region);
+        let is_same = known.unwrap_or_else(|| {
+            let mut certified = write(&self.certified);
+            certified.entry(node).or_insert_with(|| region.clone()) == region
+        });
         is_same.then_some(node)
     }
 
