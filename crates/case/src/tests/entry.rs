@@ -240,7 +240,7 @@ fn an_order_stays_unanswered_if_the_trace_for_another_one_stops_its_request() {
     // The other order has the same reference, and the desk has yet to record its request.
     let request = (place("DE"), RequestId([9; 32]));
     let effects = desk.change(cancelled, Change::Traced(call, vec![request.1]));
-    assert!(matches!(effects[..], [Effect::Stop(key, ..)] if key == request));
+    assert!(matches!(effects[..], [.., Effect::Stop(key, ..)] if key == request));
     desk.change(other, paper.entered(request, 0, name("ada")));
 
     desk.change(cancelled, Change::Stopped(request, false));

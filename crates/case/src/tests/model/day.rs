@@ -133,6 +133,14 @@ impl Day {
                 .set_lone((part.jurisdiction, *request), Some(part.clone()));
         }
 
+        // A crash can leave a part outside its case, so the desk gathers those when it starts.
+        for (request, part) in stored.lone() {
+            let gathered = Event::Part((part.jurisdiction, *request), PartChange::Gathered);
+            for effect in apply(&self.cases, gathered, self.now).expect("a known part") {
+                store(&mut self.cases, effect);
+            }
+        }
+
         let started = apply(&self.cases, Event::Started, self.now);
         assert!(
             started.is_ok_and(|effects| effects.is_empty()),
