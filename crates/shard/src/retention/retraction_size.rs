@@ -7,10 +7,15 @@
 //!   too many blocks                    add up the sizes of their key periods  an upper limit
 //! ```
 //! A retraction names its accounts only by hashes, so the pseudonyms must come from its clerk.
+//!
+//! # Security
+//! Clerks and operators see these numbers. A record that stays after its subject's erasure would
+//! show them a hold, so no count has it.
 
 use std::collections::BTreeSet;
 
 use bailiwick_envelope::block::BorrowedRecord;
+use bailiwick_envelope::rank::{EventTime, Rank};
 use bailiwick_envelope::retraction::{AccountHash, RecordFilter, RetractedCount, Retraction};
 use bailiwick_envelope::retraction_review::{Amount, RetractionSize};
 use bailiwick_types::limits::HEADER_CLOCK_SKEW;
@@ -23,9 +28,12 @@ use crate::keys::certificates;
 use crate::keys::erasures::is_dropped;
 use crate::records::numbers::ending_counts;
 use crate::records::retracted::Retracted;
+use crate::records::{late_records, tombstones};
 use crate::state::PAGE;
 use crate::state::rows::{ManifestRow, SessionRow, corrupt, parse, rows_between, statistics};
-use crate::state::tables::{manifests, records, sessions, subject_bound};
+use crate::state::tables::{
+    self, Position, TOMBSTONES, manifests, records, sessions, subject_bound, subject_key,
+};
 
 /// The number of rows that each stage of a count may read, so that a vault answers in time.
 pub const COUNTING_EFFORT: usize = 300_000;
@@ -33,7 +41,7 @@ pub const COUNTING_EFFORT: usize = 300_000;
 /// A key period that may have records of a retraction.
 pub(super) struct Candidate {
     pub(super) period: u32,
-    /// The number of its records that are of the retraction's kinds.
+    /// The number of its records that are of the retraction's kinds, without the late ones.
     records: u64,
 }
 
@@ -44,11 +52,14 @@ pub(super) fn candidates(
 ) -> Result<Vec<Candidate>, StoreError> {
     let mut candidates = Vec::new();
     for (period, stored) in statistics(store)? {
-        let count = |kind: &Category| match kind {
-            Category::Phone => stored.phones,
-            Category::Ip => stored.records.saturating_sub(stored.phones),
+        let of_kinds = |all: u64, phones: u64| -> u64 {
+            let count = |kind: &Category| match kind {
+                Category::Phone => phones,
+                Category::Ip => all.saturating_sub(phones),
+            };
+            filter.kinds.iter().map(count).sum()
         };
-        let records = filter.kinds.iter().map(count).sum();
+        let records = of_kinds(stored.records, stored.phones);
         let has_dates = stored.first_minute < filter.to && filter.from <= stored.last_minute;
         if records == 0 || !has_dates || is_dropped(store, period)? {
             continue;
@@ -57,6 +68,8 @@ pub(super) fn candidates(
         let keys = certificates::period(store, period)?;
         let first_session = keys.not_before.minus(HEADER_CLOCK_SKEW);
         if !is_over_before(keys.not_after, filter) && !is_opened_after(first_session, filter) {
+            let late = late_records::count(store, period)?;
+            let records = records.saturating_sub(of_kinds(late.records, late.phones));
             candidates.push(Candidate { period, records });
         }
     }
@@ -130,13 +143,16 @@ fn measure_subjects(
     let mut endings = 0;
 
     for subject in subjects {
+        let erased = tombstones::read(store, subject)?;
         for candidate in &candidates {
             for record in subjects_records(store, filter, *subject, candidate.period, filter.to) {
-                let (_, is_selected) = record?;
-                records += u64::from(is_selected);
+                let (record, is_selected) = record?;
+                records += u64::from(is_selected && !tombstones::covers(erased, record.time()));
             }
         }
-        endings += ending_counts::selected_minutes(store, subject, filter)?.len() as u64;
+        for minute in ending_counts::selected_minutes(store, subject, filter)? {
+            endings += u64::from(erased.is_none_or(|erased| erased.minute < minute));
+        }
     }
 
     Ok(RetractionSize::new(
@@ -155,6 +171,7 @@ fn count_records(
         retraction,
         records_left: effort,
         blocks_left: effort,
+        has_erasures: !store.scan_prefix(TOMBSTONES, &[], 1)?.is_empty(),
     };
 
     let mut total = Amount::Exactly(0);
@@ -176,6 +193,8 @@ struct RecordCounter<'a> {
     records_left: usize,
     /// The number of sessions and manifests that may still be read.
     blocks_left: usize,
+    /// Whether any subject has been erased, so that each record needs a further lookup.
+    has_erasures: bool,
 }
 
 impl RecordCounter<'_> {
@@ -220,7 +239,8 @@ impl RecordCounter<'_> {
         key: &[u8],
         block: &ManifestRow,
     ) -> Result<Amount, StoreError> {
-        let size = usize::from(block.manifest.count).saturating_sub(block.dropped.len());
+        // The number of dropped records would show whether a late one was kept.
+        let size = usize::from(block.manifest.count);
         let Some(left) = self.records_left.checked_sub(size) else {
             return Ok(Amount::AtMost(size as u64));
         };
@@ -228,15 +248,39 @@ impl RecordCounter<'_> {
 
         let table = records(period);
         let mut covered = 0;
-        for (_, row) in self.store.scan_prefix(table, key, size)? {
+        for (key, row) in self.store.scan_prefix(table, key, size)? {
             let record = BorrowedRecord::from_row(&row).map_err(|_| corrupt(table))?;
-            covered += u64::from(self.retraction.covers(
+            let position = Position::from_key_tail(&key).ok_or_else(|| corrupt(table))?;
+            let is_covered = self.retraction.covers(
                 &record.subject,
                 record.category,
                 record.minute,
                 block.manifest.edge_time,
-            ));
+            );
+            covered += u64::from(is_covered && !self.is_erased(period, position, &record)?);
         }
         Ok(Amount::Exactly(covered))
+    }
+
+    fn is_erased(
+        &self,
+        period: u32,
+        position: Position,
+        record: &BorrowedRecord<'_>,
+    ) -> Result<bool, StoreError> {
+        if !self.has_erasures {
+            return Ok(false);
+        }
+        let Some(erased) = tombstones::read(self.store, &record.subject)? else {
+            return Ok(false);
+        };
+
+        let key = subject_key(&record.subject, record.minute, record.category, position);
+        let rank = self
+            .store
+            .get(tables::subjects(period), &key)?
+            .unwrap_or_default();
+        let time = EventTime::new(record.minute, Rank::from_bytes(&rank));
+        Ok(tombstones::covers(Some(erased), time))
     }
 }

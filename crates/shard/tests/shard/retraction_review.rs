@@ -110,6 +110,23 @@ fn named_accounts_are_counted_exactly_without_reading_the_others() {
     assert_eq!(size.records, AtMost(4200));
 }
 
+/// A record arrives after its account's deletion, and is stored only if a hold covers it.
+#[test]
+fn no_count_shows_a_record_that_a_hold_keeps_after_an_erasure() {
+    let sizes = |is_held: bool| {
+        let world = crate::late_records::history(is_held);
+        let of_all = since(START, world.now);
+        let of_one = naming(of_all.clone(), 1);
+        let subjects = [subject(1)].into();
+        [
+            measure(&world, &of_all, COUNTING_EFFORT),
+            measure(&world, &of_one, COUNTING_EFFORT),
+            query::measure_retraction(&world.store, &of_one, &subjects, 0).unwrap(),
+        ]
+    };
+    assert_eq!(sizes(true), sizes(false));
+}
+
 #[test]
 fn endings_from_before_the_upgrade_get_no_false_limit() {
     let mut world = World::governed();

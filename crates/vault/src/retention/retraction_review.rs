@@ -8,7 +8,7 @@ use bailiwick_client::calls;
 use bailiwick_daemon::clock;
 use bailiwick_envelope::hold::SignedHoldDecision;
 use bailiwick_envelope::retraction::{RecordFilter, RetractedCount, Retraction, RetractionPhase};
-use bailiwick_envelope::retraction_review::{Amount, Protection, RetractionReview, RetractionSize};
+use bailiwick_envelope::retraction_review::{Protection, RetractionReview, RetractionSize};
 use bailiwick_shard::Feature;
 use bailiwick_shard::query::{self, COUNTING_EFFORT, ProtectedLines};
 use bailiwick_types::{Digest, Identity, ShardId, SubjectPseudonym};
@@ -57,8 +57,8 @@ impl Vault {
                 .measure_everywhere(shard, &state.retraction, BTreeSet::new())
                 .await?;
             let may_be_deleted = state.phase == RetractionPhase::Final || state.was_undone_late();
-            if may_be_deleted && !state.count.has_more {
-                size.records = Amount::Exactly(state.count.records);
+            if may_be_deleted {
+                size.records = RetractionSize::from(state.count).records;
             }
             review.size = Some(size);
         }
