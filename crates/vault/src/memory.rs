@@ -28,7 +28,7 @@ fn growth_within(available_bytes: u64, cache_mib: u16, mib_per_group: u16) -> Me
 fn available_bytes(root: &Path) -> Option<u64> {
     let mut limits = Vec::from_iter(machine_bytes(root));
 
-    // A line is `ID:CONTROLLERS:PATH`, and version 2 of control groups names no controllers.
+    // A line is `ID:CONTROLLERS:PATH`, and the unified hierarchy names no controllers.
     for line in read(&root.join("proc/self/cgroup")).lines() {
         let fields: Vec<&str> = line.splitn(3, ':').collect();
         let (folder, file, group) = match fields[..] {
