@@ -490,6 +490,7 @@ impl CaseAssembly<'_> {
                 self.place,
                 self.request,
                 law_and_terms.map(|(law, _)| law),
+                self.awaits_validation(&order),
             ),
             dual_criminality: findings.dual_criminality,
             conflict: findings.conflict,
@@ -956,6 +957,14 @@ impl CaseAssembly<'_> {
         Deadlines::new(&law.intake, terms, order.priority, false, received, expires)
             .ok()?
             .validate_by
+    }
+
+    /// Returns whether the order is an emergency that another authority has yet to validate.
+    fn awaits_validation(&self, order: &Order) -> bool {
+        let terms = self.sources.law_and_terms(self.request, order);
+        self.validation_deadline(order).is_some()
+            && terms.is_some_and(|(_, terms)| !terms.issuers.contains(&order.issuer))
+            && self.validating_authority(order).is_none()
     }
 
     /// Returns the rights panel members in the approver's trust file who cleared this request and

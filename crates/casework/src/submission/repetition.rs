@@ -7,7 +7,7 @@ use bailiwick_envelope::case::RequestView;
 use bailiwick_envelope::request::Purpose;
 use bailiwick_envelope::sha256;
 use bailiwick_threshold::PseudonymKey;
-use bailiwick_types::{Category, Minute, RequestId, Timestamp};
+use bailiwick_types::{Category, Minute, RequestId, RequestState, Timestamp};
 
 use crate::entered_before::is_of_case;
 use crate::entry::Entered;
@@ -86,16 +86,25 @@ fn adapt_to(
     repeated
 }
 
-/// Returns the minute for which an order without a period was first entered, if that was among the
+/// Returns the minute for which an order without a period was first answered, if that was among the
 /// `earlier` requests.
 fn first_minute(entered: &Entered, earlier: &[RequestView]) -> Option<Minute> {
     if entered.request.purpose == Purpose::Search {
         return None;
     }
 
+    // The approvers count the same requests. A later generation recalls an open one.
+    let is_answered = |view: &&RequestView| {
+        let is_ended = view.refusal.is_some()
+            || matches!(view.state, RequestState::Recalled | RequestState::Withdrawn)
+            || (view.state.is_open() && view.request.generation < entered.request.generation);
+        !view.releases.is_empty() || (view.selection.count == 0 && !is_ended)
+    };
+
     let ordered = entered.ordered.as_ref()?;
     earlier
         .iter()
+        .filter(is_answered)
         .filter_map(|view| ordered.current_minute(&view.request.scope, view.logged_at))
         .min()
 }
@@ -106,7 +115,7 @@ mod tests {
     use bailiwick_envelope::schedule::DAY;
     use bailiwick_policy::Policy;
     use bailiwick_testkit::requests::in_review;
-    use bailiwick_types::RequestState;
+    use bailiwick_types::{Role, Slot};
 
     use super::*;
     use crate::entry::Entry;
@@ -138,11 +147,14 @@ mod tests {
     }
 
     fn logged(entered: &Entered, on: u32, state: RequestState) -> RequestView {
-        RequestView {
-            state,
-            logged_at: day(on),
-            ..in_review(entered.request.clone(), Awaited::Recipient)
+        let mut view = in_review(entered.request.clone(), Awaited::Recipient);
+        view.state = state;
+        view.logged_at = day(on);
+        view.selection.count = u32::from(state != RequestState::NoData);
+        if state.is_disclosed() {
+            view.releases = vec![(Role::Workflow, Slot::new(1).expect("a slot"), 1)];
         }
+        view
     }
 
     #[test]
@@ -168,7 +180,7 @@ mod tests {
         let open = logged(&entered_on(0), 0, RequestState::InReview);
         let mut again = entered_on(2);
         assert_eq!(adapt_to(&mut again, vec![open.clone()], day(1), &key()), []);
-        assert_eq!(again.request.scope, open.request.scope);
+        assert_eq!(again.request, entered_on(2).request);
 
         let later = logged(&entered_on(2), 2, RequestState::Delivered);
         let mut again = entered_on(3);

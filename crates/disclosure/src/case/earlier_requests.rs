@@ -71,6 +71,8 @@ pub struct EarlierRequests {
     /// The number of ended requests that the follower had dropped at the last call of
     /// [`Self::forget_ended`].
     ended_count: usize,
+    /// The ids of the retractions whose signatures the approver has verified.
+    retractions: BTreeSet<Digest>,
 }
 
 /// The authority behind a request, with the data needed to check its daily budgets.
@@ -459,13 +461,15 @@ impl EarlierRequests {
     /// Two kinds of request are left out because they are really the same matter. One is an earlier
     /// generation of this case, or the same order before its officer signed it, if it was neither
     /// answered nor refused. The other is the search that found this request's subjects.
-    /// `law` is the issuing state's, if the approver has it.
+    /// `law` is the issuing state's, if the approver has it. `awaits_validation` says whether
+    /// `request` is for an emergency that another authority has yet to validate.
     pub(crate) fn related_earlier_requests(
         &self,
         follower: &LogFollower,
         place: LeafPlace,
         request: &DisclosureRequest,
         law: Option<&Law>,
+        awaits_validation: bool,
     ) -> Option<Vec<EarlierFact>> {
         let subjects: BTreeSet<SubjectPseudonym> =
             request.scope.iter().map(|line| line.subject).collect();
@@ -505,7 +509,8 @@ impl EarlierRequests {
                 // A correction can recall a request between its release and its answer. The
                 // request stays in this list, so reviewers must still judge the repetition.
                 let may_ask_again = !released || may_be_corrected(follower, id, request.id(), law);
-                let may_be_repeated = self.may_be_repeated(follower, id, place, law);
+                let may_be_repeated =
+                    self.may_be_repeated(follower, id, place, request, awaits_validation);
                 related.push(EarlierFact {
                     authority: earlier.authority.clone(),
                     reference: earlier.reference.clone(),

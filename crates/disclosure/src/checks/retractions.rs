@@ -9,7 +9,7 @@ use bailiwick_envelope::label::Label;
 use bailiwick_envelope::retraction::{
     Retraction, RetractionAction, RetractionPhase, RetractionState,
 };
-use bailiwick_types::Timestamp;
+use bailiwick_types::{Digest, Timestamp};
 
 use crate::follower::LogFollower;
 use crate::trust::JurisdictionTrust;
@@ -33,6 +33,11 @@ impl SignedRetractions {
         };
         let signed = shown.into_iter().filter(is_signed);
         Self(signed.map(|state| state.retraction).collect())
+    }
+
+    /// Iterates over their ids.
+    pub(crate) fn ids(&self) -> impl Iterator<Item = Digest> {
+        self.0.iter().map(Retraction::id)
     }
 
     /// Returns those that the log had put into effect, and not undone, before the leaf `index`.

@@ -11,9 +11,10 @@ use std::time::Duration;
 use anyhow::Context;
 use bailiwick_api::order::ReadFiles;
 use bailiwick_calls::orders::{find_request, read_files, read_large_file};
-use bailiwick_calls::{CallFailure, Cluster};
+use bailiwick_calls::{CallFailure, Cluster, calls};
 use bailiwick_daemon::clock;
 use bailiwick_disclosure::case::SealFinder;
+use bailiwick_disclosure::checks::SignedRetractions;
 use bailiwick_disclosure::{
     CaseRefusal, CaseSources, EarlierRequests, JurisdictionTrust, KnownCase, LogFollower,
     PolicyCopies, Seat, SubjectsConfirmed, evaluate_case,
@@ -22,6 +23,7 @@ use bailiwick_envelope::Canonical;
 use bailiwick_envelope::found::FOUND_FILE;
 use bailiwick_envelope::order::{OrderDocument, SealedFile};
 use bailiwick_envelope::request::DisclosureRequest;
+use bailiwick_envelope::retraction::RetractionState;
 use bailiwick_policy::Evaluation;
 use bailiwick_policy::IntakeFindings;
 use bailiwick_threshold::open_file;
@@ -239,6 +241,31 @@ impl OrderEvaluator<'_> {
             }
         }
 
+        self.read_retractions().await
+    }
+
+    /// Reads the retractions that the log has announced, after which orders may be repeated. A vault
+    /// that withholds one only has a repetition refused.
+    async fn read_retractions(&self) -> anyhow::Result<()> {
+        let shard = ShardId::home(self.trust.jurisdiction());
+        let mut shown: Vec<RetractionState> = Vec::new();
+
+        // Each retraction has at least one marker, so a vault cannot keep this loop going.
+        while shown.len() < self.follower.retraction_markers().len() {
+            let read = (shard, shown.last().map(|last| last.retraction.id()));
+            let reply = self
+                .cluster
+                .send(shard, calls::READ_RETRACTIONS, &read)
+                .await;
+            let page = reply.context("cannot read the retractions")?;
+            if page.is_empty() {
+                break;
+            }
+            shown.extend(page);
+        }
+
+        let signed = SignedRetractions::verify(shown, self.trust);
+        self.lock_earlier_requests().add_retractions(&signed);
         Ok(())
     }
 

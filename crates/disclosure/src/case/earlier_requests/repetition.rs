@@ -2,22 +2,23 @@
 //! was undone since their entry. That depends neither on the retraction's accounts nor on any record.
 //!
 //! # Security
-//! The log's markers of a retraction are not signed. A false one can therefore turn the refusal of a
-//! duplicate into a finding for the reviewers. It cannot widen an order's scope or period.
+//! The log's markers are not signed, so they count only for a retraction to which a reviewer of each
+//! committee has agreed. Such a retraction takes effect once, and is undone at most once.
 
 use std::collections::BTreeSet;
 
 use bailiwick_envelope::request::{DisclosureRequest, Purpose};
+use bailiwick_envelope::statement::Stated;
+use bailiwick_envelope::ticket::TicketPriority;
 use bailiwick_policy::is_same_reference;
-use bailiwick_policy::law::Law;
 use bailiwick_policy::order::OrderScope;
 use bailiwick_types::{Minute, RequestId};
 
-use super::{
-    EarlierRequest, EarlierRequests, is_overruled, may_lack_validation, requests_logged_before,
-};
-use crate::facts::LeafPlace;
+use super::{EarlierRequest, EarlierRequests, is_overruled, requests_logged_before};
+use crate::checks::SignedRetractions;
+use crate::facts::{LeafPlace, RequestHistory};
 use crate::follower::LogFollower;
+use crate::order_history::CaseHistory;
 
 impl EarlierRequest {
     /// Returns whether `request` has the same authority and case, and one of the same subjects.
@@ -29,62 +30,95 @@ impl EarlierRequest {
     }
 }
 
+/// One request for the case and the subjects of a repetition.
+struct Entry<'a> {
+    generation: u32,
+    logged: LeafPlace,
+    recall: Option<LeafPlace>,
+    case: Option<&'a CaseHistory>,
+}
+
 impl EarlierRequests {
-    /// Returns whether the request that was logged at `place` may repeat the request `earlier`. It may
-    /// not if the order was annulled, objected to or withdrawn, or may have missed its validation.
+    /// Remembers retractions to which the reviewers have agreed.
+    pub fn add_retractions(&mut self, signed: &SignedRetractions) {
+        self.retractions.extend(signed.ids());
+    }
+
+    /// Returns whether `request`, which was logged at `place`, may repeat the request `earlier`. It may
+    /// not if that one or a later one was annulled, objected to or withdrawn. A request that
+    /// `awaits_validation` may repeat only a validated emergency, because its deadline begins anew.
     pub(super) fn may_be_repeated(
         &self,
         follower: &LogFollower,
         earlier: RequestId,
         place: LeafPlace,
-        law: Option<&Law>,
+        request: &DisclosureRequest,
+        awaits_validation: bool,
     ) -> bool {
-        let Some(retraction) = retraction_between(follower, earlier, place) else {
+        let Some(retraction) = self.retraction_between(follower, earlier, place) else {
             return false;
         };
         let case = follower.order_history().case(earlier);
-        if case.is_some_and(is_overruled) {
+        if awaits_validation && case.is_some_and(is_unvalidated_emergency) {
             return false;
         }
 
         let history = follower.facts().request(earlier);
-        let Some(recall) = history.and_then(|history| history.recall()) else {
-            return true;
-        };
-        if case.is_some_and(|case| may_lack_validation(case, recall, law)) {
+        let Some(first) = history.and_then(RequestHistory::logged) else {
             return false;
-        }
+        };
+        let mut entries = self.entries_before(follower, place, request);
+        entries.retain(|entry| first.index <= entry.logged.index);
+        entries.push(Entry {
+            generation: request.generation,
+            logged: place,
+            recall: None,
+            case: None,
+        });
 
-        // The log does not show why a request was recalled. A recall counts as a withdrawal, unless
-        // it follows a repetition, which replaces a request whose answer was withheld.
-        place.index < recall.index || self.has_repetition(follower, earlier, retraction, recall)
+        // The log does not show why a request was recalled. That counts as a withdrawal, unless a
+        // later generation had been entered by then, and after the retraction.
+        let is_withdrawn = |entry: &Entry<'_>| {
+            entry.recall.is_some_and(|recall| {
+                !entries.iter().any(|later| {
+                    entry.generation < later.generation
+                        && retraction < later.logged.index
+                        && later.logged.logged_at <= recall.logged_at
+                })
+            })
+        };
+        !entries
+            .iter()
+            .any(|entry| entry.case.is_some_and(is_stopped) || is_withdrawn(entry))
     }
 
-    /// Returns whether a request for the case and the scope of `earlier` was logged after the leaf
-    /// `retraction` and before `recall`.
-    fn has_repetition(
+    /// Lists the requests before `place` that have the case of `request` and one of its subjects.
+    fn entries_before<'a>(
         &self,
-        follower: &LogFollower,
-        earlier: RequestId,
-        retraction: u64,
-        recall: LeafPlace,
-    ) -> bool {
-        let Some(earlier) = self.requests.get(&earlier) else {
-            return false;
-        };
+        follower: &'a LogFollower,
+        place: LeafPlace,
+        request: &DisclosureRequest,
+    ) -> Vec<Entry<'a>> {
+        let mut entries = Vec::new();
+        for (id, history) in requests_logged_before(follower, place) {
+            if let Some(other) = self.requests.get(&id)
+                && other.is_repeated_by(request)
+                && let Some(logged) = history.and_then(RequestHistory::logged)
+            {
+                entries.push(Entry {
+                    generation: other.generation,
+                    logged,
+                    recall: history.and_then(RequestHistory::recall),
+                    case: follower.order_history().case(id),
+                });
+            }
+        }
 
-        requests_logged_before(follower, recall)
-            .filter_map(|(id, history)| Some((self.requests.get(&id)?, history?.logged()?)))
-            .any(|(other, logged)| {
-                retraction < logged.index
-                    && other.authority == earlier.authority
-                    && is_same_reference(&other.reference, &earlier.reference)
-                    && other.scope == earlier.scope
-            })
+        entries
     }
 
     /// Returns the minutes for which the order of `request` has asked for the current phone number
-    /// before a retraction. Returns `None` while a request from before a retraction is unread.
+    /// before a retraction, and with a result. Returns `None` while such a request may be unread.
     pub(crate) fn minutes_before_retraction(
         &self,
         follower: &LogFollower,
@@ -98,7 +132,7 @@ impl EarlierRequests {
         }
 
         for (id, history) in requests_logged_before(follower, place) {
-            if retraction_between(follower, id, place).is_none() {
+            if self.retraction_between(follower, id, place).is_none() {
                 continue;
             }
 
@@ -106,7 +140,9 @@ impl EarlierRequests {
                 None if self.forgotten.contains(&id) => continue,
                 earlier => earlier?,
             };
-            if let Some(logged) = history.and_then(|history| history.logged())
+            if let Some(history) = history
+                && let Some(logged) = history.logged()
+                && has_result(history, place)
                 && earlier.is_repeated_by(request)
             {
                 minutes.extend(ordered.current_minute(&earlier.scope, logged.logged_at));
@@ -115,25 +151,61 @@ impl EarlierRequests {
 
         Some(minutes)
     }
+
+    /// Returns the index of the first leaf between the request `earlier` and `place` with which a
+    /// retraction took effect or was undone.
+    fn retraction_between(
+        &self,
+        follower: &LogFollower,
+        earlier: RequestId,
+        place: LeafPlace,
+    ) -> Option<u64> {
+        let logged = follower.facts().request(earlier)?.logged()?;
+
+        // Each signature has a marker, so most markers only repeat their retraction's phase.
+        let mut effective = BTreeSet::new();
+        let mut undone = BTreeSet::new();
+        for (index, marker) in follower.retraction_markers() {
+            let has_changed = if marker.phase.hides_records() {
+                effective.insert(marker.id)
+            } else {
+                effective.contains(&marker.id) && undone.insert(marker.id)
+            };
+            if has_changed
+                && (logged.index..place.index).contains(index)
+                && self.retractions.iter().any(|id| marker.is_of(*id))
+            {
+                return Some(*index);
+            }
+        }
+
+        None
+    }
 }
 
-/// Returns the index of the first leaf between the request `earlier` and `place` with which a
-/// retraction took effect or was undone.
-fn retraction_between(follower: &LogFollower, earlier: RequestId, place: LeafPlace) -> Option<u64> {
-    let logged = follower.facts().request(earlier)?.logged()?;
+/// Returns whether a request was released before `place`, or has no records and was not stopped.
+fn has_result(history: &RequestHistory, place: LeafPlace) -> bool {
+    let is_released = history
+        .releases()
+        .iter()
+        .any(|release| release.place.index < place.index);
+    let is_ended = history.refusal().is_some() || history.recall().is_some();
+    is_released || (history.has_selected_nothing() && !is_ended)
+}
 
-    // Each signature has a marker, so most markers only repeat their retraction's phase.
-    let mut in_effect = BTreeSet::new();
-    for (index, marker) in follower.retraction_markers() {
-        let has_changed = if marker.phase.hides_records() {
-            in_effect.insert(marker.id)
-        } else {
-            in_effect.remove(&marker.id)
-        };
-        if has_changed && (logged.index..place.index).contains(index) {
-            return Some(*index);
-        }
-    }
+/// Returns whether an order was annulled, objected to or withdrawn.
+fn is_stopped(case: &CaseHistory) -> bool {
+    is_overruled(case) || has_statement(case, |stated| matches!(stated, Stated::Withdrawn))
+}
 
-    None
+fn is_unvalidated_emergency(case: &CaseHistory) -> bool {
+    let priority = case.order().map(|(order, _)| order.ticket.priority);
+    priority == Some(TicketPriority::Emergency)
+        && !has_statement(case, |stated| matches!(stated, Stated::Validated(_)))
+}
+
+fn has_statement(case: &CaseHistory, is_wanted: fn(&Stated) -> bool) -> bool {
+    case.statements()
+        .iter()
+        .any(|(statement, _)| is_wanted(&statement.what))
 }

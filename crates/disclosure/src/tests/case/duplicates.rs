@@ -122,7 +122,8 @@ fn a_forgotten_request_stops_no_later_order() {
 
     let mut earlier = EarlierRequests::default();
     let before = |earlier: &EarlierRequests, world: &World| {
-        let related = earlier.related_earlier_requests(&world.follower, place, &again, None)?;
+        let related =
+            earlier.related_earlier_requests(&world.follower, place, &again, None, false)?;
         Some(related.len())
     };
     assert!(!earlier.note_missing(&story.world.follower, id), "withheld");
@@ -176,7 +177,7 @@ fn later_generation_of_a_refused_request_is_a_second_attempt() {
         let mut earlier = EarlierRequests::default();
         earlier.add(&first.request);
         let answered: Vec<bool> = earlier
-            .related_earlier_requests(follower, place, &again, None)
+            .related_earlier_requests(follower, place, &again, None, false)
             .unwrap()
             .iter()
             .map(|earlier| earlier.answered)

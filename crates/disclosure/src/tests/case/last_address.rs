@@ -10,7 +10,7 @@ use bailiwick_envelope::release::ReleaseIntent;
 use bailiwick_envelope::retraction::RetractionPhase;
 use bailiwick_policy::{Outcome, Reason, RuleId};
 use bailiwick_threshold::pseudonym;
-use bailiwick_types::{Category, Digest, Minute, Role, Timestamp};
+use bailiwick_types::{Category, Minute, Role, Timestamp};
 
 use super::super::world::{Case, NOON, SecondVoter, name, pseudonym_key, seat};
 use super::story::{Filing, HOUR, ORDER, POLICY, Story};
@@ -233,9 +233,7 @@ fn one_order_never_opens_a_second_minute() {
     assert_eq!(story.case_refusal(&corrected), CaseRefusal::SecondMinute);
 
     // A retraction changes nothing about that.
-    story
-        .world
-        .log_leaf(RetractionPhase::InEffect.leaf(Digest([1; 32])));
+    super::repetitions::log_steps(&mut story, 1, &[RetractionPhase::InEffect]);
     let repeated = enter(&mut story, 4, 57, 60);
     assert_eq!(story.case_refusal(&repeated), CaseRefusal::SecondMinute);
 

@@ -8,17 +8,28 @@ use bailiwick_envelope::statement::Stated;
 use bailiwick_policy::{Outcome, Reason, RuleId};
 use bailiwick_types::{Category, Digest, Minute, Timestamp};
 
+use super::super::retractions::agreed;
 use super::super::world::{Case, NOON};
 use super::duplicates::{log_recall, log_release};
 use super::last_address::findings;
 use super::story::{HOUR, ORDER, Story};
 use crate::case::CaseRefusal;
+use crate::checks::SignedRetractions;
 use crate::earlier_requests::EarlierRequests;
 
-fn log_steps(story: &mut Story, retraction: u8, phases: &[RetractionPhase]) {
+/// Logs steps of a retraction that both committees have signed. `number` tells retractions apart.
+pub(super) fn log_steps(story: &mut Story, number: u8, phases: &[RetractionPhase]) {
+    let world = &mut story.world;
+    let state = match number {
+        1 => agreed(world, |_| ()),
+        _ => agreed(world, |retraction| retraction.reason.push('!')),
+    };
     for phase in phases {
-        story.world.log_leaf(phase.leaf(Digest([retraction; 32])));
+        world.log_leaf(phase.leaf(state.retraction.id()));
     }
+
+    let signed = SignedRetractions::verify(vec![state], world.case_sources().trust);
+    world.earlier.add_retractions(&signed);
 }
 
 fn enter(story: &mut Story, salt: u8) -> Case {
@@ -49,7 +60,8 @@ fn is_repetition(story: &mut Story, case: &Case) -> bool {
 #[test]
 fn only_a_retraction_or_an_undoing_between_two_entries_allows_a_repetition() {
     type Steps = &'static [RetractionPhase];
-    let rows: [(Steps, Steps, Steps, bool); 8] = [
+    let rows: [(Steps, Steps, Steps, bool); 9] = [
+        (&[InEffect, Undone], &[InEffect, Undone], &[], false),
         (&[], &[Waiting, InEffect], &[], true),
         (&[InEffect], &[InEffect, Undone], &[], true),
         (&[InEffect, Final], &[Undone], &[], true),
@@ -80,7 +92,9 @@ fn each_retraction_allows_one_repetition() {
     log_steps(&mut story, 1, &[InEffect]);
 
     // The console recalls the request that a repetition replaces.
-    let second = enter(&mut story, 2);
+    let mut filing = story.filing(2);
+    filing.request.generation = 2;
+    let second = story.submit_filing(filing);
     log_recall(&mut story, &first);
     assert_eq!(story.assess(&second), AssessedDisposition::Review);
     story.approve(&second);
@@ -95,32 +109,50 @@ fn each_retraction_allows_one_repetition() {
     assert!(is_repetition(&mut story, &fourth));
 }
 
+/// Attack: the vaults log a retraction to which nobody has agreed.
+#[test]
+fn a_vaults_word_for_a_retraction_allows_no_repetition() {
+    let mut story = Story::new();
+    enter_and_release(&mut story, 1);
+    story.world.log_leaf(InEffect.leaf(Digest([1; 32])));
+    let again = enter(&mut story, 2);
+    assert!(!is_repetition(&mut story, &again));
+}
+
 #[test]
 fn an_order_that_was_stopped_stays_refused() {
     for stated in [
         None,
         Some(Stated::Annulled),
         Some(Stated::EnforcingObjected),
+        Some(Stated::Withdrawn),
     ] {
-        let mut story = Story::new();
-        let first = enter_and_release(&mut story, 1);
+        for stops_first in [true, false] {
+            let mut story = Story::new();
+            let first = enter_and_release(&mut story, 1);
+            log_steps(&mut story, 1, &[InEffect]);
+            let second = enter(&mut story, 2);
 
-        // A duplicate from before the retraction is no repetition, and so excuses no recall.
-        enter(&mut story, 2);
-        log_steps(&mut story, 1, &[InEffect]);
-        match stated.clone() {
-            Some(stated) => story.log_statement(&first, "otto", stated),
-            None => log_recall(&mut story, &first),
+            let stopped = if stops_first { &first } else { &second };
+            if let Some(stated) = stated.clone() {
+                story.log_statement(stopped, "otto", stated);
+            }
+            log_recall(&mut story, stopped);
+
+            let row = format!("{stated:?} {stops_first}");
+            if stops_first {
+                assert!(!is_repetition(&mut story, &second), "{row}");
+            } else {
+                let third = enter(&mut story, 3);
+                assert!(!is_repetition(&mut story, &third), "{row}");
+            }
         }
-
-        let again = enter(&mut story, 3);
-        assert!(!is_repetition(&mut story, &again), "{stated:?}");
     }
 }
 
-/// Attack: an emergency is repeated shortly before the vaults recall it for lack of a validation.
+/// Attack: an emergency is repeated to get a new deadline for its validation.
 #[test]
-fn a_missed_validation_stops_the_repetition_of_an_emergency() {
+fn an_emergency_that_awaits_its_validation_is_not_repeated() {
     let mut story = Story::new();
     let filing = story.emergency_filing();
     let first = story.submit_filing(filing);
@@ -130,11 +162,17 @@ fn a_missed_validation_stops_the_repetition_of_an_emergency() {
     let mut filing = story.emergency_filing();
     filing.request.salt = [2; 32];
     let again = story.submit_filing(filing);
-    assert!(is_repetition(&mut story, &again));
+    assert!(
+        is_repetition(&mut story, &again),
+        "a judge needs no validation"
+    );
 
-    story.world.now = NOON.plus(48 * HOUR);
-    log_recall(&mut story, &first);
-    assert!(!is_repetition(&mut story, &again));
+    let follower = &story.world.follower;
+    let history = follower.facts().request(again.request.id()).unwrap();
+    let place = history.logged().unwrap();
+    let earlier = &story.world.earlier;
+    let related = earlier.related_earlier_requests(follower, place, &again.request, None, true);
+    assert!(related.unwrap()[0].answered);
 }
 
 /// Enters an order without a period, with a request for the minutes from `from` to `last`.
@@ -165,7 +203,8 @@ fn an_order_without_a_period_keeps_its_first_time() {
         (early, true, late, late, true),
     ] {
         let mut story = Story::new();
-        enter_for_current_number(&mut story, 1, first, first);
+        let answered = enter_for_current_number(&mut story, 1, first, first);
+        log_release(&mut story, &answered);
         if is_retracted {
             log_steps(&mut story, 1, &[InEffect]);
         }
@@ -191,6 +230,28 @@ fn no_minute_is_opened_while_the_first_entry_is_unread() {
     let again = enter_for_current_number(&mut story, 2, early, early);
 
     story.world.earlier = EarlierRequests::default();
+    log_steps(&mut story, 1, &[]);
     let unread = AssessedDisposition::Incomplete { rule: 15 };
     assert_eq!(story.assess(&again), unread);
+}
+
+#[test]
+fn an_entry_that_was_never_answered_fixes_no_minute() {
+    let mut story = Story::new();
+    let mistyped = enter_for_current_number(&mut story, 1, NOON, NOON);
+    log_recall(&mut story, &mistyped);
+
+    let late = NOON.plus(5 * HOUR);
+    story.world.now = late;
+    let answered = enter_for_current_number(&mut story, 2, late, late);
+    log_release(&mut story, &answered);
+    log_steps(&mut story, 1, &[InEffect]);
+
+    let again = enter_for_current_number(&mut story, 3, late, late);
+    assert!(is_repetition(&mut story, &again));
+    let earlier = enter_for_current_number(&mut story, 4, NOON, NOON);
+    assert_eq!(
+        story.case_refusal(&earlier),
+        CaseRefusal::Beyond("scope.window")
+    );
 }
