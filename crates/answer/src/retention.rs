@@ -99,7 +99,7 @@ mod tests {
         for (limit, rule) in [
             (limit(Category::Ip, true, deleted), "addresses for 180 days"),
             (limit(Category::Phone, true, deleted), "after its end"),
-            (limit(Category::Phone, false, kept), "its confirmation"),
+            (limit(Category::Phone, false, kept), "its reported time"),
         ] {
             let text = limit.expect("a limit").describe(germany, Language::English);
             assert!(text.contains(rule), "{text}");

@@ -21,19 +21,20 @@ const TRUE_NUMBER: &str = "+4915112345803";
 pub(super) async fn ends_with_the_true_answer(cluster: &Running) -> anyhow::Result<()> {
     let now = bailiwick_client::now();
     let (earlier, later) = (day(now, 100), day(now, 50));
-    let first_rows = format!("uwe,DE,+4915112345801,{earlier},\nvera,FR,+33612345801,{earlier},\n");
+    let first_rows =
+        format!("xaver,DE,+4915112345801,{earlier},\nyvonne,FR,+33612345801,{earlier},\n");
     import(cluster, &first_rows).await?;
 
     // The wrong file also moves a user, which ends her number in another jurisdiction.
     let wrong_rows = format!(
-        "uwe,DE,{WRONG_NUMBER},{later},\nvera,DE,+4915112345804,{later},FR\nwim,DE,,{later},\n"
+        "xaver,DE,{WRONG_NUMBER},{later},\nyvonne,DE,+4915112345804,{later},FR\nzeno,DE,,{later},\n"
     );
     let wrong = import(cluster, &wrong_rows).await?;
     ensure!(wrong["without_number"] == 1, "{wrong}");
     ensure!(wrong["selection_in"] == json!(["DE", "FR"]), "{wrong}");
 
-    let mut current: Value = serde_json::from_str(&order(REFERENCE, "uwe")?)?;
-    current["scope"] = json!({"subjects": ["uwe"], "kinds": ["phone"], "purpose": "identify"});
+    let mut current: Value = serde_json::from_str(&order(REFERENCE, "xaver")?)?;
+    current["scope"] = json!({"subjects": ["xaver"], "kinds": ["phone"], "purpose": "identify"});
     let first = Case::open(cluster, REFERENCE, &[("order.json", current.to_string())])?;
     first.signs(COURT_OFFICER, "order").await?;
     let spoilt = answer(&first, WRONG_NUMBER).await?;
@@ -41,7 +42,7 @@ pub(super) async fn ends_with_the_true_answer(cluster: &Running) -> anyhow::Resu
     let selection = wrong["selection"].as_str().context("no selection")?;
     let retraction = retract(cluster, selection, "DE").await?;
     retract(cluster, selection, "FR").await?;
-    import(cluster, &format!("uwe,DE,{TRUE_NUMBER},{later},\n")).await?;
+    import(cluster, &format!("xaver,DE,{TRUE_NUMBER},{later},\n")).await?;
 
     let answers = format!("retraction answers {retraction} --jurisdiction DE");
     let listed = first.types(INTAKE, &answers).await?;
@@ -70,8 +71,8 @@ pub(super) async fn ends_with_the_true_answer(cluster: &Running) -> anyhow::Resu
         .await?;
 
     // The other user has her number again.
-    let about_vera = [("order.json", order("2026/302", "vera")?)];
-    let other = Case::open(cluster, "2026/302", &about_vera)?;
+    let about_yvonne = [("order.json", order("2026/302", "yvonne")?)];
+    let other = Case::open(cluster, "2026/302", &about_yvonne)?;
     other.signs(COURT_OFFICER, "order").await?;
     other.types(INTAKE, ENTER).await?;
     let selected = [other.selected("DE").await?, other.selected("FR").await?];

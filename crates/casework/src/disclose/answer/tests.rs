@@ -795,7 +795,7 @@ fn a_former_holder_is_not_named_for_the_number_in_the_order() {
         .unwrap()
         .replace('\n', " ");
     assert!(letter.contains("Not attributed"), "{letter}");
-    assert!(letter.contains("again on 2026-02-01 09:41"), "{letter}");
+    assert!(letter.contains("again for 2026-02-01 09:41"), "{letter}");
     assert!(
         !letter.contains("neighbour") && !letter.contains("No records"),
         "{letter}"
