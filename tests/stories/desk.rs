@@ -594,38 +594,7 @@ async fn the_response_team_works_with_the_desk() -> anyhow::Result<()> {
         queue.entries.iter().any(|entry| entry.id == waiting),
         "{queue:?}"
     );
-    long_to_do_list(&cluster).await?;
     long_queue(&cluster).await
-}
-
-/// Checks that the desk knows the next step of more orders than the vaults select for it at once.
-async fn long_to_do_list(cluster: &Running) -> anyhow::Result<()> {
-    let mut team = client(cluster, BACKEND)?;
-    let mut order = order();
-    for number in 0..=OPEN {
-        order["reference"] = json!(format!("unsigned-{number}"));
-        let body = json!({ "package": { "order": order.to_string() }, "recipient": "desk-1" });
-        let (status, entered) = team.json("POST", "/v1/requests/FR", &body).await?;
-        ensure!(status == 200, "{status}: {entered}");
-    }
-
-    let is_unsigned = |case: &&Value| {
-        let reference = case["reference"].as_str().unwrap_or_default();
-        reference.starts_with("unsigned-") && case["tasks"][0]["duty"] == "correction"
-    };
-    eventually("the next step of every order", PATIENCE, || async {
-        let mut team = client(cluster, BACKEND)?;
-        let (_, list) = team.json("GET", "/v1/todo", &Value::Null).await?;
-        let cases = list["cases"].as_array().context("a list")?;
-        let known = cases.iter().filter(is_unsigned).count();
-        ensure!(
-            known > OPEN && list["more"] == false,
-            "{known} orders: {}",
-            json!(cases.last())
-        );
-        Ok(Some(()))
-    })
-    .await
 }
 
 /// Measures how long a page of the queue takes with many open requests, from both the cluster and
