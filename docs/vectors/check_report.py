@@ -131,10 +131,11 @@ def take_back(classes: dict[tuple[str, ...], dict], data: bytes) -> bool:
     """Takes an earlier step out of the counts if this one is its reversal, and returns whether it is."""
     of, events, code, tenths = fields(data)
     others = number(events) & ~sum(1 << EVENTS.index(event) for event in OF_DISCLOSURE)
-    if not others or not number(events) >> EVENTS.index("recalled") & 1:
+    if not others or number(events) ^ others != 1 << EVENTS.index("recalled"):
         return False
     count = classes[class_of(of)]
     happen(count, others.to_bytes(4, "big"), code, 6 * number(tenths), -1)
+    assert min(count[event] for event in EVENTS) >= 0, "a step is taken back that was never counted"
     for name in ("codes", "believed", "decided"):
         count[name] = {key: times for key, times in count[name].items() if times}
     return True

@@ -5,7 +5,8 @@
 //! exist by then, so their sequence does not matter, and a repeated entry makes up for a failure.
 //!
 //! # Security
-//! The jurisdiction that counts the order is sent nothing. It must not learn of other parts.
+//! The jurisdiction that counts the order must not learn of parts elsewhere. It is sent a note
+//! only about its own later periods, which does not depend on any other jurisdiction.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -16,14 +17,14 @@ use bailiwick_client::intake::read_request;
 use bailiwick_client::{CallFailure, Cluster};
 use bailiwick_envelope::case::RequestView;
 use bailiwick_envelope::preservation::HoldOrigin;
-use bailiwick_envelope::request::Purpose;
+use bailiwick_envelope::request::{DisclosureRequest, Purpose};
 use bailiwick_envelope::ticket::{OrderTicket, TicketPriority};
 use bailiwick_policy::Policy;
 use bailiwick_policy::intake_note::IntakeNote;
 use bailiwick_policy::lead::Leads;
 use bailiwick_policy::origin::Origin;
 use bailiwick_service::calls::NOTE_REQUEST;
-use bailiwick_types::{Jurisdiction, RequestId, ShardId};
+use bailiwick_types::{Category, Jurisdiction, Minute, RequestId, ShardId, SubjectPseudonym};
 use futures::future::{BoxFuture, join_all};
 use tokio::time::timeout;
 
@@ -74,6 +75,58 @@ impl OrderPart {
 
     fn is_search(&self) -> bool {
         matches!(self, Self::Request(view) if view.request.purpose == Purpose::Search)
+    }
+
+    /// Returns whether this part may decide about the `entered` one, and the other way round.
+    ///
+    /// A note cannot be undone. If the lead moved with a policy, each of two parts could be marked
+    /// for the other, and nobody would count the order. A request that has expired may belong to an
+    /// older order with the same file number.
+    fn is_comparable(&self, entered: &Self, policies: &[&Policy]) -> bool {
+        let (Self::Request(view), Self::Request(entered)) = (self, entered) else {
+            return true;
+        };
+        let has_policy = |policy: &&Policy| policy.digest() == view.request.custody_policy;
+        entered.logged_at < view.request.not_after && policies.iter().any(has_policy)
+    }
+
+    /// Returns whether this request was entered while `search` was released and valid.
+    fn follows(&self, search: &Self) -> bool {
+        let (Self::Request(view), Self::Request(search)) = (self, search) else {
+            return false;
+        };
+        search.state.is_disclosed()
+            && (search.logged_at..search.request.not_after).contains(&view.logged_at)
+    }
+
+    /// Returns whether this request asks for another period of the order that `first` has begun in
+    /// the same jurisdiction. A correction is none, because it takes over its original's count.
+    fn is_later_period(&self, first: &Self) -> bool {
+        let (Self::Request(view), Self::Request(first)) = (self, first) else {
+            return false;
+        };
+        let requests = [&view.request, &first.request];
+        let is_period = |request: &&DisclosureRequest| {
+            request.generation == 1
+                && request.purpose != Purpose::Search
+                && !request.asks_for_last_address()
+        };
+        let [Some((from, to)), Some((first_from, first_to))] = requests.map(period) else {
+            return false;
+        };
+
+        // Only a signature gives an order the same digest in each of its requests.
+        let is_signed = self
+            .ticket()
+            .is_some_and(|ticket| ticket.signature.is_some());
+        let is_same_order = is_signed || view.request.not_after == first.request.not_after;
+
+        is_same_order
+            && first.logged_at < view.logged_at
+            && first.request.jurisdiction == view.request.jurisdiction
+            && requests.iter().all(is_period)
+            && subjects(&view.request) == subjects(&first.request)
+            && (first_to <= from || to <= first_from)
     }
 
     fn lead(&self, leads: &Leads<'_>) -> Option<Jurisdiction> {
@@ -153,7 +206,7 @@ pub fn count_once<'a>(
     Box::pin(async move {
         let own = entered.jurisdiction();
         let is_own_hold = matches!(entered, OrderPart::Hold(_)) && entered.ticket().is_none();
-        if is_own_hold || jurisdictions.iter().all(|other| *other == own) {
+        if is_own_hold {
             return Ok(());
         }
         let patience = match entered.ticket().map(|ticket| ticket.priority) {
@@ -181,10 +234,8 @@ pub fn count_once<'a>(
             }
         }
 
-        let Some(counting) = counting_jurisdiction(&parts, policies) else {
-            return result;
-        };
-        parts.retain(|part| part.jurisdiction() != counting);
+        parts.retain(|part| part.is_comparable(entered, &policies));
+        let parts = further_parts(&parts, &policies);
         let notes = parts
             .iter()
             .map(|part| timeout(patience, part.mark_as_further(cluster)));
@@ -199,58 +250,143 @@ pub fn count_once<'a>(
     })
 }
 
-/// Returns the jurisdiction that would lead the order if there were only those of its `parts`. That
-/// is its real lead once it has been entered there. Searches go first, because a request follows
-/// them only where somebody was found.
-fn counting_jurisdiction(parts: &[OrderPart], policies: Vec<&Policy>) -> Option<Jurisdiction> {
-    let has_search = parts.iter().any(OrderPart::is_search);
-    let candidates: Vec<&OrderPart> = parts
-        .iter()
-        .filter(|part| part.is_search() == has_search)
-        .collect();
+/// Returns those of an order's `parts` that the report must not count.
+///
+/// The searches are counted by their lead, together with the requests that follow a released one.
+/// The other requests, or the holds, have a lead of their own. Of an order that was divided into
+/// periods, only the first one counts.
+fn further_parts<'a>(parts: &'a [OrderPart], policies: &[&Policy]) -> Vec<&'a OrderPart> {
+    let searches: Vec<&OrderPart> = parts.iter().filter(|part| part.is_search()).collect();
+    let search_lead = lead_among(&searches, policies);
+    let is_with_search = |part: &OrderPart| {
+        part.is_search()
+            || searches
+                .iter()
+                .any(|search| Some(search.jurisdiction()) == search_lead && part.follows(search))
+    };
 
-    let entered: BTreeSet<_> = candidates.iter().map(|part| part.jurisdiction()).collect();
-    let leads = Leads::new(policies, Vec::from_iter(entered));
-    candidates.first()?.lead(&leads)
+    let others: Vec<&OrderPart> = parts.iter().filter(|part| !is_with_search(part)).collect();
+    let other_lead = lead_among(&others, policies);
+    let is_further = |part: &&OrderPart| {
+        let lead = if is_with_search(part) {
+            search_lead
+        } else {
+            other_lead
+        };
+        Some(part.jurisdiction()) != lead || parts.iter().any(|first| part.is_later_period(first))
+    };
+    parts.iter().filter(is_further).collect()
+}
+
+/// Returns the jurisdiction that would lead the order if there were only those of these `parts`.
+/// That is its real lead once it has been entered there.
+fn lead_among(parts: &[&OrderPart], policies: &[&Policy]) -> Option<Jurisdiction> {
+    let entered: BTreeSet<_> = parts.iter().map(|part| part.jurisdiction()).collect();
+    let leads = Leads::new(policies.iter().copied(), Vec::from_iter(entered));
+    parts.first()?.lead(&leads)
+}
+
+/// Returns the first minute and the end of a request's windows of IP addresses.
+fn period(request: &DisclosureRequest) -> Option<(Minute, Minute)> {
+    let lines = || {
+        request
+            .scope
+            .iter()
+            .filter(|line| line.categories.contains(&Category::Ip))
+    };
+    let from = lines().map(|line| line.from).min()?;
+    Some((from, lines().map(|line| line.to).max()?))
+}
+
+fn subjects(request: &DisclosureRequest) -> BTreeSet<SubjectPseudonym> {
+    request.scope.iter().map(|line| line.subject).collect()
 }
 
 #[cfg(test)]
 mod tests {
     use bailiwick_envelope::case::Awaited;
+    use bailiwick_envelope::request::ScopeLine;
     use bailiwick_testkit::requests;
-    use bailiwick_types::Timestamp;
+    use bailiwick_types::{RequestState, Timestamp};
 
     use super::*;
 
-    /// Returns a part of a German authority's order.
-    fn part(jurisdiction: &str, purpose: Purpose) -> OrderPart {
+    /// A jurisdiction, a purpose, and the first of the part's sixty minutes.
+    type Entry = (&'static str, Purpose, u32);
+
+    /// Returns a part of a German authority's order, which was logged at the time `number`. A
+    /// search has been released.
+    fn part(number: u64, &(jurisdiction, purpose, from): &Entry) -> OrderPart {
         let mut request = requests::request(jurisdiction);
         request.forum = "DE".parse().expect("a state");
         request.purpose = purpose;
-        let view = requests::in_review(request, Awaited::Correction(Timestamp(1)));
+        request.generation = 1;
+        request.not_after = Timestamp(100);
+        request.scope = vec![ScopeLine {
+            subject: SubjectPseudonym([1; 16]),
+            categories: vec![Category::Ip],
+            from: Minute(from),
+            to: Minute(from + 60),
+        }];
+
+        let mut view = requests::in_review(request, Awaited::Correction(Timestamp(1)));
+        view.logged_at = Timestamp(number);
+        if purpose == Purpose::Search {
+            view.state = RequestState::Disclosed;
+        }
         OrderPart::Request(Box::new(view))
     }
 
     #[test]
     fn the_lead_counts_an_order_and_otherwise_the_best_of_its_other_parts() {
-        use Purpose::{Identify, Search};
+        use Purpose::{Identify as Ask, Search};
 
-        for (entered, expected) in [
-            (&[("FR", Identify)][..], "FR"),
-            (&[("US", Identify), ("FR", Identify)], "FR"),
-            (&[("BE", Identify), ("DE", Identify)], "DE"),
-            (&[("FR", Search), ("DE", Search), ("FR", Identify)], "DE"),
-            (&[("FR", Search), ("DE", Identify)], "FR"),
-        ] {
-            let mut parts: Vec<_> = entered
-                .iter()
-                .map(|&(code, kind)| part(code, kind))
+        let cases: [(&[Entry], &[usize]); 9] = [
+            (&[("FR", Ask, 0)], &[]),
+            (&[("US", Ask, 0), ("FR", Ask, 0)], &[0]),
+            (&[("BE", Ask, 0), ("DE", Ask, 0)], &[0]),
+            (
+                &[("FR", Search, 0), ("DE", Search, 0), ("FR", Ask, 0)],
+                &[0, 2],
+            ),
+            (&[("FR", Search, 0), ("FR", Ask, 0), ("DE", Ask, 0)], &[2]),
+            // A search does not stand for a request that was entered before it.
+            (&[("DE", Ask, 0), ("FR", Search, 0)], &[]),
+            // An order was divided into periods, or entered again.
+            (
+                &[("DE", Ask, 60), ("DE", Ask, 0), ("DE", Ask, 120)],
+                &[1, 2],
+            ),
+            (&[("FR", Ask, 0), ("FR", Ask, 60), ("DE", Ask, 0)], &[0, 1]),
+            (&[("DE", Ask, 0), ("DE", Ask, 0)], &[]),
+        ];
+        for (entered, expected) in cases {
+            let parts: Vec<_> = (0..)
+                .zip(entered)
+                .map(|(time, entry)| part(time, entry))
                 .collect();
-            for _ in 0..parts.len() {
-                parts.rotate_left(1);
-                let counting = counting_jurisdiction(&parts, Vec::new());
-                assert_eq!(counting, expected.parse().ok(), "{entered:?}");
-            }
+            let further = further_parts(&parts, &[]);
+            let is_further = |index: &usize| {
+                further
+                    .iter()
+                    .any(|part| std::ptr::eq(*part, &parts[*index]))
+            };
+            let found: Vec<usize> = (0..parts.len()).filter(is_further).collect();
+            assert_eq!(found, expected, "{entered:?}");
         }
+    }
+
+    #[test]
+    fn a_part_that_has_expired_or_has_another_policy_decides_nothing() {
+        let policy = Policy::parse(crate::entry::tests::POLICY).expect("a policy");
+        let entry = ("DE", Purpose::Identify, 0);
+        let mut earlier = part(1, &entry);
+        assert!(!earlier.is_comparable(&part(2, &entry), &[&policy]));
+
+        if let OrderPart::Request(view) = &mut earlier {
+            view.request.custody_policy = policy.digest();
+        }
+        assert!(earlier.is_comparable(&part(2, &entry), &[&policy]));
+        assert!(!earlier.is_comparable(&part(100, &entry), &[&policy]));
     }
 }

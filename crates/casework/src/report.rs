@@ -99,7 +99,7 @@ pub fn assemble(
 ) -> Result<(Tables, Vec<(String, String)>), Failure> {
     let parts = parts(trust, &openings)?;
     let mut rules = Rules::new();
-    for class in parts.iter().flat_map(|part| part.counts.classes.keys()) {
+    for class in parts.iter().flat_map(|part| part.counts.named_classes()) {
         if let Some(rule) = rule_of(class.forum)?.filter(|rule| rule.hides()) {
             rules.insert(class.forum, rule);
         }

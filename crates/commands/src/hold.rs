@@ -239,11 +239,13 @@ async fn place(caller: &Caller, options: &PlaceHold) -> Result<(), Failure> {
     for order in orders {
         let jurisdiction = order.jurisdiction;
         let order = Box::new(order);
-        let origin = origin.clone();
         match holds::change(
             &caller.cluster,
             jurisdiction,
-            HoldStep::Place { order, origin },
+            HoldStep::Place {
+                order,
+                origin: origin.clone(),
+            },
         )
         .await
         {
@@ -257,11 +259,25 @@ async fn place(caller: &Caller, options: &PlaceHold) -> Result<(), Failure> {
                 }
             }
             // A failure in one jurisdiction does not stop the hold from being placed in the others.
-            Err(failure) => missed.push((jurisdiction, failure)),
+            Err(failure) => {
+                count_earlier_hold(caller, jurisdiction, &origin).await;
+                missed.push((jurisdiction, failure));
+            }
         }
     }
 
     holds::placed(wanted, missed)
+}
+
+/// Makes the report count an order once whose hold was placed by an earlier call. The vaults refuse
+/// to place it again, but that call may not have reached the order's other jurisdictions.
+async fn count_earlier_hold(caller: &Caller, jurisdiction: Jurisdiction, origin: &HoldOrigin) {
+    if let HoldOrigin::Authority(ticket) = origin
+        && let Ok(known) = holds::list(&caller.cluster, jurisdiction).await
+        && let Some(earlier) = known.into_iter().find(|view| view.origin == *origin)
+    {
+        count_order_once(caller, &OrderPart::Hold(Box::new(earlier)), ticket.forum).await;
+    }
 }
 
 /// Returns the jurisdiction in which an authority's hold is placed with or without records. It is

@@ -101,21 +101,22 @@ impl ClassCounts {
         }
     }
 
-    /// Takes back the `events` of an earlier step, which `reversal` repeats. The log states the
-    /// open cases anew afterwards.
-    fn take_back(&mut self, events: CaseEvents, reversal: &CountedStep) {
+    /// Takes back the `events` of an earlier step, which `reversal` repeats. Returns `None` if
+    /// there was no such step. The log states the open cases anew afterwards.
+    fn take_back(&mut self, events: CaseEvents, reversal: &CountedStep) -> Option<()> {
         for event in events.iter() {
-            decrement(&mut self.events, event);
+            decrement(&mut self.events, event)?;
         }
         if let Some(code) = reversal.refusal {
-            decrement(&mut self.refusals, code);
+            decrement(&mut self.refusals, code)?;
         }
         if events.contains(CaseEvent::Authenticated) {
-            decrement(&mut self.believed_after, reversal.minutes());
+            decrement(&mut self.believed_after, reversal.minutes())?;
         }
         if events.contains(CaseEvent::Approved) || events.contains(CaseEvent::Refused) {
-            decrement(&mut self.decided_after, reversal.minutes());
+            decrement(&mut self.decided_after, reversal.minutes())?;
         }
+        Some(())
     }
 
     /// Returns whether two counts agree on the cases, ignoring their users and records.
@@ -128,11 +129,13 @@ impl ClassCounts {
     }
 }
 
-/// Lowers a count by one, and removes it at zero.
-fn decrement<Key: Ord>(counts: &mut BTreeMap<Key, u64>, key: Key) {
-    if let Some(count @ 2..) = counts.remove(&key) {
+/// Lowers a count by one, and removes it at zero. Returns `None` if there is no such count.
+fn decrement<Key: Ord>(counts: &mut BTreeMap<Key, u64>, key: Key) -> Option<()> {
+    let count = counts.remove(&key)?;
+    if count > 1 {
         counts.insert(key, count - 1);
     }
+    Some(())
 }
 
 /// The reason why the published leaves of an audit log do not form a valid quarter.
@@ -179,6 +182,8 @@ pub struct Counts {
     pub classes: BTreeMap<CaseClass, ClassCounts>,
     /// For each country, the number of users whose records it received, according to the totals.
     users: BTreeMap<Jurisdiction, u64>,
+    /// The classes that have steps but no row, until the totals replace the steps.
+    taken_back: BTreeSet<CaseClass>,
     has_begun: bool,
     totals: Option<Totals>,
 }
@@ -203,6 +208,7 @@ impl Counts {
             withheld: 0,
             classes: BTreeMap::new(),
             users: BTreeMap::new(),
+            taken_back: BTreeSet::new(),
             has_begun: false,
             totals: None,
         }
@@ -249,6 +255,7 @@ impl Counts {
                 // A further part that was taken back leaves no row behind.
                 if *class == ClassCounts::default() {
                     self.classes.remove(&carried.class);
+                    self.taken_back.insert(carried.class.clone());
                 }
             }
             Some(Counted::Tally(tally)) => {
@@ -262,7 +269,10 @@ impl Counts {
             Some(Counted::Step(step)) => {
                 let class = self.class_counts_mut(&step.class);
                 if let Some(events) = step.reversed_events() {
-                    class.take_back(events, step);
+                    // The step may be among the leaves that were not published.
+                    if class.take_back(events, step).is_none() && self.withheld == 0 {
+                        return Err(CountError::OtherTotals(leaf));
+                    }
                 } else {
                     class.add_step(step, 1);
                     class.open = class.open.after(step.events);
@@ -288,6 +298,7 @@ impl Counts {
                     cases: (self.withheld == 0).then_some(cases),
                 });
                 self.withheld = 0;
+                self.taken_back.clear();
             }
             QuarterTotal::Steps { step, times } => {
                 self.class_counts_mut(&step.class).add_step(step, *times)
@@ -351,6 +362,11 @@ impl Counts {
             users.extend(counts.users.as_ref()?);
         }
         Some(users.len() as u64)
+    }
+
+    /// Returns every class that the leaves to be published name, whether or not it has a row.
+    pub fn named_classes(&self) -> impl Iterator<Item = &CaseClass> {
+        self.classes.keys().chain(&self.taken_back)
     }
 
     fn class_counts_mut(&mut self, class: &CaseClass) -> &mut ClassCounts {

@@ -152,7 +152,7 @@ impl Tables {
 /// their leaves.
 pub fn hidden(counts: &Counts, rules: &Rules) -> BTreeSet<CaseClass> {
     let hides = |class: &&CaseClass| rules.get(&class.forum).is_some_and(|rule| rule.hides());
-    counts.classes.keys().filter(hides).cloned().collect()
+    counts.named_classes().filter(hides).cloned().collect()
 }
 
 fn shown_period(period: Quarter, closed: bool) -> String {

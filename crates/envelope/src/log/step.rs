@@ -87,10 +87,12 @@ impl CountedStep {
         })
     }
 
-    /// Returns the events that this step takes back, if it is a [reversal](Self::reversal).
+    /// Returns the events that this step takes back, if it is a [reversal](Self::reversal). A step
+    /// that counts a disclosure is never one, so that a leader cannot hide a disclosure in it.
     pub fn reversed_events(&self) -> Option<CaseEvents> {
         let events = self.events.without(Self::disclosure_events());
-        (self.events.contains(CaseEvent::Recalled) && !events.is_empty()).then_some(events)
+        let is_marked = self.events.without(events) == CaseEvents::of(&[CaseEvent::Recalled]);
+        (is_marked && !events.is_empty()).then_some(events)
     }
 }
 

@@ -299,3 +299,44 @@ fn auditors_compare_users_and_records_with_the_cases() {
     assert!(crowd(Some(sum(33)), 9).is_err(), "fewer are not told apart");
     assert!(crowd(Some(sum(32)), 11).is_err() && crowd(None, 11).is_err());
 }
+
+#[test]
+fn a_reversal_takes_back_only_what_was_counted_and_hides_no_disclosure() {
+    let count = |steps: &[&[Event]]| {
+        let mut contents = vec![LeafContent::ReportPeriod(quarter())];
+        contents.extend(
+            steps
+                .iter()
+                .map(|events| step_leaf(1, counted_step("FR", events, 0))),
+        );
+        contents.push(LeafContent::Carried(
+            bailiwick_envelope::tally::CarriedCases {
+                class: class("FR"),
+                open: OpenCases::default(),
+            },
+        ));
+
+        let mut counts = bailiwick_report::Counts::new(jurisdiction("DE"), quarter());
+        for (index, content) in (0..).zip(contents) {
+            let leaf = OpenedLeaf::new(quarter().begin(), content, &[9; 32], 0);
+            counts.take(index, Some(&leaf.report_tuple()))?;
+        }
+        Ok(counts)
+    };
+
+    let reversal = &[Event::Received, Event::Recalled][..];
+    assert_eq!(count(&[reversal]), Err(CountError::OtherTotals(1)));
+
+    // The steps have no row, but a rule that hides small numbers still covers their leaves.
+    let reversed = count(&[&[Event::Received], reversal]).unwrap();
+    let rule = DisplayRule {
+        band: 1,
+        suppress_below: 5,
+    };
+    let rules = Rules::from([(jurisdiction("FR"), rule)]);
+    assert!(reversed.classes.is_empty());
+    assert_eq!(hidden(&reversed, &rules), BTreeSet::from([class("FR")]));
+
+    let disguised = count(&[&[Event::Approved, Event::Disclosed, Event::Recalled]]).unwrap();
+    assert_eq!(disguised.classes[&class("FR")].of(Event::Disclosed), 1);
+}
