@@ -22,19 +22,19 @@ pub(super) async fn ends_with_the_true_answer(cluster: &Running) -> anyhow::Resu
     let now = bailiwick_client::now();
     let (earlier, later) = (day(now, 100), day(now, 50));
     let first_rows =
-        format!("xaver,DE,+4915112345801,{earlier},\nyvonne,FR,+33612345801,{earlier},\n");
+        format!("quirin,DE,+4915112345801,{earlier},\nyvonne,FR,+33612345801,{earlier},\n");
     import(cluster, &first_rows).await?;
 
     // The wrong file also moves a user, which ends her number in another jurisdiction.
     let wrong_rows = format!(
-        "xaver,DE,{WRONG_NUMBER},{later},\nyvonne,DE,+4915112345804,{later},FR\nzeno,DE,,{later},\n"
+        "quirin,DE,{WRONG_NUMBER},{later},\nyvonne,DE,+4915112345804,{later},FR\nzeno,DE,,{later},\n"
     );
     let wrong = import(cluster, &wrong_rows).await?;
     ensure!(wrong["without_number"] == 1, "{wrong}");
     ensure!(wrong["selection_in"] == json!(["DE", "FR"]), "{wrong}");
 
-    let mut current: Value = serde_json::from_str(&order(REFERENCE, "xaver")?)?;
-    current["scope"] = json!({"subjects": ["xaver"], "kinds": ["phone"], "purpose": "identify"});
+    let mut current: Value = serde_json::from_str(&order(REFERENCE, "quirin")?)?;
+    current["scope"] = json!({"subjects": ["quirin"], "kinds": ["phone"], "purpose": "identify"});
     let first = Case::open(cluster, REFERENCE, &[("order.json", current.to_string())])?;
     first.signs(COURT_OFFICER, "order").await?;
     let spoilt = answer(&first, WRONG_NUMBER).await?;
@@ -42,7 +42,7 @@ pub(super) async fn ends_with_the_true_answer(cluster: &Running) -> anyhow::Resu
     let selection = wrong["selection"].as_str().context("no selection")?;
     let retraction = retract(cluster, selection, "DE").await?;
     retract(cluster, selection, "FR").await?;
-    import(cluster, &format!("xaver,DE,{TRUE_NUMBER},{later},\n")).await?;
+    import(cluster, &format!("quirin,DE,{TRUE_NUMBER},{later},\n")).await?;
 
     let answers = format!("retraction answers {retraction} --jurisdiction DE");
     let listed = first.types(INTAKE, &answers).await?;
