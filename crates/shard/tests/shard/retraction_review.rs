@@ -181,7 +181,8 @@ fn hold(world: &mut World, scope: Vec<ScopeLine>) {
 /// The hold is for account 1, from 45 to 35 days ago. That account confirmed a number 60 days ago.
 #[test]
 fn reviewers_learn_of_a_hold_only_if_it_covers_a_retracted_record_or_ending() {
-    let cases: [(&str, fn(&mut World), bool); 8] = [
+    type Spoil = fn(&mut World);
+    let cases: [(&str, Spoil, bool); 8] = [
         ("nothing", |_| (), false),
         ("a login", |world| store(world, None, ago(40).start()), true),
         (
