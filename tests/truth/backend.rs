@@ -73,7 +73,8 @@ impl Backend<'_> {
             4..6 => {
                 let (rows, others): (Vec<&Event>, Vec<&Event>) =
                     batch.iter().partition(|event| import::fits_a_row(event));
-                let mut refusals = import::send(self.cluster, &rows, self.random)?;
+                let mut refusals =
+                    import::send(self.cluster, &self.story.world, &rows, self.random)?;
                 refusals.extend(post(self.cluster, &others)?);
                 refusals
             }
@@ -136,13 +137,19 @@ impl Backend<'_> {
     }
 }
 
+/// Returns whether a deletion or an erasure of its account may cover an event.
+pub(crate) fn may_be_erased(world: &World, event: &Event) -> bool {
+    let account = &world.accounts[event.account];
+    event.at <= account.erased_until.max(account.erased_today)
+}
+
 /// Returns whether the manual allows this refusal.
 fn may_refuse(world: &World, event: &Event, reason: &str) -> bool {
     let account = &world.accounts[event.account];
     let is_too_old = |place, at| world.is_past_retention(place, at, Stage::Orders);
     match reason {
         "concealed" => world.conceals_numbers && event.body["number"].is_string(),
-        "erased" => event.at <= account.erased_until.max(account.erased_today),
+        "erased" => may_be_erased(world, event),
         "past_retention" if event.body["ip"].is_object() => ["DE", "FR"]
             .into_iter()
             .any(|place| event.body["residence"] == place && is_too_old(place, event.at)),

@@ -124,9 +124,8 @@ fn applied_entries(cluster: &Cluster) -> Result<BTreeMap<String, u64>> {
     for replica in replicas.context("`status` lists no groups")? {
         let group = replica["group"].as_str().context("no group")?;
         let index = replica["applied"].as_u64().unwrap_or(0);
-        let last = applied
-            .entry(group.trim_end_matches("/0").to_owned())
-            .or_default();
+        let name = group.trim_end_matches("/0").replace('/', "-");
+        let last = applied.entry(name).or_default();
         *last = index.max(*last);
     }
 

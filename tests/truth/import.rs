@@ -5,10 +5,11 @@ use std::fs;
 use anyhow::{Context, Result, ensure};
 use serde_json::Value;
 
-use crate::backend::Refusal;
+use crate::backend::{Refusal, may_be_erased};
 use crate::cluster::Cluster;
 use crate::generator::{Event, Route};
 use crate::random::Random;
+use crate::world::World;
 
 /// The heading of a column, and the JSON pointer of its value in an event.
 type Column = (&'static str, &'static str);
@@ -34,9 +35,8 @@ const ENDING_COLUMNS: &[Column] = &[
     ("ended_at", "/ended_at"),
 ];
 /// Words of the reasons in a file of refused rows, and the codes that the edge has for them.
-const REASONS: [(&str, &str); 4] = [
+const REASONS: [(&str, &str); 3] = [
     ("conceals", "concealed"),
-    ("erased", "erased"),
     ("retention", "past_retention"),
     ("budget", "over_budget"),
 ];
@@ -53,6 +53,7 @@ pub(crate) fn fits_a_row(event: &Event) -> bool {
 /// Imports events, and returns those that were refused.
 pub(crate) fn send<'a>(
     cluster: &Cluster,
+    world: &World,
     batch: &[&'a Event],
     random: &mut Random,
 ) -> Result<Vec<Refusal<'a>>> {
@@ -61,25 +62,62 @@ pub(crate) fn send<'a>(
         (Route::Records, RECORD_COLUMNS, ""),
         (Route::Endings, ENDING_COLUMNS, "--endings"),
     ] {
-        let mut events = batch.to_vec();
-        events.retain(|event| event.route == route);
-        if events.is_empty() {
-            continue;
-        }
+        // An import only counts the rows of deleted accounts. The model must know whether a
+        // concealed number is among them, so each such number gets a file of its own.
+        let (single, others): (Vec<&Event>, Vec<&Event>) = batch
+            .iter()
+            .filter(|event| event.route == route)
+            .partition(|event| {
+                world.conceals_numbers
+                    && event.body["phone"].is_object()
+                    && may_be_erased(world, event)
+            });
 
-        let file = format!("import-{}.csv", random.next());
-        fs::write(cluster.path(&file), table(columns, &events))?;
-        let output = cluster.run("backend-1", &format!("record import {file} {option}"))?;
-        let refused = fs::read_to_string(cluster.path(&format!("{file}.refused.csv")));
-        ensure!(output.is_success || refused.is_ok(), "{}", output.stderr);
-
-        for row in refused.unwrap_or_default().lines().skip(1) {
-            let (line, reason) = read_refusal(row).with_context(|| format!("in the row {row}"))?;
-            // The first line is the heading.
-            refusals.push((events[line - 2], reason));
+        for events in single.chunks(1).chain([&others[..]]) {
+            if !events.is_empty() {
+                let file = format!("import-{}.csv", random.next());
+                fs::write(cluster.path(&file), table(columns, events))?;
+                refusals.extend(import(cluster, world, &file, option, events)?);
+            }
         }
     }
 
+    Ok(refusals)
+}
+
+/// Imports the file that has these events, and returns those that it names as refused.
+fn import<'a>(
+    cluster: &Cluster,
+    world: &World,
+    file: &str,
+    option: &str,
+    events: &[&'a Event],
+) -> Result<Vec<Refusal<'a>>> {
+    let output = cluster.run("backend-1", &format!("record import {file} {option}"))?;
+    let summary = output.documents().pop().unwrap_or_default();
+    let erased = summary["erased"].as_u64().unwrap_or(0);
+    let refused = fs::read_to_string(cluster.path(&format!("{file}.refused.csv")));
+    ensure!(
+        output.is_success || refused.is_ok() || erased > 0,
+        "{}",
+        output.stderr
+    );
+
+    let possible = events.iter().filter(|event| may_be_erased(world, event));
+    ensure!(
+        erased <= possible.count() as u64,
+        "too many rows of {file} count as erased: {summary}"
+    );
+    if let ([event], 1) = (events, erased) {
+        return Ok(vec![(event, "erased".to_owned())]);
+    }
+
+    let mut refusals = Vec::new();
+    for row in refused.unwrap_or_default().lines().skip(1) {
+        let (line, reason) = read_refusal(row).with_context(|| format!("in the row {row}"))?;
+        // The first line is the heading.
+        refusals.push((events[line - 2], reason));
+    }
     Ok(refusals)
 }
 

@@ -255,6 +255,7 @@ impl Run {
         if self.partitions > 1 {
             cluster.restart()?;
         }
+        operator::rotate_keys(&cluster)?;
 
         // Without a backlog, today's budget confirms all endings of the first day.
         for account in &mut story.world.accounts {

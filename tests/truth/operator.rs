@@ -1,4 +1,4 @@
-//! Changes the cluster as its operators do: with more partitions, and with new pseudonym keys.
+//! Changes the cluster as its operators do: with more partitions, and with new keys.
 
 use std::fs;
 
@@ -18,6 +18,11 @@ pub(crate) fn grow(cluster: &Cluster, code: &str, partitions: u16) -> Result<()>
         cluster.run("operator-1", &command)?.checked()?;
     }
     Ok(())
+}
+
+/// Makes the keys for the coming days, as an installation's timer does every day.
+pub(crate) fn rotate_keys(cluster: &Cluster) -> Result<()> {
+    cluster.run("operator-1", "key rotate")?.checked().map(drop)
 }
 
 /// Gives each jurisdiction a new pseudonym key, which starts about a quarter of an hour later.

@@ -170,7 +170,10 @@ fn wait_until_cosigned(cluster: &Cluster) -> Result<()> {
 /// Copies a published log until the copy has `size` leaves. Returns its folder.
 fn mirror(cluster: &Cluster, code: &str, size: u64) -> Result<String> {
     let policy = format!("{code}.policy");
-    let written = cluster.run("auditor-1", &format!("log policy {code}"))?;
+    let written = cluster.run(
+        "auditor-1",
+        &format!("log policy {code} --trust dev/trust.toml"),
+    )?;
     fs::write(cluster.path(&policy), written.checked()?.stdout)?;
 
     let folder = format!("mirror-{code}");
@@ -178,8 +181,9 @@ fn mirror(cluster: &Cluster, code: &str, size: u64) -> Result<String> {
     wait_for(|| {
         let command = format!("log mirror {source} {folder} --policy {policy}");
         let copy = cluster.run("auditor-1", &command)?.checked()?.documents();
-        let leaves = copy.first().and_then(|copy| copy["leaves"].as_u64());
-        Ok((leaves.context("the copy has no size")? >= size).then_some(()))
+        let leaves = copy.first().and_then(|copy| copy["leaves"].as_str());
+        let leaves: u64 = leaves.context("the copy has no size")?.parse()?;
+        Ok((leaves >= size).then_some(()))
     })
     .with_context(|| format!("{code} does not publish {size} leaves"))?;
 

@@ -32,8 +32,9 @@ pub(crate) fn import_and_retract(cluster: &Cluster, story: &Story) -> Result<()>
 
     let imported = import(cluster, "wrong.csv")?;
     let retracted = retract_import(cluster, &imported)?;
+    let stored = imported["stored"].as_u64().context("no count")?;
     ensure!(
-        imported["accepted"].as_u64() <= Some(retracted),
+        (1..=retracted).contains(&stored),
         "the reviewers saw only {retracted} records of {imported}"
     );
 
@@ -47,12 +48,7 @@ pub(crate) fn import_and_retract(cluster: &Cluster, story: &Story) -> Result<()>
 /// command fails. A hold may keep those all the same.
 fn import(cluster: &Cluster, arguments: &str) -> Result<Value> {
     let output = cluster.run("backend-1", &format!("record import {arguments}"))?;
-    let imported = output.documents().pop().context(output.stderr)?;
-    ensure!(
-        imported["accepted"].as_u64() > Some(0),
-        "no wrong row was stored: {imported}"
-    );
-    Ok(imported)
+    output.documents().pop().context(output.stderr)
 }
 
 /// Enters the options that an import has printed, in the jurisdictions that it has named. Returns
