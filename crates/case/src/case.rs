@@ -198,7 +198,11 @@ impl Case {
     /// unknown sender.
     pub fn may_be_evicted(&self) -> bool {
         let may_hold = self.is_open_mail() || self.done_at().is_some();
-        self.mail.is_untrusted && self.is_discarded() && self.cases().next().is_none() && !may_hold
+        let is_loose = self.is_discarded() && self.cases().next().is_none();
+        // Automatic replies need no clerk, so a stranger could fill the inbox with them.
+        let is_filed_unseen =
+            self.mail.is_auto_reply && self.mail.is_aside && self.closed_at.is_some();
+        self.mail.is_untrusted && !may_hold && (is_loose || is_filed_unseen)
     }
 
     /// Returns whether the arrival has exactly these files, in any order.

@@ -141,11 +141,17 @@ impl Case {
             )
     }
 
+    /// Returns whether a clerk has ever called this e-mail a change. It can have become unread
+    /// again since, and must then hold back no fewer orders.
+    fn is_called_change(&self) -> bool {
+        let reading = self.mail.reading.as_ref();
+        self.is_open_change() || reading.is_some_and(|reading| reading.done_at.is_some())
+    }
+
     /// Returns the senders whose orders this e-mail can hold back.
     pub(crate) fn counts_as(&self) -> BTreeSet<Sender> {
         let address = self.mail.address.clone();
-        let is_called_change = self.is_open_change() || self.done_at().is_some();
-        if !self.is_verified() && !is_called_change {
+        if !self.is_verified() && !self.is_called_change() {
             return address.map(Sender::Unverified).into_iter().collect();
         }
 
@@ -202,7 +208,7 @@ impl Case {
         })
     }
 
-    /// Returns whether `order` goes on although this e-mail of its sender is unread.
+    /// Returns whether `order` goes on although no clerk has read this e-mail of its sender.
     fn spares(&self, reading: &Reading, order: &StandingOrder) -> bool {
         if reading.spares_later_orders && self.received_at < order.received_at {
             return true;
@@ -230,7 +236,7 @@ impl Case {
         let Some(reading) = &self.mail.reading else {
             return false;
         };
-        if !is_in_question || (self.is_unread() && self.spares(reading, order)) {
+        if !is_in_question || (!self.is_called_change() && self.spares(reading, order)) {
             return false;
         }
 

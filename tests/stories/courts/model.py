@@ -111,7 +111,7 @@ class Mail:
 
     @property
     def is_called_change(self) -> bool:
-        return self.reading is Reading.CHANGE or (self.reading is Reading.CLOSED and self.seen is not None)
+        return self.reading is Reading.CHANGE or self.seen is not None
 
     @property
     def has_order(self) -> bool:

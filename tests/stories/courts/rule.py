@@ -40,7 +40,7 @@ def meets(mail: Mail, case: Case) -> bool:
     if not case.is_entered:
         return True
     is_unproven = not mail.is_verified and mail.quoted != case.order.reference
-    is_skipped = mail.is_unread and case.is_emergency and (precedes(mail, case) or is_unproven)
+    is_skipped = not mail.is_called_change and case.is_emergency and (precedes(mail, case) or is_unproven)
     return not is_skipped and case.clearance not in mail.cleared
 
 

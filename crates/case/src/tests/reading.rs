@@ -415,3 +415,21 @@ fn the_reason_for_done_is_in_the_history_of_the_changed_case() {
         .conversation(case, |case| case.entries.is_empty());
     assert!(hidden.expect("the case").messages[0].comments.is_empty());
 }
+
+#[test]
+fn putting_a_finished_change_back_on_the_list_frees_no_order() {
+    for is_emergency in [false, true] {
+        let mut desk = Desk::new();
+        let change = desk.receive_unverified("");
+        desk.finish(change);
+        let case = desk.order(&Paper {
+            is_emergency,
+            ..Paper::new("overtaken", START)
+        });
+        assert_eq!(desk.later(case), [change]);
+
+        desk.change(change, filed(FilingAction::Restore, None, name("ada")));
+        assert_eq!(desk.conversation(change).answer, Some(ChangeAnswer::Open));
+        assert_eq!(desk.later(case), [change]);
+    }
+}

@@ -546,6 +546,25 @@ fn an_automatic_reply_holds_nothing_back_unless_a_clerk_moves_it_in() -> io::Res
 }
 
 #[test]
+fn a_strangers_automatic_replies_cannot_fill_the_inbox() -> io::Result<()> {
+    let data = tempfile::tempdir()?;
+    let room = open(&data);
+    let first = deliver(&room, &from(STRANGER));
+    for byte in 0..12 {
+        let reply = Incoming {
+            is_auto_reply: true,
+            ..about(&[first], STRANGER)
+        };
+        let files = [vec![byte; INBOX_BYTES as usize / 40]];
+        assert_eq!(room.receive(&reply, &files, &register(), MONDAY)?, Ok(()));
+    }
+
+    let (count, used) = room.inbox.measure(|_| true);
+    assert!(count > 2 && used < INBOX_BYTES / 3, "{count} take {used}");
+    Ok(())
+}
+
+#[test]
 fn one_e_mail_starts_several_cases_and_its_follow_up_holds_them_all() -> io::Result<()> {
     let data = tempfile::tempdir()?;
     let room = open(&data);
