@@ -179,8 +179,13 @@ fn case_phase(cases: &Cases, case: &Case, tasks: &[CaseTask], due: Option<Timest
 
 fn entered_phase(tasks: &[CaseTask], due: Option<Timestamp>) -> Phase {
     let has = |wanted: &[Duty]| tasks.iter().any(|task| wanted.contains(&task.duty));
+    let is_in_review = |task: &CaseTask| task.step.is_some() && task.duty != Duty::Notice;
+
     if has(&[Duty::Open, Duty::Find]) {
         Phase::Cleared
+    } else if due.is_some() && tasks.iter().any(is_in_review) {
+        // One part's answer may be ready, but more than sending remains.
+        Phase::Checking
     } else if has(&[
         Duty::Send,
         Duty::Letter,

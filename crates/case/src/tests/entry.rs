@@ -246,3 +246,47 @@ fn an_order_stays_unanswered_if_the_trace_for_another_one_stops_its_request() {
     desk.change(cancelled, Change::Stopped(request, false));
     assert!(desk.cases.get(other).is_some_and(Case::is_unanswered));
 }
+
+#[test]
+fn a_case_is_not_ready_to_send_while_one_of_its_parts_is_in_review() {
+    use bailiwick_api::desk::OfRequest;
+    use bailiwick_casework::tasks::RequestStanding;
+    use bailiwick_envelope::case::{Awaited, PendingStep};
+    use bailiwick_envelope::request::Purpose;
+    use bailiwick_types::{RequestState, Role};
+
+    let mut desk = Desk::new();
+    let paper = Paper::new("suspect", START);
+    let id = desk.order(&paper);
+    let (jurisdiction, request) = desk.enter(id, &paper);
+    let refused = RequestStanding {
+        of: OfRequest {
+            jurisdiction,
+            request,
+        },
+        state: RequestState::Refused,
+        purpose: Purpose::History,
+        deadline: START.plus(HOUR * 240),
+        lapses: START.plus(HOUR * 240),
+        is_emergency: false,
+        steps: Vec::new(),
+        unsent: Some(true),
+        is_wrongly_entered: false,
+        lacks_findings: false,
+    };
+    let in_review = RequestStanding {
+        state: RequestState::InReview,
+        steps: vec![PendingStep::Action(Awaited::Approvals(Role::Workflow, 2))],
+        ..refused.clone()
+    };
+
+    let requests = [refused, in_review];
+    for (count, expected) in [(1, Phase::ToSend), (2, Phase::Checking)] {
+        let seen = Seen {
+            requests: &requests[..count],
+            ..Seen::default()
+        };
+        let state = phase(&desk.cases, id, &seen, desk.now).expect("the case");
+        assert_eq!(state.phase, expected);
+    }
+}
