@@ -2,11 +2,11 @@
 //! today's copy up to date. docs/operators/desk-backup.md explains how it is used.
 //!
 //! ```text
-//! owner                  a random id, which the data folder of the desk that writes here has too
-//! <day>/state            all cases, as JSON; it is written after the originals that it names
-//! <day>/state-<n>        the same, from one run of a desk that has damage and may lack cases
-//! <day>/changes-<state>  the cases that have been saved or deleted since that state was written
-//! <day>/<name>           one file that an authority has sent
+//! owner              a random id, which the data folder of the desk that writes here has too
+//! <day>/state        all cases, as JSON; it is written after the originals that it names
+//! <day>/state-<n>    the same, from one run of a desk that has damage and may lack cases
+//! <day>/changes-...  the cases that have been saved or deleted since one state was written
+//! <day>/<name>       one file that an authority has sent
 //! ```
 //!
 //! A desk with damage replaces no state but its own, and its newest sound copy and all later ones
@@ -22,6 +22,7 @@ mod restore;
 mod tests;
 mod writer;
 
+use std::borrow::Cow;
 use std::collections::BTreeMap;
 use std::io;
 use std::path::{Path, PathBuf};
@@ -36,9 +37,11 @@ use serde::{Deserialize, Serialize};
 pub use restore::DeskBackup;
 pub(crate) use writer::{BackupHealth, keep_writing};
 
-/// The newest version of [`State`] and [`Changes`]. It is the first byte of the file's plaintext, and the time of
-/// the copy follows it.
+/// The newest version of [`State`] and [`Changes`]. It is the first byte of the file's plaintext,
+/// and the time of the copy follows it.
 const VERSION: u8 = 4;
+/// The first version in which every state has its changes.
+const VERSION_WITH_CHANGES: u8 = 4;
 const STATE: &str = "state";
 /// The start of the name of a state that a desk with damage has written.
 const PARTIAL_STATE: &str = "state-";
@@ -60,16 +63,31 @@ struct State<C = Case, P = Part> {
 /// Everything that has changed since a [`State`] was written. `None` stands for a deletion.
 #[derive(Serialize, Deserialize)]
 struct Changes<C = Case, P = Part> {
-    /// The SHA-256 of that state's file. A state that has replaced it already has these changes.
+    /// The SHA-256 of that state's file.
     since: Digest,
     arrivals: BTreeMap<Digest, Option<C>>,
     parts: BTreeMap<RequestId, Option<P>>,
 }
 
-/// Returns the path of the changes that belong to the state at `path`.
-fn changes_path(path: &Path) -> PathBuf {
-    let name = path.file_name().unwrap_or_default().to_string_lossy();
-    path.with_file_name(format!("{CHANGES}{name}"))
+/// Returns the path of the changes since the state at `path`, whose file has this `digest`. The
+/// name lets them exist before their state does, so no crash leaves a state without changes.
+fn changes_path(path: &Path, digest: Digest) -> PathBuf {
+    path.with_file_name(format!("{CHANGES}{digest}-{}", file_name(path)))
+}
+
+/// Lists the changes of every state that has been at `path`.
+fn all_changes(path: &Path) -> io::Result<Vec<PathBuf>> {
+    let end = format!("-{}", file_name(path));
+    let mut paths = files::entries(path.parent().unwrap_or(path))?;
+    paths.retain(|other| {
+        let name = file_name(other);
+        name.starts_with(CHANGES) && name.ends_with(&end)
+    });
+    Ok(paths)
+}
+
+fn file_name(path: &Path) -> Cow<'_, str> {
+    path.file_name().unwrap_or_default().to_string_lossy()
 }
 
 /// Returns the day of a time in UTC, such as `2027-01-31`.
@@ -92,7 +110,7 @@ fn days(folder: &Path) -> io::Result<Vec<String>> {
 fn states(copy: &Path) -> io::Result<Vec<PathBuf>> {
     let mut paths = files::entries(copy)?;
     paths.retain(|path| {
-        let name = path.file_name().unwrap_or_default().to_string_lossy();
+        let name = file_name(path);
         path.extension().is_none() && (name == STATE || name.starts_with(PARTIAL_STATE))
     });
     Ok(paths)

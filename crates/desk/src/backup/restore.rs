@@ -12,8 +12,8 @@ use bailiwick_service::backup_key::BackupKey;
 use bailiwick_types::{Digest, Timestamp};
 
 use super::{
-    CHANGES, Changes, OWNER, STATE, State, VERSION, changes_path, day_of, days, original_name,
-    place, states,
+    CHANGES, Changes, OWNER, STATE, State, VERSION, VERSION_WITH_CHANGES, changes_path, day_of,
+    days, original_name, place, states,
 };
 use crate::inbox::compat::OldLists;
 use crate::inbox::{Inbox, OWN_ID};
@@ -81,26 +81,26 @@ impl Plaintext {
 }
 
 impl State {
-    /// Applies the changes in the file at `path`, if it exists and belongs to the state's file with
-    /// this `digest`. Returns their time.
+    /// Applies the changes since the state at `path`, whose file has this `digest`. Returns their
+    /// time.
     fn catch_up(
         &mut self,
         path: &Path,
         digest: Digest,
         key: &BackupKey,
-    ) -> anyhow::Result<Option<Timestamp>> {
-        if !path.try_exists()? {
-            return Ok(None);
-        }
-        let plaintext = Plaintext::read(path, CHANGES, key)?;
+    ) -> anyhow::Result<Timestamp> {
+        let path = changes_path(path, digest);
+        let plaintext = Plaintext::read(&path, CHANGES, key)?;
         let changes: Changes = serde_json::from_slice(&plaintext.json)?;
-        if changes.since != digest {
-            return Ok(None);
-        }
+        ensure!(
+            changes.since == digest,
+            "{} belongs to another copy",
+            path.display()
+        );
 
         apply(&mut self.arrivals, changes.arrivals);
         apply(&mut self.parts, changes.parts);
-        Ok(Some(plaintext.taken_at))
+        Ok(plaintext.taken_at)
     }
 }
 
@@ -114,7 +114,7 @@ fn apply<K: Ord, V>(values: &mut BTreeMap<K, V>, changes: BTreeMap<K, Option<V>>
 }
 
 impl StateFile {
-    /// Reads a state with its changes. If those are damaged, it adds the reason to `skipped`.
+    /// Reads a state with its changes. If those are damaged or lost, it says so in `skipped`.
     fn read(path: &Path, key: &BackupKey, skipped: &mut Vec<String>) -> anyhow::Result<Self> {
         let plaintext = Plaintext::read(path, STATE, key)?;
         let mut state: State = serde_json::from_slice(&plaintext.json)?;
@@ -123,9 +123,11 @@ impl StateFile {
         }
 
         let mut taken_at = plaintext.taken_at;
-        match state.catch_up(&changes_path(path), plaintext.digest, key) {
-            Ok(changed_at) => taken_at = changed_at.unwrap_or(taken_at),
-            Err(error) => skipped.push(format!("{error:#}")),
+        if plaintext.version >= VERSION_WITH_CHANGES {
+            match state.catch_up(path, plaintext.digest, key) {
+                Ok(changed_at) => taken_at = changed_at,
+                Err(error) => skipped.push(format!("{error:#}")),
+            }
         }
 
         Ok(Self {

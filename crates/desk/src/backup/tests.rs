@@ -196,7 +196,6 @@ fn an_update_writes_only_what_has_changed() -> anyhow::Result<()> {
     let inbox = open(&site.path("old"), 1)?;
     let minute = |count: u64| MONDAY.plus(Duration::from_secs(60 * count));
     let state = site.path("backup").join(day_of(MONDAY)).join(STATE);
-    let changes = changes_path(&state);
 
     let mut cases = Vec::new();
     for number in 1..=10 {
@@ -205,8 +204,10 @@ fn an_update_writes_only_what_has_changed() -> anyhow::Result<()> {
     let mut writer = site.writer("old", &inbox);
     writer.update(minute(0))?;
     let whole = std::fs::read(&state)?;
+    let changes = changes_path(&state, sha256(&whole));
+    let empty = std::fs::read(&changes)?;
     writer.update(minute(1))?;
-    assert!(!changes.exists(), "an idle desk writes nothing");
+    assert!(std::fs::read(&changes)? == empty, "an idle desk writes");
 
     inbox.remove(cases[0].0)?;
     writer.update(minute(2))?;
@@ -224,10 +225,11 @@ fn an_update_writes_only_what_has_changed() -> anyhow::Result<()> {
     let restored = open(&site.path("new"), 2)?;
     assert_eq!(restored.due_replies(), inbox.due_replies());
 
-    // Damaged changes are reported, and lost ones are written again.
+    // Damaged and lost changes are reported, and lost ones are written again.
     std::fs::write(&changes, "?")?;
     assert_eq!(read()?, (minute(0), 10, 1));
     std::fs::remove_file(&changes)?;
+    assert_eq!(read()?, (minute(0), 10, 1));
     writer.update(minute(4))?;
     assert_eq!(read()?, (minute(4), 9, 0));
 
@@ -236,6 +238,10 @@ fn an_update_writes_only_what_has_changed() -> anyhow::Result<()> {
     assert!(!changes.exists());
     std::fs::write(&changes, changed)?;
     assert_eq!(read()?, (minute(5), 9, 0));
+
+    let present = changes_path(&state, sha256(&std::fs::read(&state)?));
+    std::fs::rename(changes, present)?;
+    assert_eq!(read()?, (minute(5), 9, 1));
     Ok(())
 }
 
@@ -246,7 +252,9 @@ fn a_failed_update_loses_no_change() -> anyhow::Result<()> {
     let mut writer = site.writer("old", &inbox);
     writer.update(MONDAY)?;
 
-    let changes = changes_path(&site.path("backup").join(day_of(MONDAY)).join(STATE));
+    let state = site.path("backup").join(day_of(MONDAY)).join(STATE);
+    let changes = changes_path(&state, sha256(&std::fs::read(&state)?));
+    std::fs::remove_file(&changes)?;
     std::fs::create_dir(&changes)?;
     enter(&inbox, 1, false)?;
     writer.update(MONDAY).expect_err("a folder is in the way");
@@ -254,6 +262,26 @@ fn a_failed_update_loses_no_change() -> anyhow::Result<()> {
     std::fs::remove_dir(&changes)?;
     writer.update(MONDAY)?;
     assert_eq!(site.backup(MONDAY)?.arrivals(), 1);
+    Ok(())
+}
+
+#[test]
+fn a_new_key_gets_a_whole_copy() -> anyhow::Result<()> {
+    let site = Site::new()?;
+    let inbox = open(&site.path("old"), 1)?;
+    enter(&inbox, 1, false)?;
+    let mut writer = site.writer("old", &inbox);
+    writer.update(MONDAY)?;
+
+    for file in ["desk.key", "desk.writer"] {
+        std::fs::remove_file(site.path(file))?;
+    }
+    backup_key::generate(&site.path("desk.key"))?;
+    writer.update(MONDAY)?;
+
+    let backup = site.backup(MONDAY)?;
+    assert_eq!(backup.arrivals(), 1);
+    assert!(backup.skipped().is_empty() && backup.incomplete_arrivals().is_empty());
     Ok(())
 }
 

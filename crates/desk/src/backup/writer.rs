@@ -1,5 +1,6 @@
 //! Writes the desk's backup, and deletes its expired copies.
 
+use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
@@ -13,8 +14,8 @@ use bailiwick_types::{Digest, Timestamp};
 use serde::Serialize;
 
 use super::{
-    CHANGES, Changes, OWNER, PARTIAL_STATE, STATE, State, VERSION, changes_path, day_of, days,
-    newest_sound_day, original_name, place,
+    CHANGES, Changes, OWNER, PARTIAL_STATE, STATE, State, VERSION, all_changes, changes_path,
+    day_of, days, newest_sound_day, original_name, place,
 };
 use crate::config::DeskBackupSection;
 use crate::inbox::{Changed, Inbox, OWN_ID};
@@ -64,6 +65,8 @@ struct WrittenState {
     path: PathBuf,
     /// The SHA-256 of its file.
     digest: Digest,
+    /// The [`key_id`] of its key, which an operator can replace at any time.
+    key: Digest,
     /// Everything that has changed since it was written.
     changed: Changed,
 }
@@ -88,6 +91,10 @@ impl Draft {
             originals: cases.map(|(id, case)| (id, case.files.clone())).collect(),
         })
     }
+}
+
+fn key_id(key: &WriterKey) -> Digest {
+    key.tag(b"desk state")
 }
 
 /// Updates the backup for as long as the desk runs.
@@ -190,6 +197,7 @@ impl Writer {
         // The inbox tells of each change only once, so a failure leads to a whole state.
         if let Some(mut written) = self.written.take()
             && written.path == path
+            && written.key == key_id(key)
             && path.exists()
             && self.write_changes(key, &mut written, &copy, now)?
         {
@@ -209,8 +217,8 @@ impl Writer {
         copy: &Path,
         now: Timestamp,
     ) -> anyhow::Result<bool> {
-        let path = changes_path(&written.path);
-        let is_lost = written.changed.count() > 0 && !path.exists();
+        let path = changes_path(&written.path, written.digest);
+        let is_lost = !path.exists();
         let draft = self.inbox.look_at_changes(|cases, latest| {
             if latest.count() == 0 && !is_lost {
                 return None;
@@ -264,8 +272,21 @@ impl Writer {
         };
 
         let sealed = key.seal(place(STATE), &draft.plaintext)?;
+        let digest = sha256(&sealed);
+        let no_changes: Changes = Changes {
+            since: digest,
+            arrivals: BTreeMap::new(),
+            parts: BTreeMap::new(),
+        };
+        let no_changes = Draft::new(&no_changes, std::iter::empty(), now)?.plaintext;
+
+        let outdated = all_changes(&path)?;
+        let changes = changes_path(&path, digest);
+        files::replace(&changes, &key.seal(place(CHANGES), &no_changes)?)?;
         files::replace(&path, &sealed)?;
-        files::optional(std::fs::remove_file(changes_path(&path)))?;
+        for file in outdated.iter().filter(|file| **file != changes) {
+            std::fs::remove_file(file)?;
+        }
         files::sync_parent(copy)?;
         ensure!(
             unreadable == 0,
@@ -274,7 +295,8 @@ impl Writer {
 
         Ok(WrittenState {
             path,
-            digest: sha256(&sealed),
+            digest,
+            key: key_id(key),
             changed: Changed::default(),
         })
     }
