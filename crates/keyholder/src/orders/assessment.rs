@@ -413,6 +413,10 @@ impl Orders {
             earlier.unread_releases(follower, seat, request.id())
         };
         self.read_earlier(connection, unread).await?;
+        if subjects.has_order() {
+            let retractions = connection.read_retractions().await?;
+            self.earlier.add_retractions(&retractions);
+        }
 
         // Cache this request, so that it counts towards today's budget without being fetched again.
         self.earlier.add(request);
