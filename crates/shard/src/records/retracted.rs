@@ -52,8 +52,32 @@ impl Retracted {
         minute: Minute,
         stored_at: Timestamp,
     ) -> Result<bool, StoreError> {
+        self.has_subject(store, subject, |filter| {
+            filter.has_label(kind, minute) && filter.has_storage_time(stored_at)
+        })
+    }
+
+    /// Returns whether a retraction covers phone numbers of a subject, of any date, that were
+    /// stored at `stored_at`.
+    pub(crate) fn has_numbers_stored_at(
+        &self,
+        store: &dyn ReadStore,
+        subject: &SubjectPseudonym,
+        stored_at: Timestamp,
+    ) -> Result<bool, StoreError> {
+        self.has_subject(store, subject, |filter| {
+            filter.kinds.contains(&Category::Phone) && filter.has_storage_time(stored_at)
+        })
+    }
+
+    fn has_subject(
+        &self,
+        store: &dyn ReadStore,
+        subject: &SubjectPseudonym,
+        fits: impl Fn(&RecordFilter) -> bool,
+    ) -> Result<bool, StoreError> {
         for known in &self.list {
-            if known.filter.has_label(kind, minute) && known.filter.has_storage_time(stored_at) {
+            if fits(&known.filter) {
                 let key = account_key(&known.id, AccountHash::of(subject));
                 if !known.has_accounts || store.get(RETRACTED, &key)?.is_some() {
                     return Ok(true);

@@ -5,15 +5,17 @@
 use bailiwick_envelope::ending::{Doubt, Ending, EndingKind, Successor, TraceKind, WaitingEnding};
 use bailiwick_envelope::numbers::{NumberEnd, NumberTag};
 use bailiwick_envelope::request::ScopeLine;
+use bailiwick_envelope::retraction::RetractionAction;
 use bailiwick_envelope::theft::Sender;
 use bailiwick_shard::{CommandBody, Feature, Outcome, query};
-use bailiwick_types::Minute;
+use bailiwick_types::{Minute, Role};
 
 use crate::compat::version_before;
 use crate::number_order::{CONCEALED, event_time, id, report_all, store_for, tag, time};
 use crate::numbers::{ago, enter_scope, ready, window};
 use crate::numbers_in_use;
 use crate::retention::{kept, sweep};
+use crate::retractions;
 use crate::thefts::declare;
 use crate::unconfirmed::{confirm, keeping};
 use crate::world::*;
@@ -396,6 +398,34 @@ fn a_handover_outlives_the_earlier_record() {
     sweep(&mut world);
     assert_eq!((kept(&world, 1), kept(&world, 2)), (0, 1));
     assert_eq!(traces(&world), [(1, ago(300), TraceKind::Handover)]);
+}
+
+/// A wrong number arrives under the earlier pseudonym, and the edge relays the true one's time.
+#[test]
+fn a_retracted_record_leaves_no_handover() {
+    let handover = (1, ago(20), TraceKind::Handover);
+    for (has_true_number, expected) in [(false, &[][..]), (true, &[handover])] {
+        let mut world = ready();
+        store_for(&mut world, 2, Some(1), time(20, 0));
+        if has_true_number {
+            store_for(&mut world, 1, Some(1), time(50, 0));
+        }
+        world.wait(60);
+
+        let imported_at = world.now;
+        store_for(&mut world, 1, Some(2), time(40, 0));
+        let relayed = ending(1, 20, EndingKind::ReplacedElsewhere(NumberTag::NONE));
+        report_all(&mut world, vec![relayed]);
+        world.wait(1);
+        assert_eq!(traces(&world), [handover]);
+
+        // An import selects only the dates of its own rows.
+        let mut retraction = retractions::since(imported_at, world.now);
+        retraction.filter.to = ago(39);
+        retractions::enter(&mut world, &retraction);
+        retractions::act(&mut world, &retraction, RetractionAction::Agree, &Role::ALL);
+        assert_eq!(traces(&world), expected, "{has_true_number}");
+    }
 }
 
 #[test]

@@ -15,6 +15,7 @@ use super::{NumberPeriod, free_rows, unconfirmed};
 use crate::compat::Feature;
 use crate::machine::Machine;
 use crate::records::origins::choose_confirmation;
+use crate::records::retracted::Retracted;
 use crate::state::rows::write;
 use crate::state::tables::NUMBER_REPORTS;
 
@@ -37,17 +38,7 @@ pub(crate) fn of_subject(
     }
 
     let rows = read_both_tables(store, subject)?;
-    let handovers: Vec<Minute> = rows
-        .iter()
-        .filter(|row| {
-            matches!(
-                row.cause,
-                Cause::Elsewhere(NumberTag::NONE) | Cause::Relayed(NumberTag::NONE)
-            )
-        })
-        .map(|row| row.at.minute)
-        .collect();
-
+    let handovers = find_handovers(store, subject, &history, &rows)?;
     for minute in &handovers {
         traces.push(trace(*minute, TraceKind::Handover));
     }
@@ -82,6 +73,36 @@ pub(crate) fn of_subject(
     }
 
     Ok(traces)
+}
+
+/// Returns the minutes in which a subject's number may have passed to another pseudonym.
+fn find_handovers(
+    store: &dyn ReadStore,
+    subject: &SubjectPseudonym,
+    history: &History,
+    rows: &[Report],
+) -> Result<Vec<Minute>, StoreError> {
+    let retracted = Retracted::read(store)?;
+    let mut handovers = Vec::new();
+    for row in rows {
+        let is_handover = match row.cause {
+            Cause::Elsewhere(NumberTag::NONE) => true,
+            // The arrival of an earlier record causes this row, which has the date of the later
+            // one. A retraction of that earlier record therefore need not cover the row.
+            Cause::Relayed(NumberTag::NONE) => {
+                let next_minute = Minute(row.at.minute.0.saturating_add(1));
+                let has_earlier_record = !history.last_before(next_minute).is_empty();
+                has_earlier_record
+                    || !retracted.has_numbers_stored_at(store, subject, row.stored_at)?
+            }
+            _ => false,
+        };
+
+        if is_handover {
+            handovers.push(row.at.minute);
+        }
+    }
+    Ok(handovers)
 }
 
 /// Returns the minute in which the number with `tag` may have passed to another pseudonym, if it
