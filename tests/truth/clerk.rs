@@ -473,9 +473,11 @@ impl Clerk<'_> {
     /// bytes.
     fn letter(&self, request: &Request, options: &str, ending: &str) -> Result<Vec<u8>> {
         let file = self.file(ending);
+        // With `--jurisdiction`, the letter would answer only for that part of the order.
+        let id = &request.id;
         self.run(
             "intake-1",
-            &format!("request letter {request} {options} --language en --out {file}"),
+            &format!("request letter {id} {options} --language en --out {file}"),
         )?;
         self.read(&file)
     }
