@@ -961,10 +961,16 @@ impl CaseAssembly<'_> {
 
     /// Returns whether the order is an emergency that another authority has yet to validate.
     fn awaits_validation(&self, order: &Order) -> bool {
-        let terms = self.sources.law_and_terms(self.request, order);
+        let Some((_, terms)) = self.sources.law_and_terms(self.request, order) else {
+            return false;
+        };
+        let is_validated = self
+            .validating_authority(order)
+            .is_some_and(|validator| terms.issuers.contains(&validator.kind));
+
         self.validation_deadline(order).is_some()
-            && terms.is_some_and(|(_, terms)| !terms.issuers.contains(&order.issuer))
-            && self.validating_authority(order).is_none()
+            && !terms.issuers.contains(&order.issuer)
+            && !is_validated
     }
 
     /// Returns the rights panel members in the approver's trust file who cleared this request and

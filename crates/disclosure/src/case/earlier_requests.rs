@@ -585,8 +585,8 @@ fn is_overruled(case: &CaseHistory) -> bool {
     })
 }
 
-/// Returns whether an order is an emergency whose `recall` came so late that its validation may have
-/// been missed.
+/// Returns whether an order is an emergency whose `recall` came so late that its validation may
+/// have been missed.
 fn may_lack_validation(case: &CaseHistory, recall: LeafPlace, law: Option<&Law>) -> bool {
     case.order().is_some_and(|(order, logged)| {
         order.ticket.priority == TicketPriority::Emergency

@@ -244,8 +244,8 @@ impl OrderEvaluator<'_> {
         self.read_retractions().await
     }
 
-    /// Reads the retractions that the log has announced, after which orders may be repeated. A vault
-    /// that withholds one only has a repetition refused.
+    /// Reads the retractions that the log has announced, after which orders may be repeated. A
+    /// vault that withholds one only has a repetition refused.
     async fn read_retractions(&self) -> anyhow::Result<()> {
         let shard = ShardId::home(self.trust.jurisdiction());
         let mut shown: Vec<RetractionState> = Vec::new();

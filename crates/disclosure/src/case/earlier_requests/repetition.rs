@@ -1,9 +1,10 @@
 //! Decides which earlier requests an authority may repeat because a retraction has taken effect or
-//! was undone since their entry. That depends neither on the retraction's accounts nor on any record.
+//! was undone since their entry. That depends neither on the retraction's accounts nor on any
+//! record.
 //!
 //! # Security
-//! The log's markers are not signed, so they count only for a retraction to which a reviewer of each
-//! committee has agreed. Such a retraction takes effect once, and is undone at most once.
+//! The log's markers are not signed, so they count only for a retraction to which a reviewer of
+//! each committee has agreed. Such a retraction takes effect once, and is undone at most once.
 
 use std::collections::BTreeSet;
 
@@ -35,6 +36,7 @@ struct Entry<'a> {
     generation: u32,
     logged: LeafPlace,
     recall: Option<LeafPlace>,
+    refusal: Option<LeafPlace>,
     case: Option<&'a CaseHistory>,
 }
 
@@ -44,8 +46,8 @@ impl EarlierRequests {
         self.retractions.extend(signed.ids());
     }
 
-    /// Returns whether `request`, which was logged at `place`, may repeat the request `earlier`. It may
-    /// not if that one or a later one was annulled, objected to or withdrawn. A request that
+    /// Returns whether `request`, which was logged at `place`, may repeat the request `earlier`. It
+    /// may not if that one or a later one was annulled, objected to or withdrawn. A request that
     /// `awaits_validation` may repeat only a validated emergency, because its deadline begins anew.
     pub(super) fn may_be_repeated(
         &self,
@@ -73,17 +75,21 @@ impl EarlierRequests {
             generation: request.generation,
             logged: place,
             recall: None,
+            refusal: None,
             case: None,
         });
 
         // The log does not show why a request was recalled. That counts as a withdrawal, unless a
-        // later generation had been entered by then, and after the retraction.
+        // later generation had been entered after the retraction, and had not been refused by then.
         let is_withdrawn = |entry: &Entry<'_>| {
             entry.recall.is_some_and(|recall| {
                 !entries.iter().any(|later| {
                     entry.generation < later.generation
                         && retraction < later.logged.index
                         && later.logged.logged_at <= recall.logged_at
+                        && later
+                            .refusal
+                            .is_none_or(|refusal| recall.index < refusal.index)
                 })
             })
         };
@@ -109,6 +115,7 @@ impl EarlierRequests {
                     generation: other.generation,
                     logged,
                     recall: history.and_then(RequestHistory::recall),
+                    refusal: history.and_then(refused_at),
                     case: follower.order_history().case(id),
                 });
             }
@@ -183,13 +190,20 @@ impl EarlierRequests {
     }
 }
 
-/// Returns whether a request was released before `place`, or has no records and was not stopped.
+fn refused_at(history: &RequestHistory) -> Option<LeafPlace> {
+    history.refusal().map(|(_, place)| place)
+}
+
+/// Returns whether, before `place`, a request was released, or had no records and was not stopped.
 fn has_result(history: &RequestHistory, place: LeafPlace) -> bool {
     let is_released = history
         .releases()
         .iter()
         .any(|release| release.place.index < place.index);
-    let is_ended = history.refusal().is_some() || history.recall().is_some();
+    let is_ended = [refused_at(history), history.recall()]
+        .into_iter()
+        .flatten()
+        .any(|end| end.index < place.index);
     is_released || (history.has_selected_nothing() && !is_ended)
 }
 

@@ -1,6 +1,9 @@
-//! Tests that a retraction lets an order be entered once more, and opens nothing that it did not ask for.
+//! Tests that a retraction lets an order be entered once more, and opens nothing that it did not
+//! ask for.
 
+use bailiwick_envelope::approval::RefusalCode;
 use bailiwick_envelope::assessment::AssessedDisposition;
+use bailiwick_envelope::leaf::LeafContent;
 use bailiwick_envelope::retraction::RetractionPhase::{
     self, Final, InEffect, Refused, Undone, Waiting,
 };
@@ -43,7 +46,8 @@ fn enter_and_release(story: &mut Story, salt: u8) -> Case {
     case
 }
 
-/// Returns whether R20 shows the request to the reviewers as a repetition. Otherwise it must refuse it.
+/// Returns whether R20 shows the request to the reviewers as a repetition. Otherwise it must refuse
+/// it.
 fn is_repetition(story: &mut Story, case: &Case) -> bool {
     let findings = findings(story, case);
     let finding = findings.iter().find(|(rule, _)| *rule == RuleId::R20);
@@ -148,6 +152,23 @@ fn an_order_that_was_stopped_stays_refused() {
             }
         }
     }
+}
+
+#[test]
+fn a_refused_repetition_excuses_no_later_withdrawal() {
+    let mut story = Story::new();
+    let first = enter_and_release(&mut story, 1);
+    log_steps(&mut story, 1, &[InEffect]);
+
+    let mut filing = story.filing(2);
+    filing.request.generation = 2;
+    let request = story.submit_filing(filing).request.id();
+    let code = RefusalCode::Overbroad;
+    story.world.log_leaf(LeafContent::Refusal { request, code });
+    log_recall(&mut story, &first);
+
+    let third = enter(&mut story, 3);
+    assert!(!is_repetition(&mut story, &third));
 }
 
 /// Attack: an emergency is repeated to get a new deadline for its validation.
