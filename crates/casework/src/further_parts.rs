@@ -17,14 +17,16 @@ use bailiwick_client::intake::read_request;
 use bailiwick_client::{CallFailure, Cluster};
 use bailiwick_envelope::case::RequestView;
 use bailiwick_envelope::preservation::HoldOrigin;
-use bailiwick_envelope::request::{DisclosureRequest, Purpose};
+use bailiwick_envelope::request::{DisclosureRequest, Purpose, ScopeLine};
 use bailiwick_envelope::ticket::{OrderTicket, TicketPriority};
 use bailiwick_policy::Policy;
 use bailiwick_policy::intake_note::IntakeNote;
 use bailiwick_policy::lead::Leads;
 use bailiwick_policy::origin::Origin;
 use bailiwick_service::calls::NOTE_REQUEST;
-use bailiwick_types::{Category, Jurisdiction, Minute, RequestId, ShardId, SubjectPseudonym};
+use bailiwick_types::{
+    Category, Jurisdiction, Minute, RequestId, RequestState, ShardId, SubjectPseudonym,
+};
 use futures::future::{BoxFuture, join_all};
 use tokio::time::timeout;
 
@@ -73,6 +75,13 @@ impl OrderPart {
         }
     }
 
+    fn was_released(&self) -> bool {
+        let Self::Request(view) = self else {
+            return false;
+        };
+        view.state.is_disclosed() || view.state == RequestState::Recalled
+    }
+
     fn is_search(&self) -> bool {
         matches!(self, Self::Request(view) if view.request.purpose == Purpose::Search)
     }
@@ -90,12 +99,19 @@ impl OrderPart {
         entered.logged_at < view.request.not_after && policies.iter().any(has_policy)
     }
 
-    /// Returns whether this request was entered while `search` was released and valid.
+    /// Returns whether the order has a signature, which gives it the same digest in each request.
+    fn is_signed(&self) -> bool {
+        self.ticket()
+            .is_some_and(|ticket| ticket.signature.is_some())
+    }
+
+    /// Returns whether this request was entered for the same order while `search` was valid.
+    /// Without a signature, only a released search shows that it is the same order.
     fn follows(&self, search: &Self) -> bool {
         let (Self::Request(view), Self::Request(search)) = (self, search) else {
             return false;
         };
-        search.state.is_disclosed()
+        (search.state.is_disclosed() || self.is_signed())
             && (search.logged_at..search.request.not_after).contains(&view.logged_at)
     }
 
@@ -115,11 +131,7 @@ impl OrderPart {
             return false;
         };
 
-        // Only a signature gives an order the same digest in each of its requests.
-        let is_signed = self
-            .ticket()
-            .is_some_and(|ticket| ticket.signature.is_some());
-        let is_same_order = is_signed || view.request.not_after == first.request.not_after;
+        let is_same_order = self.is_signed() || view.request.not_after == first.request.not_after;
 
         is_same_order
             && first.logged_at < view.logged_at
@@ -252,26 +264,28 @@ pub fn count_once<'a>(
 
 /// Returns those of an order's `parts` that the report must not count.
 ///
-/// The searches are counted by their lead, together with the requests that follow a released one.
+/// The searches are counted by their lead, together with the requests that follow any of them.
 /// The other requests, or the holds, have a lead of their own. Of an order that was divided into
 /// periods, only the first one counts.
 fn further_parts<'a>(parts: &'a [OrderPart], policies: &[&Policy]) -> Vec<&'a OrderPart> {
     let searches: Vec<&OrderPart> = parts.iter().filter(|part| part.is_search()).collect();
     let search_lead = lead_among(&searches, policies);
-    let is_with_search = |part: &OrderPart| {
-        part.is_search()
-            || searches
-                .iter()
-                .any(|search| Some(search.jurisdiction()) == search_lead && part.follows(search))
-    };
+    let is_with_search =
+        |part: &OrderPart| part.is_search() || searches.iter().any(|search| part.follows(search));
+
+    // In the lead, a request takes the place of a released search. Any other search counts by
+    // itself.
+    let is_replaced = searches
+        .iter()
+        .any(|search| Some(search.jurisdiction()) == search_lead && search.was_released());
 
     let others: Vec<&OrderPart> = parts.iter().filter(|part| !is_with_search(part)).collect();
     let other_lead = lead_among(&others, policies);
     let is_further = |part: &&OrderPart| {
-        let lead = if is_with_search(part) {
-            search_lead
-        } else {
-            other_lead
+        let lead = match is_with_search(part) {
+            true if !is_replaced && !part.is_search() => return true,
+            true => search_lead,
+            false => other_lead,
         };
         Some(part.jurisdiction()) != lead || parts.iter().any(|first| part.is_later_period(first))
     };
@@ -286,16 +300,17 @@ fn lead_among(parts: &[&OrderPart], policies: &[&Policy]) -> Option<Jurisdiction
     parts.first()?.lead(&leads)
 }
 
-/// Returns the first minute and the end of a request's windows of IP addresses.
+/// Returns the first minute and the end of a request's windows. If it asks for IP addresses, only
+/// their windows count, because each period may ask for the numbers of the whole order.
 fn period(request: &DisclosureRequest) -> Option<(Minute, Minute)> {
-    let lines = || {
-        request
-            .scope
-            .iter()
-            .filter(|line| line.categories.contains(&Category::Ip))
-    };
-    let from = lines().map(|line| line.from).min()?;
-    Some((from, lines().map(|line| line.to).max()?))
+    let has_addresses = |line: &&ScopeLine| line.categories.contains(&Category::Ip);
+    let mut lines: Vec<&ScopeLine> = request.scope.iter().collect();
+    if lines.iter().any(has_addresses) {
+        lines.retain(has_addresses);
+    }
+
+    let from = lines.iter().map(|line| line.from).min()?;
+    Some((from, lines.iter().map(|line| line.to).max()?))
 }
 
 fn subjects(request: &DisclosureRequest) -> BTreeSet<SubjectPseudonym> {
@@ -305,9 +320,8 @@ fn subjects(request: &DisclosureRequest) -> BTreeSet<SubjectPseudonym> {
 #[cfg(test)]
 mod tests {
     use bailiwick_envelope::case::Awaited;
-    use bailiwick_envelope::request::ScopeLine;
     use bailiwick_testkit::requests;
-    use bailiwick_types::{RequestState, Timestamp};
+    use bailiwick_types::Timestamp;
 
     use super::*;
 
@@ -337,6 +351,23 @@ mod tests {
         OrderPart::Request(Box::new(view))
     }
 
+    fn in_order(entered: &[Entry]) -> Vec<OrderPart> {
+        (0..)
+            .zip(entered)
+            .map(|(time, entry)| part(time, entry))
+            .collect()
+    }
+
+    fn positions_of_further(parts: &[OrderPart]) -> Vec<usize> {
+        let further = further_parts(parts, &[]);
+        let is_further = |index: &usize| {
+            further
+                .iter()
+                .any(|part| std::ptr::eq(*part, &parts[*index]))
+        };
+        (0..parts.len()).filter(is_further).collect()
+    }
+
     #[test]
     fn the_lead_counts_an_order_and_otherwise_the_best_of_its_other_parts() {
         use Purpose::{Identify as Ask, Search};
@@ -361,19 +392,43 @@ mod tests {
             (&[("DE", Ask, 0), ("DE", Ask, 0)], &[]),
         ];
         for (entered, expected) in cases {
-            let parts: Vec<_> = (0..)
-                .zip(entered)
-                .map(|(time, entry)| part(time, entry))
-                .collect();
-            let further = further_parts(&parts, &[]);
-            let is_further = |index: &usize| {
-                further
-                    .iter()
-                    .any(|part| std::ptr::eq(*part, &parts[*index]))
-            };
-            let found: Vec<usize> = (0..parts.len()).filter(is_further).collect();
+            let found = positions_of_further(&in_order(entered));
             assert_eq!(found, expected, "{entered:?}");
         }
+    }
+
+    #[test]
+    fn a_search_that_finds_records_only_abroad_counts_its_order_once() {
+        let entries = [
+            ("FR", Purpose::Search, 0),
+            ("DE", Purpose::Search, 0),
+            ("FR", Purpose::Identify, 0),
+            ("DE", Purpose::Identify, 0),
+        ];
+        for (state, expected) in [
+            (RequestState::Disclosed, &[0, 2][..]),
+            (RequestState::Recalled, &[0, 2]),
+            (RequestState::InReview, &[0, 2, 3]),
+            (RequestState::NoData, &[0, 2, 3]),
+            (RequestState::Refused, &[0, 2, 3]),
+        ] {
+            let mut parts = in_order(&entries);
+            if let OrderPart::Request(search) = &mut parts[1] {
+                search.state = state;
+            }
+            assert_eq!(positions_of_further(&parts), expected, "{state:?}");
+        }
+    }
+
+    #[test]
+    fn a_divided_order_for_numbers_counts_once() {
+        let mut parts = in_order(&[("DE", Purpose::Identify, 0), ("DE", Purpose::Identify, 60)]);
+        for part in &mut parts {
+            if let OrderPart::Request(view) = part {
+                view.request.scope[0].categories = vec![Category::Phone];
+            }
+        }
+        assert_eq!(positions_of_further(&parts), [1]);
     }
 
     #[test]

@@ -29,8 +29,8 @@ const NOTES: &str = "<p><small>A corrected order makes a second request, if its 
     Countries that";
 /// The note on orders with records in several jurisdictions. A page of the present design is
 /// recognised by it.
-const PARTS_NOTE: &str = "<p><small>An order counts as one request, wherever its records are kept, unless we had to \
-    enter it again. Each country that hands over records gives its own answer, for each period that we divided \
+const PARTS_NOTE: &str = "<p><small>An order counts as one request, wherever its records are kept. It can count again if \
+    we had to enter it again, or in separate steps. Each country that hands over records gives its own answer, for each period that we divided \
     the order into, so a request can have several. The country that counts a request is not \
     told whether another has records, so this page cannot say how many requests found none.</small></p>";
 /// The number of countries that get their own bar in the report's chart of requests.
