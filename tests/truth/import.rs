@@ -73,12 +73,19 @@ pub(crate) fn send<'a>(
                     && may_be_erased(world, event)
             });
 
-        for events in single.chunks(1).chain([&others[..]]) {
-            if !events.is_empty() {
-                let file = format!("import-{}.csv", random.next());
-                fs::write(cluster.path(&file), table(columns, events))?;
-                refusals.extend(import(cluster, world, &file, option, events)?);
-            }
+        let mut files: Vec<&[&Event]> = single.chunks(1).collect();
+        if !others.is_empty() {
+            files.push(&others);
+        }
+        if files.is_empty() {
+            continue;
+        }
+
+        let name = random.next();
+        for (number, events) in files.into_iter().enumerate() {
+            let file = format!("import-{name}-{number}.csv");
+            fs::write(cluster.path(&file), table(columns, events))?;
+            refusals.extend(import(cluster, world, &file, option, events)?);
         }
     }
 

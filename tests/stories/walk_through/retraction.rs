@@ -93,7 +93,15 @@ async fn import(cluster: &Running, rows: &str) -> anyhow::Result<Value> {
 async fn answer(case: &Case<'_>, number: &str) -> anyhow::Result<String> {
     let entered = case.types(INTAKE, ENTER).await?;
     let request = entered["request"].as_str().context("no id")?;
-    case.is_approved("DE").await?;
+
+    // The file number of a repeated order matches both of its requests, so people give the id.
+    let show = format!("request show {request}");
+    case.sees(INTAKE, &show, "state", RequestState::InReview.as_str())
+        .await?;
+    let approve = format!("review approve {request} --checklist answers.txt --yes");
+    for reviewer in ["anna", "ben", "dora", "emil"] {
+        case.types(reviewer, &approve).await?;
+    }
 
     let open = format!("disclose open {request} --order order-signed.json --package answer");
     case.types(RECIPIENT, &open).await?;
