@@ -19,7 +19,8 @@
 //! calls     accounts arrivals assignments authorities call_backs cases corrections entering entry_plan
 //!           erasures found holds letters mail missing_parts objections office order_case orders
 //!           pending preservations reports requests scans signers todo user_notice yearly_report
-//! shared    access entry_reply inbox_keys last_views others_requests own_register voided
+//! shared    access entry_reply further_parts inbox_keys last_views others_requests own_register
+//!           repetitions voided
 //! store     inbox
 //! base      compat config texts
 //! ```

@@ -70,11 +70,12 @@ fn adapt_to(
         entered.limits.add_number_at(minute.start());
     }
 
-    // The desk derives the salt from its call, so the same call would otherwise give the same request.
-    // A retry of the repetition still does.
+    // The desk derives the salt from its call, so the same call would otherwise give the same
+    // request. A retry of the repetition still does.
     request.salt = sha256(&[&request.salt[..], &changed_at.0.to_be_bytes()].concat()).0;
 
-    // The salt has lost its mark of the pseudonym keys, and an earlier minute can need fewer of them.
+    // The salt has lost its mark of the pseudonym keys, and an earlier minute can need fewer of
+    // them.
     if request.purpose != Purpose::Search {
         let aliases = key.aliases_in(&request.scope);
         request

@@ -275,8 +275,8 @@ impl WholeOrder<'_> {
         }
     }
 
-    /// Describes the requests that are neither void nor replaced. A repetition replaces those that a
-    /// retraction has `outdated`, even if they have disclosed records.
+    /// Describes the requests that are neither void nor replaced. A repetition replaces those that
+    /// a retraction has `outdated`, even if they have disclosed records.
     fn parts(&self, targets: &[Target], outdated: &[RequestId]) -> Vec<Part> {
         let mut parts: Vec<(Part, &RequestView)> = Vec::new();
         for request in self.requests {

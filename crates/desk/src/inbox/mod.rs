@@ -152,8 +152,8 @@ impl Inbox {
         self.add_after(None, title, received_at, contents)
     }
 
-    /// Returns the case that has exactly these files. Of several, it prefers one that is waiting, and
-    /// then the one that arrived last.
+    /// Returns the case that has exactly these files. Of several, it prefers one that is waiting,
+    /// and then the one that arrived last.
     pub(super) fn latest_with_files(&self, files: &[Digest]) -> Option<(Digest, Case)> {
         self.select(|known| known.has_files(files))
             .into_iter()

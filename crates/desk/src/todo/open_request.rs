@@ -14,7 +14,8 @@ use bailiwick_types::{Jurisdiction, Name, Timestamp};
 
 use crate::Desk;
 
-/// The maximum number of one jurisdiction's queued requests that the vaults select for the clerks, most urgent first. The rights panel has a separate limit of the same size.
+/// The maximum number of one jurisdiction's queued requests that the vaults select for the clerks,
+/// most urgent first. The rights panel has a separate limit of the same size.
 const MAX_TASKS: u32 = 200;
 
 /// A request that may have tasks.

@@ -18,8 +18,8 @@ use tokio::time::timeout;
 use crate::Vault;
 use crate::calls::{COUNT_RETRACTED, FIND_PROTECTION, MEASURE_RETRACTION};
 
-/// How long the partitions have to compare the holds. It is shorter than a caller's attempt, so that
-/// reviewers get the size even if a partition is down.
+/// How long the partitions have to compare the holds. It is shorter than a caller's attempt, so
+/// that reviewers get the size even if a partition is down.
 const PROTECTION_TIMEOUT: Duration = Duration::from_secs(3);
 
 impl Vault {
