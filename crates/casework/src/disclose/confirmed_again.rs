@@ -85,35 +85,51 @@ impl CheckedAccount<'_> {
     /// Lists the order's numbers that the account has not confirmed here since it left before the
     /// period. `opened` has the minute and the number of each of its opened phone records.
     fn former_holder(&self, opened: &[(Minute, String)]) -> Vec<FormerHolder> {
-        let last = self.confirmations.last_here_before(self.period.start);
-        let Some(left) = self.confirmations.replacement(last, self.period.start) else {
-            return Vec::new();
+        self.found_by
+            .iter()
+            .filter_map(|number| {
+                Some(FormerHolder {
+                    number: (*number).to_owned(),
+                    confirmed_again: self.left_number_at(number, opened)?.to_string(),
+                    suspect: false,
+                })
+            })
+            .collect()
+    }
+
+    /// Returns the minute before the period in which the account confirmed a number elsewhere, if
+    /// it has not confirmed `number` here since.
+    fn left_number_at(&self, number: &str, opened: &[(Minute, String)]) -> Option<Minute> {
+        let is_number = |value: &str| {
+            let forms = Identifier::parse(value).map(|value| value.forms());
+            forms
+                .into_iter()
+                .flatten()
+                .any(|form| Some(form) == Identifier::parse(number))
         };
+        let last_with_number = opened
+            .iter()
+            .filter(|(_, value)| is_number(value))
+            .map(|(at, _)| *at)
+            .max();
+
+        // The account may have come back with another number. If that was stored after the order,
+        // the search has still led to it.
+        let left_after = |last| self.confirmations.replacement(last, self.period.start);
+        let left = left_after(self.confirmations.last_here_before(self.period.start))
+            .or_else(|| left_after(last_with_number?))?;
 
         // A confirmation that was not opened may be of the order's number.
         let is_opened = |minute: &Minute| opened.iter().any(|(at, _)| at == minute);
-        let here = self.confirmations.here.iter();
-        if !here.filter(|at| self.period.contains(at)).all(is_opened) {
-            return Vec::new();
-        }
-
-        let is_back = |number: &str| {
-            let later = opened.iter().filter(|(at, _)| left <= *at);
-            later
-                .filter_map(|(_, value)| Identifier::parse(value))
-                .flat_map(|value| value.forms())
-                .any(|form| Some(form) == Identifier::parse(number))
-        };
-
-        self.found_by
+        let are_all_opened = self
+            .confirmations
+            .here
             .iter()
-            .filter(|number| !is_back(number))
-            .map(|number| FormerHolder {
-                number: (*number).to_owned(),
-                confirmed_again: left.to_string(),
-                suspect: false,
-            })
-            .collect()
+            .filter(|at| (left..self.period.end).contains(at))
+            .all(is_opened);
+        let is_back = last_with_number.is_some_and(|last| left <= last);
+
+        (are_all_opened && !is_back).then_some(left)
     }
 
     /// Returns the first confirmation elsewhere that may be later than one in this minute.
@@ -521,6 +537,9 @@ mod tests {
             (&[10, 150], vec![old(), number(OLD, 150, 10, None)], false),
             (&[10, 150], vec![login(160)], false),
             (&[10, 60], vec![number(OLD, 60, 10, None)], false),
+            // The account came back before the period, which the vaults learnt after the order.
+            (&[10, 60], vec![old(), number(NEW, 60, 60, None)], true),
+            (&[10, 55, 60], vec![old(), number(NEW, 60, 60, None)], false),
         ] {
             let records = apply(&[OLD], &confirmed(here, &[50]), records);
             let marks = &records[0].elsewhere.former_holder;
