@@ -32,7 +32,9 @@ const NOTES: &str = "<p><small>A corrected order makes a second request, if its 
 const PARTS_NOTE: &str = "<p><small>An order counts as one request, wherever its records are kept. It can count again if \
     we had to enter it again, or in separate steps. Each country that hands over records gives its own answer, for each period that we divided \
     the order into, so a request can have several. The country that counts a request is not \
-    told whether another has records, so this page cannot say how many requests found none.</small></p>";
+    told whether another has records, so this page cannot say how many requests found none. \
+    The numbers of refused and open requests are only that country's. They leave out what another country has \
+    refused or not yet decided, because that would show where the records are.</small></p>";
 /// The number of countries that get their own bar in the report's chart of requests.
 const BARS: usize = 15;
 const MONTHS: [&str; 4] = [
