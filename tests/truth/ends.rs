@@ -73,7 +73,14 @@ pub(crate) fn ends_so(
             Doubt::MayBeForged => holding.forged_end.is_some() && at == forged,
             Doubt::MayHaveMoved => holding.forged_move.is_some() && at == forged,
             Doubt::ConfirmedAgain => {
-                later_doubt == Some(forged) && may_be_doubted(world, account, holding, cause, at)
+                // An answer gives the earliest doubtful ending, which need not be the thief's.
+                let is_first_doubt = |doubt: Time| {
+                    doubt == forged
+                        || doubt < forged
+                            && may_be_doubted(world, account, holding, Doubt::Unconfirmed, doubt)
+                };
+                later_doubt.is_some_and(is_first_doubt)
+                    && may_be_doubted(world, account, holding, cause, at)
             }
             Doubt::Unconfirmed => {
                 at <= forged && may_be_doubted(world, account, holding, cause, at)
