@@ -252,9 +252,9 @@ impl HostOptions {
 /// How a node's memory budget grows with its groups. By default it does not grow.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct MemoryGrowth {
-    /// What each group after the first adds.
+    /// The memory that each group after the first adds.
     pub bytes_per_group: usize,
-    /// The most that all groups add together.
+    /// The most memory that all groups add together.
     pub most_bytes: usize,
 }
 

@@ -19,7 +19,7 @@ use crate::output;
 /// How long the end of an import waits for each further answer of the edge.
 const PATIENCE: Duration = Duration::from_secs(5);
 
-/// What `retraction enter` needs to select everything that an import has changed.
+/// The options and jurisdictions with which a retraction covers all that an import has changed.
 #[derive(Serialize)]
 pub(super) struct Selection {
     /// Its options, without the jurisdiction.
