@@ -255,7 +255,7 @@ async fn place(caller: &Caller, options: &PlaceHold) -> Result<(), Failure> {
                     .fields(&[&fields(&view)[..], &looked].concat());
                 if let HoldOrigin::Authority(ticket) = &view.origin {
                     let forum = ticket.forum;
-                    count_order_once(caller, &OrderPart::Hold(Box::new(view)), forum).await;
+                    count_order_once(caller, &OrderPart::Hold(Box::new(view)), None, forum).await;
                 }
             }
             // A failure in one jurisdiction does not stop the hold from being placed in the others.
@@ -276,7 +276,13 @@ async fn count_earlier_hold(caller: &Caller, jurisdiction: Jurisdiction, origin:
         && let Ok(known) = holds::list(&caller.cluster, jurisdiction).await
         && let Some(earlier) = known.into_iter().find(|view| view.origin == *origin)
     {
-        count_order_once(caller, &OrderPart::Hold(Box::new(earlier)), ticket.forum).await;
+        count_order_once(
+            caller,
+            &OrderPart::Hold(Box::new(earlier)),
+            None,
+            ticket.forum,
+        )
+        .await;
     }
 }
 

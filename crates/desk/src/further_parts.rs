@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use bailiwick_casework::further_parts::{OrderPart, count_once};
+use bailiwick_policy::order::OrderScope;
 
 use crate::Desk;
 
@@ -15,7 +16,7 @@ const REPETITIONS: u32 = 12;
 
 impl Desk {
     /// Tells the further parts of a new part's order that they are such.
-    pub(crate) async fn count_order_once(&self, part: OrderPart) {
+    pub(crate) async fn count_order_once(&self, part: OrderPart, ordered: Option<OrderScope>) {
         // The task must not keep a desk alive that has been reloaded or stopped.
         let cluster = self.cluster.clone();
         let jurisdictions: Vec<_> = self.custodies.keys().copied().collect();
@@ -30,6 +31,7 @@ impl Desk {
                 count_once(
                     &cluster,
                     &part,
+                    ordered.as_ref(),
                     jurisdictions.clone(),
                     policies.iter().collect(),
                 )

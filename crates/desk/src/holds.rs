@@ -370,7 +370,7 @@ async fn place_with(
     desk.list_hold(&placed).await?;
 
     let detail = hold(&placed);
-    desk.count_order_once(OrderPart::Hold(Box::new(placed)))
+    desk.count_order_once(OrderPart::Hold(Box::new(placed)), None)
         .await;
     Ok(detail)
 }

@@ -20,3 +20,5 @@ pub const LIST_APPROVERS: Call<(), Vec<(PeerRole, Name)>> = Call::new(Procedure:
 /// The call of [`Procedure::NoteRequest`].
 pub const NOTE_REQUEST: Call<(ShardId, RequestId, IntakeNote), Accepted> =
     Call::new(Procedure::NoteRequest);
+/// The call of [`Procedure::ReadCounted`].
+pub const READ_COUNTED: Call<(ShardId, RequestId), bool> = Call::new(Procedure::ReadCounted);

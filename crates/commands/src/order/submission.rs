@@ -14,6 +14,7 @@ use bailiwick_daemon::failure::{Failure, ForFile};
 use bailiwick_daemon::terminal::note;
 use bailiwick_envelope::case::RequestView;
 use bailiwick_envelope::request::Purpose;
+use bailiwick_policy::order::OrderScope;
 use bailiwick_service::failure::OrFail;
 use bailiwick_types::{Jurisdiction, RejectionCode};
 
@@ -70,6 +71,7 @@ pub(crate) async fn submit_request(
     };
 
     let purpose = entered.request.purpose;
+    let ordered = entered.ordered.clone();
     let known = policies_for(profile, entered.request.forum);
     let entered = adapt_lead(&caller.cluster, entered, known.iter().collect())
         .await
@@ -102,18 +104,24 @@ pub(crate) async fn submit_request(
 
     let forum = submission.view.request.forum;
     let part = OrderPart::Request(Box::new(submission.view.clone()));
-    count_order_once(caller, &part, forum).await;
+    count_order_once(caller, &part, ordered.as_ref(), forum).await;
 
     Ok(wait_for_checks(&caller.cluster, submission.view).await)
 }
 
 /// Makes the public report count the order of a new part only once, or warns that it may not.
-pub(crate) async fn count_order_once(caller: &Caller, part: &OrderPart, forum: Jurisdiction) {
+pub(crate) async fn count_order_once(
+    caller: &Caller,
+    part: &OrderPart,
+    ordered: Option<&OrderScope>,
+    forum: Jurisdiction,
+) {
     let jurisdictions = own_keys(&caller.profile).into_keys().collect();
     let policies = policies_for(&caller.profile, forum);
     let counted = count_once(
         &caller.cluster,
         part,
+        ordered,
         jurisdictions,
         policies.iter().collect(),
     );

@@ -220,11 +220,12 @@ impl Desk {
                 .then(|| accounts.clone()),
             unasked: submission.unasked.named.clone(),
         };
+        let part = OrderPart::Request(Box::new(view.clone()));
         let (found, elsewhere, latest, ()) = tokio::join!(
             Box::pin(self.find_parts(search, entry.order.priority)),
             self.elsewhere(call.place.jurisdiction, accounts, sent.order),
             wait_for_checks(&self.cluster, view.clone()),
-            self.count_order_once(OrderPart::Request(Box::new(view.clone()))),
+            self.count_order_once(part, Some(entry.order.scope.clone())),
         );
 
         let (records, missing) = found?;

@@ -10,11 +10,20 @@ use bailiwick_envelope::leaf::LeafContent;
 use bailiwick_envelope::request::DisclosureRequest;
 use bailiwick_envelope::step::CaseStep;
 use bailiwick_envelope::tally::{CaseEvent, OpenCases};
-use bailiwick_types::store::StoreError;
+use bailiwick_types::store::{ReadStore, StoreError};
 
 use super::tally::{self, CountedCase};
 use super::{searches, totals};
 use crate::machine::Machine;
+
+/// Returns whether the report counts the request or the hold with this id. It does not count a
+/// further part, or a request that a correction has replaced.
+///
+/// # Errors
+/// [`StoreError`] when the disk fails.
+pub fn is_counted(store: &dyn ReadStore, id: &[u8; 32]) -> Result<bool, StoreError> {
+    Ok(tally::load(store, id)?.is_some_and(|case| !case.is_further_part))
+}
 
 /// Marks a request, or a hold if `request` is `None`, as a further part. A case stays as it is if
 /// the totals of an earlier quarter have its receipt, because those are final.

@@ -13,7 +13,7 @@ use bailiwick_envelope::ticket::TicketPriority;
 use bailiwick_policy::intake_note::IntakeNote;
 use bailiwick_report::tables::Rules;
 use bailiwick_report::{Cell, Openings, Part, Tables, check_totals};
-use bailiwick_shard::{CommandBody, CommandVersion, Feature, OrderWithFiles, Outcome};
+use bailiwick_shard::{CommandBody, CommandVersion, Feature, OrderWithFiles, Outcome, query};
 use bailiwick_types::{Category, Digest, Minute, Quarter, RequestId, Role};
 use rand::rngs::StdRng;
 use rand::{RngExt, SeedableRng};
@@ -113,7 +113,12 @@ fn advance(world: &mut World, id: RequestId, step: usize, fate: u8) {
 pub fn history() -> World {
     let mut world = shard(CommandVersion::NEWEST);
     let id = entered(&mut world, "further");
+    let is_counted = |world: &World| query::is_counted(&world.store, &id.0).unwrap();
+    assert!(is_counted(&world));
+
     note(&mut world, id);
+    assert!(!is_counted(&world));
+
     answered(&mut world, id);
     world
 }

@@ -72,6 +72,17 @@ impl Vault {
         Ok(Accepted)
     }
 
+    /// Returns whether the report counts a request or a hold.
+    pub(crate) async fn read_counted(
+        &self,
+        peer: &Identity,
+        (shard, id): (ShardId, RequestId),
+    ) -> Result<bool, Refusal> {
+        self.check_enrolled(peer, shard).await?;
+        self.query(shard, move |store| query::is_counted(store, &id.0))
+            .await
+    }
+
     /// Accepts a request together with its order's attachments. Refuses while some vault is too old
     /// to store them.
     pub(crate) async fn submit_with_files(
