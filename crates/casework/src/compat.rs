@@ -84,8 +84,11 @@ pub(crate) async fn may_hide_numbers(
     view: &RequestView,
     declared: &[DeclaredTheft],
 ) -> bool {
-    let mut lines = view.request.scope.iter();
-    if !lines.any(|line| line.categories.contains(&Category::Phone))
+    if !view
+        .request
+        .scope
+        .iter()
+        .any(|line| line.categories.contains(&Category::Phone))
         || declared
             .iter()
             .all(|known| view.logged_at < known.theft.since)

@@ -53,10 +53,12 @@ impl Custodies {
 
 /// Returns the jurisdictions that have records. Adds `home` if there are none, or if its lookup
 /// failed.
-fn places_or_home(holdings: &Holdings, home: Option<Jurisdiction>) -> Vec<Jurisdiction> {
-    let mut places = holdings.found();
-    places.extend(home.filter(|home| places.is_empty() || holdings.unknown.contains_key(home)));
-    places
+fn jurisdictions_or_home(holdings: &Holdings, home: Option<Jurisdiction>) -> Vec<Jurisdiction> {
+    let mut jurisdictions = holdings.found();
+    jurisdictions.extend(
+        home.filter(|home| jurisdictions.is_empty() || holdings.unknown.contains_key(home)),
+    );
+    jurisdictions
 }
 
 /// Chooses the jurisdictions: those in `named`, or, if it is empty, all that have records of the
@@ -85,7 +87,7 @@ pub fn custodies<'a>(
             .iter()
             .enumerate()
             .filter(|(_, account)| !as_written && may_be_phone(account))
-            .map(|(place, _)| place)
+            .map(|(index, _)| index)
             .collect();
 
         if !codes.is_empty() && numbers.is_empty() {
@@ -97,7 +99,7 @@ pub fn custodies<'a>(
 
         let holdings = look(profile, cluster, asked).await?;
         let looked = !holdings.looked.is_empty();
-        if looked && numbers.iter().any(|place| !holdings.has_records(*place)) {
+        if looked && numbers.iter().any(|index| !holdings.has_records(*index)) {
             let policies = policies(profile);
             let may_search = |policy: &Policy| policy.allows_search(Category::Phone);
             return Err(looks_like_a_number(
@@ -107,7 +109,7 @@ pub fn custodies<'a>(
         }
 
         if codes.is_empty() {
-            codes = places_or_home(&holdings, Some(profile.jurisdiction_or(None)?));
+            codes = jurisdictions_or_home(&holdings, Some(profile.jurisdiction_or(None)?));
         }
 
         let holdings = Some(holdings);
@@ -129,9 +131,11 @@ pub fn custodies_of_request<'a>(
 ) -> LocalBoxFuture<'a, Result<Custodies, Failure>> {
     Box::pin(async move {
         let mut chosen = custodies(profile, cluster, named, asked, as_written).await?;
-        if let Some(holdings) = chosen.holdings.as_mut().filter(|_| named.is_empty()) {
+        if named.is_empty()
+            && let Some(holdings) = &mut chosen.holdings
+        {
             remove_replaced(profile, cluster, asked, holdings).await?;
-            chosen.codes = places_or_home(holdings, profile.jurisdiction);
+            chosen.codes = jurisdictions_or_home(holdings, profile.jurisdiction);
         }
         Ok(chosen)
     })
@@ -150,15 +154,20 @@ pub async fn remove_replaced(
 ) -> Result<(), Failure> {
     let mut own_keys = own_keys(profile);
     // Do not wait again for a jurisdiction that has just failed to answer.
-    own_keys.retain(|place, _| holdings.looked.contains_key(place));
+    own_keys.retain(|jurisdiction, _| holdings.looked.contains_key(jurisdiction));
     let lookup = ConfirmationLookup {
         cluster,
         trust: &profile.trust_file()?,
-        keys: &own_keys.iter().map(|(place, key)| (*place, key)).collect(),
+        keys: &own_keys
+            .iter()
+            .map(|(jurisdiction, key)| (*jurisdiction, key))
+            .collect(),
         case: asked.case,
     };
-    for (place, accounts) in &mut holdings.looked {
-        let replaced = lookup.only_replaced_numbers(*place, asked, accounts).await;
+    for (jurisdiction, accounts) in &mut holdings.looked {
+        let replaced = lookup
+            .only_replaced_numbers(*jurisdiction, asked, accounts)
+            .await;
         accounts.retain(|account| !replaced.contains(account));
     }
     Ok(())
@@ -184,21 +193,24 @@ pub async fn add_last_addresses_for(
     let mut own_keys = own_keys(profile);
     if let Some(origin) = origin {
         let refusing = origin.out_of_reach(&policies(profile));
-        own_keys.retain(|place, _| !refusing.contains(place));
+        own_keys.retain(|jurisdiction, _| !refusing.contains(jurisdiction));
 
         // These jurisdictions must count neither as silent nor as having no records.
         holdings
             .unknown
-            .retain(|place, _| !refusing.contains(place));
-        holdings
-            .looked
-            .retain(|place, accounts| !refusing.contains(place) || !accounts.is_empty());
+            .retain(|jurisdiction, _| !refusing.contains(jurisdiction));
+        holdings.looked.retain(|jurisdiction, accounts| {
+            !refusing.contains(jurisdiction) || !accounts.is_empty()
+        });
     }
 
     let lookup = ConfirmationLookup {
         cluster,
         trust: &profile.trust_file()?,
-        keys: &own_keys.iter().map(|(place, key)| (*place, key)).collect(),
+        keys: &own_keys
+            .iter()
+            .map(|(jurisdiction, key)| (*jurisdiction, key))
+            .collect(),
         case: asked.case,
     };
     let found = LastAddresses::look_up(lookup, asked.accounts, end).await;
@@ -289,10 +301,10 @@ pub async fn check_marks(
     let jurisdiction = entered.request.jurisdiction;
 
     // Each jurisdiction is asked by itself, so that an emergency can give up on a silent one.
-    let look = |place: Jurisdiction| async move {
+    let look = |custodian: Jurisdiction| async move {
         let key = keys
-            .get(&place)
-            .map(|key| (place, *key))
+            .get(&custodian)
+            .map(|key| (custodian, *key))
             .into_iter()
             .collect();
         look_for_records(cluster, &key, asked).await
@@ -300,8 +312,8 @@ pub async fn check_marks(
 
     let others = keys
         .keys()
-        .filter(|place| **place != jurisdiction)
-        .map(|place| tokio::time::timeout(entered.patience(), look(*place)));
+        .filter(|other| **other != jurisdiction)
+        .map(|other| tokio::time::timeout(entered.patience(), look(*other)));
     let (own, others) = join(look(jurisdiction), join_all(others)).await;
     let mut holdings = own.unwrap_or_else(|error| Holdings {
         unknown: [(jurisdiction, error.to_string())].into(),
@@ -344,22 +356,19 @@ fn check_no_namesake(
     }
 
     // A spent budget of lookups must not stop an emergency for the rest of the day.
-    let unchecked = holdings
-        .unknown
-        .get(&jurisdiction)
-        .filter(|_| !is_emergency);
-
-    unchecked.map_or(Ok(()), |why| {
+    if !is_emergency && let Some(why) = holdings.unknown.get(&jurisdiction) {
         let why = format!(
             "could not check in {jurisdiction} that account(ID) names only one account: {why}"
         );
-        Err(Failure::new(
+        return Err(Failure::new(
             FailureKind::Unreachable,
             WHAT,
             why,
             "enter the order again later",
-        ))
-    })
+        ));
+    }
+
+    Ok(())
 }
 
 /// Loads the pseudonym keys that the profile has.
@@ -427,22 +436,32 @@ pub fn fields(holdings: &Holdings) -> Vec<(&'static str, String)> {
             fields.push((name, list(&codes)));
         }
     }
-    let unknown = holdings.unknown.iter();
     fields.extend(
-        unknown.map(|(jurisdiction, why)| ("not looked in", format!("{jurisdiction}: {why}"))),
+        holdings
+            .unknown
+            .iter()
+            .map(|(jurisdiction, why)| ("not looked in", format!("{jurisdiction}: {why}"))),
     );
     fields
 }
 
-/// Returns a field for display if one of `places` may have lost records that `inquiry` is about.
+/// Returns a field for display if one of `jurisdictions` may have lost records that `inquiry` is
+/// about.
 pub async fn loss_field(
     cluster: &Cluster,
     inquiry: &Inquiry,
-    places: Vec<Jurisdiction>,
+    jurisdictions: Vec<Jurisdiction>,
 ) -> Option<(&'static str, String)> {
-    let places = inquiry.doubtful_places(cluster, places).await;
+    let jurisdictions = inquiry.doubtful_places(cluster, jurisdictions).await;
+    if jurisdictions.is_empty() {
+        return None;
+    }
+
     let advice = "a system failure may have lost such records; see `bailiwick status`";
-    (!places.is_empty()).then(|| ("may be lost in", format!("{}: {advice}", list(&places))))
+    Some((
+        "may be lost in",
+        format!("{}: {advice}", list(&jurisdictions)),
+    ))
 }
 
 /// Formats jurisdictions as a comma-separated list.

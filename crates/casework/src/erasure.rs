@@ -43,7 +43,7 @@ pub async fn erase(
 
 /// Computes the challenge that a clerk's passkey signs to erase an account.
 pub fn challenge(request: &SignedErasure) -> Digest {
-    let places: Vec<&str> = request
+    let jurisdictions: Vec<&str> = request
         .jurisdictions
         .iter()
         .map(|code| code.as_str())
@@ -51,7 +51,7 @@ pub fn challenge(request: &SignedErasure) -> Digest {
     passkey::challenge(SignatureTag::Command, |e| {
         e.text("erasure request")
             .text(&request.account)
-            .text(&places.join(" "))
+            .text(&jurisdictions.join(" "))
             .u32(request.signed_at);
     })
 }

@@ -60,19 +60,25 @@ impl LastAddresses {
         names: &'a [String],
         end: Minute,
     ) -> BoxFuture<'a, Self> {
-        let places = lookup.keys.keys().copied().collect();
-        Box::pin(Self::look_up_in(lookup, places, names, end, PATIENCE))
+        let jurisdictions = lookup.keys.keys().copied().collect();
+        Box::pin(Self::look_up_in(
+            lookup,
+            jurisdictions,
+            names,
+            end,
+            PATIENCE,
+        ))
     }
 
     async fn look_up_in(
         lookup: ConfirmationLookup<'_>,
-        places: BTreeSet<Jurisdiction>,
+        jurisdictions: BTreeSet<Jurisdiction>,
         names: &[String],
         end: Minute,
         patience: Duration,
     ) -> Self {
-        let ask_one = |place: Jurisdiction| async move {
-            let key = lookup.keys.get(&place);
+        let ask_one = |jurisdiction: Jurisdiction| async move {
+            let key = lookup.keys.get(&jurisdiction);
             let Some(&key) = key else {
                 return Ok(Err(
                     "this machine does not have its pseudonym key".to_owned()
@@ -80,32 +86,34 @@ impl LastAddresses {
             };
 
             let accounts = key.pseudonyms_by_account(names);
-            let reply = tokio::time::timeout(patience, ask(lookup, place, key, &accounts, end));
+            let reply =
+                tokio::time::timeout(patience, ask(lookup, jurisdiction, key, &accounts, end));
             reply
                 .await
                 .map(|reply| reply.map_err(|error| error.to_string()))
         };
 
-        let replies = join_all(places.iter().copied().map(ask_one)).await;
+        let replies = join_all(jurisdictions.iter().copied().map(ask_one)).await;
         let mut found = Self::default();
-        for (place, reply) in places.into_iter().zip(replies) {
+        for (jurisdiction, reply) in jurisdictions.into_iter().zip(replies) {
             match reply {
-                Ok(Ok(minutes)) => found.minutes.extend([(place, minutes)]),
-                Ok(Err(why)) => found.unasked.extend([(place, why)]),
-                Err(_) => found.note_timeout(place),
+                Ok(Ok(minutes)) => found.minutes.extend([(jurisdiction, minutes)]),
+                Ok(Err(why)) => found.unasked.extend([(jurisdiction, why)]),
+                Err(_) => found.note_timeout(jurisdiction),
             }
         }
 
         found
     }
 
-    fn note_timeout(&mut self, place: Jurisdiction) {
-        self.unasked.insert(place, "it did not answer".to_owned());
-        self.timed_out.insert(place);
+    fn note_timeout(&mut self, jurisdiction: Jurisdiction) {
+        self.unasked
+            .insert(jurisdiction, "it did not answer".to_owned());
+        self.timed_out.insert(jurisdiction);
     }
 
-    fn minute_in(&self, place: Jurisdiction, account: &str) -> Option<Minute> {
-        self.minutes.get(&place)?.get(account).copied()
+    fn minute_in(&self, jurisdiction: Jurisdiction, account: &str) -> Option<Minute> {
+        self.minutes.get(&jurisdiction)?.get(account).copied()
     }
 
     fn newest(&self, account: &str) -> Option<Minute> {
@@ -113,10 +121,14 @@ impl LastAddresses {
         minutes.max().copied()
     }
 
-    /// Returns the indices of the `names` whose newest address is in `place`, or `None` if it could
-    /// not be asked.
-    pub fn newest_in(&self, place: Jurisdiction, names: &[String]) -> Option<BTreeSet<usize>> {
-        let own = self.minutes.get(&place)?;
+    /// Returns the indices of the `names` whose newest address is in `jurisdiction`, or `None` if
+    /// it could not be asked.
+    pub fn newest_in(
+        &self,
+        jurisdiction: Jurisdiction,
+        names: &[String],
+    ) -> Option<BTreeSet<usize>> {
+        let own = self.minutes.get(&jurisdiction)?;
         let is_here = |index: &usize| {
             let account = canonical_spelling(unmarked(&names[*index]));
             own.get(&account)
@@ -127,43 +139,48 @@ impl LastAddresses {
 
     /// Adds each of `names` to the jurisdiction with its newest address.
     pub(crate) fn add_to(&self, holdings: &mut Holdings, names: &[String]) {
-        for (place, accounts) in &mut holdings.looked {
-            accounts.extend(self.newest_in(*place, names).unwrap_or_default());
+        for (jurisdiction, accounts) in &mut holdings.looked {
+            accounts.extend(self.newest_in(*jurisdiction, names).unwrap_or_default());
         }
-        for (place, why) in &self.unasked {
+        for (jurisdiction, why) in &self.unasked {
             // A jurisdiction with a current number is entered in any case.
-            if holdings.looked.get(place).is_some_and(BTreeSet::is_empty) {
-                holdings.looked.remove(place);
-                holdings.unknown.insert(*place, why.clone());
+            if holdings
+                .looked
+                .get(jurisdiction)
+                .is_some_and(BTreeSet::is_empty)
+            {
+                holdings.looked.remove(jurisdiction);
+                holdings.unknown.insert(*jurisdiction, why.clone());
             }
         }
     }
 
-    /// Returns the first minute of an account's window in `place`. Without an address there, it
-    /// does not depend on other jurisdictions. An outdated address must stay closed, so that window
-    /// has only the cut-off's own minute, in which `place` has none.
-    fn start(&self, place: Jurisdiction, account: &str, end: Minute) -> Minute {
-        match self.minute_in(place, account) {
+    /// Returns the first minute of an account's window in `jurisdiction`. Without an address there,
+    /// it does not depend on other jurisdictions. An outdated address must stay closed, so that
+    /// window has only the cut-off's own minute, in which `jurisdiction` has none.
+    fn start(&self, jurisdiction: Jurisdiction, account: &str, end: Minute) -> Minute {
+        match self.minute_in(jurisdiction, account) {
             None => Minute(0),
             Some(own) if self.newest(account) == Some(own) => own,
             Some(_) => Minute(end.0.saturating_sub(1)),
         }
     }
 
-    /// Works like `start` for an order whose earlier requests in `place` have windows that begin in
-    /// the minutes `opened`. Returns `None` if the approvers would refuse it as a second minute.
+    /// Works like `start` for an order whose earlier requests in `jurisdiction` have windows that
+    /// begin in the minutes `opened`. Returns `None` if the approvers would refuse it as a second
+    /// minute.
     fn start_after(
         &self,
-        place: Jurisdiction,
+        jurisdiction: Jurisdiction,
         account: &str,
         end: Minute,
         opened: &BTreeSet<Minute>,
     ) -> Option<Minute> {
         // A repeated entry stays the same when a silent jurisdiction returns with a newer address.
         let start = self
-            .minute_in(place, account)
+            .minute_in(jurisdiction, account)
             .filter(|own| opened.contains(own))
-            .unwrap_or_else(|| self.start(place, account, end));
+            .unwrap_or_else(|| self.start(jurisdiction, account, end));
         opened
             .iter()
             .all(|minute| *minute == start)
@@ -191,8 +208,10 @@ impl Entered {
 
     /// Returns the cut-off of the request's order, unless the request is a search.
     pub fn ordered_last_address(&self) -> Option<LastAddress> {
-        let ordered = self.ordered.as_ref()?.last_address;
-        ordered.filter(|_| self.request.purpose != Purpose::Search)
+        if self.request.purpose == Purpose::Search {
+            return None;
+        }
+        self.ordered.as_ref()?.last_address
     }
 }
 
@@ -366,9 +385,9 @@ async fn earlier_entries(
     cutoff: LastAddress,
     accounts: &Accounts,
 ) -> Result<Vec<RequestView>, CallFailure> {
-    let place = request.jurisdiction;
+    let jurisdiction = request.jurisdiction;
     let subjects = accounts.values().flatten().copied().collect();
-    let list = find_requests(lookup.cluster, place, subjects, None).await?;
+    let list = find_requests(lookup.cluster, jurisdiction, subjects, None).await?;
     let mut entries = Vec::new();
     for summary in list.requests {
         if summary.authority != request.authority
@@ -377,7 +396,7 @@ async fn earlier_entries(
             continue;
         }
 
-        let view = read_request(lookup.cluster, place, summary.id).await?;
+        let view = read_request(lookup.cluster, jurisdiction, summary.id).await?;
         let is_same_order =
             cutoff.issued_at() <= view.logged_at || view.request.generation < request.generation;
         if is_same_order && view.request.last_address_lines().next().is_some() {

@@ -76,8 +76,11 @@ impl LinkNotes {
 
     /// Returns whether the answer to an order with this date must state a reservation about a link.
     pub fn has_reservation(&self, issued_at: Option<Timestamp>) -> bool {
-        let mut elsewhere = self.elsewhere.values();
-        self.has_own_reservation(issued_at) || elsewhere.any(|counts| counts.has_missing_search)
+        self.has_own_reservation(issued_at)
+            || self
+                .elsewhere
+                .values()
+                .any(|counts| counts.has_missing_search)
     }
 
     /// Works like [`Self::has_reservation`], without other jurisdictions' searches.

@@ -39,19 +39,26 @@ impl MissingSearches {
     ) -> BoxFuture<'a, Self> {
         Box::pin(async move {
             let mut missing = Self::default();
-            for place in searchable {
-                if let Some(is_complete) = is_complete(order, files, *place, keys) {
-                    missing.failed.extend((!is_complete).then_some(*place));
+            for jurisdiction in searchable {
+                if let Some(is_complete) = is_complete(order, files, *jurisdiction, keys) {
+                    if !is_complete {
+                        missing.failed.push(*jurisdiction);
+                    }
                     continue;
                 }
 
-                let latest = match keys.get(place) {
-                    Some(key) => latest_search(cluster, order, *place, key).await,
+                let latest = match keys.get(jurisdiction) {
+                    Some(key) => latest_search(cluster, order, *jurisdiction, key).await,
                     None => None,
                 };
 
                 let standing = latest.map(|search| (search.state, search.not_after));
-                missing.add(*place, standing, order.priority, bailiwick_client::now());
+                missing.add(
+                    *jurisdiction,
+                    standing,
+                    order.priority,
+                    bailiwick_client::now(),
+                );
             }
 
             missing
@@ -63,14 +70,14 @@ impl MissingSearches {
         self.pending
             .iter()
             .chain(&self.failed)
-            .any(|place| *place != here)
+            .any(|jurisdiction| *jurisdiction != here)
     }
 
     /// Notes a jurisdiction without a file. `search` is the state and the expiry of its latest
     /// search.
     fn add(
         &mut self,
-        place: Jurisdiction,
+        jurisdiction: Jurisdiction,
         search: Option<(RequestState, Timestamp)>,
         priority: Priority,
         now: Timestamp,
@@ -81,19 +88,19 @@ impl MissingSearches {
             Some((state, not_after))
                 if !state.is_end() && now < not_after && priority != Priority::Emergency =>
             {
-                self.pending.push(place);
+                self.pending.push(jurisdiction);
             }
-            _ => self.failed.push(place),
+            _ => self.failed.push(jurisdiction),
         }
     }
 }
 
-/// Returns whether the files of `place` are whole, and cover every target that any file covers.
-/// Returns `None` if it has none.
+/// Returns whether the files of `jurisdiction` are whole, and cover every target that any file
+/// covers. Returns `None` if it has none.
 fn is_complete(
     order: &Order,
     files: &[FoundFile],
-    place: Jurisdiction,
+    jurisdiction: Jurisdiction,
     keys: &BTreeMap<Jurisdiction, &PseudonymKey>,
 ) -> Option<bool> {
     let mut all = BTreeSet::new();
@@ -102,7 +109,7 @@ fn is_complete(
     for file in files {
         let key = keys.get(&file.jurisdiction);
         let targets = key.map_or(Vec::new(), |key| file.targets(order, key));
-        if file.jurisdiction == place {
+        if file.jurisdiction == jurisdiction {
             is_whole = Some(is_whole.unwrap_or(true) && file.is_whole());
             own.extend(targets.iter().copied());
         }
@@ -111,13 +118,13 @@ fn is_complete(
     is_whole.map(|is_whole| is_whole && own == all)
 }
 
-/// Returns an order's latest search in `place`, or `None` if it has none or does not answer. The
-/// question has only pseudonyms, and not the order's reference. A search without records counts
+/// Returns an order's latest search in `jurisdiction`, or `None` if it has none or does not answer.
+/// The question has only pseudonyms, and not the order's reference. A search without records counts
 /// only if it has looked where the order's present text asks.
 async fn latest_search(
     cluster: &Cluster,
     order: &Order,
-    place: Jurisdiction,
+    jurisdiction: Jurisdiction,
     key: &PseudonymKey,
 ) -> Option<RequestSummary> {
     let mut subjects = Vec::new();
@@ -125,7 +132,7 @@ async fn latest_search(
         subjects.extend(Identifier::parse(subject).map(|identifier| identifier.pseudonym(key)));
     }
 
-    let finding = find_requests(cluster, place, subjects, None);
+    let finding = find_requests(cluster, jurisdiction, subjects, None);
     let list = tokio::time::timeout(READ_TIMEOUT, finding)
         .await
         .ok()?
@@ -143,7 +150,7 @@ async fn latest_search(
         return Some(latest);
     }
 
-    let view = tokio::time::timeout(READ_TIMEOUT, read_request(cluster, place, latest.id))
+    let view = tokio::time::timeout(READ_TIMEOUT, read_request(cluster, jurisdiction, latest.id))
         .await
         .ok()?
         .ok()?;

@@ -61,7 +61,7 @@ impl Retractions {
     pub async fn add_others(&mut self, cluster: &Cluster, others: &[Jurisdiction]) -> bool {
         let reads: Vec<_> = others
             .iter()
-            .map(|place| timeout(READ_TIMEOUT, Self::read(cluster, *place)))
+            .map(|jurisdiction| timeout(READ_TIMEOUT, Self::read(cluster, *jurisdiction)))
             .collect();
         let mut is_complete = true;
         for reply in join_all(reads).await {
@@ -161,8 +161,10 @@ impl Retractions {
 
     /// Returns the last time at which a retraction took effect or was undone.
     pub fn changed_at(&self) -> Option<Timestamp> {
-        let changes = self.0.iter().map(|it| it.undone_at.or(it.effective_at));
-        changes.flatten().max()
+        self.0
+            .iter()
+            .filter_map(|retraction| retraction.undone_at.or(retraction.effective_at))
+            .max()
     }
 
     /// Returns the last time at which a retraction showed that a request's result may be wrong.

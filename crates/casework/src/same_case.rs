@@ -24,18 +24,18 @@ const PAGES: usize = 1000;
 /// How long an entry waits for a jurisdiction that can only add a warning.
 const WARNING_TIMEOUT: Duration = Duration::from_secs(2);
 
-/// Returns the requests in `place` that have the authority and the file number of `view`, except
-/// `view` itself. Another jurisdiction than its own lists all its requests, and they are compared
-/// here.
+/// Returns the requests in `jurisdiction` that have the authority and the file number of `view`,
+/// except `view` itself. Another jurisdiction than its own lists all its requests, and they are
+/// compared here.
 ///
 /// # Errors
 /// Returns [`SendError`] if the jurisdiction refuses or does not answer.
 pub async fn others_of_case(
     cluster: &Cluster,
-    place: Jurisdiction,
+    jurisdiction: Jurisdiction,
     view: &RequestView,
 ) -> Result<RequestList, SendError> {
-    let shard = ShardId::home(place);
+    let shard = ShardId::home(jurisdiction);
     let request = &view.request;
     let is_other = |summary: &RequestSummary| {
         summary.id != view.id
@@ -43,7 +43,7 @@ pub async fn others_of_case(
             && is_same_reference(&summary.reference, &request.reference)
     };
 
-    if place == request.jurisdiction {
+    if jurisdiction == request.jurisdiction {
         let name = request.reference.clone();
         let find = FindNamed { shard, name };
         let mut list = cluster.send(shard, calls::FIND_NAMED, &find).await?;
@@ -87,25 +87,29 @@ pub fn may_share_order(first: &RequestView, second: &RequestView) -> bool {
 pub fn is_refused_by_panel(view: &RequestView) -> bool {
     view.state == RequestState::Refused
         && view.case.iter().any(|case| {
-            let mut votes = case.panel.iter();
-            case.has_panel() && votes.any(|vote| matches!(vote.decision, Decision::Refuse(_)))
+            case.has_panel()
+                && case
+                    .panel
+                    .iter()
+                    .any(|vote| matches!(vote.decision, Decision::Refuse(_)))
         })
 }
 
-/// Returns those of `places` whose rights panel has refused a request for the order of `view`. One
-/// that does not answer in time is left out, because the gate checks again before any denial.
+/// Returns those of `jurisdictions` whose rights panel has refused a request for the order of
+/// `view`. One that does not answer in time is left out, because the gate checks again before any
+/// denial.
 pub(crate) async fn panel_refusals(
     cluster: &Cluster,
     view: &RequestView,
-    places: Vec<Jurisdiction>,
+    jurisdictions: Vec<Jurisdiction>,
 ) -> Vec<Jurisdiction> {
-    let refusal = |place| async move {
-        let list = others_of_case(cluster, place, view).await.ok()?;
+    let refusal = |jurisdiction| async move {
+        let list = others_of_case(cluster, jurisdiction, view).await.ok()?;
         for summary in list.requests {
             if summary.state == RequestState::Refused {
-                let other = read_request(cluster, place, summary.id).await.ok()?;
+                let other = read_request(cluster, jurisdiction, summary.id).await.ok()?;
                 if may_share_order(view, &other) && is_refused_by_panel(&other) {
-                    return Some(place);
+                    return Some(jurisdiction);
                 }
             }
         }
@@ -113,9 +117,9 @@ pub(crate) async fn panel_refusals(
         None
     };
 
-    let looks: Vec<_> = places
+    let looks: Vec<_> = jurisdictions
         .into_iter()
-        .map(|place| timeout(WARNING_TIMEOUT, refusal(place)))
+        .map(|jurisdiction| timeout(WARNING_TIMEOUT, refusal(jurisdiction)))
         .collect();
 
     join_all(looks)
@@ -136,18 +140,18 @@ pub fn refusing_places<'a>(
     Vec::from_iter(Origin::new(&view.request, ticket).refusing(policies, false))
 }
 
-/// Returns those of `places` that do not list their requests at the moment, so that a letter about
-/// `view` can be written without them. The request's own jurisdiction is never among them.
+/// Returns those of `jurisdictions` that do not list their requests at the moment, so that a letter
+/// about `view` can be written without them. The request's own jurisdiction is never among them.
 pub async fn silent_places(
     cluster: &Cluster,
     view: &RequestView,
-    mut places: Vec<Jurisdiction>,
+    mut jurisdictions: Vec<Jurisdiction>,
 ) -> Vec<Jurisdiction> {
-    places.retain(|place| *place != view.request.jurisdiction);
-    let probes = places.into_iter().map(|place| async move {
-        let listing = list_requests(cluster, place, None, 1, false);
+    jurisdictions.retain(|jurisdiction| *jurisdiction != view.request.jurisdiction);
+    let probes = jurisdictions.into_iter().map(|jurisdiction| async move {
+        let listing = list_requests(cluster, jurisdiction, None, 1, false);
         let reply = timeout(READ_TIMEOUT, listing).await;
-        (!matches!(reply, Ok(Ok(_)))).then_some(place)
+        (!matches!(reply, Ok(Ok(_)))).then_some(jurisdiction)
     });
     join_all(probes).await.into_iter().flatten().collect()
 }

@@ -146,9 +146,12 @@ impl Entered {
     pub fn with_totals(mut self, totals: SearchTotals) -> Self {
         let mut late_ends = totals.late_ends;
         late_ends.retain(|late| {
-            let mut lines = self.request.scope.iter();
             self.document.accounts.contains(&late.target)
-                && lines.any(|line| line.subject == late.subject)
+                && self
+                    .request
+                    .scope
+                    .iter()
+                    .any(|line| line.subject == late.subject)
         });
         self.late_ends = late_ends;
         self.elsewhere = totals.elsewhere;
@@ -445,7 +448,7 @@ impl Entry<'_> {
         found
             .records
             .iter()
-            .filter(|(of, _)| of == subject)
+            .filter(|(listed, _)| listed == subject)
             .map(|(_, record)| record.label.subject)
             .collect()
     }

@@ -95,7 +95,7 @@ impl Sources<'_> {
             let own = view.request.jurisdiction;
             let mut retractions = Retractions::read(self.cluster, own).await?;
             let mut others = Vec::from_iter(self.accepting(view));
-            others.retain(|place| *place != own && !silent.contains(place));
+            others.retain(|jurisdiction| *jurisdiction != own && !silent.contains(jurisdiction));
             retractions.add_others(self.cluster, &others).await;
             if retractions.outdated_at(view, answer).is_some() {
                 facts.outdated.push(view.id);
@@ -138,16 +138,16 @@ impl Sources<'_> {
     ) -> Result<LetterFacts, CallFailure> {
         let cluster = self.cluster;
         let (view, is_unread) = wait_for_reading(cluster, view).await;
-        let mut places: Vec<Jurisdiction> = self.keys.keys().copied().collect();
+        let mut jurisdictions: Vec<Jurisdiction> = self.keys.keys().copied().collect();
         let mut probed = refusing_places(self.policies.iter().copied(), &view);
         probed.extend(dispensable);
-        probed.retain(|place| places.contains(place));
+        probed.retain(|jurisdiction| jurisdictions.contains(jurisdiction));
 
         let silent = silent_places(cluster, &view, probed).await;
-        places.retain(|place| !silent.contains(place));
+        jurisdictions.retain(|jurisdiction| !silent.contains(jurisdiction));
         let key = self.keys.get(&view.request.jurisdiction).copied();
         let (coverage, others) =
-            Coverage::find_in_case(cluster, &view, self.order, key, &places).await?;
+            Coverage::find_in_case(cluster, &view, self.order, key, &jurisdictions).await?;
         let (mut requests, namesakes): (Vec<_>, Vec<_>) = others.into_iter().partition(|other| {
             may_share_order(&view, other) && !names_others(self.order, &self.keys, other)
         });
@@ -203,7 +203,10 @@ impl Sources<'_> {
         requests: &[OrderRequest<'_>],
         entries: Option<&[RequestId]>,
     ) -> Result<Facts, CallFailure> {
-        let views = requests.iter().map(|it| it.view.clone()).collect();
+        let views = requests
+            .iter()
+            .map(|request| request.view.clone())
+            .collect();
         let mut facts = self.facts(views, entries, &[]).await?;
         let unread = requests.iter().filter(|request| request.is_unread);
         facts.unread = unread.map(|request| request.view.id).collect();
@@ -214,7 +217,8 @@ impl Sources<'_> {
     /// looked up.
     pub fn accepting(&self, view: &RequestView) -> BTreeSet<Jurisdiction> {
         let refusing = refusing_places(self.policies.iter().copied(), view);
-        let accepts = |place: &Jurisdiction| view.case.is_some() && !refusing.contains(place);
+        let accepts =
+            |jurisdiction: &Jurisdiction| view.case.is_some() && !refusing.contains(jurisdiction);
         self.keys.keys().copied().filter(accepts).collect()
     }
 
@@ -238,8 +242,10 @@ impl Sources<'_> {
 
         let mut left_out = BTreeSet::new();
         if let Some(only) = omissions.only {
-            let description = cluster.describe().await;
-            let description = description.or_fail("could not list the jurisdictions")?;
+            let description = cluster
+                .describe()
+                .await
+                .or_fail("could not list the jurisdictions")?;
             left_out.extend(description.jurisdictions());
             left_out.remove(&only);
         }
@@ -247,20 +253,23 @@ impl Sources<'_> {
         whereabouts.left_out.clone_from(&left_out);
         whereabouts.left_out.extend(omissions.unasked);
         let mut parts = PartStanding::of_others(requests, &order.targets, facts.now);
-        let silent = omissions.silent.iter();
-        parts.extend(silent.map(|place| PartStanding::missing(*place, false)));
+        parts.extend(
+            omissions
+                .silent
+                .iter()
+                .map(|jurisdiction| PartStanding::missing(*jurisdiction, false)),
+        );
 
         let standing = standing(&whereabouts, &parts, false);
 
         // A jurisdiction that refuses the order makes the result partial only if it has records.
         for policy in self.policies {
-            let place = policy.jurisdiction();
-            let has_records = standing
-                .left_out()
-                .iter()
-                .any(|part| part.jurisdiction == place && matches!(part.cause, Cause::Records));
+            let jurisdiction = policy.jurisdiction();
+            let has_records = standing.left_out().iter().any(|part| {
+                part.jurisdiction == jurisdiction && matches!(part.cause, Cause::Records)
+            });
             if !has_records && !policy.reach().forums.contains(&view.request.forum) {
-                left_out.remove(&place);
+                left_out.remove(&jurisdiction);
             }
         }
 
@@ -268,9 +277,9 @@ impl Sources<'_> {
             left_out.extend(self.accepting(view));
         } else if requests
             .iter()
-            .all(|it| it.request.purpose == Purpose::Search)
+            .all(|view| view.request.purpose == Purpose::Search)
         {
-            left_out.retain(|place| whereabouts.searchable.contains(place));
+            left_out.retain(|jurisdiction| whereabouts.searchable.contains(jurisdiction));
         }
 
         let notes = Notes {
@@ -347,7 +356,7 @@ fn names_others(order: &OrderSaid, keys: &Keys<'_>, view: &RequestView) -> bool 
         is_unsigned(view)
             && !targets.is_empty()
             && !may_follow_search
-            && !named.any(|it| subjects.contains(&it))
+            && !named.any(|subject| subjects.contains(&subject))
     })
 }
 

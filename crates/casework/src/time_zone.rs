@@ -96,8 +96,9 @@ impl Zone {
             });
         }
 
-        if let Some((meaning, minutes)) =
-            MEANINGS.iter().find(|it| it.0.eq_ignore_ascii_case(&text))
+        if let Some((meaning, minutes)) = MEANINGS
+            .iter()
+            .find(|(meaning, _)| meaning.eq_ignore_ascii_case(&text))
         {
             return Some(Self {
                 rules: TimeZone::fixed(Offset::from_seconds(minutes * 60).ok()?),

@@ -67,13 +67,13 @@ pub enum Cover {
     Open,
 }
 
-/// Returns whether a hold was placed for the order with the id `arrival`. The vaults accept a
+/// Returns whether a hold was placed for the order with the id `case_id`. The vaults accept a
 /// digest only once, so each correction of a hold has the digest of the one before.
-pub fn is_of_order(hold: &HoldView, arrival: Digest, authority: &Name) -> bool {
+pub fn is_of_order(hold: &HoldView, case_id: Digest, authority: &Name) -> bool {
     let HoldOrigin::Authority(ticket) = &hold.origin else {
         return false;
     };
-    let digests = std::iter::successors(Some(arrival), |digest| Some(sha256(&digest.0)));
+    let digests = std::iter::successors(Some(case_id), |digest| Some(sha256(&digest.0)));
     hold.order.authority == *authority
         && digests
             .take(HOLDS_OF_ORDER)
@@ -152,9 +152,8 @@ impl Preserved {
                 phase => phase.holds() || phase == PreservationPhase::Received,
             };
 
-            let mut lines = hold.order.scope.iter();
             is_open
-                && lines.any(|held| {
+                && hold.order.scope.iter().any(|held| {
                     request
                         .scope
                         .iter()

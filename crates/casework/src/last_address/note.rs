@@ -30,8 +30,8 @@ pub(crate) async fn send(cluster: &Cluster, view: &RequestView, unasked: &Unaske
         return;
     }
 
-    let places: BTreeSet<_> = unasked.named.iter().chain(&unasked.found).collect();
-    let json = serde_json::to_vec(&places).expect("a list of states is valid JSON");
+    let jurisdictions: BTreeSet<_> = unasked.named.iter().chain(&unasked.found).collect();
+    let json = serde_json::to_vec(&jurisdictions).expect("a list of states is valid JSON");
     let file = SealedFile {
         number: FILE,
         sealed: json.into(),

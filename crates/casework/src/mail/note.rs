@@ -55,13 +55,13 @@ impl MailNote {
             .map(|number| (CASE_NUMBER_PART, number.to_vec()));
 
         let shard = ShardId::home(jurisdiction);
-        for (place, bytes) in number.into_iter().chain([(NOTE_PART, json)]) {
+        for (index, bytes) in number.into_iter().chain([(NOTE_PART, json)]) {
             let file = SealedFile {
                 number: 0,
                 sealed: bytes.into(),
             };
             let mut part = FilePart::of(&file).next().expect("neither part is empty");
-            part.part = place;
+            part.part = index;
 
             let message = SubmitFilePart::new(shard, request, part);
             cluster

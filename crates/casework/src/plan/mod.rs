@@ -180,10 +180,10 @@ struct Planner<'a> {
 }
 
 impl Planner<'_> {
-    fn policy(&self, place: Jurisdiction) -> Option<&Policy> {
+    fn policy(&self, jurisdiction: Jurisdiction) -> Option<&Policy> {
         self.policies
             .iter()
-            .find(|policy| policy.jurisdiction() == place)
+            .find(|policy| policy.jurisdiction() == jurisdiction)
     }
 
     fn chosen(&self) -> BTreeSet<Jurisdiction> {
@@ -199,9 +199,14 @@ impl Planner<'_> {
         }
     }
 
-    /// Returns the demand's numbers and addresses that the search in `place` lists under `list`.
-    fn listed(&self, place: Jurisdiction, list: fn(&SearchFinding) -> &Vec<String>) -> Vec<String> {
-        let listed = self.lookups.searches.get(&place).map(list);
+    /// Returns the demand's numbers and addresses that the search in `jurisdiction` lists under
+    /// `list`.
+    fn listed(
+        &self,
+        jurisdiction: Jurisdiction,
+        list: fn(&SearchFinding) -> &Vec<String>,
+    ) -> Vec<String> {
+        let listed = self.lookups.searches.get(&jurisdiction).map(list);
         // A search names a number in its canonical form, however the authority wrote it.
         let listed: Vec<_> = listed
             .into_iter()
@@ -213,24 +218,28 @@ impl Planner<'_> {
         identifiers
     }
 
-    /// Returns whether the order means one of the people whom the search in `place` has found.
-    fn has_people(&self, place: Jurisdiction) -> bool {
-        let undecided = self.listed(place, |finding| &finding.undecided);
-        let matched = self.listed(place, |finding| &finding.matched);
+    /// Returns whether the order means one of the people whom the search in `jurisdiction` has
+    /// found.
+    fn has_people(&self, jurisdiction: Jurisdiction) -> bool {
+        let undecided = self.listed(jurisdiction, |finding| &finding.undecided);
+        let matched = self.listed(jurisdiction, |finding| &finding.matched);
         matched.iter().any(|subject| !undecided.contains(subject))
     }
 
     fn searches(&self) -> Plan {
-        let mut places = self.chosen();
-        if places.is_empty() {
-            places.extend(&self.lookups.searchable);
+        let mut jurisdictions = self.chosen();
+        if jurisdictions.is_empty() {
+            jurisdictions.extend(&self.lookups.searchable);
         }
         // If no jurisdiction allows the search, the policy of the lead supplies the refusal.
-        if places.is_empty() {
-            places.extend(self.options.home);
+        if jurisdictions.is_empty() {
+            jurisdictions.extend(self.options.home);
         }
         Plan {
-            steps: places.into_iter().map(|place| self.search(place)).collect(),
+            steps: jurisdictions
+                .into_iter()
+                .map(|jurisdiction| self.search(jurisdiction))
+                .collect(),
             warnings: Vec::new(),
         }
     }
@@ -242,14 +251,14 @@ impl Planner<'_> {
             ..
         } = self.demand;
 
-        let mut places = Vec::from_iter(self.chosen());
-        if places.is_empty() {
-            places = self.likely_places();
+        let mut jurisdictions = Vec::from_iter(self.chosen());
+        if jurisdictions.is_empty() {
+            jurisdictions = self.likely_jurisdictions();
         }
 
-        places.sort_by_key(|place| !self.has_people(*place));
+        jurisdictions.sort_by_key(|jurisdiction| !self.has_people(*jurisdiction));
         let mut plan = Plan::default();
-        for jurisdiction in places {
+        for jurisdiction in jurisdictions {
             let uses_search = self.has_people(jurisdiction);
             let undecided = self.listed(jurisdiction, |finding| &finding.undecided);
             let mut subjects = accounts.clone();
@@ -281,33 +290,40 @@ impl Planner<'_> {
     }
 
     /// Returns the jurisdictions in which a search has found people whom the order means.
-    fn places_with_people(&self) -> BTreeSet<Jurisdiction> {
-        let searched = self.lookups.searches.keys().copied();
-        searched.filter(|place| self.has_people(*place)).collect()
+    fn jurisdictions_with_people(&self) -> BTreeSet<Jurisdiction> {
+        self.lookups
+            .searches
+            .keys()
+            .copied()
+            .filter(|jurisdiction| self.has_people(*jurisdiction))
+            .collect()
     }
 
     /// Returns the jurisdiction in which the order's accounts are always requested. An order
     /// without accounts has only its search there.
     fn lead(&self) -> Option<Jurisdiction> {
-        let has_accounts = !self.demand.accounts.is_empty();
-        self.options.home.filter(|_| has_accounts)
+        if self.demand.accounts.is_empty() {
+            return None;
+        }
+        self.options.home
     }
 
     /// Returns the jurisdictions for the requests, if the clerk has chosen none. A lead without
     /// records comes last, so that it cannot delay the others.
-    fn likely_places(&self) -> Vec<Jurisdiction> {
-        let mut places = self.places_with_people();
+    fn likely_jurisdictions(&self) -> Vec<Jurisdiction> {
+        let mut jurisdictions = self.jurisdictions_with_people();
         if let Some(holdings) = &self.lookups.holdings {
-            let is_searched = |place: &&Jurisdiction| self.lookups.searches.contains_key(*place);
-            places.extend(holdings.found());
-            places.extend(holdings.unknown.keys().filter(is_searched));
+            let is_searched =
+                |jurisdiction: &&Jurisdiction| self.lookups.searches.contains_key(*jurisdiction);
+            jurisdictions.extend(holdings.found());
+            jurisdictions.extend(holdings.unknown.keys().filter(is_searched));
         }
-        let lead = self.lead().filter(|lead| !places.contains(lead));
-        places.into_iter().chain(lead).collect()
+        let lead = self.lead().filter(|lead| !jurisdictions.contains(lead));
+        jurisdictions.into_iter().chain(lead).collect()
     }
 
-    /// Describes what the clerk would miss if the order were entered only in `places`.
-    fn gaps(&self, places: &[Jurisdiction]) -> Vec<Warning> {
+    /// Describes what the clerk would miss if the order were entered only in `jurisdictions`.
+    fn gaps(&self, jurisdictions: &[Jurisdiction]) -> Vec<Warning> {
         let mut warnings = Vec::new();
         let mut whereabouts = Whereabouts::default();
         if let Some(holdings) = &self.lookups.holdings {
@@ -323,16 +339,16 @@ impl Planner<'_> {
             whereabouts.note_holdings(holdings, &self.demand.accounts);
         }
 
-        for place in self.places_with_people() {
-            for subject in self.listed(place, |finding| &finding.matched) {
-                whereabouts.note(place, &subject, Finding::Records);
+        for jurisdiction in self.jurisdictions_with_people() {
+            for subject in self.listed(jurisdiction, |finding| &finding.matched) {
+                whereabouts.note(jurisdiction, &subject, Finding::Records);
             }
         }
 
         let standing = standing(&whereabouts, &[], false);
         for part in standing.missing() {
             match &part.cause {
-                _ if places.contains(&part.jurisdiction) => {}
+                _ if jurisdictions.contains(&part.jurisdiction) => {}
                 Cause::FailedLookup(why) => {
                     warnings.push(Warning::Unchecked(part.jurisdiction, why.clone()));
                 }
@@ -340,7 +356,7 @@ impl Planner<'_> {
             }
         }
 
-        let lead = self.lead().filter(|lead| !places.contains(lead));
+        let lead = self.lead().filter(|lead| !jurisdictions.contains(lead));
         warnings.extend(lead.map(Warning::NoLead));
         warnings
     }
@@ -381,11 +397,13 @@ impl Planner<'_> {
 
         if !self.demand.identifiers.is_empty() {
             let mut pending = searchable.clone();
-            pending.retain(|place| !searches.contains_key(place));
+            pending.retain(|jurisdiction| !searches.contains_key(jurisdiction));
             if searches.is_empty() || !pending.is_empty() {
                 plan.warnings.push(Warning::Unsearched);
             }
-            let steps = pending.into_iter().map(|place| self.search(place));
+            let steps = pending
+                .into_iter()
+                .map(|jurisdiction| self.search(jurisdiction));
             plan.steps.extend(steps);
         }
 
@@ -394,17 +412,19 @@ impl Planner<'_> {
 
     /// Names the subjects that stay unprotected in a jurisdiction that allows no holds. A search
     /// has found people there for the `matched` ones.
-    fn unprotected(&self, place: Jurisdiction, matched: Vec<String>) -> Vec<Warning> {
+    fn unprotected(&self, jurisdiction: Jurisdiction, matched: Vec<String>) -> Vec<Warning> {
         let Some(holdings) = &self.lookups.holdings else {
-            return vec![Warning::NoHolds(place)];
+            return vec![Warning::NoHolds(jurisdiction)];
         };
-        let with_records = holdings.looked.get(&place);
-        let accounts = self.demand.accounts.iter().enumerate();
-        accounts
+        let with_records = holdings.looked.get(&jurisdiction);
+        self.demand
+            .accounts
+            .iter()
+            .enumerate()
             .filter(|(index, _)| with_records.is_none_or(|found| found.contains(index)))
             .map(|(_, account)| account.clone())
             .chain(matched)
-            .map(|subject| Warning::Unprotected(place, subject))
+            .map(|subject| Warning::Unprotected(jurisdiction, subject))
             .collect()
     }
 }

@@ -32,7 +32,9 @@ pub fn adapt_lead<'a>(
             && (findings.has_missing_search || !demanding.is_empty())
         {
             let served = cluster.describe().await?.jurisdictions();
-            let is_demanded = demanding.iter().any(|place| served.contains(place));
+            let is_demanded = demanding
+                .iter()
+                .any(|jurisdiction| served.contains(jurisdiction));
             let leads = Leads::new(policies, served);
             if [leads.of_order(&order), leads.of_search(&order)].contains(&Some(here)) {
                 findings.has_missing_search = false;

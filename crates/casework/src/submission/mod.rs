@@ -164,7 +164,7 @@ pub fn submit<'a>(
         // Without its key, a jurisdiction counts as unanswered at once.
         let answering = |keys: &BTreeMap<Jurisdiction, &'a PseudonymKey>| {
             let mut keys = keys.clone();
-            keys.retain(|place, _| !fit.timed_out.contains(place));
+            keys.retain(|jurisdiction, _| !fit.timed_out.contains(jurisdiction));
             keys
         };
         let keys = &answering(options.all_pseudonyms);
@@ -311,7 +311,7 @@ pub fn submit<'a>(
 
         if view.case.is_some() {
             let mut others: Vec<Jurisdiction> = keys.keys().copied().collect();
-            others.retain(|place| *place != jurisdiction);
+            others.retain(|other| *other != jurisdiction);
             let refused = panel_refusals(cluster, &view, others).await;
             warnings.extend(refused.into_iter().map(Warning::PanelRefused));
         }
