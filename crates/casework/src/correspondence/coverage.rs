@@ -70,22 +70,22 @@ pub enum OtherParts {
 }
 
 impl Coverage {
-    /// Compares a request with its order and with the order's other requests in `places`. `key` is
-    /// the pseudonym key of the request's jurisdiction.
+    /// Compares a request with its order and with the order's other requests in `jurisdictions`.
+    /// `key` is the pseudonym key of the request's jurisdiction.
     ///
     /// Requests are matched by their authority and file number. An order that no officer has signed
     /// has another digest in each jurisdiction.
     ///
     /// # Errors
-    /// Returns [`CallFailure`] if one of `places` does not answer.
+    /// Returns [`CallFailure`] if one of `jurisdictions` does not answer.
     pub async fn find(
         cluster: &Cluster,
         view: &RequestView,
         order: &OrderSaid,
         key: Option<&PseudonymKey>,
-        places: &[Jurisdiction],
+        jurisdictions: &[Jurisdiction],
     ) -> Result<Self, CallFailure> {
-        let found = Self::find_with_others(cluster, view, order, key, places).await?;
+        let found = Self::find_with_others(cluster, view, order, key, jurisdictions).await?;
         Ok(found.0)
     }
 
@@ -99,9 +99,10 @@ impl Coverage {
         view: &RequestView,
         order: &OrderSaid,
         key: Option<&PseudonymKey>,
-        places: &[Jurisdiction],
+        jurisdictions: &[Jurisdiction],
     ) -> Result<(Self, Vec<RequestView>), CallFailure> {
-        let (coverage, mut others) = Self::find_in_case(cluster, view, order, key, places).await?;
+        let (coverage, mut others) =
+            Self::find_in_case(cluster, view, order, key, jurisdictions).await?;
         others.retain(|other| may_share_order(view, other));
         Ok((coverage, others))
     }
@@ -113,7 +114,7 @@ impl Coverage {
         view: &RequestView,
         order: &OrderSaid,
         key: Option<&PseudonymKey>,
-        places: &[Jurisdiction],
+        jurisdictions: &[Jurisdiction],
     ) -> Result<(Self, Vec<RequestView>), CallFailure> {
         let mut others = Vec::new();
         let mut coverage = Self::within_order(view, order, key);
@@ -131,9 +132,9 @@ impl Coverage {
                 .await?;
         }
 
-        let jurisdictions = cluster.describe().await?.jurisdictions();
-        for jurisdiction in jurisdictions {
-            if !places.contains(&jurisdiction) {
+        let served = cluster.describe().await?.jurisdictions();
+        for jurisdiction in served {
+            if !jurisdictions.contains(&jurisdiction) {
                 coverage.has_unchecked_places = true;
                 continue;
             }

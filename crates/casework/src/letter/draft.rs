@@ -17,7 +17,7 @@ use bailiwick_policy::Policy;
 use bailiwick_policy::vocabulary::Extent;
 use bailiwick_types::{Category, RequestState};
 
-use super::writer::{Blind, Cleared, Form, Writer};
+use super::writer::{Blind, Clearance, Form, Writer};
 use crate::answer_limits::retention_of;
 use crate::correspondence::coverage::Coverage;
 use crate::correspondence::{OrderSaid, scope_words};
@@ -84,15 +84,16 @@ impl<'a> Draft<'a> {
         let has_stated_period =
             scope.is_some_and(|scope| scope.is_current || scope.extent == Extent::Stated);
 
-        // The window of a search for a phone number is a time of storage, and not of use.
-        let line = request
-            .scope
-            .iter()
-            .find(|line| !is_search || line.categories.contains(&Category::Ip))
-            .filter(|_| self.coverage.is_narrowed || !has_stated_period);
-
         let mut sentences = vec![scope_words::name_place(request.jurisdiction, language)];
-        sentences.extend(line.map(|line| scope_words::name_period(line, language)));
+        if self.coverage.is_narrowed || !has_stated_period {
+            // The window of a search for a phone number is a time of storage, and not of use.
+            let line = request
+                .scope
+                .iter()
+                .find(|line| !is_search || line.categories.contains(&Category::Ip));
+            sentences.extend(line.map(|line| scope_words::name_period(line, language)));
+        }
+
         sentences
     }
 
@@ -110,11 +111,10 @@ impl<'a> Draft<'a> {
             let request = &view.request;
             let ordered = self.order.scope.as_ref();
             let limits = retention_of(self.policies, request, ordered, view.logged_at);
-            let place = request.jurisdiction;
             reservations.extend(
                 limits
                     .iter()
-                    .map(|limit| limit.describe(place, self.language)),
+                    .map(|limit| limit.describe(request.jurisdiction, self.language)),
             );
 
             if request.last_address_lines().next().is_some() {
@@ -167,13 +167,13 @@ impl<'a> Draft<'a> {
     }
 
     /// Returns what the request has found.
-    fn cleared(&self) -> Cleared<'a> {
+    fn cleared(&self) -> Clearance<'a> {
         let nobody_found = self
             .view
             .and_then(|view| Reply::nobody_found(view, self.language));
         let looked = self.view.filter(|view| has_looked(view));
 
-        Cleared {
+        Clearance {
             denies_records: self.denies_records(),
             searched_at: looked.map(|view| view.logged_at),
             has_no_data: looked.is_some_and(|view| view.state == RequestState::NoData),
@@ -194,7 +194,7 @@ impl<'a> Draft<'a> {
         let cleared = if is_cleared {
             self.cleared()
         } else {
-            Cleared::default()
+            Clearance::default()
         };
 
         let coverage = self.coverage;

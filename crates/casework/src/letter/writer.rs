@@ -2,8 +2,8 @@
 //!
 //! # Security
 //! A [`Writer`] has no `RequestView`, because that carries the number of records. It learns what a
-//! request has found only from [`Cleared`], which the gate allows for a denial that has passed its
-//! checks.
+//! request has found only from [`Clearance`], which the gate allows for a denial that has passed
+//! its checks.
 #![allow(deprecated, reason = "the gate writes its letters here")]
 
 use bailiwick_answer::grounds::Grounds;
@@ -48,7 +48,7 @@ pub(super) struct Blind<'a> {
 
 /// What a denial may say about the records.
 #[derive(Default)]
-pub(super) struct Cleared<'a> {
+pub(super) struct Clearance<'a> {
     pub(super) denies_records: bool,
     /// When the request looked for records, if it did so without opening any.
     pub(super) searched_at: Option<Timestamp>,
@@ -70,7 +70,7 @@ pub(super) struct Writer<'a> {
     pub(super) policies: &'a [&'a Policy],
     pub(super) blind: Option<Blind<'a>>,
     /// The default says nothing about the records.
-    pub(super) cleared: Cleared<'a>,
+    pub(super) cleared: Clearance<'a>,
     /// Whether the reply must not speak of the whole order.
     pub(super) is_part: bool,
     /// This field and the next three are those of the request's `Coverage`.
@@ -247,7 +247,9 @@ impl Writer<'_> {
         }
 
         let grounds = self.grounds();
-        explanation.extend(self.is_part.then(|| grounds.about_part(language)));
+        if self.is_part {
+            explanation.push(grounds.about_part(language));
+        }
         explanation.extend(self.scope_sentences());
         explanation.extend_from_slice(&self.cleared.reservations);
 

@@ -58,8 +58,8 @@ impl<'a> OrderLetter<'a> {
     /// Returns [`Failure`] if the package does not fit the letter.
     pub fn enclose(&mut self, package: &Package<'_>, file: &Path) -> Result<(), Failure> {
         let contents = |name: &str| {
-            let found = package.files.iter().find(|it| it.name == name);
-            found.map_or(&[][..], |it| it.bytes.as_slice())
+            let found = package.files.iter().find(|entry| entry.name == name);
+            found.map_or(&[][..], |entry| entry.bytes.as_slice())
         };
         self.add(
             file,
@@ -85,11 +85,14 @@ impl<'a> OrderLetter<'a> {
         let part = self.outline.opened().find(is_its);
 
         let is_same_case = is_same_reference(&manifest.reference, &self.outline.heading.reference);
-        let Some(request) = part.filter(|_| is_same_case).map(|part| part.request) else {
-            return refuse(
-                "the outline does not list its request as opened for this order",
-                "have the outline written again after the records have been opened",
-            );
+        let request = match part {
+            Some(part) if is_same_case => part.request,
+            _ => {
+                return refuse(
+                    "the outline does not list its request as opened for this order",
+                    "have the outline written again after the records have been opened",
+                );
+            }
         };
 
         let digest = sha256(records).to_string();

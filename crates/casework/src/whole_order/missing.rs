@@ -54,11 +54,11 @@ impl MissingRequests {
         let parts = PartStanding::of_others(requests, &order.targets, now());
         let mut missing = Self::default();
         for part in standing(&whereabouts, &parts, false).missing() {
-            let place = part.jurisdiction;
+            let jurisdiction = part.jurisdiction;
             match &part.cause {
-                Cause::Search => missing.searches.push(place),
-                Cause::FailedLookup(why) => missing.unchecked.extend([(place, why.clone())]),
-                Cause::Records | Cause::Announced => missing.disclosures.extend([place]),
+                Cause::Search => missing.searches.push(jurisdiction),
+                Cause::FailedLookup(why) => missing.unchecked.extend([(jurisdiction, why.clone())]),
+                Cause::Records | Cause::Announced => missing.disclosures.extend([jurisdiction]),
             }
         }
         Ok(missing)
@@ -91,7 +91,7 @@ pub async fn find_whereabouts(
 
     let mut parts = Vec::new();
     for view in requests {
-        let place = view.request.jurisdiction;
+        let jurisdiction = view.request.jurisdiction;
         let Some(entered) = PartStanding::of(view, &order.targets, false, now()) else {
             continue;
         };
@@ -101,8 +101,10 @@ pub async fn find_whereabouts(
             whereabouts
                 .searchable
                 .extend(allowing_search(admitting, &order.targets));
-        } else if let Some(part) = OrderPart::new(order, view, &pseudonym_key(profile, place)?) {
-            parts.push((place, part));
+        } else if let Some(part) =
+            OrderPart::new(order, view, &pseudonym_key(profile, jurisdiction)?)
+        {
+            parts.push((jurisdiction, part));
         }
     }
 
@@ -116,9 +118,9 @@ pub async fn find_whereabouts(
         let entered: Vec<Jurisdiction> = parts
             .iter()
             .filter(|(_, other)| other.shares_account_with(part))
-            .map(|(place, _)| *place)
+            .map(|(jurisdiction, _)| *jurisdiction)
             .collect();
-        let places: Vec<Jurisdiction> = remaining(&policies, request.forum, &entered)
+        let jurisdictions: Vec<Jurisdiction> = remaining(&policies, request.forum, &entered)
             .map(Policy::jurisdiction)
             .collect();
 
@@ -127,9 +129,13 @@ pub async fn find_whereabouts(
             line: &part.line,
             case: &request.reference,
         };
-        let mut holdings = look_up(profile, cluster, asked, &places).await?;
-        if let Some(end) = part.last_address_end.filter(|_| !places.is_empty()) {
-            holdings.looked.retain(|place, _| places.contains(place));
+        let mut holdings = look_up(profile, cluster, asked, &jurisdictions).await?;
+        if let Some(end) = part.last_address_end
+            && !jurisdictions.is_empty()
+        {
+            holdings
+                .looked
+                .retain(|jurisdiction, _| jurisdictions.contains(jurisdiction));
             add_last_addresses_for(profile, cluster, Some(origin), (asked, end), &mut holdings)
                 .await?;
         }
@@ -182,8 +188,8 @@ pub async fn look_up_order(
         case: order.reference.as_deref().unwrap_or_default(),
     };
 
-    let places: Vec<Jurisdiction> = profile.keyed_jurisdictions().collect();
-    let holdings = look_up(profile, cluster, asked, &places).await?;
+    let jurisdictions: Vec<Jurisdiction> = profile.keyed_jurisdictions().collect();
+    let holdings = look_up(profile, cluster, asked, &jurisdictions).await?;
     whereabouts.note_holdings(&holdings, &accounts);
     Ok(whereabouts)
 }
@@ -246,7 +252,9 @@ impl OrderPart {
         let last_address_end = view.request.last_address_lines().next().map(|last| last.to);
 
         // Other jurisdictions must not learn the minute of the last address.
-        if let Some(end) = last_address_end.filter(|_| line.categories == [Category::Ip]) {
+        if let Some(end) = last_address_end
+            && line.categories == [Category::Ip]
+        {
             line = whole_window(line.subject, end);
         }
 
@@ -292,7 +300,7 @@ fn allowing_search<'a>(
         .collect()
 }
 
-/// Looks the accounts up as `order enter` does, but only in `places`.
+/// Looks the accounts up as `order enter` does, but only in `jurisdictions`.
 ///
 /// # Errors
 /// As [`find_whereabouts`].
@@ -300,29 +308,31 @@ pub async fn look_up(
     profile: &Profile,
     cluster: &Cluster,
     asked: AskedAccounts<'_>,
-    places: &[Jurisdiction],
+    jurisdictions: &[Jurisdiction],
 ) -> Result<Holdings, Failure> {
-    if places.is_empty() {
+    if jurisdictions.is_empty() {
         return Ok(Holdings::default());
     }
 
     let own_keys = own_keys(profile);
     let keys = own_keys
         .iter()
-        .filter(|(place, _)| places.contains(place))
-        .map(|(place, key)| (*place, key))
+        .filter(|(jurisdiction, _)| jurisdictions.contains(jurisdiction))
+        .map(|(jurisdiction, key)| (*jurisdiction, key))
         .collect();
     let mut holdings = look_for_records(cluster, &keys, asked)
         .await
         .or_fail(NOT_CHECKED)?;
-    holdings.unknown.retain(|place, _| places.contains(place));
+    holdings
+        .unknown
+        .retain(|jurisdiction, _| jurisdictions.contains(jurisdiction));
 
     if !holdings.found().is_empty() {
         // A number may have been replaced in any jurisdiction, and `remove_replaced` asks only
         // those that are listed.
-        for place in own_keys.keys() {
-            if !holdings.unknown.contains_key(place) {
-                holdings.looked.entry(*place).or_default();
+        for jurisdiction in own_keys.keys() {
+            if !holdings.unknown.contains_key(jurisdiction) {
+                holdings.looked.entry(*jurisdiction).or_default();
             }
         }
         remove_replaced(profile, cluster, asked, &mut holdings).await?;

@@ -153,8 +153,11 @@ impl SearchSummary {
     /// than the order names.
     pub fn other_users(&self, language: Language) -> Vec<String> {
         let describe = |(address, (people, matches)): (&String, &(Vec<_>, Matches))| {
-            let is_settled_here = !matches.is_outranked && !matches.is_shared;
-            let address = address.parse().ok().filter(|_| is_settled_here)?;
+            if matches.is_outranked || matches.is_shared {
+                return None;
+            }
+
+            let address = address.parse().ok()?;
             if matches.unfitting_users > 0 {
                 return Some(none_fits(language, address, matches.unfitting_users));
             }
@@ -235,11 +238,15 @@ impl WholeOrder<'_> {
         }
 
         let scope = self.order.scope.as_ref().filter(|scope| !scope.is_current);
-        let heard = || self.requests.iter().filter(|it| is_heard(&it.view));
-        let latest = heard().next_back().map(|it| &it.view.request);
+        let heard = || {
+            self.requests
+                .iter()
+                .filter(|request| is_heard(&request.view))
+        };
+        let latest = heard().next_back().map(|request| &request.view.request);
         let mut parts = self.parts(&targets, outdated);
         for part in &mut parts {
-            part.is_unmentioned = heard().all(|it| it.view.id != part.request);
+            part.is_unmentioned = heard().all(|request| request.view.id != part.request);
         }
 
         // A request that another has replaced says nothing in the letter. A reservation about a
@@ -253,11 +260,15 @@ impl WholeOrder<'_> {
         let results = || heard().filter(has_result);
         let may_lack_records = results().any(|request| request.may_lack_records);
 
-        let losses = results().flat_map(|it| it.losses.clone()).collect();
+        let losses = results()
+            .flat_map(|request| request.losses.clone())
+            .collect();
         Outline {
             heading,
             language: self.language,
-            legal_basis: latest.map(|it| it.legal_basis.clone()).unwrap_or_default(),
+            legal_basis: latest
+                .map(|request| request.legal_basis.clone())
+                .unwrap_or_default(),
             issued_at: self.order.issued_at,
             order_date: self.order.order_date,
             period: scope.map(|scope| Period {
@@ -348,7 +359,7 @@ impl WholeOrder<'_> {
         wanted
             .filter_map(|subject| {
                 let named = target(subject, self.order);
-                targets.iter().position(|it| *it == named)
+                targets.iter().position(|listed| *listed == named)
             })
             .collect()
     }
@@ -389,11 +400,11 @@ impl WholeOrder<'_> {
             _ => false,
         };
 
-        let last_address = view
-            .request
-            .last_address_lines()
-            .next()
-            .filter(|_| matches!(status, Status::NoData { .. }));
+        let last_address = if matches!(status, Status::NoData { .. }) {
+            view.request.last_address_lines().next()
+        } else {
+            None
+        };
 
         // Opened records stay in the letter even if the search that led to them is not at hand. If
         // the order needs no search, they are those of a mistyped account.
@@ -419,7 +430,10 @@ impl WholeOrder<'_> {
         let view = &request.view;
         let is_search = view.request.purpose == Purpose::Search;
         let now = self.heading.written_at;
-        let summary = self.searches.iter().find(|it| it.request == view.id);
+        let summary = self
+            .searches
+            .iter()
+            .find(|search| search.request == view.id);
         let stage = Stage::of(view, &self.order.targets, request.is_unread, now)?;
 
         Some(match stage {
