@@ -103,8 +103,8 @@ pub struct Answer {
 
 impl Answer {
     /// Makes the letter quote the number of the desk's case, in place of the request's own.
-    pub fn set_case(&mut self, arrival: Digest) {
-        self.heading.case = arrival.short();
+    pub fn set_case(&mut self, case_id: Digest) {
+        self.heading.case = case_id.short();
     }
 
     /// Reads the request's cover note, the declared thefts and the losses, and prepares the answer
@@ -190,8 +190,11 @@ impl Answer {
         let mut targets = self.people.values().flat_map(Person::targets).peekable();
         let is_by_address =
             targets.peek().is_some() && targets.all(|target| target.kind() == Category::Ip);
-        let ordered = self.cover.ordered.filter(|_| is_by_address);
-        inquiry.with_search(ordered.map_or(Timestamp(0), |period| period.from))
+        let from = match self.cover.ordered {
+            Some(period) if is_by_address => period.from,
+            _ => Timestamp(0),
+        };
+        inquiry.with_search(from)
     }
 
     /// Returns the warnings about records that may have been hidden or lost.
@@ -427,10 +430,11 @@ impl Answer {
     /// request has only one subject.
     fn person(&self, called: &str) -> Option<(&String, &Person)> {
         if called.is_empty() {
-            return self
-                .people
-                .first_key_value()
-                .filter(|_| self.people.len() == 1);
+            return if self.people.len() == 1 {
+                self.people.first_key_value()
+            } else {
+                None
+            };
         }
         let has_account = |person: &Person| person.account.as_deref() == Some(called);
         self.people
@@ -549,10 +553,12 @@ impl Answer {
     /// Returns the phone numbers and IP addresses that led to the account which the package lists
     /// as `account`, unless the order names that account itself.
     fn targets(&self, account: &str) -> Vec<SearchTarget<'_>> {
+        if self.named.contains(account) {
+            return Vec::new();
+        }
         self.people
             .iter()
             .find(|(name, _)| self.display_name(name, false) == account)
-            .filter(|_| !self.named.contains(account))
             .map_or_else(Vec::new, |(_, person)| person.targets().collect())
     }
 

@@ -51,7 +51,7 @@ impl Handout {
     pub fn new(profile: &Profile, authority: Option<&Name>) -> Result<Self, Failure> {
         let form = authority.map(|authority| profile.encryption(authority));
         Ok(Self {
-            signer: AnswerSigner::of(profile)?,
+            signer: AnswerSigner::from_profile(profile)?,
             form: form.transpose()?.unwrap_or(EncryptionForm::Oaep),
         })
     }

@@ -33,11 +33,14 @@ pub struct InForce {
 impl InForce {
     pub(super) fn new(from: Minute, end: NumberEnd) -> Self {
         let minute = end.minute().map(|minute| minute.to_string());
-        let is_exact = matches!(end, NumberEnd::At(_));
+        let (until, at_least_until) = match end {
+            NumberEnd::At(_) => (minute, None),
+            _ => (None, minute),
+        };
         Self {
             from: from.to_string(),
-            until: minute.clone().filter(|_| is_exact),
-            at_least_until: minute.filter(|_| !is_exact),
+            until,
+            at_least_until,
         }
     }
 }
@@ -78,15 +81,16 @@ pub fn add_spans(
             return None;
         }
 
-        let lines = request
+        if request.covers(&record.label) {
+            return None;
+        }
+
+        request
             .scope
             .iter()
-            .filter(|line| line.may_carry(&record.label));
-
-        lines
+            .filter(|line| line.may_carry(&record.label))
             .map(|line| line.from)
             .min()
-            .filter(|_| !request.covers(&record.label))
     };
 
     let suspects = records

@@ -49,7 +49,7 @@ impl AnswerSigner {
     ///
     /// # Errors
     /// Returns a usage [`Failure`] if that key cannot be read.
-    pub(super) fn of(profile: &Profile) -> Result<Option<Self>, Failure> {
+    pub(super) fn from_profile(profile: &Profile) -> Result<Option<Self>, Failure> {
         if profile.recipient_key.is_none() {
             return Ok(None);
         }

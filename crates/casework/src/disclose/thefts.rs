@@ -59,7 +59,7 @@ impl Thefts {
             has_changed |= is_suspect && !record.suspect;
             record.suspect |= is_suspect;
 
-            if let Some(end) = record.until.take_if(|_| doubts_ends) {
+            if doubts_ends && let Some(end) = record.until.take() {
                 record.at_least_until = Some(end.clone());
                 record.doubt = Some(DoubtfulEnd {
                     doubtful_end: end,
@@ -70,11 +70,12 @@ impl Thefts {
             }
 
             has_changed |= doubts_ends && record.elsewhere.doubt();
-            if let Some(doubt) = record.doubt.as_mut().filter(|_| doubts_ends) {
+            if doubts_ends && let Some(doubt) = &mut record.doubt {
                 has_changed |= doubt.ended_by.take().is_some();
                 // An unmatched report may be no ending at all, so it keeps its reason.
                 if doubt.doubtful_because == Doubt::Unconfirmed {
-                    (doubt.doubtful_because, has_changed) = (Doubt::Theft, true);
+                    doubt.doubtful_because = Doubt::Theft;
+                    has_changed = true;
                 }
             }
         }

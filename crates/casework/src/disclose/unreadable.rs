@@ -21,10 +21,12 @@ pub fn are_unreadable(disclosure: &Disclosure, latest: &RequestView, wait_second
                 | OpeningError::Plaintext { .. }
         )
     });
-    let mut released = latest.releases.iter();
     has_failed
         && wait_seconds >= WAIT_SECONDS
-        && released.all(|(role, slot, _)| disclosure.members.contains(&(*role, *slot)))
+        && latest
+            .releases
+            .iter()
+            .all(|(role, slot, _)| disclosure.members.contains(&(*role, *slot)))
 }
 
 /// Returns the failure of an opening that has left `count` records closed.

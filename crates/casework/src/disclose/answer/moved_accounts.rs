@@ -167,7 +167,10 @@ impl Answer {
         let lookup = ConfirmationLookup {
             cluster,
             trust: &profile.trust_file().unwrap_or(no_trust),
-            keys: &own_keys.iter().map(|(place, key)| (*place, key)).collect(),
+            keys: &own_keys
+                .iter()
+                .map(|(jurisdiction, key)| (*jurisdiction, key))
+                .collect(),
             case: &self.lookup_case(),
         };
 

@@ -69,7 +69,8 @@ impl Revision {
             .for_file(kept)?;
 
         let may_lack_records = may_have_hidden(&declared, view.logged_at);
-        let Some((Some(origin), mut findings)) = findings.map(|mut it| (it.origin.take(), it))
+        let Some((Some(origin), mut findings)) =
+            findings.map(|mut findings| (findings.origin.take(), findings))
         else {
             let thefts = Thefts::around(declared, view.logged_at);
             if !may_lack_records && !thefts.mark(&mut records, bailiwick_client::now()) {
