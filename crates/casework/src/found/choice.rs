@@ -40,8 +40,9 @@ pub(super) fn of_target(
     let mut own = Vec::new();
     for choice in choices {
         if let Some((digits, named)) = choice.split_once(SEPARATOR) {
-            let is_own = Identifier::parse(named) == Identifier::parse(target);
-            own.extend(is_own.then(|| digits.to_owned()));
+            if Identifier::parse(named) == Identifier::parse(target) {
+                own.push(digits.to_owned());
+            }
             continue;
         }
 
@@ -62,18 +63,19 @@ pub(super) fn of_target(
 
 impl FoundPerson {
     fn has_digits(&self, digits: &str) -> bool {
-        let mut pseudonyms = self.pseudonyms();
-        digits.len() >= DIGITS && pseudonyms.any(|subject| subject.to_string().starts_with(digits))
+        digits.len() >= DIGITS
+            && self
+                .pseudonyms()
+                .any(|subject| subject.to_string().starts_with(digits))
     }
 }
 
 impl Searched {
     /// Returns whether the person with these digits counts only if the clerk chooses them.
     fn offers(&self, digits: &str) -> bool {
-        let undecided = self.people.iter().filter(|_| self.needs_choice());
-        undecided
-            .chain(&self.rivals)
-            .any(|person| person.has_digits(digits))
+        let has_digits = |person: &FoundPerson| person.has_digits(digits);
+        (self.needs_choice() && self.people.iter().any(has_digits))
+            || self.rivals.iter().any(has_digits)
     }
 
     /// Returns the people whom a request is about, if the clerk has chosen these digits.

@@ -39,13 +39,13 @@ pub fn compare(
     for target in &order.scope.subjects {
         let mut found = BTreeMap::<(Jurisdiction, SubjectPseudonym), FoundPerson>::new();
         for file in files.iter() {
-            let place = file.jurisdiction;
+            let jurisdiction = file.jurisdiction;
             let searched = keys
-                .get(&place)
+                .get(&jurisdiction)
                 .and_then(|key| file.searched_for(target, key));
             for person in searched.into_iter().flat_map(|searched| searched.people) {
                 found
-                    .entry((place, person.subject))
+                    .entry((jurisdiction, person.subject))
                     .and_modify(|known| known.add(&person))
                     .or_insert(person);
             }
@@ -54,7 +54,7 @@ pub fn compare(
         for file in files.iter_mut() {
             let others: Vec<FoundPerson> = found
                 .iter()
-                .filter(|((place, _), _)| *place != file.jurisdiction)
+                .filter(|((jurisdiction, _), _)| *jurisdiction != file.jurisdiction)
                 .map(|(_, person)| person.clone())
                 .collect();
             if !others.is_empty() {

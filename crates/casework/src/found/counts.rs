@@ -42,7 +42,9 @@ impl SearchTotals {
                 .filter_map(|search| search.meant_by(order, target, key))
             {
                 let comparison = result.comparison;
-                outranked.extend(comparison.is_outranked.then(|| target.clone()));
+                if comparison.is_outranked {
+                    outranked.push(target.clone());
+                }
                 if comparison.is_shared || comparison.rivals > 0 {
                     let counts = FitCounts {
                         has_uncounted_rivals: comparison.rivals > 0,

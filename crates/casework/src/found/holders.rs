@@ -40,8 +40,11 @@ impl FoundPerson {
     /// confirmation ended before the order's window. Returns `None` if no end rules the person out.
     fn find_late_end(&self, order: &Order) -> Option<StoredEnd> {
         let (start, end) = order.scope.minutes();
-        let mut confirmations = self.confirmations.iter();
-        if confirmations.any(|confirmation| confirmation.lasts_into(start, end)) {
+        if self
+            .confirmations
+            .iter()
+            .any(|confirmation| confirmation.lasts_into(start, end))
+        {
             return None;
         }
 

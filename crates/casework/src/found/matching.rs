@@ -66,7 +66,11 @@ impl FoundFile {
         if !person.logins.is_empty() {
             return person.login_proofs(&self.sessions);
         }
-        let issued_at = Some(order.issued_at).filter(|_| !person.is_doubtful);
+        let issued_at = if person.is_doubtful {
+            None
+        } else {
+            Some(order.issued_at)
+        };
         Ok(vec![person.proof(order.scope.minutes().1, issued_at)?])
     }
 

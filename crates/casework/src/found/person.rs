@@ -40,11 +40,14 @@ impl FoundPerson {
             } else {
                 encode_proofs(&records)
             },
-            logins: records
-                .iter()
-                .filter(|_| is_address)
-                .map(|record| Login::new(record, sessions))
-                .collect(),
+            logins: if is_address {
+                records
+                    .iter()
+                    .map(|record| Login::new(record, sessions))
+                    .collect()
+            } else {
+                Vec::new()
+            },
         })
     }
 
