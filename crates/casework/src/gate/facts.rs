@@ -67,6 +67,13 @@ pub struct Notes {
     pub has_unread_mail: bool,
 }
 
+/// The part of an order that is entered in its lead.
+#[derive(Clone, Copy, PartialEq, Eq)]
+struct LeadPart {
+    jurisdiction: Jurisdiction,
+    is_search: bool,
+}
+
 fn is_search(view: &RequestView) -> bool {
     view.request.purpose == Purpose::Search
 }
@@ -92,9 +99,16 @@ impl Facts {
             leads.of_request(&view.request, Some(&view.case.as_ref()?.ticket))
         };
         let search_lead = lead_of(true);
+
         // The request that follows a search is entered only where people were found.
+        let lead = if has_accounts(targets) || search_lead.is_none() {
+            lead_of(false)
+        } else {
+            None
+        };
+
         Self {
-            lead: lead_of(false).filter(|_| has_accounts(targets) || search_lead.is_none()),
+            lead,
             search_lead,
             targets: targets.to_vec(),
             requests,
@@ -117,15 +131,27 @@ impl Facts {
         self.requests.iter().filter(is_own)
     }
 
-    /// Returns the lead of a search or of a request, and whether that lead's request is a search.
-    fn lead_of(&self, is_search: bool) -> Option<(Jurisdiction, bool)> {
-        let of_accounts = self.lead.filter(|_| !is_search).map(|lead| (lead, false));
-        of_accounts.or(self.search_lead.map(|lead| (lead, true)))
+    /// Returns the part that leads a search or a request.
+    fn lead_of(&self, is_search: bool) -> Option<LeadPart> {
+        if !is_search && let Some(jurisdiction) = self.lead {
+            return Some(LeadPart {
+                jurisdiction,
+                is_search: false,
+            });
+        }
+        self.search_lead.map(|jurisdiction| LeadPart {
+            jurisdiction,
+            is_search: true,
+        })
     }
 
     fn lead_requests(&self) -> impl DoubleEndedIterator<Item = &RequestView> {
         self.own_requests().filter(|view| {
-            self.lead_of(is_search(view)) == Some((view.request.jurisdiction, is_search(view)))
+            let part = LeadPart {
+                jurisdiction: view.request.jurisdiction,
+                is_search: is_search(view),
+            };
+            self.lead_of(part.is_search) == Some(part)
         })
     }
 
@@ -150,14 +176,14 @@ impl Facts {
     }
 
     /// Returns the lead for which the order waits before the authority may hear about a search or a
-    /// request in `place`. An order that was entered without its lead waits for none, and only its
-    /// denials are blocked.
-    fn awaited_lead(&self, place: Jurisdiction, is_search: bool) -> Option<Jurisdiction> {
+    /// request in `jurisdiction`. An order that was entered without its lead waits for none, and
+    /// only its denials are blocked.
+    fn awaited_lead(&self, jurisdiction: Jurisdiction, is_search: bool) -> Option<Jurisdiction> {
         let is_released_there =
-            |view: &RequestView| view.request.jurisdiction == place && is_released(view);
+            |view: &RequestView| view.request.jurisdiction == jurisdiction && is_released(view);
         if self
             .lead_of(is_search)
-            .is_some_and(|(lead, _)| lead == place)
+            .is_some_and(|lead| lead.jurisdiction == jurisdiction)
             || self.own_requests().any(is_released_there)
             || self.lead_requests().any(|view| self.is_cleared(view))
         {
@@ -210,15 +236,17 @@ impl Facts {
     /// Returns a jurisdiction that a result does not answer for. That does not depend on its
     /// records.
     pub fn unanswered_place(&self) -> Option<Jurisdiction> {
-        let has_part = |place: &Jurisdiction| {
-            let mut parts = self.own_requests().filter_map(|view| self.part(view));
+        let has_part = |jurisdiction: &Jurisdiction| {
             // A search does not answer for the order's accounts.
-            parts.any(|part| {
-                part.jurisdiction == *place && !(part.is_search && has_accounts(&self.targets))
-            })
+            self.own_requests()
+                .filter_map(|view| self.part(view))
+                .any(|part| {
+                    part.jurisdiction == *jurisdiction
+                        && !(part.is_search && has_accounts(&self.targets))
+                })
         };
         let mut left_out = self.notes.as_ref()?.left_out.iter().copied();
-        left_out.find(|place| !has_part(place))
+        left_out.find(|jurisdiction| !has_part(jurisdiction))
     }
 
     /// Returns a request that a rights panel has refused, unless the same panel has since passed it
@@ -231,13 +259,13 @@ impl Facts {
     }
 
     /// Returns the lead that has yet to clear the order, before a search or a request without
-    /// records may be denied. The flag says whether it needs a search.
-    fn uncleared_lead(&self, for_search: bool) -> Option<(Jurisdiction, bool)> {
-        let (lead, needs_search) = self.lead_of(for_search)?;
+    /// records may be denied.
+    fn uncleared_lead(&self, for_search: bool) -> Option<LeadPart> {
+        let lead = self.lead_of(for_search)?;
         let is_cleared = self
             .lead_requests()
-            .any(|view| is_search(view) == needs_search && self.is_cleared(view));
-        (!is_cleared).then_some((lead, needs_search))
+            .any(|view| is_search(view) == lead.is_search && self.is_cleared(view));
+        (!is_cleared).then_some(lead)
     }
 
     /// Checks that a request has a result which the authority may have been told.
@@ -272,8 +300,8 @@ impl Facts {
 
         if own.stage != Stage::Released && view.case.is_some() {
             self.lead_of(own.is_search).ok_or(Obstacle::Unknown)?;
-            if let Some((lead, _)) = self.uncleared_lead(own.is_search) {
-                return Err(Obstacle::Lead(lead));
+            if let Some(lead) = self.uncleared_lead(own.is_search) {
+                return Err(Obstacle::Lead(lead.jurisdiction));
             }
         }
 
@@ -296,7 +324,10 @@ impl Facts {
     pub(crate) fn complete(&self, outline: &mut Outline) {
         let refusal = self.refused_by_panel().and_then(|view| {
             let part = outline.parts.iter().find(|part| part.request == view.id)?;
-            Some(part.status.clone()).filter(|_| !part.is_unmentioned)
+            if part.is_unmentioned {
+                return None;
+            }
+            Some(part.status.clone())
         });
         let only_denies = |part: &Part| match &part.status {
             Status::Searched(report) => report.matches.values().all(|found| found.accounts == 0),
@@ -311,10 +342,11 @@ impl Facts {
             // Outdated records are withheld when their package is made.
             let is_outdated = self.outdated.contains(&part.request)
                 && (denies || matches!(part.status, Status::Searched(_)));
-            let withheld = withheld.clone().filter(|_| denies);
+            let withheld = if denies { withheld.clone() } else { None };
             if let Some(status) = withheld.or(is_outdated.then_some(Status::Open)) {
                 part.status = status;
-                (part.searched_at, part.last_address) = (None, None);
+                part.searched_at = None;
+                part.last_address = None;
                 part.retention.clear();
             }
         }
@@ -342,9 +374,11 @@ impl Facts {
             let mentioned = || outline.parts.iter().filter(|part| !part.is_unmentioned);
             if let Some(lead) = self.uncleared_lead(for_search)
                 && mentioned().any(|part| part.is_search == for_search && part.has_no_records())
-                && mentioned().all(|part| (part.jurisdiction, part.is_search) != lead)
+                && mentioned().all(|part| {
+                    part.jurisdiction != lead.jurisdiction || part.is_search != lead.is_search
+                })
             {
-                outline.add_missing(lead.0, lead.1);
+                outline.add_missing(lead.jurisdiction, lead.is_search);
             }
         }
 

@@ -137,7 +137,8 @@ pub(super) fn correction(heading: &Heading, language: Language) -> LetterText {
         written_at: heading.written_at,
         language,
     };
-    let body = [text::CORRECTION_FAULT, text::CORRECTION_NEXT].map(|it| language.of(it).to_owned());
+    let body =
+        [text::CORRECTION_FAULT, text::CORRECTION_NEXT].map(|texts| language.of(texts).to_owned());
     plain.letter(text::CORRECTION_SUBJECT, &body)
 }
 

@@ -223,7 +223,7 @@ impl Standing {
         // A letter about a request whose records were opened always says that it concerns only a
         // part.
         let is_about_part = is_released && !own.is_search;
-        if let Some(part) = self.missing.first().filter(|_| !is_about_part) {
+        if !is_about_part && let Some(part) = self.missing.first() {
             return Err(Obstacle::Missing(part.jurisdiction));
         }
 

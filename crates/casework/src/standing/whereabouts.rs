@@ -90,8 +90,8 @@ impl Whereabouts {
     }
 
     /// Records a finding, unless a weightier one is known.
-    pub fn note(&mut self, place: Jurisdiction, account: &str, finding: Finding) {
-        let known = self.finding(place, account, Finding::Empty);
+    pub fn note(&mut self, jurisdiction: Jurisdiction, account: &str, finding: Finding) {
+        let known = self.finding(jurisdiction, account, Finding::Empty);
         if *known < finding {
             *known = finding;
         }
@@ -100,29 +100,29 @@ impl Whereabouts {
     /// Records the result of looking up `accounts`.
     pub fn note_holdings(&mut self, holdings: &Holdings, accounts: &[String]) {
         for (index, account) in accounts.iter().enumerate() {
-            for (place, found) in &holdings.looked {
+            for (jurisdiction, found) in &holdings.looked {
                 if found.contains(&index) {
-                    self.note(*place, account, Finding::Records);
+                    self.note(*jurisdiction, account, Finding::Records);
                 }
             }
-            for (place, why) in &holdings.unknown {
-                self.note(*place, account, Finding::Failed(why.clone()));
+            for (jurisdiction, why) in &holdings.unknown {
+                self.note(*jurisdiction, account, Finding::Failed(why.clone()));
             }
         }
     }
 
-    /// Records that `accounts` have to be looked up in `place`, unless they have been. They count
-    /// as failed until [`Self::resolve`] is called, so an interrupted caller leaves the answer
-    /// partial.
-    pub fn expect(&mut self, place: Jurisdiction, accounts: &[String]) {
+    /// Records that `accounts` have to be looked up in `jurisdiction`, unless they have been. They
+    /// count as failed until [`Self::resolve`] is called, so an interrupted caller leaves the
+    /// answer partial.
+    pub fn expect(&mut self, jurisdiction: Jurisdiction, accounts: &[String]) {
         for account in accounts {
-            self.finding(place, account, Finding::Failed(String::new()));
+            self.finding(jurisdiction, account, Finding::Failed(String::new()));
         }
     }
 
     /// Replaces a failed look-up with its result.
-    pub fn resolve(&mut self, place: Jurisdiction, account: &str, finding: Finding) {
-        let known = self.accounts.get_mut(&place);
+    pub fn resolve(&mut self, jurisdiction: Jurisdiction, account: &str, finding: Finding) {
+        let known = self.accounts.get_mut(&jurisdiction);
         if let Some(known @ Finding::Failed(_)) = known.and_then(|known| known.get_mut(account)) {
             *known = finding;
         }
@@ -132,45 +132,64 @@ impl Whereabouts {
     /// left out.
     pub fn unresolved(&self) -> BTreeMap<Jurisdiction, Vec<String>> {
         let mut unresolved = BTreeMap::<Jurisdiction, Vec<String>>::new();
-        for (place, findings) in &self.accounts {
+        for (jurisdiction, findings) in &self.accounts {
             for (account, finding) in findings {
-                if matches!(finding, Finding::Failed(_)) && !self.left_out.contains(place) {
-                    unresolved.entry(*place).or_default().push(account.clone());
+                if matches!(finding, Finding::Failed(_)) && !self.left_out.contains(jurisdiction) {
+                    unresolved
+                        .entry(*jurisdiction)
+                        .or_default()
+                        .push(account.clone());
                 }
             }
         }
         unresolved
     }
 
-    fn finding(&mut self, place: Jurisdiction, account: &str, first: Finding) -> &mut Finding {
-        let findings = self.accounts.entry(place).or_default();
+    fn finding(
+        &mut self,
+        jurisdiction: Jurisdiction,
+        account: &str,
+        first: Finding,
+    ) -> &mut Finding {
+        let findings = self.accounts.entry(jurisdiction).or_default();
         findings.entry(account.to_owned()).or_insert(first)
     }
 
     /// Lists the requests that the order needs besides the `entered` ones.
     pub(super) fn needs(&self, entered: &[PartStanding]) -> impl Iterator<Item = MissingPart> {
-        let searches = self.searchable.difference(&self.refusing).filter(|place| {
-            !entered
-                .iter()
-                .any(|part| part.is_search && part.jurisdiction == **place)
-        });
+        let searches = self
+            .searchable
+            .difference(&self.refusing)
+            .filter(|jurisdiction| {
+                !entered
+                    .iter()
+                    .any(|part| part.is_search && part.jurisdiction == **jurisdiction)
+            });
 
-        let requests = self.accounts.iter().filter_map(|(place, findings)| {
-            let open = findings.values().filter(|it| **it != Finding::Requested);
+        let requests = self.accounts.iter().filter_map(|(jurisdiction, findings)| {
+            let open = findings
+                .values()
+                .filter(|finding| **finding != Finding::Requested);
             let failure = open.clone().find_map(|finding| match finding {
-                Finding::Failed(why) if !self.refusing.contains(place) => Some(why.clone()),
+                Finding::Failed(why) if !self.refusing.contains(jurisdiction) => Some(why.clone()),
                 _ => None,
             });
 
             // A failure comes first, because it does not depend on the records.
             let has_records = open.max() == Some(&Finding::Records);
-            let cause = failure.map(Cause::FailedLookup);
-            Some((place, cause.or(has_records.then_some(Cause::Records))?))
+            let cause = match failure {
+                Some(why) => Cause::FailedLookup(why),
+                None if has_records => Cause::Records,
+                None => return None,
+            };
+            Some((jurisdiction, cause))
         });
-        let needs = searches.map(|place| (place, Cause::Search)).chain(requests);
+        let needs = searches
+            .map(|jurisdiction| (jurisdiction, Cause::Search))
+            .chain(requests);
 
-        needs.map(|(place, cause)| MissingPart {
-            jurisdiction: *place,
+        needs.map(|(jurisdiction, cause)| MissingPart {
+            jurisdiction: *jurisdiction,
             is_search: cause == Cause::Search,
             cause,
         })
