@@ -105,12 +105,12 @@ impl Search {
     pub async fn run(
         &self,
         cluster: &Cluster,
-        places: &[Jurisdiction],
+        jurisdictions: &[Jurisdiction],
         titles: &BTreeMap<Name, String>,
     ) -> CaseList {
         let words = self.with_authorities(titles);
-        let (places, silent) = search_places::choose(cluster, places, &words).await;
-        let pages: Vec<_> = places
+        let (jurisdictions, silent) = search_places::choose(cluster, jurisdictions, &words).await;
+        let pages: Vec<_> = jurisdictions
             .iter()
             .map(|jurisdiction| {
                 let mut ask = SearchCases::new(ShardId::home(*jurisdiction), self.limit);
@@ -126,7 +126,7 @@ impl Search {
             .collect();
 
         let mut pages = join_all(pages).await;
-        pages.extend(silent.into_iter().map(|place| (place, None)));
+        pages.extend(silent.into_iter().map(|jurisdiction| (jurisdiction, None)));
         self.merge(pages)
     }
 
@@ -165,7 +165,7 @@ impl Search {
         for state in RequestState::ALL {
             let count = totals
                 .iter()
-                .filter(|(of, _)| *of == state)
+                .filter(|(counted, _)| *counted == state)
                 .fold(0, |sum: u32, (_, count)| sum.saturating_add(*count));
             if count > 0 {
                 list.totals.push(StateTotal::new(state, count));
@@ -193,8 +193,12 @@ impl Search {
             (passed, beyond)
         };
         list.offset = earlier;
-        list.previous = page.first().filter(|_| earlier > 0).map(place_text);
-        list.next = page.last().filter(|_| later > 0).map(place_text);
+        if earlier > 0 {
+            list.previous = page.first().map(place_text);
+        }
+        if later > 0 {
+            list.next = page.last().map(place_text);
+        }
         list.requests = page.iter().map(views::unsignable).collect();
 
         list

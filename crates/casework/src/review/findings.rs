@@ -23,16 +23,15 @@ pub async fn has_findings(cluster: &Cluster, view: &RequestView) -> Result<bool,
         return Ok(true);
     }
 
-    let Some(case) = view
-        .case
-        .as_ref()
-        .filter(|_| request.purpose != Purpose::Search)
-    else {
+    if request.purpose == Purpose::Search {
+        return Ok(false);
+    }
+    let Some(case) = &view.case else {
         return Ok(false);
     };
 
-    let place = request.jurisdiction;
-    let thefts = match ask_partition(cluster, ShardId::home(place)).await {
+    let jurisdiction = request.jurisdiction;
+    let thefts = match ask_partition(cluster, ShardId::home(jurisdiction)).await {
         // Earlier releases do not tell reviewers about thefts.
         Err(CallFailure::NotAuthorised(_)) => Vec::new(),
         thefts => thefts?,
@@ -41,9 +40,10 @@ pub async fn has_findings(cluster: &Cluster, view: &RequestView) -> Result<bool,
         return Ok(false);
     }
 
-    let of_order = find_requests(cluster, place, Vec::new(), Some(case.ticket.order)).await?;
+    let of_order =
+        find_requests(cluster, jurisdiction, Vec::new(), Some(case.ticket.order)).await?;
     for other in of_order.requests {
-        let other = find_request(cluster, place, other.id).await?;
+        let other = find_request(cluster, jurisdiction, other.id).await?;
         if other.is_some_and(|other| other.request.purpose == Purpose::Search) {
             return Ok(true);
         }

@@ -50,12 +50,12 @@ impl Signers {
 /// Returns [`CallFailure`] if the request is unknown, or the vaults do not answer.
 pub async fn events(
     cluster: &Cluster,
-    of: OfRequest,
+    request_key: OfRequest,
     signers: &Signers,
 ) -> Result<Vec<CaseEvent>, CallFailure> {
-    let ask = ReadHistory::new(of.jurisdiction, of.request);
+    let ask = ReadHistory::new(request_key.jurisdiction, request_key.request);
     let leaves: Vec<OpenedLeaf> = cluster.send(ask.shard, calls::READ_HISTORY, &ask).await?;
-    let view = read_request(cluster, of.jurisdiction, of.request).await?;
+    let view = read_request(cluster, request_key.jurisdiction, request_key.request).await?;
     Ok(events_from_leaves(&view, &leaves, signers))
 }
 

@@ -59,23 +59,23 @@ impl Matches {
     }
 }
 
-/// Returns the `places` that may get a search for these words, and those that did not list their
-/// requests.
+/// Returns the `jurisdictions` that may get a search for these words, and those that did not list
+/// their requests.
 pub(super) async fn choose(
     cluster: &Cluster,
-    places: &[Jurisdiction],
+    jurisdictions: &[Jurisdiction],
     words: &[(String, Vec<Name>)],
 ) -> (Vec<Jurisdiction>, Vec<Jurisdiction>) {
     let words = number_words(words);
-    if words.is_empty() || places.len() < 2 {
-        return (places.to_vec(), Vec::new());
+    if words.is_empty() || jurisdictions.len() < 2 {
+        return (jurisdictions.to_vec(), Vec::new());
     }
     let mut listing = Vec::new();
-    for place in places {
-        listing.push(list_matches(cluster, *place, &words));
+    for jurisdiction in jurisdictions {
+        listing.push(list_matches(cluster, *jurisdiction, &words));
     }
     let lists = join_all(listing).await;
-    choose_among(places, &lists, &words)
+    choose_among(jurisdictions, &lists, &words)
 }
 
 fn number_words(words: &[(String, Vec<Name>)]) -> Vec<NumberWord<'_>> {
@@ -99,10 +99,10 @@ fn number_words(words: &[(String, Vec<Name>)]) -> Vec<NumberWord<'_>> {
 /// incomplete.
 async fn list_matches(
     cluster: &Cluster,
-    place: Jurisdiction,
+    jurisdiction: Jurisdiction,
     words: &[NumberWord<'_>],
 ) -> Option<Matches> {
-    let shard = ShardId::home(place);
+    let shard = ShardId::home(jurisdiction);
     let mut list = ListRequests {
         shard,
         after: None,
@@ -131,7 +131,7 @@ async fn list_matches(
 }
 
 fn choose_among(
-    places: &[Jurisdiction],
+    jurisdictions: &[Jurisdiction],
     lists: &[Option<Matches>],
     words: &[NumberWord<'_>],
 ) -> (Vec<Jurisdiction>, Vec<Jurisdiction>) {
@@ -146,13 +146,13 @@ fn choose_among(
 
     let mut chosen = Vec::new();
     let mut silent = Vec::new();
-    for (place, list) in places.iter().zip(lists) {
+    for (jurisdiction, list) in jurisdictions.iter().zip(lists) {
         match list {
             Some(list) if list.together.iter().any(|set| set.is_superset(&required)) => {
-                chosen.push(*place);
+                chosen.push(*jurisdiction);
             }
             Some(_) => {}
-            None => silent.push(*place),
+            None => silent.push(*jurisdiction),
         }
     }
 

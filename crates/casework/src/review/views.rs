@@ -112,7 +112,9 @@ fn case(view: &CaseView) -> CaseDetail {
 pub fn detail(view: &RequestView) -> RequestDetail {
     let request = &view.request;
     let mut steps = next_step::progress(view).steps;
-    steps.extend(awaits_comparison(view, &[]).then_some(PendingStep::Comparison));
+    if awaits_comparison(view, &[]) {
+        steps.push(PendingStep::Comparison);
+    }
 
     let mut detail = RequestDetail {
         id: view.id,
