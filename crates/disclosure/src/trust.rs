@@ -324,8 +324,10 @@ impl JurisdictionTrust {
 
     /// Returns an edge's key, if the edge may also open new sessions. A retired edge may not.
     pub fn active_edge(&self, name: &Name) -> Option<&IdentityKey> {
+        if self.retired_edges.contains(name) {
+            return None;
+        }
         self.edge(name)
-            .filter(|_| !self.retired_edges.contains(name))
     }
 
     /// Returns the first theft of an edge that the trust file lists, and that is not among the

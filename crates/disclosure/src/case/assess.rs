@@ -38,12 +38,15 @@ pub fn evaluate_case(
     now: Timestamp,
 ) -> Result<Vec<(Jurisdiction, Evaluation)>, PolicyRefusal> {
     let id = request.id();
+    if case.request() != id {
+        return Err(PolicyRefusal::OtherRequest);
+    }
+
     let (place, history) = sources
         .follower
         .facts()
         .request(id)
         .and_then(|history| history.logged().zip(Some(history)))
-        .filter(|_| case.request() == id)
         .ok_or(PolicyRefusal::OtherRequest)?;
     let selection = history.selection(case.selection());
 

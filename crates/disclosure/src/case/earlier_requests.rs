@@ -446,7 +446,7 @@ impl EarlierRequests {
 
             entries.push(EarlierEntry {
                 scope: &earlier.scope,
-                entered_at: entered_at.filter(|_| is_repeated),
+                entered_at: if is_repeated { entered_at } else { None },
                 may_open: history.is_none_or(may_open),
             });
         }

@@ -145,9 +145,10 @@ pub(crate) fn find_subjects(
     let scope = order_scope(opened)?;
     let mut subjects = FoundSubjects::new();
     for (text, record) in &search_results.records {
-        let identifier = Identifier::parse(text)
-            .filter(|_| accounts.contains(text))
-            .ok_or(SearchResultRefusal::NotNamed)?;
+        if !accounts.contains(text) {
+            return Err(SearchResultRefusal::NotNamed);
+        }
+        let identifier = Identifier::parse(text).ok_or(SearchResultRefusal::NotNamed)?;
         let (from, to) = match (&identifier, &scope) {
             (Identifier::Ip(address), Some(scope)) => scope
                 .address_minutes(*address)
@@ -243,10 +244,12 @@ impl SearchResultSources<'_> {
         let header = record.verify(certificate.body(), edge)?;
         let jurisdiction = self.trust.jurisdiction();
         let kind = identifier.category();
+        if (label.jurisdiction, label.category) != (jurisdiction, kind) {
+            return Err(SearchResultRefusal::Elsewhere);
+        }
         let subject = self
             .pseudonyms
             .first_pseudonym(label.pseudonym_version, label.subject)
-            .filter(|_| (label.jurisdiction, label.category) == (jurisdiction, kind))
             .ok_or(SearchResultRefusal::Elsewhere)?;
 
         // A number belongs to its user until another user confirms it, so any confirmation before
@@ -261,8 +264,10 @@ impl SearchResultSources<'_> {
         let key = self
             .keys
             .period_key(jurisdiction, body.kid)
-            .filter(|_| !self.is_due(&certificate, &body.kid))
             .ok_or(no_part.clone())?;
+        if self.is_due(&certificate, &body.kid) {
+            return Err(no_part);
+        }
 
         let part = self
             .supplied

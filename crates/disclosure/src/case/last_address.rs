@@ -79,8 +79,11 @@ impl LastAddresses {
         place: LeafPlace,
         sources: &CaseSources<'_>,
     ) -> Result<(), CaseRefusal> {
-        let ordered = order.scope.last_address;
-        let ordered = ordered.filter(|_| request.purpose != Purpose::Search);
+        let ordered = if request.purpose == Purpose::Search {
+            None
+        } else {
+            order.scope.last_address
+        };
         if ordered.is_some() != request.asks_for_last_address() {
             return Err(CaseRefusal::Differs("scope.last_address"));
         }

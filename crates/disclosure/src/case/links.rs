@@ -45,9 +45,11 @@ impl EarlierBlocks {
             &path,
         )
         .ok()?;
-        BlocksRoot::in_leaf(&proven.leaf.content, partition)
-            .filter(|_| proven.leaf.logged_at <= until)
-            .map(Self)
+
+        if proven.leaf.logged_at > until {
+            return None;
+        }
+        BlocksRoot::in_leaf(&proven.leaf.content, partition).map(Self)
     }
 
     /// Returns the size of the tree, to which a block's proof must refer.

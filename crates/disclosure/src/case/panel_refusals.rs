@@ -32,7 +32,8 @@ impl CaseAssembly<'_> {
             forum
                 .into_iter()
                 .chain([self.request.jurisdiction])
-                .filter_map(|place| self.sources.policies.get(place)?.quorum().rights_panel)
+                .filter_map(|jurisdiction| self.sources.policies.get(jurisdiction))
+                .filter_map(|policy| policy.quorum().rights_panel)
                 .fold(2, u8::max)
         };
 
@@ -47,10 +48,11 @@ impl CaseAssembly<'_> {
 
         let refused = requests_logged_before(follower, self.place)
             .filter_map(|(id, _)| {
-                self.deciding_vote(id, || quorum(id))
-                    .filter(|_| !has_consent(id))
-                    .or_else(|| refusal_leaf(follower, id, || has_consent(id)))
-                    .filter(|_| shares_subject(id))
+                let refusal = match self.deciding_vote(id, || quorum(id)) {
+                    Some(vote) if !has_consent(id) => vote,
+                    _ => refusal_leaf(follower, id, || has_consent(id))?,
+                };
+                shares_subject(id).then_some(refusal)
             })
             .min()?;
 
@@ -100,7 +102,10 @@ impl CaseAssembly<'_> {
 
         let demanded = review_quorum(self.request, self.sources);
         Role::ALL.into_iter().all(|role| {
-            let approvals = seats.iter().filter(|(of, _)| *of == role).count();
+            let approvals = seats
+                .iter()
+                .filter(|(seat_role, _)| *seat_role == role)
+                .count();
             approvals >= usize::from(trust.roster().committee(role).needed.max(demanded.of(role)))
         })
     }

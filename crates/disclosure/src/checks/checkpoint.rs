@@ -331,13 +331,15 @@ fn check_recomputed_root(
 
     // A follower that is catching up after a fork lacks leaves that the member has acted on, such
     // as a recall.
-    let own_root = follower
-        .root_at(offered.size)
-        .filter(|_| !follower.is_catching_up())
-        .ok_or(CheckpointRefusal::NotFolded {
-            size: offered.size,
-            folded: follower.size(),
-        })?;
+    let own_root = match follower.root_at(offered.size) {
+        Some(root) if !follower.is_catching_up() => root,
+        _ => {
+            return Err(CheckpointRefusal::NotFolded {
+                size: offered.size,
+                folded: follower.size(),
+            });
+        }
+    };
 
     if own_root != offered.root {
         return Err(CheckpointRefusal::Fork {

@@ -114,9 +114,12 @@ impl IndexVerifier {
         (trust, policies): (&JurisdictionTrust, &PolicyCopies),
         now: Timestamp,
     ) -> Result<Self, IndexRefusal> {
-        let belong_together = labels.request() == request.id();
+        if labels.request() != request.id() {
+            return Err(IndexRefusal::OtherRequest);
+        }
+
         let history = follower.facts().request(request.id());
-        let whole_selection = labels.parts().first().filter(|_| belong_together);
+        let whole_selection = labels.parts().first();
         let (_, frozen) = history
             .zip(whole_selection)
             .and_then(|(history, (_, whole))| history.selection(*whole))

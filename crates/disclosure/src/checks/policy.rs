@@ -371,9 +371,13 @@ fn check_panel(
     quorum: &QuorumCertificate,
     case: &KnownCase,
 ) -> Result<(), PolicyRefusal> {
-    let Some(facts) = case.facts().filter(|_| !quorum.objections().is_empty()) else {
+    if quorum.objections().is_empty() {
+        return Ok(());
+    }
+    let Some(facts) = case.facts() else {
         return Ok(());
     };
+
     let cleared = facts
         .panel
         .iter()

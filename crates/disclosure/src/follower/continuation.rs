@@ -172,7 +172,7 @@ impl ExpectedLogStart {
             _ => None,
         };
 
-        let expected = self.0.as_ref().filter(|_| index == 1);
+        let expected = if index == 1 { self.0.as_ref() } else { None };
         match (expected, signed) {
             (None, None) => true,
             (Some((expected, roster, former)), Some(signed)) => {

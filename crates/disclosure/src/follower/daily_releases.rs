@@ -59,11 +59,12 @@ impl DailyReleases {
 
     /// Adds a new release. `before` has the earlier releases of the same request.
     pub(crate) fn add_release(&mut self, before: &[LoggedRelease], release: &LoggedRelease) {
-        let place = |release: &LoggedRelease| (release.seat(), utc_day(release.place.logged_at));
-        let (seat, day) = place(release);
+        let seat_and_day =
+            |release: &LoggedRelease| (release.seat(), utc_day(release.place.logged_at));
+        let (seat, day) = seat_and_day(release);
         let earlier_records = before
             .iter()
-            .filter(|other| place(other) == (seat, day))
+            .filter(|other| seat_and_day(other) == (seat, day))
             .map(|other| other.intent.count)
             .max();
 

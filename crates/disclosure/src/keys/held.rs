@@ -363,12 +363,14 @@ impl HeldRecordsVerifier<'_> {
             .edge(&body.edge)
             .ok_or_else(|| HeldRefusal::UnknownEdge(body.edge.clone()))?;
         let jurisdiction = self.trust.jurisdiction();
+        if body.shard.jurisdiction != jurisdiction {
+            return Err(HeldRefusal::Certificate(sid));
+        }
         let certificate = self
             .certificates
             .iter()
             .find(|certificate| certificate.period_of(&body.kid).is_some())
-            .filter(|c| c.body().jurisdiction == jurisdiction)
-            .filter(|_| body.shard.jurisdiction == jurisdiction)
+            .filter(|certificate| certificate.body().jurisdiction == jurisdiction)
             .ok_or(HeldRefusal::Certificate(sid))?;
 
         let verified = header.clone().verify_under(certificate.body(), &edge_key);

@@ -409,8 +409,12 @@ pub fn searches<'a>(log: impl IntoIterator<Item = &'a LeafContent>) -> BTreeSet<
         };
 
         let counted = released.take();
-        searches.extend(counted.filter(|_| events.contains(CaseEvent::NoData)));
-        others.extend(counted.filter(|_| events.contains(CaseEvent::Disclosed)));
+        if events.contains(CaseEvent::NoData) {
+            searches.extend(counted);
+        }
+        if events.contains(CaseEvent::Disclosed) {
+            others.extend(counted);
+        }
     }
 
     roles.retain(|request, roles| roles.len() == Role::ALL.len() && !others.contains(request));
@@ -570,7 +574,11 @@ fn delivery_imbalance(
             .unwrap_or_default()
     });
 
-    let released = by_role.min().filter(|_| !is_search).unwrap_or_default();
+    let released = if is_search {
+        0
+    } else {
+        by_role.min().unwrap_or_default()
+    };
     let imbalance = Imbalance::Delivered {
         request,
         leaf,
