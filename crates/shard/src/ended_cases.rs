@@ -112,9 +112,13 @@ pub(crate) fn forget(machine: &mut Machine<'_>) -> Result<Outcome, Stop> {
 
     // In a frozen shard, this command only advances the log time.
     let row: Option<ForgettingRow> = read(machine.reader(), FORGETTING, &[])?;
-    let Some(mut row) = row.filter(|_| machine.state.frozen.is_none()) else {
+    if machine.state.frozen.is_some() {
+        return Ok(swept(0, false));
+    }
+    let Some(mut row) = row else {
         return Ok(swept(0, false));
     };
+
     if row.noted != BacklogProgress::All {
         row.noted = schedule_backlog(machine, row.noted)?;
         write(machine.store, FORGETTING, &[], &row)?;
@@ -135,9 +139,9 @@ pub(crate) fn forget(machine: &mut Machine<'_>) -> Result<Outcome, Stop> {
     let mut more = due.len() == NOTED_PER_STEP;
     for (key, what, id) in due {
         let room = ROWS_PER_STEP.saturating_sub(deleted);
-        let (gone, is_done) = forget_one(machine, what, &id, room)?;
-        deleted += gone;
-        if !is_done {
+        let step = forget_one(machine, what, &id, room)?;
+        deleted += step.deleted;
+        if !step.is_done {
             more = true;
             break;
         }
@@ -153,16 +157,39 @@ pub(crate) fn forget(machine: &mut Machine<'_>) -> Result<Outcome, Stop> {
     Ok(swept(deleted, more))
 }
 
-/// Carries out one scheduled deletion within a budget of `room` rows. Returns the number of rows
-/// deleted, and whether the deletion is complete.
+/// The result of one step of a scheduled deletion.
+struct DeletionStep {
+    /// The number of rows that count against the budget.
+    deleted: usize,
+    /// Whether the deletion can leave the schedule.
+    is_done: bool,
+}
+
+impl DeletionStep {
+    fn done(deleted: usize) -> Self {
+        Self {
+            deleted,
+            is_done: true,
+        }
+    }
+
+    fn unfinished(deleted: usize) -> Self {
+        Self {
+            deleted,
+            is_done: false,
+        }
+    }
+}
+
+/// Carries out one scheduled deletion within a budget of `room` rows.
 fn forget_one(
     machine: &mut Machine<'_>,
     what: DeletionKind,
     id: &[u8; 32],
     room: usize,
-) -> Result<(usize, bool), StoreError> {
+) -> Result<DeletionStep, StoreError> {
     if room == 0 {
-        return Ok((0, false));
+        return Ok(DeletionStep::unfinished(0));
     }
 
     match what {
@@ -173,7 +200,7 @@ fn forget_one(
 
     let gone = delete_prefix(machine, SELECTIONS, id, room)?;
     if gone == room {
-        return Ok((gone, false));
+        return Ok(DeletionStep::unfinished(gone));
     }
 
     machine.store.delete(PARTS, id)?;
@@ -187,7 +214,7 @@ fn forget_one(
         extensions::forget(machine, &RequestId(*id))?;
     }
 
-    Ok((gone + 1, true))
+    Ok(DeletionStep::done(gone + 1))
 }
 
 fn delete_prefix(
@@ -240,9 +267,9 @@ fn forget_indexes(machine: &mut Machine<'_>, row: &RequestRow) -> Result<(), Sto
     triage_row::ask_nobody(machine, row)
 }
 
-fn forget_request(machine: &mut Machine<'_>, rd: &RequestId) -> Result<(usize, bool), StoreError> {
+fn forget_request(machine: &mut Machine<'_>, rd: &RequestId) -> Result<DeletionStep, StoreError> {
     let Some(row) = request_rows::load(machine.reader(), rd)? else {
-        return Ok((1, true));
+        return Ok(DeletionStep::done(1));
     };
 
     let now = machine.deletion_time();
@@ -251,7 +278,7 @@ fn forget_request(machine: &mut Machine<'_>, rd: &RequestId) -> Result<(usize, b
         requests::intake_notes::extended_until(machine.reader(), &row.request, now)?.is_some();
     if is_secret || (is_notice_owed && now < request_until(&row).plus(NOTICE_AWAITED)) {
         schedule_deletion(machine, now.plus(COPIES_KEPT), DeletionKind::Request, &rd.0)?;
-        return Ok((1, true));
+        return Ok(DeletionStep::done(1));
     }
 
     // A statement that the subjects were informed may have added index rows since they were first
@@ -271,12 +298,12 @@ fn forget_request(machine: &mut Machine<'_>, rd: &RequestId) -> Result<(usize, b
         machine.store.delete(table, &rd.0)?;
     }
 
-    Ok((6, true))
+    Ok(DeletionStep::done(6))
 }
 
-fn forget_hold(machine: &mut Machine<'_>, id: &HoldId) -> Result<(usize, bool), StoreError> {
+fn forget_hold(machine: &mut Machine<'_>, id: &HoldId) -> Result<DeletionStep, StoreError> {
     let Some(row) = hold_rows::load(machine.reader(), *id)? else {
-        return Ok((1, true));
+        return Ok(DeletionStep::done(1));
     };
 
     // An order that was signed this long ago can no longer place a hold, so its use need not be
@@ -296,7 +323,7 @@ fn forget_hold(machine: &mut Machine<'_>, id: &HoldId) -> Result<(usize, bool), 
         machine.store.delete(table, &id.0)?;
     }
 
-    Ok((4, true))
+    Ok(DeletionStep::done(4))
 }
 
 /// Schedules the next batch of data that is older than [`Feature::CaseDeletion`], and returns the
@@ -345,8 +372,10 @@ fn ask_members(machine: &mut Machine<'_>, after: u32) -> Result<Option<u32>, Sto
 /// Returns the request number after which the next batch starts, or `None` if this batch was the
 /// last.
 fn last_number(rows: &[Row]) -> Result<Option<u32>, StoreError> {
+    if rows.len() != NOTED_PER_STEP {
+        return Ok(None);
+    }
     rows.last()
-        .filter(|_| rows.len() == NOTED_PER_STEP)
         .map(|(key, _)| tail_u32(REQUEST_NUMBERS, key))
         .transpose()
 }
@@ -377,7 +406,11 @@ fn note_holds(
             )?;
         }
     }
-    Ok(rows.last().map(|(id, _)| *id).filter(|_| more))
+
+    if !more {
+        return Ok(None);
+    }
+    Ok(rows.last().map(|(id, _)| *id))
 }
 
 /// Schedules the deletion of the next batch of older parts of selections. A part does not record
@@ -395,5 +428,7 @@ fn note_parts(
         schedule_deletion(machine, due, DeletionKind::Part, &rd)?;
         last = Some(RequestId(rd));
     }
-    Ok(last.filter(|_| rows.len() == NOTED_PER_STEP))
+
+    let more = rows.len() == NOTED_PER_STEP;
+    Ok(if more { last } else { None })
 }

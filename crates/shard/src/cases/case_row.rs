@@ -275,10 +275,12 @@ impl CaseRow {
     /// Returns the time by which the request must be decided. It may be before the request's entry.
     pub(crate) fn decide_by(&self, row: &RequestRow) -> Option<Timestamp> {
         let terms = self.terms?;
-        match overdue_at_entry(&terms).filter(|_| self.counts_from_arrival) {
-            Some(overdue) => Some(row.logged_at.minus(overdue)),
-            None => Some(row.logged_at.plus(seconds(terms.decide_within_s)?)),
+        if self.counts_from_arrival
+            && let Some(overdue) = overdue_at_entry(&terms)
+        {
+            return Some(row.logged_at.minus(overdue));
         }
+        Some(row.logged_at.plus(seconds(terms.decide_within_s)?))
     }
 
     /// Returns the time at which an incomplete request lapses unless the authority corrects it.
@@ -316,10 +318,11 @@ impl CaseRow {
     /// deadline is extended to cover both, unless a late entry has prolonged the wait.
     pub(crate) fn late_after(&self, row: &RequestRow) -> Option<Timestamp> {
         let is_prolonged = self.counts_from_arrival && is_wait_prolonged(&self.terms?);
-        let window = self
-            .window_until()
-            .map(|until| until.plus(WINDOW_GRACE))
-            .filter(|_| self.notice.notified_with_order && !is_prolonged);
+        let window = if self.notice.notified_with_order && !is_prolonged {
+            self.window_until().map(|until| until.plus(WINDOW_GRACE))
+        } else {
+            None
+        };
         Some(self.decide_by(row)?.max(window.unwrap_or_default()))
     }
 
@@ -351,14 +354,13 @@ impl CaseRow {
             return None;
         }
 
-        let correct_by = self
-            .correct_by()
-            .filter(|_| state == RequestState::Incomplete);
-        let window = self
-            .window_until()
-            .filter(|_| state == RequestState::HeldForAuthority);
+        let state_ends = match state {
+            RequestState::Incomplete => self.correct_by(),
+            RequestState::HeldForAuthority => self.window_until(),
+            _ => None,
+        };
 
-        [Some(row.request.not_after), validate_by, correct_by, window]
+        [Some(row.request.not_after), validate_by, state_ends]
             .into_iter()
             .flatten()
             .min()

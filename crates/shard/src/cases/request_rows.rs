@@ -81,10 +81,11 @@ pub fn kept_by_requests(
     let now = deletion_time(store, now)?;
     let limit = limit.clamp(1, SHORT_PAGE);
     let rows = rows_after(store, REQUEST_NUMBERS, &after.to_be_bytes(), limit)?;
-    let last = rows
-        .last()
-        .filter(|_| rows.len() == limit)
-        .map(|(key, _)| tail_u32(REQUEST_NUMBERS, key));
+    let last = if rows.len() == limit {
+        rows.last().map(|(key, _)| tail_u32(REQUEST_NUMBERS, key))
+    } else {
+        None
+    };
 
     let mut kept = Vec::new();
     for (_, rd) in &rows {

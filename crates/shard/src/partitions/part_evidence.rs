@@ -119,9 +119,12 @@ pub fn part_page(
     size: u64,
 ) -> Result<Option<PartPage>, StoreError> {
     let state: ShardState = read_required(store, STATE, &[])?;
-    let Some(row) = load_part(store, &request)?.filter(|_| size <= state.leaves) else {
+    let Some(row) = load_part(store, &request)? else {
         return Ok(None);
     };
+    if size > state.leaves {
+        return Ok(None);
+    }
 
     let evidence = pages::evidence(store, state.shard, &request, from, limit.min(PAGE))?;
     let Some(leaf) = prove(store, row.leaf_index, size)? else {

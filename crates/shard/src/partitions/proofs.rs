@@ -107,10 +107,14 @@ fn find_signer(
         && origins
             .iter()
             .any(|origin| proof.is_for(origin, home, action));
+    if !is_valid {
+        return Ok(None);
+    }
+
     let owner = rights
         .iter()
         .find_map(|right| root.signers.owner(*right, &proof.key()));
-    Ok(owner.filter(|_| is_valid).cloned())
+    Ok(owner.cloned())
 }
 
 fn accept_unfreeze(machine: &mut Machine<'_>, root: &Root, proofs: &[Proof]) -> Result<(), Stop> {
@@ -169,9 +173,12 @@ pub(super) fn note_freeze(machine: &mut Machine<'_>) -> Result<(), StoreError> {
 /// their signatures.
 pub(super) fn spend_unfreeze(machine: &mut Machine<'_>) -> Result<(), Stop> {
     let store = machine.reader();
-    let Some(root) = demanding_root(store)?.filter(|_| machine.state.frozen.is_some()) else {
+    let Some(root) = demanding_root(store)? else {
         return Ok(());
     };
+    if machine.state.frozen.is_none() {
+        return Ok(());
+    }
 
     let frozen_at: Timestamp = read(store, HOME_PROOFS, FROZEN_AT)?.unwrap_or_default();
     let mut unspent = BTreeMap::new();

@@ -82,7 +82,12 @@ pub fn signed_holds(
 ) -> Result<(Vec<SignedHold>, Option<HoldId>), StoreError> {
     let now = deletion_time(store, now)?;
     let (rows, has_more) = hold_rows::page(store, after, PAGE)?;
-    let next = rows.last().filter(|_| has_more).map(|(id, _)| *id);
+    let next = if has_more {
+        rows.last().map(|(id, _)| *id)
+    } else {
+        None
+    };
+
     let mut signed = Vec::new();
     for (_, row) in rows {
         let logged = holds::signers::signed_decisions(store, &row)?;
@@ -111,7 +116,9 @@ pub(super) fn accept(machine: &mut Machine<'_>, holds: Vec<SignedHold>) -> Resul
             let is_news = end.is_some_and(|end| end > until) || (is_release && known.0 > 0);
             if is_news && is_genuine(machine, id, &decision)? {
                 until = end.unwrap_or(until);
-                released_by.extend(is_release.then_some(decision.role));
+                if is_release {
+                    released_by.push(decision.role);
+                }
             }
         }
 

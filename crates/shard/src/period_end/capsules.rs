@@ -80,8 +80,8 @@ impl CapsulesRow {
 
     /// Returns whether the approver announced the destruction of its keys in an earlier log, before
     /// a continuation.
-    pub(crate) fn had_intent(&self, of: &SeatedApprover) -> bool {
-        self.before.contains(of)
+    pub(crate) fn had_intent(&self, approver: &SeatedApprover) -> bool {
+        self.before.contains(approver)
     }
 }
 

@@ -220,24 +220,32 @@ pub(crate) fn rescan_for_request(
     Ok(())
 }
 
-/// Returns whether an active hold or open request needs a record of the period, and whether more
-/// requests remain to be examined.
-pub(crate) fn is_needed(
+/// Whether an active hold or open request needs a record of a key period.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum PeriodNeed {
+    Needed,
+    Unneeded,
+    /// More requests remain to be examined.
+    Undecided,
+}
+
+/// Examines the period's holds and the next batch of requests.
+pub(crate) fn find_need(
     machine: &Machine<'_>,
     number: u32,
     row: &mut ErasureRow,
-) -> Result<(bool, bool), StoreError> {
+) -> Result<PeriodNeed, StoreError> {
     let store = machine.reader();
     let now = machine.stamp;
     if let Some((_, closed)) = &row.closed {
         for held in &closed.holds {
             if is_still_held(store, held.hold, now)? {
-                return Ok((true, false));
+                return Ok(PeriodNeed::Needed);
             }
         }
 
         if closed.others > 0 {
-            return Ok((true, false));
+            return Ok(PeriodNeed::Needed);
         }
     }
 
@@ -246,12 +254,16 @@ pub(crate) fn is_needed(
     for (key, rd) in &rows {
         let request: RequestRow = read_required(store, REQUESTS, rd)?;
         if request.periods.contains(&number) && request_holds(&request, now) {
-            return Ok((true, false));
+            return Ok(PeriodNeed::Needed);
         }
         row.looked = tail_u32(REQUEST_NUMBERS, key)?;
     }
 
-    Ok((false, rows.len() == REQUESTS_PER_STEP))
+    Ok(if rows.len() == REQUESTS_PER_STEP {
+        PeriodNeed::Undecided
+    } else {
+        PeriodNeed::Unneeded
+    })
 }
 
 /// Returns the next command that closes or deletes a key period. `whole` says that the jurisdiction

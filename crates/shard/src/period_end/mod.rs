@@ -91,9 +91,10 @@ impl ErasureRow {
         store: &dyn ReadStore,
         number: u32,
     ) -> Result<Option<&PeriodClosed>, StoreError> {
-        let is_behind = self.closing.is_some() || holders::is_behind(store, number)?;
-        let closed = self.closed.as_ref().filter(|_| !is_behind);
-        Ok(closed.map(|(_, closed)| closed))
+        if self.closing.is_some() || holders::is_behind(store, number)? {
+            return Ok(None);
+        }
+        Ok(self.closed.as_ref().map(|(_, closed)| closed))
     }
 }
 
@@ -241,7 +242,7 @@ pub(crate) fn record(machine: &mut Machine<'_>, said: ErasureStep) -> Result<Out
             )?;
 
             let is_gone = capsules.is_some_and(|row| row.had_intent(&(role, slot, signer)));
-            if let Some(hold) = needs.filter(|_| !is_gone) {
+            if !is_gone && let Some(hold) = needs {
                 return Err(ErasureRejection::Held(hold).into());
             }
 

@@ -5,6 +5,7 @@ use bailiwick_envelope::leaf::LeafContent;
 use bailiwick_types::store::StoreError;
 use bailiwick_types::{KeyId, Role};
 
+use super::compat::PeriodNeed;
 use super::holders::is_held;
 use super::{RECHECK_AFTER, capsules, compat, load_due_period, step_outcome};
 use crate::compat::Feature;
@@ -60,17 +61,19 @@ pub(crate) fn shred(
     }
 
     partitioned::check_period(machine, number)?;
-    let (needed, more) = if machine.has(Feature::LivePeriods)? {
-        (is_home && is_held(machine.reader(), number)?, false)
+    let need = if !machine.has(Feature::LivePeriods)? {
+        compat::find_need(machine, number, &mut row)?
+    } else if is_home && is_held(machine.reader(), number)? {
+        PeriodNeed::Needed
     } else {
-        compat::is_needed(machine, number, &mut row)?
+        PeriodNeed::Unneeded
     };
-    if needed {
+    if need == PeriodNeed::Needed {
         row.again = machine.stamp.plus(RECHECK_AFTER);
     }
 
     let mut gone = 0;
-    if !needed && !more {
+    if need == PeriodNeed::Unneeded {
         if let Some(deleted) = retention::numbers::clear(machine, number)? {
             // The home group asks another partition only once, so that must go on by itself.
             if let Some(mut live) = live_periods::load(machine.reader(), number)? {
@@ -90,7 +93,7 @@ pub(crate) fn shred(
     }
 
     save(machine, number, &row)?;
-    Ok(step_outcome(gone, !needed))
+    Ok(step_outcome(gone, need != PeriodNeed::Needed))
 }
 
 /// Deletes all of a period's records, and returns their number. They go before the sessions, so

@@ -199,7 +199,10 @@ fn seated_approvers(
 /// Returns whether these approvers include a quorum of each committee.
 fn are_enough(period: &PeriodRow, members: &[SeatedApprover]) -> bool {
     Role::ALL.into_iter().all(|role| {
-        let count = members.iter().filter(|(of, _, _)| *of == role).count();
+        let count = members
+            .iter()
+            .filter(|(seat_role, _, _)| *seat_role == role)
+            .count();
         count >= usize::from(period.threshold(role).needed())
     })
 }

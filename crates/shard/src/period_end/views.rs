@@ -57,7 +57,8 @@ pub fn page(
         last = Some(number);
     }
 
-    Ok((views, last.filter(|_| rows.len() == SHORT_PAGE)))
+    let next = if rows.len() == SHORT_PAGE { last } else { None };
+    Ok((views, next))
 }
 
 fn period_end_view(period: PeriodRow, end: ErasureRow) -> PeriodEnd {

@@ -74,8 +74,13 @@ pub fn kept_by_holds(
     open.retain(|id| after.is_none_or(|after| *id > after));
     open.sort_unstable();
 
-    let last = open.get(limit - 1).copied().filter(|_| open.len() > limit);
+    let last = if open.len() > limit {
+        open.get(limit - 1).copied()
+    } else {
+        None
+    };
     open.truncate(limit);
+
     let mut kept = Vec::new();
     for id in open {
         let standing = hold_rows::load(store, id)?.filter(|row| row.holds_at(now));

@@ -47,8 +47,7 @@ pub fn overview(store: &dyn ReadStore, now: Timestamp) -> Result<ShardOverview, 
     for (_, row) in period_end::periods(store)? {
         if row.not_after > now && !row.is_lasting() {
             if row.not_before <= now {
-                let of = |role| (role, row.threshold(role));
-                overview.thresholds = Some(Role::ALL.map(of));
+                overview.thresholds = Some(Role::ALL.map(|role| (role, row.threshold(role))));
             }
             periods.push((row.not_before, row.not_after));
         }

@@ -136,9 +136,9 @@ pub(super) fn request_view(
         let until = case
             .as_ref()
             .map_or(until, |case| until.max(case.notice.secret_until));
-        awaited.retain(|it| {
+        awaited.retain(|step| {
             !matches!(
-                it,
+                step,
                 Awaited::Notice | Awaited::AuthorityNotice | Awaited::Secrecy(_)
             )
         });
@@ -223,7 +223,10 @@ pub fn order_for(
         return Ok(None);
     };
 
-    for (_, slot) in case.members.iter().filter(|(of, _)| *of == role) {
+    for (seat_role, slot) in &case.members {
+        if *seat_role != role {
+            continue;
+        }
         let found = certificate_rows::member(store, case.certificate, role, *slot, row.logged_at)?;
         if found.is_none_or(|found| found.name != *member) {
             continue;

@@ -120,8 +120,11 @@ impl<'a> RecordReader<'a> {
 
         let (manifest, place) = self.block(period, position)?;
         let Some(record) = record else {
-            let mut dropped = manifest.dropped.iter();
-            return if dropped.any(|(index, _)| *index == position.index) {
+            let was_dropped = manifest
+                .dropped
+                .iter()
+                .any(|(index, _)| *index == position.index);
+            return if was_dropped {
                 Ok(None)
             } else {
                 Err(corrupt(table))

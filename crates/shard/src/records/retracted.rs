@@ -114,7 +114,10 @@ impl Retracted {
         period: u32,
         value: &[u8],
     ) -> Result<bool, StoreError> {
-        let Some(position) = position_of_id(value).filter(|_| !self.list.is_empty()) else {
+        if self.list.is_empty() {
+            return Ok(false);
+        }
+        let Some(position) = position_of_id(value) else {
             return Ok(false);
         };
         let Some(row) = store.get(records(period), &position.key())? else {
@@ -177,11 +180,13 @@ pub(crate) fn set(
     let id = retraction.id();
     let mut list = Retracted::read(&*store)?.list;
     list.retain(|known| known.id != id);
-    list.extend(is_in_effect.then(|| InEffect {
-        id,
-        filter: retraction.filter.clone(),
-        has_accounts: !retraction.accounts.is_empty(),
-    }));
+    if is_in_effect {
+        list.push(InEffect {
+            id,
+            filter: retraction.filter.clone(),
+            has_accounts: !retraction.accounts.is_empty(),
+        });
+    }
 
     for account in &retraction.accounts {
         if is_in_effect {

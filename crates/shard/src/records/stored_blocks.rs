@@ -79,9 +79,13 @@ pub(crate) fn begin_anew(machine: &mut Machine<'_>) -> Result<(), StoreError> {
         return block_tree::begin_anew(machine);
     }
     let is_said = machine.has(Feature::BlockCountInNewLog)?;
-    let Some(mut blocks) = load(machine.reader())?.filter(|_| is_said) else {
+    let Some(mut blocks) = load(machine.reader())? else {
         return Ok(());
     };
+    if !is_said {
+        return Ok(());
+    }
+
     blocks.logged = 0;
     save(machine, blocks)
 }

@@ -81,9 +81,12 @@ pub(crate) fn store(
 
     let mut added = BTreeMap::<SessionKey, u32>::new();
     for (index, record) in (0..).zip(&block.records) {
-        let Some(token) = record.search_token().filter(|_| is_stored(&index)) else {
+        let Some(token) = record.search_token() else {
             continue;
         };
+        if !is_stored(&index) {
+            continue;
+        }
 
         let position = Position {
             session: number,

@@ -339,8 +339,10 @@ fn subjects_with_records(
             && layout
                 .of_kinds(&line.subject, &line.categories)
                 .any(|partition| !empty.contains(&partition));
-        for period in row.periods.iter().filter(|_| is_whole) {
-            found = found || has_record(store, *period, line)?;
+        if is_whole {
+            for period in &row.periods {
+                found = found || has_record(store, *period, line)?;
+            }
         }
 
         if found {
@@ -466,9 +468,9 @@ pub(crate) fn count_new_events(
         && due.is_some_and(|due| machine.stamp > due);
     let is_unanswered = row.request.purpose != Purpose::Search
         && matches!(row.state, RequestState::Refused | RequestState::NoData);
-    let was_overdue = match order.filter(|_| is_unanswered) {
-        Some(order) => delays::was_entered_overdue(machine.reader(), order)?,
-        None => false,
+    let was_overdue = match order {
+        Some(order) if is_unanswered => delays::was_entered_overdue(machine.reader(), order)?,
+        _ => false,
     };
     if is_late || was_overdue {
         events = events.and(CaseEvents::of(&[CaseEvent::DeadlineMissed]));
@@ -704,15 +706,23 @@ pub(super) fn log(
     save_open(machine, &case.class, open)?;
 
     let disclosed = new.contains(CaseEvent::Disclosed);
-    let users = case.users.iter().filter(|_| disclosed);
+    let users = if disclosed { &case.users[..] } else { &[] };
     let records = if disclosed { said.records } else { 0 };
-    let refusal = said.refusal.filter(|_| new.contains(CaseEvent::Refused));
+    let refusal = if new.contains(CaseEvent::Refused) {
+        said.refusal
+    } else {
+        None
+    };
     let minutes = said.minutes;
     let forum = case.class.forum;
     let class = case.class.clone();
 
-    let tags =
-        |key| -> BTreeSet<UserTag> { users.map(|user| UserTag::of(key, forum, user)).collect() };
+    let tags = |key| -> BTreeSet<UserTag> {
+        users
+            .iter()
+            .map(|user| UserTag::of(key, forum, user))
+            .collect()
+    };
     let content = match period {
         PeriodRow::First { key, .. } => LeafContent::Tally(Box::new(Tally {
             case: case.case,

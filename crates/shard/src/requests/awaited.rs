@@ -54,7 +54,11 @@ pub(crate) fn awaited_parties(
             (more > 0).then_some(Awaited::Approvals(role, more))
         }),
         (State::Approved | State::Releasing | State::Failed, _) => for_each_role(|role| {
-            let released = row.releases.iter().filter(|(of, _, _)| *of == role).count();
+            let released = row
+                .releases
+                .iter()
+                .filter(|(seat_role, _, _)| *seat_role == role)
+                .count();
             let more = missing(role, released);
             (more > 0).then_some(Awaited::Releases(role, more))
         }),
@@ -82,6 +86,6 @@ pub(crate) fn awaited_parties(
     awaited
 }
 
-fn for_each_role(of: impl Fn(Role) -> Option<Awaited>) -> Vec<Awaited> {
-    Role::ALL.into_iter().filter_map(of).collect()
+fn for_each_role(awaited_from: impl Fn(Role) -> Option<Awaited>) -> Vec<Awaited> {
+    Role::ALL.into_iter().filter_map(awaited_from).collect()
 }

@@ -116,9 +116,9 @@ fn save_row(machine: &mut Machine<'_>, rd: &RequestId, row: &RequestRow) -> Resu
     }
 
     let asks_again = tally::is_open(machine.reader())?;
-    for (role, slot, waits) in members_asked(row, asks_again) {
-        let key = member_key(&[], role, slot, &number);
-        if waits {
+    for member in members_asked(row, asks_again) {
+        let key = member_key(&[], member.role, member.slot, &number);
+        if member.is_awaited {
             machine.store.put(AWAITING, &key, &rd.0)?
         } else {
             machine.store.delete(AWAITING, &key)?
@@ -128,27 +128,34 @@ fn save_row(machine: &mut Machine<'_>, rd: &RequestId, row: &RequestRow) -> Resu
     Ok(())
 }
 
+/// An approver whose reviewer approved a request.
+struct AskedMember {
+    role: Role,
+    slot: Slot,
+    is_awaited: bool,
+}
+
 /// Returns the approvers whose reviewer approved a request, and whether the request still waits for
 /// each one's release.
 ///
 /// If `asks_again` is true, it also waits for approvers that have refused. They are notified once
 /// per stream, so an approver checks the request again when it is restarted after its operators
 /// have fixed the cause.
-fn members_asked(row: &RequestRow, asks_again: bool) -> Vec<(Role, Slot, bool)> {
+fn members_asked(row: &RequestRow, asks_again: bool) -> Vec<AskedMember> {
     row.decisions
         .iter()
         .map(|decision| &decision.approval.statement)
         .filter(|statement| statement.decision == bailiwick_envelope::approval::Decision::Approve)
         .map(|statement| {
-            let place = (statement.role, statement.slot);
-            let released = row.releases.iter().any(|(r, s, _)| (*r, *s) == place);
-            let refused = row
-                .member_refusals
-                .iter()
-                .any(|r| (r.role, r.slot) == place);
+            let seat = (statement.role, statement.slot);
+            let released = row.releases.iter().any(|(r, s, _)| (*r, *s) == seat);
+            let refused = row.member_refusals.iter().any(|r| (r.role, r.slot) == seat);
             let answered = released || (refused && !asks_again);
-            let waits = row.state.may_release() && !answered;
-            (place.0, place.1, waits)
+            AskedMember {
+                role: statement.role,
+                slot: statement.slot,
+                is_awaited: row.state.may_release() && !answered,
+            }
         })
         .collect()
 }

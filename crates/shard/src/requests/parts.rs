@@ -203,11 +203,11 @@ fn check_parts(
         return Err(RequestRejection::OverCap { found, cap }.into());
     }
 
-    let sum = |of: fn(&Selection) -> u32| -> u64 {
+    let sum = |field: fn(&Selection) -> u32| -> u64 {
         parted
             .parts
             .iter()
-            .map(|part| u64::from(of(&part.selection)))
+            .map(|part| u64::from(field(&part.selection)))
             .sum()
     };
 

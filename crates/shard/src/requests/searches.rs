@@ -170,7 +170,7 @@ impl Search<'_> {
             TokenFilter::Late(hour) => {
                 SearchEntry::late_in_session(self.scope, &row.sid, row.opened_at)
                     .into_iter()
-                    .filter_map(|(of, entry)| (of == hour).then_some(entry))
+                    .filter_map(|(entry_hour, entry)| (entry_hour == hour).then_some(entry))
                     .collect()
             }
         };

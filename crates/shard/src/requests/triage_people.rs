@@ -304,7 +304,11 @@ fn check_allowed(
             return Ok(());
         }
 
-        if counted.iter().filter(|it| it.by == statement.by).count() >= STATEMENTS_PER_PERSON {
+        let own_statements = counted
+            .iter()
+            .filter(|earlier| earlier.by == statement.by)
+            .count();
+        if own_statements >= STATEMENTS_PER_PERSON {
             return Err(too_many(STATEMENTS_PER_PERSON).into());
         }
     }
@@ -490,7 +494,7 @@ fn apply_statement(
             if case
                 .ticket
                 .as_ref()
-                .is_some_and(|it| it.signature.is_some())
+                .is_some_and(|ticket| ticket.signature.is_some())
             {
                 return Err(illegal_event(state, word));
             }
@@ -591,9 +595,12 @@ fn apply_objection(
 ) -> Result<Effect, CaseRejection> {
     let state = row.state;
     let notified = |(known, _): &(CaseStatement, u64)| known.what == Stated::Notified;
-    let next = next_state(state, Event::AuthorityObjected)
-        .filter(|_| case.notified_at.is_some() || case.statements.iter().any(notified))
-        .ok_or_else(|| illegal_event(state, Stated::EnforcingObjected.as_str()))?;
+    let was_notified = case.notified_at.is_some() || case.statements.iter().any(notified);
+    let next = match next_state(state, Event::AuthorityObjected) {
+        Some(next) if was_notified => next,
+        _ => return Err(illegal_event(state, Stated::EnforcingObjected.as_str())),
+    };
+
     let in_time = match case.notified_at {
         Some(_) => case.objection_until().is_some_and(|until| now < until),
         None => state.is_open(),

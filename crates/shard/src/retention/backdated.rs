@@ -134,9 +134,11 @@ pub(crate) fn withheld_numbers(
     // One earlier record counts for its whole span, or a repeated confirmation could hide the
     // holder.
     let mut ended_separately = BTreeSet::new();
-    for phone in history.iter().filter(|_| counts_from_arrival) {
-        if has_separate_end(store, phone)? {
-            ended_separately.insert(phone.span.from);
+    if counts_from_arrival {
+        for phone in &history {
+            if has_separate_end(store, phone)? {
+                ended_separately.insert(phone.span.from);
+            }
         }
     }
 

@@ -42,22 +42,28 @@ pub(crate) fn choose(
     let now = machine.deletion_time();
     let into_hour = now.0 % Timestamp(0).plus(RECHECK_HELD).0;
     let due = Timestamp(now.0 - into_hour).plus(RECHECK_HELD);
-    for (record, ends_number) in find_kept(machine, late)? {
-        if !ends_number || reports::spend_on_late_number(machine)? {
-            purge_queue::repeat(machine, &record.subject, due)?;
-            chosen.insert(record.index);
+    for kept in find_kept(machine, late)? {
+        if !kept.ends_number || reports::spend_on_late_number(machine)? {
+            purge_queue::repeat(machine, &kept.record.subject, due)?;
+            chosen.insert(kept.record.index);
         }
     }
 
     Ok(chosen)
 }
 
-/// Returns the late records that something keeps and that are not stored yet, each with whether it
-/// may have a stored number deleted sooner. In doubt, a record is kept, and the next purge decides.
+struct KeptRecord<'a> {
+    record: &'a LateRecord,
+    /// Whether the record may have a stored number deleted sooner.
+    ends_number: bool,
+}
+
+/// Returns the late records that something keeps and that are not stored yet. In doubt, a record is
+/// kept, and the next purge decides.
 fn find_kept<'a>(
     machine: &Machine<'_>,
     late: &'a [LateRecord],
-) -> Result<Vec<(&'a LateRecord, bool)>, StoreError> {
+) -> Result<Vec<KeptRecord<'a>>, StoreError> {
     let store = machine.reader();
     let now = machine.deletion_time();
     let terms = known_terms(store, machine.stamp)?;
@@ -112,7 +118,10 @@ fn find_kept<'a>(
 
             if ids.insert(record.id) {
                 // A hold that covers a number keeps the one before it too.
-                kept.push((record, ends_number && !is_covered));
+                kept.push(KeptRecord {
+                    record,
+                    ends_number: ends_number && !is_covered,
+                });
             }
         }
     }

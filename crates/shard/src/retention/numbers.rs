@@ -227,7 +227,7 @@ fn examine(
             }
 
             let mut is_charged = false;
-            if let Some(end) = end.filter(|_| has_ended) {
+            if has_ended && let Some(end) = end {
                 let mut start = backdated::retention_start(store, terms, phone, end)?;
                 if let Some((_, earlier)) = delayed.filter(|(minute, _)| *minute == phone.minute) {
                     start = start.max(earlier);

@@ -183,7 +183,11 @@ pub(crate) fn step(machine: &mut Machine<'_>, state: &RetractionState) -> Result
         // Where the minimum counts from a number's end, the retraction stands for that end.
         let counts_from_end = record.category == Category::Phone
             && terms.is_some_and(|terms| terms.keeps_numbers_in_use);
-        let end = state.effective_at.filter(|_| counts_from_end);
+        let end = if counts_from_end {
+            state.effective_at
+        } else {
+            None
+        };
         let start = record.minute.start().max(end.unwrap_or_default());
         if now < start.plus(DAY * days) || guard.keeps(&record)? {
             pass.has_kept = true;

@@ -226,7 +226,9 @@ pub fn kept_by_policy(
         lifetimes
             .iter()
             .find(|(subject, _)| *subject == owner)
-            .map_or(Ok(false), |(_, of)| of.keeps(store, &listed, now))
+            .map_or(Ok(false), |(_, lifetimes)| {
+                lifetimes.keeps(store, &listed, now)
+            })
     };
 
     places

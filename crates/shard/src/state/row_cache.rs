@@ -44,8 +44,8 @@ impl<'a, const N: usize> RowCache<'a, N> {
         ahead: Option<ReadAhead<N>>,
     ) -> Result<&[Row], StoreError> {
         let (first, last) = keys.into_inner();
-        let is_known = self.known.as_ref().is_some_and(|(of, known)| {
-            *of == table && *known.start() <= first && last <= *known.end()
+        let is_known = self.known.as_ref().is_some_and(|(known_table, known)| {
+            *known_table == table && *known.start() <= first && last <= *known.end()
         });
         if !is_known {
             let asked = ReadAhead {

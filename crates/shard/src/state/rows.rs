@@ -335,9 +335,10 @@ impl RequestRow {
 
     /// Returns the request's state at `now`, which is `Lapsed` if it expired before disclosure.
     pub(crate) fn state_at(&self, now: Timestamp) -> RequestState {
-        next_state(self.state, Event::Expired)
-            .filter(|_| now >= self.request.not_after)
-            .unwrap_or(self.state)
+        if now < self.request.not_after {
+            return self.state;
+        }
+        next_state(self.state, Event::Expired).unwrap_or(self.state)
     }
 
     /// Applies an event to the request's state, and returns whether the event was possible.
