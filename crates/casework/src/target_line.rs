@@ -231,7 +231,10 @@ fn parse_with_time(text: &str, forum: Option<Jurisdiction>) -> Option<TargetLine
         Some(Zone::parse(&zone)?)
     };
 
-    let (since_midnight, is_whole_minute) = clock?;
+    let TimeOfDay {
+        since_midnight,
+        is_whole_minute,
+    } = clock?;
     let time = Some(LineTime {
         day: day.map(|[day_first, _]| day_first),
         readings: day.filter(|[day_first, month_first]| day_first != month_first),
@@ -259,9 +262,16 @@ fn parse_date(word: &str) -> Option<[Timestamp; 2]> {
     Some([usual.or(swapped)?, swapped.or(usual)?])
 }
 
-/// Parses `21:14`, `21:14:50` or `21h14` at the start of a word. Returns the time and whether it
-/// lacks seconds, and the rest of the word.
-fn parse_clock(word: &str) -> Option<((Duration, bool), &str)> {
+/// A time as a line states it, without its day and zone.
+struct TimeOfDay {
+    since_midnight: Duration,
+    /// Whether the line states no seconds.
+    is_whole_minute: bool,
+}
+
+/// Parses `21:14`, `21:14:50` or `21h14` at the start of a word. Returns the time and the rest of
+/// the word.
+fn parse_clock(word: &str) -> Option<(TimeOfDay, &str)> {
     let end = word.find(|sign: char| !sign.is_ascii_digit() && !matches!(sign, ':' | 'h'));
     let (clock, rest) = word.split_at(end.unwrap_or(word.len()));
     let parts: Vec<&str> = clock.split([':', 'h']).collect();
@@ -272,7 +282,11 @@ fn parse_clock(word: &str) -> Option<((Duration, bool), &str)> {
     };
     let time =
         Timestamp::parse_rfc3339(&format!("1970-01-01T{hour:0>2}:{minute}:{second}Z")).ok()?;
-    Some(((time.since(Timestamp(0)), parts.len() == 2), rest))
+    let time_of_day = TimeOfDay {
+        since_midnight: time.since(Timestamp(0)),
+        is_whole_minute: parts.len() == 2,
+    };
+    Some((time_of_day, rest))
 }
 
 #[cfg(test)]

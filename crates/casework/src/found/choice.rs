@@ -27,7 +27,10 @@ pub(super) fn check_targets(choices: &[String], subjects: &[String]) -> Result<(
         .iter()
         .filter_map(|choice| choice.split_once(SEPARATOR))
         .all(|(_, named)| Identifier::parse(named).is_some_and(|named| ordered.contains(&named)));
-    is_known.then_some(()).ok_or(FoundError::UnknownTarget)
+    if !is_known {
+        return Err(FoundError::UnknownTarget);
+    }
+    Ok(())
 }
 
 /// Returns the digits of those among the `choices` that count for `target`. `results` has the
