@@ -5,7 +5,6 @@
 //! namespaces, are behind the feature `tools`. `.ci/tools` installs those programs, and a story
 //! fails if its program is missing.
 
-#[path = "../architecture.rs"]
 mod architecture;
 mod attacks;
 mod benchmark;

@@ -9,9 +9,9 @@
 //!
 //! # Layers
 //! A module imports only from its own layer and from those below it, and never in a cycle.
-//! `tests/architecture.rs` checks the imports against this table. The calls and tasks also share
-//! the running `Desk` and its methods. The store does not know the `Desk`, and leaves
-//! every change of a case to `bailiwick-case`.
+//! `tests/stories/architecture/layers.rs` checks the imports against this table. The calls and
+//! tasks also share the running `Desk` and its methods. The store does not know the `Desk`, and
+//! leaves every change of a case to `bailiwick-case`.
 //!
 //! ```text
 //! service   openapi reload routes

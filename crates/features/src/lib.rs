@@ -7,4 +7,5 @@
 //! everything that depends on them. Every crate therefore has this crate as a development
 //! dependency, and this crate depends on the workspace's libraries. It is not part of the program.
 //!
-//! A test in `tests/architecture.rs` fails when a library is missing from this crate's manifest.
+//! A test in `tests/stories/architecture/builds.rs` fails when a library is missing from this
+//! crate's manifest.

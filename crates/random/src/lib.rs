@@ -6,7 +6,8 @@
 //! # Security
 //! A generator inside the process, such as the thread-local one of the `rand` crate, uses one key
 //! for many outputs. A copy of the memory would then yield session keys and period seeds that were
-//! erased long ago. No other crate depends on `rand`, and `tests/architecture.rs` checks that.
+//! erased long ago. No other crate depends on `rand`, and `tests/stories/architecture/purity.rs`
+//! checks that.
 //!
 //! # Panics
 //! Every function panics if the operating system cannot supply random bytes, because no key can be

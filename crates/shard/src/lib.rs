@@ -17,8 +17,9 @@
 //!
 //! # Layers
 //! A module imports only from its own layer and from those below it, and never in a cycle.
-//! `tests/architecture.rs` checks the imports against this table. The rows of requests, holds and
-//! partitions are in a lower layer than their commands, because the layers between them read them.
+//! `tests/stories/architecture/layers.rs` checks the imports against this table. The rows of
+//! requests, holds and partitions are in a lower layer than their commands, because the layers
+//! between them read them.
 //!
 //! ```text
 //! entrances   apply audit history job ownership query

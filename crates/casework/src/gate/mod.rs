@@ -9,10 +9,10 @@
 //!
 //! # Security
 //! Only this module can build a [`Statement`]. The functions that lay out letters are deprecated,
-//! so any other caller fails to compile in CI, and `tests/architecture.rs` lists who may silence
-//! that. It also lists the callers of the doors: [`Statement::from_outline`] and `package` trust
-//! their input, and a clerk can edit a letter. The gate stops a programmer's mistake, not a
-//! dishonest clerk.
+//! so any other caller fails to compile in CI, and `tests/stories/architecture/owners.rs` lists who
+//! may silence that. It also lists the callers of the doors: [`Statement::from_outline`] and
+//! `package` trust their input, and a clerk can edit a letter. The gate stops a programmer's
+//! mistake, not a dishonest clerk.
 #![allow(deprecated, reason = "the gate is the one caller of the writers")]
 
 mod facts;
@@ -130,6 +130,8 @@ fn letter(facts: &Facts, content: Content<'_>) -> Result<Statement, Obstacle> {
         coverage.other_parts = facts.other_parts(view);
         coverage.has_retractions = draft.is_denial() && facts.with_retractions.contains(&view.id);
         coverage.has_late_undoing = draft.is_denial() && facts.with_late_undoing.contains(&view.id);
+        coverage.has_unchecked_retractions =
+            draft.is_denial() && facts.with_unchecked_retractions.contains(&view.id);
     }
 
     let is_denial = draft.is_denial();

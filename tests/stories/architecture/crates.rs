@@ -1,0 +1,92 @@
+//! Which crate may use which: the drawing in docs/internals/architecture.md, checked against
+//! `cargo metadata`.
+
+use std::collections::BTreeSet;
+use std::path::Path;
+
+use serde_json::Value;
+
+use super::{dependencies, drawing, packages, reachable, root};
+
+#[test]
+fn the_crates_use_each_other_as_drawn() {
+    let drawing = drawing();
+    let dependencies = dependencies();
+    assert_eq!(
+        Vec::from_iter(drawing.keys()),
+        Vec::from_iter(dependencies.keys()),
+        "the drawing has every crate, and no other"
+    );
+
+    for (name, libraries) in &dependencies {
+        let ours: BTreeSet<&str> = libraries
+            .iter()
+            .filter_map(|library| library.strip_prefix("bailiwick-"))
+            .collect();
+
+        let allowed = reachable(&drawing, name);
+        for used in &ours {
+            assert!(allowed.contains(used), "{name} must not use {used}");
+        }
+
+        for drawn in &drawing[name] {
+            assert!(ours.contains(drawn.as_str()), "{name} does not use {drawn}");
+        }
+    }
+}
+
+#[test]
+fn few_crates_use_the_vault_and_none_uses_a_test_crate() {
+    let drawing = drawing();
+    let users = |used: &str| -> Vec<&str> {
+        drawing
+            .keys()
+            .map(String::as_str)
+            .filter(|name| reachable(&drawing, name).contains(used))
+            .collect()
+    };
+    assert_eq!(users("vault"), ["cli", "node"]);
+    assert_eq!(users("shard"), ["cli", "consensus", "node", "vault"]);
+    for name in ["features", "testkit"] {
+        assert!(users(name).is_empty(), "{name} is only for tests");
+    }
+}
+
+/// The edge sees plaintext, so a flaw in a parser of documents must not be able to affect it.
+#[test]
+fn the_edge_cannot_reach_the_parsers_of_orders() {
+    let drawing = drawing();
+    let used = reachable(&drawing, "edge");
+    for name in ["casework", "intake", "signature", "answer"] {
+        assert!(drawing.contains_key(name), "there is no crate {name}");
+        assert!(!used.contains(name), "the edge must not depend on {name}");
+    }
+}
+
+/// This rule also covers tests and benchmarks, which the drawing leaves out.
+#[test]
+fn nothing_uses_the_crates_for_earlier_releases() {
+    let packages = packages();
+    let (compat, others): (Vec<&Value>, Vec<&Value>) = packages.iter().partition(|package| {
+        Path::new(package["manifest_path"].as_str().unwrap())
+            .starts_with(root().join("crates/compat"))
+    });
+    assert!(!compat.is_empty(), "crates/compat was read");
+    for package in others {
+        for dependency in package["dependencies"].as_array().unwrap() {
+            let used = &dependency["name"];
+            let is_compat = compat.iter().any(|old| old["name"] == *used);
+            assert!(!is_compat, "{} must not use {used}", package["name"]);
+        }
+    }
+}
+
+#[test]
+fn openraft_stays_in_one_crate() {
+    for (name, uses) in dependencies() {
+        assert!(
+            ["consensus", "features"].contains(&name.as_str()) || !uses.contains("openraft"),
+            "{name} must not use openraft"
+        );
+    }
+}
