@@ -301,13 +301,18 @@ fn copy(machine: &mut Machine<'_>, given: RetractionState) -> Result<(), Stop> {
     Ok(save(machine, &state)?)
 }
 
-/// Deletes the next records of a retraction whose seven days are over.
+/// Deletes the next records of a retraction whose seven days are over, or continues the pass that
+/// follows an undoing.
 fn delete(machine: &mut Machine<'_>) -> Result<Outcome, Stop> {
     machine.check_not_frozen()?;
     let mut deleted = 0;
     if let Some(id) = deletion::next_due(machine.reader(), machine.stamp)? {
         let mut state: RetractionState = read_required(machine.reader(), RETRACTIONS, &id.0)?;
-        deleted = deletion::step(machine, &state)?;
+        if state.phase == RetractionPhase::Undone {
+            deletion::recheck_numbers(machine, &state.retraction)?;
+        } else {
+            deleted = deletion::step(machine, &state)?;
+        }
         if state.phase == RetractionPhase::InEffect {
             state.phase = RetractionPhase::Final;
             save(machine, &state)?;

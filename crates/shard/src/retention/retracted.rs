@@ -2,6 +2,9 @@
 //!
 //! Unlike an erasure, this leaves no tombstone, and ends no earlier phone number. Records that a
 //! hold, an open request or the policy's minimum keeps are looked at again each day.
+//!
+//! An undoing replaces that pass by one that schedules the checks for former phone numbers again.
+//! Those that came due in the meantime have not seen the retracted numbers and endings.
 
 use std::collections::BTreeMap;
 
@@ -19,19 +22,20 @@ use super::subject_erasure::note_open_requests;
 use super::subject_records::known_terms;
 use super::{RECHECK_HELD, RECORDS_PER_STEP, count_deleted, erase};
 use crate::clock_jump::deletion_time;
+use crate::compat::Feature;
 use crate::keys::certificates;
 use crate::keys::erasures::is_dropped;
 use crate::machine::{Machine, Stop};
 use crate::records::indexes;
-use crate::records::numbers::{checks, number_periods, number_records};
+use crate::records::numbers::{checks, ending_counts, number_periods, number_records};
 use crate::records::removal_budget::Removal;
 use crate::records::retracted::Retracted;
 use crate::state::PAGE;
 use crate::state::rows::{
-    PlacedRecord, SessionRow, corrupt, decode_rows_by_id, parse, read_required, rows_between,
-    statistics, write,
+    PlacedRecord, SessionRow, array, corrupt, decode_rows_by_id, parse, read_required, rows_after,
+    rows_between, statistics, write,
 };
-use crate::state::tables::{Position, RETRACTION_PASSES, records, sessions};
+use crate::state::tables::{Position, RETRACTION_PASSES, records, sessions, subject_key_parts};
 
 /// A key period, and the key of the last record that was examined in it.
 type Cursor = (u32, Vec<u8>);
@@ -131,13 +135,65 @@ pub(crate) fn schedule(
     write(machine.store, RETRACTION_PASSES, &id.0, &pass)
 }
 
+/// Stops the deletion of an undone retraction's records, and starts the pass for
+/// [`recheck_numbers`] if it may have hidden the end of a number.
 pub(crate) fn cancel(machine: &mut Machine<'_>, state: &RetractionState) -> Result<(), StoreError> {
-    machine
-        .store
-        .delete(RETRACTION_PASSES, &state.retraction.id().0)
+    let id = state.retraction.id();
+    if machine.has(Feature::LateUndoing)?
+        && state.retraction.filter.kinds.contains(&Category::Phone)
+        && checks::are_used(machine.reader())?
+    {
+        write(machine.store, RETRACTION_PASSES, &id.0, &PassRow::default())
+    } else {
+        machine.store.delete(RETRACTION_PASSES, &id.0)
+    }
 }
 
-/// Returns a retraction whose records wait for deletion at `now`.
+/// Examines the next phone records after an undoing. It schedules a check for each that was
+/// retracted, or whose subject had a retracted ending.
+pub(crate) fn recheck_numbers(
+    machine: &mut Machine<'_>,
+    retraction: &Retraction,
+) -> Result<(), StoreError> {
+    let id = retraction.id();
+    let mut pass: PassRow = read_required(machine.reader(), RETRACTION_PASSES, &id.0)?;
+    let periods = number_periods(machine.reader())?;
+    let Some(period) = periods.iter().find(|period| pass.after.0 <= period.number) else {
+        return machine.store.delete(RETRACTION_PASSES, &id.0);
+    };
+    if period.number != pass.after.0 {
+        pass.after.1.clear();
+    }
+
+    let table = period.table();
+    let rows = rows_after(machine.reader(), table, &pass.after.1, RECORDS_PER_STEP)?;
+    let times = Retracted::default();
+    for (key, _) in &rows {
+        let (minute, kind) = subject_key_parts(key).ok_or_else(|| corrupt(table))?;
+        let subject = SubjectPseudonym(array(table, &key[..16])?);
+        if kind != Category::Phone || !retraction.names(&subject) {
+            continue;
+        }
+
+        let store = machine.reader();
+        let position = Position::from_key_tail(key).ok_or_else(|| corrupt(table))?;
+        let place = (period.number, position);
+        let stored_at = times.stored_at(store, place)?;
+        if stored_at.is_some_and(|at| retraction.covers(&subject, kind, minute, at))
+            || !ending_counts::selected_times(store, &subject, &retraction.filter)?.is_empty()
+        {
+            checks::schedule(machine, minute, place)?;
+        }
+    }
+
+    pass.after = match rows.last() {
+        Some((key, _)) => (period.number, key.clone()),
+        None => (period.number + 1, Vec::new()),
+    };
+    write(machine.store, RETRACTION_PASSES, &id.0, &pass)
+}
+
+/// Returns a retraction whose pass is due at `now`.
 ///
 /// # Errors
 /// [`StoreError`] when the disk fails.

@@ -113,7 +113,8 @@ fn covers_any(
     let mut spent = 0;
     for line in lines {
         let subject = line.subject;
-        let mut numbers = ending_counts::selected_minutes(store, &subject, filter)?;
+        let endings = ending_counts::selected_times(store, &subject, filter)?;
+        let mut numbers = Vec::from_iter(endings.iter().map(|at| at.minute));
 
         for candidate in periods {
             spent += 1;

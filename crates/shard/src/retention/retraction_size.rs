@@ -150,9 +150,7 @@ fn measure_subjects(
                 records += u64::from(is_selected && !tombstones::covers(erased, record.time()));
             }
         }
-        for minute in ending_counts::selected_minutes(store, subject, filter)? {
-            endings += u64::from(erased.is_none_or(|erased| erased.minute < minute));
-        }
+        endings += ending_counts::count_of_subject(store, subject, filter)?;
     }
 
     Ok(RetractionSize::new(

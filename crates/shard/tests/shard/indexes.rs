@@ -6,10 +6,11 @@ use std::collections::BTreeSet;
 use bailiwick_envelope::index::{BucketEntry, IndexedSubject, PeriodIndex, ShownRecord};
 use bailiwick_envelope::leaf::{LeafContent, OpenedLeaf};
 use bailiwick_envelope::proposal::Change;
+use bailiwick_envelope::retraction::RetractionAction;
 use bailiwick_shard::{CommandBody, Outcome, query};
 use bailiwick_types::codec::{self, DECODE_LIMIT};
 use bailiwick_types::store::{MemoryStore, ReadStore, Table, WriteStore};
-use bailiwick_types::{Category, Digest, Minute, RequestId, Timestamp};
+use bailiwick_types::{Category, Digest, Minute, RequestId, Role, Timestamp};
 use proptest::prelude::*;
 
 use crate::backups::check_backup;
@@ -17,6 +18,7 @@ use crate::changes;
 use crate::erasures::{erase, first_period, settle};
 use crate::replay::run;
 use crate::retention::{sweep, write};
+use crate::retractions::{act, delete_after, retract};
 use crate::world::*;
 
 fn step(world: &mut World) -> bool {
@@ -245,6 +247,42 @@ fn a_crowded_bucket_is_not_shown() {
         assert_eq!(shown.bucket, [BucketEntry::CROWDED]);
         assert_eq!(shown.verify(&asked, &index), Ok(&[][..]));
     }
+}
+
+/// The day's budget ends the deletion within the crowded account, which thus loses its crowd.
+#[test]
+fn an_index_explains_what_a_retraction_has_deleted_before_its_late_undoing() {
+    let mut world = World::governed();
+    let mut session = world.open("edge-1", 1);
+    let minute = world.now.minute();
+    for (number, count) in [(90, 6), (7, 4096), (7, 4096), (7, 4096), (7, 4096), (90, 3)] {
+        let records = (0..count).map(|_| world.record(number, minute)).collect();
+        world.append(&mut session, records);
+    }
+    let retraction = retract(&mut world, START);
+    world.wait(ENDED);
+    index(&mut world);
+
+    assert_eq!(delete_after(&mut world, 30), 10_000);
+    act(&mut world, &retraction, RetractionAction::Undo, &Role::ALL);
+    assert_eq!(compare(&mut world, 90, 1), (9, 6));
+
+    let mut request = world.request(7, 9);
+    request.scope[0].from = Minute(0);
+    request.cap = 100_000;
+    let outcome = world.submit(&request);
+    assert!(
+        matches!(outcome, Outcome::RequestLogged { count: 6390, .. }),
+        "{outcome:?}"
+    );
+
+    let size = query::log_size(&world.store).unwrap();
+    for index in indexes(&world) {
+        let asked = index.subject(subject(7));
+        let shown = query::indexed(&world.store, request.id(), &[asked], size).unwrap();
+        assert_eq!(shown.unwrap()[0].verify(&asked, &index), Ok(&[][..]));
+    }
+    check_backup(&world.store);
 }
 
 /// Encodes a subject's row that has so many entries that no erasure fits in it:

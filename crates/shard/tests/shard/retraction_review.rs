@@ -14,10 +14,11 @@ use bailiwick_types::{Category, Role, SubjectPseudonym};
 
 use crate::compat::version_before;
 use crate::cost::{CountingStore, rows_read};
-use crate::deletions::send;
+use crate::deletions::{purge, send};
 use crate::holds;
-use crate::number_order::{event_time, report_all, store, store_for};
+use crate::number_order::{delete, event_time, report_all, store, store_for};
 use crate::numbers::{ago, ready, window};
+use crate::retention::kept;
 use crate::retractions::since;
 use crate::world::*;
 
@@ -125,6 +126,41 @@ fn no_count_shows_a_record_that_a_hold_keeps_after_an_erasure() {
         ]
     };
     assert_eq!(sizes(true), sizes(false));
+}
+
+/// The account's number has ended once before its deletion, and a further ending arrives after it.
+#[test]
+fn no_count_shows_an_ending_that_a_hold_keeps_after_an_erasure() {
+    let sizes = |is_held: bool| {
+        let mut world = ready();
+        store(&mut world, Some(1), ago(60).start());
+        store(&mut world, Some(2), ago(45).start());
+        end_on(&mut world, 1, 50..51);
+        end_on(&mut world, 2, 1..21);
+        if is_held {
+            hold(&mut world, window(400, 0));
+        }
+        delete(&mut world, ago(1).start(), false);
+        world.now = world.now.plus(DAY * 31);
+        world.catch_up();
+        purge(&mut world);
+        assert_eq!(kept(&world, 1) > 0, is_held);
+        end_on(&mut world, 1, 40..41);
+
+        let of_all = since(START, world.now);
+        let of_one = naming(of_all.clone(), 1);
+        let subjects = [subject(1)].into();
+        [
+            measure(&world, &of_all, COUNTING_EFFORT),
+            measure(&world, &of_all, 10),
+            measure(&world, &of_one, COUNTING_EFFORT),
+            query::measure_retraction(&world.store, &of_one, &subjects, 0).unwrap(),
+        ]
+        .map(|size| size.endings)
+    };
+
+    let expected = [Exactly(20), AtMost(21), AtMost(20), Exactly(0)];
+    assert_eq!([sizes(true), sizes(false)], [expected; 2]);
 }
 
 #[test]

@@ -25,7 +25,7 @@ use crate::kept::allow;
 use crate::number_order::{event_time, report_all, store, store_for};
 use crate::numbers::{ago, enter_scope, ready, selected, spans, window};
 use crate::partitions::{COUNT, subject_in};
-use crate::retention::kept;
+use crate::retention::{kept, sweep};
 use crate::searches::find_all_in;
 use crate::signed::{freeze, refused};
 use crate::world::*;
@@ -65,7 +65,7 @@ pub fn act(world: &mut World, retraction: &Retraction, action: RetractionAction,
 }
 
 /// Retracts everything that was stored from `from` until now, and lets a second pass.
-fn retract(world: &mut World, from: Timestamp) -> Retraction {
+pub fn retract(world: &mut World, from: Timestamp) -> Retraction {
     let retraction = since(from, world.now);
     enter(world, &retraction);
     act(world, &retraction, Agree, &Role::ALL);
@@ -80,7 +80,7 @@ fn state(world: &World, retraction: &Retraction) -> RetractionState {
 
 /// Lets `days` pass, proposes steps for as long as a leader would, and returns the number of
 /// deleted records.
-fn delete_after(world: &mut World, days: u32) -> u32 {
+pub fn delete_after(world: &mut World, days: u32) -> u32 {
     world.now = world.now.plus(DAY * days);
     world.catch_up();
     let mut gone = 0;
@@ -492,6 +492,40 @@ fn a_minimum_that_counts_from_a_numbers_end_counts_from_the_retraction() {
     retract(&mut world, START);
     assert_eq!(delete_after(&mut world, 29), 0);
     assert_eq!(delete_after(&mut world, 2), 1);
+}
+
+/// The policy keeps a number for 60 days after its end. That time passes while the end is retracted.
+#[test]
+fn a_number_is_deleted_after_an_undoing_has_brought_its_end_back() {
+    for is_replaced in [false, true] {
+        let mut world = numbers_in_use::ready();
+        store(&mut world, Some(1), ago(200).start());
+        store_for(&mut world, 2, Some(3), ago(200).start());
+        world.wait(1);
+
+        let from = world.now;
+        if is_replaced {
+            store(&mut world, Some(2), ago(50).start());
+        } else {
+            let at = event_time(ago(50).start());
+            report_all(
+                &mut world,
+                vec![Ending::new(subject(1), at, EndingKind::AnyNumber)],
+            );
+        }
+        let retraction = retract(&mut world, from);
+        assert_eq!(delete_after(&mut world, 20), 0);
+        sweep(&mut world);
+        assert_eq!(kept(&world, 1), 1);
+
+        act(&mut world, &retraction, Undo, &Role::ALL);
+        assert_eq!(kept(&world, 1), 1 + usize::from(is_replaced));
+        assert_eq!(delete_after(&mut world, 0), 0);
+        sweep(&mut world);
+        let left = [kept(&world, 1), kept(&world, 2)];
+        assert_eq!(left, [usize::from(is_replaced), 1]);
+        check_backup(&world.store);
+    }
 }
 
 #[test]

@@ -216,12 +216,7 @@ impl History {
         let end = subject_bound(subject, Minute(last.0.saturating_add(1)));
         let mut confirmations = Vec::new();
         for period in periods.iter().filter(|period| period.first_minute <= last) {
-            let table = if period.is_complete {
-                numbers(period.number)
-            } else {
-                subjects(period.number)
-            };
-
+            let table = period.table();
             let first = subject.0.to_vec();
             let end = Some(end.to_vec());
             for row in rows_between(store, table, first, end, PAGE) {

@@ -26,7 +26,7 @@ use bailiwick_envelope::block::BorrowedBlock;
 use bailiwick_envelope::extensions::CarryRules;
 use bailiwick_envelope::numbers::{NumberEnd, NumberTag};
 use bailiwick_envelope::request::ScopeLine;
-use bailiwick_types::store::{ReadStore, StoreError};
+use bailiwick_types::store::{ReadStore, StoreError, Table};
 use bailiwick_types::{Category, Minute, SubjectPseudonym, Timestamp};
 use serde::{Deserialize, Serialize};
 
@@ -36,7 +36,7 @@ use crate::compat::{Feature, has_feature};
 use crate::machine::Machine;
 use crate::outcome::INDEX_BITS;
 use crate::state::rows::{PeriodStatistics, PlacedRecord, read, statistics, write};
-use crate::state::tables::{Position, numbers, subject_key};
+use crate::state::tables::{Position, numbers, subject_key, subjects};
 
 use doubtful_records::{CarryRule, SortedRecords};
 use history::History;
@@ -99,6 +99,17 @@ pub(crate) struct NumberPeriod {
     first_minute: Minute,
     /// Whether every phone record of the period has a row in the table of numbers.
     is_complete: bool,
+}
+
+impl NumberPeriod {
+    /// Returns the smallest table that lists all the period's phone records by subject.
+    pub(crate) fn table(&self) -> Table {
+        if self.is_complete {
+            numbers(self.number)
+        } else {
+            subjects(self.number)
+        }
+    }
 }
 
 /// Returns the key periods that have phone records.

@@ -52,6 +52,8 @@ const ROWS_WHILE_AWAITING: usize = 512;
 /// How long after the declaration of a theft an edge may still store a copy of the thief's event.
 /// The partitions take the declaration one after another, and the copy's call can be repeated.
 const COPIES_ARRIVE_WITHIN: Duration = Duration::from_secs(3 * 60);
+/// The length of the hash of its subject with which an ending's key begins.
+pub(super) const PREFIX_BYTES: usize = 16;
 /// A minute that is later than that of every record.
 pub(super) const LAST_MINUTE: Minute = Minute(u32::MAX);
 
@@ -259,11 +261,11 @@ impl Thieves {
     }
 }
 
-fn prefix(subject: &SubjectPseudonym) -> Vec<u8> {
+pub(super) fn prefix(subject: &SubjectPseudonym) -> Vec<u8> {
     let digest = hash(HashTag::Salt, |e| {
         e.bytes(&subject.0).text("ended numbers");
     });
-    digest.0[..16].to_vec()
+    digest.0[..PREFIX_BYTES].to_vec()
 }
 
 /// Reads a subject's endings up to and including the minute `last`, by minute. Those of stolen
@@ -743,7 +745,7 @@ pub(super) fn store(
     if let Cause::Record(id, tag) = &mut report.cause {
         *tag = history.tag_of_record(machine.reader(), *id, report.at.minute)?;
     }
-    ending_counts::note(machine, &report)?;
+    ending_counts::note(machine, subject, &report)?;
     write(machine.store, NUMBER_REPORTS, &report.key(subject), &report)?;
     if let Some(last) = history.since(Minute(0)).last()
         && checks::are_used(machine.reader())?

@@ -110,7 +110,7 @@ pub(super) fn add(
         }
         remove(machine, subject, &known)?;
     }
-    super::ending_counts::note(machine, report)?;
+    super::ending_counts::note(machine, subject, report)?;
     write(machine.store, UNCONFIRMED_REPORTS, &key, report)?;
     let place = queue_key(subject, report);
     machine.store.put(UNCONFIRMED_QUEUE, &place, &subject.0)?;
