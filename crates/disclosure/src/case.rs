@@ -490,7 +490,9 @@ impl CaseAssembly<'_> {
                 self.place,
                 self.request,
                 law_and_terms.map(|(law, _)| law),
-                self.awaits_validation(&order),
+                &|earlier| {
+                    self.awaits_validation(&order) && self.is_unvalidated_emergency(&order, earlier)
+                },
             ),
             dual_criminality: findings.dual_criminality,
             conflict: findings.conflict,
@@ -788,8 +790,15 @@ impl CaseAssembly<'_> {
     /// Iterates over the case's statements in log order, skipping any that are not validly signed
     /// by a person whom the approver's trust file allows to make them.
     fn valid_statements(&self) -> impl DoubleEndedIterator<Item = (&CaseStatement, LeafPlace)> {
-        self.logged
-            .statements()
+        self.valid_statements_of(self.logged)
+    }
+
+    /// Works like [`Self::valid_statements`] for any case.
+    fn valid_statements_of<'c>(
+        &self,
+        case: &'c CaseHistory,
+    ) -> impl DoubleEndedIterator<Item = (&'c CaseStatement, LeafPlace)> {
+        case.statements()
             .iter()
             .filter(move |(statement, _)| self.is_trusted(statement))
             .map(|(statement, place)| (statement, *place))
@@ -926,9 +935,7 @@ impl CaseAssembly<'_> {
 
         let valid = |validation: &OrderValidation| {
             let entry = self.sources.register.authority(&validation.authority)?;
-            let is_signed = validation.order == self.case.ticket.order
-                && validation.verify().is_ok()
-                && entry.speaks(&validation.key, validation.signed_at);
+            let is_signed = is_signed_validation(validation, &self.case.ticket, entry);
             let genuine = self.authority_status(entry) == AuthorityStatus::Active
                 && (is_signed || self.is_validated_on_paper(order, entry));
 
@@ -973,6 +980,35 @@ impl CaseAssembly<'_> {
             && !is_validated
     }
 
+    /// Returns whether an `earlier` entry of the order is an emergency, and no authority that may
+    /// validate it is proven to have done so.
+    fn is_unvalidated_emergency(&self, order: &Order, earlier: &CaseHistory) -> bool {
+        let Some((logged, _)) = earlier.order() else {
+            return false;
+        };
+        let ticket = &logged.ticket;
+        let terms = self.sources.law_and_terms(self.request, order);
+
+        let validates = |statement: &CaseStatement| {
+            let Stated::Validated(validation) = &statement.what else {
+                return false;
+            };
+            let Some(entry) = self.sources.register.authority(&validation.authority) else {
+                return false;
+            };
+            entry.forum == order.forum
+                && terms.is_some_and(|(_, terms)| terms.issuers.contains(&entry.kind))
+                && self.authority_status(entry) == AuthorityStatus::Active
+                && (is_signed_validation(validation, ticket, entry)
+                    || self.has_paper_validation(earlier, ticket, entry))
+        };
+
+        ticket.priority == TicketPriority::Emergency
+            && !self
+                .valid_statements_of(earlier)
+                .any(|(statement, _)| validates(statement))
+    }
+
     /// Returns the rights panel members in the approver's trust file who cleared this request and
     /// selection. A member who has also refused it is left out.
     fn clearing_panel_members(&self) -> Vec<Name> {
@@ -982,6 +1018,17 @@ impl CaseAssembly<'_> {
             votes.filter(|vote| vote.selection == self.selection),
         )
     }
+}
+
+/// Returns whether an officer of `validator` has signed a validation of the order with this ticket.
+fn is_signed_validation(
+    validation: &OrderValidation,
+    ticket: &OrderTicket,
+    validator: &AuthorityEntry,
+) -> bool {
+    validation.order == ticket.order
+        && validation.verify().is_ok()
+        && validator.speaks(&validation.key, validation.signed_at)
 }
 
 /// Returns the rights panel members in `trust` who have signed a consent among `votes`, and no

@@ -12,8 +12,9 @@ use bailiwick_casework::mail::note::MailNote;
 use bailiwick_client::CallFailure;
 use bailiwick_client::intake::{Intake, find_request};
 use bailiwick_daemon::clock;
+use bailiwick_envelope::case::RecallReason;
 use bailiwick_service::http::Problem;
-use bailiwick_types::{Digest, RequestState};
+use bailiwick_types::{Digest, Name, RequestState};
 
 use crate::Desk;
 use crate::access::attributed;
@@ -31,14 +32,20 @@ impl Desk {
         let mut outcome = Ok(());
         for effect in effects.await? {
             if let Effect::Stop(request, reason, change) = effect {
-                let reason = attributed(reason, &change.by);
-                outcome = outcome.and(Box::pin(self.stop_request(id, request, &reason)).await);
+                let stopping = self.stop_request(id, request, reason, &change.by);
+                outcome = outcome.and(Box::pin(stopping).await);
             }
         }
         outcome
     }
 
-    async fn stop_request(&self, id: Digest, key: RequestKey, reason: &str) -> Result<(), Problem> {
+    async fn stop_request(
+        &self,
+        id: Digest,
+        key: RequestKey,
+        reason: &str,
+        by: &Name,
+    ) -> Result<(), Problem> {
         let (jurisdiction, request) = key;
 
         // Another call may stop and settle the request meanwhile, which must not look like an
@@ -47,12 +54,14 @@ impl Desk {
         let view = find_request(&self.cluster, jurisdiction, request).await?;
         let state = view.map(|view| view.state).filter(|state| !state.is_end());
 
-        // Records that the authority already has cannot be taken back.
+        // Records that the authority already has cannot be taken back. But the approvers must learn
+        // of a withdrawal, or they would accept the order again after a retraction.
         let is_answered =
             matches!(state, Some(RequestState::Delivered | RequestState::Closed)) && !was_due;
-        if state.is_some() && !is_answered {
+        if state.is_some() && (!is_answered || reason == RecallReason::WITHDRAWN) {
             let intake = Intake::new(self.cluster.clone());
-            if let Err(failure) = intake.recall(jurisdiction, request, reason).await {
+            let reason = attributed(reason, by);
+            if let Err(failure) = intake.recall(jurisdiction, request, &reason).await {
                 // The background task and a clerk's call can both try, and the vaults refuse the
                 // second.
                 let view = find_request(&self.cluster, jurisdiction, request).await?;

@@ -73,6 +73,8 @@ pub struct EarlierRequests {
     ended_count: usize,
     /// The ids of the retractions whose signatures the approver has verified.
     retractions: BTreeSet<Digest>,
+    /// The ids of the retractions for whose undoing it has verified the signatures.
+    undoings: BTreeSet<Digest>,
 }
 
 /// The authority behind a request, with the data needed to check its daily budgets.
@@ -461,15 +463,15 @@ impl EarlierRequests {
     /// Two kinds of request are left out because they are really the same matter. One is an earlier
     /// generation of this case, or the same order before its officer signed it, if it was neither
     /// answered nor refused. The other is the search that found this request's subjects.
-    /// `law` is the issuing state's, if the approver has it. `awaits_validation` says whether
-    /// `request` is for an emergency that another authority has yet to validate.
+    /// `law` is the issuing state's, if the approver has it. `lacks_validation` says whether
+    /// `request` would repeat an earlier case although neither has the validation that it needs.
     pub(crate) fn related_earlier_requests(
         &self,
         follower: &LogFollower,
         place: LeafPlace,
         request: &DisclosureRequest,
         law: Option<&Law>,
-        awaits_validation: bool,
+        lacks_validation: &dyn Fn(&CaseHistory) -> bool,
     ) -> Option<Vec<EarlierFact>> {
         let subjects: BTreeSet<SubjectPseudonym> =
             request.scope.iter().map(|line| line.subject).collect();
@@ -510,7 +512,7 @@ impl EarlierRequests {
                 // request stays in this list, so reviewers must still judge the repetition.
                 let may_ask_again = !released || may_be_corrected(follower, id, request.id(), law);
                 let may_be_repeated =
-                    self.may_be_repeated(follower, id, place, request, awaits_validation);
+                    self.may_be_repeated(follower, id, place, request, lacks_validation);
                 related.push(EarlierFact {
                     authority: earlier.authority.clone(),
                     reference: earlier.reference.clone(),
@@ -551,8 +553,8 @@ fn has_order(follower: &LogFollower, request: RequestId) -> bool {
 }
 
 /// Returns whether a correction can explain the recall of the released request `earlier`. It cannot
-/// if `later` has the very same order, if the order was annulled or objected to, or if an emergency
-/// was recalled so late that its validation may have been missed.
+/// if `later` has the very same order, if the order was annulled, objected to or withdrawn after its
+/// delivery, or if an emergency was recalled so late that its validation may have been missed.
 fn may_be_corrected(
     follower: &LogFollower,
     earlier: RequestId,
@@ -560,10 +562,13 @@ fn may_be_corrected(
     law: Option<&Law>,
 ) -> bool {
     let orders = follower.order_history();
-    let recall = follower
-        .facts()
-        .request(earlier)
-        .and_then(RequestHistory::recall);
+    let history = follower.facts().request(earlier);
+    let is_delivered = history.and_then(RequestHistory::delivery).is_some();
+    if is_delivered && follower.withdrawals().contains(&earlier) {
+        return false;
+    }
+
+    let recall = history.and_then(RequestHistory::recall);
     let (Some(recall), Some(case)) = (recall, orders.case(earlier)) else {
         return false;
     };

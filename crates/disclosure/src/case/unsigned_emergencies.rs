@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 
 use bailiwick_envelope::request::Purpose;
 use bailiwick_envelope::statement::Stated;
-use bailiwick_envelope::ticket::OrderValidation;
+use bailiwick_envelope::ticket::{OrderTicket, OrderValidation};
 use bailiwick_policy::emergency::{
     EmergencyEvidence, PAPER_VALIDATION_PEOPLE, called_contact, is_unsigned_emergency,
 };
@@ -87,19 +87,28 @@ impl CaseAssembly<'_> {
     /// Returns whether enough people have stated that `validator` validated the order afterwards on
     /// paper, and confirmed this at its registered contact.
     pub(super) fn is_validated_on_paper(&self, order: &Order, validator: &AuthorityEntry) -> bool {
+        self.has_paper_validation(self.logged, &self.case.ticket, validator)
+            && order.validator.is_none()
+            && self.emergency_evidence(order).is_any()
+    }
+
+    /// Returns whether a case with this ticket has the statements of such a validation.
+    pub(super) fn has_paper_validation(
+        &self,
+        case: &CaseHistory,
+        ticket: &OrderTicket,
+        validator: &AuthorityEntry,
+    ) -> bool {
         let confirms = |validation: &OrderValidation| {
             validation.authority == validator.name
-                && validation.order == self.case.ticket.order
+                && validation.order == ticket.order
                 && called_contact(validation).is_some_and(|contact| validator.is_contact(&contact))
         };
         let people: BTreeSet<&Name> = self
-            .valid_statements()
+            .valid_statements_of(case)
             .filter(|(statement, _)| matches!(&statement.what, Stated::Validated(validation) if confirms(validation)))
             .map(|(statement, _)| &statement.by)
             .collect();
-        people.len() >= PAPER_VALIDATION_PEOPLE
-            && is_unsigned_emergency(&self.case.ticket)
-            && order.validator.is_none()
-            && self.emergency_evidence(order).is_any()
+        people.len() >= PAPER_VALIDATION_PEOPLE && is_unsigned_emergency(ticket)
     }
 }

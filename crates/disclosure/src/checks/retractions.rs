@@ -14,14 +14,18 @@ use bailiwick_types::{Digest, Timestamp};
 use crate::follower::LogFollower;
 use crate::trust::JurisdictionTrust;
 
-/// The retractions to which a reviewer of each committee has agreed. By default there are none.
+/// The retractions to which a reviewer of each committee has agreed, and those that a reviewer of
+/// each has undone. By default there are none.
 #[derive(Clone, Debug, Default)]
-pub struct SignedRetractions(Vec<Retraction>);
+pub struct SignedRetractions {
+    agreed: Vec<Retraction>,
+    undone: Vec<Digest>,
+}
 
 impl SignedRetractions {
     /// Keeps those of the retractions that a vault has shown whose signatures verify.
     pub fn verify(shown: Vec<RetractionState>, trust: &JurisdictionTrust) -> Self {
-        let is_signed = |state: &RetractionState| {
+        let is_signed = |state: &RetractionState, action| {
             let signers = state.decisions.iter().filter_map(|(decision, _)| {
                 let roster = trust.roster();
                 let person = roster.reviewer(decision.role, decision.slot, &decision.reviewer)?;
@@ -29,15 +33,29 @@ impl SignedRetractions {
             });
             let retraction = &state.retraction;
             retraction.jurisdiction == trust.jurisdiction()
-                && retraction.is_signed(RetractionAction::Agree, trust.origin(), signers)
+                && retraction.is_signed(action, trust.origin(), signers)
         };
-        let signed = shown.into_iter().filter(is_signed);
-        Self(signed.map(|state| state.retraction).collect())
+
+        let mut signed = Self::default();
+        for state in shown {
+            if is_signed(&state, RetractionAction::Undo) {
+                signed.undone.push(state.retraction.id());
+            }
+            if is_signed(&state, RetractionAction::Agree) {
+                signed.agreed.push(state.retraction);
+            }
+        }
+        signed
     }
 
-    /// Iterates over their ids.
-    pub(crate) fn ids(&self) -> impl Iterator<Item = Digest> {
-        self.0.iter().map(Retraction::id)
+    /// Iterates over the ids of the agreed ones.
+    pub(crate) fn agreed_ids(&self) -> impl Iterator<Item = Digest> {
+        self.agreed.iter().map(Retraction::id)
+    }
+
+    /// Returns the ids of the undone ones.
+    pub(crate) fn undone_ids(&self) -> &[Digest] {
+        &self.undone
     }
 
     /// Returns those that the log had put into effect, and not undone, before the leaf `index`.
@@ -54,13 +72,13 @@ impl SignedRetractions {
                 .peekable();
             phases.peek().is_some() && phases.all(RetractionPhase::hides_records)
         };
-        self.0.iter().filter(is_in_effect).cloned().collect()
+        self.agreed.iter().filter(is_in_effect).cloned().collect()
     }
 
     /// Returns whether any of them, in effect or not, covers a record whose block has the time
     /// `stored_at`.
     pub(crate) fn cover(&self, label: &Label, stored_at: Timestamp) -> bool {
-        self.0
+        self.agreed
             .iter()
             .any(|known| known.covers(&label.subject, label.category, label.minute, stored_at))
     }

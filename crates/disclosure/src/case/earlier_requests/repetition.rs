@@ -3,14 +3,14 @@
 //! record.
 //!
 //! # Security
-//! The log's markers are not signed, so they count only for a retraction to which a reviewer of
-//! each committee has agreed. Such a retraction takes effect once, and is undone at most once.
+//! The log's markers are not signed, so one counts only if a reviewer of each committee has signed
+//! its step. A retraction takes effect once, and is undone at most once.
 
 use std::collections::BTreeSet;
 
 use bailiwick_envelope::request::{DisclosureRequest, Purpose};
+use bailiwick_envelope::retraction::RetractionPhase;
 use bailiwick_envelope::statement::Stated;
-use bailiwick_envelope::ticket::TicketPriority;
 use bailiwick_policy::is_same_reference;
 use bailiwick_policy::order::OrderScope;
 use bailiwick_types::{Minute, RequestId};
@@ -32,36 +32,66 @@ impl EarlierRequest {
 }
 
 /// One request for the case and the subjects of a repetition.
-struct Entry<'a> {
+struct Entry {
     generation: u32,
     logged: LeafPlace,
     recall: Option<LeafPlace>,
     refusal: Option<LeafPlace>,
-    case: Option<&'a CaseHistory>,
+    is_released: bool,
+    /// Whether the log says that its order was annulled, objected to or withdrawn.
+    is_stopped: bool,
+}
+
+impl Entry {
+    /// Returns whether the request was recalled, and neither a mistake in a repetition nor a later
+    /// generation among `entries` explains that. A person may have worded a withdrawal freely.
+    /// `retraction` is the index of the leaf that allows the repetition.
+    fn may_be_withdrawn(&self, entries: &[Self], retraction: u64) -> bool {
+        let Some(recall) = self.recall else {
+            return false;
+        };
+        let mut later_generations = entries
+            .iter()
+            .filter(|later| self.generation < later.generation);
+
+        // A desk recalls a mistyped repetition before it enters the correction.
+        if retraction < self.logged.index {
+            return self.is_released && later_generations.next().is_none();
+        }
+
+        !later_generations.any(|later| {
+            retraction < later.logged.index
+                && later.logged.logged_at <= recall.logged_at
+                && later
+                    .refusal
+                    .is_none_or(|refusal| recall.index < refusal.index)
+        })
+    }
 }
 
 impl EarlierRequests {
-    /// Remembers retractions to which the reviewers have agreed.
+    /// Remembers retractions to which the reviewers have agreed, and those that they have undone.
     pub fn add_retractions(&mut self, signed: &SignedRetractions) {
-        self.retractions.extend(signed.ids());
+        self.retractions.extend(signed.agreed_ids());
+        self.undoings.extend(signed.undone_ids());
     }
 
     /// Returns whether `request`, which was logged at `place`, may repeat the request `earlier`. It
-    /// may not if that one or a later one was annulled, objected to or withdrawn. A request that
-    /// `awaits_validation` may repeat only a validated emergency, because its deadline begins anew.
+    /// may not if that one or a later one was annulled, objected to or withdrawn. Nor may it if it
+    /// `lacks_validation`, because an emergency's deadline would begin anew.
     pub(super) fn may_be_repeated(
         &self,
         follower: &LogFollower,
         earlier: RequestId,
         place: LeafPlace,
         request: &DisclosureRequest,
-        awaits_validation: bool,
+        lacks_validation: &dyn Fn(&CaseHistory) -> bool,
     ) -> bool {
         let Some(retraction) = self.retraction_between(follower, earlier, place) else {
             return false;
         };
         let case = follower.order_history().case(earlier);
-        if awaits_validation && case.is_some_and(is_unvalidated_emergency) {
+        if case.is_some_and(lacks_validation) {
             return false;
         }
 
@@ -76,47 +106,36 @@ impl EarlierRequests {
             logged: place,
             recall: None,
             refusal: None,
-            case: None,
+            is_released: false,
+            is_stopped: false,
         });
 
-        // The log does not show why a request was recalled. That counts as a withdrawal, unless a
-        // later generation had been entered after the retraction, and had not been refused by then.
-        let is_withdrawn = |entry: &Entry<'_>| {
-            entry.recall.is_some_and(|recall| {
-                !entries.iter().any(|later| {
-                    entry.generation < later.generation
-                        && retraction < later.logged.index
-                        && later.logged.logged_at <= recall.logged_at
-                        && later
-                            .refusal
-                            .is_none_or(|refusal| recall.index < refusal.index)
-                })
-            })
-        };
         !entries
             .iter()
-            .any(|entry| entry.case.is_some_and(is_stopped) || is_withdrawn(entry))
+            .any(|entry| entry.is_stopped || entry.may_be_withdrawn(&entries, retraction))
     }
 
     /// Lists the requests before `place` that have the case of `request` and one of its subjects.
-    fn entries_before<'a>(
+    fn entries_before(
         &self,
-        follower: &'a LogFollower,
+        follower: &LogFollower,
         place: LeafPlace,
         request: &DisclosureRequest,
-    ) -> Vec<Entry<'a>> {
+    ) -> Vec<Entry> {
         let mut entries = Vec::new();
         for (id, history) in requests_logged_before(follower, place) {
             if let Some(other) = self.requests.get(&id)
                 && other.is_repeated_by(request)
-                && let Some(logged) = history.and_then(RequestHistory::logged)
+                && let Some(history) = history
+                && let Some(logged) = history.logged()
             {
                 entries.push(Entry {
                     generation: other.generation,
                     logged,
-                    recall: history.and_then(RequestHistory::recall),
-                    refusal: history.and_then(refused_at),
-                    case: follower.order_history().case(id),
+                    recall: history.recall(),
+                    refusal: refused_at(history),
+                    is_released: !history.releases().is_empty(),
+                    is_stopped: is_stopped(follower, id),
                 });
             }
         }
@@ -173,14 +192,15 @@ impl EarlierRequests {
         let mut effective = BTreeSet::new();
         let mut undone = BTreeSet::new();
         for (index, marker) in follower.retraction_markers() {
-            let has_changed = if marker.phase.hides_records() {
-                effective.insert(marker.id)
+            let signed = if marker.phase.hides_records() && effective.insert(marker.id) {
+                &self.retractions
+            } else if marker.phase == RetractionPhase::Undone && undone.insert(marker.id) {
+                &self.undoings
             } else {
-                effective.contains(&marker.id) && undone.insert(marker.id)
+                continue;
             };
-            if has_changed
-                && (logged.index..place.index).contains(index)
-                && self.retractions.iter().any(|id| marker.is_of(*id))
+            if (logged.index..place.index).contains(index)
+                && signed.iter().any(|id| marker.is_of(*id))
             {
                 return Some(*index);
             }
@@ -207,19 +227,12 @@ fn has_result(history: &RequestHistory, place: LeafPlace) -> bool {
     is_released || (history.has_selected_nothing() && !is_ended)
 }
 
-/// Returns whether an order was annulled, objected to or withdrawn.
-fn is_stopped(case: &CaseHistory) -> bool {
-    is_overruled(case) || has_statement(case, |stated| matches!(stated, Stated::Withdrawn))
-}
-
-fn is_unvalidated_emergency(case: &CaseHistory) -> bool {
-    let priority = case.order().map(|(order, _)| order.ticket.priority);
-    priority == Some(TicketPriority::Emergency)
-        && !has_statement(case, |stated| matches!(stated, Stated::Validated(_)))
-}
-
-fn has_statement(case: &CaseHistory, is_wanted: fn(&Stated) -> bool) -> bool {
-    case.statements()
-        .iter()
-        .any(|(statement, _)| is_wanted(&statement.what))
+/// Returns whether the log says that a request's order was annulled, objected to or withdrawn.
+fn is_stopped(follower: &LogFollower, request: RequestId) -> bool {
+    let has_statement = |case: &CaseHistory| {
+        let mut statements = case.statements().iter();
+        is_overruled(case) || statements.any(|(statement, _)| statement.what == Stated::Withdrawn)
+    };
+    let case = follower.order_history().case(request);
+    follower.withdrawals().contains(&request) || case.is_some_and(has_statement)
 }

@@ -3,30 +3,54 @@
 
 use bailiwick_envelope::approval::RefusalCode;
 use bailiwick_envelope::assessment::AssessedDisposition;
+use bailiwick_envelope::case::RecallReason;
+use bailiwick_envelope::hold::HoldDecision;
 use bailiwick_envelope::leaf::LeafContent;
+use bailiwick_envelope::retraction::RetractionAction;
 use bailiwick_envelope::retraction::RetractionPhase::{
     self, Final, InEffect, Refused, Undone, Waiting,
 };
 use bailiwick_envelope::statement::Stated;
-use bailiwick_policy::{Outcome, Reason, RuleId};
-use bailiwick_types::{Category, Digest, Minute, Timestamp};
+use bailiwick_envelope::ticket::OrderValidation;
+use bailiwick_policy::{AttributedText, Outcome, Reason, Register, RuleId};
+use bailiwick_types::{Category, Digest, Minute, Role, Timestamp};
 
 use super::super::retractions::agreed;
-use super::super::world::{Case, NOON};
+use super::super::world::{Case, NOON, name, seat, signing_key};
 use super::duplicates::{log_recall, log_release};
 use super::last_address::findings;
-use super::story::{HOUR, ORDER, Story};
+use super::story::{HOUR, ORDER, Story, register};
 use crate::case::CaseRefusal;
 use crate::checks::SignedRetractions;
 use crate::earlier_requests::EarlierRequests;
 
 /// Logs steps of a retraction that both committees have signed. `number` tells retractions apart.
 pub(super) fn log_steps(story: &mut Story, number: u8, phases: &[RetractionPhase]) {
+    let is_undone = phases.contains(&Undone);
+    log_signed_steps(
+        story,
+        number,
+        phases,
+        if is_undone { &Role::ALL } else { &[] },
+    );
+}
+
+/// Works like [`log_steps`], but only the committees `undone_by` have signed an undoing.
+fn log_signed_steps(story: &mut Story, number: u8, phases: &[RetractionPhase], undone_by: &[Role]) {
     let world = &mut story.world;
-    let state = match number {
+    let mut state = match number {
         1 => agreed(world, |_| ()),
         _ => agreed(world, |retraction| retraction.reason.push('!')),
     };
+    let undoing = state.retraction.statement(RetractionAction::Undo);
+    for role in undone_by {
+        let member = world.member(seat(*role, 1));
+        let decision = HoldDecision::sign(undoing, *role, member.seat.slot, &member.reviewer);
+        state
+            .decisions
+            .push((decision.into(), member.person.clone()));
+    }
+
     for phase in phases {
         world.log_leaf(phase.leaf(state.retraction.id()));
     }
@@ -44,6 +68,27 @@ fn enter_and_release(story: &mut Story, salt: u8) -> Case {
     let case = enter(story, salt);
     log_release(story, &case);
     case
+}
+
+/// Recalls a request as a desk does when the authority has withdrawn its order.
+fn log_withdrawal(story: &mut Story, case: &Case) {
+    let reason = AttributedText {
+        text: RecallReason::WITHDRAWN,
+        author: "mila",
+    };
+    story.world.log_leaf(LeafContent::Recall {
+        request: case.request.id(),
+        reason: reason.to_string(),
+        by: name("desk-1"),
+    });
+}
+
+/// Enters the order as this generation. Its digest changes, as it does whenever a clerk types it.
+fn type_again(story: &mut Story, salt: u8, generation: u32) -> Case {
+    let mut filing = story.filing(salt);
+    filing.attachments = vec![Digest([salt; 32])];
+    filing.request.generation = generation;
+    story.submit_filing(filing)
 }
 
 /// Returns whether R20 shows the request to the reviewers as a repetition. Otherwise it must refuse
@@ -123,6 +168,69 @@ fn a_vaults_word_for_a_retraction_allows_no_repetition() {
     assert!(!is_repetition(&mut story, &again));
 }
 
+/// Attack: the vaults log the undoing of a true retraction, to have an order answered once more.
+#[test]
+fn an_undoing_allows_a_repetition_only_with_both_signatures() {
+    for undone_by in [&[][..], &[Role::Workflow], &[Role::LegalReview], &Role::ALL] {
+        let mut story = Story::new();
+        log_steps(&mut story, 1, &[InEffect]);
+        enter_and_release(&mut story, 1);
+        log_signed_steps(&mut story, 1, &[Undone], undone_by);
+        let again = enter(&mut story, 2);
+        assert_eq!(is_repetition(&mut story, &again), undone_by.len() == 2);
+    }
+}
+
+#[test]
+fn an_order_that_was_withdrawn_after_its_answer_stays_refused_however_it_is_typed() {
+    for (is_retracted, generation) in [(false, 1), (false, 2), (true, 1), (true, 2)] {
+        let mut story = Story::new();
+        let first = enter_and_release(&mut story, 1);
+        story.world.log_leaf(LeafContent::Delivery {
+            request: first.request.id(),
+            count: first.selection.count,
+        });
+        log_withdrawal(&mut story, &first);
+        if is_retracted {
+            log_steps(&mut story, 1, &[InEffect]);
+        }
+
+        let again = type_again(&mut story, 2, generation);
+        assert!(!is_repetition(&mut story, &again));
+    }
+}
+
+#[test]
+fn a_mistyped_repetition_can_be_corrected_but_a_withdrawn_one_cannot() {
+    for (is_released, is_withdrawn, generation, is_allowed) in [
+        (false, false, 1, true),
+        (false, false, 2, true),
+        (true, false, 2, true),
+        (true, false, 1, false),
+        (false, true, 1, false),
+        (false, true, 2, false),
+        (true, true, 2, false),
+    ] {
+        let mut story = Story::new();
+        enter_and_release(&mut story, 1);
+        log_steps(&mut story, 1, &[InEffect]);
+
+        let second = type_again(&mut story, 2, 1);
+        if is_released {
+            log_release(&mut story, &second);
+        }
+        if is_withdrawn {
+            log_withdrawal(&mut story, &second);
+        } else {
+            log_recall(&mut story, &second);
+        }
+
+        let third = type_again(&mut story, 3, generation);
+        let row = format!("{is_released} {is_withdrawn} {generation}");
+        assert_eq!(is_repetition(&mut story, &third), is_allowed, "{row}");
+    }
+}
+
 #[test]
 fn an_order_that_was_stopped_stays_refused() {
     for stated in [
@@ -140,8 +248,10 @@ fn an_order_that_was_stopped_stays_refused() {
             let stopped = if stops_first { &first } else { &second };
             if let Some(stated) = stated.clone() {
                 story.log_statement(stopped, "otto", stated);
+                log_recall(&mut story, stopped);
+            } else {
+                log_withdrawal(&mut story, stopped);
             }
-            log_recall(&mut story, stopped);
 
             let row = format!("{stated:?} {stops_first}");
             if stops_first {
@@ -188,12 +298,38 @@ fn an_emergency_that_awaits_its_validation_is_not_repeated() {
         "a judge needs no validation"
     );
 
-    let follower = &story.world.follower;
-    let history = follower.facts().request(again.request.id()).unwrap();
-    let place = history.logged().unwrap();
-    let earlier = &story.world.earlier;
-    let related = earlier.related_earlier_requests(follower, place, &again.request, None, true);
-    assert!(related.unwrap()[0].answered);
+    let text = register().replace("\"investigating-judge\"", "\"police\"");
+    let by_police = |story: &mut Story, salt| {
+        let mut filing = story.emergency_filing();
+        filing.request.salt = [salt; 32];
+        filing.order = filing.order.replace("investigating-judge", "police");
+        story.submit_filing(filing)
+    };
+
+    // A stranger's statement, a stranger's key and the police's own validation all prove nothing.
+    for (validation, is_allowed) in [
+        (None, false),
+        (Some(("otto", "parquet-paris", "officer-petit")), true),
+        (Some(("vault-1", "parquet-paris", "officer-petit")), false),
+        (Some(("otto", "parquet-paris", "mailbox")), false),
+        (Some(("otto", "tribunal-paris", "officer-martin")), false),
+    ] {
+        let mut story = Story::new();
+        story.world.register = Register::parse(&text).unwrap();
+        let first = by_police(&mut story, 1);
+        log_release(&mut story, &first);
+        if let Some((person, authority, officer)) = validation {
+            let document = story.world.documents[&first.request.documents].case.clone();
+            let order = document.unwrap().ticket.order;
+            let signed = OrderValidation::sign(name(authority), order, NOON, &signing_key(officer));
+            story.log_statement(&first, person, Stated::Validated(Box::new(signed)));
+        }
+        log_steps(&mut story, 1, &[InEffect]);
+
+        let again = by_police(&mut story, 2);
+        let found = is_repetition(&mut story, &again);
+        assert_eq!(found, is_allowed, "{validation:?}");
+    }
 }
 
 /// Enters an order without a period, with a request for the minutes from `from` to `last`.
