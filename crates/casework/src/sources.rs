@@ -96,7 +96,9 @@ impl Sources<'_> {
             let mut retractions = Retractions::read(self.cluster, own).await?;
             let mut others = Vec::from_iter(self.accepting(view));
             others.retain(|jurisdiction| *jurisdiction != own && !silent.contains(jurisdiction));
-            retractions.add_others(self.cluster, &others).await;
+            if !retractions.add_others(self.cluster, &others).await {
+                facts.with_unchecked_retractions.push(view.id);
+            }
             if retractions.outdated_at(view, answer).is_some() {
                 facts.outdated.push(view.id);
             }

@@ -28,6 +28,8 @@ pub(super) struct OutlineFile {
     has_retractions: bool,
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     has_late_undoing: bool,
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    has_unchecked_retractions: bool,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     losses: Vec<Period>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -65,6 +67,7 @@ impl From<Outline> for OutlineFile {
             may_lack_records: outline.may_lack_records,
             has_retractions: outline.has_retractions,
             has_late_undoing: outline.has_late_undoing,
+            has_unchecked_retractions: outline.has_unchecked_retractions,
             losses: outline.losses,
             unsearched_before: outline.unsearched_before,
             leaves_out_places: outline.leaves_out_places,
@@ -97,6 +100,7 @@ impl From<OutlineFile> for Outline {
             may_lack_records: file.may_lack_records,
             has_retractions: file.has_retractions,
             has_late_undoing: file.has_late_undoing,
+            has_unchecked_retractions: file.has_unchecked_retractions,
             losses: file.losses,
             unsearched_before: file.unsearched_before,
             leaves_out_places: file.leaves_out_places,

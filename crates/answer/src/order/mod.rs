@@ -72,6 +72,9 @@ pub struct Outline {
     /// Whether a retraction that was undone late may have deleted records of a result. It too is
     /// written only if it is set.
     pub has_late_undoing: bool,
+    /// Whether another jurisdiction that accepts the order has not listed its retractions in time.
+    /// It too is written only if it is set.
+    pub has_unchecked_retractions: bool,
     /// The times of storage whose data may be lost, as far as they can affect a result. The list
     /// too is written only if it has entries.
     pub losses: Vec<Period>,

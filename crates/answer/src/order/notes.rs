@@ -15,7 +15,7 @@ use super::{Outcome, Part, Status, words};
 use crate::cover::Cover;
 use crate::language::Language;
 use crate::last_address::Unasked;
-use crate::letter::{MAY_LACK_RECORDS, RETRACTED, UNDONE_LATE};
+use crate::letter::{MAY_LACK_RECORDS, RETRACTED, RETRACTIONS_UNCHECKED, UNDONE_LATE};
 use crate::loss::{self, Statements};
 use crate::pdf::Paragraph;
 use crate::readable::format_period;
@@ -150,6 +150,9 @@ impl OrderLetter<'_> {
         }
         if self.outline.has_late_undoing || any_cover(|cover| cover.has_late_undoing) {
             reservations.push(self.say(UNDONE_LATE).to_owned());
+        }
+        if self.outline.has_unchecked_retractions {
+            reservations.push(self.say(RETRACTIONS_UNCHECKED).to_owned());
         }
         if !self.outline.losses.is_empty() || any_cover(|cover| !cover.losses.is_empty()) {
             reservations.extend(self.about_losses());

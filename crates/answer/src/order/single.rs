@@ -56,6 +56,7 @@ pub(super) fn describe(
         may_lack_records: false,
         has_retractions: false,
         has_late_undoing: false,
+        has_unchecked_retractions: false,
         losses: Vec::new(),
         unsearched_before: cover.unsearched_before,
         leaves_out_places: false,

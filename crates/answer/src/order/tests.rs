@@ -45,6 +45,7 @@ fn outline(parts: Vec<Part>) -> Outline {
         may_lack_records: false,
         has_retractions: false,
         has_late_undoing: false,
+        has_unchecked_retractions: false,
         losses: Vec::new(),
         unsearched_before: None,
         leaves_out_places: false,

@@ -39,6 +39,8 @@ pub struct Facts {
     pub with_retractions: Vec<RequestId>,
     /// Those of `requests` whose records a retraction may have deleted before it was undone.
     pub with_late_undoing: Vec<RequestId>,
+    /// Those of `requests` for which another jurisdiction has not listed its retractions in time.
+    pub with_unchecked_retractions: Vec<RequestId>,
     /// Those of `requests` whose result a desk knows to have been sent.
     pub sent: Vec<RequestId>,
     /// The lead of the order's accounts, unless it names none.
@@ -359,6 +361,7 @@ impl Facts {
         };
         outline.has_retractions = states_result(&self.with_retractions);
         outline.has_late_undoing = states_result(&self.with_late_undoing);
+        outline.has_unchecked_retractions = states_result(&self.with_unchecked_retractions);
 
         let missing = self.notes.iter().flat_map(|notes| notes.missing.clone());
         let entered = outline.parts.len();

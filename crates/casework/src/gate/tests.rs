@@ -211,6 +211,21 @@ fn a_denial_after_a_late_undoing_has_a_reservation() {
 }
 
 #[test]
+fn a_denial_has_a_reservation_if_a_jurisdiction_has_not_listed_its_retractions() {
+    let views = [part("DE", NoData)];
+    let mut facts = facts(&views);
+    for is_due in [false, true] {
+        if is_due {
+            facts.with_unchecked_retractions = vec![views[0].id];
+        }
+        let letter = letter_about(&facts, &views[0]).unwrap();
+        assert_eq!(letter.contains("One of our systems did not"), is_due);
+        let outline = outline_of(&facts, Language::English);
+        assert_eq!(outline.has_unchecked_retractions, is_due);
+    }
+}
+
+#[test]
 fn a_correction_has_the_same_words_with_and_without_records() {
     for language in Language::ALL {
         let correct = |state| {

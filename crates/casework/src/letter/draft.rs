@@ -4,7 +4,7 @@
 use bailiwick_answer::caveats::{Denials, NOT_INCLUDED};
 use bailiwick_answer::grounds::Grounds;
 use bailiwick_answer::impossibility::Certificate;
-use bailiwick_answer::letter::{MAY_LACK_RECORDS, RETRACTED, UNDONE_LATE};
+use bailiwick_answer::letter::{MAY_LACK_RECORDS, RETRACTED, RETRACTIONS_UNCHECKED, UNDONE_LATE};
 use bailiwick_answer::reply::is_unsearchable;
 use bailiwick_answer::{Heading, Language, Reply, loss, unsearched};
 use bailiwick_api::desk::LetterText;
@@ -147,6 +147,7 @@ impl<'a> Draft<'a> {
             (coverage.may_lack_records, MAY_LACK_RECORDS),
             (coverage.has_retractions, RETRACTED),
             (coverage.has_late_undoing, UNDONE_LATE),
+            (coverage.has_unchecked_retractions, RETRACTIONS_UNCHECKED),
         ] {
             if applies {
                 reservations.push(self.language.of(text).to_owned());

@@ -281,6 +281,7 @@ impl WholeOrder<'_> {
             leaves_out_places: false,
             has_retractions: false,
             has_late_undoing: false,
+            has_unchecked_retractions: false,
             parts,
             targets,
         }

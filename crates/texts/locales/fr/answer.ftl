@@ -307,6 +307,7 @@ letter-shared-address = Pour certaines adresses IPv4, le port source n'est pas c
 letter-may-lack-records = Au moment de notre recherche, une personne non autorisée avait peut-être supprimé ou masqué des données. Cette réponse peut donc être incomplète. Lorsqu'elle indique que nous ne détenons ou n'avons trouvé aucune donnée, cela ne prouve pas qu'il n'en existe aucune.
 letter-retracted = Nous avons retiré certaines données enregistrées des types demandés, parce qu'elles se sont révélées erronées. Cette réponse omet de telles données. Cela ne signifie pas que l'une d'elles concernait votre injonction.
 letter-undone-late = Nous avions retiré certaines données enregistrées des types demandés, puis nous avons annulé ce retrait. Certaines ont pu être supprimées entre-temps. Cette réponse peut donc être incomplète, et un numéro de téléphone a pu prendre fin plus tôt qu'elle ne l'indique. Cela ne signifie pas que l'une de ces données concernait votre injonction.
+letter-retractions-unchecked = L'un de nos systèmes n'a pas répondu lors de la rédaction de cette lettre. Nous n'avons donc pas pu vérifier si des données y ont été retirées ou rétablies. Cette réponse peut donc être incomplète. Cela ne signifie pas que ce système contient des données concernant votre injonction.
 letter-reason = Motif :
 letter-records-enclosed = Nombre de données dans la réponse ci-jointe : { $records }. Toutes les heures sont indiquées en UTC.
 letter-concerns-only-part-order = Cela ne concerne qu'une partie de votre injonction. Nous répondons séparément pour le reste.
