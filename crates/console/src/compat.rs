@@ -22,6 +22,8 @@ pub(crate) fn short_title(arrival: &ArrivalDetail) -> String {
 pub(crate) fn subject(case: &CaseTasks) -> &str {
     let number = format!("[{}] ", case.number);
     let title = case.title.strip_prefix(&number).unwrap_or(&case.title);
-    let parts = title.split_once(">: ").filter(|_| case.sender.is_some());
-    parts.map_or(title, |(_, subject)| subject)
+    match title.split_once(">: ") {
+        Some((_, subject)) if case.sender.is_some() => subject,
+        _ => title,
+    }
 }

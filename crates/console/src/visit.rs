@@ -244,8 +244,11 @@ impl Console {
             return None;
         };
 
-        let mut passkeys = person.sign_in.iter();
-        if !passkeys.any(|passkey| passkey.credential.identity() == session.passkey) {
+        let has_passkey = person
+            .sign_in
+            .iter()
+            .any(|passkey| passkey.credential.identity() == session.passkey);
+        if !has_passkey {
             self.sessions.end(token);
             return None;
         }

@@ -182,10 +182,13 @@ pub(crate) fn error_page(
         shell: Shell::outside(site, language, title),
         explained,
         again,
-        case: posted_to
-            .filter(|_| matches!(page_error, PageError::Refused { .. } | PageError::NotFound))
-            .and_then(case_of_form)
-            .map(|path| site.address(&path)),
+        case: if matches!(page_error, PageError::Refused { .. } | PageError::NotFound) {
+            posted_to
+                .and_then(case_of_form)
+                .map(|path| site.address(&path))
+        } else {
+            None
+        },
     });
     *response.status_mut() = page_error.status();
 

@@ -8,6 +8,10 @@ use crate::texts::offences::*;
 /// Translates an offence code. Returns `None` in English, which the codes are written in, and for
 /// a code that an operator has added to a policy.
 pub(crate) fn translate(language: Language, code: &str) -> Option<&'static str> {
+    if language == Language::English {
+        return None;
+    }
+
     let name = match code {
         "apostasy" => APOSTASY,
         "attack-on-information-systems" => ATTACK_ON_INFORMATION_SYSTEMS,
@@ -28,12 +32,11 @@ pub(crate) fn translate(language: Language, code: &str) -> Option<&'static str> 
         "terrorist-offence" => TERRORIST_OFFENCE,
         "unlicensed-assembly" => UNLICENSED_ASSEMBLY,
         _ => {
-            let kind = CaseType::from_word(code).filter(|_| language != Language::English)?;
-            return Some(super::codes::case_type(language, kind));
+            return CaseType::from_word(code).map(|kind| super::codes::case_type(language, kind));
         }
     };
 
-    (language != Language::English).then(|| language.of(name))
+    Some(language.of(name))
 }
 
 #[cfg(test)]

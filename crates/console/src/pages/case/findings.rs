@@ -116,9 +116,11 @@ pub(super) fn details(language: Language, file: &CaseFile, question: Question) -
         .filter(|sheet| rule_question(sheet) == Some(question))
         .map(|sheet| {
             let found = rule(language, sheet);
-            let unknown = found
-                .reason
-                .filter(|_| !matches!(question, Question::Rule(_)));
+            let unknown = if matches!(question, Question::Rule(_)) {
+                None
+            } else {
+                found.reason
+            };
             let demand = format!(
                 "{}. {} {}",
                 found.name,

@@ -142,8 +142,11 @@ impl Answers {
             "approve" => asked
                 .iter()
                 .map(|question| {
-                    self.line(*question)
-                        .filter(|_| self.verdict(*question) == Some(true))
+                    if self.verdict(*question) == Some(true) {
+                        self.line(*question)
+                    } else {
+                        None
+                    }
                 })
                 .collect::<Option<String>>()
                 .map(|text| (Decision::Approve, text + citations))
@@ -206,7 +209,11 @@ pub(in crate::pages) fn form(
             is_yes: verdict == Some(true),
             is_no: verdict == Some(false),
             note: checklist::note(answer).to_owned(),
-            error: error.filter(|_| matches!(open, Some(OpenInput::Questions))),
+            error: if matches!(open, Some(OpenInput::Questions)) {
+                error
+            } else {
+                None
+            },
         }
     };
 

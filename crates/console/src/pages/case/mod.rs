@@ -245,10 +245,11 @@ fn case_page(
             .as_ref()
             .is_some_and(|order| !order.files.is_empty()),
         order: order_text(file),
-        signed_answers: visit
-            .session
-            .signed_answers(file.request.id)
-            .filter(|_| has_decided),
+        signed_answers: if has_decided {
+            visit.session.signed_answers(file.request.id)
+        } else {
+            None
+        },
         form,
         obstacle: obstacle.or_else(|| {
             let taken_back = codes::obstacle(language, "taken-back");

@@ -30,7 +30,12 @@ pub(super) fn bounds(
     to: Timestamp,
     offsets: WrittenOffsets,
 ) -> [Value; 2] {
-    let last = until::as_written(to, Some(from).filter(|_| !offsets.to.is_midnight(to)));
+    let start = if offsets.to.is_midnight(to) {
+        None
+    } else {
+        Some(from)
+    };
+    let last = until::as_written(to, start);
     let mut end = written(language, last.minute().start(), offsets.to);
     if last != to {
         let local = offsets.to.local(last);

@@ -150,8 +150,10 @@ fn entry(
 }
 
 fn attribution(event: &CaseEvent) -> Option<AttributedText<'_>> {
-    let note = event.note.as_deref().filter(|_| event.what == "stopped")?;
-    AttributedText::parse(note)
+    if event.what != "stopped" {
+        return None;
+    }
+    AttributedText::parse(event.note.as_deref()?)
 }
 
 /// Names the person who acted, with their seat if they have one.

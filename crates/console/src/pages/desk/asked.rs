@@ -58,10 +58,13 @@ fn has_kinds(typed: &[(String, String)]) -> bool {
 /// keeps those fields in view.
 pub(super) fn offer(language: Language, typed: &[(String, String)], fields: &mut Vec<Field>) {
     let chosen = chosen(typed);
-    let position = fields.iter().position(|field| field.name == KINDS);
-    let Some(position) = position.filter(|_| chosen.is_some() || !has_kinds(typed)) else {
+    if chosen.is_none() && has_kinds(typed) {
+        return;
+    }
+    let Some(position) = fields.iter().position(|field| field.name == KINDS) else {
         return;
     };
+
     for field in fields.iter_mut() {
         field.is_hidden = FIELDS.contains(&field.name.as_str());
     }

@@ -61,14 +61,12 @@ pub(super) async fn notes(visit: &Visit, of: &OfRequest) -> CallNotes {
         let mut details = Vec::from_iter(number);
         details.push(jurisdiction.to_string());
 
-        details.extend(
-            call.is_same_order
-                .then(|| visit.say(w::SAME_ORDER).to_owned()),
-        );
-        details.extend(
-            call.is_emergency
-                .then(|| visit.say(queue::EMERGENCY).to_owned()),
-        );
+        if call.is_same_order {
+            details.push(visit.say(w::SAME_ORDER).to_owned());
+        }
+        if call.is_emergency {
+            details.push(visit.say(queue::EMERGENCY).to_owned());
+        }
 
         let label = format!("{} ({})", call.reference, details.join(", "));
         links.push((visit.case_link(jurisdiction, request), label));

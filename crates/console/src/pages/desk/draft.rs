@@ -371,9 +371,10 @@ impl OrderDraft {
     pub(super) fn own_deadline(&self) -> Option<Timestamp> {
         let text = self.typed_text(ANSWER_BY)?;
         let time = until::parse_start(&format!("{text}T23:59")).or(until::parse_start(text))?;
-        match self.typed_zone().filter(|_| until::is_local(text)) {
-            Some(_) => self.zone()?.instant(time),
-            None => Some(time),
+        if self.typed_zone().is_some() && until::is_local(text) {
+            self.zone()?.instant(time)
+        } else {
+            Some(time)
         }
     }
 
@@ -383,11 +384,14 @@ impl OrderDraft {
         let offset = order.issued_offset();
         let local = offset.local(at);
         let midnight = until::parse_end(local.to_string().get(..10)?, None)?;
+
         // Only a zone knows whether the clocks change during the day.
-        let day_end = zone
-            .filter(|_| self.typed_text("issued_at").is_some_and(until::is_local))
-            .and_then(|zone| zone.instant(midnight))
-            .unwrap_or(at.plus(midnight.since(local)));
+        let is_local = self.typed_text("issued_at").is_some_and(until::is_local);
+        let end_in_zone = match zone {
+            Some(zone) if is_local => zone.instant(midnight),
+            _ => None,
+        };
+        let day_end = end_in_zone.unwrap_or(at.plus(midnight.since(local)));
         Some(Issue {
             at,
             day_end,
@@ -582,8 +586,13 @@ impl OrderDraft {
 /// Splits a form field's text into its values: none, one, or one per line for a list field.
 /// `start` is the start of the order's period.
 fn values(key: &str, text: &str, start: Option<Timestamp>) -> Vec<String> {
+    let own_start = if key == until::PERIOD_END {
+        start
+    } else {
+        None
+    };
     if until::FIELDS.contains(&key)
-        && let Some(end) = until::parse_end(text, start.filter(|_| key == until::PERIOD_END))
+        && let Some(end) = until::parse_end(text, own_start)
     {
         return vec![end.to_string()];
     }

@@ -451,7 +451,11 @@ pub(crate) async fn enter(
     };
     let mut report = Report::new(id, is_search, limits);
 
-    let hold = draft.follows.as_ref().filter(|_| !is_search);
+    let hold = if is_search {
+        None
+    } else {
+        draft.follows.as_ref()
+    };
     for attempt in attempts {
         report.add(&visit, attempt, hold).await;
     }

@@ -278,7 +278,11 @@ impl OrderForm<'_> {
             if !field.is_hidden && !field.is_settled() {
                 self.hide_if_needless(field);
             }
-            field.fold = self.fold(&field.name).filter(|_| !preserves);
+            field.fold = if preserves {
+                None
+            } else {
+                self.fold(&field.name)
+            };
         }
 
         fields
@@ -606,7 +610,11 @@ impl OrderForm<'_> {
         };
 
         let typed = self.typed(key);
-        let assumption = self.assumption(key).filter(|_| !awaits_urgency);
+        let assumption = if awaits_urgency {
+            None
+        } else {
+            self.assumption(key)
+        };
 
         // Do not prefill a value that is derived from other fields. It would be submitted as typed,
         // and would then no longer be updated with them.
@@ -645,7 +653,9 @@ impl OrderForm<'_> {
             .map(|(word, text)| choice(word, text))
             .collect();
 
-        if let Some(law) = self.draft.lists.law().filter(|_| key == "offence.code") {
+        if key == "offence.code"
+            && let Some(law) = self.draft.lists.law()
+        {
             field.kind = RADIO;
             field.groups = offences::groups(language, law);
             let codes = field.groups.iter().flat_map(|group| &group.words);
@@ -662,12 +672,14 @@ impl OrderForm<'_> {
             }
             Input::Instant => {
                 field.kind = "datetime-local";
-                let start = self
-                    .stand
-                    .filled
-                    .value(until::PERIOD_START)
-                    .filter(|_| key == until::PERIOD_END)
-                    .and_then(until::parse_start);
+                let start = if key == until::PERIOD_END {
+                    self.stand
+                        .filled
+                        .value(until::PERIOD_START)
+                        .and_then(until::parse_start)
+                } else {
+                    None
+                };
                 field.value = match Timestamp::parse_rfc3339(&value) {
                     Ok(end) if typed.is_empty() && until::FIELDS.contains(&key) => {
                         until::format_end(end, start)

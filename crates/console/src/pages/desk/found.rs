@@ -129,9 +129,11 @@ pub(super) async fn people(
 
 /// Says for which other jurisdictions' searches the order must wait.
 pub(super) fn waits(language: Language, people: &[SearchResults]) -> Vec<String> {
-    let places = people.first().into_iter().flat_map(|first| &first.pending);
-    places
-        .map(|place| pending(language, place.as_str()))
+    people
+        .first()
+        .into_iter()
+        .flat_map(|first| &first.pending)
+        .map(|jurisdiction| pending(language, jurisdiction.as_str()))
         .collect()
 }
 
@@ -165,8 +167,8 @@ pub(super) fn lines(
     people: &[SearchResults],
     is_preservation: bool,
 ) -> Vec<String> {
-    let of_place = |place: &SearchResults| -> Vec<String> {
-        let jurisdiction = place.jurisdiction.as_str();
+    let describe = |results: &SearchResults| -> Vec<String> {
+        let jurisdiction = results.jurisdiction.as_str();
         let line = |search: &MatchedBy| {
             if search.is_outranked {
                 return outranked(language, &search.subject, jurisdiction);
@@ -186,15 +188,16 @@ pub(super) fn lines(
             line
         };
 
-        place.searched.iter().map(line).collect()
+        results.searched.iter().map(line).collect()
     };
 
-    let places = people.first().filter(|_| !is_preservation);
-    let warnings = places
-        .into_iter()
-        .flat_map(|first| &first.failed)
-        .map(|place| failed(language, place.as_str()));
-    people.iter().flat_map(of_place).chain(warnings).collect()
+    let mut lines: Vec<String> = people.iter().flat_map(describe).collect();
+    if !is_preservation && let Some(first) = people.first() {
+        for jurisdiction in &first.failed {
+            lines.push(failed(language, jurisdiction.as_str()));
+        }
+    }
+    lines
 }
 
 fn needs_choice(search: &MatchedBy) -> bool {
@@ -207,8 +210,8 @@ fn needs_choice(search: &MatchedBy) -> bool {
 /// accounts that fit only by doubtful records.
 pub(super) fn choices(language: Language, people: &[SearchResults]) -> Vec<Field> {
     let mut fields = Vec::new();
-    for place in people {
-        for search in &place.searched {
+    for results in people {
+        for search in &results.searched {
             let offers = [
                 (
                     needs_choice(search),
@@ -226,7 +229,7 @@ pub(super) fn choices(language: Language, people: &[SearchResults]) -> Vec<Field
                 let name = format!("{PERSON}{}", fields.len());
                 let options = people
                     .iter()
-                    .map(|found| choice(language, place, search, found));
+                    .map(|found| choice(language, results, search, found));
                 fields.push(Field {
                     hint,
                     ..Field::chosen(&name, language.of(desk::MEANT), "", options, true)
@@ -247,15 +250,15 @@ fn offered(search: &MatchedBy) -> impl Iterator<Item = &PersonFound> {
 /// Builds the option for one person, labelled with when they used the number or address.
 fn choice(
     language: Language,
-    place: &SearchResults,
+    results: &SearchResults,
     search: &MatchedBy,
     found: &PersonFound,
 ) -> Choice {
     let [first, last] = [found.first, found.last].map(|at| moments::at(language, at.0));
     let records = desk::records_from(language, found.records, &first, &last);
     let digits = found.person.get(..DIGITS).unwrap_or(&found.person);
-    let label = format!("{records} ({}, {digits})", place.jurisdiction);
-    Choice::new(place.value_of(search, found), label, false)
+    let label = format!("{records} ({}, {digits})", results.jurisdiction);
+    Choice::new(results.value_of(search, found), label, false)
 }
 
 /// Builds the request for one jurisdiction about the people chosen in the form. If there was no

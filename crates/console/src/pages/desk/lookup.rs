@@ -139,7 +139,9 @@ impl Lookup {
         let is_described = targets.len() == 1 && !places.found.is_empty();
         for target in targets {
             if is_account(target) {
-                lines.extend((!is_described).then(|| self.account_line(language, target)));
+                if !is_described {
+                    lines.push(self.account_line(language, target));
+                }
             } else if !is_searched {
                 lines.push(arrival::needs_search(language, target));
             }
@@ -155,7 +157,9 @@ impl Lookup {
             .iter()
             .filter_map(|(jurisdiction, reply)| reply.may_be_lost.then_some(*jurisdiction))
             .collect();
-        lines.extend((!lost.is_empty()).then(|| describe_loss(language, &lost)));
+        if !lost.is_empty() {
+            lines.push(describe_loss(language, &lost));
+        }
         lines
     }
 

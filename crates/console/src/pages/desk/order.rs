@@ -117,7 +117,11 @@ impl OrderSection {
     /// stands. Returns `None` if the clerk has anything to decide or to check on the order's page.
     pub(super) fn confirmation(self) -> Option<(Vec<String>, HiddenFields)> {
         let is_plain = !self.has_objection() && self.warnings.is_empty() && !self.may_widen;
-        let mut fields = self.entry.filter(|_| is_plain)?.as_it_stands()?;
+        if !is_plain {
+            return None;
+        }
+
+        let mut fields = self.entry?.as_it_stands()?;
         fields.push((merge::SEEN, self.seen));
         Some((self.places, fields))
     }
@@ -182,8 +186,10 @@ enum Evidence {
 impl Evidence {
     /// Determines which evidence can replace the officer's signature on an unsigned order.
     async fn without_signature(draft: &OrderDraft, order: &Order) -> Result<Self, PageError> {
-        let instrument = draft.lists.instrument(Some(order.instrument.as_str()));
-        let Some(instrument) = instrument.filter(|_| !draft.files.is_empty()) else {
+        if draft.files.is_empty() {
+            return Ok(Self::Missing);
+        }
+        let Some(instrument) = draft.lists.instrument(Some(order.instrument.as_str())) else {
             return Ok(Self::Missing);
         };
 
@@ -197,10 +203,10 @@ impl Evidence {
         };
 
         let card = draft.lists.authority(Some(order.authority.as_str()));
-        let signers: BTreeSet<Digest> = card
-            .filter(|_| by_seal)
-            .map(|card| card.seals.iter().copied().collect())
-            .unwrap_or_default();
+        let signers: BTreeSet<Digest> = match card {
+            Some(card) if by_seal => card.seals.iter().copied().collect(),
+            _ => BTreeSet::new(),
+        };
 
         let files = draft.small.clone();
         let seal = tokio::task::spawn_blocking(move || {
@@ -273,7 +279,9 @@ impl<'a> OrderCheck<'a> {
         }
 
         let mut problems = problems(visit, draft, stand, &evidence);
-        if let Some(order) = stand.whole().filter(|_| !search.is_empty()) {
+        if !search.is_empty()
+            && let Some(order) = stand.whole()
+        {
             problems.extend(
                 found::without_time(visit.language, order)
                     .into_iter()
@@ -413,7 +421,11 @@ pub(super) async fn section(
             && (stand.stated.is_some() || would_fail || is_for_current_number),
         is_for_current_number,
         is_waiting: check.is_waiting && !is_entered,
-        entry: entry.filter(|_| check.problems.is_empty()),
+        entry: if check.problems.is_empty() {
+            entry
+        } else {
+            None
+        },
         problems: check.problems,
         facts: said::facts(visit, &draft, &stand),
         readings: stand

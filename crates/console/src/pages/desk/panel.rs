@@ -47,10 +47,11 @@ pub(super) fn signed_answers(
     signer: &SignerDetail,
 ) -> Option<String> {
     let is_signed = signer.seat.is_some_and(|seat| is_decided(detail, seat));
-    visit
-        .session
-        .signed_answers(detail.id)
-        .filter(|_| is_signed)
+    if is_signed {
+        visit.session.signed_answers(detail.id)
+    } else {
+        None
+    }
 }
 
 /// Returns the visitor's seat on the panel, if they can decide on the request now.

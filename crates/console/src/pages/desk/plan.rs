@@ -167,9 +167,11 @@ pub(super) async fn preservation(
             .any(|task| task.duty == Duty::ConfirmHolds)
     });
 
-    let entry = order
-        .filter(|_| !plan.places(Action::Search).is_empty())
-        .map(|order| entry_form(visit.language, draft, order, &office, &plan, &[]));
+    let entry = if plan.places(Action::Search).is_empty() {
+        None
+    } else {
+        order.map(|order| entry_form(visit.language, draft, order, &office, &plan, &[]))
+    };
     Ok(Preview {
         lines,
         entry,

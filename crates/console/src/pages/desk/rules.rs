@@ -54,7 +54,10 @@ pub(super) fn try_rules(
     stand: &DraftStatus,
     can_search: bool,
 ) -> Result<Option<RuleTrial>, Jurisdiction> {
-    let Some(forum) = stand.forum().filter(|_| !draft.is_preservation()) else {
+    if draft.is_preservation() {
+        return Ok(None);
+    }
+    let Some(forum) = stand.forum() else {
         return Ok(None);
     };
 
@@ -65,7 +68,7 @@ pub(super) fn try_rules(
         None => assess(&stand.filled, policy, clock::now()),
     };
 
-    if let Some(objections) = objections.as_mut().filter(|_| can_search) {
+    if can_search && let Some(objections) = objections.as_mut() {
         objections.retain(|objection| {
             !matches!(
                 objection.reason,
@@ -179,12 +182,12 @@ pub(super) async fn explain_cited_rules(visit: &Visit, file: &CaseFile) -> Vec<R
         request.state,
         RequestState::Refused | RequestState::Incomplete
     );
+    if !has_failed || !visit.is_clerk() {
+        return Vec::new();
+    }
 
     let text = file.order.as_ref().and_then(|order| order.text.as_deref());
-    let (Some(text), Some(case)) = (
-        text.filter(|_| has_failed && visit.is_clerk()),
-        &request.case,
-    ) else {
+    let (Some(text), Some(case)) = (text, &request.case) else {
         return Vec::new();
     };
 
@@ -193,8 +196,11 @@ pub(super) async fn explain_cited_rules(visit: &Visit, file: &CaseFile) -> Vec<R
     };
 
     let is_cited = |objection: &Objection| {
-        let mut cited = case.assessments.iter();
-        objection.code.is_some() && cited.any(|said| said.rule.as_ref() == Some(&objection.rule))
+        objection.code.is_some()
+            && case
+                .assessments
+                .iter()
+                .any(|said| said.rule.as_ref() == Some(&objection.rule))
     };
 
     Order::parse(text)

@@ -54,12 +54,11 @@ pub(super) fn authority_and_reference(
 
 /// Returns the name of the registered authority that a clerk has chosen.
 fn typed_authority(visit: &Visit, stand: &DraftStatus) -> Option<String> {
-    stand
-        .filled
-        .value("authority")
-        .filter(|_| !stand.is_unregistered())
-        .and_then(|id| id.parse::<Name>().ok())
-        .map(|id| visit.console.authority(&id))
+    if stand.is_unregistered() {
+        return None;
+    }
+    let id: Name = stand.filled.value("authority")?.parse().ok()?;
+    Some(visit.console.authority(&id))
 }
 
 /// Lists the fields that a clerk has typed in from a request to preserve records.

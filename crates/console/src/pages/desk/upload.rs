@@ -75,8 +75,9 @@ async fn parts(mut form: Multipart) -> Result<UploadedForm, PageError> {
         }
 
         if name != "files" && file_name.is_some() {
-            sent.other_files
-                .extend((!bytes.is_empty()).then_some((name, bytes)));
+            if !bytes.is_empty() {
+                sent.other_files.insert(name, bytes);
+            }
         } else if name != "files" {
             let text = String::from_utf8(bytes).map_err(|_| PageError::Malformed)?;
             sent.fields.insert(name, text);

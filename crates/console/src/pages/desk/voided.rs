@@ -38,11 +38,9 @@ pub(super) fn is_voided(detail: &RequestDetail) -> bool {
 /// again.
 pub(super) async fn renew(visit: Visit, CasePath(of): CasePath) -> Result<Response, PageError> {
     let detail: RequestDetail = visit.read(&of).await?;
-    let Some(kept) = kept_order(&visit, &of)
-        .await?
-        .filter(|_| is_voided(&detail))
-    else {
-        return Ok(Redirect::to(&visit.console.address(&visit.path)).into_response());
+    let kept = match kept_order(&visit, &of).await? {
+        Some(kept) if is_voided(&detail) => kept,
+        _ => return Ok(Redirect::to(&visit.console.address(&visit.path)).into_response()),
     };
 
     let id = kept.arrival;

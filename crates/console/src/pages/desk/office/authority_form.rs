@@ -320,8 +320,9 @@ pub(super) async fn review(
     if entry.is_some() && entry.as_ref() == before && typed.is_valid() {
         typed.reject("status", w::UNCHANGED);
     }
-    let Some(entry) = entry.filter(|_| typed.is_valid()) else {
-        return Ok(form(&visit, before, &typed));
+    let entry = match entry {
+        Some(entry) if typed.is_valid() => entry,
+        _ => return Ok(form(&visit, before, &typed)),
     };
 
     let mut sheet = Sheet::below(&visit, w::PROPOSE, "/authorities");

@@ -29,8 +29,9 @@ pub(super) async fn show(
     let stand = draft.stand();
     let order = visit.path.clone();
     let is_typed = draft.is_preservation() && draft.missing(&stand).is_empty();
-    let Some(authority) = stand.id("authority").filter(|_| is_typed) else {
-        return Ok(Redirect::to(&visit.console.address(&order)).into_response());
+    let authority = match stand.id("authority") {
+        Some(authority) if is_typed => authority,
+        _ => return Ok(Redirect::to(&visit.console.address(&order)).into_response()),
     };
 
     // The letter's form is posted below the path of its page.

@@ -93,8 +93,9 @@ pub(super) async fn review(
         (text == "yes").then_some(())
     });
 
-    let Some(id) = id.filter(|_| typed.is_valid()) else {
-        return Ok(form(&visit, &typed));
+    let id = match id {
+        Some(id) if typed.is_valid() => id,
+        _ => return Ok(form(&visit, &typed)),
     };
 
     let office: OfficeDetail = visit.get("/v1/office?titles=false").await?;
@@ -123,10 +124,9 @@ pub(super) async fn review(
         (w::EMPTY_IN, &looked.empty),
         (w::UNKNOWN_IN, &looked.unknown),
     ] {
-        facts.extend(
-            (!jurisdictions.is_empty())
-                .then(|| fact(visit.say(name), join_jurisdictions(jurisdictions))),
-        );
+        if !jurisdictions.is_empty() {
+            facts.push(fact(visit.say(name), join_jurisdictions(jurisdictions)));
+        }
     }
 
     sheet.add(Part::Facts(facts));

@@ -66,7 +66,11 @@ fn row(visit: &Visit, number: usize, item: &MailItem, is_discarded: bool) -> Row
         let page = if is_entered { "/case" } else { "" };
         visit.console.address(&format!("/orders/{id}{page}"))
     });
-    let failed_case = case.clone().filter(|_| item.kind == ItemKind::Failure);
+    let failed_case = if item.kind == ItemKind::Failure {
+        case.clone()
+    } else {
+        None
+    };
     let id = item.arrival;
     let path = match item.kind {
         ItemKind::Unknown if !is_discarded => format!("/orders/{id}"),

@@ -57,11 +57,10 @@ pub(super) async fn enter(
 
     let given = |text: String| (!text.is_empty()).then_some(text);
     let case = typed.check("case", w::CASE_ERROR, given);
-    let Some(basis) = typed
-        .check("basis", w::BASIS_ERROR, given)
-        .filter(|_| typed.is_valid())
-    else {
-        return Ok(form(&visit, &typed));
+    let basis = typed.check("basis", w::BASIS_ERROR, given);
+    let basis = match basis {
+        Some(basis) if typed.is_valid() => basis,
+        _ => return Ok(form(&visit, &typed)),
     };
 
     let hold = PlaceHold {

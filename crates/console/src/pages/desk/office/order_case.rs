@@ -76,8 +76,11 @@ pub(super) struct LetterQuery {
 /// Returns whether the order has a letter. A withdrawn one has none unless that has been sent,
 /// because the letter would call the stopped requests a refusal.
 pub(in crate::pages::desk) fn has_letter(case: &OrderCase, messages: &Messages) -> bool {
-    let mut requests = case.requests.iter();
-    !messages.is_withdrawn() || requests.any(|detail| detail.unsent == Some(false))
+    !messages.is_withdrawn()
+        || case
+            .requests
+            .iter()
+            .any(|detail| detail.unsent == Some(false))
 }
 
 /// `GET /orders/{order}/answer`: downloads the letter.
@@ -119,7 +122,12 @@ pub(super) async fn letter(
     outline: Outline,
 ) -> Result<(&'static str, &'static str, Vec<u8>), PageError> {
     let has_records = outline.opened().next().is_some();
-    let Some(recipient) = visit.console.packages.as_ref().filter(|_| has_records) else {
+    let recipient = if has_records {
+        visit.console.packages.as_ref()
+    } else {
+        None
+    };
+    let Some(recipient) = recipient else {
         let printed = tokio::task::spawn_blocking(move || {
             Statement::from_outline(&outline, &[]).into_bytes()
         });
@@ -170,9 +178,10 @@ pub(super) async fn settle_missing(
     PathParameters(id): PathParameters<Digest>,
     Fields(form): Fields<Vec<(String, String)>>,
 ) -> Result<Response, PageError> {
-    let places = form.iter().filter(|(name, _)| name == "leave_out");
-    let leave_out = places
-        .map(|(_, place)| parse_field(place))
+    let leave_out = form
+        .iter()
+        .filter(|(name, _)| name == "leave_out")
+        .map(|(_, jurisdiction)| parse_field(jurisdiction))
         .collect::<Result<_, _>>()?;
     let path = format!("/v1/arrivals/{id}/missing");
     let _: Nothing = visit.post(&path, &MissingChoice { leave_out }).await?;

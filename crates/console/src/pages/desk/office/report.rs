@@ -88,10 +88,12 @@ fn add_report(visit: &Visit, quarter: Quarter, report: &QuarterReport, sheet: &m
         visit.say(w::COVERS),
         join_jurisdictions(&report.jurisdictions),
     )];
-    facts.extend(
-        (!report.left_out.is_empty())
-            .then(|| fact(visit.say(w::LEFT_OUT), join_jurisdictions(&report.left_out))),
-    );
+    if !report.left_out.is_empty() {
+        facts.push(fact(
+            visit.say(w::LEFT_OUT),
+            join_jurisdictions(&report.left_out),
+        ));
+    }
 
     sheet.add(Part::Facts(facts));
     let figure = |cell: &str| -> Value {

@@ -232,7 +232,9 @@ fn facts(visit: &Visit, case: &RetractionCase) -> Vec<Fact> {
         (w::OPPOSED_BY, &case.opposed_by[..]),
     ] {
         let names: Vec<&str> = people.iter().map(Name::as_str).collect();
-        facts.extend((!names.is_empty()).then(|| fact(visit.say(name), names.join(", "))));
+        if !names.is_empty() {
+            facts.push(fact(visit.say(name), names.join(", ")));
+        }
     }
 
     facts

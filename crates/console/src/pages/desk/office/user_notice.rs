@@ -33,8 +33,10 @@ const LAST_ZONE: Duration = Duration::from_secs(12 * 3600);
 /// Returns the time at which a typed day has ended everywhere, so that the court's time zone does
 /// not matter.
 fn end_of_day(text: &str) -> Option<Timestamp> {
-    let end = parse_end(text, None).filter(|_| text.len() == "2027-01-31".len())?;
-    Some(end.plus(LAST_ZONE))
+    if text.len() != "2027-01-31".len() {
+        return None;
+    }
+    Some(parse_end(text, None)?.plus(LAST_ZONE))
 }
 
 pub(in crate::pages::desk) fn path(id: Digest) -> String {

@@ -49,9 +49,11 @@ pub(in crate::pages::desk) enum Wait {
 impl Wait {
     pub(in crate::pages::desk) fn of(draft: &OrderDraft, stand: &DraftStatus) -> Option<Self> {
         let lists = &draft.lists;
-        let id = stand
-            .authority()
-            .filter(|_| !lists.authorities.is_empty())?;
+        if lists.authorities.is_empty() {
+            return None;
+        }
+
+        let id = stand.authority()?;
         if let Some(card) = lists.authority(Some(id)) {
             return (!card.awaited_in.is_empty()).then(|| Self::Cluster {
                 forum: card.forum,
@@ -162,7 +164,11 @@ pub(super) fn letter<'a>(
         .or(stand.forum().map(Language::of_state))
         .unwrap_or(Language::English);
 
-    let named = stand.authority().filter(|_| !stand.is_unregistered());
+    let named = if stand.is_unregistered() {
+        None
+    } else {
+        stand.authority()
+    };
     let addressee = match named.and_then(|name| name.parse().ok()) {
         Some(name) => visit.console.addressee(&name),
         None => draft

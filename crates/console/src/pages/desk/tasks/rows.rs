@@ -266,9 +266,11 @@ impl Lister<'_> {
             number: case.number.clone(),
             task: step.name,
             contact: task.contact.clone().unwrap_or_default(),
-            next_mail: next_mail(visit, case)
-                .or_else(|| own_mail(visit, case, task))
-                .filter(|_| !self.is_panel),
+            next_mail: if self.is_panel {
+                None
+            } else {
+                next_mail(visit, case).or_else(|| own_mail(visit, case, task))
+            },
             downloads: kept.iter().filter(is_kept).map(download).collect(),
             in_charge: step.in_charge.clone(),
             due: has_deadline.then(|| Deadline::new(language, due, clock::now())),
