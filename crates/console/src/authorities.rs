@@ -77,7 +77,7 @@ impl Console {
     pub(crate) fn add_titles(&self, cards: &[AuthorityCard]) {
         let titles = cards
             .iter()
-            .filter_map(|it| Some((it.authority.clone(), it.title.clone()?)));
+            .filter_map(|card| Some((card.authority.clone(), card.title.clone()?)));
         self.authorities.lock_cache().titles.extend(titles);
     }
 

@@ -61,7 +61,7 @@ pub(crate) struct PreviousCase {
 /// A case as a reviewer saw it when they prepared a decision.
 #[derive(Clone)]
 pub(crate) struct Review {
-    pub(crate) of: OfRequest,
+    pub(crate) request_ref: OfRequest,
     /// The digest of the order's text and files.
     pub(crate) order: Digest,
     /// The keys of the questions about the order and the person's rights.
@@ -100,23 +100,23 @@ struct Drafts {
 impl Session {
     /// Returns the saved checklist answers for a request, in the format of
     /// [`bailiwick_policy::checklist::text_of`], or an empty string if there are none.
-    pub(crate) fn draft(&self, of: RequestId) -> String {
-        value_for(&lock(&self.drafts.answers), of).unwrap_or_default()
+    pub(crate) fn draft(&self, request: RequestId) -> String {
+        value_for(&lock(&self.drafts.answers), request).unwrap_or_default()
     }
 
     /// Saves the checklist answers for a request, replacing any earlier ones.
-    pub(crate) fn keep_draft(&self, of: RequestId, answers: String) {
-        keep_value(&mut lock(&self.drafts.answers), of, answers);
+    pub(crate) fn keep_draft(&self, request: RequestId, answers: String) {
+        keep_value(&mut lock(&self.drafts.answers), request, answers);
     }
 
     /// Returns the checklist text that the user last signed for a request.
-    pub(crate) fn signed_answers(&self, of: RequestId) -> Option<String> {
-        value_for(&lock(&self.drafts.signed), of)
+    pub(crate) fn signed_answers(&self, request: RequestId) -> Option<String> {
+        value_for(&lock(&self.drafts.signed), request)
     }
 
     /// Saves the checklist text that the user has signed for a request.
-    pub(crate) fn keep_signed(&self, of: RequestId, answers: String) {
-        keep_value(&mut lock(&self.drafts.signed), of, answers);
+    pub(crate) fn keep_signed(&self, request: RequestId, answers: String) {
+        keep_value(&mut lock(&self.drafts.signed), request, answers);
     }
 
     /// Returns the user's reviews of an order with their signed answers, in the order of signing.
@@ -133,7 +133,11 @@ impl Session {
 
     /// Records the case for which the user has prepared a decision.
     pub(crate) fn note_review(&self, review: Review) {
-        keep_value(&mut lock(&self.drafts.reviews), review.of.request, review);
+        keep_value(
+            &mut lock(&self.drafts.reviews),
+            review.request_ref.request,
+            review,
+        );
     }
 
     /// Returns the user's cached draft of an order, or `None` if it has expired or this user has
@@ -170,7 +174,7 @@ impl Session {
     /// Returns and clears the kind of statement that the user has just signed for `request`.
     pub(crate) fn just_done(&self, request: RequestId) -> Option<SignedAction> {
         lock(&self.done)
-            .take_if(|(of, _)| *of == request)
+            .take_if(|(signed, _)| *signed == request)
             .map(|(_, deed)| deed)
     }
 
@@ -192,16 +196,16 @@ impl Session {
     }
 }
 
-fn value_for<K: Copy + PartialEq, V: Clone>(values: &VecDeque<(K, V)>, of: K) -> Option<V> {
+fn value_for<K: Copy + PartialEq, V: Clone>(values: &VecDeque<(K, V)>, wanted: K) -> Option<V> {
     values
         .iter()
-        .find(|(key, _)| *key == of)
+        .find(|(key, _)| *key == wanted)
         .map(|(_, value)| value.clone())
 }
 
-fn keep_value<K: PartialEq, V>(values: &mut VecDeque<(K, V)>, of: K, value: V) {
-    values.retain(|(key, _)| *key != of);
-    values.push_back((of, value));
+fn keep_value<K: PartialEq, V>(values: &mut VecDeque<(K, V)>, key: K, value: V) {
+    values.retain(|(other, _)| *other != key);
+    values.push_back((key, value));
     while values.len() > MAX_ANSWER_DRAFTS {
         values.pop_front();
     }

@@ -124,14 +124,20 @@ impl Visit {
     }
 
     /// Reads a case from an approver, or a request from a desk.
-    pub(crate) async fn read<R: DeserializeOwned>(&self, of: &OfRequest) -> Result<R, PageError> {
-        self.get(&self.upstream_path(of)).await
+    pub(crate) async fn read<R: DeserializeOwned>(
+        &self,
+        request_ref: &OfRequest,
+    ) -> Result<R, PageError> {
+        self.get(&self.upstream_path(request_ref)).await
     }
 
     /// Returns the upstream service's path for a case or request. It is built from the parsed ids
     /// and never from the text of the browser's URL.
-    pub(crate) fn upstream_path(&self, of: &OfRequest) -> String {
-        format!("/v1{}", self.case_path(of.jurisdiction, of.request))
+    pub(crate) fn upstream_path(&self, request_ref: &OfRequest) -> String {
+        format!(
+            "/v1{}",
+            self.case_path(request_ref.jurisdiction, request_ref.request)
+        )
     }
 
     /// Returns the URL of the page of a case or request.
@@ -192,7 +198,7 @@ impl FromRequestParts<Arc<Console>> for CasePath {
     ) -> Result<Self, PageError> {
         PathParameters::from_request_parts(parts, console)
             .await
-            .map(|PathParameters(of)| Self(of))
+            .map(|PathParameters(request_ref)| Self(request_ref))
     }
 }
 
@@ -208,14 +214,14 @@ fn page_of(path: &str) -> String {
     match parts[..] {
         [
             "",
-            of @ ("cases" | "requests" | "holds" | "changes" | "retractions"),
+            section @ ("cases" | "requests" | "holds" | "changes" | "retractions"),
             jurisdiction,
             id,
             ..,
         ] => {
-            format!("/{of}/{jurisdiction}/{id}")
+            format!("/{section}/{jurisdiction}/{id}")
         }
-        ["", of @ ("orders" | "register"), id, ..] => format!("/{of}/{id}"),
+        ["", section @ ("orders" | "register"), id, ..] => format!("/{section}/{id}"),
         ["", "erasure", ..] => "/erasure".to_owned(),
         _ => path.to_owned(),
     }

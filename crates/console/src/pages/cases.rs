@@ -11,7 +11,7 @@ use bailiwick_types::{Digest, RequestId, RequestState};
 use serde::Deserialize;
 
 use super::case::facts::{Value, instant};
-use super::desk::{OrderRow, Unanswered, doubts};
+use super::desk::{OrderRow, UnansweredOrder, doubts};
 use super::standing::{Reader, RequestStatus};
 use super::{Shell, jurisdiction_sentence, page};
 use crate::page_error::PageError;
@@ -231,7 +231,7 @@ fn search_link(visit: &Visit, asked: &SearchQuery, state: &str, cursor: (&str, &
 
 /// Builds a desk's page of the cases in progress, which are its unanswered orders.
 fn unanswered_page(visit: &Visit, asked: &SearchQuery, list: &TodoList) -> CasesPage {
-    let found = Unanswered::search(visit, list, &asked.q);
+    let found = UnansweredOrder::search(visit, list, &asked.q);
     let link = |after: &str| search_link(visit, asked, &asked.state, ("after", after));
     let paging = Paging::new(found.len(), ORDERS_PER_PAGE, &asked.after, link);
     let shown = &found[paging.rows.clone()];

@@ -26,12 +26,12 @@ use crate::words::{codes, decide};
 /// input is missing, shows the case again instead.
 pub(crate) async fn review(
     visit: Visit,
-    CasePath(of): CasePath,
+    CasePath(request_ref): CasePath,
     Fields(answers): Fields<Answers>,
 ) -> Result<Response, PageError> {
     let draft = answers.text();
-    visit.session.keep_draft(of.request, draft.clone());
-    let reply: CaseReply = visit.read(&of).await?;
+    visit.session.keep_draft(request_ref.request, draft.clone());
+    let reply: CaseReply = visit.read(&request_ref).await?;
     let (asked, citations) = if answers.is_checklist() {
         let further = questions_asked(reply.file.request.purpose, &reply.links);
         (Question::checklist(further), String::new())
@@ -42,11 +42,11 @@ pub(crate) async fn review(
 
     let (decision, text) = match answers.decided(reply.file.now.panel, &asked, &citations)? {
         Ok(decided) => decided,
-        Err(open) => return Ok(incomplete(&visit, &of, reply, &open).await),
+        Err(open) => return Ok(incomplete(&visit, &request_ref, reply, &open).await),
     };
 
-    let statement = prepare(&visit, &of, decision, &text).await?;
-    earlier_answers::note(&visit, of, &reply);
+    let statement = prepare(&visit, &request_ref, decision, &text).await?;
+    earlier_answers::note(&visit, request_ref, &reply);
     let file = reply.file;
     let shown = SigningPrompt {
         title: visit.say(decide::TITLE),
@@ -54,16 +54,24 @@ pub(crate) async fn review(
         consequences: consequences(visit.language, &file, decision),
         answers: text,
     };
-    Ok(to_sign(&visit, of, shown, Statement::Decision(statement)))
+    Ok(to_sign(
+        &visit,
+        request_ref,
+        shown,
+        Statement::Decision(statement),
+    ))
 }
 
 /// `POST /cases/{jurisdiction}/{request}/take-back`: shows the statement with which the reviewer
 /// takes back their own decision.
-pub(crate) async fn take_back(visit: Visit, CasePath(of): CasePath) -> Result<Response, PageError> {
-    let file: CaseFile = visit.read(&of).await?;
+pub(crate) async fn take_back(
+    visit: Visit,
+    CasePath(request_ref): CasePath,
+) -> Result<Response, PageError> {
+    let file: CaseFile = visit.read(&request_ref).await?;
     let path = format!(
         "{}/{}",
-        visit.upstream_path(&of),
+        visit.upstream_path(&request_ref),
         path_of(SignedAction::TakenBack)
     );
     let prepared: Prepared = visit.get(&path).await?;
@@ -71,7 +79,7 @@ pub(crate) async fn take_back(visit: Visit, CasePath(of): CasePath) -> Result<Re
     let statement = SecondLookStatement::from_bytes(&bytes)
         .ok()
         .filter(|statement| {
-            (statement.request, statement.action) == (of.request, LookAction::TakeBack)
+            (statement.request, statement.action) == (request_ref.request, LookAction::TakeBack)
                 && statement.challenge() == prepared.challenge
         })
         .ok_or_else(other_statement)?;
@@ -84,14 +92,19 @@ pub(crate) async fn take_back(visit: Visit, CasePath(of): CasePath) -> Result<Re
         consequences: vec![visit.say(decide::TAKEN_BACK).to_owned()],
         answers: String::new(),
     };
-    Ok(to_sign(&visit, of, shown, Statement::SecondLook(statement)))
+    Ok(to_sign(
+        &visit,
+        request_ref,
+        shown,
+        Statement::SecondLook(statement),
+    ))
 }
 
 /// Asks the approver for the statement to sign, and checks that it matches the decision that the
 /// page will describe.
 async fn prepare(
     visit: &Visit,
-    of: &OfRequest,
+    request_ref: &OfRequest,
     decision: Decision,
     text: &str,
 ) -> Result<ApprovalStatement, PageError> {
@@ -99,13 +112,13 @@ async fn prepare(
         decision: decision.as_str().to_owned(),
         checklist: checklist_digest(text),
     };
-    let path = format!("{}/prepared", visit.upstream_path(of));
+    let path = format!("{}/prepared", visit.upstream_path(request_ref));
     let prepared: Prepared = visit.post(&path, &asked).await?;
     let bytes = hex::decode(&prepared.statement).unwrap_or_default();
 
     match ApprovalStatement::from_bytes(&bytes) {
         Ok(statement)
-            if statement.request == of.request
+            if statement.request == request_ref.request
                 && statement.decision == decision
                 && statement.checklist == asked.checklist
                 && statement.challenge() == prepared.challenge =>

@@ -196,7 +196,7 @@ impl Console {
     fn creation_options(&self, person: &Name, is_second: bool) -> CreationOptions {
         // An authenticator keeps one passkey per user id and site. Each signing passkey gets a new
         // user id, so that it replaces neither the sign-in passkey nor one that a trust file lists.
-        let (of, resident, hint) = if is_second {
+        let (purpose, resident, hint) = if is_second {
             ("decide", "discouraged", "security-key")
         } else {
             ("sign in", "required", "client-device")
@@ -205,7 +205,7 @@ impl Console {
         let user = if is_second {
             Digest(bailiwick_random::bytes())
         } else {
-            sha256(format!("{of} {person}").as_bytes())
+            sha256(format!("{purpose} {person}").as_bytes())
         };
 
         CreationOptions {
@@ -214,7 +214,7 @@ impl Console {
             challenge: BASE64_URL_SAFE_NO_PAD.encode(bailiwick_random::bytes::<32>()),
             rp_id: self.config.rp_id().to_owned(),
             user: BASE64_URL_SAFE_NO_PAD.encode(user.0),
-            name: format!("{person} ({of})"),
+            name: format!("{person} ({purpose})"),
             resident,
             hint,
         }

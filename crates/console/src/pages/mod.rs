@@ -122,11 +122,13 @@ pub(crate) fn jurisdiction_sentence(
     jurisdictions: &[Jurisdiction],
     say: fn(Language, &str) -> String,
 ) -> Option<String> {
-    let jurisdictions: Vec<&str> = jurisdictions
-        .iter()
-        .map(|jurisdiction| jurisdiction.as_str())
-        .collect();
-    (!jurisdictions.is_empty()).then(|| say(language, &jurisdictions.join(", ")))
+    (!jurisdictions.is_empty()).then(|| say(language, &join_jurisdictions(jurisdictions)))
+}
+
+/// Lists the codes of some jurisdictions, with commas between them.
+fn join_jurisdictions(jurisdictions: &[Jurisdiction]) -> String {
+    let codes: Vec<&str> = jurisdictions.iter().map(Jurisdiction::as_str).collect();
+    codes.join(", ")
 }
 
 /// Renders a page as an HTTP response.

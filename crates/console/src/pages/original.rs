@@ -67,7 +67,7 @@ pub(crate) fn routes(below: &str) -> Router<Arc<Console>> {
 
 /// The URL parameters that identify an order or request, and one of its files.
 #[derive(Deserialize)]
-struct Place {
+struct FileLocation {
     order: Option<Digest>,
     jurisdiction: Option<Jurisdiction>,
     request: Option<RequestId>,
@@ -79,7 +79,7 @@ struct Place {
     item: usize,
 }
 
-impl Place {
+impl FileLocation {
     /// Returns the upstream service's path of the arrival or request that has the files.
     fn upstream(&self, visit: &Visit) -> Result<String, PageError> {
         match (self.order, self.jurisdiction, self.request) {
@@ -109,7 +109,7 @@ pub(super) async fn fetch(
 }
 
 /// An authority's file, taken apart.
-struct Unpacked {
+struct FileContents {
     /// The e-mail without its attachments, if the file is one.
     mail: Option<Mail>,
     /// The file itself, followed by the files embedded in it.
@@ -121,7 +121,7 @@ struct Unpacked {
 }
 
 /// Has the sandbox take a file apart.
-fn unpack(contents: Vec<u8>) -> Unpacked {
+fn unpack(contents: Vec<u8>) -> FileContents {
     let original = superseded::original(&contents);
     let is_superseded = original.is_some();
     let contents = original.unwrap_or(contents);
@@ -144,7 +144,7 @@ fn unpack(contents: Vec<u8>) -> Unpacked {
         .collect();
     files.extend(signed);
 
-    Unpacked {
+    FileContents {
         mail,
         files,
         has_failed,
@@ -208,7 +208,7 @@ impl Item {
         (self.is_superseded, !is_document, self.facts.is_empty())
     }
 
-    fn of(visit: &Visit, contents: &[u8], mail: Option<Mail>) -> Self {
+    fn new(visit: &Visit, contents: &[u8], mail: Option<Mail>) -> Self {
         let mut item = Self::default();
         let text = match (&mail, shown_as(contents)) {
             (Some(mail), _) => {
@@ -271,9 +271,9 @@ fn name_the_unnamed<'a>(items: impl IntoIterator<Item = &'a mut Item>, word: &st
 /// `GET ../original`: shows all of an order's files, one below the other.
 async fn show(
     visit: Visit,
-    PathParameters(place): PathParameters<Place>,
+    PathParameters(location): PathParameters<FileLocation>,
 ) -> Result<Response, PageError> {
-    let path = place.upstream(&visit)?;
+    let path = location.upstream(&visit)?;
     let shell = Shell::for_visit(&visit, visit.say(arrival::ORIGINAL));
     let mut items: Vec<Item> = Vec::new();
     let mut seen: BTreeMap<Digest, usize> = BTreeMap::new();
@@ -283,7 +283,7 @@ async fn show(
         let (count, contents) = fetch(&visit, &path, file).await?;
         if let Some(contents) = contents {
             let unpacked = tokio::task::spawn_blocking(move || unpack(contents));
-            let Unpacked {
+            let FileContents {
                 mut mail,
                 files,
                 has_failed,
@@ -293,10 +293,10 @@ async fn show(
             for (at, attachment) in files.into_iter().enumerate() {
                 // Small attachments of an e-mail are also stored as separate files, so list each
                 // content only once.
-                let place = *seen
+                let index = *seen
                     .entry(sha256(&attachment.contents))
                     .or_insert(items.len());
-                if let Some(known) = items.get_mut(place) {
+                if let Some(known) = items.get_mut(index) {
                     if !attachment.name.is_empty() {
                         known.name = attachment.name;
                     }
@@ -305,7 +305,7 @@ async fn show(
                         name: attachment.name,
                         is_superseded,
                         link: format!("{}/original/{file}/{at}", shell.here),
-                        ..Item::of(&visit, &attachment.contents, mail.take())
+                        ..Item::new(&visit, &attachment.contents, mail.take())
                     };
                     if has_failed && at == 0 {
                         item.note = Some(visit.say(words::mail::NOT_OPENED));
@@ -345,11 +345,11 @@ async fn show(
 /// `GET ../original/{file}/{item}`: serves one file unchanged.
 async fn take(
     visit: Visit,
-    PathParameters(place): PathParameters<Place>,
+    PathParameters(location): PathParameters<FileLocation>,
 ) -> Result<Response, PageError> {
-    let (_, contents) = fetch(&visit, &place.upstream(&visit)?, place.file).await?;
+    let (_, contents) = fetch(&visit, &location.upstream(&visit)?, location.file).await?;
     let contents = contents.ok_or(PageError::NotFound)?;
-    let item = place.item;
+    let item = location.item;
 
     let version = if superseded::is_wrapped(&contents) {
         "superseded"
@@ -358,7 +358,7 @@ async fn take(
     };
 
     let unpacked = tokio::task::spawn_blocking(move || {
-        let Unpacked { mail, files, .. } = unpack(contents);
+        let FileContents { mail, files, .. } = unpack(contents);
         let attachment = files.into_iter().nth(item)?;
         let served_as = match shown_as(&attachment.contents) {
             Some((media_type, ending)) => ("inline", media_type, ending),
@@ -377,7 +377,7 @@ async fn take(
         .await
         .map_err(|_| PageError::Malformed)?
         .ok_or(PageError::NotFound)?;
-    let name = format!("{version}-{}-{}.{ending}", place.file + 1, place.item);
+    let name = format!("{version}-{}-{}.{ending}", location.file + 1, location.item);
     let headers = [
         (CONTENT_TYPE, media_type.to_owned()),
         (

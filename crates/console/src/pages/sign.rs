@@ -83,7 +83,7 @@ impl Statement {
 /// A statement that is waiting for a user's signature.
 pub(crate) struct PendingStatement {
     person: Name,
-    of: OfRequest,
+    request_ref: OfRequest,
     statement: Statement,
     /// The checklist text whose digest is in the statement, or an empty string.
     answers: String,
@@ -92,7 +92,7 @@ pub(crate) struct PendingStatement {
 /// A signed statement, kept so that it can be sent again.
 pub(crate) struct SignedStatement {
     person: Name,
-    of: OfRequest,
+    request_ref: OfRequest,
     deed: SignedAction,
     object: SignedObject,
     answers: String,
@@ -126,7 +126,7 @@ pub(super) struct SignatureOffer {
 /// Keeps `statement` until the visitor signs it, and returns what a page needs to ask for that.
 pub(super) fn offer(
     visit: &Visit,
-    of: OfRequest,
+    request_ref: OfRequest,
     shown: SigningPrompt,
     statement: Statement,
 ) -> SignatureOffer {
@@ -136,7 +136,7 @@ pub(super) fn offer(
         asked: console.ask_passkey(Some(person), PasskeyUse::Decide, &statement.challenge()),
         ticket: console.prepared.keep(PendingStatement {
             person: person.clone(),
-            of,
+            request_ref,
             statement,
             answers: shown.answers.clone(),
         }),
@@ -147,7 +147,7 @@ pub(super) fn offer(
 /// Renders the page that asks for a passkey signature of `statement`.
 pub(super) fn to_sign(
     visit: &Visit,
-    of: OfRequest,
+    request_ref: OfRequest,
     shown: SigningPrompt,
     statement: Statement,
 ) -> Response {
@@ -155,7 +155,7 @@ pub(super) fn to_sign(
         shown,
         ticket,
         asked,
-    } = offer(visit, of, shown, statement);
+    } = offer(visit, request_ref, shown, statement);
     page(&SignPage {
         shell: Shell::for_visit(visit, shown.title),
         shown,
@@ -178,7 +178,7 @@ pub(crate) struct SignatureForm {
 /// signed statement.
 pub(crate) async fn decide(
     visit: Visit,
-    CasePath(of): CasePath,
+    CasePath(request_ref): CasePath,
     Fields(form): Fields<SignatureForm>,
 ) -> Result<Response, PageError> {
     let console = &visit.console;
@@ -187,7 +187,7 @@ pub(crate) async fn decide(
     } = console
         .prepared
         .take(&form.ticket)
-        .filter(|waiting| waiting.person == visit.person && waiting.of == of)
+        .filter(|waiting| waiting.person == visit.person && waiting.request_ref == request_ref)
         .ok_or(PageError::Expired)?;
 
     let (person, assertion) = console.assertion(PasskeyUse::Decide, &form.signed)?;
@@ -199,10 +199,10 @@ pub(crate) async fn decide(
         .verify(&statement.challenge())
         .map_err(PageError::NotVerified)?;
 
-    signed_answers::keep(&visit, &of, &answers);
+    signed_answers::keep(&visit, &request_ref, &answers);
     let signed = SignedStatement {
         person,
-        of,
+        request_ref,
         deed: statement.deed(),
         object: statement.signed(assertion),
         answers,
@@ -221,14 +221,14 @@ pub(crate) struct ResendForm {
 /// again would create a second decision.
 pub(crate) async fn again(
     visit: Visit,
-    CasePath(of): CasePath,
+    CasePath(request_ref): CasePath,
     Fields(form): Fields<ResendForm>,
 ) -> Result<Response, PageError> {
     let signed = visit
         .console
         .signed
         .take(&form.ticket)
-        .filter(|signed| signed.person == visit.person && signed.of == of)
+        .filter(|signed| signed.person == visit.person && signed.request_ref == request_ref)
         .ok_or(PageError::Expired)?;
     hand_in(&visit, signed).await
 }
@@ -266,11 +266,15 @@ pub(super) fn confirmation_texts(visit: &Visit, request: RequestId) -> Option<[&
 
 async fn hand_in(visit: &Visit, signed: SignedStatement) -> Result<Response, PageError> {
     let console = &visit.console;
-    let of = signed.of;
-    let path = format!("{}/{}", visit.upstream_path(&of), path_of(signed.deed));
+    let request_ref = signed.request_ref;
+    let path = format!(
+        "{}/{}",
+        visit.upstream_path(&request_ref),
+        path_of(signed.deed)
+    );
 
     let in_call = match signed.deed {
-        SignedAction::CalledBack => next_in_call(visit, &of).await,
+        SignedAction::CalledBack => next_in_call(visit, &request_ref).await,
         _ => None,
     };
 
@@ -283,10 +287,10 @@ async fn hand_in(visit: &Visit, signed: SignedStatement) -> Result<Response, Pag
     }
 
     let detail = sent?;
-    let deed = signed_answers::send_reason(visit, &of, signed.answers)
+    let deed = signed_answers::send_reason(visit, &request_ref, signed.answers)
         .await
         .map_or(SignedAction::ObjectedWithoutReason, |()| signed.deed);
-    visit.session.note_done(of.request, deed);
+    visit.session.note_done(request_ref.request, deed);
 
     let here = console.address(&visit.path);
     let page_of = |next: OfRequest| {
@@ -299,10 +303,10 @@ async fn hand_in(visit: &Visit, signed: SignedStatement) -> Result<Response, Pag
     let next = match in_call {
         Some((next, sentence)) => Some((page_of(next), [desk::STATED, sentence])),
         None if matches!(deed, SignedAction::Transcribed | SignedAction::CalledBack) => {
-            let next = next_for_clerk(visit, of.request).await;
+            let next = next_for_clerk(visit, request_ref.request).await;
             next.map(|next| (next, [desk::STATED, team::NEXT_TASK]))
         }
-        None => next_case(visit, of.request, deed)
+        None => next_case(visit, request_ref.request, deed)
             .await
             .map(|next| (page_of(next), [team::PREVIOUS_LOGGED, team::NEXT_IS_OPEN])),
     };

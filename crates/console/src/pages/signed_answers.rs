@@ -17,12 +17,12 @@ use crate::visit::{CasePath, Visit};
 /// The folder, in the console's data folder, that has signed answers for auditors.
 pub(super) const FOLDER: &str = "answers";
 
-fn file_name(visit: &Visit, of: &OfRequest, answers: &str) -> String {
+fn file_name(visit: &Visit, request_ref: &OfRequest, answers: &str) -> String {
     let digest = checklist_digest(answers).short();
-    let request = &of.request.to_string()[..16];
+    let request = &request_ref.request.to_string()[..16];
     format!(
         "{}-{request}-{}-{digest}.txt",
-        of.jurisdiction, visit.person
+        request_ref.jurisdiction, visit.person
     )
 }
 
@@ -30,14 +30,16 @@ fn file_name(visit: &Visit, of: &OfRequest, answers: &str) -> String {
 ///
 /// Answers without free text are also written to disk, so a routine approval can be audited even if
 /// its reviewer keeps nothing. Notes and reasons may name people, and stay in memory.
-pub(super) fn keep(visit: &Visit, of: &OfRequest, answers: &str) {
+pub(super) fn keep(visit: &Visit, request_ref: &OfRequest, answers: &str) {
     if answers.is_empty() {
         return;
     }
-    visit.session.keep_signed(of.request, answers.to_owned());
+    visit
+        .session
+        .keep_signed(request_ref.request, answers.to_owned());
     if is_impersonal(answers) {
         let folder = visit.console.config.data.join(FOLDER);
-        let path = folder.join(file_name(visit, of, answers));
+        let path = folder.join(file_name(visit, request_ref, answers));
         let written = files::create_private_folder(&folder)
             .and_then(|()| files::replace(&path, answers.as_bytes()));
         if let Err(error) = written {
@@ -50,13 +52,13 @@ pub(super) fn keep(visit: &Visit, of: &OfRequest, answers: &str) {
 /// answers have no such reason.
 pub(super) async fn send_reason(
     visit: &Visit,
-    of: &OfRequest,
+    request_ref: &OfRequest,
     answers: String,
 ) -> Result<(), PageError> {
     if checklist::objection(&answers).is_empty() {
         return Ok(());
     }
-    let path = format!("{}/objection", visit.upstream_path(of));
+    let path = format!("{}/objection", visit.upstream_path(request_ref));
     let sent: Result<Nothing, PageError> =
         send(visit, &path, &WrittenObjection::new(answers)).await;
     if let Err(PageError::Refused { error, .. }) = &sent {
@@ -70,12 +72,15 @@ pub(super) async fn send_reason(
 
 /// `GET ../answers`, below the URL of a case or a request: downloads the answers that the visitor
 /// has signed.
-pub(crate) async fn download(visit: Visit, CasePath(of): CasePath) -> Result<Response, PageError> {
+pub(crate) async fn download(
+    visit: Visit,
+    CasePath(request_ref): CasePath,
+) -> Result<Response, PageError> {
     let answers = visit
         .session
-        .signed_answers(of.request)
+        .signed_answers(request_ref.request)
         .ok_or(PageError::NotFound)?;
-    let name = file_name(&visit, &of, &answers);
+    let name = file_name(&visit, &request_ref, &answers);
     let headers = [
         (CONTENT_TYPE, "text/plain; charset=utf-8".to_owned()),
         (

@@ -51,7 +51,7 @@ impl Questionnaire {
         request.push(Question::Stands);
         let short = Self {
             topics: [order, rights, request],
-            earlier: reviews.iter().map(|review| review.of).collect(),
+            earlier: reviews.iter().map(|review| review.request_ref).collect(),
         };
 
         // An answer that the reviewer has already given for this request must not disappear.
@@ -71,16 +71,21 @@ impl Questionnaire {
 
     /// Returns the lines with which a signed approval cites the earlier ones.
     pub(in crate::pages) fn citations(&self) -> String {
-        let line = |of: &OfRequest| format!("{CITATION} {} {}\n", of.jurisdiction, of.request);
+        let line = |request_ref: &OfRequest| {
+            format!(
+                "{CITATION} {} {}\n",
+                request_ref.jurisdiction, request_ref.request
+            )
+        };
         self.earlier.iter().map(line).collect()
     }
 }
 
 /// Records the case for which the visitor is about to sign a decision.
-pub(in crate::pages) fn note(visit: &Visit, of: OfRequest, reply: &CaseReply) {
+pub(in crate::pages) fn note(visit: &Visit, request_ref: OfRequest, reply: &CaseReply) {
     if let Some(order) = order_digest(&reply.file) {
         visit.session.note_review(Review {
-            of,
+            request_ref,
             order,
             questions: order_questions(reply),
             subjects: subjects(&reply.file).unwrap_or_default(),
@@ -102,16 +107,15 @@ async fn standing_reviews(visit: &Visit, reply: &CaseReply) -> Option<Vec<Review
         .rposition(|(_, answers)| Question::Genuine.answer(answers).is_some())?;
 
     let questions = order_questions(reply);
-    if signed[last_full..]
-        .iter()
-        .any(|(review, _)| review.questions != questions || review.of.request == file.request.id)
-    {
+    if signed[last_full..].iter().any(|(review, _)| {
+        review.questions != questions || review.request_ref.request == file.request.id
+    }) {
         return None;
     }
 
     let checks: Vec<_> = signed
         .iter()
-        .map(|(review, _)| is_standing(visit, review.of))
+        .map(|(review, _)| is_standing(visit, review.request_ref))
         .collect();
     if join_all(checks).await.contains(&false) {
         return None;
@@ -126,8 +130,8 @@ async fn standing_reviews(visit: &Visit, reply: &CaseReply) -> Option<Vec<Review
 
 /// Returns whether the visitor's approval is logged, and nobody has refused the request or taken a
 /// decision back. The console cannot know that itself, because a second look uses another device.
-async fn is_standing(visit: &Visit, of: OfRequest) -> bool {
-    let path = format!("{}/history", visit.upstream_path(&of));
+async fn is_standing(visit: &Visit, request_ref: OfRequest) -> bool {
+    let path = format!("{}/history", visit.upstream_path(&request_ref));
     let Ok(history) = visit.get::<CaseHistory>(&path).await else {
         return false;
     };

@@ -97,19 +97,22 @@ struct OrderText {
 }
 
 /// `GET /cases/{jurisdiction}/{request}`: shows a case.
-pub(crate) async fn show(visit: Visit, CasePath(of): CasePath) -> Result<Response, PageError> {
-    let reply = visit.read(&of).await?;
-    Ok(render(&visit, &of, reply, None).await)
+pub(crate) async fn show(
+    visit: Visit,
+    CasePath(request_ref): CasePath,
+) -> Result<Response, PageError> {
+    let reply = visit.read(&request_ref).await?;
+    Ok(render(&visit, &request_ref, reply, None).await)
 }
 
 async fn render(
     visit: &Visit,
-    of: &OfRequest,
+    request_ref: &OfRequest,
     reply: CaseReply,
     open: Option<&OpenInput>,
 ) -> Response {
-    let draft = visit.session.draft(of.request);
-    let events = timeline(visit, of, &reply.file).await;
+    let draft = visit.session.draft(request_ref.request);
+    let events = timeline(visit, request_ref, &reply.file).await;
     let asked = Questionnaire::new(visit, &reply, &draft).await;
     let form = obstacle(visit, &reply.file).is_none().then(|| Form {
         signs_here: true,
@@ -119,11 +122,11 @@ async fn render(
 }
 
 fn earlier_notes(language: Language, reply: &CaseReply) -> Vec<(&'static str, String)> {
-    let place = reply.file.request.jurisdiction;
-    let is_first = reply.file.earlier.is_empty() && !reply.earlier_missing.contains(&place);
+    let jurisdiction = reply.file.request.jurisdiction;
+    let is_first = reply.file.earlier.is_empty() && !reply.earlier_missing.contains(&jurisdiction);
     let missing = jurisdiction_sentence(language, &reply.earlier_missing, case::earlier_missing);
     is_first
-        .then(|| ("", case::first(language, place.as_str())))
+        .then(|| ("", case::first(language, jurisdiction.as_str())))
         .into_iter()
         .chain(missing.map(|text| ("note", text)))
         .collect()
@@ -166,11 +169,11 @@ fn parts(
 /// Shows the case's page again, with the missing input marked.
 pub(super) async fn incomplete(
     visit: &Visit,
-    of: &OfRequest,
+    request_ref: &OfRequest,
     reply: CaseReply,
     open: &OpenInput,
 ) -> Response {
-    let shown = render(visit, of, reply, Some(open)).await;
+    let shown = render(visit, request_ref, reply, Some(open)).await;
     (StatusCode::UNPROCESSABLE_ENTITY, shown).into_response()
 }
 
@@ -178,10 +181,12 @@ pub(super) async fn incomplete(
 /// far.
 pub(crate) async fn keep_answers(
     visit: Visit,
-    CasePath(of): CasePath,
+    CasePath(request_ref): CasePath,
     Fields(answers): Fields<Answers>,
 ) -> Response {
-    visit.session.keep_draft(of.request, answers.text());
+    visit
+        .session
+        .keep_draft(request_ref.request, answers.text());
     if answers.is_quiet() {
         StatusCode::NO_CONTENT.into_response()
     } else {
@@ -210,9 +215,16 @@ fn case_page(
         has_new_people.then_some(judgement::NEW_PEOPLE),
     ];
 
-    let cite = |of: &OfRequest| {
-        let name = format!("{} ({})", case_number(of.request), of.jurisdiction);
-        (visit.case_link(of.jurisdiction, of.request), name)
+    let cite = |request_ref: &OfRequest| {
+        let name = format!(
+            "{} ({})",
+            case_number(request_ref.request),
+            request_ref.jurisdiction
+        );
+        (
+            visit.case_link(request_ref.jurisdiction, request_ref.request),
+            name,
+        )
     };
 
     CasePage {

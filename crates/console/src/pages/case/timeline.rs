@@ -27,12 +27,12 @@ pub(in crate::pages) struct Event {
 /// and has only the reviewers' objections, which a reviewer must know before deciding.
 pub(in crate::pages) async fn timeline(
     visit: &Visit,
-    of: &OfRequest,
+    request_ref: &OfRequest,
     file: &CaseFile,
 ) -> Vec<Event> {
     let language = visit.language;
     let purpose = file.request.purpose;
-    let path = format!("{}/history", visit.upstream_path(of));
+    let path = format!("{}/history", visit.upstream_path(request_ref));
     if let Ok(history) = visit.get::<CaseHistory>(&path).await {
         let reason = rules::refusal_of_request(language, &file.request);
         return entries(language, purpose, reason, &history.events);

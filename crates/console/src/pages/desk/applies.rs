@@ -33,7 +33,7 @@ fn needless_after(field: &str) -> &'static [Answers] {
 
 /// Returns whether an order's other fields leave no need for this one.
 pub(super) fn is_needless(order: &Draft, field: &str) -> bool {
-    let has = |(key, words): &Answers| order.value(key).is_some_and(|it| words.contains(&it));
+    let has = |(key, words): &Answers| order.value(key).is_some_and(|word| words.contains(&word));
     needless_after(field).iter().any(has) && !(field == EXTENT && has(&OTHER_EXTENT))
 }
 
@@ -54,7 +54,7 @@ pub(super) fn selectors(field: &str) -> Vec<String> {
     };
     needless_after(field)
         .iter()
-        .map(|it| selector(it) + &exception)
+        .map(|answers| selector(answers) + &exception)
         .collect()
 }
 

@@ -24,13 +24,13 @@ pub(super) struct CallNotes {
 }
 
 /// Reads the plan of a request's call. Without it the request only needs a call of its own.
-async fn read_plan(visit: &Visit, of: &OfRequest) -> CallPlan {
-    let path = format!("{}/call", visit.upstream_path(of));
+async fn read_plan(visit: &Visit, request_ref: &OfRequest) -> CallPlan {
+    let path = format!("{}/call", visit.upstream_path(request_ref));
     visit.optional(visit.get(&path).await).unwrap_or_default()
 }
 
-pub(super) async fn notes(visit: &Visit, of: &OfRequest) -> CallNotes {
-    let CallPlan { earlier, waiting } = read_plan(visit, of).await;
+pub(super) async fn notes(visit: &Visit, request_ref: &OfRequest) -> CallNotes {
+    let CallPlan { earlier, waiting } = read_plan(visit, request_ref).await;
     let is_own = |call: &EarlierCall| call.confirmed && call.by == visit.person;
     let note = |call: &EarlierCall| {
         let language = visit.language;
@@ -80,13 +80,18 @@ pub(super) async fn notes(visit: &Visit, of: &OfRequest) -> CallNotes {
     }
 }
 
-/// Returns the request to open after the call-back for `of`, and the sentence that introduces it.
+/// Returns the request to open after the call-back for `request_ref`, and the sentence that
+/// introduces it.
 /// Call this before the statement is logged, because the request may then wait for another contact.
 pub(in crate::pages) async fn next_in_call(
     visit: &Visit,
-    of: &OfRequest,
+    request_ref: &OfRequest,
 ) -> Option<(OfRequest, Text)> {
-    let next = read_plan(visit, of).await.waiting.into_iter().next()?;
+    let next = read_plan(visit, request_ref)
+        .await
+        .waiting
+        .into_iter()
+        .next()?;
     let sentence = if next.is_same_order {
         w::NEXT_PART
     } else {
@@ -157,7 +162,7 @@ mod tests {
             let page = world.get(&path(9), &ada).await;
             assert!(page.text.contains(sentence), "{}", page.text);
             let taken = desk.statements.lock().expect("unpoisoned").clone();
-            let requests: Vec<_> = taken.iter().map(|it| it.request).collect();
+            let requests: Vec<_> = taken.iter().map(|statement| statement.request).collect();
             assert_eq!(requests, [RequestId([1; 32])]);
         }
     }

@@ -88,7 +88,7 @@ pub(crate) struct OrderDraft {
 /// A request that a later one replaces.
 #[derive(Clone)]
 pub(super) struct ReplacedRequest {
-    pub(super) of: OfRequest,
+    pub(super) request_ref: OfRequest,
     pub(super) generation: u32,
     pub(super) reference: String,
     /// Whether a change of policy is the reason.
@@ -267,9 +267,9 @@ impl OrderDraft {
             // An entry before the issue was that of an order with a mistyped date.
             let first_entry = self.first_entry.filter(|entry| *entry >= issue.at);
             let entry = first_entry.unwrap_or_else(clock::now);
-            if let Some((period, ends_at_entry)) = extent::period(&filled, lists, issue, entry) {
-                filled = filled.with(&period);
-                ends_now = ends_at_entry && first_entry.is_none();
+            if let Some(period) = extent::period(&filled, lists, issue, entry) {
+                filled = filled.with(&period.fields);
+                ends_now = period.ends_at_entry && first_entry.is_none();
             }
         }
 
@@ -322,7 +322,10 @@ impl OrderDraft {
     /// Leaves the order unfinished while the meaning of a time zone is open. Release 1.4.0 took
     /// `BST` for British time, and an order that it has entered stays as it is.
     fn with_known_zones(&self, mut stand: DraftStatus) -> DraftStatus {
-        let entered = self.arrival.as_ref().and_then(|it| it.entered_order);
+        let entered = self
+            .arrival
+            .as_ref()
+            .and_then(|arrival| arrival.entered_order);
         let is_entered = !self.has_unread_zone()
             && matches!(&stand.order, Some(Ok((_, json))) if entered == Some(sha256(json.as_bytes())));
         let is_open = |word: &&str| self.meaning_of(word).is_none();
@@ -342,7 +345,7 @@ impl OrderDraft {
         let of_lines = stand
             .targets
             .iter()
-            .filter_map(|it| it.abbreviation.as_deref());
+            .filter_map(|target| target.abbreviation.as_deref());
         own.into_iter().chain(of_lines).collect()
     }
 
@@ -364,7 +367,7 @@ impl OrderDraft {
     /// Returns the voided request that this order will replace.
     pub(super) fn voided(&self) -> Option<OfRequest> {
         let earlier = self.replaces.as_ref()?;
-        earlier.is_voided.then_some(earlier.of)
+        earlier.is_voided.then_some(earlier.request_ref)
     }
 
     /// Returns the deadline that the order sets itself. A day alone means its last minute.
@@ -546,7 +549,7 @@ impl OrderDraft {
     pub(super) fn found_in(&self, jurisdiction: Jurisdiction) -> Vec<String> {
         self.found
             .iter()
-            .filter(|(of, _)| *of == jurisdiction)
+            .filter(|(searched, _)| *searched == jurisdiction)
             .map(|(_, file)| file.clone())
             .collect()
     }
@@ -557,7 +560,7 @@ impl OrderDraft {
         let others = self
             .found
             .iter()
-            .filter(|(of, _)| *of != jurisdiction && !self.is_preservation());
+            .filter(|(searched, _)| *searched != jurisdiction && !self.is_preservation());
         let mut files = self.found_in(jurisdiction);
         files.extend(others.map(|(_, file)| file.clone()));
         files
@@ -865,7 +868,10 @@ mod tests {
                 stand: &stand,
             };
             let fields = form.fields();
-            assert_eq!(fields.iter().any(|it| it.name == "case_type"), is_asked);
+            assert_eq!(
+                fields.iter().any(|field| field.name == "case_type"),
+                is_asked
+            );
         }
 
         // An order that 1.4.0 entered keeps its text.

@@ -122,10 +122,13 @@ pub(crate) async fn read(
     draft.follows = follows(&sent.fields)?;
     draft.replaces = match replaced {
         None => None,
-        Some(of) => Some(earlier(&visit, of).await?),
+        Some(request_ref) => Some(earlier(&visit, request_ref).await?),
     };
 
-    let counted = draft.arrival.as_ref().map(|it| it.received_at.0.minute());
+    let counted = draft
+        .arrival
+        .as_ref()
+        .map(|arrival| arrival.received_at.0.minute());
     let is_time_ignored = received_at.is_some_and(|given| Some(given.0.minute()) != counted);
     visit.session.keep_order(id, draft);
 
@@ -161,12 +164,12 @@ fn follows(fields: &BTreeMap<String, String>) -> Result<Option<OfHold>, PageErro
 }
 
 /// Reads the details of the request that is to be replaced.
-async fn earlier(visit: &Visit, of: OfRequest) -> Result<ReplacedRequest, PageError> {
-    let detail: RequestDetail = visit.read(&of).await?;
+async fn earlier(visit: &Visit, request_ref: OfRequest) -> Result<ReplacedRequest, PageError> {
+    let detail: RequestDetail = visit.read(&request_ref).await?;
     Ok(ReplacedRequest {
         is_voided: false,
         is_partial: false,
-        of,
+        request_ref,
         generation: detail.generation,
         reference: detail.reference,
     })

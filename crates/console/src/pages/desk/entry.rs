@@ -124,9 +124,9 @@ pub(super) fn entry_form(
     };
 
     let title = language.of(title);
-    let mut places = &likely;
+    let mut offered = &likely;
     if kind.is_none() {
-        places = &office.jurisdictions;
+        offered = &office.jurisdictions;
         for field in less.iter_mut().filter(|field| field.name == "account") {
             field.options = accounts_of(&order.scope.subjects)
                 .iter()
@@ -138,17 +138,17 @@ pub(super) fn entry_form(
     // A request that replaces an earlier one stays in that request's jurisdiction, so the form
     // offers no choice of jurisdiction.
     if draft.replaces.is_none() {
-        let place = |jurisdiction: &Jurisdiction| {
+        let choice = |jurisdiction: &Jurisdiction| {
             Choice::new(jurisdiction, jurisdiction, likely.contains(jurisdiction))
         };
         let label = language.of(desk::PLACE);
         let hint = language.of(desk::PLACE_HINT);
-        let options = places.iter().map(place);
+        let options = offered.iter().map(choice);
         fields.push(Field::chosen("place", label, hint, options, true));
-    } else if let Some(of) = draft.voided() {
+    } else if let Some(request_ref) = draft.voided() {
         // The session forgets the voided request after the entry, but the form can be sent twice.
-        let place = Choice::new(of.jurisdiction, of.jurisdiction, true);
-        let field = Field::chosen("place", language.of(desk::PLACE), "", [place], true);
+        let choice = Choice::new(request_ref.jurisdiction, request_ref.jurisdiction, true);
+        let field = Field::chosen("place", language.of(desk::PLACE), "", [choice], true);
         fields.push(Field {
             is_hidden: true,
             ..field
@@ -334,8 +334,10 @@ impl EntryFields {
 
     /// Returns the number of consecutive periods that the clerk has accepted for a jurisdiction, if
     /// any.
-    fn periods(&self, place: Jurisdiction) -> Result<Option<u32>, PageError> {
-        let is_divided = self.all(DIVIDE_FIELD).any(|code| code == place.as_str());
+    fn periods(&self, jurisdiction: Jurisdiction) -> Result<Option<u32>, PageError> {
+        let is_divided = self
+            .all(DIVIDE_FIELD)
+            .any(|code| code == jurisdiction.as_str());
         let count = self.first_value(PERIODS_FIELD).unwrap_or_default();
         is_divided.then(|| parse_field(count)).transpose()
     }
@@ -412,7 +414,7 @@ pub(crate) async fn enter(
     {
         let lines =
             [desk::WAS_NARROWED, words::typing::FILL_IN].map(|text| visit.say(text).to_owned());
-        let problem = EntryResult::problem(earlier.of.jurisdiction, lines.into());
+        let problem = EntryResult::problem(earlier.request_ref.jurisdiction, lines.into());
         return Ok(entered_page(
             &visit,
             visit.say(desk::NOT_READY),
@@ -475,14 +477,14 @@ async fn planned(
     ask: &EnterRequest,
     given: &EntryFields,
 ) -> Result<(Vec<PlannedRequest>, Vec<Warning>), PageError> {
-    let places: Vec<Jurisdiction> = match &draft.replaces {
-        Some(earlier) => vec![earlier.of.jurisdiction],
+    let jurisdictions: Vec<Jurisdiction> = match &draft.replaces {
+        Some(earlier) => vec![earlier.request_ref.jurisdiction],
         None => given
             .all("place")
             .map(parse_field)
             .collect::<Result<_, _>>()?,
     };
-    if places.is_empty() {
+    if jurisdictions.is_empty() {
         return Err(PageError::Malformed);
     }
 
@@ -499,7 +501,7 @@ async fn planned(
     };
 
     let options = Options {
-        chosen: &places,
+        chosen: &jurisdictions,
         home: None,
     };
     let plan = plan(&demand, draft.lists.policy.as_slice(), &lookups, options);

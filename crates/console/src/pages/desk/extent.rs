@@ -26,14 +26,21 @@ pub(super) struct Issue {
     pub(super) has_only_date: bool,
 }
 
-/// Returns the fields of the period for an order that is first entered at `entry`, and whether that
-/// entry ends the period. Returns `None` if the period stays as it is.
+/// The period that follows from an order's extent.
+pub(super) struct ImpliedPeriod {
+    pub(super) fields: Draft,
+    /// Whether the order's first entry ends the period.
+    pub(super) ends_at_entry: bool,
+}
+
+/// Returns the period of an order that is first entered at `entry`. Returns `None` if the period
+/// stays as it is.
 pub(super) fn period(
     order: &Draft,
     lists: &Lists,
     issue: Issue,
     entry: Timestamp,
-) -> Option<(Draft, bool)> {
+) -> Option<ImpliedPeriod> {
     let after = |instant: Timestamp| instant.minute().start().plus(MINUTE);
     let mut period = Draft::default();
     let latest = match order.extent() {
@@ -58,7 +65,10 @@ pub(super) fn period(
         imply(&mut period, PERIOD_START, start);
     }
 
-    Some((period, end < latest))
+    Some(ImpliedPeriod {
+        fields: period,
+        ends_at_entry: end < latest,
+    })
 }
 
 /// Returns the longest period that the issuing state's policy allows for the order's records.

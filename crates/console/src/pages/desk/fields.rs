@@ -140,7 +140,9 @@ impl Field {
 
     /// Returns whether the field has neither a value nor an error.
     pub(super) fn is_blank(&self) -> bool {
-        self.value.is_empty() && self.error.is_none() && !self.options.iter().any(|it| it.is_chosen)
+        self.value.is_empty()
+            && self.error.is_none()
+            && !self.options.iter().any(|option| option.is_chosen)
     }
 
     /// Returns whether the field is a time that can be typed to the second.
@@ -322,7 +324,7 @@ impl OrderForm<'_> {
             self.draft
                 .lists
                 .terms(&self.stand.filled)
-                .any(|it| self.may_issue(it))
+                .any(|terms| self.may_issue(terms))
         };
         let title = match key {
             ANSWER_BY | "valid_until" | GAG => typing::FURTHER_DATES,

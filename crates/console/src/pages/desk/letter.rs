@@ -69,7 +69,7 @@ pub(crate) struct LetterChoice {
 /// `POST /requests/{jurisdiction}/{request}/letter`: shows a draft letter.
 pub(crate) async fn write(
     visit: Visit,
-    CasePath(of): CasePath,
+    CasePath(request_ref): CasePath,
     Fields(wanted): Fields<LetterChoice>,
 ) -> Result<Response, PageError> {
     let language = Some(wanted.language).filter(|language| !language.is_empty());
@@ -84,11 +84,16 @@ pub(crate) async fn write(
         ""
     };
 
-    let path = format!("/v1/letters/{}/{}{reason}", of.jurisdiction, of.request);
+    let path = format!(
+        "/v1/letters/{}/{}{reason}",
+        request_ref.jurisdiction, request_ref.request
+    );
     let letter: LetterText = visit.post(&path, &part).await?;
 
     // The letter can still be downloaded if the desk has no mail service, or lacks the order.
-    let mail = visit.get::<CaseMail>(&case_mail::path(&visit, &of)).await;
+    let mail = visit
+        .get::<CaseMail>(&case_mail::path(&visit, &request_ref))
+        .await;
     let address = visit.optional(mail).and_then(|mail| mail.address);
     Ok(page(&LetterPage {
         shell: Shell::for_visit(&visit, visit.say(desk::LETTER)),
@@ -131,14 +136,14 @@ pub(crate) async fn download(
 /// `POST /requests/{jurisdiction}/{request}/mail`: has the desk e-mail an edited letter as a PDF.
 pub(super) async fn send(
     visit: Visit,
-    CasePath(of): CasePath,
+    CasePath(request_ref): CasePath,
     Fields(edited): Fields<EditorFields>,
 ) -> Result<Response, PageError> {
-    let new = match as_mail(&visit, edited, vec![of.request]).await? {
+    let new = match as_mail(&visit, edited, vec![request_ref.request]).await? {
         Ok(new) => new,
         Err(warning) => return Ok(warning),
     };
-    let path = case_mail::path(&visit, &of);
+    let path = case_mail::path(&visit, &request_ref);
     let mail: CaseMail = visit.get(&path).await?;
     let _: Nothing = visit.post(&path, &new).await?;
     let next = format!("/orders/{}/case", mail.arrival);
@@ -214,8 +219,14 @@ async fn print(
 
 /// `POST /requests/{jurisdiction}/{request}/sent`: marks the letter as sent, which removes it from
 /// the task list.
-pub(crate) async fn mark_sent(visit: Visit, CasePath(of): CasePath) -> Result<Response, PageError> {
-    let path = format!("/v1/letters/{}/{}/sent", of.jurisdiction, of.request);
+pub(crate) async fn mark_sent(
+    visit: Visit,
+    CasePath(request_ref): CasePath,
+) -> Result<Response, PageError> {
+    let path = format!(
+        "/v1/letters/{}/{}/sent",
+        request_ref.jurisdiction, request_ref.request
+    );
     match visit.post(&path, &Nothing {}).await {
         // The desk records nothing for a request that is still open and waiting for the authority.
         Ok(Nothing {}) | Err(PageError::NotFound) => {}

@@ -12,7 +12,7 @@ use futures::future::join_all;
 
 use super::draft::OrderDraft;
 use super::lower_case::{self, LowerCaseHint};
-use crate::pages::jurisdiction_sentence;
+use crate::pages::{join_jurisdictions, jurisdiction_sentence};
 use crate::visit::Visit;
 use crate::words::{arrival, desk};
 
@@ -90,9 +90,13 @@ impl Lookup {
         let looks = silent
             .iter()
             .copied()
-            .map(|place| look(visit, place, ask, last_address));
-        for (place, reply) in join_all(looks).await {
-            if let Some(earlier) = self.replies.iter_mut().find(|(other, _)| *other == place) {
+            .map(|jurisdiction| look(visit, jurisdiction, ask, last_address));
+        for (jurisdiction, reply) in join_all(looks).await {
+            if let Some(earlier) = self
+                .replies
+                .iter_mut()
+                .find(|(other, _)| *other == jurisdiction)
+            {
                 earlier.1 = reply;
             }
         }
@@ -148,8 +152,8 @@ impl Lookup {
         }
 
         lines.extend(self.hints.iter().map(|hint| {
-            let places = join_places(&hint.places);
-            arrival::lower_case_has_records(language, &hint.account, &hint.lower_case, &places)
+            let codes = join_jurisdictions(&hint.jurisdictions);
+            arrival::lower_case_has_records(language, &hint.account, &hint.lower_case, &codes)
         }));
 
         let lost: Vec<Jurisdiction> = self
@@ -166,9 +170,9 @@ impl Lookup {
     /// Returns the result for each of `accounts`, as the plan takes it.
     pub(super) fn holdings(&self, accounts: &[String]) -> Holdings {
         let mut holdings = Holdings::default();
-        for (place, reply) in &self.replies {
+        for (jurisdiction, reply) in &self.replies {
             if !reply.places.unknown.is_empty() {
-                holdings.unknown.insert(*place, String::new());
+                holdings.unknown.insert(*jurisdiction, String::new());
                 continue;
             }
             // An earlier release of the desk says only whether any of the accounts has records.
@@ -177,13 +181,13 @@ impl Lookup {
                 None => !reply.places.found.is_empty(),
             };
             let found = (0..accounts.len()).filter(has_records).collect();
-            holdings.looked.insert(*place, found);
+            holdings.looked.insert(*jurisdiction, found);
         }
         holdings
     }
 
     fn account_line(&self, language: Language, account: &str) -> String {
-        let found = self.places_with_records(account);
+        let found = self.jurisdictions_with_records(account);
         // An earlier release of the desk says only whether any of the accounts has records.
         let unchecked: Vec<Jurisdiction> = self
             .replies
@@ -202,10 +206,10 @@ impl Lookup {
     /// Returns whether every jurisdiction has answered that an account has no records.
     pub(super) fn has_no_records(&self, account: &str) -> bool {
         let is_checked = |(_, reply): &(Jurisdiction, LookupReply)| reply.with_records.is_some();
-        self.replies.iter().all(is_checked) && self.places_with_records(account).is_empty()
+        self.replies.iter().all(is_checked) && self.jurisdictions_with_records(account).is_empty()
     }
 
-    pub(super) fn places_with_records(&self, account: &str) -> Vec<Jurisdiction> {
+    pub(super) fn jurisdictions_with_records(&self, account: &str) -> Vec<Jurisdiction> {
         self.replies
             .iter()
             .filter(|(_, reply)| {
@@ -224,17 +228,20 @@ impl Lookup {
 pub(in crate::pages) fn describe_account(language: Language, records: &AccountRecords) -> String {
     let account = &records.account;
     if !records.found.is_empty() {
-        arrival::has_records(language, account, &join_places(&records.found))
+        arrival::has_records(language, account, &join_jurisdictions(&records.found))
     } else if records.unknown.is_empty() {
         arrival::has_no_records(language, account)
     } else {
-        arrival::may_have_records(language, account, &join_places(&records.unknown))
+        arrival::may_have_records(language, account, &join_jurisdictions(&records.unknown))
     }
 }
 
-/// Says that records may have been lost in `places`.
-pub(in crate::pages) fn describe_loss(language: Language, places: &[Jurisdiction]) -> String {
-    desk::may_be_lost(language, &join_places(places))
+/// Says that records may have been lost in `jurisdictions`.
+pub(in crate::pages) fn describe_loss(
+    language: Language,
+    jurisdictions: &[Jurisdiction],
+) -> String {
+    desk::may_be_lost(language, &join_jurisdictions(jurisdictions))
 }
 
 async fn look(
@@ -253,11 +260,6 @@ async fn look(
 
 fn is_account(target: &str) -> bool {
     number_or_address(target).is_none()
-}
-
-fn join_places(places: &[Jurisdiction]) -> String {
-    let places: Vec<&str> = places.iter().map(Jurisdiction::as_str).collect();
-    places.join(", ")
 }
 
 /// Describes which jurisdictions have records, have none, or could not be checked.

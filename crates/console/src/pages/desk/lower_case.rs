@@ -12,7 +12,7 @@ use crate::visit::Visit;
 pub(super) struct LowerCaseHint {
     pub(super) account: String,
     pub(super) lower_case: String,
-    pub(super) places: Vec<Jurisdiction>,
+    pub(super) jurisdictions: Vec<Jurisdiction>,
 }
 
 /// Looks up the lower-case form of each account in `ask` for which `lookup` has found nothing.
@@ -39,9 +39,9 @@ pub(super) async fn hints(
         .into_iter()
         .map(|(account, lower_case)| LowerCaseHint {
             account: account.clone(),
-            places: found.places_with_records(&lower_case),
+            jurisdictions: found.jurisdictions_with_records(&lower_case),
             lower_case,
         })
-        .filter(|hint| !hint.places.is_empty())
+        .filter(|hint| !hint.jurisdictions.is_empty())
         .collect()
 }

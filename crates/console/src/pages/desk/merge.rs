@@ -12,7 +12,7 @@ pub(super) const SEEN: &str = "seen";
 
 /// The result of a merge.
 #[derive(Debug, Default, PartialEq, Eq)]
-pub(super) struct Merged {
+pub(super) struct MergeResult {
     /// The fields to save, as name-value pairs.
     pub(super) typed: Vec<(String, String)>,
     /// The submitted values that are not saved, because a colleague has changed the same field.
@@ -50,12 +50,12 @@ pub(super) fn merge(
     seen: &str,
     saved: &[(String, String)],
     submitted: &[(String, String)],
-) -> Merged {
+) -> MergeResult {
     let seen: BTreeMap<&str, &str> = seen
         .split(' ')
         .filter_map(|pair| pair.rsplit_once(':'))
         .collect();
-    let mut merged = Merged::default();
+    let mut merged = MergeResult::default();
 
     let mut done = BTreeSet::new();
     for (name, _) in submitted.iter().chain(saved) {
@@ -110,9 +110,11 @@ mod tests {
             ("", "b", "c,d", "b", Some("c, d")),
         ] {
             let seen = fingerprints(&field(shown));
-            let expected = Merged {
+            let expected = MergeResult {
                 typed: field(kept),
-                unsaved: Vec::from_iter(unsaved.map(|it| ("reference".to_owned(), it.to_owned()))),
+                unsaved: Vec::from_iter(
+                    unsaved.map(|value| ("reference".to_owned(), value.to_owned())),
+                ),
             };
             let merged = merge(&seen, &field(saved), &field(submitted));
             assert_eq!(merged, expected, "{shown:?} {saved:?} {submitted:?}");

@@ -78,7 +78,7 @@ use axum::routing::{get, post};
 
 pub(super) use call_back::next_in_call;
 pub(crate) use draft::OrderDraft;
-pub(super) use tasks::unanswered::{OrderRow, Unanswered, doubts};
+pub(super) use tasks::unanswered::{OrderRow, UnansweredOrder, doubts};
 pub(super) use tasks::{next_for_clerk, next_for_panel};
 
 use super::{case, original, sign, signed_answers};

@@ -30,7 +30,7 @@ pub(super) struct Objection {
 /// the order because it was entered elsewhere, adds the copy that came with an objection.
 pub(super) async fn read(
     visit: &Visit,
-    of: &OfRequest,
+    request_ref: &OfRequest,
     file: &mut CaseFile,
 ) -> Result<Vec<Objection>, PageError> {
     let request = &file.request;
@@ -43,7 +43,7 @@ pub(super) async fn read(
         return Ok(Vec::new());
     }
 
-    let path = format!("{}/objections", visit.upstream_path(of));
+    let path = format!("{}/objections", visit.upstream_path(request_ref));
     let list: ObjectionList = match visit.get(&path).await {
         // The desk is of an earlier release, or the visitor sits on another jurisdiction's panel.
         Err(PageError::NotFound) => return Ok(Vec::new()),

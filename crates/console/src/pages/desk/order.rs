@@ -28,7 +28,7 @@ use super::case_page::{self, OrderHead};
 use super::draft::{DraftStatus, OrderDraft, ReplacedRequest, is_only_in_form};
 use super::entry::{EntryForm, HiddenFields, accounts_of};
 use super::found::{self, SearchResults};
-use super::merge::{self, Merged};
+use super::merge::{self, MergeResult};
 use super::office::message_page;
 use super::office::question::asks_for_current_number;
 use super::office::waiting::Wait;
@@ -289,10 +289,10 @@ impl<'a> OrderCheck<'a> {
             );
         }
 
-        let wait = Wait::of(draft, stand)
+        let wait = Wait::for_draft(draft, stand)
             .filter(|wait| wait.is_known() || evidence != Evidence::Signature);
         let obstacle =
-            |places: &[Jurisdiction]| wait.as_ref()?.obstacle(visit.language, places).map(problem);
+            |wanted: &[Jurisdiction]| wait.as_ref()?.obstacle(visit.language, wanted).map(problem);
         if !draft.is_preservation() || stand.is_unregistered() {
             problems.extend(obstacle(&search));
         }
@@ -384,7 +384,10 @@ pub(super) async fn section(
     let mut check = Box::pin(OrderCheck::new(visit, id, &draft, &stand, query)).await?;
     let entry = check.preview.entry.take();
     let would_fail = check.would_fail();
-    let is_entered = draft.arrival.iter().any(|it| it.entered_order.is_some());
+    let is_entered = draft
+        .arrival
+        .iter()
+        .any(|arrival| arrival.entered_order.is_some());
     let mut warnings = warnings(visit, &draft, &stand, query);
     let asked = [&check.search[..], &check.preview.with_records].concat();
     warnings.extend(rules::victim_warning(visit, &draft, &stand, &asked).await);
@@ -528,7 +531,11 @@ async fn people(
         return Ok(people);
     }
 
-    let has_result = |place: &Jurisdiction| people.iter().any(|found| found.jurisdiction == *place);
+    let has_result = |jurisdiction: &Jurisdiction| {
+        people
+            .iter()
+            .any(|found| found.jurisdiction == *jurisdiction)
+    };
     let goes_on = draft.is_preservation() && !searchable.iter().all(has_result);
     if !people.is_empty() && !goes_on && !people.iter().any(SearchResults::has_people) {
         problems.extend(found::letter_commands(draft).map(|command| Problem {
@@ -660,11 +667,14 @@ pub(crate) async fn fill_in(
     let choice = typed.iter().find(|(key, _)| key == ASKED).cloned();
     let mut submitted: Vec<_> = typed.into_iter().filter(is_given).collect();
     let unsaved = arrival::retype(&visit, id, |saved| {
-        let seen = seen.map_or_else(|| merge::fingerprints(saved), |(_, it)| it);
+        let seen = seen.map_or_else(
+            || merge::fingerprints(saved),
+            |(_, fingerprints)| fingerprints,
+        );
         if let Some((_, word)) = &choice {
             asked::apply(word, saved, &mut submitted);
         }
-        let Merged { typed, unsaved } = merge::merge(&seen, saved, &submitted);
+        let MergeResult { typed, unsaved } = merge::merge(&seen, saved, &submitted);
         *saved = typed;
         unsaved
     })

@@ -72,7 +72,7 @@ impl RaiseForm {
         periods: &[Period],
     ) -> Option<Self> {
         let cap = matches.iter().map(|(_, matched)| *matched).max()?;
-        let places = matches
+        let jurisdictions = matches
             .iter()
             .map(|(jurisdiction, _)| ("place".to_owned(), jurisdiction.to_string()));
         let divided = matches
@@ -97,7 +97,7 @@ impl RaiseForm {
                     ![CAP_FIELD, PERIODS_FIELD, DIVIDE_FIELD, "place"].contains(&name.as_str())
                 })
                 .cloned()
-                .chain(places)
+                .chain(jurisdictions)
                 .chain(divided)
                 .chain(count)
                 .collect(),

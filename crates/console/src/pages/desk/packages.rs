@@ -54,7 +54,7 @@ pub(crate) async fn show(visit: Visit) -> Redirect {
 /// names the account of each record.
 pub(crate) async fn open(
     visit: Visit,
-    CasePath(of): CasePath,
+    CasePath(request_ref): CasePath,
     form: Result<Multipart, MultipartRejection>,
 ) -> Result<Response, PageError> {
     let (certificates, texts): (Vec<Vec<u8>>, Vec<Vec<u8>>) = receive(form)
@@ -69,8 +69,8 @@ pub(crate) async fn open(
         .into_iter()
         .partition(|text| is_form(text.as_bytes(), ACCOUNTS));
     let asked = ToOpen {
-        jurisdiction: of.jurisdiction,
-        request: of.request,
+        jurisdiction: request_ref.jurisdiction,
+        request: request_ref.request,
         order: orders.into_iter().next(),
         accounts: accounts.into_iter().next(),
         certificate: certificates.first().map(hex::encode),
@@ -93,14 +93,14 @@ pub(super) async fn try_open(
     asked: &ToOpen,
 ) -> Result<Result<PackageList, Response>, PageError> {
     let upstream = upstream(&visit.console)?;
-    let of = OfRequest {
+    let request_ref = OfRequest {
         jurisdiction: asked.jurisdiction,
         request: asked.request,
     };
-    if let Some(refusal) = mailbox::refuse_while_held_back(visit, &of).await? {
+    if let Some(refusal) = mailbox::refuse_while_held_back(visit, &request_ref).await? {
         return Ok(Err(refusal));
     }
-    let path = match kept_order(visit, &of).await? {
+    let path = match kept_order(visit, &request_ref).await? {
         Some(kept) => format!("/v1/packages?arrival={}", kept.arrival),
         None => "/v1/packages".to_owned(),
     };
@@ -125,11 +125,11 @@ pub(crate) async fn take(
     // A package does not name its jurisdiction.
     let office: OfficeDetail = visit.get("/v1/office?titles=false").await?;
     for jurisdiction in office.jurisdictions {
-        let of = OfRequest {
+        let request_ref = OfRequest {
             jurisdiction,
             request,
         };
-        if let Some(refusal) = mailbox::refuse_while_held_back(&visit, &of).await? {
+        if let Some(refusal) = mailbox::refuse_while_held_back(&visit, &request_ref).await? {
             return Ok(refusal);
         }
     }

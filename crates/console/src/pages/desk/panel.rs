@@ -76,12 +76,14 @@ fn is_decided(detail: &RequestDetail, seat: Slot) -> bool {
 /// signed. If input is missing, shows the request again instead.
 pub(crate) async fn review(
     visit: Visit,
-    CasePath(of): CasePath,
+    CasePath(request_ref): CasePath,
     Fields(answers): Fields<Answers>,
 ) -> Result<Response, PageError> {
-    visit.session.keep_draft(of.request, answers.text());
-    let detail: RequestDetail = visit.read(&of).await?;
-    let signer = signer(&visit, of.jurisdiction).await?;
+    visit
+        .session
+        .keep_draft(request_ref.request, answers.text());
+    let detail: RequestDetail = visit.read(&request_ref).await?;
+    let signer = signer(&visit, request_ref.jurisdiction).await?;
 
     // This member of the rights panel may no longer be able to decide, because another member has
     // decided meanwhile, or this member has in another tab.
@@ -89,12 +91,12 @@ pub(crate) async fn review(
 
     let (decision, text) = match answers.decided(false, &Question::checklist(0), "")? {
         Ok(decided) => decided,
-        Err(open) => return incomplete(&visit, of, detail, &open).await,
+        Err(open) => return incomplete(&visit, request_ref, detail, &open).await,
     };
 
     let unsigned = PanelDecision {
-        request: of.request,
-        selection: selection(&of, &detail)?.id(),
+        request: request_ref.request,
+        selection: selection(&request_ref, &detail)?.id(),
         seat,
         decision,
         checklist: checklist_digest(&text),
@@ -109,14 +111,19 @@ pub(crate) async fn review(
         consequences: consequences(&visit, decision),
         answers: text,
     };
-    Ok(to_sign(&visit, of, shown, Statement::Panel(unsigned)))
+    Ok(to_sign(
+        &visit,
+        request_ref,
+        shown,
+        Statement::Panel(unsigned),
+    ))
 }
 
 /// Decodes the request's selection of records, to which the signed decision is bound.
-fn selection(of: &OfRequest, detail: &RequestDetail) -> Result<Selection, PageError> {
+fn selection(request_ref: &OfRequest, detail: &RequestDetail) -> Result<Selection, PageError> {
     let bytes = hex::decode(&detail.to_sign.selection).unwrap_or_default();
     match Selection::from_bytes(&bytes) {
-        Ok(selection) if selection.request == of.request => Ok(selection),
+        Ok(selection) if selection.request == request_ref.request => Ok(selection),
         _ => {
             tracing::error!("the desk shows another request's selection");
             Err(PageError::Away)

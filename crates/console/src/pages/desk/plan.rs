@@ -40,13 +40,13 @@ pub(super) fn search_findings(
     people: &[SearchResults],
     form: Option<&[(String, String)]>,
 ) -> BTreeMap<Jurisdiction, SearchFinding> {
-    let finding = |place: &SearchResults| SearchFinding {
-        matched: place.matched(form),
-        undecided: form.map_or(Vec::new(), |form| place.open_choices(form)),
+    let finding = |results: &SearchResults| SearchFinding {
+        matched: results.matched(form),
+        undecided: form.map_or(Vec::new(), |form| results.open_choices(form)),
     };
     people
         .iter()
-        .map(|place| (place.jurisdiction, finding(place)))
+        .map(|results| (results.jurisdiction, finding(results)))
         .collect()
 }
 
@@ -93,8 +93,11 @@ pub(super) async fn disclosure(
 
     let served = &office.jurisdictions;
     let mut policies = Vec::from_iter(draft.lists.policy.clone());
-    for place in served.iter().filter(|place| **place != order.forum) {
-        policies.extend(lists::policy(visit, *place).await?);
+    for jurisdiction in served
+        .iter()
+        .filter(|jurisdiction| **jurisdiction != order.forum)
+    {
+        policies.extend(lists::policy(visit, *jurisdiction).await?);
     }
 
     let options = Options {
@@ -108,9 +111,9 @@ pub(super) async fn disclosure(
     }
 
     let with_records = lookup.places().found;
-    let places = plan.places(Action::Request);
-    if let Some(lead) = options.home.filter(|lead| places.contains(lead))
-        && places.len() > 1
+    let jurisdictions = plan.places(Action::Request);
+    if let Some(lead) = options.home.filter(|lead| jurisdictions.contains(lead))
+        && jurisdictions.len() > 1
         && !with_records.contains(&lead)
     {
         lines.push(crate::words::desk::leads(visit.language, lead.as_str()));

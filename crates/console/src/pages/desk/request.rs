@@ -12,10 +12,10 @@ use crate::visit::{CasePath, Fields, Visit};
 /// console.
 pub(super) async fn kept_order(
     visit: &Visit,
-    of: &OfRequest,
+    request_ref: &OfRequest,
 ) -> Result<Option<KeptOrder>, PageError> {
     match visit
-        .get(&format!("{}/order", visit.upstream_path(of)))
+        .get(&format!("{}/order", visit.upstream_path(request_ref)))
         .await
     {
         Err(PageError::NotFound) => Ok(None),
@@ -34,10 +34,10 @@ pub(crate) struct Reason {
 /// `POST /requests/{jurisdiction}/{request}/withdraw`: withdraws a request.
 pub(crate) async fn withdraw(
     visit: Visit,
-    CasePath(of): CasePath,
+    CasePath(request_ref): CasePath,
     Fields(form): Fields<Reason>,
 ) -> Result<Response, PageError> {
-    let path = format!("{}/withdrawal", visit.upstream_path(&of));
+    let path = format!("{}/withdrawal", visit.upstream_path(&request_ref));
     let withdrawal = Withdrawal {
         reason: form.reason,
     };

@@ -96,7 +96,7 @@ pub(super) fn try_rules(
                     && stand
                         .stated
                         .as_ref()
-                        .is_some_and(|it| it.stated("valid_until").is_none());
+                        .is_some_and(|file| file.stated("valid_until").is_none());
 
                 let mut described = describe_objection(visit.language, objection);
                 if is_default {
@@ -111,12 +111,13 @@ pub(super) fn try_rules(
 }
 
 /// Warns that an emergency about a victim gets no exception under the issuing state's policy, or
-/// under that of one of the `places` in which it would be entered. The order need not be complete.
+/// under that of one of the `jurisdictions` in which it would be entered. The order need not be
+/// complete.
 pub(super) async fn victim_warning(
     visit: &Visit,
     draft: &OrderDraft,
     stand: &DraftStatus,
-    places: &[Jurisdiction],
+    jurisdictions: &[Jurisdiction],
 ) -> Option<&'static str> {
     let is_victim = stand.whole().is_some_and(Order::is_victim_emergency)
         || stand.filled.value("subject_role") == Some(SubjectRole::Victim.as_str());
@@ -135,8 +136,11 @@ pub(super) async fn victim_warning(
         return Some(visit.say(advice::NO_VICTIM_EXCEPTION));
     };
 
-    for place in places.iter().filter(|place| **place != forum) {
-        if let Some(Some(theirs)) = visit.optional(policy(visit, *place).await)
+    for jurisdiction in jurisdictions
+        .iter()
+        .filter(|jurisdiction| **jurisdiction != forum)
+    {
+        if let Some(Some(theirs)) = visit.optional(policy(visit, *jurisdiction).await)
             && !allows_victim_exception(&theirs, forum, instrument)
         {
             return Some(visit.say(advice::NO_VICTIM_EXCEPTION_ABROAD));

@@ -127,24 +127,24 @@ pub(super) fn facts_in(detail: &RequestDetail) -> Vec<Fact> {
 /// `POST /requests/{jurisdiction}/{request}/state`: shows the statement that is about to be signed.
 pub(crate) async fn review(
     visit: Visit,
-    CasePath(of): CasePath,
+    CasePath(request_ref): CasePath,
     form: Result<Multipart, MultipartRejection>,
 ) -> Result<Response, PageError> {
     let sent = receive(form).await?;
     let pressed = sent.fields.get("what").map_or("", String::as_str);
     let fact = Fact::of_button(pressed).ok_or(PageError::Malformed)?;
     let contact = sent.fields.get("contact").map_or("", |typed| typed.trim());
-    let detail: RequestDetail = visit.read(&of).await?;
+    let detail: RequestDetail = visit.read(&request_ref).await?;
     let what = parse_statement(fact, contact, &sent, &detail)?;
-    let (shown, statement) = describe(&visit, of, &detail, what, fact, contact);
-    Ok(to_sign(&visit, of, shown, statement))
+    let (shown, statement) = describe(&visit, request_ref, &detail, what, fact, contact);
+    Ok(to_sign(&visit, request_ref, shown, statement))
 }
 
 /// Offers a statement for a signature on the case's page: that the request's order was typed
 /// correctly, or else that the authority has confirmed it at the contact that was `called`.
 pub(super) fn offer_here(
     visit: &Visit,
-    of: OfRequest,
+    request_ref: OfRequest,
     detail: &RequestDetail,
     called: Option<&str>,
 ) -> SignatureOffer {
@@ -158,14 +158,21 @@ pub(super) fn offer_here(
             Fact::Confirmed,
         ),
     };
-    let (shown, statement) = describe(visit, of, detail, what, fact, called.unwrap_or_default());
-    offer(visit, of, shown, statement)
+    let (shown, statement) = describe(
+        visit,
+        request_ref,
+        detail,
+        what,
+        fact,
+        called.unwrap_or_default(),
+    );
+    offer(visit, request_ref, shown, statement)
 }
 
 /// Builds the visitor's statement of `what`, and the texts that describe it.
 fn describe(
     visit: &Visit,
-    of: OfRequest,
+    request_ref: OfRequest,
     detail: &RequestDetail,
     what: Stated,
     fact: Fact,
@@ -177,7 +184,12 @@ fn describe(
         consequences: consequences(visit.language, fact, detail),
         answers: String::new(),
     };
-    let unsigned = CaseStatement::unsigned(of.request, what, visit.person.clone(), clock::now());
+    let unsigned = CaseStatement::unsigned(
+        request_ref.request,
+        what,
+        visit.person.clone(),
+        clock::now(),
+    );
     (shown, Statement::Case(unsigned))
 }
 

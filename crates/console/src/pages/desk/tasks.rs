@@ -32,7 +32,7 @@ use crate::visit::Visit;
 use crate::words::{self, cases, desk, queue, todo};
 use filter::{Filter, TaskQuery, View};
 use rows::{Lister, Row, Seats};
-use unanswered::{OrderRow, Unanswered};
+use unanswered::{OrderRow, UnansweredOrder};
 
 /// The number of rows on one page.
 const ROWS: usize = 200;
@@ -156,7 +156,7 @@ fn waiting_for_others(
     if asked.filter != Filter::All || !visit.is_clerk() || lister.is_panel {
         return (Vec::new(), String::new());
     }
-    let mut waiting = Unanswered::search(visit, list, &asked.q);
+    let mut waiting = UnansweredOrder::search(visit, list, &asked.q);
     waiting.retain(|order| lister.steps(order.case).is_empty());
     waiting.sort_by_key(|order| (order.case.urgency, order.due));
     let shown = &waiting[..waiting.len().min(IN_PROGRESS)];
@@ -181,7 +181,10 @@ pub(in crate::pages) async fn next_for_panel(
         .iter()
         .flat_map(|case| lister.steps(case))
         .filter(|(task, step)| {
-            step.is_yours && task.request.is_some_and(|of| of.request != decided)
+            step.is_yours
+                && task
+                    .request
+                    .is_some_and(|request_ref| request_ref.request != decided)
         })
         .min_by_key(|(task, _)| task.rank())
         .and_then(|(task, _)| task.request))
@@ -205,7 +208,7 @@ pub(in crate::pages) async fn next_for_clerk(
     for case in &list.cases {
         let is_other = case.requests.iter().all(|detail| detail.id != signed);
         for (task, step) in lister.steps(case) {
-            let request = task.request.map(|of| of.request);
+            let request = task.request.map(|request_ref| request_ref.request);
             let is_ready = match task.duty {
                 // These last until an authority replies.
                 Duty::Clearance | Duty::Validation | Duty::Correction | Duty::Signature => false,

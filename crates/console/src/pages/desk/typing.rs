@@ -41,7 +41,7 @@ impl Step {
 
     /// Returns the step that asks for a field. An emergency shortens the deadline, so the very
     /// first step already asks for the urgency.
-    fn of(field: &str, lacks_authority: bool) -> Self {
+    fn for_field(field: &str, lacks_authority: bool) -> Self {
         match field.split('.').next().unwrap_or_default() {
             "authority" | AUTHORITY_NAME | "forum" | "issuer" => Self::Authority,
             AIM | "priority" if lacks_authority => Self::Authority,
@@ -146,7 +146,7 @@ impl TypingForm {
         let action = visit.console.address(&format!("/orders/{id}"));
 
         let lacks_authority = form.lacks_authority();
-        let step_of = |field: &str| Step::of(field, lacks_authority);
+        let step_of = |field: &str| Step::for_field(field, lacks_authority);
         let last = fields.iter().map(|field| step_of(&field.name)).max()?;
 
         let after = match parameter(query, AFTER) {

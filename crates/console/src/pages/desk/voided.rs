@@ -36,9 +36,12 @@ pub(super) fn is_voided(detail: &RequestDetail) -> bool {
 
 /// `POST /requests/{jurisdiction}/{request}/renew`: opens the form that enters a voided request
 /// again.
-pub(super) async fn renew(visit: Visit, CasePath(of): CasePath) -> Result<Response, PageError> {
-    let detail: RequestDetail = visit.read(&of).await?;
-    let kept = match kept_order(&visit, &of).await? {
+pub(super) async fn renew(
+    visit: Visit,
+    CasePath(request_ref): CasePath,
+) -> Result<Response, PageError> {
+    let detail: RequestDetail = visit.read(&request_ref).await?;
+    let kept = match kept_order(&visit, &request_ref).await? {
         Some(kept) if is_voided(&detail) => kept,
         _ => return Ok(Redirect::to(&visit.console.address(&visit.path)).into_response()),
     };
@@ -47,20 +50,23 @@ pub(super) async fn renew(visit: Visit, CasePath(of): CasePath) -> Result<Respon
     let (case, outline) = order_case::read(&visit, id, None).await?;
 
     // A case no longer lists the requests of a corrected order.
-    let is_current = case.requests.iter().any(|other| other.id == of.request);
+    let is_current = case
+        .requests
+        .iter()
+        .any(|other| other.id == request_ref.request);
     if !is_current || Messages::read(&visit, id).await?.is_withdrawn() {
         return Ok(Redirect::to(&visit.console.address(&visit.path)).into_response());
     }
 
     let is_whole = outline.parts.iter().any(|part| {
         let has_all = !part.is_narrowed && part.targets.len() == outline.targets.len();
-        part.request == of.request && has_all
+        part.request == request_ref.request && has_all
     });
 
     // The outline calls a narrowed request whole if another one, even a refused one, has the rest.
     let has_sibling = case.requests.iter().any(|other| {
-        other.id != of.request
-            && (other.jurisdiction, other.purpose) == (of.jurisdiction, detail.purpose)
+        other.id != request_ref.request
+            && (other.jurisdiction, other.purpose) == (request_ref.jurisdiction, detail.purpose)
     });
 
     let mut draft = OrderDraft::clone(&*arrival::load(&visit, id).await?);
@@ -68,7 +74,7 @@ pub(super) async fn renew(visit: Visit, CasePath(of): CasePath) -> Result<Respon
     draft.findings = findings.and_then(Result::ok).unwrap_or_default();
     draft.found = Arc::default();
     draft.replaces = Some(ReplacedRequest {
-        of,
+        request_ref,
         generation: detail.generation,
         reference: detail.reference,
         is_voided: true,
@@ -101,10 +107,10 @@ pub(super) async fn renew(visit: Visit, CasePath(of): CasePath) -> Result<Respon
 /// Returns whether `draft` replaces a request for records that is still voided. The result of a
 /// search then serves that entry.
 pub(super) async fn follows_search(visit: &Visit, draft: &OrderDraft) -> Result<bool, PageError> {
-    let Some(of) = draft.voided() else {
+    let Some(request_ref) = draft.voided() else {
         return Ok(false);
     };
-    let detail: RequestDetail = visit.read(&of).await?;
+    let detail: RequestDetail = visit.read(&request_ref).await?;
     Ok(is_voided(&detail) && detail.purpose != Purpose::Search)
 }
 
@@ -116,7 +122,7 @@ pub(super) async fn finish(
     draft: &OrderDraft,
     is_search: bool,
 ) -> Result<(), PageError> {
-    let Some(of) = draft.voided() else {
+    let Some(request_ref) = draft.voided() else {
         return Ok(());
     };
 
@@ -128,17 +134,20 @@ pub(super) async fn finish(
         },
     );
 
-    let detail: RequestDetail = visit.read(&of).await?;
+    let detail: RequestDetail = visit.read(&request_ref).await?;
     if !is_voided(&detail) || is_search != (detail.purpose == Purpose::Search) {
         return Ok(());
     }
 
     if !detail.state.is_end() {
-        let path = format!("{}/withdrawal", visit.upstream_path(&of));
+        let path = format!("{}/withdrawal", visit.upstream_path(&request_ref));
         let reason = "it was entered again".to_owned();
         let _: RequestDetail = visit.post(&path, &Withdrawal { reason }).await?;
     } else {
-        let path = format!("/v1/letters/{}/{}/sent", of.jurisdiction, of.request);
+        let path = format!(
+            "/v1/letters/{}/{}/sent",
+            request_ref.jurisdiction, request_ref.request
+        );
         let _: Nothing = visit.post(&path, &Nothing {}).await?;
     }
 

@@ -61,17 +61,17 @@ pub(crate) fn panel_how(language: Language, has_decided: bool) -> &'static str {
 }
 
 /// Returns the commands with which a person signs, on their own device, the result of a to-do item
-/// such as a call-back. `of` holds the arguments that identify the request.
-pub(crate) fn commands(kind: TaskKind, of: &str) -> Vec<String> {
-    let state = |what: &str| format!("bailiwick request state {of} {what}");
+/// such as a call-back. `request` holds the arguments that identify the request.
+pub(crate) fn commands(kind: TaskKind, request: &str) -> Vec<String> {
+    let state = |what: &str| format!("bailiwick request state {request} {what}");
     match kind {
         TaskKind::CallBack => vec![state("called-back --contact NUMBER")],
         TaskKind::Transcription => vec![state("transcribed")],
         TaskKind::Notification => vec![state("notified")],
         TaskKind::Clearance => vec![state("enforcing-cleared"), state("enforcing-objected")],
         TaskKind::Panel => vec![
-            format!("bailiwick panel clear {of}"),
-            format!("bailiwick panel refuse {of} --code CODE"),
+            format!("bailiwick panel clear {request}"),
+            format!("bailiwick panel refuse {request} --code CODE"),
         ],
         TaskKind::Validation => vec![state("validated --validation FILE")],
         TaskKind::Correction | TaskKind::Signature | TaskKind::Letter => Vec::new(),

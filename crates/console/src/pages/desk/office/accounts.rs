@@ -60,7 +60,7 @@ pub(super) async fn show(visit: Visit, _: CasePath) -> Response {
 /// Records open only once, so a missing account stops this unless the clerk has allowed it.
 pub(super) async fn open(
     visit: Visit,
-    CasePath(of): CasePath,
+    CasePath(request_ref): CasePath,
     upload: Result<Multipart, MultipartRejection>,
 ) -> Result<Response, PageError> {
     let mut sent = receive(upload).await?;
@@ -82,7 +82,7 @@ pub(super) async fn open(
         Some(file) => {
             let mut list = AccountList::default();
             list.list = BASE64_STANDARD.encode(file);
-            let path = format!("{}/accounts", visit.upstream_path(&of));
+            let path = format!("{}/accounts", visit.upstream_path(&request_ref));
             match visit.post::<_, NamedAccounts>(&path, &list).await {
                 Ok(named) if named.missing == 0 || may_lack => Some(named.sealed),
                 Ok(_) => return refuse(w::MISSING, None),
@@ -98,8 +98,8 @@ pub(super) async fn open(
     };
 
     let asked = ToOpen {
-        jurisdiction: of.jurisdiction,
-        request: of.request,
+        jurisdiction: request_ref.jurisdiction,
+        request: request_ref.request,
         order: None,
         accounts,
         certificate: sent.other_files.get("certificate").map(hex::encode),

@@ -35,8 +35,8 @@ use crate::words::{Text, desk};
 pub(in crate::pages::desk) const PASSPHRASE_BUTTON: &str = "passphrase-given";
 
 /// Returns the desk's path for the correspondence of a request's case.
-pub(in crate::pages::desk) fn path(visit: &Visit, of: &OfRequest) -> String {
-    format!("{}/mail", visit.upstream_path(of))
+pub(in crate::pages::desk) fn path(visit: &Visit, request_ref: &OfRequest) -> String {
+    format!("{}/mail", visit.upstream_path(request_ref))
 }
 
 /// Returns the request by which the desk finds a case's correspondence.
@@ -187,7 +187,7 @@ async fn files(
         let is_sent = case
             .requests
             .iter()
-            .any(|it| it.id == request && it.unsent == Some(false));
+            .any(|detail| detail.id == request && detail.unsent == Some(false));
 
         // The letter says of a part that was sent before that it is not enclosed.
         if packed.iter().all(|file| file.name != name) && (is_repeated || !is_sent) {

@@ -10,7 +10,7 @@ use bailiwick_daemon::clock;
 use bailiwick_envelope::Canonical;
 use bailiwick_envelope::passkey::Assertion;
 use bailiwick_envelope::preservation::ErasureReceipt;
-use bailiwick_types::{Category, Jurisdiction, Timestamp, account};
+use bailiwick_types::{Category, Timestamp, account};
 
 use super::sheet::{Form, FormInput, Link, NO_HINT, Part, Row, Sheet};
 use super::signing::{self, SignableItem, decode_canonical};
@@ -19,6 +19,7 @@ use crate::pages::case::facts::{Fact, Value, fact};
 use crate::pages::desk::fields::Field;
 use crate::pages::desk::letter::Editor;
 use crate::pages::desk::lookup::Lookup;
+use crate::pages::join_jurisdictions;
 use crate::visit::{Fields, Visit};
 use crate::words::office::{erasure as w, forms};
 
@@ -32,14 +33,6 @@ pub(super) struct Erasure {
 /// Returns the options of a field that selects a letter's language.
 pub(super) fn languages() -> [(&'static str, &'static str); 3] {
     [("en", "English"), ("fr", "Français"), ("de", "Deutsch")]
-}
-
-pub(super) fn join_jurisdictions(jurisdictions: &[Jurisdiction]) -> String {
-    let jurisdictions: Vec<&str> = jurisdictions
-        .iter()
-        .map(|jurisdiction| jurisdiction.as_str())
-        .collect();
-    jurisdictions.join(", ")
 }
 
 fn form(visit: &Visit, typed: &FormInput) -> Response {
@@ -135,15 +128,15 @@ pub(super) async fn review(
     }
 
     sheet.note(visit.say(w::EFFECT));
-    let mut places = [looked.found, looked.unknown].concat();
-    if places.is_empty() {
+    let mut jurisdictions = [looked.found, looked.unknown].concat();
+    if jurisdictions.is_empty() {
         // One jurisdiction's log still records that the request was carried out.
-        places.extend(office.jurisdictions.first());
+        jurisdictions.extend(office.jurisdictions.first());
     }
 
     let mut request = SignedErasure::default();
     request.account = id;
-    request.jurisdictions = places;
+    request.jurisdictions = jurisdictions;
     request.signed_at = now.minute().0;
 
     let language = typed

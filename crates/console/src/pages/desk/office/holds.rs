@@ -149,11 +149,11 @@ pub(super) async fn list(
     Ok(sheet.show())
 }
 
-async fn read(visit: &Visit, of: &OfHold) -> Result<HoldCase, PageError> {
+async fn read(visit: &Visit, hold_ref: &OfHold) -> Result<HoldCase, PageError> {
     visit
         .get(&format!(
             "/v1/preservations/{}/{}",
-            of.jurisdiction, of.hold
+            hold_ref.jurisdiction, hold_ref.hold
         ))
         .await
 }
@@ -219,10 +219,10 @@ fn facts(visit: &Visit, case: &HoldCase, until: Timestamp) -> Vec<Fact> {
 /// `GET /holds/{jurisdiction}/{hold}`: shows a hold.
 pub(super) async fn show(
     visit: Visit,
-    PathParameters(of): PathParameters<OfHold>,
+    PathParameters(hold_ref): PathParameters<OfHold>,
     Query(done): Query<BannerQuery>,
 ) -> Result<Response, PageError> {
-    let case = read(&visit, &of).await?;
+    let case = read(&visit, &hold_ref).await?;
     let mut sheet = hold_page(&visit, &case, &FormInput::default())?;
     sheet.banner = done.banner(&visit);
     Ok(sheet.show())
@@ -416,14 +416,15 @@ pub(super) struct ActionForm {
 /// `POST /holds/{jurisdiction}/{hold}/review`: describes a decision, and asks for the signature.
 pub(super) async fn review(
     visit: Visit,
-    PathParameters(of): PathParameters<OfHold>,
+    PathParameters(hold_ref): PathParameters<OfHold>,
     Fields(chosen): Fields<ActionForm>,
 ) -> Result<Response, PageError> {
-    let case = read(&visit, &of).await?;
+    let case = read(&visit, &hold_ref).await?;
     let offer = offers(&case)?
         .into_iter()
         .find(|offer| {
-            offer.statement.hold == of.hold && offer.statement.action.as_str() == chosen.action
+            offer.statement.hold == hold_ref.hold
+                && offer.statement.action.as_str() == chosen.action
         })
         .ok_or(PageError::Expired)?;
     let [name, effect] = describe(offer.statement.action);
@@ -434,16 +435,16 @@ pub(super) async fn review(
     Ok(signing::ask(
         &visit,
         sheet,
-        SignableItem::Hold(of.jurisdiction, offer),
+        SignableItem::Hold(hold_ref.jurisdiction, offer),
     ))
 }
 
 async fn post_link(
     visit: &Visit,
-    of: &OfHold,
+    hold_ref: &OfHold,
     request: RequestId,
 ) -> Result<HoldDetail, PageError> {
-    let path = format!("/v1/holds/{}/{}/link", of.jurisdiction, of.hold);
+    let path = format!("/v1/holds/{}/{}/link", hold_ref.jurisdiction, hold_ref.hold);
     visit.post(&path, &HoldLink::new(request)).await
 }
 
@@ -451,14 +452,14 @@ async fn post_link(
 /// Returns the sentence that tells the clerk the outcome.
 pub(in crate::pages::desk) async fn link_entered(
     visit: &Visit,
-    of: &OfHold,
+    hold_ref: &OfHold,
     jurisdiction: Jurisdiction,
     request: RequestId,
 ) -> Option<String> {
-    if jurisdiction != of.jurisdiction {
+    if jurisdiction != hold_ref.jurisdiction {
         return None;
     }
-    let outcome = post_link(visit, of, request)
+    let outcome = post_link(visit, hold_ref, request)
         .await
         .map_or(w::NOT_LINKED, |_| w::LINKED);
     Some(visit.say(outcome).to_owned())
@@ -467,14 +468,14 @@ pub(in crate::pages::desk) async fn link_entered(
 /// `POST /holds/{jurisdiction}/{hold}/link`: links a hold to a request that was entered earlier.
 pub(super) async fn link_request(
     visit: Visit,
-    PathParameters(of): PathParameters<OfHold>,
+    PathParameters(hold_ref): PathParameters<OfHold>,
     Fields(values): Fields<Vec<(String, String)>>,
 ) -> Result<Response, PageError> {
     let mut typed = FormInput::new(values);
     let Some(request) = typed.check("request", w::CHOOSE_REQUEST, |text| text.parse().ok()) else {
-        return Ok(hold_page(&visit, &read(&visit, &of).await?, &typed)?.show());
+        return Ok(hold_page(&visit, &read(&visit, &hold_ref).await?, &typed)?.show());
     };
-    post_link(&visit, &of, request).await?;
+    post_link(&visit, &hold_ref, request).await?;
     Ok(redirect_with_banner(
         &visit,
         &visit.path,
@@ -485,9 +486,12 @@ pub(super) async fn link_request(
 /// `POST /holds/{jurisdiction}/{hold}/cancel`: cancels a hold that has not started.
 pub(super) async fn cancel(
     visit: Visit,
-    PathParameters(of): PathParameters<OfHold>,
+    PathParameters(hold_ref): PathParameters<OfHold>,
 ) -> Result<Response, PageError> {
-    let path = format!("/v1/holds/{}/{}/cancellation", of.jurisdiction, of.hold);
+    let path = format!(
+        "/v1/holds/{}/{}/cancellation",
+        hold_ref.jurisdiction, hold_ref.hold
+    );
     let _: HoldDetail = visit.post(&path, &Nothing {}).await?;
     Ok(redirect_with_banner(
         &visit,

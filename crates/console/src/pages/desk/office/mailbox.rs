@@ -176,9 +176,9 @@ pub(super) async fn sort(
 pub(in crate::pages::desk) async fn add_obstacles(
     visit: &Visit,
     sheet: &mut Sheet,
-    of: &OfRequest,
+    request_ref: &OfRequest,
 ) -> Result<bool, PageError> {
-    let Some(kept) = kept_order(visit, of).await? else {
+    let Some(kept) = kept_order(visit, request_ref).await? else {
         return Ok(false);
     };
     let has_unread = kept.has_unread_mail == Some(true);
@@ -191,9 +191,9 @@ pub(in crate::pages::desk) async fn add_obstacles(
 /// Returns the page that a clerk gets in place of a request's records while they are held back.
 pub(in crate::pages::desk) async fn refuse_while_held_back(
     visit: &Visit,
-    of: &OfRequest,
+    request_ref: &OfRequest,
 ) -> Result<Option<Response>, PageError> {
-    let Some(kept) = kept_order(visit, of).await? else {
+    let Some(kept) = kept_order(visit, request_ref).await? else {
         return Ok(None);
     };
 
@@ -202,7 +202,7 @@ pub(in crate::pages::desk) async fn refuse_while_held_back(
     } else {
         let messages = Messages::read(visit, kept.arrival).await?;
         messages
-            .has_lost_order(of.request)
+            .has_lost_order(request_ref.request)
             .then_some(w::ORDER_CHANGED)
     };
 

@@ -63,10 +63,10 @@ impl Register {
     }
 
     /// Reads the part that has the entry which a change replaces.
-    async fn of_change(visit: &Visit, of: &OfChange) -> Result<Self, PageError> {
-        let first = Self::read(visit, of.jurisdiction, None).await?;
-        let name = first.proposal(of)?.entry.name;
-        Self::read(visit, of.jurisdiction, Some(&name)).await
+    async fn of_change(visit: &Visit, change_ref: &OfChange) -> Result<Self, PageError> {
+        let first = Self::read(visit, change_ref.jurisdiction, None).await?;
+        let name = first.proposal(change_ref)?.entry.name;
+        Self::read(visit, change_ref.jurisdiction, Some(&name)).await
     }
 
     async fn page(
@@ -99,14 +99,14 @@ impl Register {
     }
 
     /// Finds a change, and checks that its content has the id that a second person would sign.
-    fn proposal(&self, of: &OfChange) -> Result<Proposal<'_>, PageError> {
+    fn proposal(&self, change_ref: &OfChange) -> Result<Proposal<'_>, PageError> {
         let detail = self
             .changes
             .iter()
-            .find(|change| change.id == of.change)
+            .find(|change| change.id == change_ref.change)
             .ok_or(PageError::NotFound)?;
         let change: Change = decode_canonical(&detail.to_sign)?;
-        if change.id() != of.change {
+        if change.id() != change_ref.change {
             return Err(PageError::Away);
         }
         let Change::Authority(statement) = change else {
@@ -280,7 +280,7 @@ pub(super) async fn list(
 
     let is_cut = registers
         .iter()
-        .any(|(_, it)| it.as_ref().is_ok_and(|it| it.next.is_some()));
+        .any(|(_, register)| register.as_ref().is_ok_and(|page| page.next.is_some()));
     if is_cut || from.is_some() {
         let [label, hint] = [w::FROM, w::FROM_HINT].map(|text| visit.say(text));
         let field = Field::typed("from", label, hint, "text", asked.from);
@@ -439,11 +439,18 @@ fn add_download(visit: &Visit, sheet: &mut Sheet, register: &Register, name: &Na
 /// `GET /authorities/{jurisdiction}/{authority}`: shows an authority's entry.
 pub(super) async fn show(
     visit: Visit,
-    PathParameters(of): PathParameters<OfAuthority>,
+    PathParameters(authority_ref): PathParameters<OfAuthority>,
     Query(done): Query<BannerQuery>,
 ) -> Result<Response, PageError> {
-    let register = Register::read(&visit, of.jurisdiction, Some(&of.authority)).await?;
-    let (entry, record) = register.record(&of.authority).ok_or(PageError::NotFound)?;
+    let register = Register::read(
+        &visit,
+        authority_ref.jurisdiction,
+        Some(&authority_ref.authority),
+    )
+    .await?;
+    let (entry, record) = register
+        .record(&authority_ref.authority)
+        .ok_or(PageError::NotFound)?;
     let mut sheet = Sheet::below(&visit, w::AUTHORITY, "/authorities");
     sheet.heading = visit.console.authority(&entry.name);
     sheet.banner = done.banner(&visit);
@@ -466,7 +473,10 @@ pub(super) async fn show(
     sheet.add(Part::Facts(facts));
 
     if visit.is_on_panel() {
-        let form = format!("/register/{}?authority={}", of.jurisdiction, entry.name);
+        let form = format!(
+            "/register/{}?authority={}",
+            authority_ref.jurisdiction, entry.name
+        );
         sheet.add(Part::Links(vec![link(&visit, &form, visit.say(w::CHANGE))]));
     }
 
@@ -477,11 +487,11 @@ pub(super) async fn show(
 /// `GET /changes/{jurisdiction}/{change}`: shows a change that has not taken effect.
 pub(super) async fn show_change(
     visit: Visit,
-    PathParameters(of): PathParameters<OfChange>,
+    PathParameters(change_ref): PathParameters<OfChange>,
     Query(done): Query<BannerQuery>,
 ) -> Result<Response, PageError> {
-    let register = Register::of_change(&visit, &of).await?;
-    let proposal = register.proposal(&of)?;
+    let register = Register::of_change(&visit, &change_ref).await?;
+    let proposal = register.proposal(&change_ref)?;
     let detail = proposal.detail;
     let mut sheet = Sheet::below(&visit, w::A_CHANGE, "/authorities");
     sheet.heading = format!(
@@ -499,7 +509,10 @@ pub(super) async fn show_change(
     });
 
     let mut facts = vec![
-        fact(visit.say(forms::JURISDICTION), of.jurisdiction.as_str()),
+        fact(
+            visit.say(forms::JURISDICTION),
+            change_ref.jurisdiction.as_str(),
+        ),
         fact(visit.say(w::PROPOSED_BY), detail.proposed_by.as_str()),
     ];
     facts.extend(
@@ -537,10 +550,10 @@ pub(super) async fn show_change(
 /// `POST /changes/{jurisdiction}/{change}/review`: asks a second person to sign a change.
 pub(super) async fn review(
     visit: Visit,
-    PathParameters(of): PathParameters<OfChange>,
+    PathParameters(change_ref): PathParameters<OfChange>,
 ) -> Result<Response, PageError> {
-    let register = Register::of_change(&visit, &of).await?;
-    let proposal = register.proposal(&of)?;
+    let register = Register::of_change(&visit, &change_ref).await?;
+    let proposal = register.proposal(&change_ref)?;
     if proposal.detail.proposed_by == visit.person {
         return Ok(signing::redirect_with_banner(
             &visit,
@@ -553,13 +566,13 @@ pub(super) async fn review(
     sheet.note(visit.say(w::CONFIRM_EFFECT));
     sheet.add(Part::Facts(vec![fact(
         visit.say(forms::JURISDICTION),
-        of.jurisdiction.as_str(),
+        change_ref.jurisdiction.as_str(),
     )]));
     proposal.describe(&visit, &mut sheet);
 
     let consent = PasskeyConsent::unsigned(
-        of.jurisdiction,
-        of.change,
+        change_ref.jurisdiction,
+        change_ref.change,
         ChangeStep::Confirm,
         clock::now(),
     );
@@ -584,12 +597,17 @@ fn section(register: &Register, entry: &AuthorityEntry, keys: LocalKeys) -> Resp
 /// register file.
 pub(super) async fn download(
     visit: Visit,
-    PathParameters(of): PathParameters<OfAuthority>,
+    PathParameters(authority_ref): PathParameters<OfAuthority>,
     Query(keys): Query<LocalKeys>,
 ) -> Result<Response, PageError> {
-    let register = Register::read(&visit, of.jurisdiction, Some(&of.authority)).await?;
+    let register = Register::read(
+        &visit,
+        authority_ref.jurisdiction,
+        Some(&authority_ref.authority),
+    )
+    .await?;
     register
-        .entry(&of.authority)
+        .entry(&authority_ref.authority)
         .map(|entry| section(&register, entry, keys))
         .ok_or(PageError::NotFound)
 }
@@ -598,11 +616,11 @@ pub(super) async fn download(
 /// people have signed.
 pub(super) async fn download_change(
     visit: Visit,
-    PathParameters(of): PathParameters<OfChange>,
+    PathParameters(change_ref): PathParameters<OfChange>,
     Query(keys): Query<LocalKeys>,
 ) -> Result<Response, PageError> {
-    let register = Register::of_change(&visit, &of).await?;
-    let proposal = register.proposal(&of)?;
+    let register = Register::of_change(&visit, &change_ref).await?;
+    let proposal = register.proposal(&change_ref)?;
     proposal
         .detail
         .confirmed_by

@@ -7,10 +7,10 @@ use bailiwick_api::desk::QuarterReport;
 use bailiwick_daemon::clock;
 use bailiwick_types::Quarter;
 
-use super::erasure::join_jurisdictions;
 use super::sheet::{Form, FormInput, Link, NO_HINT, Part, Row, Sheet, attachment, link};
 use crate::page_error::PageError;
 use crate::pages::case::facts::{Value, fact};
+use crate::pages::join_jurisdictions;
 use crate::visit::{PathParameters, Visit};
 use crate::words::office::report as w;
 

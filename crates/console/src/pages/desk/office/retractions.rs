@@ -132,10 +132,13 @@ pub(super) async fn list(visit: Visit) -> Result<Response, PageError> {
     Ok(sheet.show())
 }
 
-async fn read(visit: &Visit, of: &OfRetraction) -> Result<RetractionCase, PageError> {
-    let route = format!("/v1/retractions/{}/{}", of.jurisdiction, of.retraction);
+async fn read(visit: &Visit, retraction_ref: &OfRetraction) -> Result<RetractionCase, PageError> {
+    let route = format!(
+        "/v1/retractions/{}/{}",
+        retraction_ref.jurisdiction, retraction_ref.retraction
+    );
     let case: RetractionCase = visit.get(&route).await?;
-    if case.id != of.retraction {
+    if case.id != retraction_ref.retraction {
         return Err(PageError::NotFound);
     }
     Ok(case)
@@ -243,10 +246,10 @@ fn facts(visit: &Visit, case: &RetractionCase) -> Vec<Fact> {
 /// `GET /retractions/{jurisdiction}/{retraction}`: shows a retraction.
 pub(super) async fn show(
     visit: Visit,
-    PathParameters(of): PathParameters<OfRetraction>,
+    PathParameters(retraction_ref): PathParameters<OfRetraction>,
     Query(done): Query<BannerQuery>,
 ) -> Result<Response, PageError> {
-    let case = read(&visit, &of).await?;
+    let case = read(&visit, &retraction_ref).await?;
     let mut sheet = Sheet::below(&visit, w::RETRACTION, "/retractions");
     sheet.banner = done.banner(&visit);
 
@@ -286,10 +289,10 @@ pub(super) async fn show(
 /// signature.
 pub(super) async fn review(
     visit: Visit,
-    PathParameters(of): PathParameters<OfRetraction>,
+    PathParameters(retraction_ref): PathParameters<OfRetraction>,
     Fields(chosen): Fields<ActionForm>,
 ) -> Result<Response, PageError> {
-    let case = read(&visit, &of).await?;
+    let case = read(&visit, &retraction_ref).await?;
     let offer = offers(&case)?
         .into_iter()
         .find(|offer| {
@@ -308,16 +311,22 @@ pub(super) async fn review(
 /// wrong.
 pub(super) async fn show_correction(
     visit: Visit,
-    PathParameters(of): PathParameters<OfRequest>,
+    PathParameters(request_ref): PathParameters<OfRequest>,
 ) -> Result<Response, PageError> {
-    let route = format!("/v1/corrections/{}/{}", of.jurisdiction, of.request);
+    let route = format!(
+        "/v1/corrections/{}/{}",
+        request_ref.jurisdiction, request_ref.request
+    );
     let letter: LetterText = visit.get(&route).await?;
     let mut sheet = Sheet::below(&visit, w::TO_CORRECT, "/");
     sheet.note(visit.say(w::CORRECTION_HINT));
     for line in letter.text.lines().filter(|line| !line.trim().is_empty()) {
         sheet.text(line);
     }
-    let action = format!("/corrections/{}/{}/sent", of.jurisdiction, of.request);
+    let action = format!(
+        "/corrections/{}/{}/sent",
+        request_ref.jurisdiction, request_ref.request
+    );
     sheet.add(Part::Form(Form::new(
         &visit,
         &action,
@@ -330,9 +339,12 @@ pub(super) async fn show_correction(
 /// `POST /corrections/{jurisdiction}/{request}/sent`: records that the letter was sent.
 pub(super) async fn mark_corrected(
     visit: Visit,
-    PathParameters(of): PathParameters<OfRequest>,
+    PathParameters(request_ref): PathParameters<OfRequest>,
 ) -> Result<Response, PageError> {
-    let route = format!("/v1/corrections/{}/{}/sent", of.jurisdiction, of.request);
+    let route = format!(
+        "/v1/corrections/{}/{}/sent",
+        request_ref.jurisdiction, request_ref.request
+    );
     let _: Nothing = visit.post(&route, &Nothing {}).await?;
     Ok(Redirect::to(&visit.console.address("/")).into_response())
 }

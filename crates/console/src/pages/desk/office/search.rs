@@ -33,15 +33,15 @@ use crate::words::{desk, layout};
 /// is compared.
 pub(in crate::pages::desk) async fn run(
     visit: Visit,
-    CasePath(of): CasePath,
+    CasePath(request_ref): CasePath,
 ) -> Result<Response, PageError> {
     visit.console.packages.as_ref().ok_or(PageError::NotFound)?;
-    if let Some(refusal) = mailbox::refuse_while_held_back(&visit, &of).await? {
+    if let Some(refusal) = mailbox::refuse_while_held_back(&visit, &request_ref).await? {
         return Ok(refusal);
     }
 
     let kept: KeptOrder = visit
-        .get(&format!("{}/order", visit.upstream_path(&of)))
+        .get(&format!("{}/order", visit.upstream_path(&request_ref)))
         .await?;
     let order = Order::parse(&kept.order).map_err(|_| PageError::Away)?;
     let mut draft = OrderDraft::clone(&*arrival::load(&visit, kept.arrival).await?);
@@ -51,20 +51,21 @@ pub(in crate::pages::desk) async fn run(
     }
 
     let is_preservation = draft.is_preservation();
-    let (own, mut has_more) = fetch(&visit, of, &order).await?;
-    let mut results = vec![(of.jurisdiction, own.clone())];
+    let own = fetch(&visit, request_ref, &order).await?;
+    let mut has_more = own.has_more;
+    let mut results = vec![(request_ref.jurisdiction, own.found.clone())];
     if !is_preservation {
-        for other in others(&visit, of, kept.arrival).await {
+        for other in others(&visit, request_ref, kept.arrival).await {
             // The desk names a search whose result is missing.
-            if let Ok((found, is_cut)) = fetch(&visit, other, &order).await {
-                results.push((other.jurisdiction, found));
-                has_more |= is_cut;
+            if let Ok(search) = fetch(&visit, other, &order).await {
+                results.push((other.jurisdiction, search.found));
+                has_more |= search.has_more;
             }
         }
     }
 
     let mut note = SearchToNote::default();
-    note.found = own;
+    note.found = own.found;
     note.others = (results.len() > 1).then(|| {
         results[1..]
             .iter()
@@ -80,7 +81,7 @@ pub(in crate::pages::desk) async fn run(
     }
 
     let known = Arc::make_mut(&mut draft.found);
-    known.retain(|(place, _)| results.iter().all(|(fetched, _)| fetched != place));
+    known.retain(|(jurisdiction, _)| results.iter().all(|(fetched, _)| fetched != jurisdiction));
     known.extend(results);
     if !voided::follows_search(&visit, &draft).await? {
         draft.replaces.take_if(|earlier| earlier.is_voided);
@@ -151,23 +152,40 @@ pub(in crate::pages::desk) async fn run(
     Ok(sheet.show())
 }
 
-/// Returns the result of a search as far as `order` needs it, and whether it may be incomplete.
-async fn fetch(visit: &Visit, of: OfRequest, order: &Order) -> Result<(String, bool), PageError> {
-    let recipient = visit.console.packages.as_ref().ok_or(PageError::NotFound)?;
-    let path = format!("/v1/searches/{}/{}", of.jurisdiction, of.request);
-    let outcome: SearchOutcome = recipient.post(&visit.person, &path, &Nothing {}).await?;
-    let (_, found) = read_found(outcome.found.as_bytes(), order).map_err(|_| PageError::Away)?;
-    Ok((found, outcome.has_more))
+/// The result of a search in one jurisdiction.
+struct FetchedSearch {
+    found: String,
+    /// Whether the result may be incomplete.
+    has_more: bool,
 }
 
-/// Returns the case's latest approved search in each jurisdiction other than that of `of`.
-async fn others(visit: &Visit, of: OfRequest, arrival: Digest) -> Vec<OfRequest> {
+/// Returns the result of a search as far as `order` needs it.
+async fn fetch(
+    visit: &Visit,
+    request_ref: OfRequest,
+    order: &Order,
+) -> Result<FetchedSearch, PageError> {
+    let recipient = visit.console.packages.as_ref().ok_or(PageError::NotFound)?;
+    let path = format!(
+        "/v1/searches/{}/{}",
+        request_ref.jurisdiction, request_ref.request
+    );
+    let outcome: SearchOutcome = recipient.post(&visit.person, &path, &Nothing {}).await?;
+    let (_, found) = read_found(outcome.found.as_bytes(), order).map_err(|_| PageError::Away)?;
+    Ok(FetchedSearch {
+        found,
+        has_more: outcome.has_more,
+    })
+}
+
+/// Returns the case's latest approved search in each jurisdiction other than that of `request_ref`.
+async fn others(visit: &Visit, request_ref: OfRequest, arrival: Digest) -> Vec<OfRequest> {
     let case = visit.optional(super::order_case::read(visit, arrival, None).await);
     let latest: BTreeMap<_, _> = case
         .into_iter()
         .flat_map(|(case, _)| case.requests)
         .filter(|detail| detail.purpose == Purpose::Search && detail.state.is_disclosed())
-        .filter(|detail| detail.jurisdiction != of.jurisdiction)
+        .filter(|detail| detail.jurisdiction != request_ref.jurisdiction)
         .map(|detail| (detail.jurisdiction, detail.id))
         .collect();
     latest

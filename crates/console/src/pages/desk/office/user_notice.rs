@@ -55,7 +55,7 @@ fn facts(visit: &Visit, notice: &NoticeCase) -> Vec<Fact> {
     let number = |name, count: u32| text(name, (count > 0).then(|| count.to_string()));
     let order = format!("{}, {}", notice.authority, notice.reference);
     let [assignee, confirmed_by] =
-        [&notice.assignee, &notice.confirmed_by].map(|it| it.as_ref().map(ToString::to_string));
+        [&notice.assignee, &notice.confirmed_by].map(|name| name.as_ref().map(ToString::to_string));
 
     [
         text(queue::CASE, (!notice.authority.is_empty()).then_some(order)),
@@ -97,7 +97,7 @@ fn add_confirmation(
     }
 
     let language = visit.language.to_string();
-    if let Some(text) = notice.texts.iter().find(|it| it.language == language) {
+    if let Some(text) = notice.texts.iter().find(|text| text.language == language) {
         preview.push(fact(visit.say(w::SUBJECT), text.subject.as_str()));
         preview.push(Fact {
             name: visit.say(w::TEXT),
@@ -135,9 +135,13 @@ fn add_settlement(
     sheet.subheading(visit.say(w::SETTLE));
     if !notice.unsettled.is_empty() {
         sheet.text(visit.say(w::SETTLE_HINT));
-        let links = notice.unsettled.iter().map(|of| Link {
-            url: visit.case_link(of.jurisdiction, of.request),
-            text: format!("{} ({})", case_number(of.request), of.jurisdiction),
+        let links = notice.unsettled.iter().map(|request_ref| Link {
+            url: visit.case_link(request_ref.jurisdiction, request_ref.request),
+            text: format!(
+                "{} ({})",
+                case_number(request_ref.request),
+                request_ref.jurisdiction
+            ),
         });
         sheet.add(Part::Links(links.collect()));
     }
@@ -208,8 +212,8 @@ fn add_secrecy(
         .extensions
         .iter()
         .enumerate()
-        .filter(|(_, it)| it.cancelled_by.is_none() && it.by != visit.person)
-        .map(|(place, it)| (place, moments::at(language, it.until.0)))
+        .filter(|(_, extension)| extension.cancelled_by.is_none() && extension.by != visit.person)
+        .map(|(index, extension)| (index, moments::at(language, extension.until.0)))
         .collect();
 
     if !of_colleagues.is_empty() {
@@ -319,13 +323,13 @@ pub(super) async fn change_secrecy(
     let mut typed = FormInput::new(values);
     let upstream = format!("/v1/arrivals/{id}/secrecy");
     let sent = if typed.text("action") == "cancel" {
-        let place = |text: String| parse_field::<u32>(&text).ok();
-        let Some(place) = typed.check("extension", w::EXTENSION_ERROR, place) else {
+        let parse_index = |text: String| parse_field::<u32>(&text).ok();
+        let Some(index) = typed.check("extension", w::EXTENSION_ERROR, parse_index) else {
             return page(&visit, id, &typed).await;
         };
 
         let mut asked = CancelExtension::default();
-        asked.extension = place;
+        asked.extension = index;
         let upstream = format!("{upstream}/cancellation");
         visit.post(&upstream, &asked).await
     } else {

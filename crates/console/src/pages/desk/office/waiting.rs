@@ -42,12 +42,15 @@ pub(in crate::pages::desk) enum Wait {
     /// Its entry has not taken effect in these jurisdictions. `forum` is its own state.
     Cluster {
         forum: Jurisdiction,
-        places: Vec<Jurisdiction>,
+        jurisdictions: Vec<Jurisdiction>,
     },
 }
 
 impl Wait {
-    pub(in crate::pages::desk) fn of(draft: &OrderDraft, stand: &DraftStatus) -> Option<Self> {
+    pub(in crate::pages::desk) fn for_draft(
+        draft: &OrderDraft,
+        stand: &DraftStatus,
+    ) -> Option<Self> {
         let lists = &draft.lists;
         if lists.authorities.is_empty() {
             return None;
@@ -57,7 +60,7 @@ impl Wait {
         if let Some(card) = lists.authority(Some(id)) {
             return (!card.awaited_in.is_empty()).then(|| Self::Cluster {
                 forum: card.forum,
-                places: card.awaited_in.clone(),
+                jurisdictions: card.awaited_in.clone(),
             });
         }
 
@@ -89,10 +92,13 @@ impl Wait {
             Self::Desk { is_obstacle } => {
                 is_obstacle.then(|| language.of(w::NOT_AT_DESK).to_owned())
             }
-            Self::Cluster { forum, places } => {
-                let codes: Vec<&str> = places
+            Self::Cluster {
+                forum,
+                jurisdictions,
+            } => {
+                let codes: Vec<&str> = jurisdictions
                     .iter()
-                    .filter(|place| *place == forum || wanted.contains(place))
+                    .filter(|jurisdiction| *jurisdiction == forum || wanted.contains(jurisdiction))
                     .map(Jurisdiction::as_str)
                     .collect();
                 (!codes.is_empty()).then(|| w::not_in_effect(language, &codes.join(", ")))
@@ -113,7 +119,7 @@ struct OwnCase {
 }
 
 impl OwnCase {
-    fn of(id: Digest, stand: &DraftStatus) -> Self {
+    fn new(id: Digest, stand: &DraftStatus) -> Self {
         let typed = stand.filled.texts("scope.subjects");
         let subjects = stand
             .whole()
@@ -223,13 +229,13 @@ pub(super) async fn show(
     let draft = arrival::load(&visit, id).await?;
     let stand = draft.stand();
     let order = visit.path.clone();
-    if Wait::of(&draft, &stand).is_none() {
+    if Wait::for_draft(&draft, &stand).is_none() {
         return Ok(Redirect::to(&visit.console.address(&order)).into_response());
     }
 
     // The letter's form is posted below the path of its page.
     visit.path = format!("{order}/waiting");
-    let own = OwnCase::of(id, &stand);
+    let own = OwnCase::new(id, &stand);
     let mut placed = own.holds(&visit).await?;
     let has_hold = !placed.is_empty();
 
@@ -294,7 +300,7 @@ pub(super) async fn preserve(
     Fields(form): Fields<Vec<(String, String)>>,
 ) -> Result<Response, PageError> {
     let draft = arrival::load(&visit, id).await?;
-    let own = OwnCase::of(id, &draft.stand());
+    let own = OwnCase::new(id, &draft.stand());
     let page = visit.console.address(&format!("{}/waiting", visit.path));
     let is_shown = form
         .iter()

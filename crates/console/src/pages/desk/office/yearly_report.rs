@@ -6,10 +6,10 @@ use bailiwick_casework::yearly_report::{WantedYear, YearlyReport};
 use bailiwick_daemon::clock;
 use bailiwick_types::Quarter;
 
-use super::erasure::join_jurisdictions;
 use super::sheet::{Form, FormInput, NO_HINT, Part, Sheet, attachment};
 use crate::page_error::PageError;
 use crate::pages::case::facts::fact;
+use crate::pages::join_jurisdictions;
 use crate::visit::Visit;
 use crate::words::office::report as w;
 

@@ -15,7 +15,7 @@ use bailiwick_types::Timestamp;
 use serde::Deserialize;
 
 use super::ROWS;
-use super::unanswered::{OrderRow, Step, Unanswered, doubts};
+use super::unanswered::{OrderRow, Step, UnansweredOrder, doubts};
 use crate::page_error::PageError;
 use crate::pages::cases::query;
 use crate::pages::paging::Paging;
@@ -95,7 +95,7 @@ struct Counter<'a> {
 
 impl Counter<'_> {
     /// Counts `orders`, which are all those of a `step`, of a `clerk`, or of the team.
-    fn line(&self, name: String, step: &str, clerk: &str, orders: &[&Unanswered<'_>]) -> Line {
+    fn line(&self, name: String, step: &str, clerk: &str, orders: &[&UnansweredOrder<'_>]) -> Line {
         let mut counts = [0; COLUMNS.len()];
         for order in orders {
             counts[column(order.due, self.now)] += 1;
@@ -122,7 +122,7 @@ impl Counter<'_> {
         }
     }
 
-    fn tables(&self, all: &[Unanswered<'_>]) -> [Table; 2] {
+    fn tables(&self, all: &[UnansweredOrder<'_>]) -> [Table; 2] {
         let visit = self.visit;
         let (mail, orders): (Vec<_>, Vec<_>) = all.iter().partition(|order| order.is_unsorted());
         let total = || Line {
@@ -163,7 +163,7 @@ impl Counter<'_> {
     }
 
     /// Returns whether an order is behind the selected number.
-    fn selects(&self, order: &Unanswered<'_>) -> bool {
+    fn selects(&self, order: &UnansweredOrder<'_>) -> bool {
         let Selection {
             step, clerk, due, ..
         } = self.asked;
@@ -180,9 +180,9 @@ impl Counter<'_> {
 }
 
 fn grouped<'a, 'c, K: Ord>(
-    orders: &[&'a Unanswered<'c>],
-    key: impl Fn(&Unanswered<'c>) -> K,
-) -> btree_map::IntoIter<K, Vec<&'a Unanswered<'c>>> {
+    orders: &[&'a UnansweredOrder<'c>],
+    key: impl Fn(&UnansweredOrder<'c>) -> K,
+) -> btree_map::IntoIter<K, Vec<&'a UnansweredOrder<'c>>> {
     let mut groups: BTreeMap<K, Vec<_>> = BTreeMap::new();
     for order in orders {
         groups.entry(key(order)).or_default().push(*order);
@@ -209,7 +209,7 @@ pub(crate) async fn show(
 ) -> Result<Response, PageError> {
     let Query(asked) = asked.map_err(|_| PageError::Malformed)?;
     let list: TodoList = visit.get("/v1/todo").await?;
-    let all = Unanswered::all_of(&list);
+    let all = UnansweredOrder::all_of(&list);
     let counter = Counter {
         visit: &visit,
         asked: &asked,

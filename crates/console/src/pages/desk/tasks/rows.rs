@@ -65,8 +65,10 @@ pub(super) struct Lister<'a> {
 }
 
 fn request_of<'c>(case: &'c CaseTasks, task: &CaseTask) -> Option<&'c RequestDetail> {
-    let of = task.request?;
-    case.requests.iter().find(|detail| detail.id == of.request)
+    let request_ref = task.request?;
+    case.requests
+        .iter()
+        .find(|detail| detail.id == request_ref.request)
 }
 
 /// Returns the URL of the page on which a task is done.
@@ -80,7 +82,9 @@ pub(in crate::pages::desk) fn task_link(
         .iter()
         .any(|other| matches!(other.duty, Duty::Enter | Duty::Preserve));
     let path = match (task.request, case.arrival, task.duty) {
-        (Some(of), ..) => return visit.case_link(of.jurisdiction, of.request),
+        (Some(request_ref), ..) => {
+            return visit.case_link(request_ref.jurisdiction, request_ref.request);
+        }
         (_, None, _) | (.., Duty::SortMail) => "/mail".to_owned(),
         (_, Some(id), Duty::TellUsers | Duty::ChaseNotice | Duty::SettleNotice) => {
             user_notice::path(id)
@@ -178,7 +182,9 @@ impl Lister<'_> {
     /// Returns the tasks of a case that belong on this list.
     pub(super) fn steps<'c>(&self, case: &'c CaseTasks) -> Vec<(&'c CaseTask, NextStep)> {
         let describe = |task: &'c CaseTask| {
-            let seat = task.request.and_then(|of| self.seats.get(&of.jurisdiction));
+            let seat = task
+                .request
+                .and_then(|request_ref| self.seats.get(&request_ref.jurisdiction));
             let reader = Reader::new(self.visit, seat.copied());
             let mut step = NextStep::new(&reader, task, request_of(case, task));
             step.assign(case.assignee.as_ref());
@@ -245,9 +251,10 @@ impl Lister<'_> {
 
         let has_deadline = steps.iter().any(|(task, _)| task.due.is_some());
         let is_kept = |line: &&PackageLine| {
-            case.tasks
-                .iter()
-                .any(|task| task.request.is_some_and(|of| of.request == line.request))
+            case.tasks.iter().any(|task| {
+                task.request
+                    .is_some_and(|request_ref| request_ref.request == line.request)
+            })
         };
 
         let download = |line: &PackageLine| {

@@ -17,7 +17,7 @@ use crate::visit::Visit;
 use crate::words::{cases, overview, todo};
 
 /// An unanswered order, or an open e-mail that may be one.
-pub(in crate::pages) struct Unanswered<'a> {
+pub(in crate::pages) struct UnansweredOrder<'a> {
     pub(super) case: &'a CaseTasks,
     pub(super) step: Step,
     pub(super) clerk: Clerk<'a>,
@@ -57,7 +57,7 @@ pub(in crate::pages) struct OrderRow {
 }
 
 impl Step {
-    fn of(case: &CaseTasks) -> Self {
+    fn for_case(case: &CaseTasks) -> Self {
         let next = case.tasks.first();
         if case.is_open_change == Some(true) && next.is_some_and(|task| is_own_mail(case, task)) {
             return Self::Change;
@@ -93,7 +93,7 @@ impl Step {
 }
 
 impl<'a> Clerk<'a> {
-    fn of(case: &'a CaseTasks) -> Self {
+    fn for_case(case: &'a CaseTasks) -> Self {
         let entered_by = case.requests.first().map(|request| &request.entered_by);
         let has_request =
             case.tasks.is_empty() || case.tasks.iter().any(|task| task.request.is_some());
@@ -122,12 +122,12 @@ impl<'a> Clerk<'a> {
     }
 }
 
-impl<'a> Unanswered<'a> {
+impl<'a> UnansweredOrder<'a> {
     pub(super) fn all_of(list: &'a TodoList) -> Vec<Self> {
-        list.cases.iter().filter_map(Self::of).collect()
+        list.cases.iter().filter_map(Self::from_case).collect()
     }
 
-    fn of(case: &'a CaseTasks) -> Option<Self> {
+    fn from_case(case: &'a CaseTasks) -> Option<Self> {
         // An answer that has left is of no use to the authority without its passphrase.
         let last_due = || case.tasks.iter().find_map(|task| task.due);
         let due = match case.phase {
@@ -147,8 +147,8 @@ impl<'a> Unanswered<'a> {
 
         Some(Self {
             case,
-            step: Step::of(case),
-            clerk: Clerk::of(case),
+            step: Step::for_case(case),
+            clerk: Clerk::for_case(case),
             due: read_by.map_or(due, |read_by| due.min(read_by.0)),
         })
     }
@@ -162,7 +162,7 @@ impl<'a> Unanswered<'a> {
         Some(Self {
             case,
             step: Step::Change,
-            clerk: Clerk::of(case),
+            clerk: Clerk::for_case(case),
             due: task.due?.0,
         })
     }
@@ -186,7 +186,7 @@ impl<'a> Unanswered<'a> {
         let requests = self.case.tasks.iter().filter_map(|task| task.request);
         let entering = self.case.requests.iter();
         let mut words = vec![searched_text(visit, self.case)];
-        words.extend(requests.map(|of| case_number(of.request)));
+        words.extend(requests.map(|request_ref| case_number(request_ref.request)));
         words.extend(entering.map(|request| request.entered_by.to_string()));
         words.join(" ")
     }
