@@ -51,7 +51,7 @@ pub struct Comparison {
 impl Comparison {
     /// Returns the comparison of an e-mail that an earlier release stored, if it held cases back
     /// there.
-    fn of(mail: &Case) -> Option<Self> {
+    fn from_mail(mail: &Case) -> Option<Self> {
         let was_waiting =
             !mail.mail.is_explained && mail.entries.is_empty() && mail.closed_at.is_none();
         let first = || Self {
@@ -123,7 +123,7 @@ pub(crate) fn upgraded(
     mail: &Case,
     now: Timestamp,
 ) -> Case {
-    let old = Comparison::of(mail).unwrap_or(Comparison {
+    let old = Comparison::from_mail(mail).unwrap_or(Comparison {
         answer: ChangeAnswer::No,
         ..Comparison::default()
     });
@@ -146,7 +146,12 @@ pub(crate) fn upgraded(
     let senders = mail.counts_as();
     let mut is_holding = false;
     let mut names_emergency = false;
-    for order in orders.iter().filter(|_| old.answer != ChangeAnswer::No) {
+    let compared: &[StandingOrder] = if old.answer == ChangeAnswer::No {
+        &[]
+    } else {
+        orders
+    };
+    for order in compared {
         let Some(case) = cases.get(order.id) else {
             continue;
         };

@@ -20,10 +20,11 @@ impl Case {
     /// Lists the subjects of all versions, the newest first, because an e-mail may name those of
     /// any.
     fn subjects(&self) -> String {
-        let typed = self
-            .typed("scope.subjects")
-            .filter(|_| self.current_entries().next().is_none());
-        let mut subjects = Vec::from_iter(typed.map(str::to_owned));
+        let mut subjects: Vec<String> = Vec::new();
+        if self.current_entries().next().is_none() {
+            subjects.extend(self.typed("scope.subjects").map(str::to_owned));
+        }
+
         let orders = self
             .entered_orders()
             .into_iter()
@@ -55,8 +56,8 @@ impl Case {
 
     fn answer(&self, is_visible: bool) -> Option<ChangeAnswer> {
         let reading = self.mail.reading.as_ref()?;
-        let comments = self.comments.iter().filter(|_| is_visible);
-        let texts = comments.map(|comment| comment.text.as_str());
+        let comments = if is_visible { &self.comments[..] } else { &[] };
+        let texts = comments.iter().map(|comment| comment.text.as_str());
         Some(match reading.state {
             ReadingState::Unread => ChangeAnswer::Open,
             ReadingState::Closed if reading.done_at.is_none() => ChangeAnswer::No,
@@ -78,8 +79,10 @@ impl Cases {
         may_see: impl Fn(&Case) -> bool,
     ) -> Option<Conversation> {
         let case = self.get(id)?;
-        let home = case.mail.reply_to.filter(|_| case.mail.is_aside);
-        let home = home.and_then(|home| Some((home, self.get(home)?)));
+        let home = case
+            .mail
+            .home()
+            .and_then(|home| Some((home, self.get(home)?)));
         let is_visible = may_see(case);
         let mut messages = self.collect(|other, message| {
             if !message.is_in(id) {
@@ -99,11 +102,11 @@ impl Cases {
             .map(|(other, mail)| Message {
                 state: MessageState::Suggested,
                 is_holding: true,
-                note: mail
-                    .comments
-                    .last()
-                    .filter(|_| may_see(mail))
-                    .map(|comment| comment.text.clone()),
+                note: if may_see(mail) {
+                    mail.comments.last().map(|comment| comment.text.clone())
+                } else {
+                    None
+                },
                 changed: self.changed_orders(mail, &may_see),
                 ..mail.describe(other, Some((id, case)))
             });
@@ -124,10 +127,7 @@ impl Cases {
             untyped: Vec::new(),
             answer: case.answer(is_visible),
             changed: case.changed().collect(),
-            clearance: self
-                .standing_order(id)
-                .filter(|_| is_visible)
-                .and_then(|order| order.clearance),
+            clearance: if is_visible { self.clearance(id) } else { None },
             reference: case.references().next().unwrap_or_default(),
             subjects: if is_visible {
                 case.subjects()

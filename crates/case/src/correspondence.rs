@@ -158,15 +158,16 @@ impl MailRecord {
     pub fn first_sent(&self, is_automatic: bool) -> Option<Timestamp> {
         self.dispatches
             .iter()
-            .filter(|it| {
-                it.is_delivered() && is_automatic == (it.mail.kind == MailKind::Acknowledgement)
+            .filter(|dispatch| {
+                dispatch.is_delivered()
+                    && is_automatic == (dispatch.mail.kind == MailKind::Acknowledgement)
             })
             // A confirmation overwrites `changed_at`, but a clerk's e-mail never waits for long.
-            .map(|it| {
+            .map(|dispatch| {
                 if is_automatic {
-                    it.mail.changed_at
+                    dispatch.mail.changed_at
                 } else {
-                    it.mail.at
+                    dispatch.mail.at
                 }
             })
             .min()
@@ -179,7 +180,15 @@ impl MailRecord {
 
     /// Returns the verified sender, unless several authorities share its address.
     pub fn sole_sender(&self) -> Option<Name> {
-        self.sender.clone().filter(|_| self.authorities.len() <= 1)
+        if self.authorities.len() > 1 {
+            return None;
+        }
+        self.sender.clone()
+    }
+
+    /// Returns the case in which the e-mail is filed, unless it has been taken as an order.
+    pub(crate) fn home(&self) -> Option<Digest> {
+        if self.is_aside { self.reply_to } else { None }
     }
 
     /// Returns whether a registered authority calls the e-mail urgent, and has really sent it.
@@ -199,7 +208,7 @@ impl Case {
         self.mail
             .dispatches
             .iter()
-            .filter(|it| it.is_open_failure())
-            .map(|it| &it.mail)
+            .filter(|dispatch| dispatch.is_open_failure())
+            .map(|dispatch| &dispatch.mail)
     }
 }

@@ -41,7 +41,7 @@ struct Issuer {
 impl Case {
     /// Iterates over the cases that this message belongs to or matches.
     pub fn cases(&self) -> impl Iterator<Item = Digest> {
-        let first = self.mail.reply_to.filter(|_| self.mail.is_aside);
+        let first = self.mail.home();
         let others = self.mail.other_cases.iter().map(|link| link.case);
         first.into_iter().chain(others)
     }
@@ -70,9 +70,12 @@ impl Case {
     }
 
     pub(crate) fn is_unread_in(&self, case: Digest) -> bool {
-        let mut others = self.mail.other_cases.iter();
         (self.mail.reply_to == Some(case) && self.is_unsorted())
-            || others.any(|link| link.case == case && !link.is_read)
+            || self
+                .mail
+                .other_cases
+                .iter()
+                .any(|link| link.case == case && !link.is_read)
     }
 
     /// Returns whether this is a message that a clerk has yet to sort.

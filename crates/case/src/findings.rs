@@ -129,7 +129,7 @@ impl CasePart<'_> {
     fn authority_informs(&self, view: &RequestView) -> bool {
         let assessments = view.case.iter().flat_map(|case| &case.assessments);
         let (agreeing, others): (Vec<_>, Vec<_>) = assessments
-            .map(|it| it.notice.authority_informs)
+            .map(|assessment| assessment.notice.authority_informs)
             .partition(|informs| *informs);
         let by_policy = self.law.map(|law| law.informs(&self.order.instrument));
         by_policy == Some(Party::IssuingAuthority)
@@ -140,7 +140,8 @@ impl CasePart<'_> {
 
 fn is_settled(view: &RequestView) -> bool {
     let mut statements = view.case.iter().flat_map(|case| &case.statements);
-    view.state == RequestState::Closed || statements.any(|it| it.what == Stated::NoticeSettled)
+    view.state == RequestState::Closed
+        || statements.any(|statement| statement.what == Stated::NoticeSettled)
 }
 
 impl Findings {
@@ -167,7 +168,10 @@ impl Findings {
             };
 
             let request = &view.request;
-            let decided = view.decisions.iter().map(|it| it.statement.decided_at);
+            let decided = view
+                .decisions
+                .iter()
+                .map(|approval| approval.statement.decided_at);
             findings.authority_informs |= part.authority_informs(view);
             findings.is_mixed |= findings.disclosed.as_ref().is_some_and(|earlier| {
                 earlier.authority != request.authority || earlier.reference != request.reference
@@ -211,17 +215,20 @@ impl Users {
                 continue;
             };
 
-            let place = view.request.jurisdiction;
-            let accounts = key(place).map(|key| accounts_by_pseudonym(&part.order, key));
+            let jurisdiction = view.request.jurisdiction;
+            let accounts = key(jurisdiction).map(|key| accounts_by_pseudonym(&part.order, key));
             let scope = &view.request.scope;
-            let aliases = key(place).map_or_else(BTreeMap::new, |key| key.aliases_in(scope));
+            let aliases = key(jurisdiction).map_or_else(BTreeMap::new, |key| key.aliases_in(scope));
             for line in scope
                 .iter()
                 .filter(|line| !aliases.contains_key(&line.subject))
             {
-                let kinds = match accounts.as_ref().and_then(|it| it.get(&line.subject)) {
+                let kinds = match accounts.as_ref().and_then(|known| known.get(&line.subject)) {
                     Some(account) => users.named.entry(account.clone()).or_default(),
-                    None => users.unnamed.entry((place, line.subject)).or_default(),
+                    None => users
+                        .unnamed
+                        .entry((jurisdiction, line.subject))
+                        .or_default(),
                 };
                 kinds.extend(&line.categories);
             }
@@ -231,9 +238,13 @@ impl Users {
     }
 
     /// Gives the users of a jurisdiction the accounts that a list has for their pseudonyms.
-    pub fn name(&mut self, place: Jurisdiction, accounts: BTreeMap<SubjectPseudonym, String>) {
+    pub fn name(
+        &mut self,
+        jurisdiction: Jurisdiction,
+        accounts: BTreeMap<SubjectPseudonym, String>,
+    ) {
         for (subject, account) in accounts {
-            if let Some(kinds) = self.unnamed.remove(&(place, subject)) {
+            if let Some(kinds) = self.unnamed.remove(&(jurisdiction, subject)) {
                 self.named.entry(account).or_default().extend(kinds);
             }
         }

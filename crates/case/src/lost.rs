@@ -94,7 +94,10 @@ impl NoticeRecord {
 impl Case {
     /// Records that the users of the lost disclosures have been told, in place of `notice-settled`.
     pub(crate) fn settle_lost(&mut self, now: Timestamp) -> Result<(), Refused> {
-        let findings = self.findings().filter(|it| !it.lost.is_empty()).cloned();
+        let findings = self
+            .findings()
+            .filter(|findings| !findings.lost.is_empty())
+            .cloned();
         match (self.notice_stage(now), findings) {
             (NoticeStage::Secret, _) => Err(Refused::SECRET),
             (NoticeStage::Due | NoticeStage::Reported, Some(mut findings)) => {

@@ -29,17 +29,15 @@ impl Cases {
     /// # Errors
     /// Refuses a number that no case has, or more than one.
     pub fn find_case(&self, number: &str) -> Result<Digest, Refused> {
-        let number = number.split('/').next().unwrap_or_default();
-        let number = number.trim().to_ascii_lowercase();
+        let number = number
+            .split('/')
+            .next()
+            .unwrap_or_default()
+            .trim()
+            .to_ascii_lowercase();
         let mut found = self.collect(|id, stored| {
             let is_named = id.to_string() == number || stored.has_number(id, &number);
-            is_named.then(|| {
-                stored
-                    .mail
-                    .reply_to
-                    .filter(|_| stored.mail.is_aside)
-                    .unwrap_or(id)
-            })
+            is_named.then(|| stored.mail.home().unwrap_or(id))
         });
         found.sort_unstable();
         found.dedup();
@@ -80,10 +78,11 @@ impl Cases {
     /// message has corrected or withdrawn come last, wherever it has been filed.
     pub fn find_cases(&self, mail: &Incoming, answered: Option<Digest>) -> Vec<Digest> {
         let mut matches = self.collect(|id, stored| {
-            let mut numbers = mail.case_numbers.iter();
             let signs = [
                 answered == Some(id),
-                numbers.any(|number| stored.has_number(id, number)),
+                mail.case_numbers
+                    .iter()
+                    .any(|number| stored.has_number(id, number)),
                 stored
                     .mail
                     .thread_id
@@ -94,7 +93,7 @@ impl Cases {
                 }),
             ];
 
-            let case = stored.mail.reply_to.filter(|_| stored.mail.is_aside);
+            let case = stored.mail.home();
             let rank = Reverse((signs, stored.received_at));
             signs
                 .contains(&true)

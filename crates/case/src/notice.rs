@@ -77,7 +77,9 @@ impl NoticeRecord {
 
     /// Returns the confirmed notices on which the backend has not reported.
     pub fn waiting(&self) -> &[Addressee] {
-        self.confirmation.as_ref().map_or(&[], |it| &it.waiting)
+        self.confirmation
+            .as_ref()
+            .map_or(&[], |confirmation| &confirmation.waiting)
     }
 
     /// Forgets the findings and the confirmation, because the case has a further request or
@@ -94,24 +96,25 @@ impl Case {
         self.notice
             .findings
             .as_ref()
-            .filter(|it| it.entries == self.entries.len())
+            .filter(|findings| findings.entries == self.entries.len())
     }
 
     /// Returns the end of the secrecy, with its extensions.
     pub fn secret_until(&self) -> Option<Timestamp> {
-        let ordered = self.findings().and_then(|it| it.secret_until);
+        let ordered = self.findings().and_then(|findings| findings.secret_until);
         ordered.max(self.notice.extended_until())
     }
 
     /// A case whose requests the desk has not read counts as secret.
     fn is_secret(&self, now: Timestamp) -> bool {
-        self.findings().is_none_or(|it| it.is_secret_in_log)
+        self.findings()
+            .is_none_or(|findings| findings.is_secret_in_log)
             || self.secret_until().is_some_and(|until| now < until)
     }
 
     /// Returns how far the notice to the users has come.
     pub fn notice_stage(&self, now: Timestamp) -> NoticeStage {
-        let Some(findings) = self.findings().filter(|it| it.is_over) else {
+        let Some(findings) = self.findings().filter(|findings| findings.is_over) else {
             return NoticeStage::Open;
         };
 
@@ -208,11 +211,11 @@ impl Case {
     }
 
     /// Cancels an extension. This shortens the secrecy, so it takes a second person.
-    pub(crate) fn cancel_extension(&mut self, place: usize, by: Name) -> Result<(), Refused> {
+    pub(crate) fn cancel_extension(&mut self, index: usize, by: Name) -> Result<(), Refused> {
         let extension = self
             .notice
             .extensions
-            .get_mut(place)
+            .get_mut(index)
             .ok_or(Refused::missing("extension", "the case does not have it"))?;
         if extension.by == by {
             let reason = "you recorded this extension, so a colleague has to cancel it";
@@ -225,11 +228,13 @@ impl Case {
     /// Returns the order of which the users would be told, if a clerk may confirm that now.
     /// `notice-settled` can also mean that users may be told, so it does not rule this out.
     pub fn confirmable(&self, now: Timestamp) -> Result<&Disclosure, Refused> {
-        let disclosed = self.findings().and_then(|it| it.disclosed.as_ref());
+        let disclosed = self
+            .findings()
+            .and_then(|findings| findings.disclosed.as_ref());
         match (self.notice_stage(now), disclosed) {
             (NoticeStage::Secret, _) => Err(Refused::SECRET),
             _ if self.restored_from.is_some() => Err(Refused::UNCHECKED),
-            _ if self.findings().is_some_and(|it| it.is_mixed) => {
+            _ if self.findings().is_some_and(|findings| findings.is_mixed) => {
                 let reason = "the case has several orders: tell each one's users yourself, and \
                               state `notice-settled`";
                 Err(Refused::conflict("notice", "conflict", reason))
@@ -283,10 +288,8 @@ impl Case {
 
     /// Returns the notices that the backend may see now.
     pub(crate) fn offered(&self, now: Timestamp) -> Option<&Confirmation> {
-        self.notice
-            .confirmation
-            .as_ref()
-            .filter(|_| self.notice_stage(now) == NoticeStage::Confirmed)
+        let confirmation = self.notice.confirmation.as_ref()?;
+        (self.notice_stage(now) == NoticeStage::Confirmed).then_some(confirmation)
     }
 
     /// Records the backend's report on a notice, even on one that has been stopped since the
@@ -296,7 +299,9 @@ impl Case {
             *report = (*report).max(Some(is_delivered));
         }
         if let Some(confirmation) = &mut self.notice.confirmation {
-            confirmation.waiting.retain(|it| it.notice != notice);
+            confirmation
+                .waiting
+                .retain(|addressee| addressee.notice != notice);
         }
     }
 
@@ -319,7 +324,9 @@ impl Case {
         let longer = self
             .secret_until()
             .filter(|until| now < *until && Some(*until) > self.notice.extended_until());
-        if let Some((until, basis)) = longer.zip(basis).filter(|_| self.restored_from.is_some()) {
+        if self.restored_from.is_some()
+            && let Some((until, basis)) = longer.zip(basis)
+        {
             self.extend_secrecy(ExtendSecrecy::new(until.into(), basis), by, now)?;
         }
         self.restored_from = None;

@@ -61,8 +61,8 @@ impl EntryPlaces {
         for account in &self.accounts {
             whereabouts.note(here, account, Finding::Requested);
         }
-        for place in &self.others {
-            whereabouts.expect(*place, &self.accounts);
+        for jurisdiction in &self.others {
+            whereabouts.expect(*jurisdiction, &self.accounts);
         }
     }
 }
@@ -80,10 +80,10 @@ impl Step {
 
     /// Returns the halves of the next period, if it may be halved.
     pub fn halves(&self) -> Option<Vec<Period>> {
-        self.periods
-            .first()?
-            .divide(2)
-            .filter(|_| self.halvings > 0)
+        if self.halvings == 0 {
+            return None;
+        }
+        self.periods.first()?.divide(2)
     }
 
     /// Moves on from the next period, or halves it. The vaults do not say when the records are
@@ -92,7 +92,7 @@ impl Step {
         if self.periods.is_empty() {
             return false;
         }
-        let halves = self.halves().filter(|_| is_too_large);
+        let halves = if is_too_large { self.halves() } else { None };
         self.halvings -= u32::from(halves.is_some());
         self.periods.splice(..1, halves.into_iter().flatten());
         !self.periods.is_empty()
@@ -144,10 +144,10 @@ impl Case {
 /// Records the results of look-ups. A failed one makes the order wait for that jurisdiction, unless
 /// it has answered before, and any other replaces a failed one.
 pub fn add_findings(whereabouts: &mut Whereabouts, findings: Vec<(Jurisdiction, String, Finding)>) {
-    for (place, account, finding) in findings {
+    for (jurisdiction, account, finding) in findings {
         match finding {
-            Finding::Failed(_) => whereabouts.expect(place, &[account]),
-            finding => whereabouts.resolve(place, &account, finding),
+            Finding::Failed(_) => whereabouts.expect(jurisdiction, &[account]),
+            finding => whereabouts.resolve(jurisdiction, &account, finding),
         }
     }
 }

@@ -118,11 +118,12 @@ impl Case {
 
     /// Returns when a clerk was first done with this e-mail, if it is a closed change.
     pub(crate) fn done_at(&self) -> Option<Timestamp> {
-        self.mail
-            .reading
-            .as_ref()
-            .filter(|_| !self.is_open_mail())?
-            .done_at
+        let reading = self.mail.reading.as_ref()?;
+        if self.is_open_mail() {
+            None
+        } else {
+            reading.done_at
+        }
     }
 
     pub(crate) fn is_marked_for(&self, case: Digest) -> bool {
@@ -292,7 +293,11 @@ impl Cases {
                 issued_at: case.issued_at(),
                 references: case.references().collect(),
             }),
-            under_way: case.under_way.clone().filter(|_| is_entered),
+            under_way: if is_entered {
+                case.under_way.clone()
+            } else {
+                None
+            },
         })
     }
 

@@ -20,9 +20,8 @@ struct CaseName {
     reference: String,
 }
 
-fn case_names(arrival: &Case) -> impl Iterator<Item = CaseName> {
-    arrival
-        .entries
+fn case_names(case: &Case) -> impl Iterator<Item = CaseName> {
+    case.entries
         .iter()
         .filter_map(|entry| serde_json::from_str(&entry.order).ok())
 }
@@ -42,15 +41,15 @@ impl Cases {
                     && is_same_reference(&own.reference, &name.reference)
             })
         };
-        self.collect(|other, arrival| {
-            (other != id && is_wanted(arrival) && case_names(arrival).any(is_own))
-                .then(|| (other, arrival.notice.extended_until()))
+        self.collect(|other, case| {
+            (other != id && is_wanted(case) && case_names(case).any(is_own))
+                .then(|| (other, case.notice.extended_until()))
         })
     }
 
     /// Returns the latest end of an extension that was recorded with another arrival of the case.
     pub fn extended_elsewhere(&self, id: Digest) -> Option<Timestamp> {
-        let others = self.of_same_case(id, |it| it.notice.extended_until().is_some());
+        let others = self.of_same_case(id, |case| case.notice.extended_until().is_some());
         others.into_iter().filter_map(|(_, until)| until).max()
     }
 
@@ -90,7 +89,7 @@ impl Cases {
 
     /// Returns the oldest confirmations whose notices the backend may see now.
     pub fn offered(&self, now: Timestamp) -> Vec<Confirmation> {
-        let mut confirmed = self.collect(|id, arrival| Some((id, arrival.offered(now)?.clone())));
+        let mut confirmed = self.collect(|id, case| Some((id, case.offered(now)?.clone())));
         confirmed.sort_by_key(|(_, confirmation)| confirmation.at);
         confirmed
             .into_iter()

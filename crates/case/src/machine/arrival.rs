@@ -70,12 +70,10 @@ impl Work<'_> {
         title: String,
         later: MailRecord,
     ) -> Result<(), Refused> {
-        for link in later
-            .other_cases
-            .iter()
-            .filter(|_| later.may_change_order())
-        {
-            self.stop_answers(link.case)?;
+        if later.may_change_order() {
+            for link in &later.other_cases {
+                self.stop_answers(link.case)?;
+            }
         }
 
         self.update(id, |case| {

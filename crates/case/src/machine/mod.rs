@@ -134,8 +134,11 @@ impl Work<'_> {
             Change::HandedOver(handover) => self.try_update(id, |case| case.hand_over(handover)),
             Change::Commented(text, by) => self.try_update(id, |case| case.comment(&text, by, now)),
             Change::Closed(by) => self.close(id, by),
-            Change::Announced(place, is_search) => self.update(id, |case| {
-                case.mail.versions.missing.extend([(place, is_search)])
+            Change::Announced(jurisdiction, is_search) => self.update(id, |case| {
+                case.mail
+                    .versions
+                    .missing
+                    .extend([(jurisdiction, is_search)])
             }),
             Change::Planned(steps) => self.plan(id, steps),
             Change::Submitted {
@@ -182,8 +185,8 @@ impl Work<'_> {
             Change::SecrecyExtended(asked, by) => {
                 self.change_secrecy(id, |case| case.extend_secrecy(asked, by, now))
             }
-            Change::ExtensionCancelled(place, by) => {
-                self.change_secrecy(id, |case| case.cancel_extension(place, by))
+            Change::ExtensionCancelled(index, by) => {
+                self.change_secrecy(id, |case| case.cancel_extension(index, by))
             }
             Change::NoticeConfirmed(findings, users, by) => {
                 self.confirm_notice(id, &findings, users, by)

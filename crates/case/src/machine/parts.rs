@@ -44,8 +44,8 @@ impl Work<'_> {
             PartChange::Merged(other) => part.merge(&other),
             PartChange::Gathered => {}
             PartChange::TypedBy(program) => part.typed_by = Some(program),
-            PartChange::MayNeed(places) => part.needs.extend(places),
-            PartChange::Needs(places) => part.needs = places,
+            PartChange::MayNeed(jurisdictions) => part.needs.extend(jurisdictions),
+            PartChange::Needs(jurisdictions) => part.needs = jurisdictions,
             PartChange::Unasked(unasked) => part.unasked = unasked,
             PartChange::Corrected(at) => part.corrected_at = Some(at),
             PartChange::Reminded(id) => part.reminders.extend([id]),

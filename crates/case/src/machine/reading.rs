@@ -147,13 +147,8 @@ impl Work<'_> {
 
         let is_loose =
             mail.mail.is_aside && mail.mail.reply_to.is_none() && mail.entries.is_empty();
-        let home = reading
-            .changed
-            .iter()
-            .copied()
-            .find(is_order)
-            .filter(|_| is_loose);
-        if let Some(home) = home {
+        let home = reading.changed.iter().copied().find(is_order);
+        if is_loose && let Some(home) = home {
             self.move_message(id, home)?;
         }
 

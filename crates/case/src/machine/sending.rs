@@ -24,9 +24,11 @@ impl Work<'_> {
         }
 
         let versions = &case.mail.versions;
-        let mut answered = dispatch.completes.iter();
         if (dispatch.has_result() && (versions.is_withdrawn() || versions.awaits_entry()))
-            || answered.any(|((_, request), _)| versions.is_replaced(*request))
+            || dispatch
+                .completes
+                .iter()
+                .any(|((_, request), _)| versions.is_replaced(*request))
         {
             return Err(Refused::ORDER_CHANGED);
         }
@@ -75,7 +77,7 @@ impl Work<'_> {
             });
             match delivery {
                 Delivery::Sent | Delivery::Confirmed if !own.is_delivered() => {
-                    let by = own.mail.by.clone().filter(|_| is_reply);
+                    let by = if is_reply { own.mail.by.clone() } else { None };
                     self.change_part(request, by.map_or(PartChange::Settled, PartChange::Sent))?;
                 }
                 Delivery::Bounced if !is_answered_otherwise => {
