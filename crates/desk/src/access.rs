@@ -38,7 +38,7 @@ impl Reach {
     pub(super) fn covers(&self, jurisdiction: Jurisdiction) -> bool {
         self.0
             .as_ref()
-            .is_none_or(|places| places.contains(&jurisdiction))
+            .is_none_or(|covered| covered.contains(&jurisdiction))
     }
 }
 
@@ -48,7 +48,7 @@ impl Service for Desk {
     fn roles(
         &self,
         caller: &Identity,
-        place: Option<Jurisdiction>,
+        jurisdiction: Option<Jurisdiction>,
     ) -> Result<Vec<AccessRole>, Problem> {
         if caller.role == PeerRole::Backend && self.config.backends.contains(&caller.id) {
             return Ok(vec![AccessRole::Backend]);
@@ -73,7 +73,7 @@ impl Service for Desk {
             (Post::Panel, AccessRole::Panel),
         ]
         .into_iter()
-        .filter(|(post, _)| people.has(&caller.id, *post, place))
+        .filter(|(post, _)| people.has(&caller.id, *post, jurisdiction))
         .map(|(_, role)| role)
         .chain([AccessRole::SignedIn])
         .collect())
@@ -135,8 +135,10 @@ impl Desk {
         caller: &Identity,
         package: &OrderPackage,
     ) -> Result<(), Problem> {
-        let can_check = caller.role == PERSON;
-        let Some(ticket) = package.ticket.as_deref().filter(|_| can_check) else {
+        if caller.role != PERSON {
+            return Ok(());
+        }
+        let Some(ticket) = package.ticket.as_deref() else {
             return Ok(());
         };
 

@@ -34,14 +34,14 @@ use super::others_requests::records_wait;
 
 pub(super) async fn name(
     desk: Call<Desk>,
-    of: OfRequest,
+    asked: OfRequest,
     sent: AccountList,
 ) -> Result<NamedAccounts, Problem> {
-    desk.home_shard(of.jurisdiction).await?;
-    let view = read_request(&desk.cluster, of.jurisdiction, of.request).await?;
-    check(&view, of.request, &desk.recipients, clock::now())?;
+    desk.home_shard(asked.jurisdiction).await?;
+    let view = read_request(&desk.cluster, asked.jurisdiction, asked.request).await?;
+    check(&view, asked.request, &desk.recipients, clock::now())?;
 
-    let trust = desk.trust.jurisdiction(of.jurisdiction);
+    let trust = desk.trust.jurisdiction(asked.jurisdiction);
     if !trust.is_some_and(|trust| is_approved(&view, trust)) {
         return Err(refusal_problem(
             "it lacks the approvals that the desk's trust file demands",
@@ -50,7 +50,7 @@ pub(super) async fn name(
 
     let ordered = desk
         .inbox
-        .of_request(of.jurisdiction, of.request)
+        .of_request(asked.jurisdiction, asked.request)
         .and_then(|(_, _, entry)| Order::parse(&entry.order).ok())
         .map(|order| order.scope.subjects)
         .unwrap_or_default();
@@ -60,7 +60,7 @@ pub(super) async fn name(
             .map_err(|_| Problem::input("list", "malformed", "not base64"))?;
         find(
             &view,
-            &desk.custody(of.jurisdiction)?.pseudonyms,
+            &desk.custody(asked.jurisdiction)?.pseudonyms,
             &ordered,
             list,
         )

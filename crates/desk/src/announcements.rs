@@ -57,13 +57,13 @@ struct Announcement {
 
 /// What one channel has announced.
 #[derive(Default)]
-struct Announced {
+struct ChannelHistory {
     work: BTreeSet<Work>,
     /// The time of each audience's last announcement.
     last: BTreeMap<Audience, Timestamp>,
 }
 
-impl Announced {
+impl ChannelHistory {
     /// Returns the announcements that are due about `waiting`, with at most one for each audience.
     fn due(&self, waiting: &BTreeSet<Work>, pause: Duration, now: Timestamp) -> Vec<Announcement> {
         let mut new: BTreeMap<Audience, Vec<&Work>> = BTreeMap::new();
@@ -76,25 +76,25 @@ impl Announced {
             event: "work-waiting",
             audience,
             count: work.len(),
-            emergency: work.iter().any(|it| it.is_emergency),
+            emergency: work.iter().any(|item| item.is_emergency),
         };
 
-        let has_paused = |it: &Announcement| {
+        let has_paused = |announcement: &Announcement| {
             self.last
-                .get(&it.audience)
+                .get(&announcement.audience)
                 .is_none_or(|at| at.plus(pause) <= now)
         };
 
-        let announcements = new.into_iter().map(announcement);
-        announcements
-            .filter(|it| it.emergency || has_paused(it))
+        new.into_iter()
+            .map(announcement)
+            .filter(|announcement| announcement.emergency || has_paused(announcement))
             .collect()
     }
 
     fn note(&mut self, announcement: &Announcement, waiting: &BTreeSet<Work>, now: Timestamp) {
         let told = waiting
             .iter()
-            .filter(|it| it.audience == announcement.audience);
+            .filter(|work| work.audience == announcement.audience);
         self.work.extend(told.cloned());
         self.last.insert(announcement.audience, now);
     }
@@ -148,7 +148,7 @@ fn work_of(case: &CaseTasks, task: &CaseTask) -> Option<Work> {
         duty => duty,
     };
 
-    let request = task.request.map(|of| Digest(of.request.0));
+    let request = task.request.map(|key| Digest(key.request.0));
     let subject = task.message.or(request).or(case.arrival)?;
     Some(Work {
         audience,
@@ -191,7 +191,7 @@ pub(super) async fn watch(
     webhook: Option<Webhook>,
 ) {
     let pause = Duration::from_secs(u64::from(section.pause_minutes) * 60);
-    let [mut by_mail, mut by_webhook] = <[Announced; 2]>::default();
+    let [mut by_mail, mut by_webhook] = <[ChannelHistory; 2]>::default();
     loop {
         let desk = current.get();
         let (waiting, is_whole) = waiting_work(&desk).await;
@@ -244,7 +244,7 @@ mod tests {
 
     #[test]
     fn an_emergency_is_announced_at_once_and_other_work_after_a_pause() {
-        let mut announced = Announced::default();
+        let mut announced = ChannelHistory::default();
         let mut waiting = BTreeSet::new();
         let mut add = |new: &[Work], now: Timestamp| -> Vec<(Audience, usize, bool)> {
             waiting.extend(new.iter().cloned());
@@ -281,7 +281,9 @@ mod tests {
     #[test]
     fn an_announcement_goes_to_its_audience_and_names_no_case() {
         let waiting = BTreeSet::from([work(Audience::LegalReview, "4711", true)]);
-        let announcement = Announced::default().due(&waiting, PAUSE, MONDAY).remove(0);
+        let announcement = ChannelHistory::default()
+            .due(&waiting, PAUSE, MONDAY)
+            .remove(0);
         let mut json = serde_json::to_value(&announcement).expect("JSON");
         json["id"].take();
 

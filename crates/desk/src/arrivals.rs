@@ -62,8 +62,8 @@ impl Desk {
             .await
     }
 
-    pub(super) fn due(&self, arrival: &Case) -> Timestamp {
-        due_of(arrival, self.policies.values().map(|file| &file.policy))
+    pub(super) fn due(&self, case: &Case) -> Timestamp {
+        due_of(case, self.policies.values().map(|file| &file.policy))
     }
 
     /// Returns the time by which a request's authority must have its answer or refusal.
@@ -83,7 +83,7 @@ impl Desk {
     ) -> Timestamp {
         self.inbox
             .of_request(jurisdiction, request)
-            .map_or(due, |(_, arrival, _)| due.min(self.due(&arrival)))
+            .map_or(due, |(_, case, _)| due.min(self.due(&case)))
     }
 
     /// Returns the contact of the authority that validated a request's order, if the inbox has the
@@ -98,33 +98,33 @@ impl Desk {
         self.contact(order.forum, &order.validator?.authority)
     }
 
-    pub(super) fn detail(&self, id: Digest, arrival: Case) -> ArrivalDetail {
-        let due = self.due(&arrival).into();
+    pub(super) fn detail(&self, id: Digest, case: Case) -> ArrivalDetail {
+        let due = self.due(&case).into();
         let mut detail = ArrivalDetail::new(
             id,
-            arrival.title.clone(),
-            arrival.version_received_at().into(),
+            case.title.clone(),
+            case.version_received_at().into(),
             due,
-            arrival.files_to_enter(),
+            case.files_to_enter(),
         );
 
         // Earlier releases, which kept no findings, built another order from the same typed fields.
-        detail.entered_order = arrival
+        detail.entered_order = case
             .current_entries()
             .next_back()
             .filter(|entry| entry.findings.is_some())
             .map(|entry| sha256(entry.order.as_bytes()));
-        detail.sender = arrival.mail.sole_sender();
-        detail.announced_as_urgent = arrival.mail.is_emergency().then_some(true);
-        detail.notes = arrival.notes;
-        detail.assignee = arrival.assignee;
+        detail.sender = case.mail.sole_sender();
+        detail.announced_as_urgent = case.mail.is_emergency().then_some(true);
+        detail.notes = case.notes;
+        detail.assignee = case.assignee;
 
         detail
     }
 
     /// Describes an arrival for a list, which omits the typed fields.
-    pub(super) fn listed_detail(&self, id: Digest, arrival: Case) -> ArrivalDetail {
-        let mut detail = self.detail(id, arrival);
+    pub(super) fn listed_detail(&self, id: Digest, case: Case) -> ArrivalDetail {
+        let mut detail = self.detail(id, case);
         detail.notes.typed.clear();
         detail
     }
@@ -133,8 +133,8 @@ impl Desk {
         Ok(self.detail(id, self.inbox.get(id).ok_or_else(no_such_arrival)?))
     }
 
-    async fn file(&self, id: Digest, files: &[Digest], place: u32) -> Result<OrderFile, Problem> {
-        let Some(digest) = files.get(place as usize).copied() else {
+    async fn file(&self, id: Digest, files: &[Digest], index: u32) -> Result<OrderFile, Problem> {
+        let Some(digest) = files.get(index as usize).copied() else {
             return Ok(OrderFile::new(files.len(), None));
         };
         let contents =
@@ -207,10 +207,10 @@ pub(super) async fn add(
 
 pub(super) async fn list(desk: Call<Desk>, _: Nothing) -> Result<ArrivalList, Problem> {
     let mut list = ArrivalList::default();
-    for (id, arrival) in desk.inbox.select(Case::is_waiting) {
-        list.arrivals.push(desk.listed_detail(id, arrival));
+    for (id, case) in desk.inbox.select(Case::is_waiting) {
+        list.arrivals.push(desk.listed_detail(id, case));
     }
-    list.arrivals.sort_by_key(|arrival| arrival.due);
+    list.arrivals.sort_by_key(|detail| detail.due);
     Ok(list)
 }
 
@@ -254,7 +254,7 @@ pub(super) async fn close(
 ) -> Result<Nothing, Problem> {
     let case = desk.inbox.get(asked.arrival).ok_or_else(no_such_arrival)?;
     let reach = desk.reach(&desk.caller, Post::Clerk)?;
-    let is_foreign = |place| !reach.covers(place);
+    let is_foreign = |jurisdiction| !reach.covers(jurisdiction);
     if (case.mail.versions.is_reopened
         && case
             .entries
@@ -274,8 +274,8 @@ pub(super) async fn close(
 }
 
 pub(super) async fn file(desk: Call<Desk>, asked: OfArrivalFile) -> Result<OrderFile, Problem> {
-    let arrival = desk.inbox.get(asked.arrival).ok_or_else(no_such_arrival)?;
-    desk.file(asked.arrival, &arrival.files_to_enter(), asked.file)
+    let case = desk.inbox.get(asked.arrival).ok_or_else(no_such_arrival)?;
+    desk.file(asked.arrival, &case.files_to_enter(), asked.file)
         .await
 }
 

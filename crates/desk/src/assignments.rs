@@ -22,14 +22,17 @@ impl Desk {
     pub(super) fn assigned_requests(&self, requests: &[RequestDetail]) -> Vec<AssignedRequest> {
         let wanted: BTreeSet<RequestId> = requests.iter().map(|detail| detail.id).collect();
         self.inbox
-            .select(|arrival| {
-                let mut entries = arrival.entries.iter();
-                arrival.assignee.is_some() && entries.any(|it| wanted.contains(&it.request))
+            .select(|case| {
+                case.assignee.is_some()
+                    && case
+                        .entries
+                        .iter()
+                        .any(|entry| wanted.contains(&entry.request))
             })
             .iter()
-            .flat_map(|(_, arrival)| {
-                arrival.entries.iter().filter_map(|entry| {
-                    let assignee = arrival.assignee.clone()?;
+            .flat_map(|(_, case)| {
+                case.entries.iter().filter_map(|entry| {
+                    let assignee = case.assignee.clone()?;
                     Some(AssignedRequest::new(entry.request, assignee))
                 })
             })
@@ -38,12 +41,14 @@ impl Desk {
     }
 
     fn assignment(&self, id: Digest) -> Result<Assignment, Problem> {
-        let arrival = self.inbox.get(id).ok_or_else(no_such_arrival)?;
+        let case = self.inbox.get(id).ok_or_else(no_such_arrival)?;
         let people = self.people.now()?;
         let can_take = |clerk: &&Name| {
-            let mut entries = arrival.entries.iter();
             self.config.callers.contains(*clerk)
-                && entries.all(|entry| people.has(clerk, Post::Clerk, Some(entry.jurisdiction)))
+                && case
+                    .entries
+                    .iter()
+                    .all(|entry| people.has(clerk, Post::Clerk, Some(entry.jurisdiction)))
         };
 
         let mut assignment = Assignment::default();
@@ -53,7 +58,7 @@ impl Desk {
             .filter(can_take)
             .cloned()
             .collect();
-        assignment.assignee = arrival.assignee;
+        assignment.assignee = case.assignee;
 
         Ok(assignment)
     }

@@ -23,13 +23,14 @@ use super::access::PERSON;
 fn authority(registered: RegisteredAuthority) -> Option<AuthorityDetail> {
     // Skip an entry in a newer format that this build cannot decode.
     let entry = AuthorityEntry::from_bytes(&registered.entry).ok()?;
-    let competences = entry.competences.iter();
     Some(AuthorityDetail {
         digest: entry.digest(),
         forum: entry.forum,
         kind: entry.kind.as_str().to_owned(),
         state: entry.status.as_str().to_owned(),
-        competences: competences
+        competences: entry
+            .competences
+            .iter()
             .map(|competence| competence.as_str().to_owned())
             .collect(),
         // The cast is safe, because an entry has at most 256 officers.
@@ -107,7 +108,7 @@ pub(super) async fn read_register(
 
     let mut detail = RegisterDetail::default();
     let next = page.authorities.drain(count..).next();
-    detail.next = next.and_then(authority).map(|it| it.name);
+    detail.next = next.and_then(authority).map(|authority| authority.name);
 
     let own = desk.register.get();
     for stored in page.authorities {

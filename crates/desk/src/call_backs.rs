@@ -35,12 +35,11 @@ impl Desk {
 
     /// Returns the other requests that were entered from the same files with the same text. A
     /// corrected order is a different one, because the authority has not heard it.
-    fn other_parts(&self, of: OfRequest) -> Vec<(Jurisdiction, RequestId)> {
-        let Some((_, arrival, own)) = self.inbox.of_request(of.jurisdiction, of.request) else {
+    fn other_parts(&self, asked: OfRequest) -> Vec<(Jurisdiction, RequestId)> {
+        let Some((_, case, own)) = self.inbox.of_request(asked.jurisdiction, asked.request) else {
             return Vec::new();
         };
-        arrival
-            .current_entries()
+        case.current_entries()
             .filter(|entry| entry.request != own.request && entry.order == own.order)
             .map(|entry| (entry.jurisdiction, entry.request))
             .collect()
@@ -57,15 +56,15 @@ impl Desk {
     }
 }
 
-pub(super) async fn plan(desk: Call<Desk>, of: OfRequest) -> Result<CallPlan, Problem> {
-    desk.home_shard(of.jurisdiction).await?;
-    let view = read_request(&desk.cluster, of.jurisdiction, of.request).await?;
+pub(super) async fn plan(desk: Call<Desk>, asked: OfRequest) -> Result<CallPlan, Problem> {
+    desk.home_shard(asked.jurisdiction).await?;
+    let view = read_request(&desk.cluster, asked.jurisdiction, asked.request).await?;
     let Some(contact) = desk.contact_to_call(&view) else {
         return Ok(CallPlan::default());
     };
 
     let as_clerk = desk.reach(&desk.caller, Post::Clerk)?;
-    let mut parts = desk.other_parts(of);
+    let mut parts = desk.other_parts(asked);
     parts.retain(|(jurisdiction, _)| as_clerk.covers(*jurisdiction));
 
     let is_part = |request: RequestId| parts.iter().any(|part| part.1 == request);
@@ -73,7 +72,7 @@ pub(super) async fn plan(desk: Call<Desk>, of: OfRequest) -> Result<CallPlan, Pr
     let queue = desk.office_queue().await?;
     let mut entries = queue.entries;
     entries.retain(|entry| {
-        entry.id != of.request
+        entry.id != asked.request
             && (entry.forum, &entry.authority) == (view.request.forum, &view.request.authority)
             && as_clerk.covers(entry.jurisdiction)
             && needs_call_by(&entry.steps(), &desk.caller.id)
@@ -85,7 +84,10 @@ pub(super) async fn plan(desk: Call<Desk>, of: OfRequest) -> Result<CallPlan, Pr
     });
     entries.truncate(MAX_WAITING);
 
-    let wanted: Vec<_> = entries.iter().map(|it| (it.jurisdiction, it.id)).collect();
+    let wanted: Vec<_> = entries
+        .iter()
+        .map(|entry| (entry.jurisdiction, entry.id))
+        .collect();
     let views = desk.read_all(wanted.into_iter()).await?;
     let waiting = entries
         .into_iter()
@@ -106,9 +108,9 @@ pub(super) async fn plan(desk: Call<Desk>, of: OfRequest) -> Result<CallPlan, Pr
     for ((jurisdiction, request), view) in parts.iter().zip(&mut views) {
         if let Some(case) = &mut view.case {
             case.statements.retain(|statement| {
-                let mut trusted = desk.caseworkers(*jurisdiction);
-                let is_trusted =
-                    trusted.any(|it| it.person == statement.by && it.key == statement.key);
+                let is_trusted = desk.caseworkers(*jurisdiction).any(|caseworker| {
+                    caseworker.person == statement.by && caseworker.key == statement.key
+                });
                 is_reliable(statement, *request, is_trusted)
             });
         }

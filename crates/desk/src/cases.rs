@@ -50,29 +50,29 @@ impl Desk {
     /// Returns the newest arrivals without a request whose number, title, or typed reference or
     /// authority matches a search.
     fn arrivals_found(&self, search: &Search, words: &str, is_waiting: bool) -> Vec<ArrivalDetail> {
-        let is_found = |id: Digest, arrival: &Case| {
-            let typed = arrival
+        let is_found = |id: Digest, case: &Case| {
+            let typed = case
                 .notes
                 .typed
                 .iter()
                 .filter(|field| matches!(field.name.as_str(), "reference" | "authority"));
-            let text = typed.fold(arrival.title.clone(), |text, field| text + &field.value);
+            let text = typed.fold(case.title.clone(), |text, field| text + &field.value);
             search.finds(&text) || id.short().eq_ignore_ascii_case(words.trim())
         };
 
-        let mut found = self.inbox.collect(|id, arrival| {
-            let is_wanted = arrival.entries.is_empty()
-                && !arrival.is_unsorted()
-                && arrival.is_waiting() == is_waiting
-                && is_found(id, arrival);
-            is_wanted.then(|| (id, arrival.clone()))
+        let mut found = self.inbox.collect(|id, case| {
+            let is_wanted = case.entries.is_empty()
+                && !case.is_unsorted()
+                && case.is_waiting() == is_waiting
+                && is_found(id, case);
+            is_wanted.then(|| (id, case.clone()))
         });
-        found.sort_by_key(|(_, arrival)| std::cmp::Reverse(arrival.received_at));
+        found.sort_by_key(|(_, case)| std::cmp::Reverse(case.received_at));
 
         found
             .into_iter()
             .take(MAX_ARRIVALS)
-            .map(|(id, arrival)| self.listed_detail(id, arrival))
+            .map(|(id, case)| self.listed_detail(id, case))
             .collect()
     }
 }
@@ -81,13 +81,15 @@ pub(super) async fn search(desk: Call<Desk>, asked: CaseSearch) -> Result<CaseLi
     let words = asked.q.clone().unwrap_or_default();
     let search = Search::new(&desk.resolve_case_number(asked))?;
     let as_clerk = desk.reach(&desk.caller, Post::Clerk)?;
-    let mut places: Vec<Jurisdiction> = desk.cluster.describe().await?.jurisdictions();
-    places.retain(|jurisdiction| {
+    let mut jurisdictions: Vec<Jurisdiction> = desk.cluster.describe().await?.jurisdictions();
+    jurisdictions.retain(|jurisdiction| {
         as_clerk.covers(*jurisdiction) && desk.custodies.contains_key(jurisdiction)
     });
 
     let register = desk.register.get();
-    let mut list = search.run(&desk.cluster, &places, register.titles()).await;
+    let mut list = search
+        .run(&desk.cluster, &jurisdictions, register.titles())
+        .await;
     for detail in &mut list.requests {
         desk.add_own_facts(detail);
     }
@@ -112,8 +114,8 @@ pub(super) async fn read_several(
     let as_clerk = desk.reach(&desk.caller, Post::Clerk)?;
     let on_panel = desk.reach(&desk.caller, Post::Panel)?;
     let served = desk.cluster.describe().await?.jurisdictions();
-    wanted.retain(|of| {
-        let jurisdiction = of.jurisdiction;
+    wanted.retain(|asked| {
+        let jurisdiction = asked.jurisdiction;
         served.contains(&jurisdiction)
             && (as_clerk.covers(jurisdiction) || on_panel.covers(jurisdiction))
     });
@@ -122,7 +124,7 @@ pub(super) async fn read_several(
     for some in wanted.chunks(PARALLEL_READS) {
         let reads: Vec<_> = some
             .iter()
-            .map(|of| read_request(&desk.cluster, of.jurisdiction, of.request))
+            .map(|asked| read_request(&desk.cluster, asked.jurisdiction, asked.request))
             .collect();
         for view in join_all(reads).await.into_iter().flatten() {
             let mut detail = views::unsignable(&view);
@@ -137,28 +139,31 @@ pub(super) async fn read_several(
     Ok(read)
 }
 
-pub(super) async fn read_history(desk: Call<Desk>, of: OfRequest) -> Result<CaseHistory, Problem> {
-    let jurisdiction = of.jurisdiction;
+pub(super) async fn read_history(
+    desk: Call<Desk>,
+    asked: OfRequest,
+) -> Result<CaseHistory, Problem> {
+    let jurisdiction = asked.jurisdiction;
     desk.home_shard(jurisdiction).await?;
     let signers = desk
         .trust
         .jurisdiction(jurisdiction)
         .map(|trust| Signers::new(&trust.roster, &trust.panel))
         .unwrap_or_default();
-    let logged = history::events(&desk.cluster, of, &signers).await?;
+    let logged = history::events(&desk.cluster, asked, &signers).await?;
 
     let arrived = desk
         .inbox
-        .of_request(jurisdiction, of.request)
-        .map(|(_, arrival, _)| CaseEvent::new(arrival.received_at, "arrived", None));
+        .of_request(jurisdiction, asked.request)
+        .map(|(_, case, _)| CaseEvent::new(case.received_at, "arrived", None));
     let sent = desk
         .inbox
-        .sent((jurisdiction, of.request))
+        .sent((jurisdiction, asked.request))
         .map(|(at, by)| CaseEvent::new(at, "sent", Some(by)));
 
     let typed = desk
         .inbox
-        .part((jurisdiction, of.request))
+        .part((jurisdiction, asked.request))
         .typed_by
         .zip(logged.first())
         .map(|(program, entry)| CaseEvent::new(entry.at.0, "typed", Some(program)));

@@ -238,7 +238,10 @@ impl DeskConfig {
         rebase(&base, &mut config.panel_key);
         rebase(&base, &mut config.inbox_key);
         rebase(&base, &mut config.recipients);
-        rebase(&base, config.console.iter_mut().map(|it| &mut it.socket));
+        rebase(
+            &base,
+            config.console.iter_mut().map(|console| &mut console.socket),
+        );
         rebase(&base, config.pseudonym_keys.values_mut());
         config.tls.rebase(&base);
 
@@ -260,7 +263,7 @@ impl DeskConfig {
             if config
                 .console
                 .as_ref()
-                .is_some_and(|it| it.socket == mail.socket)
+                .is_some_and(|console| console.socket == mail.socket)
             {
                 return Err(refuse(path, "mail.socket", "it is the console's socket"));
             }

@@ -74,9 +74,15 @@ fn tasks(mut corrections: Vec<Correction>) -> Vec<CorrectionTask> {
 impl Desk {
     /// Adds the retractions of a clerk's jurisdictions, and the tasks that any retraction has
     /// caused there.
-    pub(super) async fn add_retractions(&self, places: &[Jurisdiction], pending: &mut Pending) {
-        let retractions = self.read_retractions(places, &mut pending.missing).await;
-        for jurisdiction in places {
+    pub(super) async fn add_retractions(
+        &self,
+        jurisdictions: &[Jurisdiction],
+        pending: &mut Pending,
+    ) {
+        let retractions = self
+            .read_retractions(jurisdictions, &mut pending.missing)
+            .await;
+        for jurisdiction in jurisdictions {
             match self
                 .describe_retractions(*jurisdiction, &retractions.0)
                 .await
@@ -87,7 +93,7 @@ impl Desk {
         }
 
         let corrections = self
-            .all_corrections(places, retractions, &mut pending.missing)
+            .all_corrections(jurisdictions, retractions, &mut pending.missing)
             .await;
         pending.corrections = tasks(corrections);
     }
@@ -96,13 +102,17 @@ impl Desk {
     /// `missing`.
     async fn read_retractions(
         &self,
-        places: &[Jurisdiction],
+        jurisdictions: &[Jurisdiction],
         missing: &mut Vec<Jurisdiction>,
     ) -> Retractions {
         let mut retractions = Retractions::default();
-        for place in places {
-            if !missing.contains(place) && !retractions.add_others(&self.cluster, &[*place]).await {
-                missing.push(*place);
+        for jurisdiction in jurisdictions {
+            if !missing.contains(jurisdiction)
+                && !retractions
+                    .add_others(&self.cluster, &[*jurisdiction])
+                    .await
+            {
+                missing.push(*jurisdiction);
             }
         }
         retractions
@@ -134,23 +144,26 @@ impl Desk {
     /// Returns the corrections in these jurisdictions, whose own `retractions` have been read.
     async fn all_corrections(
         &self,
-        places: &[Jurisdiction],
+        jurisdictions: &[Jurisdiction],
         mut retractions: Retractions,
         missing: &mut Vec<Jurisdiction>,
     ) -> Vec<Correction> {
         let mut others = Vec::from_iter(self.pseudonym_keys().into_keys());
-        others.retain(|place| !places.contains(place));
+        others.retain(|jurisdiction| !jurisdictions.contains(jurisdiction));
         let is_complete =
             retractions.add_others(&self.cluster, &others).await && missing.is_empty();
 
         let mut corrections = Vec::new();
-        for place in places {
-            if missing.contains(place) {
+        for jurisdiction in jurisdictions {
+            if missing.contains(jurisdiction) {
                 continue;
             }
-            match self.corrections(*place, &retractions, is_complete).await {
+            match self
+                .corrections(*jurisdiction, &retractions, is_complete)
+                .await
+            {
                 Ok(found) => corrections.extend(found),
-                Err(_) => missing.push(*place),
+                Err(_) => missing.push(*jurisdiction),
             }
         }
         corrections
@@ -204,8 +217,8 @@ impl Desk {
                     let refusing = refusing_places(policies, &view);
                     let mut relevant = retractions.clone();
                     relevant.0.retain(|state| {
-                        let place = state.retraction.jurisdiction;
-                        place == jurisdiction || !refusing.contains(&place)
+                        let retracted_in = state.retraction.jurisdiction;
+                        retracted_in == jurisdiction || !refusing.contains(&retracted_in)
                     });
 
                     let at = relevant.outdated_at(&view, answer)?;
@@ -263,11 +276,11 @@ pub(super) async fn mark_sent(
     }
 
     // The letter also corrects the order's other requests, which have no task of their own.
-    let places = desk.places(&desk.caller, Post::Clerk)?;
+    let jurisdictions = desk.places(&desk.caller, Post::Clerk)?;
     let mut missing = Vec::new();
-    let retractions = desk.read_retractions(&places, &mut missing).await;
+    let retractions = desk.read_retractions(&jurisdictions, &mut missing).await;
     let corrections = desk
-        .all_corrections(&places, retractions, &mut missing)
+        .all_corrections(&jurisdictions, retractions, &mut missing)
         .await;
     if let Some(sent) = corrections.iter().find(|own| own.request() == request) {
         for other in &corrections {

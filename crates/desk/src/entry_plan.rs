@@ -43,7 +43,7 @@ const PAGE: u32 = 1000;
 pub(super) struct Turns(Mutex<BTreeMap<Digest, Weak<tokio::sync::Mutex<()>>>>);
 
 impl Turns {
-    fn of(&self, id: Digest) -> Arc<tokio::sync::Mutex<()>> {
+    fn for_case(&self, id: Digest) -> Arc<tokio::sync::Mutex<()>> {
         let mut turns = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         turns.retain(|_, turn| turn.strong_count() > 0);
         let turn = turns.get(&id).and_then(Weak::upgrade).unwrap_or_default();
@@ -52,7 +52,7 @@ impl Turns {
     }
 
     async fn wait_for(&self, id: Digest) -> OwnedMutexGuard<()> {
-        self.of(id).lock_owned().await
+        self.for_case(id).lock_owned().await
     }
 }
 
@@ -70,15 +70,15 @@ fn needs_one_body() -> Problem {
 
 pub(super) async fn enter(
     desk: Call<Desk>,
-    of: OfArrival,
+    asked: OfArrival,
     plan: EntryPlan,
 ) -> Result<EntryOutcomes, Problem> {
-    let id = of.arrival;
+    let id = asked.arrival;
     let caller = &*desk.caller;
     let clerk = plan.clerk.as_ref();
-    let places: BTreeSet<Jurisdiction> =
+    let jurisdictions: BTreeSet<Jurisdiction> =
         plan.requests.iter().map(|call| call.jurisdiction).collect();
-    if places.is_empty() || places.len() < plan.requests.len() {
+    if jurisdictions.is_empty() || jurisdictions.len() < plan.requests.len() {
         let reason = "expected at least one, and at most one for each jurisdiction";
         return Err(Problem::input("requests", "length", reason));
     }
@@ -118,17 +118,17 @@ pub(super) async fn enter(
     let mut outcomes = desk.service().go_on(id).await?;
     outcomes
         .requests
-        .retain(|outcome| places.contains(&outcome.jurisdiction));
+        .retain(|outcome| jurisdictions.contains(&outcome.jurisdiction));
     Ok(outcomes)
 }
 
 /// Enters the requests whose transcription is unsigned again, in the caller's name.
 pub(super) async fn take_over(
     desk: Call<Desk>,
-    of: OfArrival,
+    asked: OfArrival,
     _: Nothing,
 ) -> Result<EntryOutcomes, Problem> {
-    let id = of.arrival;
+    let id = asked.arrival;
     let caller = &*desk.caller;
     let _turn = desk.turns.wait_for(id).await;
     let case = own_case(&desk, id)?;
@@ -136,8 +136,8 @@ pub(super) async fn take_over(
     let mut calls = Vec::new();
 
     let mut steps = Vec::new();
-    for (place, request) in case.due_requests().collect::<Vec<_>>() {
-        let view = find_request(&desk.cluster, place, request).await?;
+    for (jurisdiction, request) in case.due_requests().collect::<Vec<_>>() {
+        let view = find_request(&desk.cluster, jurisdiction, request).await?;
         let is_unsigned = view
             .filter(|view| view.request.entered_by != caller.id)
             .is_some_and(|view| {
@@ -147,13 +147,13 @@ pub(super) async fn take_over(
         if !is_unsigned {
             continue;
         }
-        if !desk.can_transcribe(place, &caller.id) {
+        if !desk.can_transcribe(jurisdiction, &caller.id) {
             return Err(forbidden(
                 "the trust file does not let you sign this order's transcription",
             ));
         }
 
-        unsigned.push((place, request));
+        unsigned.push((jurisdiction, request));
 
         // Earlier releases kept no calls, so the clerk then enters the order from its form.
         if let Some(call) = desk.read_call(id, kept_call(request)).await? {
@@ -191,15 +191,20 @@ pub(super) async fn take_over(
 
 impl Desk {
     /// The desk may send a request long after the call, so this is asked each time.
-    fn may_enter(&self, caller: &Identity, place: Jurisdiction) -> Result<bool, Problem> {
+    fn may_enter(&self, caller: &Identity, jurisdiction: Jurisdiction) -> Result<bool, Problem> {
         let is_caller = self.config.callers.contains(&caller.id);
-        Ok(is_caller && self.reach(caller, Post::Clerk)?.covers(place))
+        Ok(is_caller && self.reach(caller, Post::Clerk)?.covers(jurisdiction))
     }
 
-    fn check_may_enter(&self, caller: &Identity, place: Jurisdiction) -> Result<(), Problem> {
-        self.may_enter(caller, place)?
-            .then_some(())
-            .ok_or_else(not_a_clerk)
+    fn check_may_enter(
+        &self,
+        caller: &Identity,
+        jurisdiction: Jurisdiction,
+    ) -> Result<(), Problem> {
+        if !self.may_enter(caller, jurisdiction)? {
+            return Err(not_a_clerk());
+        }
+        Ok(())
     }
 
     fn step(
@@ -270,15 +275,15 @@ impl Desk {
         call: PlannedRequest,
         only: Option<Preparation>,
     ) -> Result<EntryReply, Problem> {
-        let place = EnterIn {
+        let parameters = EnterIn {
             jurisdiction: step.jurisdiction,
             arrival: Some(id),
             only,
             clerk: step.clerk.clone(),
         };
         match (call.request, call.found) {
-            (Some(ask), None) => Box::pin(self.enter_request(&step.by, &place, ask)).await,
-            (None, Some(ask)) => Box::pin(enter_people(self, &step.by, &place, ask)).await,
+            (Some(ask), None) => Box::pin(self.enter_request(&step.by, &parameters, ask)).await,
+            (None, Some(ask)) => Box::pin(enter_people(self, &step.by, &parameters, ask)).await,
             _ => Err(needs_one_body()),
         }
     }
@@ -305,12 +310,9 @@ impl Desk {
                     }
                     Effect::Trace(step) if !silent.contains(&step.jurisdiction) => {
                         has_traced = true;
-                        silent.extend(
-                            self.trace(id, &step)
-                                .await
-                                .is_err()
-                                .then_some(step.jurisdiction),
-                        );
+                        if self.trace(id, &step).await.is_err() {
+                            silent.insert(step.jurisdiction);
+                        }
                     }
                     _ => {}
                 }
@@ -325,8 +327,8 @@ impl Desk {
                 silent.extend(
                     outcome
                         .iter()
-                        .filter(|it| it.is_pending())
-                        .map(|it| it.jurisdiction),
+                        .filter(|outcome| outcome.is_pending())
+                        .map(|outcome| outcome.jurisdiction),
                 );
                 requests.extend(outcome);
             }
@@ -336,7 +338,7 @@ impl Desk {
         for step in case.iter().flat_map(|case| case.planned()) {
             if !requests
                 .iter()
-                .any(|it| it.is_pending() && it.jurisdiction == step.jurisdiction)
+                .any(|outcome| outcome.is_pending() && outcome.jurisdiction == step.jurisdiction)
             {
                 let reason = "the vaults have yet to stop an earlier request: the desk enters this one when they have";
                 let problem = Problem::new(
@@ -364,13 +366,16 @@ impl Desk {
             || Problem::missing("arrival", "the planned call is lost: enter the order again");
 
         let is_allowed = self.may_enter(&step.by, step.jurisdiction)?;
-        let Some(mut call) = call.filter(|_| is_allowed) else {
+        let allowed_call = if is_allowed { call } else { None };
+        let Some(mut call) = allowed_call else {
             self.change(id, Change::Abandoned(step.call, step.by.id.clone()))
                 .await?;
             let problem = if is_allowed { lost() } else { not_a_clerk() };
             return Ok(Some(EntryOutcome::new(&step, Err(problem))));
         };
-        period.into_iter().for_each(|period| call.narrow(period));
+        if let Some(period) = period {
+            call.narrow(period);
+        }
 
         let reply = self.make_call(id, &step, call, None).await;
         let outcome = EntryOutcome::new(&step, reply);
@@ -402,21 +407,21 @@ impl Desk {
             .map_or(step.at, |change| change.at)
             .plus(SLACK);
 
-        let place = step.jurisdiction;
+        let jurisdiction = step.jurisdiction;
         let mut after = None;
         let mut found = Vec::<RequestId>::new();
         loop {
-            let page = list_requests(&self.cluster, place, after, PAGE, false).await?;
+            let page = list_requests(&self.cluster, jurisdiction, after, PAGE, false).await?;
             after = page.requests.last().map(|listed| listed.id);
             for listed in page
                 .requests
                 .iter()
-                .filter(|it| it.reference == step.reference && !it.state.is_end())
+                .filter(|listed| listed.reference == step.reference && !listed.state.is_end())
             {
-                let view = find_request(&self.cluster, place, listed.id).await?;
+                let view = find_request(&self.cluster, jurisdiction, listed.id).await?;
 
                 // The desk knows the order of each request that another of its calls has entered.
-                let facts = self.inbox.part((place, listed.id)).facts;
+                let facts = self.inbox.part((jurisdiction, listed.id)).facts;
                 let is_unknown = facts.is_none_or(|facts| facts.case_type.is_none());
                 let is_own = is_unknown
                     && view.is_some_and(|view| {
@@ -425,7 +430,9 @@ impl Desk {
                             && view.logged_at.plus(SLACK) >= step.at
                             && view.logged_at <= until
                     });
-                found.extend(is_own.then_some(listed.id));
+                if is_own {
+                    found.push(listed.id);
+                }
             }
 
             if !page.more || after.is_none() {
@@ -437,7 +444,7 @@ impl Desk {
     /// Continues an interrupted entry in the background. No caller is there to read a refusal, so a
     /// refused request is recorded as missing, which gives the clerks a task.
     async fn resume(self: &Arc<Self>, id: Digest) -> Result<(), Problem> {
-        let Ok(_turn) = self.turns.of(id).try_lock_owned() else {
+        let Ok(_turn) = self.turns.for_case(id).try_lock_owned() else {
             return Ok(());
         };
 
@@ -446,7 +453,7 @@ impl Desk {
             .await?
             .requests
             .iter()
-            .filter(|it| it.is_refused())
+            .filter(|outcome| outcome.is_refused())
         {
             let is_withdrawn = self
                 .inbox

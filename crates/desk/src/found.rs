@@ -88,9 +88,9 @@ pub(super) async fn enter_people(
     let searches = own_files(&results, jurisdiction)?;
 
     let missing = desk.missing_searches(&order, &results).await;
-    if let Some(place) = missing.pending.iter().find(|place| **place != jurisdiction) {
+    if let Some(other) = missing.pending.iter().find(|other| **other != jurisdiction) {
         let reason = format!(
-            "the search in {place} may have a better match: add its result, or withdraw it"
+            "the search in {other} may have a better match: add its result, or withdraw it"
         );
         return Err(Problem::new(
             StatusCode::CONFLICT,
@@ -120,7 +120,7 @@ pub(super) async fn enter_people(
 
     let call = EntryCall {
         caller,
-        place: asked,
+        parameters: asked,
         ask: enter,
         found: Some(&ask),
     };
@@ -183,9 +183,10 @@ fn person(found: &FoundPerson) -> Result<PersonFound, FoundError> {
 impl Desk {
     /// Returns the jurisdictions in which the desk can enter a search for an order.
     pub(super) fn searchable(&self, order: &Order) -> Vec<Jurisdiction> {
-        let mut places = search_places(order, self.policies.values().map(|file| &file.policy));
-        places.retain(|jurisdiction| self.custodies.contains_key(jurisdiction));
-        places
+        let mut jurisdictions =
+            search_places(order, self.policies.values().map(|file| &file.policy));
+        jurisdictions.retain(|jurisdiction| self.custodies.contains_key(jurisdiction));
+        jurisdictions
     }
 
     /// Parses the result files of searches, each under the policy of its jurisdiction.

@@ -79,7 +79,7 @@ pub(super) async fn statement(
     for part in &parts {
         let has_request = parts
             .iter()
-            .any(|it| !it.is_search && it.jurisdiction == part.jurisdiction);
+            .any(|other| !other.is_search && other.jurisdiction == part.jurisdiction);
         match part.status {
             Status::Open => return Err(conflict("part_open", "the order is unfinished")),
             Status::Opened => {
@@ -164,7 +164,12 @@ async fn write(
 
     // The letters have the same facts, except that each knows the result of its own search.
     let mut facts = letters.iter().map(|letter| &letter.facts);
-    let contradicting = facts.find(|facts| facts.notes.iter().any(|it| it.contradiction.is_some()));
+    let contradicting = facts.find(|facts| {
+        facts
+            .notes
+            .iter()
+            .any(|notes| notes.contradiction.is_some())
+    });
     say(
         contradicting.unwrap_or(&letters[0].facts),
         Ask::Letters(contents),
@@ -176,12 +181,16 @@ async fn write(
 async fn read_facts(
     desk: &Call<Desk>,
     sources: &Sources<'_>,
-    of: OfRequest,
+    asked: OfRequest,
 ) -> Result<LetterFacts, Problem> {
-    desk.home_shard(of.jurisdiction).await?;
-    let view = read_request(&desk.cluster, of.jurisdiction, of.request).await?;
-    let case = desk.inbox.of_request(of.jurisdiction, of.request);
-    let mut dispensable = desk.inbox.part((of.jurisdiction, of.request)).unasked.named;
+    desk.home_shard(asked.jurisdiction).await?;
+    let view = read_request(&desk.cluster, asked.jurisdiction, asked.request).await?;
+    let case = desk.inbox.of_request(asked.jurisdiction, asked.request);
+    let mut dispensable = desk
+        .inbox
+        .part((asked.jurisdiction, asked.request))
+        .unasked
+        .named;
     let mut entries: Option<Vec<RequestId>> = None;
     if let Some((_, case, _)) = &case {
         dispensable.extend(&case.mail.versions.whereabouts.left_out);
@@ -192,9 +201,11 @@ async fn read_facts(
         .for_letter(view, &dispensable, entries.as_deref())
         .await?;
     let view = &letter.view;
-    let place = letter.view.request.jurisdiction;
-    if place != of.jurisdiction && !desk.reach(&desk.caller, Post::Clerk)?.covers(place) {
-        return Err(refusal(Obstacle::Lead(place)));
+    let jurisdiction = letter.view.request.jurisdiction;
+    if jurisdiction != asked.jurisdiction
+        && !desk.reach(&desk.caller, Post::Clerk)?.covers(jurisdiction)
+    {
+        return Err(refusal(Obstacle::Lead(jurisdiction)));
     }
 
     let notes = match &case {
@@ -212,7 +223,7 @@ async fn read_facts(
         None => notes_without_case(desk, sources, &letter),
     };
 
-    letter.coverage.unasked = desk.inbox.part((place, view.id)).unasked;
+    letter.coverage.unasked = desk.inbox.part((jurisdiction, view.id)).unasked;
     letter.facts.notes = Some(notes);
     Ok(letter)
 }
@@ -224,10 +235,10 @@ fn notes_without_case(desk: &Desk, sources: &Sources<'_>, letter: &LetterFacts) 
     let part = desk.inbox.part((view.request.jurisdiction, view.id));
     let is_search = view.request.purpose == Purpose::Search;
     let entered = PartStanding::of_others(&facts.requests, &facts.targets, facts.now);
-    let missing = part.needs.into_iter().filter(|place| {
+    let missing = part.needs.into_iter().filter(|needed| {
         entered
             .iter()
-            .all(|other| (other.jurisdiction, other.is_search) != (*place, is_search))
+            .all(|other| (other.jurisdiction, other.is_search) != (*needed, is_search))
     });
 
     // The desk has made look-ups only for a request whose order it has seen.

@@ -282,12 +282,12 @@ pub fn run(config: DeskConfig, stop: CancellationToken) -> BoxFuture<'static, an
         mail::socket::serve(&current, stop.clone());
 
         if let Some(section) = config.notices.clone() {
-            let webhook = config
-                .reminders
-                .as_ref()
-                .filter(|_| section.webhook)
-                .map(|reminders| reminders::Webhook::new(reminders, &config.tls))
-                .transpose()?;
+            let webhook = match &config.reminders {
+                Some(reminders) if section.webhook => {
+                    Some(reminders::Webhook::new(reminders, &config.tls)?)
+                }
+                _ => None,
+            };
             beside.spawn(announcements::watch(current.clone(), section, webhook));
         }
 

@@ -64,16 +64,18 @@ impl EntryPlaces {
         let here = view.request.jurisdiction;
         let refusing = refusing_places(desk.policies.values().map(|file| &file.policy), view);
         let mut served = Vec::new();
-        for place in desk.custodies.keys() {
-            let shard = desk.home_shard(*place).await;
-            served.extend(shard.is_ok().then_some(*place));
+        for jurisdiction in desk.custodies.keys() {
+            let shard = desk.home_shard(*jurisdiction).await;
+            if shard.is_ok() {
+                served.push(*jurisdiction);
+            }
         }
 
         let mut accounts = Vec::new();
         let mut searchable = Vec::new();
         if view.request.purpose == Purpose::Search {
             searchable = desk.searchable(order);
-            searchable.retain(|place| served.contains(place));
+            searchable.retain(|jurisdiction| served.contains(jurisdiction));
         } else {
             let subjects = ask.subjects.as_ref().unwrap_or(&order.scope.subjects);
             accounts = Demand::disclosure(order.forum, subjects).accounts;
@@ -81,11 +83,11 @@ impl EntryPlaces {
 
         // The letter about a last address names a silent jurisdiction itself.
         let is_only_address = order.scope.kinds.iter().all(|kind| *kind == Category::Ip);
-        let must_be_asked = |place: &Jurisdiction| {
-            *place != here
-                && served.contains(place)
-                && !refusing.contains(place)
-                && !(is_only_address && silent.contains(place))
+        let must_be_asked = |jurisdiction: &Jurisdiction| {
+            *jurisdiction != here
+                && served.contains(jurisdiction)
+                && !refusing.contains(jurisdiction)
+                && !(is_only_address && silent.contains(jurisdiction))
         };
 
         Self {
@@ -108,11 +110,18 @@ impl EntryPlaces {
     /// Returns the other jurisdictions that the order may need, for all that is known before the
     /// look-ups.
     pub(super) fn possible_needs(&self) -> Vec<Jurisdiction> {
-        let others = self.others.iter().filter(|_| !self.accounts.is_empty());
+        let others: &[Jurisdiction] = if self.accounts.is_empty() {
+            &[]
+        } else {
+            &self.others[..]
+        };
         others
+            .iter()
             .chain(&self.searchable)
             .copied()
-            .filter(|place| *place != self.here && !self.refusing.contains(place))
+            .filter(|jurisdiction| {
+                *jurisdiction != self.here && !self.refusing.contains(jurisdiction)
+            })
             .collect()
     }
 
@@ -132,19 +141,18 @@ impl EntryPlaces {
         let found = known
             .found
             .iter()
-            .map(|place| (*place, Finding::Failed(String::new())));
-        let empty = known
-            .empty
+            .map(|jurisdiction| (*jurisdiction, Finding::Failed(String::new())));
+        let known_empty: &[Jurisdiction] = if self.is_whole { &known.empty } else { &[] };
+        let empty = known_empty
             .iter()
-            .filter(|_| self.is_whole)
-            .map(|place| (*place, Finding::Empty));
+            .map(|jurisdiction| (*jurisdiction, Finding::Empty));
 
         let mut findings = Vec::new();
-        for (place, finding) in found.chain(empty) {
+        for (jurisdiction, finding) in found.chain(empty) {
             findings.extend(
                 self.accounts
                     .iter()
-                    .map(|account| (place, account.clone(), finding.clone())),
+                    .map(|account| (jurisdiction, account.clone(), finding.clone())),
             );
         }
 
@@ -167,7 +175,8 @@ impl<'a> Lookups<'a> {
     fn of_case(case: &'a Case, order: &'a Order) -> Self {
         let versions = &case.mail.versions;
         let requests = versions.missing.iter().filter(|(_, is_search)| !is_search);
-        let announced: BTreeSet<Jurisdiction> = requests.map(|(place, _)| *place).collect();
+        let announced: BTreeSet<Jurisdiction> =
+            requests.map(|(jurisdiction, _)| *jurisdiction).collect();
         let entered = case.current_entries().map(|entry| entry.jurisdiction);
         Self {
             order,
@@ -194,18 +203,22 @@ impl Desk {
         let order = lookups.order;
         let now = clock::now();
         let mut keys = self.pseudonym_keys();
-        keys.retain(|place, _| {
-            let is_told = lookups.involved.contains(place) || known.found.contains(place);
-            (is_told || !lookups.whereabouts.refusing.contains(place))
-                && !lookups.silent.contains(place)
+        keys.retain(|jurisdiction, _| {
+            let is_told =
+                lookups.involved.contains(jurisdiction) || known.found.contains(jurisdiction);
+            (is_told || !lookups.whereabouts.refusing.contains(jurisdiction))
+                && !lookups.silent.contains(jurisdiction)
         });
 
         let mut wanted = lookups.whereabouts.unresolved();
-        wanted.retain(|place, _| keys.contains_key(place) && !lookups.announced.contains(place));
-        let (keys, (from, to)) = (&keys, order.scope.window_at(now));
-        let look = |(place, accounts): (Jurisdiction, Vec<String>)| async move {
+        wanted.retain(|jurisdiction, _| {
+            keys.contains_key(jurisdiction) && !lookups.announced.contains(jurisdiction)
+        });
+        let keys = &keys;
+        let (from, to) = order.scope.window_at(now);
+        let look = |(jurisdiction, accounts): (Jurisdiction, Vec<String>)| async move {
             let asked = HoldingsIn {
-                jurisdiction: place,
+                jurisdiction,
                 last_address_before: order
                     .scope
                     .last_address
@@ -233,9 +246,11 @@ impl Desk {
             };
 
             let finding = |account: String| match &with_records {
-                Some(found) if !found.contains(&account) => Some((place, account, Finding::Empty)),
-                None if !known.found.contains(&place) => None,
-                _ => Some((place, account, Finding::Records)),
+                Some(found) if !found.contains(&account) => {
+                    Some((jurisdiction, account, Finding::Empty))
+                }
+                None if !known.found.contains(&jurisdiction) => None,
+                _ => Some((jurisdiction, account, Finding::Records)),
             };
 
             accounts

@@ -70,19 +70,20 @@ impl Desk {
 
     /// Reads the details of a request's order from the inbox. If the order was entered elsewhere,
     /// they stay blank for the clerk to fill in.
-    pub(super) async fn order_said(&self, of: OfRequest) -> Result<OrderSaid, Problem> {
-        let Some((id, arrival, entry)) = self.inbox.of_request(of.jurisdiction, of.request) else {
+    pub(super) async fn order_said(&self, asked: OfRequest) -> Result<OrderSaid, Problem> {
+        let Some((id, case, entry)) = self.inbox.of_request(asked.jurisdiction, asked.request)
+        else {
             return Ok(OrderSaid::default());
         };
 
-        let is_mailed = arrival.is_mailed() || arrival.mail.versions.count() > 0;
+        let is_mailed = case.is_mailed() || case.mail.versions.count() > 0;
         let mut said = self
             .in_inbox(move |inbox| {
-                let is_replaced = arrival.mail.versions.is_replaced(entry.request);
+                let is_replaced = case.mail.versions.is_replaced(entry.request);
                 let files = if is_replaced {
                     entry.files.as_slice()
                 } else {
-                    arrival.order_files()
+                    case.order_files()
                 };
 
                 let files = files
@@ -133,9 +134,7 @@ impl Desk {
             received_at: self
                 .inbox
                 .of_request(view.request.jurisdiction, view.id)
-                .map_or(view.logged_at, |(_, arrival, _)| {
-                    arrival.version_received_at()
-                }),
+                .map_or(view.logged_at, |(_, case, _)| case.version_received_at()),
             written_at: clock::now(),
         }
     }
@@ -158,7 +157,7 @@ pub(super) enum Completion {
 
 impl Completion {
     /// Returns `None` for a request that is open, or whose records can still be opened.
-    pub(super) fn of(view: &RequestView, now: Timestamp) -> Option<Self> {
+    pub(super) fn for_request(view: &RequestView, now: Timestamp) -> Option<Self> {
         let is_searched = view.request.purpose == Purpose::Search && view.state.is_disclosed();
         if view.state.is_open() || records_wait(view.state, view.request.not_after, now) {
             None
@@ -177,7 +176,7 @@ pub(super) async fn mark_sent(
 ) -> Result<Nothing, Problem> {
     desk.home_shard(asked.jurisdiction).await?;
     let view = read_request(&desk.cluster, asked.jurisdiction, asked.request).await?;
-    let completion = Completion::of(&view, clock::now());
+    let completion = Completion::for_request(&view, clock::now());
     let request = (asked.jurisdiction, asked.request);
     if completion.is_none() || !desk.inbox.is_due(request) {
         return Err(Problem::missing("request", "no letter about it is due"));
@@ -278,7 +277,7 @@ pub(super) async fn look_up(
 
         if !is_refused {
             let mut keys = keys.clone();
-            keys.retain(|place, _| !refusing.contains(place));
+            keys.retain(|other, _| !refusing.contains(other));
             let accepting = ConfirmationLookup {
                 keys: &keys,
                 ..lookup

@@ -66,7 +66,7 @@ fn deprecate_only(paths: &mut Value) {
         for parameter in parameters
             .into_iter()
             .flatten()
-            .filter(|it| it["name"] == "only")
+            .filter(|parameter| parameter["name"] == "only")
         {
             let text = format!(
                 "Call `{successor}` instead. With this, the reply is an `EntryPreparation`."
@@ -85,7 +85,10 @@ fn examples() -> Value {
 fn add_examples(paths: &mut Value) {
     let examples = examples();
     let methods = paths.as_object_mut().into_iter().flatten();
-    for (_, operation) in methods.filter_map(|(_, it)| it.as_object_mut()).flatten() {
+    for (_, operation) in methods
+        .filter_map(|(_, path)| path.as_object_mut())
+        .flatten()
+    {
         let example = &examples[operation["operationId"].as_str().unwrap_or_default()];
         if let Some(body) = example.get("body") {
             operation["requestBody"]["content"][JSON]["example"] = body.clone();

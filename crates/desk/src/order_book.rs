@@ -98,20 +98,20 @@ impl Inbox {
 
 impl Desk {
     /// Updates the lines of a jurisdiction's requests, including those that were entered elsewhere.
-    async fn refresh_lines(&self, place: Jurisdiction) -> Result<(), Problem> {
+    async fn refresh_lines(&self, jurisdiction: Jurisdiction) -> Result<(), Problem> {
         let mut after = None;
         loop {
-            let page = list_requests(&self.cluster, place, after, PAGE, false).await?;
+            let page = list_requests(&self.cluster, jurisdiction, after, PAGE, false).await?;
             let mut unknown: Vec<RequestId> =
                 page.requests.iter().map(|listed| listed.id).collect();
             after = unknown.last().copied();
-            unknown.retain(|request| self.inbox.part((place, *request)).facts.is_none());
+            unknown.retain(|request| self.inbox.part((jurisdiction, *request)).facts.is_none());
 
             let mut new = Vec::new();
             for some in unknown.chunks(PARALLEL_READS) {
                 let reads: Vec<_> = some
                     .iter()
-                    .map(|request| find_request(&self.cluster, place, *request))
+                    .map(|request| find_request(&self.cluster, jurisdiction, *request))
                     .collect();
                 new.extend(try_join_all(reads).await?.into_iter().flatten());
             }
@@ -125,12 +125,12 @@ impl Desk {
         }
     }
 
-    /// Brings all lines up to date from the vaults of `places` and from the cases. If some vaults
-    /// fail, it records everything else before it returns their error.
-    pub(super) async fn refresh_book(&self, places: &[Jurisdiction]) -> Result<(), Problem> {
+    /// Brings all lines up to date from the vaults of `jurisdictions` and from the cases. If some
+    /// vaults fail, it records everything else before it returns their error.
+    pub(super) async fn refresh_book(&self, jurisdictions: &[Jurisdiction]) -> Result<(), Problem> {
         let mut outcome = Ok(());
-        for place in places {
-            outcome = outcome.and(self.refresh_lines(*place).await);
+        for jurisdiction in jurisdictions {
+            outcome = outcome.and(self.refresh_lines(*jurisdiction).await);
         }
         self.in_inbox(Inbox::note_arrivals).await?;
         outcome
@@ -139,9 +139,9 @@ impl Desk {
 
 /// Updates the lines for as long as the desk runs.
 pub(super) async fn keep_book(desk: Arc<Desk>) {
-    let places: Vec<Jurisdiction> = desk.custodies.keys().copied().collect();
+    let jurisdictions: Vec<Jurisdiction> = desk.custodies.keys().copied().collect();
     loop {
-        if desk.refresh_book(&places).await.is_err() {
+        if desk.refresh_book(&jurisdictions).await.is_err() {
             tracing::info!(
                 "the yearly figures are not up to date, and are updated again in an hour"
             );

@@ -34,9 +34,8 @@ pub(super) fn no_case() -> Problem {
 }
 
 /// Returns whether a clerk works in every jurisdiction in which an arrival's order was entered.
-pub(super) fn covers(reach: &Reach, arrival: &Case) -> bool {
-    arrival
-        .entries
+pub(super) fn covers(reach: &Reach, case: &Case) -> bool {
+    case.entries
         .iter()
         .all(|entry| reach.covers(entry.jurisdiction))
 }
@@ -46,19 +45,22 @@ impl Desk {
     /// them all.
     pub(super) fn order_parts(&self, reach: &Reach, requests: &[RequestDetail]) -> Vec<OrderPart> {
         let wanted: BTreeSet<RequestId> = requests.iter().map(|detail| detail.id).collect();
-        let arrivals = self.inbox.select(|arrival| {
-            arrival.entries.len() > 1
-                && covers(reach, arrival)
-                && arrival
+        let cases = self.inbox.select(|case| {
+            case.entries.len() > 1
+                && covers(reach, case)
+                && case
                     .entries
                     .iter()
-                    .any(|it| wanted.contains(&it.request))
+                    .any(|entry| wanted.contains(&entry.request))
         });
 
         let mut parts = Vec::new();
-        for (id, arrival) in arrivals {
-            let entries = arrival.entries.iter();
-            parts.extend(entries.map(|entry| OrderPart::new(entry.request, id)));
+        for (id, case) in cases {
+            parts.extend(
+                case.entries
+                    .iter()
+                    .map(|entry| OrderPart::new(entry.request, id)),
+            );
         }
 
         parts.retain(|part| wanted.contains(&part.request));
@@ -82,7 +84,7 @@ impl Desk {
         self.inbox
             .of_request(search.jurisdiction, search.request)
             .iter()
-            .flat_map(|(_, arrival, _)| &arrival.searches)
+            .flat_map(|(_, case, _)| &case.searches)
             .filter(|summary| summary.request == search.request)
             .flat_map(|summary| summary.other_users(language))
             .collect()
@@ -91,17 +93,17 @@ impl Desk {
     /// Keeps the result of a search with the arrival `id`, so that the answer can say whom it did
     /// not find. Does nothing if the search was not entered from that arrival.
     pub(super) async fn note_search(&self, id: Digest, file: &FoundFile) -> Result<(), Problem> {
-        let arrival = self.inbox.get(id).ok_or_else(no_case)?;
-        let Some(entry) = arrival
+        let case = self.inbox.get(id).ok_or_else(no_case)?;
+        let Some(entry) = case
             .current_entries()
-            .find(|it| it.request == file.request)
+            .find(|entry| entry.request == file.request)
         else {
             return Ok(());
         };
         let key = &self.custody(entry.jurisdiction)?.pseudonyms;
         // The letter answers the order as it was entered last, and a correction may have changed a
         // port or a time.
-        let latest = arrival.entries.last().unwrap_or(entry);
+        let latest = case.entries.last().unwrap_or(entry);
         let summary = match SearchSummary::new(file, &Order::parse(&latest.order)?, key) {
             Ok(summary) => summary,
             Err(_) => SearchSummary::new(file, &Order::parse(&entry.order)?, key)?,
@@ -116,16 +118,15 @@ pub(super) async fn note_search(
     asked: OfArrival,
     sent: SearchToNote,
 ) -> Result<Nothing, Problem> {
-    let arrival = desk.inbox.get(asked.arrival).ok_or_else(no_case)?;
+    let case = desk.inbox.get(asked.arrival).ok_or_else(no_case)?;
     let reach = desk.reach(&desk.caller, Post::Clerk)?;
-    let order = Order::parse(&arrival.entries.last().ok_or_else(no_case)?.order)?;
+    let order = Order::parse(&case.entries.last().ok_or_else(no_case)?.order)?;
     let mut texts = sent.others.unwrap_or_default();
     texts.push(sent.found);
 
     let files = desk.compared_files(&order, &texts)?;
     let is_own = |file: &FoundFile| {
-        arrival
-            .entries
+        case.entries
             .iter()
             .any(|entry| entry.request == file.request && reach.covers(entry.jurisdiction))
     };
@@ -203,9 +204,9 @@ pub(super) async fn outline(
     id: Digest,
     language: Option<&str>,
 ) -> Result<(Vec<RequestView>, Outline), Problem> {
-    let arrival = desk.inbox.get(id).ok_or_else(no_case)?;
-    let latest = arrival.current_entries().next_back().ok_or_else(no_case)?;
-    if !covers(&desk.reach(&desk.caller, Post::Clerk)?, &arrival) {
+    let case = desk.inbox.get(id).ok_or_else(no_case)?;
+    let latest = case.current_entries().next_back().ok_or_else(no_case)?;
+    if !covers(&desk.reach(&desk.caller, Post::Clerk)?, &case) {
         return Err(forbidden(
             "the order has a request in a jurisdiction in which you are not a clerk",
         ));
@@ -221,7 +222,7 @@ pub(super) async fn outline(
     let policies: Vec<&Policy> = desk.policies.values().map(|file| &file.policy).collect();
     let sources = desk.sources(&policies, &order);
     let mut requests = Vec::new();
-    for entry in arrival.current_entries() {
+    for entry in case.current_entries() {
         let view = read_request(&desk.cluster, entry.jurisdiction, entry.request).await?;
         let key = &desk.custody(entry.jurisdiction)?.pseudonyms;
         let is_closed = !desk.inbox.is_due((entry.jurisdiction, entry.request));
@@ -230,7 +231,7 @@ pub(super) async fn outline(
 
     let entries: Vec<RequestId> = requests.iter().map(|request| request.view.id).collect();
     let mut facts = sources.for_answer(&requests, Some(&entries)).await?;
-    facts.notes = Some(desk.notes(id, &arrival, &facts.requests));
+    facts.notes = Some(desk.notes(id, &case, &facts.requests));
 
     let first = &requests[0].view;
     let whole = WholeOrder {
@@ -238,7 +239,7 @@ pub(super) async fn outline(
         language: desk.letter_language(language, &order, first)?,
         order: &order,
         requests: &requests,
-        searches: &arrival.searches,
+        searches: &case.searches,
         policies: &policies,
     };
     let mut outline = whole.outline_for(&facts);

@@ -120,17 +120,17 @@ impl Desk {
     pub(super) async fn enter_request(
         self: &Arc<Self>,
         caller: &Identity,
-        place: &EnterIn,
+        parameters: &EnterIn,
         mut ask: EnterRequest,
     ) -> Result<EntryReply, Problem> {
-        let jurisdiction = place.jurisdiction;
+        let jurisdiction = parameters.jurisdiction;
         self.home_shard(jurisdiction).await?;
         let (order, _) = read_order(&ask.package)?;
-        self.attach_files(&mut ask, place.arrival, order.documents);
+        self.attach_files(&mut ask, parameters.arrival, order.documents);
 
         let is_search = ask.search == Some(true);
         self.check_officer(caller, &ask.package).await?;
-        let entered = self.prepare(place, caller, &ask, &ask, |entry| {
+        let entered = self.prepare(parameters, caller, &ask, &ask, |entry| {
             if is_search {
                 entry.prepare_search(&ask)
             } else {
@@ -138,13 +138,13 @@ impl Desk {
             }
         })?;
 
-        if let Some(trust) = self.trust.jurisdiction(jurisdiction).filter(|_| is_search) {
+        if is_search && let Some(trust) = self.trust.jurisdiction(jurisdiction) {
             check_recipient(trust, &ask.recipient)?;
         }
 
         let call = EntryCall {
             caller,
-            place,
+            parameters,
             ask: &ask,
             found: None,
         };
@@ -163,14 +163,14 @@ impl Desk {
     /// request. The salts are derived from `asked`, so the same call gives the same request.
     pub(super) fn prepare<Asked: Serialize>(
         &self,
-        place: &EnterIn,
+        parameters: &EnterIn,
         caller: &Identity,
         ask: &EnterRequest,
         asked: &Asked,
         make: impl FnOnce(Entry<'_>) -> Result<Entered, OrderRefusal>,
     ) -> Result<Entered, Problem> {
         let missing = |field, reason| Problem::input(field, "not_served", reason);
-        let jurisdiction = place.jurisdiction;
+        let jurisdiction = parameters.jurisdiction;
         let custody = self.custody(jurisdiction)?;
         let policy = |jurisdiction| self.policies.get(&jurisdiction).map(|file| &file.policy);
         let own =
@@ -186,7 +186,7 @@ impl Desk {
 
         // A correction can have the same text as an earlier version, whose request has been
         // stopped.
-        let case = place.arrival.and_then(|id| self.inbox.get(id));
+        let case = parameters.arrival.and_then(|id| self.inbox.get(id));
         let is_search = ask.search == Some(true);
         let salts = match case.map_or((0, 0), |case| case.version_of(&order, is_search, is_signed))
         {
@@ -199,11 +199,11 @@ impl Desk {
             custody: own,
             forum,
             pseudonyms: &custody.pseudonyms,
-            entered_by: place.clerk.as_ref().unwrap_or(&caller.id).clone(),
+            entered_by: parameters.clerk.as_ref().unwrap_or(&caller.id).clone(),
             recipient: recipient.clone(),
             now: clock::now(),
             salts,
-            sends_files: place.arrival.is_some(),
+            sends_files: parameters.arrival.is_some(),
         };
         let entered = make(entry).map_err(|refusal| findings_problem(ask, refusal))?;
         self.check_clerk(caller, &entered)?;

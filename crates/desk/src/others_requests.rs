@@ -96,9 +96,10 @@ impl Scan {
         for summary in &page.requests {
             let known = [&mut self.found, &mut self.before, &mut read]
                 .into_iter()
-                .find_map(|requests| requests.remove(&summary.id))
-                .filter(|_| is_shown(summary.state, summary.not_after, now));
-            if let Some(known) = known {
+                .find_map(|requests| requests.remove(&summary.id));
+            if let Some(known) = known
+                && is_shown(summary.state, summary.not_after, now)
+            {
                 self.found.insert(summary.id, known);
             }
             if self.over == self.last && is_over(summary.state, summary.not_after, now) {

@@ -163,35 +163,41 @@ impl Desk {
     /// has not taken effect there. It leaves out those that do not answer, because it only guides
     /// the clerk.
     async fn awaited_in(&self, entry: &AuthorityEntry) -> Vec<Jurisdiction> {
-        let places: Vec<Jurisdiction> = self
+        let jurisdictions: Vec<Jurisdiction> = self
             .custodies
             .keys()
             .copied()
-            .filter(|place| {
+            .filter(|jurisdiction| {
                 self.own_policy(entry.forum)
-                    .zip(self.own_policy(*place))
+                    .zip(self.own_policy(*jurisdiction))
                     .is_some_and(|(forum, custody)| needs_logged_entry(entry, forum, custody))
             })
             .collect();
-        let reads: Vec<_> = places
+        let reads: Vec<_> = jurisdictions
             .iter()
-            .map(|place| read_register_from(&self.cluster, *place, &entry.name))
+            .map(|jurisdiction| read_register_from(&self.cluster, *jurisdiction, &entry.name))
             .collect();
 
         let own = entry.to_bytes();
-        places
+        jurisdictions
             .into_iter()
             .zip(join_all(reads).await)
-            .filter_map(|(place, page)| {
+            .filter_map(|(jurisdiction, page)| {
                 let first = page.ok()?.authorities.into_iter().next();
-                first.is_none_or(|it| it.entry != own).then_some(place)
+                first
+                    .is_none_or(|logged| logged.entry != own)
+                    .then_some(jurisdiction)
             })
             .collect()
     }
 }
 
 pub(super) async fn search(desk: Call<Desk>, asked: CardSearch) -> Result<AuthorityCards, Problem> {
-    if asked.q.as_ref().is_some_and(|it| it.len() > TEXT_BYTES) {
+    if asked
+        .q
+        .as_ref()
+        .is_some_and(|query| query.len() > TEXT_BYTES)
+    {
         return Err(Problem::input("q", "length", "longer than 1,024 bytes"));
     }
 
@@ -208,7 +214,7 @@ pub(super) async fn search(desk: Call<Desk>, asked: CardSearch) -> Result<Author
         && let Some(card) = cards
             .authorities
             .iter_mut()
-            .find(|it| it.authority == *name)
+            .find(|card| card.authority == *name)
     {
         card.awaited_in = desk.awaited_in(entry).await;
     }

@@ -26,10 +26,10 @@ fn notice_task(desk: &Desk, case: &CaseTasks) -> Option<NoticeTask> {
     })?;
 
     let id = case.arrival?;
-    let place = desk.inbox.get(id)?.entries.first()?.jurisdiction;
+    let jurisdiction = desk.inbox.get(id)?.entries.first()?.jurisdiction;
     let mut task = NoticeTask::new(
         id,
-        place,
+        jurisdiction,
         case.authority.clone()?,
         case.reference.clone(),
         due,

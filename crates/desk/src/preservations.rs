@@ -69,25 +69,30 @@ pub(super) fn own_case(desk: &Call<Desk>, id: Digest) -> Result<Case, Problem> {
 /// unprotected.
 pub(super) async fn coverage(
     desk: Call<Desk>,
-    of: OfArrival,
+    parameters: OfArrival,
     asked: AskedCoverage,
 ) -> Result<HoldCoverage, Problem> {
     if asked.subjects.len() > SCOPE_LINES {
         return Err(Problem::input("subjects", "length", "more than 256"));
     }
 
-    let case = desk.inbox.get(of.arrival).ok_or_else(no_such_arrival)?;
-    let places = desk.places(&desk.caller, Post::Clerk)?;
+    let case = desk
+        .inbox
+        .get(parameters.arrival)
+        .ok_or_else(no_such_arrival)?;
+    let as_clerk = desk.places(&desk.caller, Post::Clerk)?;
     let mut subjects = vec![Vec::new(); asked.subjects.len()];
-    for (place, custody) in &desk.custodies {
+    for (jurisdiction, custody) in &desk.custodies {
         let mut holds = Vec::new();
         let mut searches: Vec<&SearchSummary> = Vec::new();
-        if places.contains(place) {
-            holds = read_holds(&desk.cluster, *place).await?;
-            holds.retain(|hold| is_of_order(hold, of.arrival, &asked.authority));
+        if as_clerk.contains(jurisdiction) {
+            holds = read_holds(&desk.cluster, *jurisdiction).await?;
+            holds.retain(|hold| is_of_order(hold, parameters.arrival, &asked.authority));
             let requests = case.request_keys();
             let of_case = case.searches.iter();
-            searches.extend(of_case.filter(|search| requests.contains(&(*place, search.request))));
+            searches.extend(
+                of_case.filter(|search| requests.contains(&(*jurisdiction, search.request))),
+            );
         }
 
         let now = clock::now();
@@ -98,7 +103,7 @@ pub(super) async fn coverage(
                 .rev()
                 .find_map(|search| search.people_of(subject));
             let state = cover(&holds, &people.unwrap_or(vec![account]), &asked.kinds, now);
-            states.push((*place, state));
+            states.push((*jurisdiction, state));
         }
     }
 
@@ -108,10 +113,11 @@ pub(super) async fn coverage(
 /// Records that the authority has been sent the confirmation.
 pub(super) async fn confirm(
     desk: Call<Desk>,
-    of: OfArrival,
+    parameters: OfArrival,
     _: Nothing,
 ) -> Result<Nothing, Problem> {
-    own_case(&desk, of.arrival)?;
-    desk.change(of.arrival, Change::HoldsConfirmed).await?;
+    own_case(&desk, parameters.arrival)?;
+    desk.change(parameters.arrival, Change::HoldsConfirmed)
+        .await?;
     Ok(Nothing {})
 }

@@ -52,7 +52,11 @@ impl Desk {
     /// Returns the policies from which each order's lead follows.
     pub(super) async fn leads(&self) -> Result<Leads<'_>, Problem> {
         let mut served: Vec<_> = self.served.load().iter().copied().collect();
-        if self.custodies.keys().any(|place| !served.contains(place)) {
+        if self
+            .custodies
+            .keys()
+            .any(|jurisdiction| !served.contains(jurisdiction))
+        {
             served = self.cluster.describe().await?.jurisdictions();
         }
         let policies = self.policies.values().map(|file| &file.policy);

@@ -132,7 +132,7 @@ impl Desk {
         files: &[Vec<u8>],
     ) -> Result<bool, Problem> {
         let request = &entered.request;
-        let policy = |place| self.policies.get(&place).map(|file| &file.policy);
+        let policy = |jurisdiction| self.policies.get(&jurisdiction).map(|file| &file.policy);
         let seals = counting_seals(
             policy(request.forum),
             policy(request.jurisdiction),
@@ -167,7 +167,10 @@ impl Desk {
 
     /// Returns whether the approvers would accept a signed transcription of the order.
     pub(super) fn takes_transcription(&self, entered: &Entered) -> bool {
-        let unsigned = entered.ticket.as_ref().filter(|it| it.signature.is_none());
+        let unsigned = entered
+            .ticket
+            .as_ref()
+            .filter(|ticket| ticket.signature.is_none());
         let instrument = unsigned.and_then(|ticket| {
             let law = self.policies.get(&ticket.forum)?.policy.law()?;
             law.instruments.get(&ticket.instrument)
@@ -175,29 +178,32 @@ impl Desk {
         instrument.is_some_and(|instrument| instrument.accepts_call_backs)
     }
 
-    /// Returns whether the trust file lets a person sign transcriptions in `place`.
-    pub(super) fn can_transcribe(&self, place: Jurisdiction, person: &Name) -> bool {
-        self.caseworkers(place)
+    /// Returns whether the trust file lets a person sign transcriptions in `jurisdiction`.
+    pub(super) fn can_transcribe(&self, jurisdiction: Jurisdiction, person: &Name) -> bool {
+        self.caseworkers(jurisdiction)
             .any(|known| known.person == *person && known.may_state(&Stated::Transcribed))
     }
 
     /// Checks that the caller may enter a request in the name that it has.
     pub(super) fn check_clerk(&self, caller: &Identity, entered: &Entered) -> Result<(), Problem> {
         let clerk = &entered.request.entered_by;
-        let place = entered.request.jurisdiction;
+        let jurisdiction = entered.request.jurisdiction;
         if *clerk == caller.id {
             return Ok(());
         }
 
-        check_program(self.trust.jurisdiction(place), caller)?;
+        check_program(self.trust.jurisdiction(jurisdiction), caller)?;
         if !self.takes_transcription(entered) {
             let reason = "leave it out, because nobody signs a transcription of this order: that needs an unsigned \
                           order whose `documents` name the files of `arrival`, and an instrument that accepts call-backs";
             return Err(Problem::input("clerk", "no_transcription", reason));
         }
 
-        if !self.can_transcribe(place, clerk)
-            || !self.people.now()?.has(clerk, Post::Clerk, Some(place))
+        if !self.can_transcribe(jurisdiction, clerk)
+            || !self
+                .people
+                .now()?
+                .has(clerk, Post::Clerk, Some(jurisdiction))
         {
             let reason = "expected a person whom the trust file lists among this jurisdiction's `caseworkers`, with \
                           `transcribed` in `states`";

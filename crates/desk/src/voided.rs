@@ -14,7 +14,7 @@ use crate::Desk;
 /// refused it. A new request would drop that refusal.
 fn is_voided(view: &RequestView, current: impl Fn(Jurisdiction) -> Option<Digest>) -> bool {
     let request = &view.request;
-    let differs = |place, named| current(place).is_some_and(|digest| digest != named);
+    let differs = |jurisdiction, named| current(jurisdiction).is_some_and(|digest| digest != named);
     let reviews = view
         .decisions
         .iter()
@@ -30,7 +30,7 @@ fn is_voided(view: &RequestView, current: impl Fn(Jurisdiction) -> Option<Digest
 impl Desk {
     /// Marks a voided request, or one that has skipped its checks, as one to enter again.
     pub(crate) fn mark_voided(&self, view: &RequestView, detail: &mut RequestDetail) {
-        let current = |place| Some(self.policies.get(&place)?.policy.digest());
+        let current = |jurisdiction| Some(self.policies.get(&jurisdiction)?.policy.digest());
         if (is_voided(view, current) || has_skipped_checks(view)) && self.awaits_reply(view, detail)
         {
             detail.wrongly_entered = Some(true);

@@ -64,12 +64,13 @@ pub(super) async fn build(
     check(&wanted, now)?;
     let year = wanted.year;
     let year_of = |at: Timestamp| Quarter::of(at).year();
-    let places = desk.places(&desk.caller, Post::Clerk)?;
+    let as_clerk = desk.places(&desk.caller, Post::Clerk)?;
 
     // A jurisdiction that has left the cluster has its orders only in the inbox.
     let served = desk.cluster.describe().await?.jurisdictions();
-    let (reachable, mut left_out): (Vec<_>, Vec<_>) =
-        served.into_iter().partition(|place| places.contains(place));
+    let (reachable, mut left_out): (Vec<_>, Vec<_>) = served
+        .into_iter()
+        .partition(|jurisdiction| as_clerk.contains(jurisdiction));
     desk.refresh_book(&reachable).await?;
 
     let reach = desk.reach(&desk.caller, Post::Clerk)?;
@@ -77,7 +78,7 @@ pub(super) async fn build(
         .in_inbox(move |inbox| {
             let requests = inbox.collect_parts(|_, part| part.facts.clone());
             let custodies = requests.iter().map(|facts| facts.custody);
-            left_out.extend(custodies.filter(|place| !reach.covers(*place)));
+            left_out.extend(custodies.filter(|jurisdiction| !reach.covers(*jurisdiction)));
             left_out.sort_unstable();
             left_out.dedup();
 
@@ -88,12 +89,12 @@ pub(super) async fn build(
         })
         .await?;
 
-    let (waiting, _) = desk.inbox.measure(|arrival| {
+    let (waiting, _) = desk.inbox.measure(|case| {
         // A corrected order that waits to be entered again has been counted.
-        arrival.is_waiting()
-            && arrival.entries.is_empty()
-            && !arrival.notes.preservation
-            && year_of(arrival.received_at) == year
+        case.is_waiting()
+            && case.entries.is_empty()
+            && !case.notes.preservation
+            && year_of(case.received_at) == year
     });
 
     let began_at = desk.inbox.complete_since(now);

@@ -236,9 +236,8 @@ impl DeskBackup {
         self.state
             .arrivals
             .iter()
-            .filter(|(id, arrival)| {
-                arrival
-                    .files
+            .filter(|(id, case)| {
+                case.files
                     .iter()
                     .any(|file| self.original(**id, file).is_none())
             })
@@ -275,8 +274,8 @@ impl DeskBackup {
         }
 
         let mut added = 0;
-        for (id, arrival) in &self.state.arrivals {
-            let is_added = inbox.add_missing(*id, arrival, self.copied_at[id], |file| {
+        for (id, case) in &self.state.arrivals {
+            let is_added = inbox.add_missing(*id, case, self.copied_at[id], |file| {
                 self.original(*id, file)
             })?;
             added += usize::from(is_added);

@@ -79,7 +79,7 @@ impl Desk {
                 .custodies
                 .keys()
                 .copied()
-                .filter(|place| *place != here)
+                .filter(|jurisdiction| *jurisdiction != here)
                 .collect(),
             ..RecordPlaces::default()
         });
@@ -153,7 +153,7 @@ impl Desk {
         };
 
         let mut keys = self.pseudonym_keys();
-        keys.retain(|place, _| !unasked.contains(place));
+        keys.retain(|jurisdiction, _| !unasked.contains(jurisdiction));
         let holdings = look_for_records(&self.cluster, &keys, asked)
             .await
             .ok()?
@@ -163,7 +163,7 @@ impl Desk {
 
         let inquiry = Inquiry::of_lookup(&view.request.scope);
         let mut unknown = inquiry.doubtful_places(&self.cluster, empty.clone()).await;
-        empty.retain(|place| !unknown.contains(place));
+        empty.retain(|jurisdiction| !unknown.contains(jurisdiction));
         unknown.extend(holdings.unknown.into_keys());
 
         Some(RecordPlaces {

@@ -92,14 +92,14 @@ impl Described for EnterIn {
 #[derive(Clone, Copy)]
 pub(crate) struct EntryCall<'a> {
     pub(crate) caller: &'a Identity,
-    pub(crate) place: &'a EnterIn,
+    pub(crate) parameters: &'a EnterIn,
     pub(crate) ask: &'a EnterRequest,
     /// The whole body, if the request is about the people whom searches have found.
     pub(crate) found: Option<&'a EnterFound>,
 }
 
 /// An entry that has passed its checks.
-struct Checked<'a> {
+struct CheckedEntry<'a> {
     call: EntryCall<'a>,
     order: Order,
     is_signed: bool,
@@ -112,7 +112,7 @@ struct Checked<'a> {
     corrections: usize,
 }
 
-impl Checked<'_> {
+impl CheckedEntry<'_> {
     fn typed_subjects(&self) -> &str {
         let mut typed = self.case.iter().flat_map(|case| &case.notes.typed);
         let field = typed.find(|field| field.name == TYPED_SUBJECTS);
@@ -122,23 +122,22 @@ impl Checked<'_> {
     /// Returns the warnings about the case. They depend only on what is stored, so a call that
     /// follows an announcement or a lost reply gets them too.
     fn warnings(&self) -> Vec<WarningLine> {
-        let EntryCall { place, ask, .. } = self.call;
+        let EntryCall {
+            parameters, ask, ..
+        } = self.call;
         let mut warnings = Vec::new();
-        if let Some(case) = self
-            .case
-            .as_ref()
-            .filter(|_| place.only != Some(Preparation::Check))
+        if parameters.only != Some(Preparation::Check)
+            && let Some(case) = &self.case
         {
             let retyped = case.mail.versions.retyped.iter();
             warnings.extend(retyped.map(|request| WarningLine::replaces_request(*request)));
-            warnings.extend(
-                case.has_other_order(&self.order)
-                    .then(WarningLine::shares_case),
-            );
+            if case.has_other_order(&self.order) {
+                warnings.push(WarningLine::shares_case());
+            }
         }
 
         let needs_files = !self.is_signed || self.order.documents != attachments_digest(&[]);
-        if place.arrival.is_some() && needs_files && ask.attachments.is_empty() {
+        if parameters.arrival.is_some() && needs_files && ask.attachments.is_empty() {
             warnings.push(WarningLine::attachments_missing());
         }
 
@@ -147,7 +146,7 @@ impl Checked<'_> {
 }
 
 /// The vaults' answer to an entry.
-struct Sent {
+struct SentRequest {
     submission: Submission,
     /// Whether the request has this call's text. If an earlier call created it, it may have
     /// another.
@@ -179,7 +178,7 @@ impl Desk {
         entered: Entered,
     ) -> Result<EntryReply, Problem> {
         let entry = self.check_entry(call, &entered).await?;
-        if call.place.only.is_some() {
+        if call.parameters.only.is_some() {
             return Ok(EntryReply {
                 detail: None,
                 warnings: entry.warnings(),
@@ -213,7 +212,7 @@ impl Desk {
         let names_accounts = !entry.is_search && call.found.is_none();
         let search = PartSearch {
             caller: call.caller.clone(),
-            arrival: call.place.arrival,
+            arrival: call.parameters.arrival,
             view: view.clone(),
             places,
             without_records: (view.selection.count == 0 && names_accounts)
@@ -223,7 +222,7 @@ impl Desk {
         let part = OrderPart::Request(Box::new(view.clone()));
         let (found, elsewhere, latest, ()) = tokio::join!(
             Box::pin(self.find_parts(search, entry.order.priority)),
-            self.elsewhere(call.place.jurisdiction, accounts, sent.order),
+            self.elsewhere(call.parameters.jurisdiction, accounts, sent.order),
             wait_for_checks(&self.cluster, view.clone()),
             self.count_order_once(part, Some(entry.order.scope.clone())),
         );
@@ -248,9 +247,9 @@ impl Desk {
         &self,
         call: EntryCall<'a>,
         entered: &Entered,
-    ) -> Result<Checked<'a>, Problem> {
+    ) -> Result<CheckedEntry<'a>, Problem> {
         let (order, is_signed) = read_package(&call.ask.package)?;
-        let mut entry = Checked {
+        let mut entry = CheckedEntry {
             call,
             order,
             is_signed,
@@ -259,7 +258,8 @@ impl Desk {
             case: None,
             corrections: 0,
         };
-        let (Some(id), here) = (call.place.arrival, call.place.jurisdiction) else {
+        let here = call.parameters.jurisdiction;
+        let Some(id) = call.parameters.arrival else {
             return Ok(entry);
         };
 
@@ -271,7 +271,7 @@ impl Desk {
         self.replace_outdated(id, &entry).await?;
         entry.case = self.inbox.get(id);
 
-        let is_announced = match call.place.only {
+        let is_announced = match call.parameters.only {
             Some(step) => step == Preparation::Announce,
             // If this call fails, the other jurisdictions' requests must not pass for the whole
             // order.
@@ -292,10 +292,10 @@ impl Desk {
 
     /// Stops the requests that were entered from the case `id` for another text of its order. A
     /// mere check stops nothing.
-    async fn replace_outdated(&self, id: Digest, entry: &Checked<'_>) -> Result<(), Problem> {
+    async fn replace_outdated(&self, id: Digest, entry: &CheckedEntry<'_>) -> Result<(), Problem> {
         let EntryCall {
             caller,
-            place,
+            parameters,
             ask,
             found,
         } = entry.call;
@@ -313,7 +313,7 @@ impl Desk {
             ));
         }
 
-        if outdated.is_empty() || place.only == Some(Preparation::Check) {
+        if outdated.is_empty() || parameters.only == Some(Preparation::Check) {
             return Ok(());
         }
 
@@ -322,7 +322,7 @@ impl Desk {
         let only_in = ask
             .generation
             .filter(|number| *number > 1)
-            .map(|_| place.jurisdiction);
+            .map(|_| parameters.jurisdiction);
 
         let by = caller.id.clone();
         self.change(
@@ -340,23 +340,27 @@ impl Desk {
 
     async fn send_request(
         &self,
-        entry: &Checked<'_>,
+        entry: &CheckedEntry<'_>,
         mut entered: Entered,
-    ) -> Result<Sent, Problem> {
-        let (
-            EntryCall {
-                caller, place, ask, ..
-            },
-            case,
-        ) = (entry.call, entry.case.as_ref());
-        let files = self.order_files(place.arrival, ask).await?;
-        let named_clerk = place.clerk.as_ref().filter(|clerk| **clerk != caller.id);
+    ) -> Result<SentRequest, Problem> {
+        let EntryCall {
+            caller,
+            parameters,
+            ask,
+            ..
+        } = entry.call;
+        let case = entry.case.as_ref();
+        let files = self.order_files(parameters.arrival, ask).await?;
+        let named_clerk = parameters
+            .clerk
+            .as_ref()
+            .filter(|clerk| **clerk != caller.id);
 
         // A sealed order would go on without the clerk's signature, so it must not bear her name.
         let is_sealed = named_clerk.is_some() && self.is_sealed(&entered, &files).await?;
         if is_sealed {
             entered.request.entered_by = caller.id.clone();
-        } else if let Some((clerk, id)) = named_clerk.zip(place.arrival) {
+        } else if let Some((clerk, id)) = named_clerk.zip(parameters.arrival) {
             let role = AccessRole::Program.as_str();
             let object = format!("{id}/{clerk}");
             let access = Access::new(caller.id.as_str(), role, "name-clerk", &object);
@@ -380,7 +384,7 @@ impl Desk {
 
         let options = Options {
             trust: &self.trust,
-            pseudonyms: &self.custody(place.jurisdiction)?.pseudonyms,
+            pseudonyms: &self.custody(parameters.jurisdiction)?.pseudonyms,
             all_pseudonyms: &self.pseudonym_keys(),
             forum_policy: self
                 .policies
@@ -402,7 +406,7 @@ impl Desk {
         let submitted = submit(&self.cluster, own.with_reach(policies), options).await;
         let submission = submitted.map_err(submission_problem)?;
 
-        Ok(Sent {
+        Ok(SentRequest {
             has_own_text: submission.view.request.documents == document,
             has_own_scope: submission.view.request.scope == scope,
             submission,
@@ -416,11 +420,14 @@ impl Desk {
     /// with the name.
     async fn note_clerk(
         &self,
-        entry: &Checked<'_>,
-        sent: &Sent,
+        entry: &CheckedEntry<'_>,
+        sent: &SentRequest,
     ) -> Result<Option<WarningLine>, Problem> {
-        let (EntryCall { caller, place, .. }, view) = (entry.call, &sent.submission.view);
-        let named = place
+        let EntryCall {
+            caller, parameters, ..
+        } = entry.call;
+        let view = &sent.submission.view;
+        let named = parameters
             .clerk
             .as_ref()
             .filter(|clerk| **clerk != caller.id && !sent.is_sealed);
@@ -432,20 +439,24 @@ impl Desk {
                 Some(WarningLine::clerk_not_applied())
             } else if named.is_some() && sent.has_own_text {
                 let typed = PartChange::TypedBy(caller.id.clone());
-                self.change_part((place.jurisdiction, view.id), typed)
+                self.change_part((parameters.jurisdiction, view.id), typed)
                     .await?;
                 None
             } else if sent.is_sealed && is_callers {
                 Some(WarningLine::clerk_not_needed())
             } else {
-                let cannot_sign = !self.can_transcribe(place.jurisdiction, &caller.id);
+                let cannot_sign = !self.can_transcribe(parameters.jurisdiction, &caller.id);
                 (needs_clerk && is_callers && cannot_sign).then(WarningLine::clerk_missing)
             },
         )
     }
 
     /// Returns the warnings about an order that has been entered before.
-    fn repetition_warnings(&self, entry: &Checked<'_>, sent: &Sent) -> Vec<WarningLine> {
+    fn repetition_warnings(
+        &self,
+        entry: &CheckedEntry<'_>,
+        sent: &SentRequest,
+    ) -> Vec<WarningLine> {
         let ask = entry.call.ask;
         let view = &sent.submission.view;
         let mut warnings = Vec::new();
@@ -481,18 +492,19 @@ impl Desk {
     /// Records the request in its case, and in the yearly figures.
     async fn record_entry(
         &self,
-        entry: &Checked<'_>,
-        sent: &Sent,
+        entry: &CheckedEntry<'_>,
+        sent: &SentRequest,
         places: &EntryPlaces,
     ) -> Result<(), Problem> {
-        let (
-            EntryCall {
-                caller, place, ask, ..
-            },
-            view,
-        ) = (entry.call, &sent.submission.view);
-        let request = (place.jurisdiction, view.id);
-        let arrival = place.arrival;
+        let EntryCall {
+            caller,
+            parameters,
+            ask,
+            ..
+        } = entry.call;
+        let view = &sent.submission.view;
+        let request = (parameters.jurisdiction, view.id);
+        let arrival = parameters.arrival;
 
         let is_empty = view.selection.count == 0;
 
@@ -557,7 +569,7 @@ impl Desk {
             return Ok(());
         }
         let kept = PlannedRequest {
-            jurisdiction: call.place.jurisdiction,
+            jurisdiction: call.parameters.jurisdiction,
             request: call.found.is_none().then(|| call.ask.clone()),
             found: call.found.cloned(),
             periods: None,

@@ -30,9 +30,10 @@ pub(super) fn write(path: &Path, value: &impl Serialize) -> io::Result<()> {
 /// Decodes the contents of the file at `path`. Returns `None` if they are damaged.
 pub(super) fn decode<T: DeserializeOwned>(path: &Path, contents: &[u8]) -> Option<T> {
     let (line, json) = contents.split_at_checked(65)?;
-    serde_json::from_slice(json)
-        .ok()
-        .filter(|_| line == first_line(path, json).as_bytes())
+    if line != first_line(path, json).as_bytes() {
+        return None;
+    }
+    serde_json::from_slice(json).ok()
 }
 
 pub(super) fn name_in(path: &Path, error: &io::Error) -> io::Error {

@@ -90,22 +90,22 @@ impl<T> OldList<T> {
 impl OldLists {
     /// Joins the lines about each request.
     pub(crate) fn into_parts(self) -> BTreeMap<RequestId, Part> {
-        fn of(parts: &mut BTreeMap<RequestId, Part>, request: RequestKey) -> &mut Part {
+        fn part_for(parts: &mut BTreeMap<RequestId, Part>, request: RequestKey) -> &mut Part {
             parts.entry(request.1).or_insert(Part::new(request.0))
         }
 
         let mut parts = BTreeMap::new();
         for (request, facts) in self.book {
             let custody = facts.custody;
-            of(&mut parts, (custody, request)).facts = Some(facts);
+            part_for(&mut parts, (custody, request)).facts = Some(facts);
         }
 
         for (request, sent) in self.sent {
-            of(&mut parts, request).sent = Some(sent);
+            part_for(&mut parts, request).sent = Some(sent);
         }
 
         for request in self.letters {
-            let part = of(&mut parts, request);
+            let part = part_for(&mut parts, request);
             part.is_due = true;
 
             // The book learnt of a bounce only within an hour.

@@ -214,7 +214,7 @@ impl Inbox {
             self.write(id, &number.to_string(), file)?;
         }
 
-        let arrival = Case {
+        let case = Case {
             title,
             received_at,
             files: contents.iter().map(|file| sha256(file)).collect(),
@@ -222,7 +222,7 @@ impl Inbox {
             bytes: needed as u64,
             ..Case::default()
         };
-        self.store_new(id, Change::Arrived(Box::new(arrival)), clock::now())?;
+        self.store_new(id, Change::Arrived(Box::new(case)), clock::now())?;
 
         Ok(true)
     }
@@ -232,12 +232,12 @@ impl Inbox {
     pub(super) fn add_missing(
         &self,
         id: Digest,
-        arrival: &Case,
+        case: &Case,
         taken_at: Timestamp,
         original: impl Fn(&Digest) -> Option<Vec<u8>>,
     ) -> io::Result<bool> {
         files::create_private_folder(&self.folder.join(id.to_string()))?;
-        for (number, file) in arrival.files.iter().enumerate() {
+        for (number, file) in case.files.iter().enumerate() {
             let name = number.to_string();
             if self.read(id, &name).is_err()
                 && let Some(contents) = original(file)
@@ -251,13 +251,13 @@ impl Inbox {
         }
 
         let restored = Change::Restored {
-            case: Box::new(arrival.clone()),
+            case: Box::new(case.clone()),
             taken_at,
             // The message may have been linked to a case after the backup was written.
             unread_in: load::marked_cases(&self.folder.join(id.to_string())),
         };
         self.store_new(id, restored, clock::now())?;
-        self.gather(arrival.request_keys())?;
+        self.gather(case.request_keys())?;
 
         Ok(true)
     }
@@ -266,9 +266,9 @@ impl Inbox {
     pub(super) fn measure(&self, is_wanted: impl Fn(&Case) -> bool) -> (usize, u64) {
         self.lock()
             .iter()
-            .filter(|(_, arrival)| is_wanted(arrival))
-            .fold((0, 0), |(count, bytes), (_, arrival)| {
-                (count + 1, bytes + arrival.bytes + CASE_BYTES)
+            .filter(|(_, case)| is_wanted(case))
+            .fold((0, 0), |(count, bytes), (_, case)| {
+                (count + 1, bytes + case.bytes + CASE_BYTES)
             })
     }
 
@@ -315,7 +315,7 @@ impl Inbox {
         let id = versions.message_with(digest).unwrap_or(id);
         let number = self
             .get(id)
-            .and_then(|arrival| arrival.files.iter().position(|file| file == digest))
+            .and_then(|case| case.files.iter().position(|file| file == digest))
             .ok_or(io::ErrorKind::NotFound)?;
         self.read(id, &number.to_string())
     }
@@ -335,24 +335,24 @@ impl Inbox {
         let key = keys
             .first()
             .ok_or_else(|| io::Error::other("the desk has no pseudonym key"))?;
-        let place = format!("{id}/{name}");
+        let relative_path = format!("{id}/{name}");
         let sealed = hpke::seal(
             &mut bailiwick_random::rng(),
             &key.encapsulation_key(),
-            place.as_bytes(),
+            relative_path.as_bytes(),
             plaintext,
         )
         .map_err(io::Error::other)?;
-        files::replace(&self.folder.join(place), &sealed)
+        files::replace(&self.folder.join(relative_path), &sealed)
     }
 
     pub(super) fn read(&self, id: Digest, name: &str) -> io::Result<Vec<u8>> {
-        let place = format!("{id}/{name}");
-        let sealed = std::fs::read(self.folder.join(&place))?;
+        let relative_path = format!("{id}/{name}");
+        let sealed = std::fs::read(self.folder.join(&relative_path))?;
         self.keys
             .load()
             .iter()
-            .find_map(|key| hpke::open(key, place.as_bytes(), &sealed).ok())
+            .find_map(|key| hpke::open(key, relative_path.as_bytes(), &sealed).ok())
             .map(|opened| opened.to_vec())
             .ok_or_else(|| io::Error::other("none of the inbox's keys opens it"))
     }

@@ -50,8 +50,8 @@ const MAX_REFERENCE_CHARS: usize = 200;
 
 /// Returns the register's entry for the authority of an arrival's order. There is none if the
 /// authority is not active, or if the arrival's requests name different ones.
-pub(super) fn addressee<'a>(register: &'a Register, arrival: &Case) -> Option<&'a AuthorityEntry> {
-    let mut named = arrival.current_entries().map(|entry| {
+pub(super) fn addressee<'a>(register: &'a Register, case: &Case) -> Option<&'a AuthorityEntry> {
+    let mut named = case.current_entries().map(|entry| {
         let order = Order::parse(&entry.order).ok()?;
         Some((order.forum, order.authority))
     });
@@ -97,28 +97,28 @@ pub(super) fn check_connected(desk: &Desk) -> Result<(), Problem> {
 
 /// Returns whether an authority's entry is in effect in its own state or where its order was
 /// entered, and none of those jurisdictions has another.
-async fn is_logged(desk: &Desk, entry: &AuthorityEntry, arrival: &Case) -> Result<bool, Problem> {
-    let places = arrival
+async fn is_logged(desk: &Desk, entry: &AuthorityEntry, case: &Case) -> Result<bool, Problem> {
+    let jurisdictions = case
         .current_entries()
         .map(|entered| entered.jurisdiction)
         .chain([entry.forum])
         .collect();
-    Ok(LoggedEntry::read(desk, entry, places).await? == LoggedEntry::Equal)
+    Ok(LoggedEntry::read(desk, entry, jurisdictions).await? == LoggedEntry::Equal)
 }
 
 /// Returns the arrival of a request, if the caller is a clerk wherever its order was entered.
-fn case_of(desk: &Call<Desk>, of: OfRequest) -> Result<(Digest, Case), Problem> {
+fn case_of(desk: &Call<Desk>, asked: OfRequest) -> Result<(Digest, Case), Problem> {
     check_connected(desk)?;
-    let (id, arrival, _) = desk
+    let (id, case, _) = desk
         .inbox
-        .of_request(of.jurisdiction, of.request)
+        .of_request(asked.jurisdiction, asked.request)
         .ok_or_else(|| Problem::missing("request", "the desk's inbox does not have its order"))?;
-    if !covers(&desk.reach(&desk.caller, Post::Clerk)?, &arrival) {
+    if !covers(&desk.reach(&desk.caller, Post::Clerk)?, &case) {
         return Err(forbidden(
             "the order has a request in a jurisdiction in which you are not a clerk",
         ));
     }
-    Ok((id, arrival))
+    Ok((id, case))
 }
 
 /// Returns those of the `answered` requests that the authority may hear about. An e-mail about the
@@ -212,19 +212,19 @@ pub(crate) async fn passphrase(
     Ok(Nothing {})
 }
 
-pub(crate) async fn read(desk: Call<Desk>, of: OfRequest) -> Result<CaseMail, Problem> {
-    let (id, arrival) = case_of(&desk, of)?;
+pub(crate) async fn read(desk: Call<Desk>, asked: OfRequest) -> Result<CaseMail, Problem> {
+    let (id, case) = case_of(&desk, asked)?;
     let register = desk.register.get();
-    let authority = addressee(&register, &arrival)
+    let authority = addressee(&register, &case)
         .filter(|entry| addresses(&entry.callback_contact).next().is_some());
     let is_unlogged = match authority {
-        Some(entry) => !is_logged(&desk, entry, &arrival).await?,
+        Some(entry) => !is_logged(&desk, entry, &case).await?,
         None => false,
     };
 
-    let authority = authority.filter(|_| !is_unlogged);
+    let authority = if is_unlogged { None } else { authority };
     let contact = authority.map_or("", |entry| entry.callback_contact.as_str());
-    let dispatches = arrival.mail.dispatches.into_iter();
+    let dispatches = case.mail.dispatches.into_iter();
     Ok(CaseMail {
         arrival: id,
         address: addresses(contact).next().map(str::to_owned),
@@ -232,7 +232,9 @@ pub(crate) async fn read(desk: Call<Desk>, of: OfRequest) -> Result<CaseMail, Pr
         is_unlogged,
         encryption: authority.map(|entry| register.encryption(&entry.name)),
         sent: dispatches.map(|dispatch| dispatch.mail).collect(),
-        replies: desk.mailroom.items(|it| it.mail.reply_to == Some(id)),
+        replies: desk
+            .mailroom
+            .items(|message| message.mail.reply_to == Some(id)),
     })
 }
 
@@ -244,24 +246,24 @@ fn denies(view: &RequestView, language: Language) -> bool {
 /// their reply, and the views of all that the authority may hear about.
 async fn read_answered(
     desk: &Desk,
-    arrival: &Case,
+    case: &Case,
     requests: &[RequestId],
 ) -> Result<(Vec<(RequestKey, bool)>, Vec<RequestView>), Problem> {
     let mut completes = Vec::new();
     let mut answered = Vec::new();
-    for entry in arrival
+    for entry in case
         .entries
         .iter()
-        .filter(|it| requests.contains(&it.request))
+        .filter(|entry| requests.contains(&entry.request))
     {
         let view = read_request(&desk.cluster, entry.jurisdiction, entry.request).await?;
-        if let Some(completion) = Completion::of(&view, clock::now()) {
+        if let Some(completion) = Completion::for_request(&view, clock::now()) {
             let request = (entry.jurisdiction, entry.request);
             completes.push((request, completion == Completion::Reply));
         }
         answered.push(view);
     }
-    Ok((completes, Box::pin(heard(desk, arrival, answered)).await?))
+    Ok((completes, Box::pin(heard(desk, case, answered)).await?))
 }
 
 /// Writes the text of an e-mail, which only says what its attachment is.
@@ -290,25 +292,25 @@ fn cover_text(
 
 pub(crate) async fn send(
     desk: Call<Desk>,
-    of: OfRequest,
+    asked: OfRequest,
     new: NewMail,
 ) -> Result<Nothing, Problem> {
     let conflict = |field, code, reason| Problem::new(StatusCode::CONFLICT, field, code, reason);
-    let (id, arrival) = case_of(&desk, of)?;
-    let mut answered = new.requests.iter().chain([&of.request]);
-    if answered.any(|request| arrival.mail.versions.is_replaced(*request)) {
+    let (id, case) = case_of(&desk, asked)?;
+    let mut answered = new.requests.iter().chain([&asked.request]);
+    if answered.any(|request| case.mail.versions.is_replaced(*request)) {
         return Err(problem(Refused::ORDER_CHANGED));
     }
 
     let register = desk.register.get();
-    let (authority, to) = addressee(&register, &arrival)
+    let (authority, to) = addressee(&register, &case)
         .and_then(|entry| Some((entry, addresses(&entry.callback_contact).next()?)))
         .filter(|(_, to)| *to == new.shown_address)
         .ok_or_else(|| {
             let reason = "it is not the address of an active authority in the desk's register";
             conflict("shown_address", "other_address", reason)
         })?;
-    if !is_logged(&desk, authority, &arrival).await? {
+    if !is_logged(&desk, authority, &case).await? {
         return Err(not_logged(authority));
     }
 
@@ -321,15 +323,15 @@ pub(crate) async fn send(
             Problem::input("file", "malformed", reason)
         })?;
 
-    if arrival.mail.dispatches.len() >= MAX_DISPATCHES {
+    if case.mail.dispatches.len() >= MAX_DISPATCHES {
         return Err(conflict("id", "length", "the case has 100 e-mails already"));
     }
 
     // The desk must know of a disclosure before a restore can lose it.
-    desk.refresh_notice_of(of).await;
+    desk.refresh_notice_of(asked).await;
     let language = mail_language(&register, authority);
-    let (completes, answered) = read_answered(&desk, &arrival, &new.requests).await?;
-    let view = read_request(&desk.cluster, of.jurisdiction, of.request).await?;
+    let (completes, answered) = read_answered(&desk, &case, &new.requests).await?;
+    let view = read_request(&desk.cluster, asked.jurisdiction, asked.request).await?;
     let form = register.encryption(&authority.name);
     let now = clock::now();
     let dispatch = Dispatch {
@@ -342,7 +344,10 @@ pub(crate) async fn send(
             delivery: Delivery::Waiting,
             changed_at: now,
         },
-        subject: subject(language, &desk.case_number(of.jurisdiction, of.request)),
+        subject: subject(
+            language,
+            &desk.case_number(asked.jurisdiction, asked.request),
+        ),
         text: cover_text(&desk, &view.request.reference, new.kind, form, language),
         in_reply_to: None,
         receipt: new.receipt,

@@ -18,7 +18,7 @@ use bailiwick_policy::vocabulary::AuthorityStatus;
 use bailiwick_policy::{AuthorityEntry, Register};
 use bailiwick_types::{Digest, Name, Timestamp};
 
-use super::{Mailroom, State, lock};
+use super::{Mailroom, RecentAcknowledgement, State, lock};
 
 /// The maximum number of open arrivals that anybody could have sent. They can take only half of the
 /// 1,000 places for waiting arrivals.
@@ -45,7 +45,7 @@ struct Sender {
 }
 
 impl Sender {
-    fn of(mail: &Incoming, register: &Register) -> Self {
+    fn new(mail: &Incoming, register: &Register) -> Self {
         let address = mail.address.as_deref().unwrap_or_default();
         let entries: Vec<&AuthorityEntry> = register
             .authorities()
@@ -144,11 +144,11 @@ impl Matches {
             confirms_receipt: self.confirms_receipt,
             thread_id: mail.message_id.as_deref().map(thread_id),
             words: mail.words.clone(),
-            sender: sender
-                .authorities
-                .first()
-                .filter(|_| sender.is_verified())
-                .cloned(),
+            sender: if sender.is_verified() {
+                sender.authorities.first().cloned()
+            } else {
+                None
+            },
             authorities: sender.authorities.clone(),
             address: mail.address.clone(),
             check: Some(sender.check),
@@ -179,7 +179,7 @@ impl Mailroom {
             return Ok(Ok(()));
         }
 
-        let sender = Sender::of(mail, register);
+        let sender = Sender::new(mail, register);
         let twin = twin.filter(|(_, twin)| mail.is_authenticated && is_unchecked_copy(twin, files));
         if !sender.is_verified() && twin.is_none() && !self.make_room_for_untrusted(files, now)? {
             let reason = "too much mail from unknown or unverified senders waits: have it sorted";
@@ -243,9 +243,11 @@ impl Mailroom {
         }
 
         if is_acknowledged {
-            state
-                .acknowledged
-                .push((now, address.to_owned(), is_registered));
+            state.acknowledged.push(RecentAcknowledgement {
+                at: now,
+                address: address.to_owned(),
+                is_registered,
+            });
         }
 
         Ok(Ok(()))
@@ -257,7 +259,7 @@ impl Mailroom {
         let confirmed = mail
             .receipts
             .iter()
-            .filter_map(|code| self.find_dispatch(|it| it.receipt == Some(*code)));
+            .filter_map(|code| self.find_dispatch(|sent| sent.receipt == Some(*code)));
 
         let mut case = None;
         for (arrival, dispatch) in confirmed {
@@ -268,8 +270,10 @@ impl Mailroom {
         let referred = mail
             .references
             .iter()
-            .find_map(|id| self.find_dispatch(|it| it.mail.id == *id));
-        if let Some((arrival, dispatch)) = referred.as_ref().filter(|_| mail.is_bounce) {
+            .find_map(|id| self.find_dispatch(|sent| sent.mail.id == *id));
+        if mail.is_bounce
+            && let Some((arrival, dispatch)) = &referred
+        {
             self.advance(*arrival, dispatch.mail.id, Delivery::Bounced, now)?;
         }
 
@@ -311,13 +315,16 @@ impl Mailroom {
     /// Returns the e-mails that a clerk has yet to sort, and the failures, oldest first.
     pub(super) fn unsorted(&self) -> Vec<MailItem> {
         let mut items = self.items(Case::is_unsorted);
-        for (id, arrival) in self.inbox.select(|it| it.open_failures().next().is_some()) {
-            items.extend(arrival.open_failures().map(|failure| MailItem {
+        for (id, case) in self
+            .inbox
+            .select(|case| case.open_failures().next().is_some())
+        {
+            items.extend(case.open_failures().map(|failure| MailItem {
                 arrival: id,
                 kind: ItemKind::Failure,
                 title: failure.to.clone(),
                 at: failure.changed_at,
-                case: Some((id, !arrival.entries.is_empty())),
+                case: Some((id, !case.entries.is_empty())),
                 is_emergency: false,
             }));
         }
@@ -334,17 +341,17 @@ impl Mailroom {
 
     pub(super) fn items(&self, is_wanted: impl Fn(&Case) -> bool) -> Vec<MailItem> {
         let case = |id: Digest| Some((id, !self.inbox.get(id)?.entries.is_empty()));
-        let item = |(id, arrival): (Digest, Case)| MailItem {
+        let item = |(id, message): (Digest, Case)| MailItem {
             arrival: id,
-            kind: match arrival.mail.reply_to {
+            kind: match message.mail.reply_to {
                 None => ItemKind::Unknown,
-                Some(_) if arrival.mail.is_bounce => ItemKind::Bounce,
+                Some(_) if message.mail.is_bounce => ItemKind::Bounce,
                 Some(_) => ItemKind::Reply,
             },
-            case: arrival.mail.reply_to.and_then(case),
-            is_emergency: arrival.mail.is_emergency(),
-            title: arrival.title,
-            at: arrival.received_at,
+            case: message.mail.reply_to.and_then(case),
+            is_emergency: message.mail.is_emergency(),
+            title: message.title,
+            at: message.received_at,
         };
         self.inbox.select(is_wanted).into_iter().map(item).collect()
     }
@@ -388,13 +395,16 @@ fn is_unchecked_copy(stored: &Case, files: &[Vec<u8>]) -> bool {
 
 impl State {
     fn may_acknowledge(&mut self, address: &str, is_registered: bool, now: Timestamp) -> bool {
-        self.acknowledged.retain(|(at, ..)| now < at.plus(HOUR));
+        self.acknowledged.retain(|sent| now < sent.at.plus(HOUR));
         let recent = self.acknowledged.iter();
-        let to_address = recent.clone().filter(|(_, to, _)| to == address).count();
+        let to_address = recent
+            .clone()
+            .filter(|sent| sent.address == address)
+            .count();
         if is_registered {
             return to_address < ACKNOWLEDGEMENTS;
         }
-        let to_strangers = recent.filter(|(.., is_registered)| !is_registered).count();
+        let to_strangers = recent.filter(|sent| !sent.is_registered).count();
         to_address < STRANGERS_ACKNOWLEDGEMENTS && to_strangers < ACKNOWLEDGEMENTS
     }
 }

@@ -37,7 +37,7 @@ fn conflict(field: &str, code: &'static str, reason: &str) -> Problem {
 fn addressee<'a>(register: &'a Register, authority: &Name) -> Option<(&'a str, Language)> {
     let entry = register
         .authority(authority)
-        .filter(|it| it.status == AuthorityStatus::Active)?;
+        .filter(|entry| entry.status == AuthorityStatus::Active)?;
     let address = addresses(&entry.callback_contact).next()?;
     Some((address, mail_language(register, entry)))
 }
@@ -46,8 +46,8 @@ fn addressee<'a>(register: &'a Register, authority: &Name) -> Option<(&'a str, L
 /// which state the authority belongs to, and the entry's own word may be false.
 /// For a preservation that has been entered, the entry must also be in effect.
 async fn is_logged(desk: &Desk, entry: &AuthorityEntry, case: &Case) -> Result<bool, Problem> {
-    let places = desk.custodies.keys().copied().collect();
-    let logged = LoggedEntry::read(desk, entry, places).await?;
+    let jurisdictions = desk.custodies.keys().copied().collect();
+    let logged = LoggedEntry::read(desk, entry, jurisdictions).await?;
     let has_holds =
         case.notes.preservation && (case.confirm_holds_by.is_some() || !case.is_waiting());
     Ok(logged == LoggedEntry::Equal || (logged == LoggedEntry::Waiting && !has_holds))
@@ -56,9 +56,9 @@ async fn is_logged(desk: &Desk, entry: &AuthorityEntry, case: &Case) -> Result<b
 /// Returns an arrival that has no request, or is a preservation. The letters of any other belong to
 /// its requests.
 fn unentered(desk: &Call<Desk>, id: Digest) -> Result<Case, Problem> {
-    let arrival = own_case(desk, id)?;
-    if arrival.entries.is_empty() || arrival.notes.preservation {
-        return Ok(arrival);
+    let case = own_case(desk, id)?;
+    if case.entries.is_empty() || case.notes.preservation {
+        return Ok(case);
     }
     Err(conflict(
         "arrival",
@@ -87,13 +87,13 @@ pub(super) fn check(
         .ok_or_else(|| Problem::input("file", "malformed", "not a PDF of at most 16 MiB"))
 }
 
-pub(crate) async fn read(desk: Call<Desk>, of: OfArrivalLetter) -> Result<Stationery, Problem> {
-    let case = unentered(&desk, of.arrival)?;
+pub(crate) async fn read(desk: Call<Desk>, asked: OfArrivalLetter) -> Result<Stationery, Problem> {
+    let case = unentered(&desk, asked.arrival)?;
     let register = desk.register.get();
 
     // The page also offers a hold and a download, so it must not fail with one jurisdiction's
     // vaults.
-    let can_send = match register.authority(&of.authority) {
+    let can_send = match register.authority(&asked.authority) {
         Some(entry) if desk.config.mail.is_some() => {
             is_logged(&desk, entry, &case).await.unwrap_or(false)
         }
@@ -103,27 +103,32 @@ pub(crate) async fn read(desk: Call<Desk>, of: OfArrivalLetter) -> Result<Statio
     Ok(Stationery {
         letterhead: desk.config.letterhead.clone(),
         signatory: desk.config.signatory.clone(),
-        address: addressee(&register, &of.authority)
+        address: addressee(&register, &asked.authority)
             .filter(|_| can_send)
             .map(|(address, _)| address.to_owned()),
-        sent: case.mail.dispatches.into_iter().map(|it| it.mail).collect(),
+        sent: case
+            .mail
+            .dispatches
+            .into_iter()
+            .map(|dispatch| dispatch.mail)
+            .collect(),
     })
 }
 
 pub(crate) async fn send(
     desk: Call<Desk>,
-    of: OfArrivalLetter,
+    asked: OfArrivalLetter,
     new: NewMail,
 ) -> Result<Nothing, Problem> {
     check_connected(&desk)?;
-    let case = unentered(&desk, of.arrival)?;
+    let case = unentered(&desk, asked.arrival)?;
     if case.mail.dispatches.len() >= MAX_DISPATCHES {
         return Err(conflict("id", "length", "the case has 100 e-mails already"));
     }
 
     let register = desk.register.get();
-    let (language, file) = check(&register, &of.authority, &new)?;
-    if let Some(entry) = register.authority(&of.authority)
+    let (language, file) = check(&register, &asked.authority, &new)?;
+    if let Some(entry) = register.authority(&asked.authority)
         && !is_logged(&desk, entry, &case).await?
     {
         return Err(not_logged(entry));
@@ -141,7 +146,7 @@ pub(crate) async fn send(
             delivery: Delivery::Waiting,
             changed_at: now,
         },
-        subject: subject(language, &of.arrival.short()),
+        subject: subject(language, &asked.arrival.short()),
         text: format!("{}\n\n{sender}", language.of(LETTER)),
         in_reply_to: None,
         receipt: None,
@@ -152,7 +157,7 @@ pub(crate) async fn send(
     };
 
     let mailroom = desk.mailroom.clone();
-    desk.in_inbox(move |_| mailroom.post(of.arrival, dispatch, &file))
+    desk.in_inbox(move |_| mailroom.post(asked.arrival, dispatch, &file))
         .await?;
     Ok(Nothing {})
 }

@@ -51,16 +51,16 @@ impl LoggedEntry {
         }
     }
 
-    /// Asks the vaults of those `places` that the desk serves.
+    /// Asks the vaults of those `jurisdictions` that the desk serves.
     pub(super) async fn read(
         desk: &Desk,
         own: &AuthorityEntry,
-        places: BTreeSet<Jurisdiction>,
+        jurisdictions: BTreeSet<Jurisdiction>,
     ) -> Result<Self, Problem> {
         let mut result = Self::Missing;
-        for place in places {
-            if desk.custodies.contains_key(&place) {
-                let page = read_register_from(&desk.cluster, place, &own.name).await?;
+        for jurisdiction in jurisdictions {
+            if desk.custodies.contains_key(&jurisdiction) {
+                let page = read_register_from(&desk.cluster, jurisdiction, &own.name).await?;
                 result = result.max(Self::compare(own, &page.authorities, &page.changes));
             }
         }

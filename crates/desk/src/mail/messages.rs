@@ -123,9 +123,9 @@ pub(crate) async fn read(desk: Call<Desk>, asked: OfArrival) -> Result<Conversat
 }
 
 /// A request that was not entered from the inbox has no mail.
-pub(crate) async fn unread(desk: Call<Desk>, of: OfRequest) -> Result<UnreadMail, Problem> {
+pub(crate) async fn unread(desk: Call<Desk>, asked: OfRequest) -> Result<UnreadMail, Problem> {
     Ok(UnreadMail {
-        has_unread_mail: desk.inbox.look(|cases| cases.holds_back(of.request)),
+        has_unread_mail: desk.inbox.look(|cases| cases.holds_back(asked.request)),
     })
 }
 
@@ -178,7 +178,11 @@ pub(crate) async fn file(
         return Ok(FilingResult { case: None });
     }
 
-    let home = message.mail.reply_to.filter(|_| message.mail.is_aside);
+    let home = if message.mail.is_aside {
+        message.mail.reply_to
+    } else {
+        None
+    };
     let case = match filing.case.as_deref().filter(|number| !number.is_empty()) {
         Some(number) => Some(
             desk.inbox
@@ -192,7 +196,7 @@ pub(crate) async fn file(
         filing.action,
         FilingAction::Move | FilingAction::NewOrder | FilingAction::Discard
     );
-    let left = home.filter(|_| is_leaving);
+    let left = if is_leaving { home } else { None };
     check_reach(&desk, [id].into_iter().chain(case).chain(left))?;
 
     let stored = desk.inbox.get(case.unwrap_or(id));

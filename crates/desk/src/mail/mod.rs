@@ -51,13 +51,20 @@ pub(super) struct Mailroom {
 /// then change their e-mails.
 #[derive(Default)]
 struct State {
-    /// The acknowledgements of the last hour: their time, their address, and whether it is
-    /// registered.
-    acknowledged: Vec<(Timestamp, String, bool)>,
+    /// The acknowledgements of the last hour.
+    acknowledged: Vec<RecentAcknowledgement>,
     /// The time before which a deferred e-mail is not tried again.
     retry_at: BTreeMap<Digest, Timestamp>,
     /// The announcements to the provider's own people that have not been sent.
     announcements: Vec<Outgoing>,
+}
+
+/// An acknowledgement that counts towards the hourly limits.
+struct RecentAcknowledgement {
+    at: Timestamp,
+    address: String,
+    /// Whether the address is that of a registered authority.
+    is_registered: bool,
 }
 
 fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
@@ -85,7 +92,9 @@ impl Mailroom {
 
     /// Returns the faults for the desk's health.
     pub(super) fn faults(&self, now: Instant) -> Vec<String> {
-        let (failed, _) = self.inbox.measure(|it| it.open_failures().next().is_some());
+        let (failed, _) = self
+            .inbox
+            .measure(|case| case.open_failures().next().is_some());
         let failed =
             (failed > 0).then(|| format!("cases with an e-mail that was not sent: {failed}"));
         let faults = self.service_faults(now).into_iter().chain(failed);

@@ -40,7 +40,7 @@ impl Mailroom {
         let id = dispatch.mail.id;
         let now = dispatch.mail.at;
         // A repeated form is refused, and must not replace the attachment of the first.
-        let is_new = self.find_dispatch(|it| it.mail.id == id).is_none();
+        let is_new = self.find_dispatch(|known| known.mail.id == id).is_none();
         if is_new {
             self.inbox.write(arrival, &id.to_string(), file)?;
         }
@@ -57,8 +57,9 @@ impl Mailroom {
     /// subject.
     pub(crate) fn announce(&self, announcement: Outgoing) {
         let announcements = &mut lock(&self.state).announcements;
-        announcements
-            .retain(|it| (&it.to, &it.subject) != (&announcement.to, &announcement.subject));
+        announcements.retain(|unsent| {
+            (&unsent.to, &unsent.subject) != (&announcement.to, &announcement.subject)
+        });
         announcements.push(announcement);
     }
 
@@ -77,7 +78,7 @@ impl Mailroom {
                     .announcements
                     .retain(|announcement| announcement.id != id);
 
-                if let Some((arrival, _)) = self.find_dispatch(|it| it.mail.id == id) {
+                if let Some((arrival, _)) = self.find_dispatch(|dispatch| dispatch.mail.id == id) {
                     let delivery = match outcome {
                         Outcome::Accepted => Delivery::Sent,
                         _ => Delivery::Failed,
@@ -88,7 +89,7 @@ impl Mailroom {
         }
 
         while let Some((arrival, late)) =
-            self.find_dispatch(|it| it.is_waiting() && it.expires_at() <= now)
+            self.find_dispatch(|dispatch| dispatch.is_waiting() && dispatch.expires_at() <= now)
         {
             self.advance(arrival, late.mail.id, Delivery::Failed, now)?;
         }
@@ -102,16 +103,19 @@ impl Mailroom {
         let next = self.inbox.look(|cases| {
             cases
                 .dispatches()
-                .filter(|(case, it)| {
-                    it.is_waiting() && is_due(&it.mail.id) && !cases.is_held_back(*case, it)
+                .filter(|(case, dispatch)| {
+                    dispatch.is_waiting()
+                        && is_due(&dispatch.mail.id)
+                        && !cases.is_held_back(*case, dispatch)
                 })
                 .min_by_key(|(_, dispatch)| dispatch.expires_at())
                 .map(|(case, dispatch)| (case, dispatch.clone()))
         });
-        let Some((arrival, Dispatch { mail, .. })) =
-            next.as_ref().filter(|_| announcement.is_none())
-        else {
+        if announcement.is_some() {
             return Ok(announcement.cloned());
+        }
+        let Some((arrival, Dispatch { mail, .. })) = &next else {
+            return Ok(None);
         };
 
         let id = mail.id;

@@ -72,7 +72,7 @@ async fn receive(
         && files.iter().map(Vec::len).sum::<usize>() <= ORIGINALS_BYTES
         && texts
             .chain(&mail.message_id)
-            .all(|it| it.len() < TEXT_BYTES)
+            .all(|text| text.len() < TEXT_BYTES)
         && mail.references.len().max(mail.receipts.len()) <= MAX_REFERENCES;
     if !is_within_limits {
         let reason = "the e-mail has too many files or references, or too long a title";

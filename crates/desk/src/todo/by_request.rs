@@ -36,10 +36,11 @@ fn tasks_of(request: &OpenRequest, now: Timestamp) -> Vec<Task> {
             due,
             overdue: due.0 <= now,
             emergency: standing.is_emergency,
-            contact: request
-                .contact
-                .clone()
-                .filter(|_| Duty::from(kind).needs_contact()),
+            contact: if Duty::from(kind).needs_contact() {
+                request.contact.clone()
+            } else {
+                None
+            },
         })
     };
 

@@ -115,8 +115,8 @@ impl Desk {
     async fn whole_case(&self, viewer: &Viewer, id: Digest) -> Result<Option<CaseTasks>, Problem> {
         let case = self.inbox.get(id).ok_or_else(no_such_arrival)?;
         let mut keys = case.request_keys();
-        keys.retain(|(place, request)| {
-            viewer.is_clerk_in(*place) && !case.mail.versions.is_replaced(*request)
+        keys.retain(|(jurisdiction, request)| {
+            viewer.is_clerk_in(*jurisdiction) && !case.mail.versions.is_replaced(*request)
         });
         let mut requests = Vec::new();
         for (_, request) in self.read_in_full(&keys).await {
@@ -134,7 +134,7 @@ fn first_requests(list: &TodoList) -> Vec<RequestKey> {
         .iter()
         .flat_map(|case| &case.tasks)
         .filter_map(|task| task.request)
-        .map(|of| (of.jurisdiction, of.request))
+        .map(|asked| (asked.jurisdiction, asked.request))
         .filter(|request| seen.insert(*request))
         .take(REQUESTS_AT_ONCE)
         .collect()
@@ -195,14 +195,16 @@ pub(super) async fn of_arrival(desk: Call<Desk>, asked: OfArrival) -> Result<Cas
 }
 
 /// A member of the rights panel gets only the request itself, and only the panel's task.
-pub(super) async fn of_request(desk: Call<Desk>, of: OfRequest) -> Result<CaseTasks, Problem> {
-    desk.home_shard(of.jurisdiction).await?;
+pub(super) async fn of_request(desk: Call<Desk>, asked: OfRequest) -> Result<CaseTasks, Problem> {
+    desk.home_shard(asked.jurisdiction).await?;
     let viewer = desk.viewer(&desk.caller)?;
-    let arrival = desk.inbox.entered_from(of.request).into_iter().next();
-    if let Some(id) = arrival.filter(|_| viewer.is_clerk_in(of.jurisdiction)) {
+    let arrival = desk.inbox.entered_from(asked.request).into_iter().next();
+    if let Some(id) = arrival
+        && viewer.is_clerk_in(asked.jurisdiction)
+    {
         return desk.whole_case(&viewer, id).await?.ok_or_else(not_yours);
     }
-    let view = read_request(&desk.cluster, of.jurisdiction, of.request).await?;
+    let view = read_request(&desk.cluster, asked.jurisdiction, asked.request).await?;
     let request = desk.whole_request(&view);
-    Ok(desk.listing(&viewer, clock::now()).lone_case(&request).0)
+    Ok(desk.listing(&viewer, clock::now()).lone_case(&request).case)
 }

@@ -43,9 +43,9 @@ impl Viewer {
 
     /// Any clerk may see a case until it is entered.
     fn may_see(&self, case: &Case) -> bool {
-        let mut places = case.entries.iter().map(|entry| entry.jurisdiction);
+        let mut jurisdictions = case.entries.iter().map(|entry| entry.jurisdiction);
         (case.entries.is_empty() && !self.as_clerk.is_empty())
-            || places.any(|place| self.is_clerk_in(place))
+            || jurisdictions.any(|jurisdiction| self.is_clerk_in(jurisdiction))
     }
 }
 
@@ -106,11 +106,15 @@ impl Listing<'_> {
                 Scope::Open => self.inbox.entered_from(id).into_iter().next(),
             };
 
-            if let Some(case) = arrival.filter(|_| self.viewer.is_clerk_in(jurisdiction)) {
+            if let Some(case) = arrival
+                && self.viewer.is_clerk_in(jurisdiction)
+            {
                 parts.entry(case).or_default().push(request);
             } else {
-                let (case, is_open) = self.lone_case(request);
-                listed.extend((is_open || scope != Scope::Open).then_some(case));
+                let lone = self.lone_case(request);
+                if lone.is_open || scope != Scope::Open {
+                    listed.push(lone.case);
+                }
             }
         }
 
@@ -149,8 +153,8 @@ impl Listing<'_> {
     }
 
     /// Builds the case of a request that was entered without the inbox, or that the viewer sees
-    /// only as a member of the rights panel. The flag says whether it belongs on the viewer's list.
-    pub(super) fn lone_case(&self, request: &OpenRequest) -> (CaseTasks, bool) {
+    /// only as a member of the rights panel.
+    pub(super) fn lone_case(&self, request: &OpenRequest) -> LoneCase {
         let (jurisdiction, id) = request.key();
         let mut state = phase_of_request(&request.standing, self.now);
         if !self.viewer.is_clerk_in(jurisdiction) {
@@ -158,19 +162,31 @@ impl Listing<'_> {
             state
                 .tasks
                 .retain(|task| is_on_panel && task.duty.actor() == Actor::Panel);
-            state.due = state.due.filter(|_| !state.tasks.is_empty());
+            if state.tasks.is_empty() {
+                state.due = None;
+            }
         }
 
         let is_open = state.is_open();
         let mut listed = describe(state, &[request], request.received_at.0);
         let arrival = self.inbox.entered_from(id).into_iter().next();
         listed.number = arrival.unwrap_or(Digest(id.0)).short();
-        listed.phase = listed
-            .phase
-            .filter(|_| self.viewer.is_clerk_in(jurisdiction));
+        if !self.viewer.is_clerk_in(jurisdiction) {
+            listed.phase = None;
+        }
 
-        (listed, is_open)
+        LoneCase {
+            case: listed,
+            is_open,
+        }
     }
+}
+
+/// A request that is shown as a case of its own.
+pub(super) struct LoneCase {
+    pub(super) case: CaseTasks,
+    /// Whether it belongs on the viewer's list.
+    is_open: bool,
 }
 
 /// Converts where a case stands for the reply, and adds what its requests say.
@@ -190,9 +206,11 @@ fn describe(state: CaseState, parts: &[&OpenRequest], at: Timestamp) -> CaseTask
         let part = parts
             .iter()
             .find(|part| task.request == Some(part.standing.of));
-        task.contact = part
-            .filter(|_| task.duty.needs_contact())
-            .and_then(|part| part.contact.clone());
+        task.contact = if task.duty.needs_contact() {
+            part.and_then(|part| part.contact.clone())
+        } else {
+            None
+        };
     }
 
     if let Some(latest) = parts.iter().max_by_key(|part| part.received_at) {

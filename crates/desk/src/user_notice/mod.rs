@@ -53,23 +53,22 @@ fn vaults_not_told(reason: &str) -> Problem {
     Problem::new(status, "secrecy", "vaults_not_told", reason)
 }
 
-fn has_request(arrival: &Case, of: OfRequest) -> bool {
-    arrival
-        .entries
+fn has_request(case: &Case, asked: OfRequest) -> bool {
+    case.entries
         .iter()
-        .any(|entry| entry.jurisdiction == of.jurisdiction && entry.request == of.request)
+        .any(|entry| entry.jurisdiction == asked.jurisdiction && entry.request == asked.request)
 }
 
 impl Desk {
     /// Returns an arrival with at least one request, if the caller works in all its jurisdictions.
     fn own_case(&self, caller: &Identity, id: Digest) -> Result<Case, Problem> {
-        let arrival = self
+        let case = self
             .inbox
             .get(id)
-            .filter(|it| !it.entries.is_empty())
+            .filter(|case| !case.entries.is_empty())
             .ok_or_else(no_case)?;
-        if covers(&self.reach(caller, Post::Clerk)?, &arrival) {
-            return Ok(arrival);
+        if covers(&self.reach(caller, Post::Clerk)?, &case) {
+            return Ok(case);
         }
         Err(forbidden(
             "the order has a request in a jurisdiction in which you are not a clerk",
@@ -78,9 +77,9 @@ impl Desk {
 
     /// Reads a case's requests from the vaults, and stores what follows for its notice.
     async fn refresh_notice(&self, id: Digest) -> Result<(Findings, Users), Problem> {
-        let arrival = self.inbox.get(id).ok_or_else(no_such_arrival)?;
+        let case = self.inbox.get(id).ok_or_else(no_such_arrival)?;
         let mut parts = Vec::new();
-        for entry in &arrival.entries {
+        for entry in &case.entries {
             let view = find_request(&self.cluster, entry.jurisdiction, entry.request).await?;
 
             // The id covers the request's subjects, so a vault cannot have another user told.
@@ -106,11 +105,7 @@ impl Desk {
                 is_settled_in_history,
                 is_lost: false,
             };
-            parts.extend(
-                arrival
-                    .notice
-                    .lost_parts(entry.request, &part, clock::now()),
-            );
+            parts.extend(case.notice.lost_parts(entry.request, &part, clock::now()));
             parts.push(part);
         }
 
@@ -127,8 +122,8 @@ impl Desk {
         let extended = self.inbox.look(|cases| cases.extended_elsewhere(id));
         findings.secret_until = findings.secret_until.max(extended);
 
-        let users = Users::new(&parts, |place| {
-            Some(&self.custodies.get(&place)?.pseudonyms)
+        let users = Users::new(&parts, |jurisdiction| {
+            Some(&self.custodies.get(&jurisdiction)?.pseudonyms)
         });
         let copies = DisclosureCopy::of_parts(&parts);
         self.change(id, Change::Reviewed(findings.clone(), copies))
@@ -142,15 +137,15 @@ impl Desk {
         if view.case.is_some() || !keeps_state {
             return Ok(false);
         }
-        let of = OfRequest {
+        let asked = OfRequest {
             jurisdiction: view.request.jurisdiction,
             request: view.id,
         };
-        let events = history::events(&self.cluster, of, &Signers::default()).await?;
+        let events = history::events(&self.cluster, asked, &Signers::default()).await?;
         let settled = Some(Stated::NoticeSettled.as_str());
         Ok(events
             .iter()
-            .any(|it| it.what == "stated" && it.outcome.as_deref() == settled))
+            .any(|event| event.what == "stated" && event.outcome.as_deref() == settled))
     }
 
     /// Updates the notice of every case that may have changed, and closes the cases that are over.
@@ -159,12 +154,11 @@ impl Desk {
         let now = clock::now();
 
         // This makes up for an outage, an upgrade or a restore. Cancellations are repeated too.
-        let extended = self.inbox.collect(|id, arrival| {
-            arrival
-                .notice
+        let extended = self.inbox.collect(|id, case| {
+            case.notice
                 .extensions
                 .iter()
-                .any(|it| now < it.until.0)
+                .any(|extension| now < extension.until.0)
                 .then_some(id)
         });
 
@@ -174,8 +168,7 @@ impl Desk {
             }
         }
 
-        self.refresh_where(|arrival| arrival.needs_findings(now))
-            .await;
+        self.refresh_where(|case| case.needs_findings(now)).await;
     }
 
     /// Tells the vaults until when the secrecy of a case's requests is extended. A jurisdiction
@@ -197,7 +190,12 @@ impl Desk {
                 .inbox
                 .look(|cases| cases.extended_until(*id))
                 .unwrap_or_default();
-            for entry in self.inbox.get(*id).map(|it| it.entries).unwrap_or_default() {
+            for entry in self
+                .inbox
+                .get(*id)
+                .map(|case| case.entries)
+                .unwrap_or_default()
+            {
                 let sent =
                     match find_request(&self.cluster, entry.jurisdiction, entry.request).await {
                         Ok(Some(view)) => {
@@ -224,14 +222,12 @@ impl Desk {
     }
 
     /// Updates the notice of a request's case at once, because a clerk has just worked on it.
-    pub(super) async fn refresh_notice_of(&self, of: OfRequest) {
-        self.refresh_where(|arrival| has_request(arrival, of)).await;
+    pub(super) async fn refresh_notice_of(&self, asked: OfRequest) {
+        self.refresh_where(|case| has_request(case, asked)).await;
     }
 
     async fn refresh_where(&self, is_wanted: impl Fn(&Case) -> bool + Send) {
-        let ids = self
-            .inbox
-            .collect(|id, arrival| is_wanted(arrival).then_some(id));
+        let ids = self.inbox.collect(|id, case| is_wanted(case).then_some(id));
         let mut failures = 0;
         for id in ids {
             failures += usize::from(self.refresh_notice(id).await.is_err());
@@ -242,11 +238,11 @@ impl Desk {
     }
 
     /// Returns the end of a request's extended secrecy, unless that has passed.
-    fn extension_of(&self, of: OfRequest) -> Option<Timestamp> {
+    fn extension_of(&self, asked: OfRequest) -> Option<Timestamp> {
         self.inbox
             .look(|cases| {
                 cases
-                    .entered_from(of.request)
+                    .entered_from(asked.request)
                     .filter_map(|id| cases.extended_until(id))
                     .max()
             })
@@ -255,8 +251,8 @@ impl Desk {
 
     /// Refuses to settle a request's notice during an extension, of which the vaults may not know
     /// yet.
-    pub(super) fn check_not_extended(&self, of: OfRequest) -> Result<(), Problem> {
-        self.extension_of(of)
+    pub(super) fn check_not_extended(&self, asked: OfRequest) -> Result<(), Problem> {
+        self.extension_of(asked)
             .map_or(Ok(()), |_| Err(problem(Refused::SECRET)))
     }
 
@@ -310,43 +306,49 @@ impl Desk {
 pub(super) async fn read(desk: Call<Desk>, asked: OfArrival) -> Result<NoticeCase, Problem> {
     desk.own_case(&desk.caller, asked.arrival)?;
     let (findings, users) = desk.refresh_notice(asked.arrival).await?;
-    let arrival = desk.own_case(&desk.caller, asked.arrival)?;
+    let case = desk.own_case(&desk.caller, asked.arrival)?;
     let now = clock::now();
-    let record = &arrival.notice;
-    let reported = |report| record.reports.values().filter(|it| **it == report).count();
-    let mut case = NoticeCase::default();
-    case.stage = arrival.notice_stage(now);
-    case.assignee.clone_from(&arrival.assignee);
+    let record = &case.notice;
+    let reported = |report| {
+        record
+            .reports
+            .values()
+            .filter(|known| **known == report)
+            .count()
+    };
+    let mut reply = NoticeCase::default();
+    reply.stage = case.notice_stage(now);
+    reply.assignee.clone_from(&case.assignee);
 
-    case.due = arrival
+    reply.due = case
         .notice_due(desk.config.notice_time(), now)
         .map(Into::into);
-    case.secret_until = arrival.secret_until().map(Into::into);
-    case.extensions.clone_from(&record.extensions);
-    case.restored_from = desk
+    reply.secret_until = case.secret_until().map(Into::into);
+    reply.extensions.clone_from(&record.extensions);
+    reply.restored_from = desk
         .inbox
         .look(|cases| cases.unchecked_since(asked.arrival))
         .map(Into::into);
 
-    case.can_confirm = arrival.confirmable(now).is_ok() && case.restored_from.is_none();
-    case.waiting = count(record.waiting().len());
-    case.delivered = count(reported(Some(true)));
-    case.undeliverable = count(reported(Some(false)));
-    case.stopped = count(reported(None)).saturating_sub(case.waiting);
-    case.kept_until = arrival
+    reply.can_confirm = case.confirmable(now).is_ok() && reply.restored_from.is_none();
+    reply.waiting = count(record.waiting().len());
+    reply.delivered = count(reported(Some(true)));
+    reply.undeliverable = count(reported(Some(false)));
+    reply.stopped = count(reported(None)).saturating_sub(reply.waiting);
+    reply.kept_until = case
         .closed_at
         .map(|at| at.plus(desk.config.kept_time()).into());
 
     if let Some(confirmation) = &record.confirmation {
-        case.confirmed_by = Some(confirmation.by.clone());
-        case.confirmed_at = Some(confirmation.at.into());
-        case.skipped = count(confirmation.skipped);
+        reply.confirmed_by = Some(confirmation.by.clone());
+        reply.confirmed_at = Some(confirmation.at.into());
+        reply.skipped = count(confirmation.skipped);
     }
 
     if let Some(order) = &findings.disclosed {
-        case.authority = title(&desk.register.get(), &order.authority);
-        case.reference.clone_from(&order.reference);
-        if case.can_confirm {
+        reply.authority = title(&desk.register.get(), &order.authority);
+        reply.reference.clone_from(&order.reference);
+        if reply.can_confirm {
             let kinds: BTreeSet<Category> = users
                 .named
                 .values()
@@ -354,15 +356,15 @@ pub(super) async fn read(desk: Call<Desk>, asked: OfArrival) -> Result<NoticeCas
                 .flatten()
                 .copied()
                 .collect();
-            case.texts = desk.notice_texts(order, &Vec::from_iter(kinds));
-            case.unnamed = count(users.unnamed.len());
-            case.accounts = users.named.into_keys().collect();
+            reply.texts = desk.notice_texts(order, &Vec::from_iter(kinds));
+            reply.unnamed = count(users.unnamed.len());
+            reply.accounts = users.named.into_keys().collect();
         }
     }
 
-    case.lost = findings.lost;
-    case.unsettled = findings.unsettled;
-    Ok(case)
+    reply.lost = findings.lost;
+    reply.unsettled = findings.unsettled;
+    Ok(reply)
 }
 
 /// Records the extension before it tells the vaults, so that it stops notices during an outage too.
@@ -386,8 +388,8 @@ pub(super) async fn cancel_extension(
 ) -> Result<Nothing, Problem> {
     desk.own_case(&desk.caller, asked.arrival)?;
     let by = desk.caller.id.clone();
-    let place = cancelled.extension as usize;
-    desk.change(asked.arrival, Change::ExtensionCancelled(place, by))
+    let index = cancelled.extension as usize;
+    desk.change(asked.arrival, Change::ExtensionCancelled(index, by))
         .await?;
     desk.send_extension(asked.arrival).await?;
     Ok(Nothing {})
@@ -398,15 +400,26 @@ fn name_users(desk: &Desk, mut users: Users, list: &str) -> Result<Users, Proble
     let list = BASE64_STANDARD
         .decode(list)
         .map_err(|_| Problem::input("list", "malformed", "not base64"))?;
-    let places: BTreeSet<_> = users.unnamed.keys().map(|(place, _)| *place).collect();
-    for place in places {
+    let jurisdictions: BTreeSet<_> = users
+        .unnamed
+        .keys()
+        .map(|(jurisdiction, _)| *jurisdiction)
+        .collect();
+    for jurisdiction in jurisdictions {
         let wanted = users
             .unnamed
             .keys()
-            .filter_map(|(of, subject)| (*of == place).then_some(*subject))
+            .filter_map(|(found_in, subject)| (*found_in == jurisdiction).then_some(*subject))
             .collect();
-        let looked = look_in(list.clone(), &desk.custody(place)?.pseudonyms, wanted);
-        users.name(place, looked.map_err(|it| unusable_list(&it))?.accounts);
+        let looked = look_in(
+            list.clone(),
+            &desk.custody(jurisdiction)?.pseudonyms,
+            wanted,
+        );
+        users.name(
+            jurisdiction,
+            looked.map_err(|error| unusable_list(&error))?.accounts,
+        );
     }
     Ok(users)
 }
@@ -465,7 +478,12 @@ pub(super) async fn fetch(desk: Call<Desk>, _: Nothing) -> Result<UserNotices, P
     let mut reply = UserNotices::default();
     reply.notices = confirmed
         .iter()
-        .flat_map(|it| it.waiting.iter().map(|user| (&it.order, user)))
+        .flat_map(|confirmation| {
+            confirmation
+                .waiting
+                .iter()
+                .map(|user| (&confirmation.order, user))
+        })
         .take(NOTICES_AT_ONCE)
         .map(|(order, user)| {
             let mut notice = UserNotice::default();
@@ -493,7 +511,7 @@ pub(super) async fn report(
     let notice = asked.notice;
     let id = desk
         .inbox
-        .collect(|id, arrival| arrival.notice.reports.contains_key(&notice).then_some(id))
+        .collect(|id, case| case.notice.reports.contains_key(&notice).then_some(id))
         .pop()
         .ok_or_else(|| Problem::missing("notice", "the desk does not have it"))?;
     desk.change(id, Change::NoticeReported(notice, delivery.delivered))
