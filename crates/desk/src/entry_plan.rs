@@ -3,7 +3,7 @@
 //! sent next.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::{Arc, Mutex, PoisonError, Weak};
+use std::sync::{Arc, Mutex, Weak};
 use std::time::{Duration, Instant};
 
 use axum::http::StatusCode;
@@ -27,6 +27,7 @@ use super::entering::{EnterIn, Preparation};
 use super::entry_reply::{EntryOutcome, EntryOutcomes, EntryReply, read_order};
 use super::found::enter_people;
 use super::preservations::own_case;
+use crate::locks::lock;
 
 /// The pause before an unfinished plan is tried again. It doubles after each failure, up to the
 /// longest.
@@ -44,7 +45,7 @@ pub(super) struct Turns(Mutex<BTreeMap<Digest, Weak<tokio::sync::Mutex<()>>>>);
 
 impl Turns {
     fn for_case(&self, id: Digest) -> Arc<tokio::sync::Mutex<()>> {
-        let mut turns = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut turns = lock(&self.0);
         turns.retain(|_, turn| turn.strong_count() > 0);
         let turn = turns.get(&id).and_then(Weak::upgrade).unwrap_or_default();
         turns.insert(id, Arc::downgrade(&turn));

@@ -3,7 +3,7 @@
 //! stored.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::sync::{Mutex, MutexGuard};
 
 use bailiwick_case::{PartChange, RequestKey};
 use bailiwick_client::Cluster;
@@ -14,6 +14,7 @@ use bailiwick_types::RequestState;
 use futures::future::join_all;
 
 use super::inbox::Inbox;
+use crate::locks::lock;
 
 /// The maximum number of requests that are read from the vaults at a time.
 const READS_PER_REFRESH: usize = 64;
@@ -37,7 +38,7 @@ fn has_lost_order(view: &RequestView) -> bool {
 
 impl LastViews {
     fn lock(&self) -> MutexGuard<'_, BTreeMap<RequestKey, RequestView>> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        lock(&self.0)
     }
 
     /// Returns the requests whose reply is due, and which are not known to have ended.

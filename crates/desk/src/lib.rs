@@ -22,7 +22,7 @@
 //! shared    access entry_reply further_parts inbox_keys last_views others_requests own_register
 //!           repetitions voided
 //! store     inbox
-//! base      compat config texts
+//! base      compat config locks texts
 //! ```
 
 mod access;
@@ -48,6 +48,7 @@ mod inbox;
 mod inbox_keys;
 mod last_views;
 mod letters;
+mod locks;
 mod mail;
 mod missing_parts;
 mod objections;
@@ -76,7 +77,7 @@ mod yearly_report;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::atomic::AtomicBool;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
 use anyhow::Context;
@@ -439,11 +440,7 @@ impl Health for Desk {
             .into_iter()
             .map(|jurisdiction| format!("{jurisdiction}: no vault leads its requests"));
 
-        let backup = self
-            .backup
-            .lock()
-            .unwrap_or_else(PoisonError::into_inner)
-            .fault();
+        let backup = locks::lock(&self.backup).fault();
 
         let mail = self.config.mail.iter();
         self.source

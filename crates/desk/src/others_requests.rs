@@ -7,7 +7,7 @@
 //! keeps no state on disk, and starts from the beginning after a restart.
 
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::Duration;
 
 use bailiwick_api::desk::EnteredRequest;
@@ -22,6 +22,7 @@ use bailiwick_types::{Jurisdiction, RequestId, RequestState, Timestamp};
 
 use super::Desk;
 use super::inbox::Inbox;
+use crate::locks::lock;
 
 /// The number of requests fetched at a time while scanning all requests of a jurisdiction.
 const PAGE: u32 = 500;
@@ -125,7 +126,7 @@ impl Scan {
 
 impl OthersRequests {
     fn lock(&self) -> MutexGuard<'_, BTreeMap<Jurisdiction, Scan>> {
-        self.seen.lock().unwrap_or_else(PoisonError::into_inner)
+        lock(&self.seen)
     }
 
     /// Returns the requests whose records are ready for one of the desk's recipients. It leaves out

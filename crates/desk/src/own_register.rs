@@ -3,7 +3,7 @@
 //! register.
 
 use std::path::PathBuf;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex};
 
 use arc_swap::ArcSwap;
 use bailiwick_api::desk::{AuthorityCard, AuthorityCards, CardSearch};
@@ -20,6 +20,7 @@ use bailiwick_types::{Jurisdiction, Name};
 use futures::future::join_all;
 
 use super::Desk;
+use crate::locks::lock;
 
 /// The register file that the desk's configuration names. Without one, the register is empty.
 pub(super) struct OwnRegister {
@@ -56,7 +57,7 @@ impl OwnRegister {
 
     fn index(&self) -> Arc<SearchIndex> {
         let register = self.get();
-        let mut index = self.index.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut index = lock(&self.index);
         if !Arc::ptr_eq(&index.register, &register) {
             *index = Arc::new(SearchIndex::new(register));
         }

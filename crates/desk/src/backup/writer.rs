@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, ensure};
@@ -19,6 +19,7 @@ use super::{
 };
 use crate::config::DeskBackupSection;
 use crate::inbox::{Changed, Inbox, OWN_ID};
+use crate::locks::lock;
 
 const DAY: Duration = Duration::from_secs(86_400);
 /// How long one update may take. The first of a day copies the whole inbox.
@@ -106,9 +107,9 @@ pub(crate) async fn keep_writing(
 ) {
     let pause = Duration::from_secs(section.every_seconds.into());
     let mut writer = Writer::new(section, data, inbox);
-    let lock = || health.lock().unwrap_or_else(PoisonError::into_inner);
+
     loop {
-        lock().busy_since = Some(Instant::now());
+        lock(&health).busy_since = Some(Instant::now());
         let update = tokio::task::spawn_blocking(move || (writer.update(clock::now()), writer));
         let Ok((outcome, returned)) = update.await else {
             return;
@@ -120,7 +121,7 @@ pub(crate) async fn keep_writing(
             tracing::error!("{failure}");
         }
 
-        *lock() = BackupHealth {
+        *lock(&health) = BackupHealth {
             busy_since: None,
             failure,
         };

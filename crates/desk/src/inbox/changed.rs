@@ -1,12 +1,13 @@
 //! Remembers which cases have changed, so that the backup need not copy the others again.
 
 use std::collections::BTreeSet;
-use std::sync::{MutexGuard, PoisonError};
+use std::sync::MutexGuard;
 
 use bailiwick_case::Cases;
 use bailiwick_types::{Digest, RequestId};
 
 use super::Inbox;
+use crate::locks::lock;
 
 /// Cases and lone parts that have been saved or deleted.
 #[derive(Default)]
@@ -29,7 +30,7 @@ impl Changed {
 impl Inbox {
     /// The caller must have locked the cases.
     pub(super) fn changed(&self) -> MutexGuard<'_, Changed> {
-        self.changed.lock().unwrap_or_else(PoisonError::into_inner)
+        lock(&self.changed)
     }
 
     /// Reads the cases like [`Self::look`], with what has changed since the last such call. Only

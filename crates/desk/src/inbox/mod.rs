@@ -30,7 +30,7 @@ mod tests;
 
 use std::io;
 use std::path::PathBuf;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard};
 
 use arc_swap::ArcSwap;
 use bailiwick_case::correspondence::MailRecord;
@@ -41,6 +41,8 @@ use bailiwick_intake::superseded;
 use bailiwick_threshold::{DecapsulationKey, hpke};
 use bailiwick_types::limits::ORDER_BYTES;
 use bailiwick_types::{Digest, Jurisdiction, RequestId, Timestamp};
+
+use crate::locks::lock;
 
 pub(super) use changed::Changed;
 pub(super) use effects::{not_saved, problem};
@@ -91,7 +93,7 @@ impl Inbox {
     }
 
     fn lock(&self) -> MutexGuard<'_, Cases> {
-        self.contents.lock().unwrap_or_else(PoisonError::into_inner)
+        lock(&self.contents)
     }
 
     /// Reads the cases. Every change waits meanwhile, and `read` must not use the inbox.
@@ -124,7 +126,7 @@ impl Inbox {
         received_at: Timestamp,
         contents: &[Vec<u8>],
     ) -> io::Result<Option<Digest>> {
-        let _adding = self.adding.lock().unwrap_or_else(PoisonError::into_inner);
+        let _adding = lock(&self.adding);
         let files: Vec<Digest> = contents.iter().map(|file| sha256(file)).collect();
         if let Some((id, _)) = self.latest_with_files(&files)
             && Some(id) != finished
@@ -170,7 +172,7 @@ impl Inbox {
         contents: &[Vec<u8>],
         mail: MailRecord,
     ) -> io::Result<bool> {
-        let _adding = self.adding.lock().unwrap_or_else(PoisonError::into_inner);
+        let _adding = lock(&self.adding);
         let files: Vec<Digest> = contents.iter().map(|file| sha256(file)).collect();
         let (known, _) = self.measure(|known| known.has_files(&files));
         Ok(known > 0 || self.insert(id, title, received_at, contents, mail)?)
@@ -186,7 +188,7 @@ impl Inbox {
         contents: &[Vec<u8>],
         mail: MailRecord,
     ) -> io::Result<bool> {
-        let _adding = self.adding.lock().unwrap_or_else(PoisonError::into_inner);
+        let _adding = lock(&self.adding);
         self.insert(id, title, received_at, contents, mail)
     }
 

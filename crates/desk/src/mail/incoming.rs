@@ -18,7 +18,8 @@ use bailiwick_policy::vocabulary::AuthorityStatus;
 use bailiwick_policy::{AuthorityEntry, Register};
 use bailiwick_types::{Digest, Name, Timestamp};
 
-use super::{Mailroom, RecentAcknowledgement, State, lock};
+use super::{Mailroom, RecentAcknowledgement, State};
+use crate::locks::lock;
 
 /// The maximum number of open arrivals that anybody could have sent. They can take only half of the
 /// 1,000 places for waiting arrivals.

@@ -17,11 +17,12 @@ use bailiwick_service::access::forbidden;
 use bailiwick_service::http::{Call, Problem};
 use bailiwick_types::{Digest, Timestamp};
 
-use super::{Mailroom, lock};
+use super::Mailroom;
 use crate::Desk;
 use crate::access::Reach;
 use crate::arrivals::no_such_arrival;
 use crate::inbox::{Inbox, problem};
+use crate::locks::lock;
 use crate::order_case::covers;
 
 impl Inbox {

@@ -25,13 +25,14 @@ mod tests;
 pub(super) mod vaults;
 
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
 use bailiwick_casework::mail::service::Outgoing;
 use bailiwick_types::{Digest, Timestamp};
 
 use super::inbox::Inbox;
+use crate::locks::lock;
 
 /// How long the mail service may be silent. It calls every few seconds, unless `sendmail` keeps it
 /// waiting for up to a minute.
@@ -65,10 +66,6 @@ struct RecentAcknowledgement {
     address: String,
     /// Whether the address is that of a registered authority.
     is_registered: bool,
-}
-
-fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
-    mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
 impl Mailroom {

@@ -11,7 +11,8 @@ use bailiwick_casework::mail::service::{Outcome, Outgoing, Report};
 use bailiwick_types::{Digest, Timestamp};
 use base64::prelude::{BASE64_STANDARD, Engine};
 
-use super::{Mailroom, lock};
+use super::Mailroom;
+use crate::locks::lock;
 use crate::texts::outgoing as text;
 
 pub(super) const RETRY_AFTER: Duration = Duration::from_secs(30);
