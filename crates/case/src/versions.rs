@@ -200,7 +200,7 @@ impl Case {
         let announced = versions
             .missing
             .iter()
-            .map(|(place, is_search)| PartStanding::missing(*place, *is_search));
+            .map(|(jurisdiction, is_search)| PartStanding::missing(*jurisdiction, *is_search));
         let parts: Vec<PartStanding> = entered.chain(announced).collect();
         standing(&versions.whereabouts, &parts, false)
     }

@@ -113,7 +113,7 @@ impl EntryPlaces {
         let others: &[Jurisdiction] = if self.accounts.is_empty() {
             &[]
         } else {
-            &self.others[..]
+            &self.others
         };
         others
             .iter()

@@ -89,9 +89,11 @@ pub(super) async fn coverage(
             holds = read_holds(&desk.cluster, *jurisdiction).await?;
             holds.retain(|hold| is_of_order(hold, parameters.arrival, &asked.authority));
             let requests = case.request_keys();
-            let of_case = case.searches.iter();
+
             searches.extend(
-                of_case.filter(|search| requests.contains(&(*jurisdiction, search.request))),
+                case.searches
+                    .iter()
+                    .filter(|search| requests.contains(&(*jurisdiction, search.request))),
             );
         }
 

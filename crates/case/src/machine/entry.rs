@@ -48,7 +48,7 @@ impl Work<'_> {
             cancelled()
                 .map(|other| other.jurisdiction)
                 .chain(stopping)
-                .all(|place| place != step.jurisdiction)
+                .all(|jurisdiction| jurisdiction != step.jurisdiction)
         };
         effects.extend(case.planned().filter(is_free).cloned().map(Effect::Submit));
         self.effects.extend(effects);
@@ -178,13 +178,15 @@ impl Work<'_> {
             let is_current = case.mail.versions.count() == entry.corrections;
 
             // An older plan must not replace the text that has just been entered.
-            if let Some((change, text)) = change.zip(text).filter(|_| is_current) {
+            if is_current && let Some((change, text)) = change.zip(text) {
                 case.cancel_steps(&change, |step| step.order != text);
             }
 
             case.mail.requests.insert(request.1);
             let versions = &mut case.mail.versions;
-            versions.signed.extend(entry.is_signed.then_some(request.1));
+            if entry.is_signed {
+                versions.signed.insert(request.1);
+            }
             versions.note_entry(entry.corrections, entry.order.as_ref().map(|_| request));
             if is_current && !case.notes.preservation {
                 entry.places.add_to(request.0, &mut versions.whereabouts);
@@ -219,8 +221,12 @@ impl Work<'_> {
             // The desk must not go on entering the earlier text by itself.
             let is_outdated =
                 |entry: &&EnteredOrder| outdated.iter().any(|(key, _)| key.1 == entry.request);
-            let texts = case.entries.iter().filter(is_outdated);
-            let texts = Vec::from_iter(texts.map(|entry| sha256(entry.order.as_bytes())));
+            let texts: Vec<Digest> = case
+                .entries
+                .iter()
+                .filter(is_outdated)
+                .map(|entry| sha256(entry.order.as_bytes()))
+                .collect();
             case.abandon_steps(&change, |step| texts.contains(&step.order), &[]);
 
             let versions = &mut case.mail.versions;
@@ -341,30 +347,39 @@ impl Work<'_> {
     pub(super) fn leave_out(
         &mut self,
         id: Digest,
-        places: Vec<Jurisdiction>,
+        left_out: Vec<Jurisdiction>,
         taken_back: &[Jurisdiction],
         by: Name,
     ) -> Result<(), Refused> {
         let change = self.decided(id, by);
         self.try_update(id, |case| {
             let missing = case.missing_parts();
-            let is_known = |place: &Jurisdiction| {
-                case.mail.versions.whereabouts.left_out.contains(place)
-                    || missing.iter().any(|part| part.jurisdiction == *place)
-                    || case.planned().any(|step| step.jurisdiction == *place)
-                    || taken_back.contains(place)
+            let is_known = |jurisdiction: &Jurisdiction| {
+                case.mail
+                    .versions
+                    .whereabouts
+                    .left_out
+                    .contains(jurisdiction)
+                    || missing
+                        .iter()
+                        .any(|part| part.jurisdiction == *jurisdiction)
+                    || case
+                        .planned()
+                        .any(|step| step.jurisdiction == *jurisdiction)
+                    || taken_back.contains(jurisdiction)
             };
-            if let Some(place) = places.iter().find(|place| !is_known(place)) {
-                let reason = format!("the order lacks no request in {place}");
+            if let Some(jurisdiction) = left_out.iter().find(|jurisdiction| !is_known(jurisdiction))
+            {
+                let reason = format!("the order lacks no request in {jurisdiction}");
                 return Err(Refused::input("leave_out", "not_missing", &reason));
             }
 
-            case.cancel_steps(&change, |step| places.contains(&step.jurisdiction));
+            case.cancel_steps(&change, |step| left_out.contains(&step.jurisdiction));
             let versions = &mut case.mail.versions;
             versions
                 .missing
-                .retain(|(place, _)| !places.contains(place));
-            versions.whereabouts.left_out.extend(places);
+                .retain(|(jurisdiction, _)| !left_out.contains(jurisdiction));
+            versions.whereabouts.left_out.extend(left_out);
             Ok(())
         })
     }

@@ -103,9 +103,11 @@ pub(crate) async fn read(desk: Call<Desk>, asked: OfArrivalLetter) -> Result<Sta
     Ok(Stationery {
         letterhead: desk.config.letterhead.clone(),
         signatory: desk.config.signatory.clone(),
-        address: addressee(&register, &asked.authority)
-            .filter(|_| can_send)
-            .map(|(address, _)| address.to_owned()),
+        address: if can_send {
+            addressee(&register, &asked.authority).map(|(address, _)| address.to_owned())
+        } else {
+            None
+        },
         sent: case
             .mail
             .dispatches

@@ -137,7 +137,9 @@ pub(crate) async fn keep_informed(desk: Arc<Desk>) {
             let known = sent.entry(key).or_insert(Some(MailNote::default()));
             if *known != Some(note) && !silent.contains(&key.0) {
                 *known = desk.send_mail_note(key, note).await.ok().map(|()| note);
-                silent.extend(known.is_none().then_some(key.0));
+                if known.is_none() {
+                    silent.insert(key.0);
+                }
             }
         }
 

@@ -134,7 +134,7 @@ fn first_requests(list: &TodoList) -> Vec<RequestKey> {
         .iter()
         .flat_map(|case| &case.tasks)
         .filter_map(|task| task.request)
-        .map(|asked| (asked.jurisdiction, asked.request))
+        .map(|key| (key.jurisdiction, key.request))
         .filter(|request| seen.insert(*request))
         .take(REQUESTS_AT_ONCE)
         .collect()

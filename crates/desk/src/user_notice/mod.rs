@@ -137,11 +137,11 @@ impl Desk {
         if view.case.is_some() || !keeps_state {
             return Ok(false);
         }
-        let asked = OfRequest {
+        let request = OfRequest {
             jurisdiction: view.request.jurisdiction,
             request: view.id,
         };
-        let events = history::events(&self.cluster, asked, &Signers::default()).await?;
+        let events = history::events(&self.cluster, request, &Signers::default()).await?;
         let settled = Some(Stated::NoticeSettled.as_str());
         Ok(events
             .iter()
