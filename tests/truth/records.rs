@@ -445,9 +445,16 @@ impl Judge<'_> {
         self.check(!own.is_empty(), Class::Value, names, text);
 
         let stored = own.first()?.stored;
+        // After a report that may have ended the number, its next confirmation is only the latest
+        // possible start. The answer must say so.
+        let is_resumed = record.may_start_earlier && account.follows_doubtful_report(&own, *from);
         let mut fitting = own.clone();
         fitting.retain(|holding| {
-            let starts = world.possible_starts(account, holding);
+            let starts = if is_resumed {
+                holding.confirmations.clone()
+            } else {
+                world.possible_starts(account, holding)
+            };
             starts.iter().any(|at| minute(*at) == *from)
         });
 
@@ -465,8 +472,8 @@ impl Judge<'_> {
             fitting.clone_from(&own);
         }
 
-        // The mark excuses no late start, and applies only across the new pseudonym key.
-        if record.may_start_earlier {
+        // Otherwise the mark excuses no late start, and applies only across the new pseudonym key.
+        if record.may_start_earlier && !is_resumed {
             let new_key = world.during(Stage::History).to;
             // The vaults cannot tell whether a concealed number repeats the one under the earlier
             // key.

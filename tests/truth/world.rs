@@ -225,6 +225,21 @@ impl Account {
     pub(crate) fn may_be_unconfirmed(&self, holding: &Holding) -> bool {
         self.endings_over_budget.contains(&holding.until())
     }
+
+    /// Returns whether a report that the vaults cannot rely on lies between the minute `start` and
+    /// the last confirmation of these holdings before it.
+    pub(crate) fn follows_doubtful_report(&self, holdings: &[&Holding], start: Time) -> bool {
+        let previous = holdings
+            .iter()
+            .flat_map(|holding| &holding.confirmations)
+            .filter(|at| **at < start)
+            .max();
+        let mut reports = self
+            .unmatched_reports
+            .iter()
+            .chain(&self.endings_over_budget);
+        previous.is_some_and(|previous| reports.any(|at| (*previous..start).contains(at)))
+    }
 }
 
 #[derive(Clone, Debug)]

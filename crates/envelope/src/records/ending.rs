@@ -265,7 +265,8 @@ pub enum TraceKind {
     /// The pseudonym has a phone record with this id.
     Record(RecordId),
     /// The pseudonym's number stopped, because another pseudonym confirmed one that may be the
-    /// same.
+    /// same. Or its number was confirmed again after a doubtful ending. In both cases, a span that
+    /// begins in this minute may continue an earlier one.
     Handover,
     /// An ending names this record, which the pseudonym does not know.
     EndingOfRecord(RecordId, Doubt),

@@ -378,6 +378,26 @@ fn an_ending_whose_number_went_on_under_another_pseudonym_leaves_a_trace() {
 }
 
 #[test]
+fn a_number_that_is_confirmed_again_after_a_doubtful_ending_may_have_begun_earlier() {
+    let of_replaced = EndingKind::Record(id(time(60, 0)));
+    let resumed = [(1, ago(30), TraceKind::Handover)];
+    for (replaced, event, expected) in [
+        (CONCEALED, End(of_replaced), &resumed[..]),
+        (2, OverBudget(EndingKind::AnyNumber), &resumed),
+        // The vaults know that these endings concern another number, or this one.
+        (2, End(of_replaced), &[]),
+        (2, End(EndingKind::AnyNumber), &[]),
+    ] {
+        let mut world = ready();
+        send(&mut world, 60, Confirm(replaced));
+        send(&mut world, 50, Confirm(1));
+        send(&mut world, 40, event);
+        send(&mut world, 30, Confirm(1));
+        assert_eq!(traces(&world), expected, "{replaced}, {event:?}");
+    }
+}
+
+#[test]
 fn a_record_that_shares_its_minute_can_be_found_by_its_id() {
     let mut world = ready();
     for millis in [0, 5_000] {

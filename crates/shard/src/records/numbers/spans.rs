@@ -3,6 +3,7 @@
 //!
 //! Only reads use this module. Selections and retention see none of the doubtful endings.
 
+use std::collections::BTreeSet;
 use std::collections::btree_map::{BTreeMap, Entry};
 
 use bailiwick_envelope::block::SealedRecord;
@@ -16,7 +17,7 @@ use bailiwick_types::{Category, Minute, RecordId, SubjectPseudonym};
 use super::doubtful_records::SortedRecords;
 use super::examined::ExaminedSessions;
 use super::history::{EndedBy, History, NumberRecord};
-use super::reports::{self, Thieves};
+use super::reports::{self, LAST_MINUTE, Thieves};
 use super::{NumberPeriod, earlier_records, number_periods, unconfirmed};
 use crate::administration::thefts;
 use crate::compat::{Feature, has_feature};
@@ -174,6 +175,33 @@ pub(crate) fn doubts(
     }
 
     Ok(found)
+}
+
+/// Returns the minutes in which a stated span begins only because a doubtful ending has cut the one
+/// before it. The account may have had that number all along. `history` must be complete.
+pub(super) fn resumed_after_doubt(
+    store: &dyn ReadStore,
+    periods: &[NumberPeriod],
+    subject: &SubjectPseudonym,
+    history: &History,
+) -> Result<BTreeSet<Minute>, StoreError> {
+    let mut repetitions = history.number_records();
+    repetitions.retain(|phone| phone.span.from < phone.minute);
+    if repetitions.is_empty() {
+        return Ok(BTreeSet::new());
+    }
+
+    let stated = stated_spans(store, periods, subject, LAST_MINUTE, SpanUse::Answer)?;
+    let mut starts = BTreeSet::new();
+    for phone in repetitions {
+        if let Some((span, _)) = stated.get(&(phone.period, phone.position))
+            && phone.span.from < span.from
+        {
+            starts.insert(span.from);
+        }
+    }
+
+    Ok(starts)
 }
 
 /// Returns the spans of a subject's records. A doubtful end is only a lower bound.

@@ -11,7 +11,7 @@ use bailiwick_types::{Minute, SubjectPseudonym};
 
 use super::history::{Confirmation, History};
 use super::reports::{self, Cause, LAST_MINUTE, Report, Thieves};
-use super::{NumberPeriod, free_rows, unconfirmed};
+use super::{NumberPeriod, free_rows, spans, unconfirmed};
 use crate::compat::Feature;
 use crate::machine::Machine;
 use crate::records::origins::choose_confirmation;
@@ -41,6 +41,11 @@ pub(crate) fn of_subject(
     let handovers = find_handovers(store, subject, &history, &rows)?;
     for minute in &handovers {
         traces.push(trace(*minute, TraceKind::Handover));
+    }
+
+    // Released recipients know no other trace that lets a span begin "or earlier".
+    for minute in spans::resumed_after_doubt(store, periods, subject, &history)? {
+        traces.push(trace(minute, TraceKind::Handover));
     }
 
     let thieves = Thieves::read(store)?;
