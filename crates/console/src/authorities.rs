@@ -2,7 +2,7 @@
 //! or intake desk. An authority without a title is shown by its id in words.
 
 use std::collections::BTreeMap;
-use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::sync::{Mutex, MutexGuard};
 use std::time::{Duration, Instant};
 
 use bailiwick_api::console::AuthorityTitles;
@@ -10,6 +10,7 @@ use bailiwick_api::desk::AuthorityCard;
 use bailiwick_casework::display_name::{checked_name, display_name};
 use bailiwick_types::Name;
 
+use crate::mutex::lock;
 use crate::page_error::PageError;
 use crate::{Console, Serves};
 
@@ -29,7 +30,7 @@ struct TitleCache {
 
 impl Authorities {
     fn lock_cache(&self) -> MutexGuard<'_, TitleCache> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        lock(&self.0)
     }
 }
 

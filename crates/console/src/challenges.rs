@@ -6,12 +6,13 @@
 //! enrolled passkey has signed it.
 
 use std::collections::HashMap;
-use std::sync::{Mutex, PoisonError};
+use std::sync::Mutex;
 use std::time::{Duration, Instant};
 
 use bailiwick_envelope::sha256;
 use bailiwick_types::Digest;
 
+use crate::mutex::lock;
 use crate::tickets::{TICKET_LIFETIME, secret};
 
 /// The source of sign-in challenges, with the ones that have been used.
@@ -54,7 +55,7 @@ impl Challenges {
     pub(crate) fn spend(&self, ticket: &str, now: Instant) -> bool {
         let now = now.duration_since(self.begun);
         let is_fresh = |issued: Duration| now.saturating_sub(issued) < TICKET_LIFETIME;
-        let mut used = self.used.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut used = lock(&self.used);
         used.retain(|_, issued| is_fresh(*issued));
         ticket
             .split_once('.')

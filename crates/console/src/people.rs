@@ -13,7 +13,7 @@ use std::fs::File;
 use std::io::ErrorKind;
 use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::{Duration, SystemTime};
 
 use anyhow::Context;
@@ -25,6 +25,7 @@ use bailiwick_types::{Name, Timestamp};
 use serde::{Deserialize, Serialize};
 
 use crate::ceremony::PasskeyUse;
+use crate::mutex;
 
 /// The maximum number of passkeys of each kind per person. Adding another removes the oldest.
 const MAX_PASSKEYS: usize = 8;
@@ -161,7 +162,7 @@ impl People {
     /// Locks the cache, and reloads the file if it has changed. If the new file is invalid, the
     /// previous list stays in use.
     fn lock_cache(&self) -> MutexGuard<'_, (Stamp, Arc<[EnrolledPerson]>)> {
-        let mut known = self.read.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut known = mutex::lock(&self.read);
         let stamp = stamp(&self.data);
         if stamp != known.0 {
             match read(&self.data) {

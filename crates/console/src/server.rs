@@ -2,7 +2,7 @@
 //! reloaded when its files change.
 
 use std::path::Path;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex};
 use std::time::{Duration, SystemTime};
 
 use anyhow::Context;
@@ -19,6 +19,7 @@ use tokio::net::{TcpListener, TcpStream};
 use tokio_rustls::TlsAcceptor;
 
 use crate::config::BrowserTls;
+use crate::mutex::lock;
 
 /// The maximum number of concurrent connections. Idle ones are closed to make room for new ones.
 const CONNECTIONS: usize = 512;
@@ -77,14 +78,12 @@ impl Certificate {
     }
 
     fn current(&self) -> Arc<ServerConfig> {
-        let current = self.current.lock().unwrap_or_else(PoisonError::into_inner);
-        current.config.clone()
+        lock(&self.current).config.clone()
     }
 
     /// Returns when the certificate in use begins and ends.
     pub(crate) fn validity(&self) -> [Timestamp; 2] {
-        let current = self.current.lock().unwrap_or_else(PoisonError::into_inner);
-        current.validity
+        lock(&self.current).validity
     }
 
     /// Reads the files again whenever they have changed, and on SIGHUP.
@@ -102,7 +101,7 @@ impl Certificate {
 
             match read(&self.files) {
                 Ok(loaded) => {
-                    *self.current.lock().unwrap_or_else(PoisonError::into_inner) = loaded;
+                    *lock(&self.current) = loaded;
                     seen = stamps;
                     tracing::info!("certificate reloaded");
                 }

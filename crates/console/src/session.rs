@@ -3,13 +3,14 @@
 //! lost.
 
 use std::collections::{BTreeSet, HashMap, VecDeque};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
 use bailiwick_api::desk::OfRequest;
 use bailiwick_envelope::{IdentityKey, sha256};
 use bailiwick_types::{Digest, Name, RequestId, SubjectPseudonym};
 
+use crate::mutex::lock;
 use crate::pages::desk::OrderDraft;
 use crate::tickets::secret;
 
@@ -25,10 +26,6 @@ const MAX_ANSWER_DRAFTS: usize = 64;
 /// The maximum number of order drafts per person. The least recently updated is dropped first.
 const MAX_ORDER_DRAFTS: usize = 8;
 const MINUTE: Duration = Duration::from_secs(60);
-
-fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
-    mutex.lock().unwrap_or_else(PoisonError::into_inner)
-}
 
 /// The kind of statement that a user has signed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -3,10 +3,12 @@
 //! the form carries. The code calls this token a ticket; it is unrelated to an order's ticket.
 
 use std::collections::VecDeque;
-use std::sync::{Mutex, PoisonError};
+use std::sync::Mutex;
 use std::time::{Duration, Instant};
 
 use base64::prelude::{BASE64_URL_SAFE_NO_PAD, Engine as _};
+
+use crate::mutex::lock;
 
 /// The maximum number of values that are stored for forms that have yet to be submitted. Adding
 /// another drops the oldest.
@@ -33,7 +35,7 @@ impl<T> Tickets<T> {
     /// Stores a value, and returns the random token with which it can be taken once.
     pub(crate) fn keep(&self, value: T) -> String {
         let ticket = secret();
-        let mut kept = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut kept = lock(&self.0);
         if kept.len() >= MAX_TICKETS {
             kept.pop_front();
         }
@@ -48,7 +50,7 @@ impl<T> Tickets<T> {
     }
 
     fn take_at(&self, ticket: &str, now: Instant) -> Option<T> {
-        let mut kept = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut kept = lock(&self.0);
         kept.retain(|(_, since, _)| now.duration_since(*since) < TICKET_LIFETIME);
         let at = kept.iter().position(|(known, ..)| known == ticket)?;
         kept.remove(at).map(|(_, _, value)| value)

@@ -198,8 +198,7 @@ async fn sign(
 fn row(language: Language, decided: &LoggedDecision, now: Timestamp) -> Row {
     let statement = &decided.approval.statement;
     let view = decided.about.as_ref().ok();
-    let (can_take_back, can_confirm) =
-        allowed_actions(decided.standing, view.map(|view| view.state));
+    let allowed = allowed_actions(decided.standing, view.map(|view| view.state));
 
     let (standing, counts_from) = match decided.standing {
         DecisionStatus::Final => (language.of(second_look::BY_KEY_FILE), None),
@@ -215,12 +214,17 @@ fn row(language: Language, decided: &LoggedDecision, now: Timestamp) -> Row {
         sentence: sentence(language, statement.decision, view),
         logged_at: instant(language, decided.logged_at),
         standing,
-        can_take_back,
-        can_confirm,
+        can_take_back: allowed.can_take_back,
+        can_confirm: allowed.can_confirm,
         counts_from: counts_from
             .map(|at| (instant(language, at), moments::time_left(language, at, now))),
         request: format!("{} {}", decided.jurisdiction, &request[..8]),
     }
+}
+
+struct AllowedActions {
+    can_take_back: bool,
+    can_confirm: bool,
 }
 
 /// Returns whether a decision can be taken back, and whether it can be confirmed. `state` is the
@@ -228,11 +232,14 @@ fn row(language: Language, decided: &LoggedDecision, now: Timestamp) -> Row {
 ///
 /// A request that is not shown cannot be confirmed. Taking back ignores `state`, so that a vault
 /// cannot prevent it.
-fn allowed_actions(standing: DecisionStatus, state: Option<RequestState>) -> (bool, bool) {
+fn allowed_actions(standing: DecisionStatus, state: Option<RequestState>) -> AllowedActions {
     let is_settled = matches!(standing, DecisionStatus::Final | DecisionStatus::TakenBack);
     let waits = matches!(standing, DecisionStatus::CountsFrom(_));
     let is_open = state.is_some_and(RequestState::is_open);
-    (!is_settled, waits && is_open)
+    AllowedActions {
+        can_take_back: !is_settled,
+        can_confirm: waits && is_open,
+    }
 }
 
 /// Describes a decision in the same sentence that an honest console shows before signing.
@@ -323,8 +330,9 @@ mod tests {
             (DecisionStatus::TakenBack, Some(open), (false, false)),
             (DecisionStatus::Final, Some(open), (false, false)),
         ] {
+            let allowed = allowed_actions(standing, state);
             assert_eq!(
-                allowed_actions(standing, state),
+                (allowed.can_take_back, allowed.can_confirm),
                 expected,
                 "{standing:?} {state:?}"
             );

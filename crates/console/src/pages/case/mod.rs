@@ -125,11 +125,13 @@ fn earlier_notes(language: Language, reply: &CaseReply) -> Vec<(&'static str, St
     let jurisdiction = reply.file.request.jurisdiction;
     let is_first = reply.file.earlier.is_empty() && !reply.earlier_missing.contains(&jurisdiction);
     let missing = jurisdiction_sentence(language, &reply.earlier_missing, case::earlier_missing);
-    is_first
-        .then(|| ("", case::first(language, jurisdiction.as_str())))
-        .into_iter()
-        .chain(missing.map(|text| ("note", text)))
-        .collect()
+
+    let mut notes = Vec::new();
+    if is_first {
+        notes.push(("", case::first(language, jurisdiction.as_str())));
+    }
+    notes.extend(missing.map(|text| ("note", text)));
+    notes
 }
 
 /// Divides the form's questions and their evidence in `sections` among the three judgements.

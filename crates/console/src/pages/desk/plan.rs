@@ -84,7 +84,9 @@ pub(super) async fn disclosure(
         .without_replaced();
 
     let mut demand = Demand::disclosure(order.forum, &scope.subjects);
-    demand.identifiers.retain(|_| !searchable.is_empty());
+    if searchable.is_empty() {
+        demand.identifiers.clear();
+    }
     let lookups = Lookups {
         holdings: Some(lookup.holdings(&demand.accounts)),
         searchable: searchable.to_vec(),

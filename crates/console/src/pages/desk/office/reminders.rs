@@ -11,6 +11,7 @@ use bailiwick_types::{Jurisdiction, Timestamp};
 use super::holds::{WAITING, asked_by, is_active, offers, path};
 use super::retractions;
 use crate::Serves;
+use crate::pages::join_jurisdictions;
 use crate::visit::Visit;
 use crate::words::Text;
 use crate::words::office::{holds as w, register, retractions as retraction_words};
@@ -141,14 +142,10 @@ pub(crate) async fn reminders(visit: &Visit) -> (Vec<Reminder>, Option<String>) 
         .collect();
     reminders.sort_by_key(|reminder| reminder.due);
 
-    let missing: Vec<&str> = pending
-        .missing
-        .iter()
-        .map(|jurisdiction| jurisdiction.as_str())
-        .collect();
     let mut notices = BTreeSet::new();
-    if !missing.is_empty() {
-        notices.insert(format!("{unread} ({})", missing.join(", ")));
+    if !pending.missing.is_empty() {
+        let missing = join_jurisdictions(&pending.missing);
+        notices.insert(format!("{unread} ({missing})"));
     }
     for case in &pending.retractions {
         notices.extend(retractions::recent_incompleteness(

@@ -93,8 +93,11 @@ pub(in crate::pages::desk) async fn run(
     visit.session.keep_order(kept.arrival, draft);
 
     let has_people = people.iter().any(found::SearchResults::has_people);
-    let mut waits = found::waits(visit.language, &people);
-    waits.retain(|_| !is_preservation);
+    let waits = if is_preservation {
+        Vec::new()
+    } else {
+        found::waits(visit.language, &people)
+    };
 
     let mut confirmation = None;
     if has_people && !has_more && !is_preservation && waits.is_empty() {
