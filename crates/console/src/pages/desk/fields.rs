@@ -297,11 +297,9 @@ impl OrderForm<'_> {
 
         if is_needless && !field.is_blank() {
             // The clerk must be able to clear it, which a radio button does not allow.
-            field.kind = if field.kind == RADIO {
-                "text"
-            } else {
-                field.kind
-            };
+            if field.kind == RADIO {
+                field.kind = "text";
+            }
             return;
         }
 
@@ -384,9 +382,10 @@ impl OrderForm<'_> {
             waiting::VALIDATOR_NAME
         };
 
-        let (hint, kind) = match is_large {
-            true => (self.language.of(waiting::SEARCH_HINT), "search"),
-            false => ("", "text"),
+        let (hint, kind) = if is_large {
+            (self.language.of(waiting::SEARCH_HINT), "search")
+        } else {
+            ("", "text")
         };
 
         let typed = self.draft.typed_text(name).unwrap_or_default().to_owned();
@@ -456,8 +455,12 @@ impl OrderForm<'_> {
     }
 
     fn typed(&self, key: &str) -> Vec<&str> {
-        let typed = self.draft.typed.iter().filter(|(name, _)| name == key);
-        typed.map(|(_, value)| value.as_str()).collect()
+        self.draft
+            .typed
+            .iter()
+            .filter(|(name, _)| name == key)
+            .map(|(_, value)| value.as_str())
+            .collect()
     }
 
     /// Returns the reason why a field's value was assumed, if the file does not state it

@@ -348,8 +348,10 @@ impl<'a> OrderCheck<'a> {
     }
 
     fn would_fail(&self) -> bool {
-        let mut objections = self.rules.iter().flat_map(|tried| &tried.objections);
-        objections.any(|objection| objection.refuses)
+        self.rules
+            .iter()
+            .flat_map(|trial| &trial.objections)
+            .any(|objection| objection.refuses)
     }
 
     /// Returns the heading and the text that describe the next step.
@@ -601,11 +603,14 @@ fn problems(
             let open = open + stand.wrong.len();
             let lacks_paper = missing.iter().any(|gap| !is_typed(gap.field));
 
-            (open > 0)
-                .then(|| problem(desk::missing(visit.language, open)))
-                .into_iter()
-                .chain(lacks_paper.then(|| problem(visit.say(desk::NO_PAPER))))
-                .collect()
+            let mut problems = Vec::new();
+            if open > 0 {
+                problems.push(problem(desk::missing(visit.language, open)));
+            }
+            if lacks_paper {
+                problems.push(problem(visit.say(desk::NO_PAPER)));
+            }
+            problems
         }
     }
 }
