@@ -6,7 +6,6 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, Weak};
 use std::time::{Duration, Instant};
 
-use axum::http::StatusCode;
 use bailiwick_api::desk::{Nothing, OfArrival};
 use bailiwick_case::plan::Step;
 use bailiwick_case::{Change, Effect, Event, kept_call, planned_call};
@@ -24,7 +23,7 @@ use tokio::sync::OwnedMutexGuard;
 
 use super::Desk;
 use super::entering::{EnterIn, Preparation};
-use super::entry_reply::{EntryOutcome, EntryOutcomes, EntryReply, read_order};
+use super::entry_reply::{EntryOutcome, EntryOutcomes, EntryReply, read_order, unavailable};
 use super::found::enter_people;
 use super::preservations::own_case;
 use crate::locks::lock;
@@ -342,13 +341,7 @@ impl Desk {
                 .any(|outcome| outcome.is_pending() && outcome.jurisdiction == step.jurisdiction)
             {
                 let reason = "the vaults have yet to stop an earlier request: the desk enters this one when they have";
-                let problem = Problem::new(
-                    StatusCode::SERVICE_UNAVAILABLE,
-                    "call",
-                    "unavailable",
-                    reason,
-                );
-                requests.push(EntryOutcome::new(step, Err(problem)));
+                requests.push(EntryOutcome::new(step, Err(unavailable(reason))));
             }
         }
 

@@ -340,9 +340,19 @@ fn text_problem<T: Described>(outer: &str, text: &str, refusal: OrderRefusal) ->
     )
 }
 
+/// Returns the problem of a call that may succeed later.
+pub(super) fn unavailable(reason: &str) -> Problem {
+    Problem::new(
+        StatusCode::SERVICE_UNAVAILABLE,
+        "call",
+        "unavailable",
+        reason,
+    )
+}
+
 /// Converts the reason why an order was not entered into an HTTP problem.
 pub(super) fn submission_problem(error: SubmissionError) -> Problem {
-    let unavailable = StatusCode::SERVICE_UNAVAILABLE;
+    let status = StatusCode::SERVICE_UNAVAILABLE;
     match error {
         SubmissionError::Lookup(failure) | SubmissionError::Submit(failure) => failure.into(),
         SubmissionError::Unfinished {
@@ -355,7 +365,7 @@ pub(super) fn submission_problem(error: SubmissionError) -> Problem {
             let reason = format!("{}: {}", failure.why, failure.remedy);
             let field = "order.scope.subjects";
             if failure.kind == FailureKind::Unreachable {
-                Problem::new(unavailable, field, "unavailable", &reason)
+                Problem::new(status, field, "unavailable", &reason)
             } else {
                 Problem::input(field, "ambiguous", &reason)
             }
@@ -381,12 +391,7 @@ pub(super) fn submission_problem(error: SubmissionError) -> Problem {
         }
         SubmissionError::LastAddressTooOld => {
             let reason = "a vault is too old for it: enter the order when all vaults and approvers are upgraded";
-            Problem::new(
-                unavailable,
-                "order.scope.last_address",
-                "upgrade_first",
-                reason,
-            )
+            Problem::new(status, "order.scope.last_address", "upgrade_first", reason)
         }
         SubmissionError::SecondMinute
         | SubmissionError::AlreadyReleased(_)
@@ -404,7 +409,7 @@ pub(super) fn submission_problem(error: SubmissionError) -> Problem {
             Problem::input("order.scope.last_address", "later_address", reason)
         }
         SubmissionError::Seal(error) => {
-            Problem::new(unavailable, "certificate", "not_sealed", &error.to_string())
+            Problem::new(status, "certificate", "not_sealed", &error.to_string())
         }
     }
 }

@@ -80,19 +80,18 @@ impl Desk {
         let mut said = self
             .in_inbox(move |inbox| {
                 let is_replaced = case.mail.versions.is_replaced(entry.request);
-                let files = if is_replaced {
+                let digests = if is_replaced {
                     entry.files.as_slice()
                 } else {
                     case.order_files()
                 };
 
-                let files = files
-                    .iter()
-                    .filter_map(|digest| inbox.file(id, digest).ok());
-
                 // The mail service has extracted the attachments, so the desk need not parse
                 // e-mails.
-                let files = files.filter(|file| !(is_mailed && is_mail(file)));
+                let files = digests
+                    .iter()
+                    .filter_map(|digest| inbox.file(id, digest).ok())
+                    .filter(|file| !(is_mailed && is_mail(file)));
                 Ok(OrderSaid::of_kept(&entry.order, files))
             })
             .await?;

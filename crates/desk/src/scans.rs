@@ -10,7 +10,6 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use axum::http::StatusCode;
 use bailiwick_api::desk::EnterRequest;
 use bailiwick_casework::entry::Entered;
 use bailiwick_casework::submission::small_files;
@@ -29,6 +28,7 @@ use bailiwick_types::{Digest, Identity, Jurisdiction, Name, Role, Timestamp};
 
 use super::Desk;
 use super::access::PERSON;
+use super::entry_reply::unavailable;
 
 /// How long a call waits for the verification of a seal.
 const SEAL_WAIT: Duration = Duration::from_secs(10);
@@ -111,13 +111,7 @@ fn has_seal(
 /// Refuses to name a clerk while it is unknown whether the order has a seal.
 fn seal_problem(failure: SealFailure) -> Problem {
     if failure == SealFailure::Pending {
-        let reason = failure.to_string();
-        return Problem::new(
-            StatusCode::SERVICE_UNAVAILABLE,
-            "call",
-            "unavailable",
-            &reason,
-        );
+        return unavailable(&failure.to_string());
     }
     let reason = format!("{failure}, or have a clerk enter the order in the console");
     Problem::input("clerk", "seal_unknown", &reason)

@@ -18,7 +18,7 @@ use super::{
     day_of, days, newest_sound_day, original_name, place,
 };
 use crate::config::DeskBackupSection;
-use crate::inbox::{Changed, Inbox, OWN_ID};
+use crate::inbox::{ChangedIds, Inbox, OWN_ID};
 use crate::locks::lock;
 
 const DAY: Duration = Duration::from_secs(86_400);
@@ -69,7 +69,7 @@ struct WrittenState {
     /// The [`key_id`] of its key, which an operator can replace at any time.
     key: Digest,
     /// Everything that has changed since it was written.
-    changed: Changed,
+    changed: ChangedIds,
 }
 
 /// The contents of a file that is about to be written.
@@ -226,7 +226,7 @@ impl Writer {
             }
             written.changed.add(latest);
 
-            let Changed { cases: ids, parts } = &written.changed;
+            let ChangedIds { cases: ids, parts } = &written.changed;
             let changes = Changes {
                 since: written.digest,
                 arrivals: ids.iter().map(|id| (*id, cases.get(*id))).collect(),
@@ -298,7 +298,7 @@ impl Writer {
             path,
             digest,
             key: key_id(key),
-            changed: Changed::default(),
+            changed: ChangedIds::default(),
         })
     }
 

@@ -4,7 +4,6 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use axum::http::StatusCode;
 use bailiwick_api::desk::{Elsewhere, RecordPlaces};
 use bailiwick_case::Case;
 use bailiwick_casework::losses::Inquiry;
@@ -23,6 +22,7 @@ use bailiwick_types::{Digest, Identity, Jurisdiction};
 
 use crate::Desk;
 use crate::access::attributed;
+use crate::entry_reply::unavailable;
 use crate::missing_parts::EntryPlaces;
 
 /// How long to wait for other jurisdictions' related requests, and in an emergency also for their
@@ -116,14 +116,7 @@ impl Desk {
         if let Ok(found) = tokio::time::timeout(patience, looking).await {
             let reason =
                 "the look-ups in other jurisdictions were interrupted: send the same call again";
-            return found.map_err(|_| {
-                Problem::new(
-                    StatusCode::SERVICE_UNAVAILABLE,
-                    "call",
-                    "unavailable",
-                    reason,
-                )
-            })?;
+            return found.map_err(|_| unavailable(reason))?;
         }
 
         let case = arrival

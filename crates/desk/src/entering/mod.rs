@@ -129,8 +129,9 @@ impl CheckedEntry<'_> {
         if parameters.only != Some(Preparation::Check)
             && let Some(case) = &self.case
         {
-            let retyped = case.mail.versions.retyped.iter();
-            warnings.extend(retyped.map(|request| WarningLine::replaces_request(*request)));
+            for request in &case.mail.versions.retyped {
+                warnings.push(WarningLine::replaces_request(*request));
+            }
             if case.has_other_order(&self.order) {
                 warnings.push(WarningLine::shares_case());
             }

@@ -11,12 +11,12 @@ use crate::locks::lock;
 
 /// Cases and lone parts that have been saved or deleted.
 #[derive(Default)]
-pub(crate) struct Changed {
+pub(crate) struct ChangedIds {
     pub(crate) cases: BTreeSet<Digest>,
     pub(crate) parts: BTreeSet<RequestId>,
 }
 
-impl Changed {
+impl ChangedIds {
     pub(crate) fn count(&self) -> usize {
         self.cases.len() + self.parts.len()
     }
@@ -29,13 +29,13 @@ impl Changed {
 
 impl Inbox {
     /// The caller must have locked the cases.
-    pub(super) fn changed(&self) -> MutexGuard<'_, Changed> {
+    pub(super) fn changed(&self) -> MutexGuard<'_, ChangedIds> {
         lock(&self.changed)
     }
 
     /// Reads the cases like [`Self::look`], with what has changed since the last such call. Only
     /// the backup's one writer may call this.
-    pub(crate) fn look_at_changes<T>(&self, read: impl FnOnce(&Cases, Changed) -> T) -> T {
+    pub(crate) fn look_at_changes<T>(&self, read: impl FnOnce(&Cases, ChangedIds) -> T) -> T {
         let cases = self.lock();
         let changed = std::mem::take(&mut *self.changed());
         read(&cases, changed)

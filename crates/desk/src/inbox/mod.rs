@@ -44,7 +44,7 @@ use bailiwick_types::{Digest, Jurisdiction, RequestId, Timestamp};
 
 use crate::locks::lock;
 
-pub(super) use changed::Changed;
+pub(super) use changed::ChangedIds;
 pub(super) use effects::{not_saved, problem};
 pub(super) use room::RoomMetrics;
 
@@ -68,7 +68,7 @@ pub(super) struct Inbox {
     keys: ArcSwap<Vec<DecapsulationKey>>,
     contents: Mutex<Cases>,
     /// What the backup has yet to learn of.
-    changed: Mutex<Changed>,
+    changed: Mutex<ChangedIds>,
     /// The maximum size of all arrivals, including closed ones that are still kept.
     pub(super) max_bytes: u64,
     /// A mutex that is locked while an arrival is added, so that two arrivals cannot both claim the

@@ -224,14 +224,19 @@ pub(crate) async fn read(desk: Call<Desk>, asked: OfRequest) -> Result<CaseMail,
 
     let authority = if is_unlogged { None } else { authority };
     let contact = authority.map_or("", |entry| entry.callback_contact.as_str());
-    let dispatches = case.mail.dispatches.into_iter();
+
     Ok(CaseMail {
         arrival: id,
         address: addresses(contact).next().map(str::to_owned),
         contact: contact.to_owned(),
         is_unlogged,
         encryption: authority.map(|entry| register.encryption(&entry.name)),
-        sent: dispatches.map(|dispatch| dispatch.mail).collect(),
+        sent: case
+            .mail
+            .dispatches
+            .into_iter()
+            .map(|dispatch| dispatch.mail)
+            .collect(),
         replies: desk
             .mailroom
             .items(|message| message.mail.reply_to == Some(id)),
