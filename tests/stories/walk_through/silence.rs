@@ -23,6 +23,7 @@ use super::search::{SEARCH, order};
 use super::team::{Case, PATIENCE};
 
 const UNASKED: &str = "We could not ask our own systems in US";
+const UNCHECKED: &str = "could not check whether it has retracted or restored records";
 
 /// A signed order about one account, which has arrived at the desk.
 struct DeskCase<'a> {
@@ -196,6 +197,7 @@ pub(crate) async fn of_the_us(cluster: &Running, binary: &str) -> anyhow::Result
     })
     .await?;
     ensure!(denial.contains(UNASKED), "{denial}");
+    ensure!(denial.contains(UNCHECKED), "{denial}");
 
     drop(paused);
 
@@ -226,6 +228,7 @@ pub(crate) async fn of_the_us(cluster: &Running, binary: &str) -> anyhow::Result
     ensure!(!unknown.is_final(&third).await?);
     unknown.settle(&[]).await?;
     ensure!(unknown.is_final(&third).await?);
+    ensure!(!unknown.outline().await?.has_unchecked_retractions);
 
     with_records_abroad(cluster).await?;
     without_its_lead(cluster).await?;

@@ -23,6 +23,9 @@ use crate::arrivals::no_such_arrival;
 /// The pause between two passes, and the longer one after a pass in which the vaults have failed.
 const PAUSE: Duration = Duration::from_secs(1);
 const PAUSE_AFTER_FAILURE: Duration = Duration::from_secs(10);
+/// The reason for recalling records that are opened but not sent. With the usual one, approvers
+/// would refuse them for good, although the withdrawal may turn out to be false.
+const WITHDRAWN_UNSENT: &str = "the authority has withdrawn the order before its answer was sent";
 
 impl Desk {
     /// Stops the requests that a change of the case `id` has left without an order.
@@ -54,13 +57,16 @@ impl Desk {
         let view = find_request(&self.cluster, jurisdiction, request).await?;
         let state = view.map(|view| view.state).filter(|state| !state.is_end());
 
+        let is_opened = matches!(state, Some(RequestState::Delivered | RequestState::Closed));
+        let is_answered = is_opened && !was_due;
+        let is_withdrawn = reason == RecallReason::WITHDRAWN;
+
         // Records that the authority already has cannot be taken back. But the approvers must learn
         // of a withdrawal, or they would accept the order again after a retraction.
-        let is_answered =
-            matches!(state, Some(RequestState::Delivered | RequestState::Closed)) && !was_due;
-        if state.is_some() && (!is_answered || reason == RecallReason::WITHDRAWN) {
+        if state.is_some() && (!is_answered || is_withdrawn) {
+            let is_unsent = is_withdrawn && is_opened && was_due;
+            let reason = attributed(if is_unsent { WITHDRAWN_UNSENT } else { reason }, by);
             let intake = Intake::new(self.cluster.clone());
-            let reason = attributed(reason, by);
             if let Err(failure) = intake.recall(jurisdiction, request, &reason).await {
                 // The background task and a clerk's call can both try, and the vaults refuse the
                 // second.

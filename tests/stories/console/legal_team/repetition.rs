@@ -1,14 +1,23 @@
-//! A court sends its order again after a retraction, and gets the true number.
+//! A court sends its order again after a retraction, and gets the true number. It then
+//! withdraws the order, and the approvers are told.
 
 use anyhow::{Context, ensure};
-use bailiwick_devcluster::layout::BACKEND;
+use bailiwick_devcluster::layout::{BACKEND, INTAKE};
+use bailiwick_envelope::case::RecallReason;
 use bailiwick_tests::development::Development;
+use serde_json::json;
 
 use super::super::{Story, said};
 use super::Court;
 use super::user_notice::{ACCOUNT, REFERENCE};
 
 const TRUE_NUMBER: &str = "+33639980809";
+/// A script that records the withdrawal of the page's order, as the button on its own message does.
+const WITHDRAW: &str = "
+const { action } = document.querySelector('#commenting form');
+const message = action.replace(/orders\\/(\\w+)\\/comments$/, 'mail/$1');
+const body = new URLSearchParams({ action: 'withdraw' });
+return fetch(message, { method: 'POST', body }).then((reply) => reply.status);";
 
 impl Story<'_> {
     /// Drops the very file whose answer the retraction has put in doubt.
@@ -36,6 +45,23 @@ impl Story<'_> {
 
         let answer = self.answer(cluster, &request).await?;
         ensure!(answer.contains(TRUE_NUMBER), "{answer}");
+
+        self.browser.open(&request).await?;
+        self.submit("form[action$='/sent'] button").await?;
+        self.browser.open(&request).await?;
+        let status = self.browser.script(WITHDRAW, json!([])).await?;
+        ensure!(status == 200, "{status}");
+
+        let id = request.rsplit('/').next().context("an id")?;
+        let profile = layout.profile(INTAKE).display().to_string();
+        let shown = said(["--profile", &profile, "request", "show", id]).await?;
+        ensure!(shown["state"] == "recalled", "{shown}");
+
+        self.browser.open(&request).await?;
+        let page = self.browser.find("main").await?.text().await?;
+        let is_final =
+            page.contains(RecallReason::WITHDRAWN) && !page.contains("before its answer");
+        ensure!(is_final, "{page}");
         Ok(())
     }
 }
