@@ -240,6 +240,17 @@ fn undo(machine: &mut Machine<'_>, state: &mut RetractionState) -> Result<(), St
     follow_phase(machine, state, CaseEvent::Recalled)
 }
 
+/// Starts the pass that follows an undoing for those that an earlier command version has applied.
+pub(crate) fn follow_earlier_undoings(machine: &mut Machine<'_>) -> Result<(), StoreError> {
+    for (_, row) in machine.reader().scan_prefix(RETRACTIONS, &[], usize::MAX)? {
+        let state: RetractionState = parse(RETRACTIONS, &row)?;
+        if state.phase == RetractionPhase::Undone {
+            deletion::cancel(machine, &state)?;
+        }
+    }
+    Ok(())
+}
+
 /// Hides or shows a retraction's records, and counts `event` for the report.
 fn follow_phase(
     machine: &mut Machine<'_>,

@@ -42,7 +42,7 @@ pub fn without_lasting_keys() -> World {
     at_version(CommandVersion::NEWEST)
 }
 
-fn at_version(version: CommandVersion) -> World {
+pub fn at_version(version: CommandVersion) -> World {
     let mut world = World::blank();
     world.genesis();
     world.by("operator", CommandBody::StatePolicy(keeping(1)));

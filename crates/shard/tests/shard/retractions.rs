@@ -528,6 +528,30 @@ fn a_number_is_deleted_after_an_undoing_has_brought_its_end_back() {
     }
 }
 
+/// The number's 60 days end on the second day of the retraction.
+#[test]
+fn an_undoing_from_before_the_upgrade_has_its_numbers_checked_too() {
+    let mut world = numbers_in_use::at_version(version_before(Feature::LateUndoing));
+    numbers_in_use::lasting(&mut world);
+    store(&mut world, Some(1), ago(200).start());
+    world.wait(1);
+    let from = world.now;
+    store(&mut world, Some(2), ago(58).start());
+
+    let retraction = retract(&mut world, from);
+    delete_after(&mut world, 3);
+    sweep(&mut world);
+    act(&mut world, &retraction, Undo, &Role::ALL);
+
+    // A replica of that release writes nothing for the check, so this one must wait.
+    for left in [2, 1] {
+        delete_after(&mut world, 0);
+        sweep(&mut world);
+        assert_eq!(kept(&world, 1), left);
+        world.adopt();
+    }
+}
+
 #[test]
 fn only_a_days_budget_of_records_is_deleted_in_a_day() {
     let mut world = ready();
