@@ -144,6 +144,12 @@ async fn report_quarter(caller: &Caller, options: &BuildOptions) -> Result<(), F
     if has_tags {
         note(USER_TAGS_WARNING);
     }
+    if !tables.closed {
+        note(
+            "do not publish this report: the quarter is not over, and the difference from a later \
+             report can single out a case",
+        );
+    }
 
     caller.output.fields(&[
         ("period", tables.period.to_string()),

@@ -341,15 +341,17 @@ fn render_summary(
     };
 
     let users = users.map_or_else(|| "–".to_owned(), |users| users.to_string());
+    let is_one_answer = all.answered.count == 1 && !all.answered.is_least;
+    let answers_label = match look {
+        PageDesign::Present if is_one_answer => "answer",
+        _ => look.disclosures_label(),
+    };
     let _ = writeln!(
         html,
         "<p class=\"lead\">{from} {answered} Nothing but phone numbers and IP addresses can be \
          asked for here.</p>\n<div class=\"tiles\"><div><b>{}</b>requests</div><div><b>{}</b>{}</div>\
          <div><b>{}</b>refused</div><div><b>{users}</b>users affected</div></div>",
-        all.asked,
-        all.answered,
-        look.disclosures_label(),
-        all.refused,
+        all.asked, all.answered, answers_label, all.refused,
     );
 }
 

@@ -28,6 +28,18 @@ pub(super) async fn check_not_stopped(
         return Err(Failure::refused(what, why, remedy));
     }
 
+    check_not_frozen(cluster, view, what).await
+}
+
+/// Refuses to go on with a request whose jurisdiction is frozen. `what` names the consequence.
+///
+/// # Errors
+/// Returns the refusal, or the failure to ask the vaults.
+pub(super) async fn check_not_frozen(
+    cluster: &Cluster,
+    view: &RequestView,
+    what: &str,
+) -> Result<(), Failure> {
     let jurisdiction = view.request.jurisdiction;
     let freeze = read_freeze(cluster, jurisdiction, view.id)
         .await

@@ -28,6 +28,7 @@ use bailiwick_casework::profile::pseudonym_key;
 use bailiwick_client::intake::read_request;
 use bailiwick_client::named::RequestName;
 use bailiwick_client::numbers::doubtful_endings;
+use bailiwick_client::recipient::DiscloseError;
 use bailiwick_daemon::config::LogSection;
 use bailiwick_daemon::failure::{Failure, ForFile};
 use bailiwick_daemon::runtime::shutdown_token;
@@ -218,19 +219,25 @@ async fn open(
         warn_of_printing().await;
     }
 
-    let (disclosure, inputs) = recipient
+    let opening = recipient
         .open_with_inputs(
             view.request.jurisdiction,
             view.id,
             patience(&view, options.wait_seconds),
             false,
         )
-        .await
-        .map_err(|error| {
-            let remedy = "the authority has to order the records under another file number";
-            too_late(&view, &error, ["nothing was opened", remedy])
-                .unwrap_or_else(|| disclosure_failure(&error))
-        })?;
+        .await;
+
+    // Approvers release nothing during a freeze, so waiting for them would not help.
+    let what = "nothing was opened";
+    if matches!(opening, Err(DiscloseError::NotReleased { .. })) && view.state.is_open() {
+        access::check_not_frozen(&caller.cluster, &view, what).await?;
+    }
+
+    let (disclosure, inputs) = opening.map_err(|error| {
+        let remedy = "the authority has to order the records under another file number";
+        too_late(&view, &error, [what, remedy]).unwrap_or_else(|| disclosure_failure(&error))
+    })?;
 
     record(&view)?;
     let opened = &disclosure.opening.records;

@@ -10,6 +10,8 @@ use bailiwick_client::recipient::DiscloseError;
 use bailiwick_client::reviewer::ReviewError;
 use bailiwick_client::{CallFailure, SendError};
 use bailiwick_daemon::failure::{Failure, FailureKind, chain};
+use bailiwick_transport::{Operation, allowed};
+use bailiwick_types::PeerRole;
 
 use crate::failure::ToFailure;
 
@@ -63,7 +65,10 @@ impl ToFailure for CallFailure {
             CallFailure::NotAuthorised(operation) => Failure::refused(
                 what,
                 format!("this profile's role may not call {operation}"),
-                "use a profile with a role that may",
+                format!(
+                    "use a profile with one of these roles: {}",
+                    roles_for(*operation)
+                ),
             ),
             CallFailure::Deadline {
                 outcome_unknown: true,
@@ -90,6 +95,17 @@ impl ToFailure for CallFailure {
             ),
         }
     }
+}
+
+/// Lists the roles that may call an operation. The approvers' roles are left out, because nobody
+/// runs commands with them.
+fn roles_for(operation: Operation) -> String {
+    let roles: Vec<&str> = PeerRole::ALL
+        .into_iter()
+        .filter(|role| role.committee().is_none() && allowed(*role, operation))
+        .map(PeerRole::as_str)
+        .collect();
+    roles.join(", ")
 }
 
 impl ToFailure for FindError {
@@ -221,6 +237,15 @@ pub fn disclosure_failure(error: &DiscloseError) -> Failure {
              the answer from them again. If nothing was saved, the authority must issue a new \
              order with another file number",
         ),
+        DiscloseError::NotReleased {
+            state: state @ ("refused" | "no-data" | "recalled" | "withdrawn" | "lapsed"),
+            ..
+        } => Failure::refused(
+            what,
+            format!("the request has ended as {state}"),
+            "do not wait for records. `bailiwick request show` says why it ended, and what the \
+             authority is told",
+        ),
         DiscloseError::NotReleased { .. } => Failure::refused(
             what,
             error.to_string(),
@@ -233,6 +258,29 @@ pub fn disclosure_failure(error: &DiscloseError) -> Failure {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_refused_role_is_told_which_roles_may_call() {
+        let failure = CallFailure::NotAuthorised(Operation::ReadErasures).to_failure("no status");
+        assert_eq!(
+            failure.remedy,
+            "use a profile with one of these roles: operator, auditor"
+        );
+    }
+
+    #[test]
+    fn only_a_request_that_can_still_be_released_is_worth_another_try() {
+        for state in bailiwick_types::RequestState::ALL {
+            let error = DiscloseError::NotReleased {
+                workflow: 0,
+                legal_review: 0,
+                state: state.as_str(),
+            };
+            let remedy = disclosure_failure(&error).remedy;
+            let may_be_released = state.is_open() || state.as_str() == "disclosed";
+            assert_eq!(remedy.contains("run it again"), may_be_released, "{state}");
+        }
+    }
 
     /// A search discloses no records, so it can be repeated without a new order from the authority.
     #[test]
