@@ -22,7 +22,7 @@ pub struct Development {
     /// The URL of the start page, as `bailiwick dev` printed it.
     pub address: String,
     _processes: Group,
-    _folder: TempDir,
+    folder: TempDir,
 }
 
 impl Development {
@@ -68,6 +68,22 @@ impl Development {
         Self::start_in_folder(binary, &[], &[], prepare).await
     }
 
+    /// Returns the commands that `bailiwick dev` has printed for a newcomer.
+    ///
+    /// # Errors
+    /// Fails if it does not finish its greeting.
+    pub async fn printed_commands(&self) -> anyhow::Result<String> {
+        let log = self.folder.path().join("said");
+        let said = eventually("the greeting", START, || async {
+            let said = std::fs::read_to_string(&log)?;
+            Ok(said.contains("Ctrl-C stops the cluster").then_some(said))
+        })
+        .await?;
+
+        let commands: Vec<&str> = said.lines().filter(|line| line.starts_with("  ")).collect();
+        Ok(commands.join("\n"))
+    }
+
     async fn start_in_folder(
         binary: &str,
         options: &[&str],
@@ -108,7 +124,7 @@ impl Development {
             address,
             layout: Layout::open(&data)?.context("a cluster's folder")?,
             _processes: processes,
-            _folder: folder,
+            folder,
         })
     }
 

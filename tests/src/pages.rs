@@ -5,6 +5,7 @@ use std::os::unix::fs::symlink;
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context, ensure};
+use bailiwick_types::Timestamp;
 
 use crate::free_ports;
 use crate::processes::{Group, ending};
@@ -112,20 +113,41 @@ pub fn run(name: &str, binary: &str, variables: &[(&str, String)]) -> anyhow::Re
 pub fn run_as_shown(name: &str, binary: &str, variables: &[(&str, String)]) -> anyhow::Result<()> {
     let output = output_of(name, binary, variables)?;
     let page = page(name)?;
-    // What follows the section with the last command is not output.
+
+    // What precedes the first command, or follows the section with the last one, is not output.
+    let first = page.find("```sh\n").context("commands")?;
     let last = page.rfind("```sh\n").context("commands")?;
     let end = page[last..]
         .find("\n## ")
         .map_or(page.len(), |at| last + at);
-    check_shown(&blocks(&page[..end], "```text"), &output).context(name.to_owned())
+    check_shown(&blocks(&page[first..end], "```text"), &output).context(name.to_owned())
+}
+
+/// Replaces the ids and times in a text, which differ in each run, and evens out its spaces.
+fn without_ids_and_times(text: &str) -> String {
+    let is_in_word = |c: char| c.is_ascii_alphanumeric() || "+-:.".contains(c);
+    let is_id =
+        |word: &str| word.len() >= 8 && word.chars().all(|c| c.is_ascii_hexdigit() || c == '-');
+    let is_time = |word: &str| Timestamp::parse_rfc3339(word).is_ok();
+
+    let mut result = String::new();
+    for piece in text.split_inclusive(|c| !is_in_word(c)) {
+        let word = piece.trim_end_matches(|c| !is_in_word(c));
+        let is_changing = is_id(word) || is_time(word);
+        result.push_str(if is_changing { "?" } else { word });
+        result.push_str(&piece[word.len()..]);
+    }
+
+    Vec::from_iter(result.split_whitespace()).join(" ")
 }
 
 /// Checks that the output has the shown lines in order, in which `...` stands for any text.
 fn check_shown(shown: &str, output: &str) -> anyhow::Result<()> {
     ensure!(!shown.trim().is_empty(), "no output is shown");
-    let mut rest = output;
+    let comparable = without_ids_and_times(output);
+    let mut rest = comparable.as_str();
     for piece in shown.lines().flat_map(|line| line.split("...")) {
-        let found = rest.split_once(piece.trim());
+        let found = rest.split_once(&without_ids_and_times(piece));
         (_, rest) = found.with_context(|| format!("the output lacks {piece:?}:\n{output}"))?;
     }
     Ok(())
@@ -151,6 +173,14 @@ mod tests {
     fn blocks_of_other_kinds_are_not_run() {
         let page = "text\n```console\nreboot\n```\n```sh\ntrue\n```\nfalse\n";
         assert_eq!(commands(page), "\n\n\n\n\ntrue\n\n\n");
+    }
+
+    #[test]
+    fn ids_and_times_may_differ_from_the_shown_ones_but_numbers_may_not() {
+        let output = "request   0d92dc41 at 2027-01-04T10:00:00Z,+4915112345678";
+        let shown = "request 7791f60c at 2026-12-26T09:43:34.5Z,+4915112345678";
+        assert!(check_shown(shown, output).is_ok());
+        assert!(check_shown(&shown.replace("678", "679"), output).is_err());
     }
 
     #[test]

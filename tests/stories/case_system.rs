@@ -1,5 +1,6 @@
-//! Runs the commands of the README and of the page on case systems on one `bailiwick dev`.
-//! `case_system/restarts.py` then kills that page's program after each of its steps.
+//! Runs the commands of the tutorial, the README and the page on case systems on one
+//! `bailiwick dev`, and those that it prints. `case_system/restarts.py` then kills the last page's
+//! program after each of its steps.
 
 use anyhow::{Context, ensure};
 use bailiwick_tests::development::Development;
@@ -18,10 +19,16 @@ async fn the_first_pages_work_and_their_program_survives_kills() -> anyhow::Resu
             "DESK",
             format!("127.0.0.1:{}", cluster.layout.ports().clerk()),
         ),
+        (
+            "EDGE",
+            format!("https://127.0.0.1:{}", cluster.layout.ports().edge()),
+        ),
     ];
+    let printed = cluster.printed_commands().await?;
 
     tokio::task::block_in_place(|| {
-        for name in ["README.md", PAGE] {
+        follow_greeting(&printed)?;
+        for name in ["docs/start/tutorial.md", "README.md", PAGE] {
             run_as_shown(name, BINARY, &variables)?;
         }
 
@@ -35,4 +42,21 @@ async fn the_first_pages_work_and_their_program_survives_kills() -> anyhow::Resu
         ensure!(status.success(), "an order did not get its right answer");
         Ok(())
     })
+}
+
+/// Runs the greeting's commands. A file answers the reviewers' questions.
+fn follow_greeting(commands: &str) -> anyhow::Result<()> {
+    let answered = "review approve case-1 --checklist config/example-answers.txt --yes";
+    let output = ending("bash")
+        .args(["-ec", &commands.replace("review approve case-1", answered)])
+        .current_dir(repository())
+        .output()?;
+
+    let shown = String::from_utf8_lossy(&output.stdout);
+    ensure!(
+        output.status.success() && shown.contains("+33612345678"),
+        "{shown}{}",
+        String::from_utf8_lossy(&output.stderr)
+    );
+    Ok(())
 }

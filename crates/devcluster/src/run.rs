@@ -7,7 +7,7 @@ use std::time::Duration;
 use bailiwick_commands::output;
 use bailiwick_daemon::failure::{Failure, ForFile};
 use bailiwick_daemon::runtime;
-use bailiwick_types::Threshold;
+use bailiwick_types::{Threshold, Timestamp};
 use clap::Args;
 use futures::future::LocalBoxFuture;
 
@@ -15,7 +15,7 @@ use super::ceremony::{self, wait_ready};
 use super::console::{self, clerk};
 use super::court;
 use super::create::create_searching;
-use super::layout::{INTAKE, JURISDICTIONS, Layout, OPERATOR, RECIPIENT, quorums};
+use super::layout::{INTAKE, JURISDICTIONS, Layout, RECIPIENT, quorums};
 use super::mailbox;
 use super::renewal::{Renewal, is_due, keep_renewing};
 use super::supervise::Fleet;
@@ -256,65 +256,45 @@ pub(super) fn public_log(layout: &Layout) -> String {
     format!("http://localhost:{port}/log/{jurisdiction}")
 }
 
-/// Returns example commands for the three kinds of user, ready to be pasted into a shell.
+/// Returns the greeting. Its indented lines are commands, ready to be pasted into bash.
 fn usage(layout: &Layout) -> String {
     let root = layout.root().display();
     let program = program();
     let edge = layout.ports().edge();
-    let desk = layout.ports().clerk();
     let start = layout.ports().console_origin();
     let forum = court::jurisdiction();
     let log = public_log(layout);
     let (jurisdiction, _, authority) = JURISDICTIONS[0];
-
-    let quorums: Vec<&str> = quorums(layout.committee())
+    let reviewers: Vec<&str> = quorums(layout.committee())
         .map(|(_, _, person)| person)
         .collect();
-    let first = quorums[0];
-    let others = quorums[1..].join(", ");
-    let now = bailiwick_client::now();
+    let reviewers = reviewers.join(" ");
 
-    // An order's time window must lie in the past, and contain the example's records.
-    let ago = |seconds| {
-        bailiwick_types::Timestamp::from_seconds(now.minus(Duration::from_secs(seconds)).seconds())
-    };
-    let from = ago(86_400);
-    let seen = ago(600);
-    let to = ago(300);
+    // The request asks for the current number, which must be from before it.
+    let earlier = bailiwick_client::now().minus(Duration::from_secs(600));
+    let since = Timestamp::from_seconds(earlier.seconds());
 
     format!(
         r#"
 A development cluster is running in {root}.
 
-Store a record, as a backend service does, over HTTPS or with this program:
-  curl --cacert {root}/tls/authority.pem --cert {root}/tls/backend-1.pem --key {root}/tls/backend-1.key \
-    -H 'content-type: application/json' https://127.0.0.1:{edge}/v1/record \
-    -d '{{"account":"alice","residence":"{jurisdiction}","ip":{{"address":"192.0.2.7","port":40001,"transport":"tcp","event":"login","seen_at":"{seen}"}}}}'
-  {program} --profile {root}/profiles/backend-1.toml record put --account alice --residence {jurisdiction} --phone +33612345678 --at {seen}
+To store a phone number and read it again, paste this into bash:
+  DEV='{root}'
+  as() {{ '{program}' --profile "$DEV/profiles/$1.toml" "${{@:2}}"; }}
+  curl --cacert "$DEV/tls/authority.pem" --cert "$DEV/tls/backend-1.pem" \
+    --key "$DEV/tls/backend-1.key" -H 'content-type: application/json' \
+    https://127.0.0.1:{edge}/v1/numbers -d '{{"numbers": [{{"account": "alice",
+    "residence": "{jurisdiction}", "number": "+33612345678", "since": "{since}"}}]}}'
+  as {INTAKE} request new --subject alice --kind phone --purpose identify --reference case-1 \
+    --forum {jurisdiction} --authority {authority} --legal-basis 'an example' \
+    --recipient "$DEV/keys/{RECIPIENT}.card.toml"
 
-Enter a request, decide on it as people of both committees, open the records, and verify the log:
-  {program} --profile {root}/profiles/{INTAKE}.toml request new --subject alice --kind ip --kind phone --purpose history \
-    --from {from} --to {to} --legal-basis 'an example' --authority {authority} --reference case-1 \
-    --recipient {root}/keys/{RECIPIENT}.card.toml
-  {program} --profile {root}/profiles/{first}.toml review approve REQUEST       # asks the checklist; and {others}
-  {program} --profile {root}/profiles/{RECIPIENT}.toml disclose open REQUEST
-  {program} --profile {root}/profiles/auditor-1.toml log verify {jurisdiction}
+Then answer each reviewer's questions, and open the record:
+  for who in {reviewers}; do as $who review approve case-1; done
+  as {RECIPIENT} disclose open case-1
 
-Call the clerks' desk as a case system does, and read the open cases (see docs/backends/case-system.md):
-  curl --cacert {root}/tls/authority.pem --cert {root}/tls/backend-1.pem --key {root}/tls/backend-1.key \
-    https://127.0.0.1:{desk}/v1/todo
-
-Store two users' records, deliver a prosecutor's e-mail about them to the clerk, and read what the desk sends:
-  curl --cacert {root}/tls/authority.pem --cert {root}/tls/backend-1.pem --key {root}/tls/backend-1.key \
-    -H 'content-type: application/json' https://127.0.0.1:{edge}/v1/records -d @{root}/mail/records.json
-  cp {root}/mail/example.eml {root}/mail/Maildir/new/ && sleep 5 && cat {root}/mail/outbox/*
-
-Check and change the cluster as an operator:
-  {program} --profile {root}/profiles/{OPERATOR}.toml status
-  {program} --profile {root}/profiles/{OPERATOR}.toml key show {jurisdiction}
-  {program} --profile {root}/profiles/{OPERATOR}.toml operator freeze {jurisdiction} --reason 'a drill'
-
-To have German orders searched in France too, start a new cluster with `dev --search-abroad`.
+To try the desk, post mail/records.json to /v1/records, and copy mail/example.eml into
+mail/Maildir/new. The desk's replies appear in mail/outbox.
 The public log of {forum} is at {log}
 The start page is {start}. Ctrl-C stops the cluster; its data is kept.
 "#
@@ -344,7 +324,7 @@ mod tests {
     }
 
     #[test]
-    fn the_addresses_of_the_public_log_and_the_desk_are_printed() -> anyhow::Result<()> {
+    fn the_addresses_of_the_public_log_and_the_edge_are_printed() -> anyhow::Result<()> {
         let folder = tempfile::tempdir()?;
         let root = folder.path().join("cluster");
         let layout = create_searching(
@@ -355,7 +335,7 @@ mod tests {
             bailiwick_client::now(),
         )?;
         let printed = usage(&layout);
-        for address in ["localhost:7451/log/DE", "127.0.0.1:7405/v1/todo"] {
+        for address in ["localhost:7451/log/DE", "127.0.0.1:7400/v1/numbers"] {
             assert!(printed.contains(address), "{printed}");
         }
         Ok(())
