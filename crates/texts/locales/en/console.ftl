@@ -841,6 +841,13 @@ cases-was-refused = The request was refused
 cases-replaced = A corrected request replaced this one
 cases-lapsed = The request's time ran out
 cases-stopped = stopped the request
+# The reasons for which a desk stops a request. The English ones are those in the audit log.
+cases-stop-withdrawn = the authority has withdrawn the order
+cases-stop-withdrawn-unsent = the authority has withdrawn the order before its answer was sent
+cases-stop-corrected = the authority has corrected the order
+cases-stop-retyped = the order was entered again with changes
+cases-stop-taken-over = a colleague has taken the order over
+cases-stop-cancelled = its entry was cancelled
 cases-searched = made the search
 cases-opened = opened the records
 cases-sent = sent the reply to the authority

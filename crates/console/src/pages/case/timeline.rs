@@ -137,7 +137,7 @@ fn entry(
     // A desk appends the name of its clerk to the reason for a withdrawal.
     if let Some(AttributedText { text, author }) = attribution(event) {
         who = format!("{author} ({who})");
-        note = Some(text.to_owned());
+        note = Some(stop_reason(language, text).to_owned());
     }
 
     Some(Event {
@@ -147,6 +147,21 @@ fn entry(
         at: instant(language, event.at.0),
         colour,
     })
+}
+
+/// Translates the reason for a stop, if it is one of the desk's and not a person's own words.
+fn stop_reason(language: Language, reason: &str) -> &str {
+    [
+        cases::STOP_WITHDRAWN,
+        cases::STOP_WITHDRAWN_UNSENT,
+        cases::STOP_CORRECTED,
+        cases::STOP_RETYPED,
+        cases::STOP_TAKEN_OVER,
+        cases::STOP_CANCELLED,
+    ]
+    .into_iter()
+    .find(|text| Language::English.of(*text) == reason)
+    .map_or(reason, |text| language.of(text))
 }
 
 fn attribution(event: &CaseEvent) -> Option<AttributedText<'_>> {
@@ -181,6 +196,22 @@ mod tests {
         let shown =
             entry(Language::English, Purpose::History, None, &event, 1).expect("a known event");
         assert!(shown.who.is_empty() && shown.what.ends_with(" (operator-1)"));
+    }
+
+    #[test]
+    fn only_the_desks_own_reasons_for_a_stop_are_translated() {
+        for (reason, shown) in [
+            (
+                "the authority has corrected the order",
+                "die Behörde hat die Anordnung berichtigt",
+            ),
+            ("entered twice", "entered twice"),
+        ] {
+            let mut event = CaseEvent::new(clock::now(), "stopped", "intake-1".parse().ok());
+            event.note = Some(format!("{reason} [by mila]"));
+            let entry = entry(Language::German, Purpose::History, None, &event, 1);
+            assert_eq!(entry.and_then(|entry| entry.note).as_deref(), Some(shown));
+        }
     }
 
     #[test]
