@@ -4,7 +4,7 @@
 use bailiwick_answer::Language;
 use bailiwick_api::desk::RequestDetail;
 use bailiwick_api::queue::QueueEntry;
-use bailiwick_casework::tasks::{Actor, CaseTask, Duty, RequestStanding, request_tasks};
+use bailiwick_casework::tasks::{Actor, CaseTask, CaseTasks, Duty, RequestStanding, request_tasks};
 use bailiwick_daemon::clock;
 use bailiwick_envelope::approval::RefusalCode;
 use bailiwick_envelope::case::{Awaited, PendingStep};
@@ -237,6 +237,8 @@ pub(crate) struct RequestStatus {
     /// A sentence with the reason for a refusal.
     pub(crate) reason: Option<String>,
     pub(crate) is_emergency: bool,
+    /// Whether the request has been stopped, or was not opened in time.
+    has_failed: bool,
     /// The legal deadline, for as long as the authority is known to wait for an answer.
     pub(crate) due: Option<Deadline>,
     /// The words that precede the deadline.
@@ -264,6 +266,7 @@ impl RequestStatus {
                 .and_then(|whole| rules::refusal_of_request(language, whole))
                 .map(|reason| cases::refusal_reason(language, reason)),
             is_emergency: standing.is_emergency,
+            has_failed: standing.is_missed(reader.now) || is_failure(shown_state(detail)),
             due: standing
                 .is_awaited(reader.now)
                 .then(|| Deadline::new(language, standing.deadline, reader.now)),
@@ -276,6 +279,37 @@ impl RequestStatus {
         }
     }
 
+    /// Describes a request with the steps that the desk lists for it in its `case`. Those differ
+    /// from its own if the order has been changed, or if another part sends the answer.
+    pub(crate) fn in_case(
+        reader: &Reader<'_>,
+        detail: &RequestDetail,
+        case: Option<&CaseTasks>,
+    ) -> Self {
+        let alone = Self::new(reader, detail);
+        let Some(case) = case else {
+            return alone;
+        };
+
+        // The desk does not send the step of the vaults from which a task comes.
+        let describe = |task: &CaseTask| {
+            let same = alone.steps.iter().find(|step| step.duty == task.duty);
+            NextStep {
+                awaited: same.and_then(|step| step.awaited.clone()),
+                ..NextStep::new(reader, task, Some(detail))
+            }
+        };
+        let mut steps: Vec<NextStep> = case
+            .tasks
+            .iter()
+            .filter(|task| task.request.is_some_and(|of| of.request == detail.id))
+            .map(describe)
+            .collect();
+        steps.sort_by_key(|step| !step.is_yours);
+
+        Self { steps, ..alone }
+    }
+
     /// Returns whether one of the reader's own steps is `duty`.
     pub(crate) fn asks(&self, duty: Duty) -> bool {
         self.steps
@@ -286,11 +320,17 @@ impl RequestStatus {
     /// Returns the CSS class of a banner that confirms an action. It is green only if the request
     /// has not failed.
     pub(crate) fn banner(&self) -> &'static str {
-        match self.state.colour {
-            "no" => "done neutral",
-            _ => "done",
+        if self.has_failed {
+            "done neutral"
+        } else {
+            "done"
         }
     }
+}
+
+fn is_failure(state: RequestState) -> bool {
+    use RequestState::{Failed, Lapsed, Recalled, Refused, Withdrawn};
+    matches!(state, Refused | Recalled | Lapsed | Withdrawn | Failed)
 }
 
 /// Returns whether a request was refused although no approver, reviewer or panel member has refused

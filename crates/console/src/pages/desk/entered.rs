@@ -36,6 +36,9 @@ struct EnteredPage {
 /// The result of entering an order in one jurisdiction.
 pub(super) struct EntryResult {
     pub(super) jurisdiction: String,
+    /// Whether the clerk must look into it.
+    pub(super) is_problem: bool,
+    /// The CSS class of its banner, unless it is a problem.
     pub(super) colour: &'static str,
     pub(super) lines: Vec<String>,
     /// The explanation of why the order was not entered.
@@ -51,7 +54,8 @@ impl EntryResult {
     pub(super) fn problem(jurisdiction: Jurisdiction, lines: Vec<String>) -> Self {
         Self {
             jurisdiction: jurisdiction.to_string(),
-            colour: "problem",
+            is_problem: true,
+            colour: "",
             lines,
             reason: None,
             link: None,
@@ -393,14 +397,14 @@ fn with_warnings(visit: &Visit, reply: &EntryReply) -> EntryResult {
     if has("shares_case") {
         let text = visit.say(words::office::mail::SHARES_CASE);
         result.lines.insert(0, text.to_owned());
-        result.colour = "problem";
+        result.is_problem = true;
     }
 
     if has("panel_refused") {
         result
             .lines
             .insert(0, visit.say(desk::PANEL_REFUSED_PART).to_owned());
-        result.colour = "problem";
+        result.is_problem = true;
     }
 
     if has("before_restore") {
@@ -410,7 +414,7 @@ fn with_warnings(visit: &Visit, reply: &EntryReply) -> EntryResult {
             desk::BEFORE_RESTORE
         };
         result.lines.insert(0, visit.say(text).to_owned());
-        result.colour = "problem";
+        result.is_problem = true;
     }
 
     result
@@ -454,11 +458,8 @@ fn success_result(visit: &Visit, detail: &RequestDetail, is_dropped: bool) -> En
     EntryResult {
         is_new: before.is_none(),
         jurisdiction: detail.jurisdiction.to_string(),
-        colour: if is_dropped {
-            "problem"
-        } else {
-            standing.banner()
-        },
+        is_problem: is_dropped,
+        colour: standing.banner(),
         lines: first
             .into_iter()
             .chain(is_search.then(|| visit.say(desk::SEARCH_HINT).to_owned()))

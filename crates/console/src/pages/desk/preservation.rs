@@ -380,6 +380,7 @@ fn placed_result(visit: &Visit, jurisdiction: Jurisdiction, hold: &HoldDetail) -
     let has_records = hold.state != "not-available";
     EntryResult {
         jurisdiction: jurisdiction.to_string(),
+        is_problem: false,
         colour: "done",
         lines: vec![
             if has_records {
@@ -399,6 +400,7 @@ fn placed_result(visit: &Visit, jurisdiction: Jurisdiction, hold: &HoldDetail) -
 fn placed_earlier_result(visit: &Visit, jurisdiction: Jurisdiction) -> EntryResult {
     EntryResult {
         jurisdiction: jurisdiction.to_string(),
+        is_problem: false,
         colour: "done",
         lines: vec![visit.say(words::arrival::PRESERVED_BEFORE).to_owned()],
         reason: None,

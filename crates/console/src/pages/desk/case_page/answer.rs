@@ -193,7 +193,7 @@ pub(super) fn sending_form(visit: &Visit, of: &OfRequest, whole: &WholeCase) -> 
     let mut parts = whole.outline.parts.iter();
     let mut others = whole.rows.iter().filter(|row| row.of != *of);
     if parts.any(|part| part.status == Status::Open && part.request != of.request)
-        || others.any(|row| row.has_work)
+        || others.any(|row| row.has_work())
         || has_outcome(&whole.outline, &Outcome::NotSearched)
         || order_case::mixes_orders(&whole.case, &whole.outline)
     {

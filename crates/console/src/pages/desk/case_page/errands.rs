@@ -56,11 +56,16 @@ impl Errand {
 
     /// Returns the step that takes the case `id` over, if a request waits for a colleague's
     /// transcription.
-    pub(super) fn takeover(visit: &Visit, id: Digest, requests: &[RequestDetail]) -> Option<Self> {
+    pub(super) fn takeover(
+        visit: &Visit,
+        id: Digest,
+        case: Option<&CaseTasks>,
+        requests: &[RequestDetail],
+    ) -> Option<Self> {
         let reader = Reader::new(visit, None);
         let is_unsigned = |detail: &RequestDetail| {
             detail.entered_by != visit.person
-                && RequestStatus::new(&reader, detail).asks(Duty::Transcription)
+                && RequestStatus::in_case(&reader, detail, case).asks(Duty::Transcription)
         };
         requests.iter().any(is_unsigned).then(|| Self {
             id: "take-over",

@@ -2,19 +2,12 @@
 
 use bailiwick_api::desk::OfRequest;
 use bailiwick_casework::tasks::{CaseTask, CaseTasks, Duty};
-use bailiwick_types::Digest;
 
 use super::parts::part_name;
 use crate::pages::desk::sheet::Link;
 use crate::pages::desk::tasks::task_link;
 use crate::pages::standing::{NextStep, Reader};
 use crate::visit::Visit;
-
-/// Reads the tasks of the case `id`. The page is shown without them, because the to-do list has
-/// them too.
-pub(super) async fn read(visit: &Visit, id: Digest) -> Option<CaseTasks> {
-    visit.optional(visit.get(&format!("/v1/arrivals/{id}/tasks")).await)
-}
 
 /// Returns a link for each task that the visitor can do, and for which the page has no form. `part`
 /// is the request whose forms the page shows. Without one, it shows the order's form.

@@ -16,6 +16,7 @@ mod errands;
 mod head;
 mod history;
 mod leads;
+mod next;
 mod part;
 mod parts;
 mod steps;
@@ -51,6 +52,7 @@ use answer::Answer;
 use errands::Errand;
 use head::CaseHead;
 use history::Entry;
+use next::Next;
 use part::{PartView, ShownRequest};
 use parts::{MissingStep, PartRow, WholeCase};
 
@@ -75,10 +77,7 @@ struct CasePage {
     part: Option<PartView>,
     /// The step that enters the missing requests, if that is the next one.
     missing: Option<MissingStep>,
-    /// Whether the case is held back or lacks a request, so that its next step is above the part's.
-    is_held_back: bool,
-    /// Whether the next step is to compare the sender's open e-mails with the order.
-    is_mail_next: bool,
+    next: Next,
     errands: Vec<Errand>,
     /// The tasks that are done elsewhere.
     leads: Vec<Link>,
@@ -92,21 +91,15 @@ struct CasePage {
 }
 
 impl CasePage {
-    /// Returns whether the next step is one of the part's own, or an errand.
-    fn has_own_step(&self) -> bool {
-        self.part
-            .as_ref()
-            .is_some_and(|part| !part.steps.is_empty() || !self.errands.is_empty())
+    /// Returns whether the case is held back or lacks a request, so that its other steps must wait.
+    fn must_wait(&self) -> bool {
+        self.next == Next::Obstacle || self.missing.is_some()
     }
 
     /// Returns whether the visitor comes from the page that compares the typed order with its
     /// original.
     fn has_just_compared(&self) -> bool {
         self.entered.iter().any(|entered| !entered.is_takeover)
-    }
-
-    fn is_errand_next(&self) -> bool {
-        !self.is_held_back && self.part.as_ref().is_some_and(|part| part.steps.is_empty())
     }
 }
 
@@ -118,12 +111,13 @@ struct DeskFacts {
     messages: Messages,
     assignment: Option<Assignment>,
     tasks: Option<CaseTasks>,
+    /// Whether the desk refuses to give out the request's records.
     is_held_back: bool,
-    is_restored: bool,
 }
 
 impl DeskFacts {
-    /// Reads the facts, and adds the reasons for which the case is held back to `alerts`.
+    /// Reads the facts other than the tasks, and adds the reasons for which the case is held back
+    /// to `alerts`.
     async fn read(
         visit: &Visit,
         of: &OfRequest,
@@ -146,8 +140,7 @@ impl DeskFacts {
             messages: Messages::read(visit, kept.arrival).await?,
             is_held_back: mailbox::add_obstacles(visit, alerts, of).await?,
             assignment: assignment::read(visit, kept.arrival).await?,
-            tasks: leads::read(visit, kept.arrival).await,
-            is_restored: kept.restored_from.is_some(),
+            tasks: None,
         })
     }
 
@@ -156,13 +149,17 @@ impl DeskFacts {
     }
 
     fn takeover(&self, visit: &Visit, requests: &[RequestDetail]) -> Option<Errand> {
-        Errand::takeover(visit, self.id?, requests).filter(|_| !self.messages.is_withdrawn())
+        Errand::takeover(visit, self.id?, self.tasks.as_ref(), requests)
     }
 
-    /// Later e-mails hold back only the records, so a transcription or a call stays the next step.
-    fn holds_back(&self, uses_records: bool) -> bool {
-        self.is_held_back
-            && (uses_records || self.is_restored || !self.messages.has_only_later_mail())
+    /// A damaged message holds a case back, although it is no task of a clerk.
+    fn has_obstacle(&self) -> bool {
+        match &self.tasks {
+            Some(case) => {
+                next::has_obstacle(case) || self.messages.conversation.has_damaged_message
+            }
+            None => self.is_held_back,
+        }
     }
 }
 
@@ -297,7 +294,7 @@ async fn at_order(
     };
 
     let mut head = CaseHead::of_order(visit, id, &section.head, whole.as_ref());
-    let tasks = leads::read(visit, id).await;
+    let tasks = tasks_of(visit, id, whole.as_ref()).await;
     if let Some(tasks) = &tasks {
         head.note_phase(visit, tasks, whole.as_ref(), false);
         if whole.is_none() {
@@ -305,6 +302,10 @@ async fn at_order(
         }
     }
     head.note_changes(visit, &messages);
+
+    let leads = tasks
+        .as_ref()
+        .map_or_else(Vec::new, |tasks| leads::links(visit, tasks, None));
     Ok(CasePage {
         shell: Shell::in_section(visit, visit.say(case::TITLE), "/cases"),
         head,
@@ -313,15 +314,18 @@ async fn at_order(
         assignment: assignment.map(|assignment| AssignmentForm::new(visit, id, assignment)),
         part: None,
         missing: None,
-        is_held_back: false,
-        is_mail_next: false,
+        next: if leads.is_empty() {
+            Next::Entry
+        } else {
+            Next::Lead
+        },
         errands: Vec::from_iter(
             tasks
                 .as_ref()
                 .and_then(|tasks| Errand::passphrase(visit, id, tasks, whole.as_ref())),
         ),
         comment: comment_form(visit, &messages),
-        leads: tasks.map_or_else(Vec::new, |tasks| leads::links(visit, &tasks, None)),
+        leads,
         parts: whole.map_or_else(Vec::new, |whole| whole.rows),
         answer: None,
         history,
@@ -329,6 +333,14 @@ async fn at_order(
         order: (!messages.is_withdrawn()).then_some(section),
         messages,
     })
+}
+
+/// Returns the tasks of the case `id`. `whole` has them, if it has been read.
+async fn tasks_of(visit: &Visit, id: Digest, whole: Option<&WholeCase>) -> Option<CaseTasks> {
+    match whole {
+        Some(whole) => whole.tasks.clone(),
+        None => next::read_tasks(visit, id).await,
+    }
 }
 
 async fn at_next_part(visit: &Visit, whole: WholeCase) -> Result<CasePage, PageError> {
@@ -347,24 +359,28 @@ async fn at_part(
 ) -> Result<CasePage, PageError> {
     let kept = kept_order(visit, &of).await?;
     let mut alerts = Sheet::new(visit, case::TITLE);
-    let facts = DeskFacts::read(visit, &of, kept.as_ref(), &mut alerts).await?;
-    if let Some(id) = facts.id.filter(|_| whole.is_none()) {
-        // Work on this part can go on while another part's vaults are away.
-        whole = WholeCase::read(visit, id).await.unwrap_or_else(|_| {
-            alerts.note(visit.say(cases::INCOMPLETE_LOOK));
-            None
-        });
+    let mut facts = DeskFacts::read(visit, &of, kept.as_ref(), &mut alerts).await?;
+    if let Some(id) = facts.id {
+        if whole.is_none() {
+            // Work on this part can go on while another part's vaults are away.
+            whole = WholeCase::read(visit, id).await.unwrap_or_else(|_| {
+                alerts.note(visit.say(cases::INCOMPLETE_LOOK));
+                None
+            });
+        }
+        facts.tasks = tasks_of(visit, id, whole.as_ref()).await;
     }
 
     let assignee = facts
         .assignment
         .as_ref()
         .and_then(|taken| taken.assignee.as_ref());
-    let request = ShownRequest::read(visit, of, detail, kept, assignee).await?;
+    let tasks = facts.tasks.as_ref();
+    let request = ShownRequest::read(visit, of, detail, kept, tasks, assignee).await?;
     let requests = with_other_parts(request.detail(), whole.as_ref());
     let history = history::of_case(visit, &requests, &facts.messages).await;
     let mut head = CaseHead::of_part(visit, &request, whole.as_ref());
-    if let Some(tasks) = &facts.tasks {
+    if let Some(tasks) = tasks {
         head.note_phase(visit, tasks, whole.as_ref(), facts.is_held_back);
     }
 
@@ -377,19 +393,32 @@ async fn at_part(
     let mut part = PartView::new(visit, request, open).await;
     part.add_answer(visit, &of, &mut answer);
 
-    let passphrase = facts.passphrase(visit, whole.as_ref());
-    let is_held_back = facts.holds_back(part.uses_records() || passphrase.is_some());
-    let errands = passphrase
-        .into_iter()
-        .chain(facts.takeover(visit, &requests));
-
     let mut missing = None;
-    if let Some(whole) = whole.as_ref().filter(|_| !is_held_back) {
-        if !part.lead_to_order(visit, whole) {
+    if let Some(whole) = &whole
+        && !facts.has_obstacle()
+    {
+        part.lead_to_order(visit, whole);
+        if !part.leads_to_order {
             missing = whole.missing_step(visit);
         }
         part.offer_sending(visit, &of, whole);
     }
+
+    let errands: Vec<Errand> = facts
+        .passphrase(visit, whole.as_ref())
+        .into_iter()
+        .chain(facts.takeover(visit, &requests))
+        .collect();
+    let leads = tasks.map_or_else(Vec::new, |tasks| leads::links(visit, tasks, Some(of)));
+    let next = match tasks.and_then(|tasks| next::first_task(tasks, of, &part)) {
+        _ if facts.has_obstacle() => Next::Obstacle,
+        _ if missing.is_some() => Next::Entry,
+        Some(next) => next,
+        None if !part.steps.is_empty() => Next::Part,
+        None if !errands.is_empty() => Next::Errand,
+        None if !leads.is_empty() => Next::Lead,
+        None => Next::Nothing,
+    };
 
     Ok(CasePage {
         shell: Shell {
@@ -405,13 +434,10 @@ async fn at_part(
             .map(|(id, assignment)| AssignmentForm::new(visit, id, assignment)),
         order: None,
         part: Some(part),
-        is_held_back: is_held_back || missing.is_some(),
-        is_mail_next: is_held_back && !facts.messages.later.is_empty(),
         missing,
-        errands: errands.collect(),
-        leads: facts
-            .tasks
-            .map_or_else(Vec::new, |tasks| leads::links(visit, &tasks, Some(of))),
+        next,
+        errands,
+        leads,
         parts: whole
             .filter(|_| requests.len() > 1)
             .map_or_else(Vec::new, |whole| whole.rows),

@@ -8,7 +8,7 @@ use bailiwick_answer::impossibility::Certificate;
 use bailiwick_answer::questions::question;
 use bailiwick_api::console::{CaseFile, OrderSheet, Possible};
 use bailiwick_api::desk::{KeptOrder, OfRequest, RequestDetail, SignerDetail};
-use bailiwick_casework::tasks::{Duty, open_rules};
+use bailiwick_casework::tasks::{CaseTasks, Duty, open_rules};
 use bailiwick_envelope::order::attachments_digest;
 use bailiwick_policy::Order;
 use bailiwick_types::account::number_or_address;
@@ -53,10 +53,11 @@ impl ShownRequest {
         of: OfRequest,
         detail: RequestDetail,
         kept: Option<KeptOrder>,
+        case: Option<&CaseTasks>,
         assignee: Option<&Name>,
     ) -> Result<Self, PageError> {
         let signer = signer(visit, of.jurisdiction).await?;
-        let mut status = RequestStatus::new(&Reader::new(visit, signer.seat), &detail);
+        let mut status = RequestStatus::in_case(&Reader::new(visit, signer.seat), &detail, case);
         assign_steps(&mut status, assignee);
 
         let mut file = as_case(detail);
@@ -104,8 +105,10 @@ impl ShownRequest {
 
 /// The display data of a part.
 pub(super) struct PartView {
-    /// The steps that the visitor can take. The first is the one thing to do next.
+    /// The steps that the visitor can take, the most pressing first.
     pub(super) steps: Vec<Step>,
+    /// Whether the first step enters the order for the people whom a search has found.
+    pub(super) leads_to_order: bool,
     /// The steps of other people.
     pub(super) waiting: Vec<Step>,
     /// The reasons that approvers gave, if so many refuse to release that the request has failed.
@@ -173,8 +176,8 @@ impl PartView {
             }
         }
 
-        // A second clerk compares the order before the authority is told that there are no records.
-        steps.sort_by_key(|step| !matches!(step.duty, Duty::Compare | Duty::Panel));
+        // The desk sorts the tasks for clerks, but only the first step shows the panel's form.
+        steps.sort_by_key(|step| step.duty != Duty::Panel);
         let replace = format!(
             "/orders?jurisdiction={}&request={}",
             of.jurisdiction, of.request
@@ -216,6 +219,7 @@ impl PartView {
             stating: state_form(visit, detail, &request.signer, &facts_in(detail)),
             panel,
             steps,
+            leads_to_order: false,
             waiting,
             objections: request.objections,
         }
@@ -250,16 +254,14 @@ impl PartView {
         }
     }
 
-    /// Lets a search that has been run lead on to the order, if that has yet to be entered. Returns
-    /// whether it does.
-    pub(super) fn lead_to_order(&mut self, visit: &Visit, whole: &WholeCase) -> bool {
+    /// Lets a search that has been run lead on to the order, if that has yet to be entered.
+    pub(super) fn lead_to_order(&mut self, visit: &Visit, whole: &WholeCase) {
         let has_run = |step: &&mut Step| step.duty == Duty::Find && step.mark.is_some();
-        match self.steps.first_mut().filter(has_run) {
-            Some(step) if super::parts::awaits_entry(&whole.outline) => {
-                step.task = visit.say(crate::words::office::search::ENTER);
-                true
-            }
-            _ => false,
+        if let Some(step) = self.steps.first_mut().filter(has_run)
+            && super::parts::awaits_entry(&whole.outline)
+        {
+            step.task = visit.say(crate::words::office::search::ENTER);
+            self.leads_to_order = true;
         }
     }
 
@@ -271,13 +273,6 @@ impl PartView {
         {
             step.sending = sending_form(visit, of, whole);
         }
-    }
-
-    /// Returns whether the next step searches, opens or sends records.
-    pub(super) fn uses_records(&self) -> bool {
-        self.steps.first().is_some_and(|step| {
-            matches!(step.duty, Duty::Find | Duty::Open | Duty::Send) || step.answer.is_some()
-        })
     }
 
     /// Returns whether the next step shows the order, because the visitor must read it.

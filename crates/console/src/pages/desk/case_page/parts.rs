@@ -6,11 +6,11 @@ use bailiwick_api::cases::OrderCase;
 use bailiwick_api::desk::{OfRequest, RequestDetail};
 use bailiwick_casework::mail::CaseMail;
 use bailiwick_casework::standing::{PartStanding, Stage, Standing};
-use bailiwick_casework::tasks::Duty;
+use bailiwick_casework::tasks::{CaseTask, CaseTasks, Duty};
 use bailiwick_envelope::request::Purpose;
 use bailiwick_types::{Digest, RequestId, RequestState};
 
-use super::order_case;
+use super::{next, order_case};
 use crate::page_error::PageError;
 use crate::pages::desk::assignment;
 use crate::pages::desk::office::case_mail;
@@ -28,6 +28,8 @@ pub(super) struct WholeCase {
     pub(super) outline: Outline,
     /// The correspondence, if the desk has a mail service.
     pub(super) mail: Option<CaseMail>,
+    /// The tasks, if the desk can list them.
+    pub(super) tasks: Option<CaseTasks>,
     /// One row for each request.
     pub(super) rows: Vec<PartRow>,
 }
@@ -44,9 +46,21 @@ pub(super) struct PartRow {
     pub(super) is_ready: bool,
     /// Whether the letter leaves the part out, because the order's lead has not been cleared.
     pub(super) is_unmentioned: bool,
-    /// Whether the visitor can do something other than send the letter.
-    pub(super) has_work: bool,
+    /// The duties that the visitor can carry out.
+    duties: Vec<Duty>,
     due: Option<Deadline>,
+}
+
+impl PartRow {
+    /// Returns whether the visitor can do something other than send the letter.
+    pub(super) fn has_work(&self) -> bool {
+        !self.is_ready && self.duties.iter().any(|duty| !duty.is_reply())
+    }
+
+    /// A part that the letter leaves out has no letter to send.
+    fn offers(&self, duty: Duty) -> bool {
+        self.duties.contains(&duty) && !(self.is_ready && self.is_unmentioned)
+    }
 }
 
 /// The step of a case that lacks requests.
@@ -91,16 +105,18 @@ impl WholeCase {
 
         let assignment = assignment::read(visit, id).await?;
         let assignee = assignment.and_then(|taken| taken.assignee);
+        let tasks = next::read_tasks(visit, id).await;
         let reader = Reader::new(visit, None);
         let mut rows = Vec::new();
         for detail in &case.requests {
-            let mut status = RequestStatus::new(&reader, detail);
+            let mut status = RequestStatus::in_case(&reader, detail, tasks.as_ref());
             assignment::assign_steps(&mut status, assignee.as_ref());
             rows.push(row(visit, &outline, detail, &status));
         }
 
         Ok(Some(Self {
             id,
+            tasks,
             rows,
             mail: case_mail::read(visit, &case).await?,
             case,
@@ -171,18 +187,15 @@ impl WholeCase {
             .any(|detail| detail.unsent == Some(false))
     }
 
-    /// Returns the part whose forms the page shows: one with work for the visitor, or else one that
-    /// is still under way, or else one that waits for the letter, or else the latest.
+    /// Returns the part whose forms the page shows: that of the first task which the visitor can
+    /// do, or else that of the first task, or else the latest.
     pub(super) fn next_part(&self) -> Result<OfRequest, PageError> {
-        let rows = || self.rows.iter();
-        rows()
-            .find(|row| row.has_work)
-            .or_else(|| rows().find(|row| row.due.is_some() && !row.is_ready))
-            .or_else(|| {
-                rows()
-                    .filter(|row| row.is_ready)
-                    .min_by_key(|row| row.is_unmentioned)
-            })
+        let row_of = |task: &CaseTask| self.rows.iter().find(|row| task.request == Some(row.of));
+        let tasks = || self.tasks.iter().flat_map(|case| &case.tasks);
+        tasks()
+            .find_map(|task| row_of(task).filter(|row| row.offers(task.duty)))
+            .or_else(|| tasks().find_map(row_of))
+            .or_else(|| self.rows.iter().find(|row| row.has_work()))
             .or(self.rows.last())
             .map(|row| row.of)
             .ok_or(PageError::NotFound)
@@ -203,17 +216,20 @@ fn row(
 ) -> PartRow {
     let stage = PartStanding::in_outline(outline, detail.id).map(|part| part.stage);
     let is_uncompared = stage == Some(Stage::Uncompared);
-    let is_ready = status.asks(Duty::Send)
-        || (status.asks(Duty::Letter) && stage.is_none_or(Stage::is_finished))
-        || (status.asks(Duty::Find) && names_nobody(outline, detail) && !awaits_entry(outline));
+
+    // The letter also settles a part that has no task, because it leaves the sending to another.
+    let alone = RequestStatus::new(&Reader::new(visit, None), detail);
+    let is_ready = alone.asks(Duty::Send)
+        || (alone.asks(Duty::Letter) && stage.is_none_or(Stage::is_finished))
+        || (alone.asks(Duty::Find) && names_nobody(outline, detail) && !awaits_entry(outline));
 
     let is_unmentioned = outline
         .parts
         .iter()
         .any(|part| part.request == detail.id && part.is_unmentioned);
     let comparison = status.steps.iter().find(|step| step.duty == Duty::Compare);
-    let own = status.steps.iter().find(|step| step.can_take);
-    let step = comparison.or(own).or(status.steps.first());
+    let own = || status.steps.iter().filter(|step| step.can_take);
+    let step = comparison.or(own().next()).or(status.steps.first());
 
     PartRow {
         of: OfRequest {
@@ -235,7 +251,7 @@ fn row(
         in_charge: step.map(|step| step.in_charge.clone()).unwrap_or_default(),
         is_ready,
         is_unmentioned,
-        has_work: !is_ready && own.is_some_and(|step| !step.duty.is_reply()),
+        duties: own().map(|step| step.duty).collect(),
         due: status.due.clone(),
     }
 }

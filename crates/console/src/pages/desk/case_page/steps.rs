@@ -4,6 +4,7 @@ use bailiwick_answer::Language;
 use bailiwick_api::desk::{OfRequest, RequestDetail, SignerDetail, TaskKind};
 use bailiwick_casework::tasks::Duty;
 use bailiwick_envelope::case::PendingStep;
+use bailiwick_envelope::request::Purpose;
 use bailiwick_envelope::ticket::TicketPriority;
 use bailiwick_types::RequestState;
 
@@ -165,7 +166,13 @@ impl StepContext<'_> {
                 step.search_button = Some(language.of(button));
             }
             Duty::Find => step.find_by_command(language, detail),
-            Duty::Send => step.how = how(desk::SEND_ANSWER_HINT),
+            Duty::Send => {
+                step.how = how(desk::SEND_ANSWER_HINT);
+                // The search has found nobody, and its result can still be shown.
+                if detail.purpose == Purpose::Search && self.can_search {
+                    step.search_button = Some(language.of(search::SHOW));
+                }
+            }
             Duty::EnterAgain if self.has_order && is_voided(detail) => {
                 step.how = how(desk::VOIDED_HINT);
                 step.renews = true;

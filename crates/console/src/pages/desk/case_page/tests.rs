@@ -7,9 +7,10 @@ use bailiwick_answer::Language;
 use bailiwick_answer::cover::Period;
 use bailiwick_answer::order::{Matches, Outline, SearchReport, Status};
 use bailiwick_api::cases::OrderCase;
-use bailiwick_api::desk::{KeptOrder, RequestDetail, SignerDetail};
+use bailiwick_api::desk::{KeptOrder, OfRequest, RequestDetail, SignerDetail};
 use bailiwick_casework::mail::messages::{Conversation, EnteredHold};
 use bailiwick_casework::mail::{CaseMail, NewMail};
+use bailiwick_casework::tasks::{CaseTask, CaseTasks, Duty, Phase, Urgency};
 use bailiwick_daemon::clock;
 use bailiwick_envelope::case::{Correction, PendingStep};
 use bailiwick_envelope::statement::Stated;
@@ -17,6 +18,7 @@ use bailiwick_types::{Category, Digest, HoldId, RequestId, RequestState};
 use serde_json::json;
 
 use crate::pages::desk::tests::{assert_says, dropped, signed};
+use crate::pages::standing::duty_name;
 use crate::testing::desk::{Desk, VOIDED};
 use crate::testing::{World, name, request};
 use crate::words::{case_page, desk};
@@ -161,8 +163,6 @@ async fn a_voided_request_is_offered_again_with_its_findings_and_a_refused_one_i
 
 #[tokio::test]
 async fn a_case_with_several_parts_has_the_badge_of_its_phase() {
-    use bailiwick_casework::tasks::{CaseTask, CaseTasks, Duty, Phase, Urgency};
-
     let world = World::at(&Arc::default());
     let ada = world.cookie();
     let id = two_parts(&world, &ada, Status::Refused(Vec::new())).await;
@@ -193,6 +193,64 @@ async fn a_case_with_several_parts_has_the_badge_of_its_phase() {
             lead.is_some_and(|lead| lead.contains(&format!(">{badge}</b>"))),
             "{lead:?}"
         );
+    }
+}
+
+#[tokio::test]
+async fn the_next_step_is_the_first_task_that_the_desk_lists() {
+    use Duty::{GivePassphrase, Letter, MailFailed, Open, ReadMessage, TellUsers};
+
+    let world = World::at(&Arc::default());
+    let ada = world.cookie();
+    let id = two_parts(&world, &ada, Status::Refused(Vec::new())).await;
+    let task = |duty: &Duty| {
+        let of = |part| OfRequest {
+            jurisdiction: request().jurisdiction,
+            request: part,
+        };
+        let mut task = CaseTask::new(*duty, Urgency::Routine, None);
+        match duty {
+            Open => task.request = Some(of(APPROVED)),
+            Letter => task.request = Some(of(REFUSED)),
+            ReadMessage => task.message = Some(Digest([3; 32])),
+            _ => {}
+        }
+        task
+    };
+
+    // The requests stay the same, and would by themselves always ask for the records to be opened.
+    for (duties, next) in [
+        (&[Open, Letter][..], Some(Open)),
+        (&[Letter], Some(Letter)),
+        (&[MailFailed, Open], Some(MailFailed)),
+        (&[Open, TellUsers], Some(Open)),
+        (&[GivePassphrase, TellUsers], Some(GivePassphrase)),
+        (&[ReadMessage, Open], None),
+        (&[], None),
+    ] {
+        let case = CaseTasks {
+            arrival: Some(id),
+            tasks: duties.iter().map(task).collect(),
+            ..CaseTasks::new(clock::now().into())
+        };
+        world
+            .office
+            .answer(&format!("/v1/arrivals/{id}/tasks"), &case);
+
+        let page = world.get(&format!("/orders/{id}/case"), &ada).await.text;
+        let headings: Vec<&str> = page
+            .lines()
+            .filter(|line| line.contains(r#"<h2 id="next">"#))
+            .collect();
+        assert_eq!(headings.len(), usize::from(next.is_some()), "{duties:?}");
+        if let Some(duty) = next {
+            let name = duty_name(Language::English, duty);
+            assert!(headings[0].contains(name), "{duties:?}: {headings:?}");
+        }
+
+        let opens = page.contains(&format!("{}/answer\"", path(APPROVED)));
+        assert_eq!(opens, duties.contains(&Open), "{duties:?}");
+        assert_eq!(page.contains(r#"id="idle""#), duties.is_empty());
     }
 }
 

@@ -152,14 +152,6 @@ impl Messages {
         self.conversation.withdrawal.is_some()
     }
 
-    /// Returns whether later e-mails wait, and no message in the case does.
-    pub(in crate::pages::desk) fn has_only_later_mail(&self) -> bool {
-        !self.later.is_empty()
-            && self.unread.is_empty()
-            && self.suggested.is_empty()
-            && !self.conversation.has_damaged_message
-    }
-
     /// Returns the reference and the subjects of the order, as far as they are known.
     pub(in crate::pages::desk) fn order_summary(&self) -> Option<String> {
         let facts = [&self.conversation.reference, &self.conversation.subjects];
