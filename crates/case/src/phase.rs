@@ -84,7 +84,11 @@ pub fn phase(cases: &Cases, id: Digest, seen: &Seen<'_>, now: Timestamp) -> Opti
             urgency
         };
 
-        let place = tasks.iter().position(|task| task.duty == Duty::Notice);
+        // The authority cannot read its answer yet, so the notice to the users comes later.
+        let place = tasks.iter().position(|task| {
+            use Duty::{ChaseNotice, Notice, SettleNotice, TellUsers};
+            matches!(task.duty, Notice | TellUsers | ChaseNotice | SettleNotice)
+        });
         let task = CaseTask::new(Duty::GivePassphrase, urgency, Some(legal()));
         tasks.insert(place.unwrap_or(tasks.len()), task);
     }

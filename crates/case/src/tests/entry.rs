@@ -1,6 +1,7 @@
 //! Tests the halving of periods, the plans that are cancelled, and the task that remains after an
 //! answer has left.
 
+use bailiwick_api::desk::OfRequest;
 use bailiwick_casework::entry_plan::Period;
 use bailiwick_casework::mail::Delivery;
 use bailiwick_casework::mail::changes::Content;
@@ -9,6 +10,7 @@ use bailiwick_casework::tasks::{Duty, Phase};
 use bailiwick_types::{Digest, RequestId, Timestamp};
 
 use super::desk::{Desk, HOUR, Paper, START, answer, filed, name, place};
+use crate::findings::{Disclosure, Findings};
 use crate::plan::Step;
 use crate::{Case, Change, Effect, Event, PartChange, Reader, Seen, phase};
 
@@ -207,6 +209,37 @@ fn giving_the_passphrase_is_a_persons_task_until_she_ticks_it() {
     }
     assert_eq!(duties(&desk, id, Reader::Person), (Phase::Sent, vec![]));
     assert_eq!(desk.conversation(id).passphrase_calls, [(name("ben"), at)]);
+}
+
+#[test]
+fn the_passphrase_comes_before_the_notice_to_the_users() {
+    let (mut desk, id) = answered();
+    let (jurisdiction, request) = desk.cases.get(id).expect("the case").request_keys()[0];
+    let findings = Findings {
+        entries: 1,
+        is_over: true,
+        disclosed: Some(Disclosure {
+            forum: jurisdiction,
+            authority: name("court"),
+            reference: String::new(),
+            legal_basis: String::new(),
+            approved_at: START,
+        }),
+        unsettled: vec![OfRequest {
+            jurisdiction,
+            request,
+        }],
+        ..Findings::default()
+    };
+    desk.change(id, Change::Reviewed(findings, Vec::new()));
+
+    let seen = Seen {
+        notice_time: Some(HOUR),
+        ..Seen::default()
+    };
+    let state = phase(&desk.cases, id, &seen, desk.now).expect("the case");
+    let duties: Vec<Duty> = state.tasks.iter().map(|task| task.duty).collect();
+    assert_eq!(duties, [Duty::GivePassphrase, Duty::TellUsers]);
 }
 
 #[test]
