@@ -78,7 +78,7 @@ pub fn summary(view: &RequestView) -> Vec<(&'static str, String)> {
     fields.push(("found", found));
 
     if count == 0 && view.state.is_open() {
-        let effect = "nothing will be released; once the request has passed, the authority is told that nothing was found";
+        let effect = "nothing will be released here; if the request passes and no other jurisdiction has records for the order, the authority is told that nothing was found";
         fields.push(("no data", effect.to_owned()));
     }
 

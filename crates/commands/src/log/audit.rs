@@ -129,7 +129,13 @@ fn member_name(member: &MemberAccount) -> String {
 }
 
 fn read(file: &Path, trust: &JurisdictionTrust) -> Result<HandedLedger, Failure> {
-    let text = std::fs::read_to_string(file).for_file(file)?;
+    let text = std::fs::read_to_string(file)
+        .for_file(file)
+        .map_err(|mut failure| {
+            failure.remedy +=
+                ". An approver that has released nothing has no ledger, so leave it out";
+            failure
+        })?;
     let tampered = |why: String| {
         Failure::refused(
             format!("{} is damaged or was changed", file.display()),

@@ -3,7 +3,9 @@
 
 pub mod import;
 
-use bailiwick_api::edge::{IpInput, PhoneInput, RecordInput, RecordStatus};
+use bailiwick_api::edge::{
+    FieldError, FieldErrorCode, IpInput, PhoneInput, RecordInput, RecordStatus,
+};
 use bailiwick_casework::custody;
 use bailiwick_casework::losses::Inquiry;
 use bailiwick_casework::profile::{Profile, pseudonym_key};
@@ -156,10 +158,10 @@ async fn put(profile: &Profile, options: &PutOptions, output: Output) -> Result<
             Ok(())
         }
         RecordStatus::Refused => {
+            let remedy = remedy_for_refusal(result.error.as_ref());
             let why = result
                 .error
                 .map_or_else(|| "no reason given".to_owned(), |e| e.to_string());
-            let remedy = "correct the named field and send the record again";
             Err(Failure::refused("the record was refused", why, remedy))
         }
         RecordStatus::Unknown => {
@@ -345,9 +347,25 @@ async fn list(profile: &Profile, options: &ListOptions, output: Output) -> Resul
     Ok(())
 }
 
+fn remedy_for_refusal(error: Option<&FieldError>) -> &'static str {
+    match error {
+        Some(error) if error.code.as_str() == FieldErrorCode::ERASED => {
+            "do not send it again, because the account's records from that time have been erased"
+        }
+        _ => "correct the named field and send the record again",
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_deleted_accounts_record_needs_no_correction() {
+        let remedy = |code: &str| remedy_for_refusal(Some(&FieldError::new("account", code, "")));
+        assert!(remedy(FieldErrorCode::ERASED).starts_with("do not send"));
+        assert!(remedy("invalid").starts_with("correct"));
+    }
 
     #[test]
     fn a_listed_record_has_a_day_and_no_time() {
