@@ -10,6 +10,7 @@ use bailiwick_answer::cover::Period;
 use bailiwick_answer::reply::is_unsearchable;
 use bailiwick_client::{CallFailure, Cluster, SendError, calls, partitions};
 use bailiwick_envelope::case::RequestView;
+use bailiwick_envelope::declared_loss::DeclaredLoss;
 use bailiwick_envelope::loss::Loss;
 use bailiwick_envelope::request::{DisclosureRequest, Purpose, ScopeLine};
 use bailiwick_types::account::number_or_address;
@@ -175,13 +176,35 @@ impl Inquiry {
     }
 }
 
-/// Reads a group's losses. A vault of an earlier release has recorded none.
+/// Reads the losses that concern a group: its own, and that of an earlier cluster. A vault of an
+/// earlier release has recorded none.
 ///
 /// # Errors
 /// [`CallFailure`] when the group does not answer.
 pub async fn read(cluster: &Cluster, shard: ShardId) -> Result<Vec<Loss>, CallFailure> {
-    match cluster.send(shard, calls::READ_LOSSES, &shard).await {
-        Err(SendError::TooOld(_)) => Ok(Vec::new()),
+    let mut losses = match cluster.send(shard, calls::READ_LOSSES, &shard).await {
+        Err(SendError::TooOld(_)) => return Ok(Vec::new()),
+        reply => reply?,
+    };
+
+    // Only the home group lists the declared loss.
+    if shard != ShardId::home(shard.jurisdiction) {
+        losses.extend(read_declared(cluster, shard.jurisdiction).await?.in_effect);
+    }
+    Ok(losses)
+}
+
+/// Reads what operators have declared about the loss of an earlier cluster.
+///
+/// # Errors
+/// [`CallFailure`] when the home group does not answer.
+pub async fn read_declared(
+    cluster: &Cluster,
+    jurisdiction: Jurisdiction,
+) -> Result<DeclaredLoss, CallFailure> {
+    let home = ShardId::home(jurisdiction);
+    match cluster.send(home, calls::READ_DECLARED_LOSS, &home).await {
+        Err(SendError::TooOld(_)) => Ok(DeclaredLoss::default()),
         reply => Ok(reply?),
     }
 }

@@ -49,7 +49,7 @@ pub use records::{
     pseudonym_keys, search, session_state, theft,
 };
 #[cfg(any(feature = "full", not(keyholder_build)))]
-pub use records::{ending, rank, record};
+pub use records::{declared_loss, ending, rank, record};
 #[cfg(any(feature = "full", not(keyholder_build)))]
 pub use requests::excerpt;
 pub use requests::{

@@ -265,6 +265,7 @@ fn dispatch(machine: &mut Machine<'_>, key: CommandKey, job: Job) -> Result<Outc
         Job::ConsentToDeletion => consents::consent_to_deletion(machine),
         Job::Residency(step) => residency::apply(machine, step),
         Job::DeclareTheft(theft) => thefts::declare(machine, theft),
+        Job::DeclareLoss(since) => losses::declare(machine, since),
         Job::Adopt(version) => adopt(machine, version),
 
         Job::CallForKeys(plan, absent) => certificates::call_for_keys(machine, key, plan, absent),

@@ -2,30 +2,88 @@
 //!
 //! The vaults are restored one by one, so the end of a loss cannot come from their clocks. A loss
 //! stays open until the group accepts its next command, and ends at that command's log time.
+//!
+//! The home group also remembers the loss of an earlier cluster, which operators declare
+//! (docs/operators/lost-quorum.md).
 
+use bailiwick_envelope::declared_loss::{DeclaredLoss, LossDeclaration};
 use bailiwick_envelope::loss::Loss;
 use bailiwick_types::Timestamp;
 use bailiwick_types::store::{ReadStore, StoreError, WriteStore};
 
+use crate::administration::changes::CONFIRM_WITHIN;
 use crate::administration::{consents, residency};
 use crate::compat::{Feature, has_feature};
+use crate::machine::{Machine, Stop};
+use crate::outcome::Outcome;
+use crate::rejection::Rejection;
 use crate::state::rows::{read, write};
 use crate::state::tables::LOSSES;
 
 const OPEN: &[u8] = b"open";
 const CLOSED: &[u8] = b"closed";
+const DECLARED: &[u8] = b"declared";
 /// The number of closed losses that are listed separately. Beyond it, the two oldest become one
 /// that covers both.
 const SEPARATE_LOSSES: usize = 64;
+/// The number of declarations that are kept to explain their leaves.
+const KEPT_DECLARATIONS: usize = 64;
 
-/// Returns the group's losses, the oldest first.
+/// Returns the group's losses: the declared one, and then its own, the oldest first.
 ///
 /// # Errors
 /// [`StoreError`] when the disk fails.
 pub fn all(store: &dyn ReadStore) -> Result<Vec<Loss>, StoreError> {
-    let mut losses = closed(store)?;
+    let mut losses = Vec::from_iter(declared(store)?.in_effect);
+    losses.extend(closed(store)?);
     losses.extend(read(store, LOSSES, OPEN)?.map(|from| Loss::new(from, None)));
     Ok(losses)
+}
+
+/// Returns what operators have declared about the loss of an earlier cluster.
+///
+/// # Errors
+/// [`StoreError`] when the disk fails.
+pub fn declared(store: &dyn ReadStore) -> Result<DeclaredLoss, StoreError> {
+    Ok(read(store, LOSSES, DECLARED)?.unwrap_or_default())
+}
+
+/// Logs an operator's declaration. A new or longer loss takes effect at once, because a letter
+/// without its reservation would mislead a court. For the same reason, it takes two operators in a
+/// row to shorten or withdraw a loss.
+pub(crate) fn declare(
+    machine: &mut Machine<'_>,
+    since: Option<Timestamp>,
+) -> Result<Outcome, Stop> {
+    let now = machine.stamp;
+    if since.is_some_and(|since| since > now) {
+        return Err(Rejection::Malformed.into());
+    }
+
+    let mut state = declared(machine.reader())?;
+    if since == state.since() {
+        return Ok(Outcome::Accepted);
+    }
+
+    let is_longer = since.is_some_and(|new| state.since().is_none_or(|old| new < old));
+    let is_seconded = state.declarations.last().is_some_and(|first| {
+        first.since == since && first.by != machine.by && now < first.at.plus(CONFIRM_WITHIN)
+    });
+    if is_longer || is_seconded {
+        // A correction keeps the end, so that it casts no doubt on this cluster's own records.
+        let until = state.in_effect.and_then(|loss| loss.until).unwrap_or(now);
+        state.in_effect = since.map(|from| Loss::new(from, Some(until.max(from))));
+    }
+
+    let declaration = LossDeclaration::new(since, machine.by.clone(), now);
+    machine.log(declaration.leaf())?;
+    state.declarations.push(declaration);
+    if state.declarations.len() > KEPT_DECLARATIONS {
+        state.declarations.remove(0);
+    }
+
+    write(machine.store, LOSSES, DECLARED, &state)?;
+    Ok(Outcome::Accepted)
 }
 
 fn closed(store: &dyn ReadStore) -> Result<Vec<Loss>, StoreError> {

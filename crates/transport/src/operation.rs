@@ -511,6 +511,8 @@ operations! {
     ReadExtendedPartials = 0x0642, "read-extended-partials", &[Recipient] => Vault;
     /// State a request's aliases, or extend the secrecy of its order.
     NoteRequest = 0x0643, "note-request", &[Intake] => Vault;
+    /// Ask whether the report counts a request or a hold. It does not count a further part.
+    ReadCounted = 0x0644, "read-counted", &[Intake] => Vault;
     /// Raise the number of a jurisdiction's partitions, and ask whether the new ones are ready.
     Grow = 0x0750, "grow", OPERATORS => Vault;
     /// Read every number of partitions that a jurisdiction has had.
@@ -557,8 +559,10 @@ operations! {
     LookUpLastAddresses = 0x0761, "look-up-last-addresses", &[Intake] => Vault;
     /// Erase a subject's records in one of its several partitions. The caller asks the others too.
     EraseSubjectPart = 0x0755, "erase-subject-part", &[Intake] => Vault;
-    /// Declare that the records of an earlier cluster are lost.
+    /// Declare, correct or withdraw the loss of an earlier cluster's records.
     DeclareLoss = 0x026f, "declare-loss", OPERATORS => Vault;
+    /// Read what operators have declared about that loss.
+    ReadDeclaredLoss = 0x026e, "read-declared-loss", &[Intake, ApproverWorkflow, ApproverLegalReview, Reviewer, Recipient, Operator, Auditor] => Vault;
     /// Read the times for which a restore or a recovery may have lost a group's writes.
     ReadLosses = 0x0268, "read-losses", &[Intake, ApproverWorkflow, ApproverLegalReview, Reviewer, Recipient, Operator, Auditor] => Vault;
 }

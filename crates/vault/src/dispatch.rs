@@ -160,7 +160,8 @@ impl Vault {
             answer(calls::READ_RETRACTIONS, |m| self.read_retractions(peer, m));
             answer(calls::READ_RECORD_BLOCKS, |m| self.read_record_blocks(peer, m));
             answer(calls::PUBLISH_EXTENDED_SIGNERS, |m| self.publish_extended_signers(peer, m));
-            answer(calls::DECLARE_LOSS, |m| self.declare_loss(call, m));
+            answer_signed(calls::DECLARE_LOSS, |m, p| self.declare_loss(call, m, p));
+            answer(calls::READ_DECLARED_LOSS, |m| self.read_declared_loss(m));
             answer(calls::READ_LOSSES, |m| self.query(m, |store| bailiwick_shard::query::losses(store)));
             answer_signed(calls::CONSENT_TO_DELETION, |m, p| self.consent_to_deletion(call, m, p));
             reply(READ_DIRECTORY, || self.linearizable_directory());
@@ -257,6 +258,7 @@ impl Vault {
             answer(calls::SUBMIT_EXTENDED, |m| self.submit_extended(call, m));
             answer(calls::READ_EXTENSIONS, |m| self.read_extensions(peer, m));
             answer(bailiwick_service::calls::NOTE_REQUEST, |m| self.note_request(peer, m));
+            answer(bailiwick_service::calls::READ_COUNTED, |m| self.read_counted(peer, m));
             answer(calls::SUBMIT_WITH_FILES, |m| self.submit_with_files(call, m));
             answer(calls::DECIDE, |m| self.decide(call, m));
             answer(calls::LOOK_AGAIN, |m| self.look_again(call, m));

@@ -11,6 +11,7 @@ use bailiwick_api::{
     placement, queue, register, request, root, roster, search, services, session,
 };
 use bailiwick_envelope::case::RequestView;
+use bailiwick_envelope::declared_loss::DeclaredLoss;
 use bailiwick_envelope::enrolment::Enrolment;
 use bailiwick_envelope::extensions::RequestExtensions;
 use bailiwick_envelope::header::SessionHeader;
@@ -65,7 +66,8 @@ calls! {
     PREVIEW_THEFT = PreviewTheft: Call<(ShardId, Theft), TheftPreview>;
     GROW = Grow: SignedCall<(ShardId, u16), bool>;
     READ_RESIDENCY_EVENTS = ReadResidencyEvents: Call<ShardId, Vec<ResidencyEvent>>;
-    DECLARE_LOSS = DeclareLoss: Call<(ShardId, Timestamp), Accepted>;
+    DECLARE_LOSS = DeclareLoss: SignedCall<(ShardId, Option<Timestamp>), DeclaredLoss>;
+    READ_DECLARED_LOSS = ReadDeclaredLoss: Call<ShardId, DeclaredLoss>;
     READ_LOSSES = ReadLosses: Call<ShardId, Vec<Loss>>;
     CONSENT_TO_DELETION = ConsentToDeletion: SignedCall<root::ConsentToDeletion, Accepted>;
     CHANGE_POLICY = ChangePolicy: Call<cluster::ChangePolicy, Accepted>;

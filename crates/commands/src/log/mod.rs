@@ -21,6 +21,7 @@ use bailiwick_daemon::failure::Failure;
 use bailiwick_daemon::runtime;
 use bailiwick_envelope::approval::Decision;
 use bailiwick_envelope::continuation::Continuation;
+use bailiwick_envelope::declared_loss::LossDeclaration;
 use bailiwick_envelope::ending::EndingAcceptance;
 use bailiwick_envelope::event::{LoggedEvent, SNAPSHOT_CASE};
 use bailiwick_envelope::leaf::{LeafContent, OpenedLeaf};
@@ -301,6 +302,7 @@ struct HashedEvents {
     thefts: Vec<TheftDeclaration>,
     acceptances: Vec<EndingAcceptance>,
     residency: Vec<ResidencyEvent>,
+    losses: Vec<LossDeclaration>,
 }
 
 impl HashedEvents {
@@ -317,8 +319,12 @@ impl HashedEvents {
         let residency = cluster
             .send(home, calls::READ_RESIDENCY_EVENTS, &home)
             .await;
+        let loss = bailiwick_casework::losses::read_declared(cluster, jurisdiction)
+            .await
+            .or_fail(format!("could not read the losses of {jurisdiction}"))?;
 
         Ok(Self {
+            losses: loss.declarations,
             residency: none_if_too_old(residency)
                 .or_fail(format!("could not read the regions of {jurisdiction}"))?,
             thefts: none_if_too_old(thefts)
@@ -342,7 +348,8 @@ fn event_lines(leaves: &[(u64, OpenedLeaf)], events: &HashedEvents) -> Vec<LeafL
     let line = |(index, leaf): &(u64, OpenedLeaf)| {
         let event = LoggedEvent::of(&leaf.content, &events.thefts)
             .with_acceptances(&events.acceptances)
-            .with_residency(&events.residency);
+            .with_residency(&events.residency)
+            .with_losses(&events.losses);
         LeafLine {
             index: *index,
             logged_at: leaf.logged_at.to_string(),
@@ -358,6 +365,11 @@ fn event_lines(leaves: &[(u64, OpenedLeaf)], events: &HashedEvents) -> Vec<LeafL
                 LoggedEvent::EndingsAccepted(EndingAcceptance { by, until, .. }) => {
                     format!("{by} accepts the endings that had arrived by {until}")
                 }
+                LoggedEvent::Loss(Some(LossDeclaration { since, by, .. })) => match since {
+                    Some(since) => format!("{by} declares the records since {since} lost"),
+                    None => format!("{by} declares that no records were lost"),
+                },
+                LoggedEvent::Loss(None) => "the loss of an earlier cluster".to_owned(),
                 LoggedEvent::Residency(Some(event)) => event.to_string(),
                 LoggedEvent::Residency(None) => "regions, replicas or retirement".to_owned(),
                 LoggedEvent::Retraction(marker) => {

@@ -74,10 +74,12 @@ pub enum Action {
     AcceptEndings(Timestamp),
     /// Agrees to these regions, this number of replicas, and retirement if they say so.
     ChangeResidency(Residency),
+    /// Declares that an earlier cluster's records since this time are lost, or that none are.
+    DeclareLoss(Option<Timestamp>),
 }
 
 impl Action {
-    fn encode_fields(&self, e: &mut Encoder) {
+    pub(crate) fn encode_fields(&self, e: &mut Encoder) {
         match self {
             Self::Recall { request, reason } => e.text("recall").bytes(&request.0).text(reason),
             Self::Unfreeze => e.text("unfreeze"),
@@ -88,6 +90,8 @@ impl Action {
             Self::Confirm(change) => e.text("confirm").digest(change),
             Self::DeclareTheft(theft) => theft.encode(e),
             Self::ChangeResidency(rules) => rules.encode(e),
+            Self::DeclareLoss(Some(since)) => e.text("lost").u64(since.0),
+            Self::DeclareLoss(None) => e.text("not-lost"),
             Self::Grow(count) => e.text("grow").u16(*count),
             Self::DeleteGroup => e.text("delete-group"),
             Self::Erase(subject) => e.text("erase").bytes(&subject.0),

@@ -1,6 +1,7 @@
-//! The leaves of thefts, retractions, accepted endings and residency. Released approvers stop
-//! cosigning at a kind of leaf that they do not know, and released auditors could never read that
-//! log again. The log therefore has only the hash of such an event, in the form of an enrolment.
+//! The leaves of thefts, losses, retractions, accepted endings and residency. Released approvers
+//! stop cosigning at a kind of leaf that they do not know, and released auditors could never read
+//! that log again. The log therefore has only the hash of such an event, in the form of an
+//! enrolment.
 //!
 //! When a theft takes effect, one more such leaf follows: its *marker*. Its digest begins with a
 //! fixed prefix, so a reader of the log knows that there is a theft without asking a vault. Each
@@ -8,6 +9,10 @@
 
 use bailiwick_types::Digest;
 
+#[cfg(any(feature = "full", not(keyholder_build)))]
+use crate::authorisation::Action;
+#[cfg(any(feature = "full", not(keyholder_build)))]
+use crate::declared_loss::LossDeclaration;
 #[cfg(any(feature = "full", not(keyholder_build)))]
 use crate::ending::EndingAcceptance;
 use crate::leaf::LeafContent;
@@ -25,6 +30,9 @@ const MARKER_PREFIX: &[u8; 12] = b"theft notice";
 /// one.
 #[cfg(any(feature = "full", not(keyholder_build)))]
 const RESIDENCY_PREFIX: &[u8; 9] = b"residency";
+/// The first bytes of the digest of a [`LossDeclaration`], for the same purpose.
+#[cfg(any(feature = "full", not(keyholder_build)))]
+const LOSS_PREFIX: &[u8; 9] = b"lost data";
 
 /// The first bytes of the digest that logs a step of a retraction. Its phase and the start of its
 /// id follow.
@@ -70,7 +78,26 @@ impl ResidencyEvent {
     }
 }
 
+#[cfg(any(feature = "full", not(keyholder_build)))]
+impl LossDeclaration {
+    /// Returns the content of the leaf that logs this declaration.
+    pub fn leaf(&self) -> LeafContent {
+        let mut digest = hash(HashTag::CommandKey, |e| {
+            Action::DeclareLoss(self.since).encode_fields(e);
+            e.text(self.by.as_str()).u64(self.at.0);
+        });
+        digest.0[..LOSS_PREFIX.len()].copy_from_slice(LOSS_PREFIX);
+        LeafContent::Enrolment { digest }
+    }
+}
+
 impl LeafContent {
+    /// Returns whether this is the leaf of a [`LossDeclaration`].
+    #[cfg(any(feature = "full", not(keyholder_build)))]
+    pub(crate) fn is_about_loss(&self) -> bool {
+        matches!(self, Self::Enrolment { digest } if digest.0.starts_with(LOSS_PREFIX))
+    }
+
     /// Returns whether this is the leaf of a [`ResidencyEvent`].
     #[cfg(any(feature = "full", not(keyholder_build)))]
     pub(crate) fn is_about_residency(&self) -> bool {

@@ -1,5 +1,6 @@
 //! The events of the audit log, including those that [`LeafContent`] has no variant for.
 
+use crate::declared_loss::LossDeclaration;
 use crate::ending::EndingAcceptance;
 use crate::leaf::LeafContent;
 use crate::residency::ResidencyEvent;
@@ -27,6 +28,9 @@ pub enum LoggedEvent<'a> {
     Residency(Option<&'a ResidencyEvent>),
     /// A retraction of records was entered, decided on, or became final.
     Retraction(RetractionMarker),
+    /// An operator declared, corrected or withdrew the loss of an earlier cluster's records. The
+    /// declaration is given if a vault still has it.
+    Loss(Option<&'a LossDeclaration>),
 }
 
 impl<'a> LoggedEvent<'a> {
@@ -68,11 +72,23 @@ impl<'a> LoggedEvent<'a> {
         }
     }
 
+    /// Recognises a leaf about a declared loss, and leaves any other event as it is.
+    #[must_use]
+    pub fn with_losses(self, declarations: &'a [LossDeclaration]) -> Self {
+        match self {
+            Self::Plain(content) if content.is_about_loss() => {
+                Self::Loss(declarations.iter().find(|known| known.leaf() == *content))
+            }
+            other => other,
+        }
+    }
+
     /// Returns the name of the event's kind, such as `theft`.
     pub fn kind(self) -> &'static str {
         match self {
             Self::Plain(content) => content.kind().as_str(),
             Self::EndingsAccepted(_) => "endings-accepted",
+            Self::Loss(_) => "loss",
             Self::Residency(_) => "residency",
             Self::Retraction(_) => "retraction",
             Self::Theft(_) | Self::TheftMarker => "theft",

@@ -5,6 +5,8 @@ pub mod acknowledgement;
 pub mod block;
 #[cfg(any(feature = "full", not(keyholder_build)))]
 mod borrowed;
+#[cfg(any(feature = "full", not(keyholder_build)))]
+pub mod declared_loss;
 pub mod details;
 #[cfg(any(feature = "full", not(keyholder_build)))]
 pub mod ending;

@@ -17,7 +17,7 @@ use super::protocol::Fault;
 
 /// The calls that a reviewer may make in their own jurisdictions. Each request begins with its
 /// shard.
-const IN_OWN_JURISDICTION: [Procedure; 19] = [
+const IN_OWN_JURISDICTION: [Procedure; 20] = [
     Procedure::Decide,
     Procedure::DecideHoldByPasskey,
     Procedure::DecideRetraction,
@@ -25,6 +25,7 @@ const IN_OWN_JURISDICTION: [Procedure; 19] = [
     Procedure::HasEarlierOwner,
     Procedure::ListRequests,
     Procedure::LookAgain,
+    Procedure::ReadDeclaredLoss,
     Procedure::ReadDoubtfulEndings,
     Procedure::ReadExtensions,
     Procedure::ReadHistory,

@@ -88,6 +88,7 @@ impl CommandBody {
             ),
             Self::Unfreeze => (Action::Unfreeze, OPERATOR),
             Self::DeclareTheft(theft) => (Action::DeclareTheft(theft.clone()), OPERATOR),
+            Self::DeclareLoss(since) => (Action::DeclareLoss(*since), OPERATOR),
             Self::Grow { count, .. } => (Action::Grow(*count), OPERATOR),
             Self::Residency(ResidencyStep::Consent(rules)) => {
                 (Action::ChangeResidency(rules.clone()), OPERATOR)

@@ -336,4 +336,6 @@ features! {
     /// Reviewers can undo a retraction after its records' deletion has begun. A log that continues
     /// under a new origin pauses that deletion.
     LateUndoing = 22,
+    /// Operators can declare that the records of an earlier cluster are lost.
+    DeclaredLosses = 22,
 }

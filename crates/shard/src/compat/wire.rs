@@ -667,6 +667,9 @@ pub enum CommandBody {
     Retraction(RetractionStep),
     /// A clerk enters a retraction, whose records and endings the leader has counted.
     EnterRetraction(Box<Retraction>, RetractionSize),
+    /// An operator declares that an earlier cluster's records since this time are lost, or that
+    /// none are.
+    DeclareLoss(Option<Timestamp>),
 }
 
 impl CommandBody {

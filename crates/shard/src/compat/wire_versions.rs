@@ -182,6 +182,7 @@ impl CommandBody {
                 Feature::Extensions
             }
             Self::RecordLoss { .. } => Feature::Losses,
+            Self::DeclareLoss(_) => Feature::DeclaredLosses,
             Self::Residency(_) => Feature::Residency,
             Self::Retraction(_) => Feature::Retractions,
             Self::EnterRetraction(..) => Feature::RetractionSizes,

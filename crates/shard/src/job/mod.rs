@@ -87,6 +87,7 @@ pub(crate) enum Job {
     ConsentToDeletion,
     Residency(ResidencyStep),
     DeclareTheft(Theft),
+    DeclareLoss(Option<Timestamp>),
     Adopt(CommandVersion),
 
     // Keys

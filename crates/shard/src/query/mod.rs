@@ -61,7 +61,7 @@ pub use crate::cases::request_rows::kept_by_requests;
 pub use crate::compat::adopted::adopted as adopted_version;
 pub use crate::ended_cases::{count as forgotten, is_due as must_forget};
 pub use crate::log::{leaves, leaves_per_message, log_size};
-pub use crate::losses::all as losses;
+pub use crate::losses::{all as losses, declared as declared_loss};
 pub use crate::padding::padded;
 pub use crate::partitioning::count as partitions;
 pub use crate::partitioning::roots::sizes as partition_sizes;
@@ -84,6 +84,7 @@ pub use crate::records::numbers::unconfirmed::{
 pub use crate::records::retracted::ids_in_effect as retractions_in_effect;
 pub use crate::records::sessions::view as session;
 pub use crate::records::stored_blocks::is_counted as counts_blocks;
+pub use crate::report::further_parts::is_counted;
 pub use crate::report::tally::quarter as report_period;
 pub use crate::requests::awaiting as awaiting_release;
 pub use crate::requests::timers::{is_due as is_timer_due, next_timer};

@@ -361,6 +361,7 @@ fn simple(world: &World) -> Vec<(&'static str, CommandBody)> {
         ),
         ("operator", CommandBody::Unfreeze),
         ("operator", CommandBody::RecordLoss { from: START }),
+        ("operator", CommandBody::DeclareLoss(Some(START))),
         ("edge-1", crate::unconfirmed::over_budget(world)),
         ("operator", CommandBody::AcceptEndings(world.now)),
         ("vault-1", CommandBody::ConfirmEndings),

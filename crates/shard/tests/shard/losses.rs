@@ -1,11 +1,13 @@
 //! Tests that a shard remembers the times for which it may have lost writes.
 
+use bailiwick_envelope::event::LoggedEvent;
 use bailiwick_envelope::loss::Loss;
-use bailiwick_shard::{CommandBody, Outcome, query, record_loss};
+use bailiwick_shard::rejection::SignerRejection;
+use bailiwick_shard::{CONFIRM_WITHIN, CommandBody, Outcome, Rejection, query, record_loss};
 use bailiwick_types::{Role, Timestamp};
 
-use crate::continuation;
 use crate::world::*;
+use crate::{continuation, signed};
 
 fn losses(world: &World) -> Vec<Loss> {
     query::losses(&world.store).unwrap()
@@ -91,4 +93,81 @@ fn the_oldest_of_many_losses_are_joined_and_not_dropped() {
     let losses = losses(&world);
     assert_eq!(losses.len(), 64);
     assert_eq!(losses[0], Loss::new(START, Some(ends[3])));
+}
+
+fn declare(world: &mut World, operator: &str, since: Option<Timestamp>) {
+    world.wait(60);
+    let outcome = signed::send(world, operator, CommandBody::DeclareLoss(since));
+    assert_eq!(outcome, Outcome::Accepted);
+}
+
+#[test]
+fn one_operator_declares_a_loss_and_only_two_can_shorten_or_withdraw_it() {
+    let mut world = signed::rooted();
+    world.adopt();
+    let [early, typed, late] = [1, 2, 3].map(|day| Some(Timestamp::from_seconds(day * 86_400)));
+
+    declare(&mut world, "olga", typed);
+    let until = Some(world.now);
+    let lost_since = |since: Option<Timestamp>| [Loss::new(since.unwrap(), until)];
+    assert_eq!(losses(&world), lost_since(typed));
+
+    // An earlier start needs nobody else, and keeps the end.
+    declare(&mut world, "olga", early);
+    assert_eq!(losses(&world), lost_since(early));
+
+    // The same operator does not count twice, and the second must agree with the first in time.
+    declare(&mut world, "olga", late);
+    declare(&mut world, "olga", late);
+    declare(&mut world, "omar", typed);
+    world.wait(CONFIRM_WITHIN.as_secs());
+    declare(&mut world, "olga", typed);
+    assert_eq!(losses(&world), lost_since(early));
+    declare(&mut world, "omar", typed);
+    assert_eq!(losses(&world), lost_since(typed));
+
+    // A withdrawal leaves the losses that the group has had itself.
+    let from = world.now;
+    recover(&mut world, from);
+    declare(&mut world, "omar", None);
+    let own = Loss::new(from, Some(world.now));
+    assert_eq!(losses(&world), [lost_since(typed)[0], own]);
+    declare(&mut world, "olga", None);
+    assert_eq!(losses(&world), [own]);
+}
+
+#[test]
+fn a_declared_loss_needs_an_operators_signature_and_is_logged() {
+    let mut world = signed::rooted();
+    world.adopt();
+    let body = CommandBody::DeclareLoss(Some(START));
+    let unsigned = signed::refused(&mut world, "olga", body.clone());
+    let signer = "an operator".to_owned();
+    assert_eq!(unsigned, SignerRejection::Unsigned { signer }.into());
+
+    let by_intake = signed::send(&mut world, "intake-1", body);
+    assert!(matches!(by_intake, Outcome::Rejected(_)));
+    let future = CommandBody::DeclareLoss(Some(Timestamp(u64::MAX)));
+    let outcome = signed::send(&mut world, "olga", future);
+    assert_eq!(outcome, Outcome::Rejected(Rejection::Malformed));
+    assert_eq!(losses(&world), []);
+
+    // Repeating the declaration that is in effect logs nothing.
+    declare(&mut world, "olga", Some(START));
+    declare(&mut world, "omar", Some(START));
+    declare(&mut world, "omar", None);
+
+    let declarations = query::declared_loss(&world.store).unwrap().declarations;
+    let mut logged = Vec::new();
+    for leaf in query::leaves(&world.store, 0, 1024).unwrap() {
+        let event = LoggedEvent::Plain(&leaf.content);
+        if let LoggedEvent::Loss(declaration) = event.with_losses(&declarations) {
+            assert_eq!(event.with_losses(&[]), LoggedEvent::Loss(None));
+            let declaration = declaration.unwrap();
+            logged.push((declaration.by.as_str().to_owned(), declaration.since));
+        }
+    }
+
+    let expected = [("olga".to_owned(), Some(START)), ("omar".to_owned(), None)];
+    assert_eq!(logged, expected);
 }

@@ -1,28 +1,33 @@
 //! Handles an operator's declaration that the records of an earlier cluster are lost.
 
 use bailiwick_api::Refusal;
-use bailiwick_api::cluster::Accepted;
-use bailiwick_daemon::clock;
-use bailiwick_shard::CommandBody;
-use bailiwick_types::{RejectionCode, ShardId, Timestamp};
+use bailiwick_client::calls;
+use bailiwick_envelope::declared_loss::DeclaredLoss;
+use bailiwick_shard::{CommandBody, Feature, Proof, query};
+use bailiwick_types::{ShardId, Timestamp};
 
 use crate::Vault;
-use crate::proposals::{CallContext, refuse_unless};
+use crate::proposals::CallContext;
 
 impl Vault {
-    /// Records a loss from `from` until the group's next command, as a recovery does.
+    /// Records an operator's declaration, and returns the state after it.
     pub(crate) async fn declare_loss(
         &self,
         call: &CallContext<'_>,
-        (shard, from): (ShardId, Timestamp),
-    ) -> Result<Accepted, Refusal> {
-        refuse_unless(from <= clock::now(), RejectionCode::Malformed, || {
-            format!("the loss cannot begin at {from}, which is in the future")
-        })?;
+        (shard, since): (ShardId, Option<Timestamp>),
+        proof: Option<Proof>,
+    ) -> Result<DeclaredLoss, Refusal> {
+        let version = Feature::DeclaredLosses.version();
+        self.versions
+            .serve(version, calls::DECLARE_LOSS.unsigned())?;
 
-        self.propose(call, shard, CommandBody::RecordLoss { from })
-            .await?;
-        tracing::warn!(by = %call.peer, group = %shard, %from, "an operator declared a loss");
-        Ok(Accepted)
+        let body = CommandBody::DeclareLoss(since);
+        self.propose_repeatable(call, shard, body, proof).await?;
+        tracing::warn!(by = %call.peer, group = %shard, ?since, "an operator declared a loss");
+        self.read_declared_loss(shard).await
+    }
+
+    pub(crate) async fn read_declared_loss(&self, shard: ShardId) -> Result<DeclaredLoss, Refusal> {
+        self.query(shard, |store| query::declared_loss(store)).await
     }
 }

@@ -7,8 +7,9 @@ use bailiwick_commands::options::{GlobalOptions, instant};
 use bailiwick_commands::output::listed;
 use bailiwick_daemon::clock;
 use bailiwick_daemon::failure::Failure;
+use bailiwick_envelope::authorisation::Action;
 use bailiwick_service::failure::OrFail;
-use bailiwick_types::Jurisdiction;
+use bailiwick_types::{Jurisdiction, ShardId, Timestamp};
 use clap::Args;
 
 const WHAT: &str = "nothing was declared";
@@ -17,26 +18,40 @@ const WHAT: &str = "nothing was declared";
 #[derive(Clone, Debug, Args)]
 #[non_exhaustive]
 pub struct LossOptions {
-    /// The time at which the earlier cluster stored its first record. Letters name it.
-    #[arg(long, value_name = "TIME")]
-    pub since: String,
+    /// The time at which the earlier cluster stored its first record. Letters name it. Correcting
+    /// it to a later time takes two operators.
+    #[arg(long, value_name = "TIME", required_unless_present = "withdraw")]
+    pub since: Option<String>,
+    /// Declare that no records were lost after all. This takes two operators.
+    #[arg(long, conflicts_with = "since")]
+    pub withdraw: bool,
     /// Do not ask for confirmation.
     #[arg(long)]
     pub yes: bool,
 }
 
-/// Declares the loss in every partition of every jurisdiction, so that the sentence in a letter
-/// depends neither on the account nor on the place of its records.
+impl LossOptions {
+    fn since(&self) -> Result<Option<Timestamp>, Failure> {
+        let Some(text) = &self.since else {
+            return Ok(None);
+        };
+
+        let since = instant("since", text)?;
+        if since > clock::now() {
+            let reason = "--since is in the future";
+            return Err(Failure::usage(WHAT, reason, "give an earlier time"));
+        }
+        Ok(Some(since))
+    }
+}
+
+/// Sends the caller's declaration to every jurisdiction, so that the sentence in a letter does not
+/// depend on the place of an account's records.
 ///
 /// # Errors
 /// [`Failure`] when the time is invalid, or a group refuses or does not answer.
 pub(super) fn declare(options: &LossOptions, global: &GlobalOptions) -> Result<(), Failure> {
-    let since = instant("since", &options.since)?;
-    if since > clock::now() {
-        let reason = "--since is in the future";
-        return Err(Failure::usage(WHAT, reason, "give an earlier time"));
-    }
-
+    let since = options.since()?;
     global.with_caller(async |caller| {
         let description = caller.cluster.describe().await.or_fail(WHAT)?;
         let jurisdictions: Vec<Jurisdiction> = description.jurisdictions().into_iter().collect();
@@ -47,24 +62,38 @@ pub(super) fn declare(options: &LossOptions, global: &GlobalOptions) -> Result<(
         }
 
         let codes = listed(&jurisdictions, "");
-        let question = format!(
-            "Letters from {codes} will say that data stored since {since} may have been lost. \
-             This cannot be taken back."
-        );
+        let effect = match since {
+            Some(since) => format!("say that data stored since {since} may have been lost"),
+            None => "no longer mention the loss of an earlier cluster".to_owned(),
+        };
+        let question = format!("Letters from {codes} will {effect}.");
         ensure_yes(options.yes, &question, WHAT, "run it again with --yes")?;
 
-        for shard in description.groups.iter().filter_map(|group| group.shard) {
-            let what = format!("{shard} does not know of the loss yet, so repeat this command");
-            caller
+        let mut is_in_effect = true;
+        for jurisdiction in jurisdictions {
+            let home = ShardId::home(jurisdiction);
+            let action = Action::DeclareLoss(since);
+            let what = format!("{jurisdiction} has not recorded the declaration");
+            let declared = caller
                 .cluster
-                .send(shard, calls::DECLARE_LOSS, &(shard, since))
+                .send_signed(home, calls::DECLARE_LOSS, (home, since), action)
                 .await
                 .or_fail(&what)?;
+            is_in_effect &= declared.since() == since;
         }
 
-        caller
-            .output
-            .fields(&[("lost in", codes), ("since", since.to_string())]);
+        let state = match (is_in_effect, since) {
+            (true, Some(_)) => "declared",
+            (true, None) => "withdrawn",
+            (false, _) => "waiting: another operator must run the same command within 72 hours",
+        };
+
+        let mut fields = vec![("lost in", codes)];
+        if let Some(since) = since {
+            fields.push(("since", since.to_string()));
+        }
+        fields.push(("state", state.to_owned()));
+        caller.output.fields(&fields);
         Ok(())
     })
 }
