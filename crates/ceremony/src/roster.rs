@@ -557,6 +557,17 @@ impl<'a> Rosters<'a> {
         [self.provider, self.counsel]
     }
 
+    /// Returns a jurisdiction's policy if it accepts only registered authorities.
+    #[cfg(feature = "full")]
+    pub fn policy_with_register(self, jurisdiction: Jurisdiction) -> Option<Policy> {
+        self.provider
+            .jurisdictions
+            .iter()
+            .find(|served| served.code == jurisdiction)
+            .and_then(|served| served.parsed_policy().ok())
+            .filter(|policy| policy.law().is_some())
+    }
+
     /// Checks that the rosters are complete, belong to one cluster, and have no committee, name or
     /// key in common.
     pub(crate) fn check(self) -> Result<(), CeremonyError> {

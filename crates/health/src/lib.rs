@@ -8,7 +8,8 @@
 //!
 //! ```text
 //! observation   the input: the roster, the reports, and the key periods that have records
-//! survey        the further input that only `status` reads
+//! survey        the further input, which takes longer to read
+//! key_history   which reviewers in office may decide under each key certificate
 //! members       the state of each expected member
 //! margin        how many approvers each committee can lose before a record cannot be opened
 //! staffing      whether the reviewers in office may decide on all records
@@ -18,6 +19,7 @@
 //! ```
 
 mod assessment;
+mod key_history;
 mod margin;
 mod members;
 mod observation;
@@ -27,9 +29,10 @@ mod staffing;
 mod survey;
 
 pub use assessment::{Assessment, Headcount, assess, assess_with, days_left, key_problem};
+pub use key_history::KeyHistory;
 pub use margin::KeyMargin;
 pub use members::{Member, MemberKind, MemberState, applies_to, is_ready, jurisdiction_of};
 pub use observation::{Approver, Committee, Observation, Sighting, StoredPeriod};
 pub use samples::{METRICS, Sample};
 pub use staffing::{Reviewers, Staffing};
-pub use survey::Survey;
+pub use survey::{Survey, is_declared};

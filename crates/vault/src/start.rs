@@ -220,6 +220,7 @@ pub fn run_with_regions(
             work.spawn(vault.clone().reconcile());
             work.spawn(vault.clone().expire_partials());
             work.spawn(vault.clone().probe_voters());
+            work.spawn(vault.clone().survey_jurisdictions());
             stop.cancelled().await;
             tracing::info!("vault node is stopping");
         }

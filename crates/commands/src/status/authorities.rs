@@ -8,24 +8,12 @@ use bailiwick_envelope::Canonical;
 use bailiwick_envelope::ticket::DRILL;
 use bailiwick_policy::vocabulary::AuthorityStatus;
 use bailiwick_policy::{AuthorityEntry, Policy, Register};
-use bailiwick_types::{Jurisdiction, Name};
+use bailiwick_types::Name;
 use tokio::time::timeout;
 
 use super::{Document, MAX_ELECTION_TIME};
 
-/// Returns a jurisdiction's policy if it accepts only registered authorities.
-pub(super) fn policy_with_register(bundle: &Bundle, jurisdiction: Jurisdiction) -> Option<Policy> {
-    bundle
-        .rosters()
-        .provider
-        .jurisdictions
-        .iter()
-        .find(|served| served.code == jurisdiction)
-        .and_then(|served| served.parsed_policy().ok())
-        .filter(|policy| policy.law().is_some())
-}
-
-/// Adds a line for each working jurisdiction that has such a policy, but no authority.
+/// Adds a line for each working jurisdiction that needs a register, but has no authority.
 pub(super) async fn note_missing(document: &mut Document, cluster: &Cluster, bundle: &Bundle) {
     let Some(system) = &mut document.system else {
         return;
@@ -34,7 +22,7 @@ pub(super) async fn note_missing(document: &mut Document, cluster: &Cluster, bun
     for row in &system.jurisdictions {
         let jurisdiction = row.health.jurisdiction;
         if !document.stopped.contains(&jurisdiction)
-            && let Some(policy) = policy_with_register(bundle, jurisdiction)
+            && let Some(policy) = bundle.rosters().policy_with_register(jurisdiction)
             && has_authority(cluster, bundle, &policy).await == Some(false)
         {
             system.lacks_register = true;

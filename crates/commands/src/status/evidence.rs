@@ -8,7 +8,6 @@ use bailiwick_health::{Assessment, Observation, Survey, assess_with};
 use bailiwick_types::{Jurisdiction, Timestamp};
 
 use super::Document;
-use super::authorities::policy_with_register;
 
 /// Everything that is known about one jurisdiction.
 pub(super) struct Evidence {
@@ -65,8 +64,9 @@ impl Evidence {
         let jurisdiction = self.jurisdiction();
         self.survey.has_undeclared_theft =
             document.thefts.waiting().any(|code| code == jurisdiction);
-        self.survey.needs_register =
-            bundle.is_some_and(|bundle| policy_with_register(bundle, jurisdiction).is_some());
+        self.survey.needs_register = bundle
+            .and_then(|bundle| bundle.rosters().policy_with_register(jurisdiction))
+            .is_some();
     }
 
     pub(super) fn jurisdiction(&self) -> Jurisdiction {

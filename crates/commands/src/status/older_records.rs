@@ -9,11 +9,9 @@ use bailiwick_client::erasure::read_erasures;
 use bailiwick_client::operator::Operator;
 use bailiwick_client::rosters::{read_updates, roster};
 use bailiwick_client::{Cluster, JurisdictionTrust, TrustFile, calls};
-use bailiwick_disclosure::checks::{LaterReviewers, approvers_in_office};
 use bailiwick_envelope::certificate::{TrustRoster, VerifiedCertificate};
 use bailiwick_envelope::closing::PeriodEnd;
-use bailiwick_envelope::roster::ROSTER_DELAY;
-use bailiwick_health::{Reviewers, Staffing};
+use bailiwick_health::{KeyHistory, Staffing};
 use bailiwick_types::{Jurisdiction, Name, Role, Timestamp};
 use futures::StreamExt as _;
 use serde::Serialize;
@@ -24,8 +22,6 @@ use super::evidence::Evidence;
 const READ_TIMEOUT: Duration = Duration::from_secs(30);
 /// The maximum number of jurisdictions that are read at the same time.
 const CONCURRENT_READS: usize = 16;
-/// How long the vaults may take to close a key period that is due. They usually need seconds.
-const CLOSING_TIME: Duration = Duration::from_secs(600);
 
 /// The part of `bailiwick status` with the remarks on older records.
 #[derive(Debug, Default, Serialize)]
@@ -40,13 +36,13 @@ pub(super) struct OlderRecords {
 }
 
 /// What one jurisdiction's key certificates say about the people in office.
-struct KeyHistory<'a> {
-    /// Both committees under each certificate that may have records, oldest first.
+struct KeyFindings<'a> {
+    /// Both committees under each certificate that has begun, oldest first.
     staffing: Vec<Staffing>,
     /// The reviewers whom the newest certificate does not name.
     uncertified: BTreeSet<&'a Name>,
-    /// The earliest time at which keys were due that the vaults have still not closed.
-    unclosed_since: Option<Timestamp>,
+    /// The key periods of all certificates.
+    periods: Vec<PeriodEnd>,
 }
 
 impl OlderRecords {
@@ -95,9 +91,9 @@ impl OlderRecords {
             let jurisdiction = entry.jurisdiction();
             match history {
                 Ok(history) => {
-                    found.note_new_reviewers(jurisdiction, &history.staffing, &history.uncertified);
-                    entry.survey.staffing = history.staffing;
-                    entry.survey.unclosed_since = history.unclosed_since;
+                    let survey = &mut entry.survey;
+                    survey.add_records(&history.periods, history.staffing, now);
+                    found.note_new_reviewers(jurisdiction, &survey.staffing, &history.uncertified);
                 }
                 Err(error) => {
                     found.unknown.insert(jurisdiction);
@@ -157,7 +153,7 @@ fn new_reviewers(staff: &Staffing) -> BTreeMap<&Name, Timestamp> {
 async fn read_history<'a>(
     cluster: &Cluster,
     trust: &'a JurisdictionTrust,
-) -> anyhow::Result<KeyHistory<'a>> {
+) -> anyhow::Result<KeyFindings<'a>> {
     let now = bailiwick_client::now();
     let jurisdiction = trust.jurisdiction;
     let in_office = &trust.roster;
@@ -167,83 +163,21 @@ async fn read_history<'a>(
     let updates = read_updates(cluster, jurisdiction).await?;
     let versions = cluster.send(None, calls::READ_VERSIONS, &()).await?;
 
-    let kept: BTreeSet<_> = periods
-        .iter()
-        .filter(|period| keeps_records(period, now))
-        .map(|period| period.certificate)
-        .collect();
-
-    // Each certificate, with the time at which it is a day old.
-    let mut certificates = Vec::new();
+    let mut history = KeyHistory::new(now);
     for entry in logged {
         let certificate = entry.certificate.verify_past(in_office, &trust.former)?;
-        certificates.push((entry.leaf.logged_at.plus(ROSTER_DELAY), certificate));
+        history.add(&roster(&certificate, &updates), entry.leaf.logged_at);
     }
 
-    let seated_now = |certificate| roster(certificate, &updates).seated_at(now);
-    let newest = certificates.last().map(|(_, newest)| seated_now(newest));
-    let admitting = certificates
-        .iter()
-        .filter(|_| crate::compat::has_later_reviewers(&versions));
-    let day_old = admitting
-        .clone()
-        .rfind(|(from, _)| *from <= now)
-        .map(|(_, certificate)| seated_now(certificate));
-
-    let younger: Vec<_> = admitting
-        .filter(|(from, _)| *from > now)
-        .map(|(from, certificate)| (*from, seated_now(certificate)))
-        .collect();
-    let staffing = certificates
-        .iter()
-        .map(|(_, certificate)| certificate)
-        .filter(|certificate| {
-            kept.contains(&certificate.id()) && certificate.body().not_before <= now
-        })
-        .flat_map(|certificate| {
-            let seated = seated_now(certificate);
-            let approvers = |role, day_old: Option<&VerifiedCertificate>| -> Reviewers {
-                let later = LaterReviewers::new(newest.as_ref(), day_old, in_office);
-                approvers_in_office(&seated, later, in_office, role)
-                    .into_iter()
-                    .map(|(name, people)| (name.clone(), people.into_iter().cloned().collect()))
-                    .collect()
-            };
-
-            Role::ALL.map(|role| Staffing {
-                certificate: certificate.id(),
-                role,
-                from: seated.body().not_before,
-                needed: seated.body().committee(role).threshold.needed().into(),
-                approvers: approvers(role, day_old.as_ref()),
-                coming: younger
-                    .iter()
-                    .map(|(from, later)| (*from, approvers(role, Some(later))))
-                    .collect(),
-            })
-        })
-        .collect();
-
-    Ok(KeyHistory {
-        staffing,
-        uncertified: newest
-            .iter()
+    Ok(KeyFindings {
+        staffing: history.staffing(in_office, crate::compat::has_later_reviewers(&versions)),
+        uncertified: history
+            .newest()
+            .into_iter()
             .flat_map(|newest| uncertified_reviewers(newest, in_office))
             .collect(),
-        unclosed_since: unclosed_since(&periods, now),
+        periods,
     })
-}
-
-/// Returns the earliest `erase_by` of the key periods that the vaults should have closed by now. A
-/// request selects the records of such a period, but approvers release none of that request's
-/// records until a closing says that it keeps the keys.
-fn unclosed_since(periods: &[PeriodEnd], now: Timestamp) -> Option<Timestamp> {
-    periods
-        .iter()
-        .filter(|period| period.closed.is_none() && period.shredded.is_none())
-        .map(|period| period.erase_by)
-        .filter(|due| now.since(*due) > CLOSING_TIME)
-        .min()
 }
 
 /// Returns the reviewers in `in_office` who have a key that a certificate does not name.
@@ -266,22 +200,11 @@ fn uncertified_reviewers<'a>(
         .collect()
 }
 
-/// Returns whether a key period's records must still open, because they have not expired or are
-/// held.
-fn keeps_records(period: &PeriodEnd, now: Timestamp) -> bool {
-    period.shredded.is_none()
-        && match &period.closed {
-            Some(closed) => !closed.holds.is_empty() || closed.others > 0,
-            None => now < period.erase_by,
-        }
-}
-
 #[cfg(test)]
 mod tests {
     #![allow(clippy::unwrap_used, reason = "a test that cannot set up has failed")]
-    use bailiwick_envelope::closing::PeriodClosed;
-    use bailiwick_envelope::schedule::LASTING;
-    use bailiwick_types::{CertificateId, KeyId};
+    use bailiwick_health::Reviewers;
+    use bailiwick_types::CertificateId;
 
     use super::*;
 
@@ -312,48 +235,5 @@ mod tests {
         assert_eq!(found.warnings[0], format!("FR: gus {line} {noon}"));
         assert_eq!(found.warnings[1], format!("FR: hana {line} {night}"));
         assert!(found.warnings[2].contains("reviewer ida; run"));
-    }
-
-    fn open_period(erase_by: Timestamp) -> PeriodEnd {
-        PeriodEnd {
-            kid: KeyId([1; 32]),
-            certificate: CertificateId([2; 32]),
-            not_after: Timestamp(10),
-            erase_by,
-            closed: None,
-            intents: Vec::new(),
-            attested: Vec::new(),
-            shredded: None,
-        }
-    }
-
-    #[test]
-    fn orders_wait_while_due_keys_are_not_closed() {
-        let [first, second] = [1000, 2000].map(Timestamp::from_seconds);
-        let mut periods = [LASTING, second, first].map(open_period);
-        let late = Timestamp::from_seconds(9000);
-        assert_eq!(unclosed_since(&periods, first.plus(CLOSING_TIME)), None);
-        assert_eq!(unclosed_since(&periods, late), Some(first));
-        for (index, next) in [(2, Some(second)), (1, None)] {
-            periods[index].closed = Some(PeriodClosed {
-                kid: periods[index].kid,
-                holds: Vec::new(),
-                others: 0,
-            });
-            assert_eq!(unclosed_since(&periods, late), next);
-        }
-    }
-
-    #[test]
-    fn expired_records_count_only_while_they_are_held() {
-        let mut period = open_period(Timestamp(20));
-        let kid = period.kid;
-        assert!(keeps_records(&period, Timestamp(19)));
-        assert!(!keeps_records(&period, Timestamp(20)));
-        for others in [0, 1] {
-            let holds = Vec::new();
-            period.closed = Some(PeriodClosed { kid, holds, others });
-            assert_eq!(keeps_records(&period, Timestamp(20)), others > 0);
-        }
     }
 }

@@ -6,6 +6,7 @@ use std::collections::BTreeSet;
 
 use bailiwick_client::{Cluster, SendError, calls};
 use bailiwick_envelope::theft::{DeclaredTheft, Theft};
+use bailiwick_health::is_declared;
 use bailiwick_types::{Jurisdiction, ShardId};
 use futures::future::join_all;
 use serde::Serialize;
@@ -73,12 +74,10 @@ impl TheftReport {
             }
 
             for theft in expected {
-                let covers =
-                    |known: &DeclaredTheft| known.theft.covers(&theft.name, None, theft.since);
                 let entry = (jurisdiction, theft.clone());
                 if reply
                     .as_ref()
-                    .is_some_and(|known| !known.iter().any(covers))
+                    .is_some_and(|known| !is_declared(theft, known))
                     && !report.undeclared.contains(&entry)
                 {
                     report.undeclared.push(entry);

@@ -3,5 +3,6 @@
 
 mod margins;
 mod members;
+mod periods;
 mod samples;
 mod survey;

@@ -1,4 +1,4 @@
-//! Tests the causes that only `status` finds out, such as reviewers who have left.
+//! Tests the causes that take a survey to find, such as reviewers who have left.
 
 use std::collections::BTreeSet;
 

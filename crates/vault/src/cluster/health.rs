@@ -19,16 +19,19 @@ use bailiwick_types::{Jurisdiction, Name, PeerRole, ShardId};
 use futures::future::join_all;
 
 use super::services::{clock_offset_ms, read_needs};
+use super::survey::Findings;
 use crate::queries::read_inline;
 use crate::{Vault, lock};
 
 /// What a leader remembers between two observations.
 pub(crate) struct HealthWatch {
-    bundle: AcceptedBundle,
+    pub(super) bundle: AcceptedBundle,
     /// The committees of each jurisdiction's newest key certificate, with that certificate's
     /// number.
     committees: Mutex<BTreeMap<Jurisdiction, (u32, Option<TrustRoster>)>>,
     probes: Mutex<Probes>,
+    /// The latest survey of each jurisdiction that this vault leads.
+    pub(super) surveys: Mutex<BTreeMap<Jurisdiction, Findings>>,
 }
 
 /// The result of the last call to each other voter of the home groups that this vault leads.
@@ -45,6 +48,7 @@ impl HealthWatch {
             bundle,
             committees: Mutex::default(),
             probes: Mutex::default(),
+            surveys: Mutex::default(),
         }
     }
 

@@ -12,4 +12,5 @@ mod readiness;
 pub(super) mod relay;
 pub(super) mod services;
 mod status;
+mod survey;
 pub(super) mod versions;

@@ -6,6 +6,7 @@ use std::collections::BTreeMap;
 use bailiwick_api::approver::EVENT_LEAVES;
 use bailiwick_envelope::IdentityKey;
 use bailiwick_envelope::leaf::{LeafKind, OpenedLeaf};
+use bailiwick_envelope::reserve::signers_needed;
 use bailiwick_envelope::roster::RosterUpdate;
 use bailiwick_shard::query;
 use bailiwick_shard::rosters::{self, LoggedUpdate};
@@ -29,8 +30,7 @@ impl Cosigners {
     /// Returns `None` while the committee has no members.
     pub(crate) fn quorum(&self, role: Role) -> Option<usize> {
         let threshold = self.thresholds.get(&role)?;
-        let majority = threshold.members() / 2 + 1;
-        Some(usize::from(threshold.needed().max(majority)))
+        Some(signers_needed(*threshold).into())
     }
 }
 

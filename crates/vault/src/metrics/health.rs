@@ -2,9 +2,8 @@
 
 use std::fmt::Error;
 
-use bailiwick_daemon::clock;
 use bailiwick_daemon::exposition::Exposition;
-use bailiwick_health::{METRICS, Sample, assess};
+use bailiwick_health::{METRICS, Sample};
 use prometheus_client::metrics::MetricType;
 
 use crate::Vault;
@@ -13,8 +12,8 @@ pub(super) fn encode(metrics: &mut Exposition<'_>, vault: &Vault) -> Result<(), 
     let samples: Vec<Sample> = vault
         .home_groups()
         .into_iter()
-        .filter_map(|(shard, _)| vault.observe(shard).ok())
-        .flat_map(|observation| assess(&observation, clock::now()).samples())
+        .filter_map(|(shard, _)| vault.judge_health(shard).ok())
+        .flat_map(|health| health.samples())
         .collect();
     for (name, help) in METRICS {
         // The only labels that are not fixed words are the names of the roster's members.
