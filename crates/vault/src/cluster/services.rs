@@ -13,6 +13,7 @@ use bailiwick_api::services::{
 };
 use bailiwick_daemon::clock;
 use bailiwick_daemon::reporting::report_of;
+use bailiwick_envelope::case::RequestView;
 use bailiwick_envelope::key_check::KeyCheck;
 use bailiwick_health::Sighting;
 use bailiwick_shard::query;
@@ -24,6 +25,8 @@ use tokio::time::Instant;
 use crate::queries::{read_in_place, read_inline};
 use crate::{Vault, lock};
 
+const NOT_COSIGNED: &str = "too few approvers have cosigned the log since its release, so the \
+                            records cannot be opened yet; see `bailiwick status`";
 /// The time after which a service's report is forgotten.
 const REPORT_LIFETIME: Duration = Duration::from_secs(30);
 /// The maximum size of a report in bytes, enough for 250 jurisdictions with a few lines each.
@@ -318,9 +321,28 @@ impl Vault {
                 Some((member.name.clone(), reason.clone()))
             })
             .collect();
+        obstacles.extend(self.releases_to_cosign(message.shard, &view));
         obstacles.sort();
 
         Ok(obstacles)
+    }
+
+    /// Names the approvers that have logged a release, but keep their shares until its leaf is
+    /// cosigned. The request can then be `disclosed` although its recipient cannot open it.
+    fn releases_to_cosign(&self, home: ShardId, view: &RequestView) -> Obstacles {
+        if !view.state.may_release() {
+            return Obstacles::new();
+        }
+
+        let cosigning = self.cosigning(home);
+        let cosigned = cosigning.cosigned().map_or(0, |(size, _)| size);
+        let members = cosigning.trust().cosigners.members;
+        view.releases
+            .iter()
+            .filter(|(_, _, leaf)| *leaf >= cosigned)
+            .filter_map(|(role, slot, _)| members.get(&(*role, *slot)))
+            .map(|(name, _)| (name.clone(), NOT_COSIGNED.to_owned()))
+            .collect()
     }
 }
 
