@@ -3,5 +3,6 @@
 
 pub(super) mod certificates;
 mod erasures;
+pub(super) mod overtaken_drafts;
 pub(super) mod resupply;
 mod rosters;

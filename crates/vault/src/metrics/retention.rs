@@ -13,6 +13,7 @@ use bailiwick_types::store::StoreError;
 use prometheus_client::registry::Unit;
 
 use crate::group_labels::GroupLabels;
+use crate::keys::overtaken_drafts::overtaken_drafts;
 
 /// How long before its end a hold counts as expiring. This leaves two people enough time to extend
 /// it.
@@ -163,9 +164,10 @@ fn read(
         .since
         .map_or(0.0, |since| now.since(since).as_secs_f64());
 
+    let overtaken = overtaken_drafts(&view)?;
     let unsigned = query::drafts(&view)?
         .iter()
-        .filter(|draft| !draft.is_forgotten(now))
+        .filter(|draft| !draft.is_forgotten(now) && !overtaken.contains(&draft.draft))
         .count();
     let home = match shard.partition {
         0 => Some(HomeGroupMetrics {

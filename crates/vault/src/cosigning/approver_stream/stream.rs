@@ -24,6 +24,7 @@ use crate::cosigning::pending_checkpoint::PendingCheckpoint;
 use crate::cosigning::rounds::OpenRound;
 use crate::cosigning::state::Cosigning;
 use crate::keys::certificates::drafts;
+use crate::keys::overtaken_drafts::overtaken_drafts;
 use crate::messages::{decode_message, encode_message};
 use crate::metrics::counters::AttendingGuard;
 use crate::queries::{read_blocking, read_in_place, read_inline};
@@ -378,7 +379,7 @@ impl<'a> ApproverStream<'a> {
             events.push(encode_message(&Event::Sessions(sessions))?);
         }
 
-        let drafts: Vec<_> = drafts
+        let mut drafts: Vec<_> = drafts
             .into_iter()
             .filter(|draft| {
                 let has_body = draft.body.is_some();
@@ -392,6 +393,10 @@ impl<'a> ApproverStream<'a> {
                 due && self.sent.drafts.insert(draft.draft, has_body) != Some(has_body)
             })
             .collect();
+        if !drafts.is_empty() {
+            let overtaken = read_in_place(|| overtaken_drafts(&store))?;
+            drafts.retain(|draft| !overtaken.contains(&draft.draft));
+        }
         if !drafts.is_empty() {
             events.push(encode_message(&Event::Drafts(drafts))?);
         }
