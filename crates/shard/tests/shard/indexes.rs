@@ -253,6 +253,7 @@ fn a_crowded_bucket_is_not_shown() {
 #[test]
 fn an_index_explains_what_a_retraction_has_deleted_before_its_late_undoing() {
     let mut world = World::governed();
+    world.adopt();
     let mut session = world.open("edge-1", 1);
     let minute = world.now.minute();
     for (number, count) in [(90, 6), (7, 4096), (7, 4096), (7, 4096), (7, 4096), (90, 3)] {
@@ -263,7 +264,9 @@ fn an_index_explains_what_a_retraction_has_deleted_before_its_late_undoing() {
     world.wait(ENDED);
     index(&mut world);
 
-    assert_eq!(delete_after(&mut world, 30), 10_000);
+    // The policy keeps records for at least 30 days.
+    world.now = START.plus(DAY * 30 + DAY / 8);
+    assert_eq!(delete_after(&mut world, 0), 10_000);
     act(&mut world, &retraction, RetractionAction::Undo, &Role::ALL);
     assert_eq!(compare(&mut world, 90, 1), (9, 6));
 

@@ -500,7 +500,7 @@ fn a_number_is_deleted_after_an_undoing_has_brought_its_end_back() {
     for is_replaced in [false, true] {
         let mut world = numbers_in_use::ready();
         store(&mut world, Some(1), ago(200).start());
-        store_for(&mut world, 2, Some(3), ago(200).start());
+        store_for(&mut world, 2, Some(3), ago(201).start());
         world.wait(1);
 
         let from = world.now;
@@ -545,7 +545,7 @@ fn an_undoing_from_before_the_upgrade_has_its_numbers_checked_too() {
 
     // A replica of that release writes nothing for the check, so this one must wait.
     for left in [2, 1] {
-        delete_after(&mut world, 0);
+        delete_after(&mut world, 10);
         sweep(&mut world);
         assert_eq!(kept(&world, 1), left);
         world.adopt();
