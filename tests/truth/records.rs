@@ -555,6 +555,20 @@ impl Judge<'_> {
             }
 
             let starts = world.possible_starts(account, holding);
+            let is_start = |from: &_| starts.iter().any(|start| from <= start);
+
+            // A row that resumes after a doubtful report needs the first one beside it, unless it
+            // begins before the order's period.
+            let has_first_row = own.iter().any(|record| {
+                matches!(&record.fact, Fact::Number { number, from, .. }
+                    if *number == holding.number && is_start(from))
+            });
+            let is_resumed = |record: &Record, from| {
+                record.may_start_earlier
+                    && account.follows_doubtful_report(&[holding], from)
+                    && (has_first_row || from <= order.window.from)
+            };
+
             let stated_confirmation = own
                 .iter()
                 .filter_map(|record| match &record.fact {
@@ -564,7 +578,7 @@ impl Judge<'_> {
                         last_confirmed,
                         end,
                     } if *number == holding.number
-                        && starts.iter().any(|start| from <= start)
+                        && (is_start(from) || is_resumed(record, *from))
                         && (reaches(*end, holding)
                             || stops_at_erased_record(world, account, holding, *end)
                             || stops_after_window(world, order, holding, *end)) =>
