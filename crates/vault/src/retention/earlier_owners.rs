@@ -56,6 +56,11 @@ impl EarlierOwners<'_> {
         self.0.check_released(recipient, shard, request).await?;
         let view = self.request_about_accounts(shard, request).await?;
         let mut deletions = self.deletions_before_entry(shard, &view).await?;
+        if deletions.is_empty() {
+            return Ok(deletions);
+        }
+
+        let present = self.present_minutes(shard, &view).await?;
         let is_for_last_address = view.request.asks_for_last_address();
         deletions.retain(|(subject, minute)| {
             view.request
@@ -63,8 +68,7 @@ impl EarlierOwners<'_> {
                 .iter()
                 .filter(|line| line.subject == *subject)
                 .any(|line| {
-                    (is_for_last_address && *minute < line.to)
-                        || reveals(line, view.logged_at, *minute)
+                    (is_for_last_address && *minute < line.to) || reveals(line, &present, *minute)
                 })
         });
         Ok(deletions)
@@ -94,6 +98,32 @@ impl EarlierOwners<'_> {
             .await?
             .filter(|view| view.request.purpose != Purpose::Search)
             .ok_or_else(|| Refusal::NotFound(format!("request {request}")))
+    }
+
+    /// Returns the minutes for which the requests of a case have asked for the current number.
+    async fn present_minutes(
+        self,
+        shard: ShardId,
+        view: &RequestView,
+    ) -> Result<BTreeSet<Minute>, Refusal> {
+        let reference = view.request.reference.clone();
+        let entered_at = view.logged_at;
+        let (namesakes, _) = self
+            .0
+            .query(shard, move |store| {
+                query::requests_named(store, &reference, None, usize::MAX, entered_at)
+            })
+            .await?;
+
+        Ok(namesakes
+            .iter()
+            .chain([view])
+            .filter(|other| other.request.authority == view.request.authority)
+            .flat_map(|other| {
+                let lines = other.request.scope.iter();
+                lines.filter_map(|line| present_minute(line, other.logged_at))
+            })
+            .collect())
     }
 
     async fn deletions_before_entry(
@@ -133,18 +163,36 @@ impl EarlierOwners<'_> {
     }
 }
 
-/// Returns whether a scope line lets its recipient learn of a deletion. Vaults cannot read the
-/// order, so they recognise one for the current number by its window.
-fn reveals(line: &ScopeLine, entered_at: Timestamp, deletion: Minute) -> bool {
-    let is_current = line.categories == [Category::Phone]
-        && line.from.end() == line.to.start()
-        && entered_at.minus(CURRENT_NUMBER_SLACK).minute() <= line.from;
+fn is_number_of_one_minute(line: &ScopeLine) -> bool {
+    line.categories == [Category::Phone] && line.from.end() == line.to.start()
+}
+
+/// Returns a line's minute if it asks for the current number. Vaults cannot read the order, so they
+/// recognise that by the window.
+fn present_minute(line: &ScopeLine, entered_at: Timestamp) -> Option<Minute> {
+    let is_recent = entered_at.minus(CURRENT_NUMBER_SLACK).minute() <= line.from;
+    (is_number_of_one_minute(line) && is_recent).then_some(line.from)
+}
+
+/// Returns whether a scope line lets its recipient learn of a deletion. `present` has the minutes
+/// of all entries of its case, because a repetition after a retraction keeps the first one.
+fn reveals(line: &ScopeLine, present: &BTreeSet<Minute>, deletion: Minute) -> bool {
+    let is_current = is_number_of_one_minute(line) && present.contains(&line.from);
     (is_current || line.from <= deletion) && deletion < line.to
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    fn line(kind: Category, from: u32, to: u32) -> ScopeLine {
+        ScopeLine {
+            subject: SubjectPseudonym([1; 16]),
+            categories: vec![kind],
+            from: Minute(from),
+            to: Minute(to),
+        }
+    }
 
     #[test]
     fn only_a_request_for_the_current_number_reveals_a_deletion_before_its_window() {
@@ -157,17 +205,26 @@ mod tests {
             (Category::Ip, 400, 501, true),
             (Category::Ip, 400, 500, false),
         ] {
-            let line = ScopeLine {
-                subject: SubjectPseudonym([1; 16]),
-                categories: vec![kind],
-                from: Minute(from),
-                to: Minute(to),
-            };
-            assert_eq!(
-                reveals(&line, Minute(1000).start(), Minute(500)),
-                expected,
-                "{line:?}"
-            );
+            let line = line(kind, from, to);
+            let present = BTreeSet::from_iter(present_minute(&line, Minute(1000).start()));
+            assert_eq!(reveals(&line, &present, Minute(500)), expected, "{line:?}");
+        }
+    }
+
+    #[test]
+    fn a_repetition_reveals_an_earlier_deletion_only_for_the_minute_of_its_first_entry() {
+        let first = line(Category::Phone, 700, 701);
+        let entries = [700, 1000].map(|minute| present_minute(&first, Minute(minute).start()));
+        let present = entries.into_iter().flatten().collect();
+
+        for (kind, from, to, expected) in [
+            (Category::Phone, 700, 701, true),
+            (Category::Phone, 701, 702, false),
+            (Category::Phone, 700, 702, false),
+            (Category::Ip, 700, 701, false),
+        ] {
+            let line = line(kind, from, to);
+            assert_eq!(reveals(&line, &present, Minute(500)), expected, "{line:?}");
         }
     }
 }
