@@ -15,7 +15,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::net::IpAddr;
 use std::path::Path;
 
-use bailiwick_answer::cover::{AddressSearch, Cover, Lookup, Period};
+use bailiwick_answer::cover::{AddressSearch, AddressUse, Cover, Lookup, Period};
 use bailiwick_answer::found_by::{self, SearchTarget};
 use bailiwick_answer::last_address::LastAddressSearch;
 use bailiwick_answer::package::{AccountName, AnswerRecord};
@@ -27,6 +27,7 @@ use bailiwick_envelope::case::RequestView;
 use bailiwick_envelope::request::ScopeLine;
 use bailiwick_envelope::theft::DeclaredTheft;
 use bailiwick_envelope::{HashTag, hash};
+use bailiwick_policy::connection::CLOCK_MARGIN_SECONDS;
 use bailiwick_service::failure::OrFail;
 use bailiwick_threshold::Identifier;
 use bailiwick_types::{Category, Digest, Minute, RequestId, SubjectPseudonym, Timestamp};
@@ -57,6 +58,28 @@ pub use revised::current_package;
 /// The placeholder for a record without an account. Earlier versions saved records without naming
 /// their subject.
 const NOT_STATED: &str = "account not stated";
+
+const ALL_MINUTES: (Minute, Minute) = (Minute(0), Minute(u32::MAX));
+
+/// Returns the minutes in which an address can have been searched: the order's period, or else the
+/// time around its `uses`.
+fn searched_minutes(ordered: Option<Period>, uses: &[AddressUse]) -> (Minute, Minute) {
+    if let Some(period) = ordered {
+        return Minute::around(period.from, period.to);
+    }
+
+    let seconds = |used: &AddressUse| Some(used.at?.seconds());
+    let last_second =
+        |used: &AddressUse| Some(seconds(used)? + 59 * u64::from(used.is_whole_minute));
+    let first = uses.iter().filter_map(seconds).min();
+    match first.zip(uses.iter().filter_map(last_second).max()) {
+        Some((first, last)) => Minute::around(
+            Timestamp::from_seconds(first.saturating_sub(CLOCK_MARGIN_SECONDS)),
+            Timestamp::from_seconds(last + CLOCK_MARGIN_SECONDS + 1),
+        ),
+        None => ALL_MINUTES,
+    }
+}
 
 /// All the information needed to answer one request, except its records.
 pub struct Answer {
@@ -152,10 +175,25 @@ impl Answer {
         Ok(answer)
     }
 
-    /// Returns the request's lines. If a search has chosen its accounts, a further line has the
-    /// kinds and dates of the records on which that choice can depend.
+    /// Returns the request's lines. If a search has chosen its accounts, further lines have the
+    /// kinds and dates of the records on which the search's results can depend.
     fn lines_with_search(&self, view: &RequestView) -> Vec<ScopeLine> {
         let mut lines = view.request.scope.clone();
+        let Some(subject) = lines.first().map(|line| line.subject) else {
+            return lines;
+        };
+        let line = |kind, (from, to)| ScopeLine {
+            subject,
+            categories: vec![kind],
+            from,
+            to,
+        };
+
+        // The answer also gives the result for an address that has led to nobody.
+        let ordered = self.cover.ordered;
+        for note in self.addresses.values() {
+            lines.push(line(Category::Ip, searched_minutes(ordered, &note.uses)));
+        }
         if !self.is_found {
             return lines;
         }
@@ -166,13 +204,12 @@ impl Answer {
             kinds.extend(Category::ALL);
         }
 
-        let ordered_from = self.cover.ordered.map(|period| period.from.minute());
-        lines.extend(view.request.scope.first().map(|line| ScopeLine {
-            subject: line.subject,
-            categories: kinds.into_iter().collect(),
-            from: ordered_from.unwrap_or(Minute(0)),
-            to: Minute(u32::MAX),
-        }));
+        if kinds.contains(&Category::Phone) {
+            lines.push(line(Category::Phone, ALL_MINUTES));
+        }
+        if kinds.contains(&Category::Ip) && self.addresses.is_empty() {
+            lines.push(line(Category::Ip, searched_minutes(ordered, &[])));
+        }
         lines
     }
 

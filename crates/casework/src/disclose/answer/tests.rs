@@ -913,3 +913,46 @@ fn every_encrypted_file_has_the_form_that_the_register_names() {
         assert!(!String::from_utf8_lossy(&handed_out).contains("192.0.2.7"));
     }
 }
+
+#[test]
+fn a_result_rests_on_the_searched_minutes_of_each_address() {
+    let folder = tempfile::tempdir().unwrap();
+    let view = view_about(&[SubjectPseudonym([1; 16])]);
+    let mut answer =
+        Answer::prepare(&profile(folder.path()), &view, &AnswerOptions::default()).unwrap();
+
+    // A phone number has led to the account, and the address to nobody.
+    answer.is_found = true;
+    answer.people = [(
+        "found".to_owned(),
+        Person::named("+491713920001".to_owned()),
+    )]
+    .into();
+    let used = AddressUse {
+        port: Some(4001),
+        at: Some(Minute(1000).start()),
+        is_whole_minute: true,
+    };
+    let note = AddressNote {
+        uses: vec![used],
+        ..AddressNote::default()
+    };
+    answer.addresses = [("192.0.2.7".parse().unwrap(), note)].into();
+
+    let period = Period {
+        from: Minute(990).start(),
+        to: Minute(1020).start(),
+    };
+    for (ordered, from, to) in [(Some(period), 990, 1020), (None, 998, 1003)] {
+        answer.cover.ordered = ordered;
+        let lines = answer.lines_with_search(&view);
+        let further: Vec<_> = lines[view.request.scope.len()..]
+            .iter()
+            .map(|line| (line.categories[0], line.from.0, line.to.0))
+            .collect();
+        assert_eq!(
+            further,
+            [(Category::Ip, from, to), (Category::Phone, 0, u32::MAX)]
+        );
+    }
+}
