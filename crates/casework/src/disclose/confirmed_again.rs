@@ -145,10 +145,15 @@ impl CheckedAccount<'_> {
     fn state(&self, facts: &mut Elsewhere, confirmed: Minute, next: &Confirmation) {
         facts.confirmed_again = Some(next.minute.to_string());
         facts.confirmed_again_suspect = next.is_suspect;
+        facts.confirmed_again_late = self.has_left_late(confirmed, next);
+    }
+
+    /// Returns whether only a confirmation from after the order, `next` or a later one, would rule
+    /// the account out.
+    fn has_left_late(&self, confirmed: Minute, next: &Confirmation) -> bool {
         let mut elsewhere = self.confirmations.elsewhere.iter();
         let replacement = self.confirmations.replacement(confirmed, self.period.start);
-        facts.confirmed_again_late = replacement.is_none()
-            && elsewhere.any(|other| other.is_late && next.minute <= other.minute);
+        replacement.is_none() && elsewhere.any(|other| other.is_late && next.minute <= other.minute)
     }
 
     /// Limits a number's span to the time that no ending under another pseudonym can have cut, and
@@ -229,6 +234,14 @@ impl CheckedAccount<'_> {
             let despite_doubt = record.doubt.as_ref().and_then(|end| end.ended_by.clone());
             record.elsewhere.at_most_until = span.until.take().or(despite_doubt);
             span.at_least_until = Some(confirmed.to_string());
+        } else if let Some(next) = next
+            && record
+                .doubt
+                .as_ref()
+                .is_some_and(|end| end.ended_by.is_none())
+        {
+            // A doubtful end has not ruled the account out, so the court must know what would have.
+            record.elsewhere.confirmed_again_late = self.has_left_late(confirmed, next);
         }
     }
 }
@@ -568,6 +581,22 @@ mod tests {
                 assert_eq!(facts.confirmed_again_late, is_late);
             }
         }
+    }
+
+    #[test]
+    fn an_earlier_doubtful_end_does_not_hide_a_late_confirmation() {
+        let mut moved = confirmed(&[10], &[50]);
+        moved.ignore_late(Timestamp::from_seconds(9_999), Minute(100));
+        let mut record = number(OLD, 10, 10, None);
+        record.in_force.as_mut().expect("a span").at_least_until = Some(Minute(40).to_string());
+        record.doubt = Some(DoubtfulEnd {
+            doubtful_end: Minute(40).to_string(),
+            doubtful_because: Doubt::Unmatched,
+            ended_by: None,
+        });
+
+        let record = apply(&[OLD], &moved, vec![record]).remove(0);
+        assert!(record.doubt.is_some() && record.elsewhere.confirmed_again_late);
     }
 
     #[test]
