@@ -48,6 +48,13 @@ impl Backend<'_> {
         queue.retain(|event| !self.story.is_overtaken(event));
         self.random.shuffle(&mut queue);
 
+        for event in &queue {
+            if stage == Stage::Late && event.stage < stage && event.route == Route::Records {
+                let account = &mut self.story.world.accounts[event.account];
+                account.sent_again.push(event.at);
+            }
+        }
+
         let after_flood = queue.len() * 2 / 3;
         while !queue.is_empty() {
             if let Some((place, count)) = flood.take_if(|_| queue.len() <= after_flood) {

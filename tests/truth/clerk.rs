@@ -35,6 +35,8 @@ pub(crate) struct Answer {
     pub(crate) choices: Choices,
     /// Whether the order was searched in its court's state, and no request followed there.
     pub(crate) has_open_search: bool,
+    /// The request that the clerk got by entering a repeated order once more, as it is shown.
+    pub(crate) duplicate: Option<Value>,
 }
 
 /// The files in which one request discloses its records.
@@ -78,7 +80,8 @@ pub(crate) struct Clerk<'a> {
 impl Clerk<'_> {
     /// Returns the name of one of this order's files.
     fn file(&self, ending: &str) -> String {
-        format!("{}.{ending}", self.order.reference.replace('/', "-"))
+        let again = if self.order.is_repeated { "again." } else { "" };
+        format!("{}.{again}{ending}", self.order.reference.replace('/', "-"))
     }
 
     fn write(&self, ending: &str, text: &str) -> Result<String> {
@@ -222,9 +225,16 @@ impl Clerk<'_> {
     }
 
     /// Plays the court. Returns the file of the signed order, and the options with which it is
-    /// entered.
+    /// entered. A repetition is the very same file.
     fn sign(&self) -> Result<(String, String)> {
         let order = self.order;
+        let signed = format!("{}.json", order.reference.replace('/', "-"));
+        let findings = self.write("findings", FINDINGS)?;
+        let options = format!("--recipient dev/keys/desk-1.card.toml --findings {findings}");
+        if order.is_repeated {
+            return Ok((signed, options));
+        }
+
         let mut document: Value = serde_json::from_str(SAMPLE_ORDER)?;
         let court = if order.forum == "DE" {
             "amtsgericht-berlin"
@@ -275,14 +285,11 @@ impl Clerk<'_> {
 
         document["scope"] = scope;
         let unsigned = self.write("unsigned", &document.to_string())?;
-        let signed = self.file("json");
         self.run(
             "intake-1",
             &format!("order sign {unsigned} --key dev/keys/officer-{court}.key --out {signed}"),
         )?;
 
-        let findings = self.write("findings", FINDINGS)?;
-        let options = format!("--recipient dev/keys/desk-1.card.toml --findings {findings}");
         Ok((signed, options))
     }
 
@@ -332,7 +339,7 @@ impl Clerk<'_> {
         let (entered, choices) = if is_fruitless && !command.contains("--subject") {
             (Vec::new(), Choices::new())
         } else {
-            self.enter(&command)?
+            self.enter(&mut command)?
         };
         self.check_lead(&entered)?;
 
@@ -358,13 +365,31 @@ impl Clerk<'_> {
             }
         };
 
+        // Only the European policy has the rule against duplicates.
+        let mut duplicate = None;
+        if self.order.is_repeated && opened.iter().any(|request| request.place == "DE") {
+            duplicate = Some(self.enter_once_more(&command)?);
+        }
+
         Ok(Answer {
+            duplicate,
             packages,
             letter,
             early_letter: None,
             choices,
             has_open_search: is_searched_at_home && !self.is_led(&entered),
         })
+    }
+
+    /// Insists on entering an answered order in DE. Returns the request as it is
+    /// shown after the approvers' checks.
+    fn enter_once_more(&self, command: &str) -> Result<Value> {
+        let command = format!("{command} --jurisdiction DE --again");
+        let entered = requests(&self.run("intake-1", &command)?);
+        let request = entered.first().context("nothing was entered")?;
+        self.state_after(request, &["received", "triage"])?;
+        let mut shown = self.run("auditor-1", &format!("request show {request}"))?;
+        shown.pop().context("the request is not shown")
     }
 
     /// Returns whether a request is in the state of the order's court.
@@ -409,16 +434,16 @@ impl Clerk<'_> {
             early_letter,
             choices: Choices::new(),
             has_open_search: false,
+            duplicate: None,
         })
     }
 
-    /// Enters the order. If several people match a target, the clerk takes the first. Returns the
-    /// requests, and those targets.
-    fn enter(&self, command: &str) -> Result<(Vec<Request>, Choices)> {
-        let mut command = command.to_owned();
+    /// Enters the order. If several people match a target, the clerk adds the first to `command`.
+    /// Returns the requests, and those targets.
+    fn enter(&self, command: &mut String) -> Result<(Vec<Request>, Choices)> {
         let mut choices = Choices::new();
         for _ in 0..=self.order.targets.len() {
-            let output = self.cluster.run("intake-1", &command)?;
+            let output = self.cluster.run("intake-1", command)?;
             let entered = requests(&output.documents());
             let reason = output
                 .stderr
@@ -435,7 +460,7 @@ impl Clerk<'_> {
                     let target = subjects
                         .find(|subject| reason.contains(&format!("for {subject}, ")))
                         .with_context(|| format!("no target is named in: {reason}"))?;
-                    command += &format!(" --person {person}@{target}");
+                    *command += &format!(" --person {person}@{target}");
                     choices.insert(target, true);
                 }
                 // A search that leads to nobody leaves nothing to enter.

@@ -53,7 +53,7 @@ impl Clock {
         ]
     }
 
-    fn set(&self, at: Time) -> Result<()> {
+    pub(crate) fn set(&self, at: Time) -> Result<()> {
         let ahead = at - time::now();
         // The file is renamed into place, so that no process reads half a line.
         let next = self.file.with_extension("next");

@@ -116,6 +116,13 @@ impl Cluster {
         self.start_again()
     }
 
+    /// Works like [`Self::restart`], and moves the clock while all services are stopped.
+    pub(crate) fn restart_at(&self, at: Time) -> Result<()> {
+        self.stop(Signal::TERM)?;
+        self.clock.set(at)?;
+        self.start_again()
+    }
+
     /// Kills all services, as a power cut does.
     pub(crate) fn kill(&self) -> Result<()> {
         self.stop(Signal::KILL)?;

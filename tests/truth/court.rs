@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::ops::Range;
 
-use crate::generator::{Rush, Story};
+use crate::generator::{FORGOTTEN_MOVER, Rush, SPELT_TWICE, Story};
 use crate::orders::{Fit, LastAddress, Link, Order, Target, Use};
 use crate::random::Random;
 use crate::time::{DAY, HOUR, MINUTE, Window, german_offset, minute};
@@ -13,18 +13,51 @@ use crate::world::{Account, End, Holding, Place, World};
 struct Court<'a> {
     story: &'a Story,
     random: &'a mut Random,
+    /// The stage in which the orders are entered.
+    entered: Stage,
 }
 
-/// Returns the orders about a world. The users of `changed_today` have acted during the test.
-pub(crate) fn invent(story: &Story, changed_today: &[usize], random: &mut Random) -> Vec<Order> {
-    let mut court = Court { story, random };
+/// Returns the orders that are first answered in [`Stage::Late`]. The users of `changed_today` have
+/// acted during the test.
+pub(crate) fn invent_early(
+    story: &Story,
+    changed_today: &[usize],
+    random: &mut Random,
+) -> Vec<Order> {
+    let mut court = Court {
+        story,
+        random,
+        entered: Stage::Late,
+    };
+
+    let is_odd = story.seed % 2 == 1;
+    let mut orders = vec![
+        court.about_rush(is_odd, false),
+        court.about_current_numbers(changed_today, is_odd),
+    ];
+    if !story.world.searches_abroad {
+        orders.extend([
+            court.about_accounts("DE", false, !is_odd),
+            court.about_accounts("DE", true, false),
+            court.about_accounts("FR", true, false),
+        ]);
+    }
+
+    court.issue(orders, "early-")
+}
+
+/// Returns the other orders about a world.
+pub(crate) fn invent(story: &Story, random: &mut Random) -> Vec<Order> {
+    let mut court = Court {
+        story,
+        random,
+        entered: Stage::Orders,
+    };
 
     // Two consecutive seeds leave the period empty in every way, on paper and in a signed order.
     let is_odd = story.seed % 2 == 1;
     let mut orders = vec![
-        court.about_rush(is_odd, false),
         court.about_rush(!is_odd, true),
-        court.about_current_numbers(changed_today, is_odd),
         court.about_last_addresses(!is_odd),
         court.without_any_time(is_odd),
     ];
@@ -41,27 +74,17 @@ pub(crate) fn invent(story: &Story, changed_today: &[usize], random: &mut Random
             court.about_numbers(),
             court.about_doubtful_ends(true),
             court.about_doubtful_ends(false),
-            court.about_accounts("DE", false, is_odd),
             Order {
                 is_refused: true,
                 ..court.about_accounts("DE", false, false)
             },
-            court.about_accounts("DE", true, false),
-            court.about_accounts("FR", true, false),
             court.about_one_target(),
             court.about_preserved(),
             court.about_known_limits(),
         ]);
     }
 
-    for (index, order) in orders.iter_mut().enumerate() {
-        order.reference = format!("{}/{index}/26", story.seed);
-        court.add_hard_accounts(order);
-        court.choose_zone(order, index + story.seed as usize);
-    }
-
-    orders.retain(|order| !order.targets.is_empty());
-    orders
+    court.issue(orders, "")
 }
 
 /// Returns two orders about some accounts: for all their numbers that are kept, and for the holders
@@ -71,7 +94,11 @@ pub(crate) fn invent_about(
     accounts: Range<usize>,
     random: &mut Random,
 ) -> [Order; 2] {
-    let mut court = Court { story, random };
+    let mut court = Court {
+        story,
+        random,
+        entered: Stage::Orders,
+    };
     let accounts = &story.world.accounts[accounts];
     let to = story.world.now + HOUR;
     let from = to - 175 * DAY;
@@ -100,6 +127,19 @@ pub(crate) fn invent_about(
 }
 
 impl Court<'_> {
+    /// Completes the orders, and gives each a reference in this series.
+    fn issue(&mut self, mut orders: Vec<Order>, series: &str) -> Vec<Order> {
+        let seed = self.story.seed;
+        for (index, order) in orders.iter_mut().enumerate() {
+            order.reference = format!("{seed}/{series}{index}/26");
+            self.add_hard_accounts(order);
+            self.choose_zone(order, index + seed as usize);
+        }
+
+        orders.retain(|order| !order.targets.is_empty());
+        orders
+    }
+
     /// Gives the courts their time zones in turn. Half of the orders get only a date, east or west
     /// of UTC.
     fn choose_zone(&mut self, order: &mut Order, turn: usize) {
@@ -183,7 +223,7 @@ impl Court<'_> {
     }
 
     fn order(&mut self, window: Window) -> Order {
-        let next = *self.random.pick(&[Stage::Late, Stage::Late, Stage::Orders]);
+        let next = *self.random.pick(&[Stage::Late, Stage::Late, self.entered]);
         let places: &[Place] = if self.story.world.searches_abroad {
             &["DE", "FR"]
         } else {
@@ -203,13 +243,14 @@ impl Court<'_> {
             window,
             is_current: false,
             last_address: None,
+            is_repeated: false,
             is_typed: false,
             is_refused: false,
         }
     }
 
     fn order_without_period(&mut self, is_typed: bool) -> Order {
-        let from = self.story.world.during(Stage::Orders).from;
+        let from = self.story.world.during(self.entered).from;
         Order {
             is_current: true,
             is_typed,
@@ -278,6 +319,7 @@ impl Court<'_> {
         let accounts = &self.story.world.accounts;
         let names = changed_today
             .iter()
+            .filter(|index| **index != FORGOTTEN_MOVER)
             .map(|index| accounts[*index].name.clone());
         order.targets.extend(names.map(Target::Account));
 
@@ -361,7 +403,13 @@ impl Court<'_> {
         let world = &self.story.world;
         let from = world.now - 10 * MINUTE;
         let to = world.now;
+        let first_number = |index: usize| world.accounts[index].holdings[0].number.clone();
         let mut order = Order {
+            // No ending that the backend reports late then rules a holder out.
+            issued_at: world.during(Stage::Late).from - HOUR,
+            targets: [FORGOTTEN_MOVER, SPELT_TWICE]
+                .map(|index| Target::Number(first_number(index)))
+                .into(),
             asks_for_logins: true,
             ..self.order(Window { from, to })
         };

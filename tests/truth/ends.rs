@@ -58,6 +58,11 @@ pub(crate) fn ends_so(
     holding: &Holding,
     stated: StatedEnd,
 ) -> bool {
+    // The reservation about a late undoing says that a number may have ended earlier.
+    if world.may_lack_end(account, holding) && reaches(stated, holding) {
+        return true;
+    }
+
     if let Some(forged) = holding.forged_end.or(holding.forged_move).map(minute) {
         let StatedEnd::Doubtful {
             cause,

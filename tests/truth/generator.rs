@@ -9,14 +9,18 @@ use serde_json::{Value, json};
 
 use crate::random::Random;
 use crate::time::{DAY, HOUR, MINUTE, Time, Window, iso, minute};
-use crate::timeline::Stage;
+use crate::timeline::{self, Stage};
 use crate::world::{Account, End, Holding, KEPT_IN_DE, Login, Place, World};
 
 const ACCOUNTS: usize = 40;
 /// The backend sends nothing about the last few accounts until most orders have been issued.
 const LATECOMERS: usize = 3;
-/// How many accounts are preserved.
+/// How many of those accounts are preserved.
 const PRESERVED: usize = 3;
+/// A further account, whose number a hold keeps while the record of its move is deleted.
+pub(crate) const FORGOTTEN_MOVER: usize = ACCOUNTS;
+/// A further account, whose logins are stored under the other letter case of its UUID.
+pub(crate) const SPELT_TWICE: usize = ACCOUNTS + 1;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Route {
@@ -136,10 +140,12 @@ pub(crate) fn generate(seed: u64, now: Time, searches_abroad: bool, random: &mut
             seed,
             world: World {
                 now,
+                pause: timeline::pause(seed),
                 searches_abroad,
                 conceals_numbers: false,
                 awaits_country: false,
                 lost_at: None,
+                retractions: Vec::new(),
                 accounts: Vec::new(),
             },
             events: Vec::new(),
@@ -155,6 +161,7 @@ pub(crate) fn generate(seed: u64, now: Time, searches_abroad: bool, random: &mut
         generator.add_life(yesterday);
     }
 
+    generator.add_known_limits(yesterday);
     for moment in 0..4 {
         generator.add_rush(moment);
     }
@@ -215,6 +222,29 @@ impl Generator<'_> {
                 at = self.add_step(&mut life, at);
                 at += *self.random.pick(&[1, 3, 10, 25, 70]);
             }
+        }
+    }
+
+    /// Adds the users with whom every world meets the known limits. Each has one German number,
+    /// which nobody else has had.
+    fn add_known_limits(&mut self, yesterday: Time) {
+        for account in [FORGOTTEN_MOVER, SPELT_TWICE] {
+            self.story.world.accounts.push(Account {
+                name: self.random.uuid(),
+                has_two_spellings: account == SPELT_TWICE,
+                ..Account::default()
+            });
+            self.residences.push(Vec::new());
+
+            let mut life = Life {
+                account,
+                place: "DE",
+                states_residence: true,
+                names_custody: false,
+                record_id: None,
+            };
+            let at = yesterday - self.random.between(100 * DAY, 3 * 365 * DAY);
+            self.confirm(&mut life, &format!("+491716000{account:03}"), at);
         }
     }
 
@@ -519,6 +549,7 @@ impl Generator<'_> {
         }
 
         chosen.truncate(PRESERVED);
+        chosen.insert(1, FORGOTTEN_MOVER);
         for event in events.iter_mut() {
             let account = &world.accounts[event.account];
             let first = account
@@ -624,7 +655,7 @@ impl Generator<'_> {
     }
 
     fn add_other_logins(&mut self, yesterday: Time) {
-        for account in 0..ACCOUNTS {
+        for account in 0..self.story.world.accounts.len() {
             for _ in 0..self.random.between(0, 8) {
                 let at = match self.random.index(4) {
                     0 => self.random.pick(&self.story.moments) + self.random.between(-2, 1),
@@ -690,5 +721,5 @@ impl Generator<'_> {
 }
 
 fn is_latecomer(account: usize) -> bool {
-    account >= ACCOUNTS - LATECOMERS
+    (ACCOUNTS - LATECOMERS..ACCOUNTS).contains(&account)
 }

@@ -6,6 +6,7 @@ use serde_json::json;
 
 use crate::backend::Backend;
 use crate::generator::{Event, Route};
+use crate::retraction::WEEK;
 use crate::time::{MINUTE, Time, iso};
 use crate::timeline::Stage;
 use crate::world::{Account, End, Holding, KEPT_IN_DE, World};
@@ -24,6 +25,7 @@ impl Backend<'_> {
 
         // A number that a late record gives to another account comes first.
         candidates.sort_by_key(|index| world.accounts[*index].current().is_some());
+        let is_within_week = world.pause < WEEK;
         let mut events = Vec::new();
         for index in candidates.into_iter().take(LATE_ENDS) {
             let mut moment = *self.random.pick(&self.story.moments);
@@ -38,11 +40,12 @@ impl Backend<'_> {
             };
             holding.has_late_end = true;
 
-            holding.has_separate_end = self.story.events.iter().any(|event| {
-                (event.account, event.at, event.stage)
-                    == (index, holding.last_confirmation(), Stage::History)
-                    && event.body["phone"].is_object()
-            });
+            holding.has_separate_end = is_within_week
+                && self.story.events.iter().any(|event| {
+                    (event.account, event.at, event.stage)
+                        == (index, holding.last_confirmation(), Stage::History)
+                        && event.body["phone"].is_object()
+                });
 
             let at = match std::mem::take(&mut holding.end) {
                 End::Unreported(at) => at,

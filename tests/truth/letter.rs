@@ -12,6 +12,7 @@ use crate::pdf::{self, Block};
 use crate::record::{Fact, Record, User};
 use crate::records::Judge;
 use crate::results::{Results, is_match};
+use crate::retraction::Basis;
 use crate::sentences::{Claim, take};
 use crate::tally::Class;
 use crate::time::{self, HOUR, MINUTE, Time, Window};
@@ -133,6 +134,7 @@ pub(crate) fn check(
     }
 
     results.require_reservations(judge, enclosed)?;
+    results.require_retraction_notes(judge)?;
     if !matches!(kind, Kind::Package(_)) {
         results.require_results(judge, is_partial);
     }
@@ -189,7 +191,7 @@ impl<'b> Reader<'_, 'b> {
         let is_true = if let Some(cut_off) = text.strip_prefix("up to ") {
             order.is_cut_off(world, time::parse(cut_off)?)
         } else if order.is_current {
-            world.during(Stage::Orders).contains(time::parse(text)?)
+            order.is_present(world, time::parse(text)?)
         } else {
             [order.window, order.window.widened()].contains(&parse_period(text)?)
         };
@@ -587,6 +589,13 @@ impl<'b> Reader<'_, 'b> {
                 .any(|place| self.judge.has_data(target, place))
         });
 
+        // An annex's certificate points to the notes about data that may be gone.
+        let may_be_incomplete = world.is_restored()
+            || self.place.is_some_and(|place| {
+                let mut own = world.retractions.iter().filter(|made| made.place == place);
+                let basis = Basis::of_order(world, order);
+                own.any(|made| made.is_undone_late() && made.concerns(&basis))
+            });
         let has_number = self.enclosed.iter().any(|record| !record.fact.is_login());
         let has_default = self.in_annex().any(|record| {
             matches!(&record.fact, Fact::Login { transport, event, .. } if transport == "tcp" || event == "login")
@@ -603,7 +612,7 @@ impl<'b> Reader<'_, 'b> {
             ),
             (has_default, "are also the defaults"),
             (
-                world.is_restored() && self.place.is_some(),
+                may_be_incomplete && self.place.is_some(),
                 "may be incomplete or out of date",
             ),
         ] {
@@ -642,7 +651,7 @@ impl<'b> Reader<'_, 'b> {
                 !has_data,
                 Class::NoData,
             ),
-            ("may be incomplete", world.is_restored(), Class::Outcome),
+            ("may be incomplete", may_be_incomplete, Class::Outcome),
             ("still in use", false, Class::NoEnd),
         ] {
             if prose.contains(sentence) {

@@ -17,10 +17,12 @@ mod concealment;
 mod court;
 mod damage;
 mod ends;
+mod first_answers;
 mod generator;
 mod import;
 mod late;
 mod letter;
+mod mistake;
 mod operator;
 mod orders;
 mod paper;
@@ -31,6 +33,7 @@ mod record;
 mod records;
 mod report;
 mod results;
+mod retraction;
 mod rows;
 mod sentences;
 mod settings;
@@ -56,7 +59,6 @@ use crate::backend::{Backend, FLOOD};
 use crate::clerk::{Answer, Choices, Clerk, Package};
 use crate::cluster::Cluster;
 use crate::damage::BadDisk;
-use crate::generator::Story;
 use crate::letter::Kind;
 use crate::orders::Order;
 use crate::random::Random;
@@ -64,7 +66,10 @@ use crate::record::Record;
 use crate::records::{Judge, Links};
 use crate::report::SentOrder;
 use crate::tally::{Case, Class, Limit, Tally, count};
+use crate::time::{HOUR, MINUTE, Time, Window};
 use crate::timeline::Stage;
+use crate::world::World;
+use crate::wrong_import::WrongImport;
 
 /// How many statements the two seeds of a default run must have.
 const STATEMENTS: usize = 2_500;
@@ -165,6 +170,16 @@ fn every_statement_to_a_court_is_true() -> Result<()> {
             Case::DateInTheWest,
             Case::OvertakenLogin,
             Case::Restored,
+            Case::SpoiltAnswer,
+            Case::TwoNumbers,
+            Case::Repetition,
+            Case::FirstTimeKept,
+            Case::RefusedDuplicate,
+            Case::UndoneEarly,
+            Case::UndoneLate,
+            Case::BesideLateUndoing,
+            Case::HeldThroughRetraction,
+            Case::ExpiredNote,
         ] {
             assert!(cases.contains_key(&case), "the run did not meet {case:?}");
         }
@@ -190,7 +205,7 @@ struct Run {
 impl Run {
     fn test_world(&self, program: &Path) -> Result<Tally> {
         let mut random = Random::new(self.seed);
-        let present = timeline::present(time::now());
+        let present = timeline::present(time::now(), timeline::pause(self.seed));
         let searches_abroad = self.seed % 3 == 1;
         let mut story = generator::generate(self.seed, present, searches_abroad, &mut random);
         let mut tally = Tally::default();
@@ -248,21 +263,13 @@ impl Run {
         operator::add_pseudonym_keys(&cluster, &mut random)?;
         check_cluster(&cluster, Stage::History)?;
 
-        let now = story.world.now;
-        cluster.move_clock(now)?;
-
-        // A home group writes to its partitions every few hours of real time, and after a start.
-        if self.partitions > 1 {
-            cluster.restart()?;
-        }
-        operator::rotate_keys(&cluster)?;
+        self.begin_day(&cluster, story.world.now)?;
 
         // Without a backlog, today's budget confirms all endings of the first day.
         for account in &mut story.world.accounts {
             account.endings_over_budget.retain(|_| has_backlog);
         }
 
-        let begin = |stage: Stage| cluster.move_clock(stage.window(now).from);
         let mut backend = Backend {
             cluster: &cluster,
             story: &mut story,
@@ -276,51 +283,125 @@ impl Run {
 
         backend.deliver(Stage::Present, Some(floods[1]))?;
         service.repair(&backend, has_backlog)?;
-        let mut bad_disk = self
+        let bad_disk = self
             .has_damage
             .then(|| BadDisk::damage_while_stopped(&cluster, self.seed))
             .transpose()?;
 
+        let mistakes = mistake::make(&cluster, backend.story)?;
         let changed_today = backend.act_today()?;
         check_cluster(&cluster, Stage::Present)?;
 
-        begin(Stage::Late)?;
-        wrong_import::import_and_retract(&cluster, backend.story)?;
+        begin(&backend, Stage::Late)?;
+        let mut orders = self.answer_and_retract(&mut backend, &changed_today)?;
         backend.deliver(Stage::Late, None)?;
         backend.report_late_ends()?;
         check_cluster(&cluster, Stage::Late)?;
 
-        begin(Stage::Theft)?;
+        self.wait_for_theft(&mut backend, has_backlog)?;
+        for mut mistake in mistakes {
+            mistake::undo(&cluster, &mut mistake)?;
+            first_answers::tell_courts(&cluster, &backend.story.world, &mistake, backend.tally)?;
+            backend.story.world.retractions.push(mistake);
+        }
+
         backend.steal_and_declare()?;
         if self.is_restored {
-            story.world.lost_at = Some(backups::lose_and_restore_vaults(&cluster)?);
+            backend.story.world.lost_at = Some(backups::lose_and_restore_vaults(&cluster)?);
         }
         check_cluster(&cluster, Stage::Theft)?;
 
-        begin(Stage::Orders)?;
-        let mut orders = court::invent(&story, &changed_today, &mut random);
+        begin(&backend, Stage::Orders)?;
+        orders.extend(court::invent(&story, &mut random));
         let stated = service.finish(&mut story)?;
         orders.extend(court::invent_about(&story, stated, &mut random));
 
-        if self.is_installation {
-            let first = settings::take_first_of_each_officer(&mut orders);
-            tally.add(answer_orders(&cluster, &story, &first, 1, bad_disk)?);
-            settings::raise_order_budgets(&cluster)?;
-            bad_disk = None;
-        }
-
-        tally.add(answer_orders(
-            &cluster,
-            &story,
-            &orders,
-            self.partitions,
-            bad_disk,
-        )?);
+        let world = &story.world;
+        tally.add(answer_orders(&cluster, world, &orders, test_order, || {
+            operator::grow(&cluster, "FR", self.partitions)?;
+            bad_disk.map_or(Ok(()), BadDisk::damage_while_running)
+        })?);
         check_cluster(&cluster, Stage::Orders)?;
-        report::check(&cluster, &wrong_import::PLACES, &mut tally)?;
+        report::check(&cluster, &world.retractions, &mut tally)?;
 
         Ok(tally)
     }
+
+    /// Moves the clock to a later day, and does what the cluster's timers would have done by then.
+    fn begin_day(&self, cluster: &Cluster, at: Time) -> Result<()> {
+        // A home group writes to its partitions every few hours of real time, and after a start.
+        if self.partitions > 1 {
+            cluster.restart_at(at)?;
+        } else {
+            cluster.move_clock(at)?;
+        }
+        operator::rotate_keys(cluster)
+    }
+
+    /// Answers some orders while a wrong import is in force, retracts that, and tells the courts.
+    /// Returns the orders that they send again.
+    fn answer_and_retract(
+        &self,
+        backend: &mut Backend<'_>,
+        changed_today: &[usize],
+    ) -> Result<Vec<Order>> {
+        let cluster = backend.cluster;
+        let story = &*backend.story;
+
+        // This user has come back after a deletion, and an order asks for the current number.
+        let user = story.preserved[0];
+        let wrong = WrongImport::run(cluster, story, user)?;
+        let mut orders = court::invent_early(story, changed_today, backend.random);
+        let mut answer_all = |orders: &[Order]| {
+            let tally = answer_orders(cluster, &story.world, orders, answer_first, || Ok(()))?;
+            backend.tally.add(tally);
+            anyhow::Ok(())
+        };
+
+        let from = cluster.clock.now();
+        if self.is_installation {
+            answer_all(&settings::take_first_of_each_officer(&mut orders))?;
+            settings::raise_order_budgets(cluster)?;
+        }
+        answer_all(&orders)?;
+        let to = cluster.clock.now() + 1;
+
+        for retraction in wrong.retract(cluster)? {
+            first_answers::tell_courts(cluster, &backend.story.world, &retraction, backend.tally)?;
+            backend.story.world.retractions.push(retraction);
+        }
+        backend.confirm_in(2 * MINUTE, user, "DE")?;
+
+        let answers = backend.tally.first_answers.iter();
+        Ok(answers
+            .map(|answer| answer.order.repeat(Window { from, to }))
+            .collect())
+    }
+
+    /// Lets the world's pause pass.
+    fn wait_for_theft(&self, backend: &mut Backend<'_>, has_backlog: bool) -> Result<()> {
+        let world = &mut backend.story.world;
+        if world.pause == 0 {
+            return begin(backend, Stage::Theft);
+        }
+
+        // After a jump of several days, the vaults delete nothing for one more day.
+        let start = world.during(Stage::Theft).from;
+        backend.cluster.restart_at(start - 25 * HOUR)?;
+        operator::rotate_keys(backend.cluster)?;
+        self.begin_day(backend.cluster, start)?;
+
+        backend.exhausted.clear();
+        for account in &mut world.accounts {
+            account.endings_over_budget.retain(|_| has_backlog);
+        }
+        Ok(())
+    }
+}
+
+fn begin(backend: &Backend<'_>, stage: Stage) -> Result<()> {
+    let start = backend.story.world.during(stage).from;
+    backend.cluster.move_clock(start)
 }
 
 /// Does what an operator does every day: rehearses a restore, and runs `status --check`.
@@ -330,20 +411,19 @@ fn check_cluster(cluster: &Cluster, stage: Stage) -> Result<()> {
         .with_context(|| format!("after the stage {stage:?}"))
 }
 
-/// Lets the clerks work, while FR grows to `partitions` and its files are damaged.
+/// Lets the clerks `work` on each order, while something else happens to the cluster.
 fn answer_orders(
     cluster: &Cluster,
-    story: &Story,
+    world: &World,
     orders: &[Order],
-    partitions: u16,
-    bad_disk: Option<BadDisk<'_>>,
+    work: fn(&Clerk<'_>) -> Tally,
+    meanwhile: impl FnOnce() -> Result<()>,
 ) -> Result<Tally> {
-    let world = &story.world;
     let next = AtomicUsize::new(0);
     let work = || {
         let mut tally = Tally::default();
         while let Some(order) = orders.get(next.fetch_add(1, Ordering::Relaxed)) {
-            tally.add(test_order(&Clerk {
+            tally.add(work(&Clerk {
                 cluster,
                 world,
                 order,
@@ -355,14 +435,33 @@ fn answer_orders(
 
     std::thread::scope(|scope| {
         let clerks: Vec<_> = (0..CLERKS).map(|_| scope.spawn(work)).collect();
-        operator::grow(cluster, "FR", partitions)?;
-        let repair = bad_disk.map_or(Ok(()), BadDisk::damage_while_running);
+        let happened = meanwhile();
         let mut tally = Tally::default();
         for clerk in clerks {
             tally.add(clerk.join().map_err(|_| anyhow!("a check panicked"))?);
         }
 
-        repair.map(|()| tally)
+        happened.map(|()| tally)
+    })
+}
+
+fn answer(clerk: &Clerk<'_>) -> Result<Answer> {
+    if clerk.order.is_typed {
+        paper::answer_typed_order(clerk)
+    } else {
+        clerk.answer_signed_order()
+    }
+}
+
+fn answer_first(clerk: &Clerk<'_>) -> Tally {
+    let Clerk { world, order, .. } = *clerk;
+    let received = answer(clerk).and_then(|answer| first_answers::receive(world, order, &answer));
+    received.unwrap_or_else(|error| Tally {
+        faults: vec![(
+            Class::Unanswered,
+            format!("{error:#}\n  in the {}", order.describe()),
+        )],
+        ..Tally::default()
     })
 }
 
@@ -380,12 +479,7 @@ fn test_order(clerk: &Clerk<'_>) -> Tally {
         (true, false) => clerk
             .refusal_of_search()
             .map(|text| check_refusal(&mut judge, text)),
-        (false, true) => {
-            paper::answer_typed_order(clerk).and_then(|answer| check_answer(&mut judge, &answer))
-        }
-        (false, false) => clerk
-            .answer_signed_order()
-            .and_then(|answer| check_answer(&mut judge, &answer)),
+        (false, _) => answer(clerk).and_then(|answer| check_answer(&mut judge, &answer)),
     };
 
     if let Err(error) = result {
@@ -406,6 +500,14 @@ fn check_answer(judge: &mut Judge<'_>, answer: &Answer) -> Result<()> {
     let order = judge.order;
     judge.choices.clone_from(&answer.choices);
     judge.tally.orders.push(SentOrder::new(order, answer));
+
+    if let Some(shown) = &answer.duplicate {
+        let text = format!("a second repetition is not refused as a duplicate: {shown}");
+        let is_refused = shown["state"] == "refused" && shown.to_string().contains("duplicate");
+        judge.check(is_refused, Class::Duplicate, &[], &text);
+        judge.meet(Case::RefusedDuplicate, "");
+        judge.tally.orders.push(SentOrder::duplicate(order));
+    }
 
     let mut records = Vec::new();
     let mut links = Links::new();

@@ -52,6 +52,21 @@ pub(crate) struct Link {
     pub(crate) is_certain: bool,
 }
 
+/// Returns a link, and that of its record's late copy if there may be one.
+fn with_copy(link: Option<Link>, has_copy: bool) -> Vec<Link> {
+    match link {
+        Some(link) if has_copy => {
+            let copy = Link {
+                stored: Stage::Late,
+                is_certain: false,
+                ..link
+            };
+            vec![link, copy]
+        }
+        link => Vec::from_iter(link),
+    }
+}
+
 impl Use {
     /// Returns how well a login from the address fits. One with another port does not fit at all,
     /// and neither does one from long after the order's time.
@@ -127,6 +142,8 @@ pub(crate) struct Order {
     /// The order has no period, and asks for the current number. `window` is then the present.
     pub(crate) is_current: bool,
     pub(crate) last_address: Option<LastAddress>,
+    /// The order was answered in [`Stage::Late`], and its court has sent it again.
+    pub(crate) is_repeated: bool,
     /// The order came on paper, and a clerk types it into the console.
     pub(crate) is_typed: bool,
     /// The court gets a partial answer, and the reviewers then refuse the order.
@@ -159,6 +176,28 @@ impl Order {
         }
         let time = iso(self.issued_at).replace('T', " ").replace('Z', " UTC");
         format!("after the order was issued ({time})")
+    }
+
+    /// Returns the order as its court sends it again. Without a period, it keeps the time during
+    /// which it was first `entered`.
+    pub(crate) fn repeat(&self, entered: Window) -> Self {
+        Self {
+            window: if self.is_current {
+                entered
+            } else {
+                self.window
+            },
+            is_repeated: true,
+            ..self.clone()
+        }
+    }
+
+    /// Returns whether a letter may give this minute as that of the current number.
+    pub(crate) fn is_present(&self, world: &World, stated: Time) -> bool {
+        if self.is_repeated {
+            return self.window.widened().contains(stated);
+        }
+        world.during(Stage::Orders).contains(stated)
     }
 
     pub(crate) fn is_history(&self) -> bool {
@@ -370,12 +409,19 @@ impl Order {
     }
 
     /// Works like [`Self::has_late_end`], but also counts a confirmation abroad that the thief has
-    /// sent.
+    /// sent, or of which only a late copy may be left.
     pub(crate) fn has_late_move(&self, world: &World, account: &Account) -> bool {
         let is_forged =
             |holding: &Holding| holding.forged_move.is_some_and(|at| at < self.window.from);
         let precedes_theft = self.issued_at < world.during(Stage::Theft).from;
+        let has_copy = |holding: &Holding| {
+            let mut times = holding.confirmations.iter();
+            times.any(|at| {
+                *at < self.window.from && world.may_be_copy(account, holding.place, false, *at)
+            })
+        };
         self.has_late_end(world, account)
+            || (self.doubts(world, Stage::Late) && account.holdings.iter().any(has_copy))
             || (precedes_theft && account.holdings.iter().any(is_forged))
     }
 
@@ -438,14 +484,22 @@ impl Order {
                 .filter(|holding| {
                     holding.number == *number && self.searched.contains(&holding.place)
                 })
-                .filter_map(of_holding)
+                .flat_map(|holding| {
+                    let mut times = holding.confirmations.iter();
+                    let has_copy =
+                        times.any(|at| world.may_be_copy(account, holding.place, false, *at));
+                    with_copy(of_holding(holding), has_copy)
+                })
                 .collect(),
             Target::Address { address, .. } => account
                 .logins
                 .iter()
                 .filter(|login| login.address == *address && self.searched.contains(&login.place))
                 .filter(|login| window.widened().contains(login.at))
-                .filter_map(of_login)
+                .flat_map(|login| {
+                    let has_copy = world.may_be_copy(account, login.place, true, login.at);
+                    with_copy(of_login(login), has_copy)
+                })
                 .collect(),
         }
     }
@@ -511,6 +565,7 @@ impl Order {
 
     pub(crate) fn describe(&self) -> String {
         let form = if self.is_typed { "typed" } else { "signed" };
+        let again = if self.is_repeated { "repeated " } else { "" };
         let kinds = match (self.last_address, self.asks_for_logins, self.is_current) {
             (Some(last), ..) => &format!("current numbers and {last:?}"),
             (None, true, _) => "numbers and logins",
@@ -520,7 +575,7 @@ impl Order {
         let from = iso(self.window.from);
         let to = iso(self.window.to);
         format!(
-            "{form} order {} from {} for {kinds}, {from} until before {to}, issued at {}",
+            "{again}{form} order {} from {} for {kinds}, {from} until before {to}, issued at {}",
             self.reference,
             self.forum,
             self.issued()

@@ -82,7 +82,12 @@ pub(crate) fn answer_typed_order(clerk: &Clerk<'_>) -> Result<Answer> {
         letter.text()
     );
 
+    // The same file starts a new case only after its answer has been sent.
+    office.mila.load(&format!("{case}/case"))?;
+    office.mila.submit("/sent", "", &[])?;
+
     Ok(Answer {
+        duplicate: None,
         packages,
         letter: letter.body,
         early_letter: None,

@@ -356,6 +356,10 @@ impl Judge<'_> {
             stored.is_none_or(|stage| record.may_be_forged == (stage == Stage::Theft));
         self.require(is_marked_rightly, Class::Forgery, names, text);
 
+        if let Some(stored) = stored {
+            self.meet_retraction_cases(account, record, stored);
+        }
+
         for (deleted_at, is_later) in [(record.user.after, true), (record.user.until, false)] {
             if let Some(at) = deleted_at {
                 let is_true = account.deletions.iter().any(|deletion| {
@@ -363,6 +367,33 @@ impl Judge<'_> {
                         && (record.fact.time() >= deletion.to) == is_later
                 });
                 self.check(is_true, Class::User, names, text);
+            }
+        }
+    }
+
+    /// Notes what a true record shows about repetitions and undoings.
+    fn meet_retraction_cases(&mut self, account: &Account, record: &Record, stored: Stage) {
+        let order = self.order;
+        if order.is_repeated {
+            self.meet(Case::Repetition, "");
+        }
+
+        let has_changed = account
+            .current()
+            .is_some_and(|now| order.window.to < now.start());
+        if order.is_repeated && order.is_current && has_changed {
+            self.meet(Case::FirstTimeKept, &account.name);
+        }
+
+        let at = record.fact.time();
+        for retraction in &self.world.retractions {
+            let is_undone = retraction.undone_at.is_some()
+                && stored < Stage::Late
+                && retraction.covers(account, record.place, record.fact.is_login(), at);
+            if is_undone && !retraction.is_undone_late() {
+                self.meet(Case::UndoneEarly, "");
+            } else if is_undone && account.is_held {
+                self.meet(Case::HeldThroughRetraction, &account.name);
             }
         }
     }
@@ -629,6 +660,11 @@ impl Judge<'_> {
             let is_replaced = later.iter().any(|later| stated.contains(&later.at));
             let text = format!("the login of {} is not the last one", iso(login.at));
             self.require(!(is_stated && is_replaced), Class::Excess, names, &text);
+
+            let is_asked = order.asks_for_logins && order.window.contains(login.at);
+            if is_asked && !is_stated && world.may_lack_login(account, login) {
+                self.meet(Case::LostToRetraction, &account.name);
+            }
 
             let is_due = order.covers(world, account, login)
                 && !is_replaced

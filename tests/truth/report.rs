@@ -1,6 +1,6 @@
 //! Compares the public report with the orders that the courts sent, and with what they received.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::fs;
 
 use anyhow::{Context, Result};
@@ -9,8 +9,9 @@ use crate::clerk::Answer;
 use crate::cluster::{Cluster, wait_for};
 use crate::operator::JURISDICTIONS;
 use crate::orders::Order;
+use crate::retraction::Retraction;
 use crate::tally::{Class, Tally};
-use crate::time::iso;
+use crate::time::quarter;
 use crate::world::Place;
 
 /// What a court knows about one of its orders.
@@ -37,6 +38,16 @@ impl SentOrder {
                 .collect(),
         }
     }
+
+    /// Returns an order that was entered with `--again`, and refused as a duplicate.
+    pub(crate) fn duplicate(order: &Order) -> Self {
+        Self {
+            forum: order.forum,
+            is_refused: true,
+            has_open_search: false,
+            disclosing: Vec::new(),
+        }
+    }
 }
 
 /// The sums of the rows with one custody and one forum.
@@ -55,7 +66,7 @@ type Table = BTreeMap<(String, String), Counts>;
 type Row = BTreeMap<String, String>;
 
 /// Builds and verifies the report of the present quarter, and compares it with `tally.orders`.
-pub(crate) fn check(cluster: &Cluster, retracting: &[Place], tally: &mut Tally) -> Result<()> {
+pub(crate) fn check(cluster: &Cluster, made: &[Retraction], tally: &mut Tally) -> Result<()> {
     let rows = build(cluster)?;
     let (retractions, orders): (Vec<Row>, Vec<Row>) = rows
         .into_iter()
@@ -67,15 +78,20 @@ pub(crate) fn check(cluster: &Cluster, retracting: &[Place], tally: &mut Tally) 
         format!("the report has {stated:#?}\ninstead of {expected:#?}")
     });
 
-    let stated: BTreeSet<&str> = retractions
-        .iter()
-        .filter(|row| row["approved"] != "0")
-        .map(|row| row["custody"].as_str())
-        .collect();
-    let is_true = stated == retracting.iter().copied().collect();
-    tally.check(is_true, Class::Report, || {
-        format!("the report has retractions in {stated:?}, and not in {retracting:?}")
-    });
+    for code in JURISDICTIONS {
+        let own = made.iter().filter(|retraction| retraction.place == code);
+        let undone = own
+            .clone()
+            .filter(|retraction| retraction.undone_at.is_some());
+        for (column, expected) in [("approved", own.count()), ("recalled", undone.count())] {
+            let rows = retractions.iter().filter(|row| row["custody"] == code);
+            let cells = rows.map(|row| row[column].parse::<usize>());
+            let stated = cells.sum::<Result<usize, _>>()?;
+            tally.check(stated == expected, Class::Report, || {
+                format!("{code} has {stated} retractions as `{column}`, instead of {expected}")
+            });
+        }
+    }
 
     let page = fs::read_to_string(cluster.path("report/index.html"))?;
     let words = without_tags(&page);
@@ -132,11 +148,8 @@ fn add_up(rows: &[Row]) -> Result<Table> {
 /// Builds the report as an auditor, verifies it against the logs and against an outsider's copies
 /// of them, and returns its rows.
 fn build(cluster: &Cluster) -> Result<Vec<Row>> {
-    let today = iso(cluster.clock.now());
-    let month: u32 = today[5..7].parse()?;
-    let quarter = format!("{}-Q{}", &today[..4], month.div_ceil(3));
-
     wait_until_cosigned(cluster)?;
+    let quarter = quarter(cluster.clock.now());
     let command = format!("report build --period {quarter} --unfinished --out report");
     cluster.run("auditor-1", &command)?.checked()?;
     let rows = read_rows(&fs::read_to_string(cluster.path("report/report.csv"))?);

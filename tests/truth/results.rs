@@ -9,12 +9,12 @@ use crate::cells::{format_use, joined, parse_end, parse_login_time, parse_period
 use crate::orders::{Fit, Link, Target, Use};
 use crate::record::{Doubt, Fact, Record, StatedEnd, User};
 use crate::records::{Judge, Links};
+use crate::retraction::{Basis, Retraction};
 use crate::sentences::{Claim, Notes, Sentence};
 use crate::tally::{Case, Class};
 use crate::time::{self, DAY, MINUTE, Time, iso, long_date, minute};
 use crate::timeline::Stage;
 use crate::world::{Account, End, Holding, KEPT_IN_DE, Place, World};
-use crate::wrong_import;
 
 /// What has been read of the table so far.
 #[derive(Default)]
@@ -33,7 +33,6 @@ pub(crate) struct Results {
     /// The facts of the phone numbers that the table quotes, with their accounts.
     numbers: Vec<(String, Fact)>,
     pub(crate) links: Links,
-    mentions_retraction: bool,
 }
 
 /// One row, and the jurisdiction, account, user and number or address that its latest sentences
@@ -129,7 +128,6 @@ impl Results {
 
         judge.check_target(is_true, Class::Outcome, target, &text);
         let sentences = self.notes.read(details)?;
-        self.mentions_retraction |= sentences.iter().any(|it| it.text == wrong_import::NOTE);
 
         let mut row = Row {
             judge,
@@ -243,11 +241,6 @@ impl Results {
                 continue;
             };
 
-            let is_noted =
-                self.mentions_retraction || !wrong_import::PLACES.contains(&record.place);
-            let text = "the letter does not say that it leaves out retracted records";
-            judge.require(is_noted, Class::Withheld, &[], text);
-
             let claim = match end {
                 StatedEnd::Doubtful {
                     cause: Doubt::Unconfirmed,
@@ -356,6 +349,59 @@ impl Results {
         }
 
         Ok(())
+    }
+
+    /// Requires the notes about retractions and late undoings beside each result.
+    pub(crate) fn require_retraction_notes(&self, judge: &mut Judge<'_>) -> Result<()> {
+        let world = judge.world;
+        let order = judge.order;
+        for (subject, labels) in &self.labels {
+            let has = |wanted: &str| labels.iter().any(|label| label == wanted);
+            let results = ["Disclosed", "Not held", "No records", "Not attributed"];
+            if !results.into_iter().any(has) {
+                continue;
+            }
+
+            let target = order.target(subject)?;
+            let basis = Basis::of_target(world, order, target, has("Disclosed"));
+            for claim in [Claim::Retracted, Claim::UndoneLate] {
+                let is_stated =
+                    self.says(target, None, claim) || !self.has_cause(world, claim, &basis);
+                let text = format!("the letter lacks the note {claim:?}, for {target:?}");
+                judge.require(is_stated, Class::Retraction, &[], &text);
+            }
+
+            let says = |claim| self.says(target, None, claim);
+            if says(Claim::UndoneLate) {
+                judge.meet(Case::UndoneLate, "");
+            } else if self.retractions(world).any(Retraction::is_undone_late) {
+                judge.meet(Case::BesideLateUndoing, "");
+            }
+
+            let is_in_force = |retraction: &Retraction| {
+                retraction.undone_at.is_none() && retraction.concerns(&basis)
+            };
+            if !says(Claim::Retracted) && self.retractions(world).any(is_in_force) {
+                judge.meet(Case::ExpiredNote, "");
+            }
+        }
+
+        Ok(())
+    }
+
+    /// Returns the retractions in the jurisdictions that the letter covers.
+    fn retractions<'a>(&'a self, world: &'a World) -> impl Iterator<Item = &'a Retraction> {
+        let all = world.retractions.iter();
+        all.filter(|retraction| self.places.contains(&retraction.place))
+    }
+
+    /// Returns whether one of the two notes about retractions applies to these kinds and dates.
+    fn has_cause(&self, world: &World, note: Claim, basis: &Basis) -> bool {
+        let now = world.during(Stage::Orders).from;
+        self.retractions(world).any(|retraction| match note {
+            Claim::Retracted => retraction.is_mentioned(basis, now),
+            _ => retraction.is_undone_late() && retraction.concerns(basis),
+        })
     }
 
     /// Returns whether the letter says that nobody fits an address in a part of the order's period.
@@ -728,6 +774,15 @@ impl<'a, 'b> Row<'a, 'b> {
             (Claim::MissingSearch, _) => (order.has_refused_search(target), Class::Outcome),
             (Claim::Loss, [periods, _]) => (is_time_of_loss(world, periods)?, Class::Storage),
             (Claim::LossEffect, _) => (world.is_restored(), Class::Outcome),
+            (Claim::Retracted | Claim::UndoneLate, _) => {
+                let basis = Basis::of_order(world, order);
+                (
+                    self.results.has_cause(world, claim, &basis),
+                    Class::Retraction,
+                )
+            }
+            // Once the wrong records are retracted, every account has one number at a time.
+            (Claim::TwoNumbers, _) => (false, Class::Value),
             (Claim::Failure, _) => (false, Class::Outcome),
             _ => bail!("the test cannot check {claim:?} with {values:?}"),
         })

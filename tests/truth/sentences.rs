@@ -67,11 +67,24 @@ pub(crate) enum Claim {
     DifferentPeople,
     Loss,
     LossEffect,
+    Retracted,
+    UndoneLate,
+    TwoNumbers,
     /// Something has gone wrong that never does in the test, such as a gap in a search.
     Failure,
     /// An explanation that states nothing about the world.
     Remark,
 }
+
+pub(crate) const RETRACTED: &str = "We have retracted some stored records of the requested kinds, \
+    because we found them to be wrong. This answer leaves such records out. That does not mean that \
+    any of them concerned your order. ";
+pub(crate) const UNDONE_LATE: &str = "We had retracted some stored records of the requested kinds, \
+    and have since reversed that. Some may have been deleted in the meantime. This answer may \
+    therefore be incomplete, and a phone number may have ended earlier than it shows. That does not \
+    mean that any of them concerned your order. ";
+pub(crate) const TWO_NUMBERS: &str = "Our records give this account more than one phone number for \
+    the same time. At least one of them may be wrong or out of date, and we cannot say which. ";
 
 /// The sentences that give a result. `{}` stands for any words within the sentence.
 #[rustfmt::skip]
@@ -167,7 +180,9 @@ const RESERVATIONS: &[(&str, Claim)] = &[
     ("We could not {}. ", Claim::Failure),
     ("Our search may not have examined {}. ", Claim::Failure),
     ("If you can name the account, {}. ", Claim::Remark),
-    (crate::wrong_import::NOTE, Claim::Remark),
+    (RETRACTED, Claim::Retracted),
+    (UNDONE_LATE, Claim::UndoneLate),
+    (TWO_NUMBERS, Claim::TwoNumbers),
 ];
 
 #[derive(Clone, Debug)]

@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use crate::first_answers::FirstAnswer;
 use crate::report::SentOrder;
 
 /// The ways in which the product can fail the test.
@@ -40,6 +41,12 @@ pub(crate) enum Class {
     Unanswered,
     /// The public report does not agree with the orders and their answers.
     Report,
+    /// A court is not told once that its answer may be wrong, or is told too much.
+    Correction,
+    /// A note about a retraction or an undoing is missing, or does not apply.
+    Retraction,
+    /// An order is entered again without a retraction or an undoing, and is not refused.
+    Duplicate,
 }
 
 /// The wrong results that the manual admits, because no stored record could prevent them.
@@ -89,6 +96,28 @@ pub(crate) enum Case {
     OvertakenLogin,
     /// An answer comes from vaults that were restored from their backups.
     Restored,
+    /// A first answer has a false record from the wrong import.
+    SpoiltAnswer,
+    /// A first answer gives an account two present numbers.
+    TwoNumbers,
+    /// A repeated order gets records.
+    Repetition,
+    /// An order without a period is repeated after its account has got another number.
+    FirstTimeKept,
+    /// A repeated order is entered once more, and refused.
+    RefusedDuplicate,
+    /// A record is disclosed whose retraction was undone within seven days.
+    UndoneEarly,
+    /// An answer has the reservation about an undoing after the seventh day.
+    UndoneLate,
+    /// Another answer of that jurisdiction rightly lacks it.
+    BesideLateUndoing,
+    /// An answer lacks a login, which that retraction has deleted.
+    LostToRetraction,
+    /// A held record is disclosed, which that retraction would otherwise have deleted.
+    HeldThroughRetraction,
+    /// An answer about numbers no longer mentions a retraction, because seven days have passed.
+    ExpiredNote,
 }
 
 #[derive(Debug, Default)]
@@ -100,6 +129,7 @@ pub(crate) struct Tally {
     pub(crate) cases: BTreeSet<(Case, String)>,
     /// The orders that were answered, for the comparison with the public report.
     pub(crate) orders: Vec<SentOrder>,
+    pub(crate) first_answers: Vec<FirstAnswer>,
 }
 
 impl Tally {
@@ -122,6 +152,7 @@ impl Tally {
         self.limits.extend(other.limits);
         self.cases.extend(other.cases);
         self.orders.extend(other.orders);
+        self.first_answers.extend(other.first_answers);
     }
 }
 

@@ -111,6 +111,12 @@ pub(crate) fn iso(at: Time) -> String {
     format!("{year}-{month:02}-{day:02}T{}Z", clock(at))
 }
 
+/// Writes `2026-Q4`.
+pub(crate) fn quarter(at: Time) -> String {
+    let (year, month, _) = date(at);
+    format!("{year}-Q{}", month.div_ceil(3))
+}
+
 /// Writes `+05:30`.
 pub(crate) fn zone(offset: i64) -> String {
     let sign = if offset < 0 { '-' } else { '+' };

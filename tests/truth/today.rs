@@ -29,8 +29,8 @@ impl Backend<'_> {
         let mut returning = Vec::new();
         for (position, index) in preserved.iter().copied().enumerate() {
             let place = *self.random.pick(&["DE", "FR"]);
-            if position < 2 {
-                if position == 1 {
+            if position < 3 {
+                if position > 0 {
                     self.move_unreported(index)?;
                 } else if self.random.percent(60) {
                     self.change_number_unseen(index, place);
@@ -43,7 +43,7 @@ impl Backend<'_> {
 
             match position {
                 0 => returning.push(index),
-                1 => {}
+                1 | 2 => {}
                 // The backend's clock is a little ahead, so the erasure does not cover this.
                 _ => self.confirm_in(2 * MINUTE, index, place)?,
             }
@@ -150,10 +150,13 @@ impl Backend<'_> {
         Ok(())
     }
 
-    fn confirm_in(&mut self, seconds: i64, index: usize, place: Place) -> Result<()> {
+    /// Lets an account confirm a new number in so many seconds, by the backend's clock.
+    pub(crate) fn confirm_in(&mut self, seconds: i64, index: usize, place: Place) -> Result<()> {
         let names_custody = self.random.percent(50);
         let at = self.cluster.clock.now() + seconds;
-        let event = self.change_number(index, Stage::Present, place, at, names_custody);
+        let is_late = self.story.world.during(Stage::Late).contains(at);
+        let stage = if is_late { Stage::Late } else { Stage::Present };
+        let event = self.change_number(index, stage, place, at, names_custody);
         self.send(std::slice::from_ref(&event))?;
         self.story.events.push(event);
         Ok(())

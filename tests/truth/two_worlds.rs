@@ -1,17 +1,21 @@
 //! Takes the same order through a cluster twice: for an account with records, and for one without.
-//! Until the order is cleared, the court must get the same calls and the same letters.
+//! Until the order is cleared, the court must get the same calls and the same letters. That also
+//! holds for all that follows a retraction or its undoing.
 
 use std::fs;
 use std::path::Path;
 
-use anyhow::{Context, Result, ensure};
+use anyhow::{Context, Result, anyhow, ensure};
 use base64::prelude::{BASE64_STANDARD, Engine};
 use serde_json::{Value, json};
 
 use crate::browser::Browser;
 use crate::clerk::{CHECKLIST, FINDINGS, Request, SAMPLE_ORDER};
 use crate::cluster::{Cluster, wait_for};
+use crate::operator;
 use crate::pdf;
+use crate::retraction::{self, Retraction, WEEK};
+use crate::sentences::{RETRACTED, UNDONE_LATE};
 use crate::time::{self, DAY, HOUR, iso};
 
 /// How an order is entered, and its letters are written.
@@ -32,6 +36,8 @@ enum Fate {
     Refused,
     /// The reviewers approve that order.
     Approved,
+    /// That order has a period, and its court sends it several times.
+    Repeated,
 }
 
 struct Case<'a> {
@@ -57,7 +63,18 @@ fn words(text: &str) -> Vec<String> {
     all.filter(is_word).map(str::to_owned).collect()
 }
 
-impl Case<'_> {
+impl<'a> Case<'a> {
+    fn new(cluster: &'a Cluster, way: Way, name: &str) -> Self {
+        Self {
+            cluster,
+            way,
+            name: name.to_owned(),
+            path: String::new(),
+            id: String::new(),
+            seen: Vec::new(),
+        }
+    }
+
     fn run(&self, person: &str, command: &str, options: &str) -> Result<()> {
         let line = format!("{command} {} --jurisdiction DE {options} --yes", self.id);
         self.cluster.run(person, &line)?.checked().map(drop)
@@ -85,7 +102,7 @@ impl Case<'_> {
         let mut findings: Value = serde_json::from_str(FINDINGS)?;
         order["reference"] = json!(name);
         (order["issued_at"], order["valid_from"]) = (json!(iso(now)), json!(iso(now)));
-        order["valid_until"] = json!(iso(now + DAY));
+        order["valid_until"] = json!(iso(now + 2 * WEEK));
         order["scope"] = json!({"subjects": [name], "kinds": ["phone"], "purpose": "identify"});
 
         if fate == Fate::Doubtful {
@@ -98,13 +115,21 @@ impl Case<'_> {
             findings["protected"] = json!(["journalist"]);
         }
 
-        fs::write(cluster.path("order.json"), order.to_string())?;
-        fs::write(cluster.path("findings.json"), findings.to_string())?;
+        if fate == Fate::Repeated {
+            order["scope"]["from"] = json!(iso(now - DAY));
+            order["scope"]["to"] = json!(iso(now));
+        }
+
+        fs::write(cluster.path(&format!("{name}.unsigned")), order.to_string())?;
+        fs::write(
+            cluster.path(&format!("{name}.findings")),
+            findings.to_string(),
+        )?;
         let key = "dev/keys/officer-amtsgericht-berlin.key";
-        let sign = format!("order sign order.json --key {key} --out {name}.json");
+        let sign = format!("order sign {name}.unsigned --key {key} --out {name}.json");
         cluster.run("intake-1", &sign)?.checked()?;
 
-        let entered = if self.way == Way::Api {
+        if self.way == Way::Api {
             let new = json!({"title": name, "files": [name]});
             let (_, added) = cluster.call_desk("POST", "/v1/arrivals", &new.to_string())?;
             let arrival = added["arrival"].as_str().context(added.to_string())?;
@@ -115,16 +140,27 @@ impl Case<'_> {
             let findings = findings.to_string();
             let body = json!({"package": package, "recipient": "desk-1", "findings": findings});
             let path = format!("/v1/requests/DE?arrival={arrival}");
-            cluster.call_desk("POST", &path, &body.to_string())?.1["id"].clone()
+            let (_, entered) = cluster.call_desk("POST", &path, &body.to_string())?;
+            self.id = entered["id"].as_str().context("no id")?.to_owned();
         } else {
-            let options = "--recipient dev/keys/desk-1.card.toml --findings findings.json";
-            let enter = format!("order enter {name}.json --jurisdiction DE {options}");
-            let printed = cluster.run("intake-1", &enter)?.checked()?.documents();
-            printed.first().context("no request")?["request"].clone()
-        };
+            self.id = self.enter_file("")?;
+        }
 
-        self.id = entered.as_str().context("no id")?.to_owned();
         Ok(())
+    }
+
+    /// Enters the signed order on the command line, and returns the id of its request.
+    fn enter_file(&self, options: &str) -> Result<String> {
+        let name = &self.name;
+        let enter = format!(
+            "order enter {name}.json --jurisdiction DE --recipient dev/keys/desk-1.card.toml \
+             --findings {name}.findings {options}"
+        );
+        let printed = self.cluster.run("intake-1", &enter)?.checked()?.documents();
+        let id = printed
+            .first()
+            .and_then(|entered| entered["request"].as_str());
+        Ok(id.context("no request")?.to_owned())
     }
 
     fn enter_typed(&mut self, authority: &str) -> Result<()> {
@@ -271,6 +307,16 @@ impl Case<'_> {
             }
         }
 
+        self.review(fate)?;
+        self.settle(&[if fate == Fate::Refused {
+            "refused"
+        } else {
+            "no-data"
+        }])
+    }
+
+    /// Has the rights panel pass the order on, and the reviewers decide.
+    fn review(&mut self, fate: Fate) -> Result<()> {
         self.settle(&["escalated"])?;
         for person in ["gina", "hugo"] {
             self.run(person, "panel clear", "--checklist answers.txt")?;
@@ -281,14 +327,73 @@ impl Case<'_> {
             for person in ["anna", "ben"] {
                 self.run(person, "review refuse", "--code press_or_expression")?;
             }
-            return self.settle(&["refused"]);
+            return Ok(());
         }
 
         for person in ["anna", "ben", "dora", "emil"] {
             self.run(person, "review approve", "--checklist answers.txt")?;
         }
 
-        self.settle(&["no-data"])
+        Ok(())
+    }
+
+    /// Takes an entered order to its answer or its denial. Notes only which of the two notes about
+    /// retractions that has, because the court may now learn whether there are records.
+    fn answer(&mut self, has_records: bool) -> Result<()> {
+        self.review(Fate::Repeated)?;
+
+        let said = if has_records {
+            let id = &self.id;
+            let open = format!(
+                "disclose open {id} --jurisdiction DE --package {id} --language en --wait-seconds 120"
+            );
+            self.cluster.run("desk-1", &open)?.checked()?;
+            let letter = fs::read(self.cluster.path(&format!("{id}/answer.pdf")))?;
+            words(&format!("{:?}", pdf::read(&letter)?))
+        } else {
+            self.settle(&["no-data"])?;
+            self.seen.pop().context("no denial")?.1
+        };
+
+        let said = said.join(" ");
+        for (name, note) in [("retracted", RETRACTED), ("undone", UNDONE_LATE)] {
+            if said.contains(&words(note).join(" ")) {
+                self.seen.push((name.to_owned(), Vec::new()));
+            }
+        }
+        Ok(())
+    }
+
+    /// Enters an answered order although nothing has changed. The clerk gets its request back, and
+    /// the court a refusal if the clerk insists.
+    fn enter_duplicate(&mut self) -> Result<()> {
+        ensure!(self.enter_file("")? == self.id, "it is entered anew");
+
+        let duplicate = self.enter_file("--again")?;
+        let answered = std::mem::replace(&mut self.id, duplicate);
+        self.settle(&["refused"])?;
+        self.id = answered;
+        Ok(())
+    }
+
+    /// Notes the letter which says that the answer may be wrong, as a command and the console give
+    /// it. The court then sends its order again.
+    fn correct_and_repeat(&mut self, listed: &Value) -> Result<()> {
+        let id = &self.id;
+        let count = listed.to_string().matches(id).count();
+        ensure!(count == 1, "the answer is not listed once in {listed}");
+
+        let printed = retraction::run(self.cluster, "intake-1", "DE", &format!("letter {id}"))?;
+        let mut mila = Browser::sign_in(self.cluster.console_port(), "mila")?;
+        mila.load(&format!("/mila/corrections/DE/{id}"))?;
+
+        for text in [printed.to_string(), mila.text()] {
+            ensure!(text.contains(&self.name), "no reference in {text}");
+            self.seen.push(("corrected".to_owned(), words(&text)));
+        }
+
+        self.id = self.enter_file("")?;
+        Ok(())
     }
 }
 
@@ -315,14 +420,7 @@ fn compare_mail(cluster: &Cluster) -> Result<()> {
 
     let mut worlds = Vec::new();
     for (name, is_abroad) in [("person01", true), ("person02", false)] {
-        let mut case = Case {
-            cluster,
-            way: Way::Console,
-            name: name.to_owned(),
-            path: String::new(),
-            id: String::new(),
-            seen: Vec::new(),
-        };
+        let mut case = Case::new(cluster, Way::Console, name);
         let mail = case.refuse_by_mail().context(name)?;
 
         let parts = case.page("mila")?.links("/requests/FR/");
@@ -335,11 +433,86 @@ fn compare_mail(cluster: &Cluster) -> Result<()> {
     Ok(())
 }
 
+/// Takes one step with all cases at once. Each court must see the same, in these `stages`.
+fn step_together(
+    cases: &mut [Case<'_>],
+    stages: &[&str],
+    step: impl Fn(&mut Case<'_>) -> Result<()> + Sync,
+) -> Result<()> {
+    let play = |case: &mut Case<'_>| {
+        step(case).with_context(|| format!("{}, on the way to {stages:?}", case.name))?;
+        anyhow::Ok(std::mem::take(&mut case.seen))
+    };
+    let worlds = std::thread::scope(|scope| {
+        let threads = Vec::from_iter(cases.iter_mut().map(|case| scope.spawn(|| play(case))));
+        threads
+            .into_iter()
+            .map(|thread| thread.join().map_err(|_| anyhow!("a case panicked"))?)
+            .collect::<Result<Vec<_>>>()
+    })?;
+
+    for seen in &worlds {
+        ensure!(*seen == worlds[0], "{seen:?}\n{:?}", worlds[0]);
+        let met = seen.iter().map(|(stage, _)| stage);
+        ensure!(met.eq(stages), "{seen:?} instead of {stages:?}");
+    }
+    Ok(())
+}
+
+/// Compares all that follows a retraction and its late undoing, for three accounts: `with_true`
+/// has older records and gets wrong ones, the second gets only wrong ones, and the third has none.
+fn compare_repetitions(cluster: &Cluster, with_true: &str) -> Result<()> {
+    const REVIEWED: [&str; 2] = ["escalated", "in-review"];
+    const CORRECTED: [&str; 2] = ["corrected"; 2];
+    let [with_wrong, without] = ["person42", "person43"];
+    let mut cases =
+        [with_true, with_wrong, without].map(|name| Case::new(cluster, Way::Commands, name));
+
+    let from = iso(cluster.clock.now() - 2);
+    store(cluster, with_true, 42)?;
+    store(cluster, with_wrong, 43)?;
+    step_together(&mut cases, &REVIEWED, |case| {
+        case.enter_signed(Fate::Repeated)?;
+        case.answer(case.name != without)
+    })?;
+
+    // Only a disclosure makes the next entry a duplicate, and the court knows of that.
+    step_together(&mut cases[..2], &["refused"], |case| case.enter_duplicate())?;
+
+    let until = iso(cluster.clock.now());
+    let selection = format!("--stored-from {from} --stored-until {until}");
+    let mut retraction = Retraction::make(cluster, "DE", &selection)?;
+    let answers = format!("answers {}", retraction.id);
+    let listed = retraction::run(cluster, "intake-1", "DE", &answers)?;
+    step_together(&mut cases, &CORRECTED, |case| {
+        case.correct_and_repeat(&listed)
+    })?;
+    step_together(
+        &mut cases,
+        &[&REVIEWED[..], &["retracted"]].concat(),
+        |case| case.answer(case.name == with_true),
+    )?;
+
+    // After this jump the vaults delete nothing for a day, so the wrong records come back.
+    cluster.restart_at(cluster.clock.now() + WEEK + HOUR)?;
+    operator::rotate_keys(cluster)?;
+    retraction.undo(cluster)?;
+    let listed = retraction::run(cluster, "intake-1", "DE", &answers)?;
+    step_together(&mut cases, &CORRECTED, |case| {
+        case.correct_and_repeat(&listed)
+    })?;
+    step_together(&mut cases, &[&REVIEWED[..], &["undone"]].concat(), |case| {
+        case.answer(case.name != without)
+    })
+}
+
 pub(crate) fn compare(program: &Path) -> Result<()> {
-    let cluster = &Cluster::start(program, None, time::now(), false)?;
+    let cluster = &Cluster::start(program, None, time::now() - WEEK - DAY, false)?;
     cluster.start_desk()?;
     let answers = CHECKLIST.lines().map(|line| format!("{line} yes\n"));
     fs::write(cluster.path("answers.txt"), String::from_iter(answers))?;
+    let with_true = "person41";
+    store(cluster, with_true, 41)?;
     compare_mail(cluster)?;
 
     let ways = [Way::Commands, Way::Api, Way::Console];
@@ -353,14 +526,7 @@ pub(crate) fn compare(program: &Path) -> Result<()> {
             store(cluster, &name, number)?;
         }
 
-        let mut case = Case {
-            cluster,
-            way,
-            name,
-            path: String::new(),
-            id: String::new(),
-            seen: Vec::new(),
-        };
+        let mut case = Case::new(cluster, way, &name);
         let played = case.play(fate).map(|()| case.seen);
         played.with_context(|| format!("{way:?}, {fate:?}, with records: {has_records}"))
     };
@@ -381,5 +547,5 @@ pub(crate) fn compare(program: &Path) -> Result<()> {
         );
     }
 
-    Ok(())
+    compare_repetitions(cluster, with_true)
 }

@@ -3,6 +3,7 @@
 
 use std::net::IpAddr;
 
+use crate::retraction::Retraction;
 use crate::time::{DAY, Time, Window, iso, minute};
 use crate::timeline::Stage;
 
@@ -160,6 +161,9 @@ pub(crate) struct Account {
     /// these are refused confirmations and endings of a replaced number. An ending for a later
     /// country is another.
     pub(crate) unmatched_reports: Vec<Time>,
+    /// The times of the earlier events that the backend sent again in [`Stage::Late`]. The vaults
+    /// store such a copy if the original is retracted.
+    pub(crate) sent_again: Vec<Time>,
     /// What the backend sent about the account, for the report of a failure.
     pub(crate) history: Vec<(Time, String)>,
 }
@@ -246,6 +250,8 @@ impl Account {
 pub(crate) struct World {
     /// The start of [`Stage::Present`].
     pub(crate) now: Time,
+    /// The days that pass between [`Stage::Late`] and [`Stage::Theft`].
+    pub(crate) pause: i64,
     /// Whether FR has the European policy of DE, with its searches, and answers German courts.
     /// Otherwise FR answers only French courts, and keeps its records without a limit.
     pub(crate) searches_abroad: bool,
@@ -255,6 +261,8 @@ pub(crate) struct World {
     pub(crate) awaits_country: bool,
     /// When all vaults lost their disks, if they were restored from their backups.
     pub(crate) lost_at: Option<Time>,
+    /// The retractions of wrong records, and those that were undone.
+    pub(crate) retractions: Vec<Retraction>,
     pub(crate) accounts: Vec<Account>,
 }
 
@@ -277,7 +285,7 @@ impl World {
     }
 
     pub(crate) fn during(&self, stage: Stage) -> Window {
-        stage.window(self.now)
+        stage.window(self.now, self.pause)
     }
 
     /// Returns whether a record whose age counts from `at` may be too old by the end of a stage.
@@ -285,10 +293,49 @@ impl World {
         (place == "DE" || self.searches_abroad) && at < self.during(stage).to - KEPT_IN_DE
     }
 
+    fn is_held(&self, account: &Account, place: Place, at: Time) -> bool {
+        account.is_held && place == "DE" && at < self.during(Stage::History).from
+    }
+
+    /// Returns whether a mistaken retraction may have deleted a login or a number of the time `at`,
+    /// if that was stored before [`Stage::Late`].
+    fn may_be_deleted(&self, account: &Account, place: Place, is_login: bool, at: Time) -> bool {
+        let mut late = self
+            .retractions
+            .iter()
+            .filter(|retraction| retraction.is_undone_late());
+        !self.is_held(account, place, at)
+            && late.any(|retraction| retraction.covers(account, place, is_login, at))
+    }
+
+    /// Returns whether a mistaken retraction may have deleted one of a holding's confirmations.
+    fn may_lack_confirmation(&self, account: &Account, holding: &Holding, at: Time) -> bool {
+        holding.stored < Stage::Late && self.may_be_deleted(account, holding.place, false, at)
+    }
+
+    /// Returns whether a copy from [`Stage::Late`] may be all that is left of a login or a number.
+    pub(crate) fn may_be_copy(
+        &self,
+        account: &Account,
+        place: Place,
+        is_login: bool,
+        at: Time,
+    ) -> bool {
+        account.sent_again.contains(&at) && self.may_be_deleted(account, place, is_login, at)
+    }
+
+    /// Returns whether such a retraction may have deleted the confirmation that ended a holding.
+    pub(crate) fn may_lack_end(&self, account: &Account, holding: &Holding) -> bool {
+        account.holdings.iter().any(|next| {
+            (next.place, next.start()) == (holding.place, account.on_record_until(holding))
+                && self.may_lack_confirmation(account, next, next.start())
+        })
+    }
+
     /// Returns whether the provider must have a record of the time `at` when the orders arrive. Its
     /// age counts from `until`.
     fn must_keep(&self, account: &Account, place: Place, at: Time, until: Time) -> bool {
-        let is_held = account.is_held && place == "DE" && at < self.during(Stage::History).from;
+        let is_held = self.is_held(account, place, at);
         let tested = if is_held {
             Stage::History
         } else {
@@ -301,6 +348,7 @@ impl World {
 
     pub(crate) fn must_keep_holding(&self, account: &Account, holding: &Holding) -> bool {
         holding.stored != Stage::Theft
+            && !self.may_lack_confirmation(account, holding, holding.start())
             && self.must_keep(
                 account,
                 holding.place,
@@ -310,7 +358,16 @@ impl World {
     }
 
     pub(crate) fn must_keep_login(&self, account: &Account, login: &Login) -> bool {
-        login.stored != Stage::Theft && self.must_keep(account, login.place, login.at, login.at)
+        login.stored != Stage::Theft
+            && self.must_keep(account, login.place, login.at, login.at)
+            && !self.may_lack_login(account, login)
+    }
+
+    /// Returns whether a mistaken retraction, and nothing else, may have deleted a login.
+    pub(crate) fn may_lack_login(&self, account: &Account, login: &Login) -> bool {
+        login.stored < Stage::Late
+            && self.must_keep(account, login.place, login.at, login.at)
+            && self.may_be_deleted(account, login.place, true, login.at)
     }
 
     /// Returns the confirmations that the provider must have. Each is in force until the next.
@@ -321,6 +378,7 @@ impl World {
             .zip(ends)
             .filter(|(at, until)| self.must_keep(account, holding.place, *at, *until))
             .map(|(at, _)| at)
+            .filter(|at| !self.may_lack_confirmation(account, holding, *at))
             .collect()
     }
 
@@ -353,6 +411,7 @@ impl World {
     /// Vaults know no seconds, and neither a move nor an unconfirmed ending ends a number there.
     pub(crate) fn may_overlap(&self, account: &Account, holding: &Holding, window: Window) -> bool {
         let latest_end = match (holding.end, account.report_after(holding)) {
+            _ if self.may_lack_end(account, holding) => Time::MAX,
             (End::Between(_, latest), _) if !account.may_be_unconfirmed(holding) => latest,
             (End::Moved(_), Report::Deletion(deletion)) => deletion.to,
             (End::Moved(_), Report::Confirmation(next)) => next.start(),

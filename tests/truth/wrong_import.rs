@@ -1,5 +1,5 @@
 //! Imports files that give users the numbers and logins of others, and then retracts them. The
-//! world knows nothing of these files, so any trace of them in an answer is a false statement.
+//! world knows nothing of these files, so any trace of them in a later answer is a false statement.
 
 use std::fs;
 
@@ -8,40 +8,57 @@ use serde_json::Value;
 
 use crate::cluster::Cluster;
 use crate::generator::Story;
+use crate::operator::JURISDICTIONS;
 use crate::random::Random;
+use crate::retraction::Retraction;
 use crate::time::{DAY, MINUTE, Time, iso};
 use crate::world::{Account, Place};
 
-/// The sentences with which an answer says that it leaves out retracted records.
-pub(crate) const NOTE: &str = "We have retracted some stored records of the requested kinds, because we \
-    found them to be wrong. This answer leaves such records out. That does not mean that any of them \
-    concerned your order. ";
-
 /// The jurisdictions that get wrong records.
-pub(crate) const PLACES: [Place; 2] = ["DE", "FR"];
+const PLACES: [Place; 2] = ["DE", "FR"];
+/// The number that one user gets for the very instant of their true one.
+const SECOND_NUMBER: &str = "+491717000000";
 
 const RECORDS_HEADING: &str = "account,residence,phone,confirmed_at,address,port,seen_at\n";
 const ROWS_HEADING: &str = "account,residence,number,since,former_custody\n";
 
-pub(crate) fn import_and_retract(cluster: &Cluster, story: &Story) -> Result<()> {
-    let mut random = Random::new(story.seed.rotate_left(16));
-    let numbers = wrong_numbers(story, &mut random);
-    let logins = wrong_logins(story, &mut random);
-    let records = [RECORDS_HEADING, &numbers, &logins].concat();
-    fs::write(cluster.path("wrong.csv"), records)?;
+/// The summaries that the two imports have printed.
+pub(crate) struct WrongImport {
+    records: Value,
+    rows: Value,
+}
 
-    let imported = import(cluster, "wrong.csv")?;
-    let retracted = retract_import(cluster, &imported)?;
-    let stored = imported["stored"].as_u64().context("no count")?;
-    ensure!(
-        (1..=retracted).contains(&stored),
-        "the reviewers saw only {retracted} records of {imported}"
-    );
+impl WrongImport {
+    /// Imports both files. The account `doubled` then has two present numbers.
+    pub(crate) fn run(cluster: &Cluster, story: &Story, doubled: usize) -> Result<Self> {
+        let mut random = Random::new(story.seed.rotate_left(16));
+        let numbers = wrong_numbers(story, &mut random);
+        let second = second_number(&story.world.accounts[doubled])?;
+        let logins = wrong_logins(story, &mut random);
+        let records = [RECORDS_HEADING, &numbers, &second, &logins].concat();
+        fs::write(cluster.path("wrong.csv"), records)?;
 
-    let rows = [ROWS_HEADING, &wrong_changes(story, &mut random)].concat();
-    fs::write(cluster.path("wrong-rows.csv"), rows)?;
-    let imported = import(cluster, "wrong-rows.csv --numbers")?;
-    retract_import(cluster, &imported).map(drop)
+        let rows = [ROWS_HEADING, &wrong_changes(story, &mut random)].concat();
+        fs::write(cluster.path("wrong-rows.csv"), rows)?;
+        Ok(Self {
+            records: import(cluster, "wrong.csv")?,
+            rows: import(cluster, "wrong-rows.csv --numbers")?,
+        })
+    }
+
+    pub(crate) fn retract(self, cluster: &Cluster) -> Result<Vec<Retraction>> {
+        let mut retractions = retract_import(cluster, &self.records)?;
+        let shown: u64 = retractions.iter().map(|made| made.records).sum();
+        let stored = self.records["stored"].as_u64().context("no count")?;
+        ensure!(
+            (1..=shown).contains(&stored),
+            "the reviewers saw only {shown} records of {}",
+            self.records
+        );
+
+        retractions.extend(retract_import(cluster, &self.rows)?);
+        Ok(retractions)
+    }
 }
 
 /// Returns the summary of an import. The edge refuses some rows as erased or too old, so the
@@ -51,40 +68,24 @@ fn import(cluster: &Cluster, arguments: &str) -> Result<Value> {
     output.documents().pop().context(output.stderr)
 }
 
-/// Enters the options that an import has printed, in the jurisdictions that it has named. Returns
-/// the number of records that the reviewers were shown.
-fn retract_import(cluster: &Cluster, imported: &Value) -> Result<u64> {
+/// Enters the options that an import has printed, in the jurisdictions that it has named.
+fn retract_import(cluster: &Cluster, imported: &Value) -> Result<Vec<Retraction>> {
     let selection = imported["selection"].as_str().context("no selection")?;
-    let places: Vec<String> = serde_json::from_value(imported["selection_in"].clone())?;
-    places
-        .iter()
-        .map(|place| retract(cluster, selection, place))
-        .sum()
+    let named: Vec<String> = serde_json::from_value(imported["selection_in"].clone())?;
+    JURISDICTIONS
+        .into_iter()
+        .filter(|place| named.iter().any(|code| code == place))
+        .map(|place| Retraction::make(cluster, place, selection))
+        .collect()
 }
 
-/// Has both committees retract a selection. Returns the number of records that they were shown.
-fn retract(cluster: &Cluster, selection: &str, place: &str) -> Result<u64> {
-    let run = |person, command: &str| -> Result<Value> {
-        let command = format!("retraction {command} --jurisdiction {place}");
-        let mut documents = cluster.run(person, &command)?.checked()?.documents();
-        documents
-            .pop()
-            .with_context(|| format!("`{command}` printed nothing"))
-    };
-
-    let entered = run(
-        "intake-1",
-        &format!("enter {selection} --reason shifted-rows"),
-    )?;
-    let id = entered["retraction"].as_str().context("no id")?;
-    for (reviewer, state) in [("anna", "waiting"), ("dora", "in-effect")] {
-        let decided = run(reviewer, &format!("agree {id} --yes"))?;
-        ensure!(decided["state"] == state, "after {reviewer}: {decided}");
-    }
-
-    let shown = entered["records"].as_str().unwrap_or_default();
-    let count = shown.split(' ').find_map(|word| word.parse().ok());
-    count.with_context(|| format!("no number of records in {entered}"))
+fn second_number(user: &Account) -> Result<String> {
+    let holding = user.current().context("the user has no number")?;
+    let at = iso(holding.last_confirmation());
+    Ok(format!(
+        "{},{},{SECOND_NUMBER},{at},,,\n",
+        user.name, holding.place
+    ))
 }
 
 /// Gives every user the numbers of two others, at times before, between and after the true ones.
