@@ -9,7 +9,6 @@ use crate::keys::live_periods;
 use crate::machine::{Machine, Stop};
 use crate::outcome::Outcome;
 use crate::rejection::SignerRejection;
-use crate::retractions;
 use crate::state::rows::write;
 use crate::state::tables::ADOPTED;
 
@@ -35,10 +34,6 @@ pub(crate) fn adopt(machine: &mut Machine<'_>, version: CommandVersion) -> Resul
         deletions::begin(machine)?;
     } else if turns_on(Feature::ReadingEndedOrders) {
         deletions::begin_to_ask(machine)?;
-    }
-
-    if turns_on(Feature::LateUndoing) {
-        retractions::follow_earlier_undoings(machine)?;
     }
 
     Ok(Outcome::Accepted)

@@ -266,7 +266,14 @@ fn dispatch(machine: &mut Machine<'_>, key: CommandKey, job: Job) -> Result<Outc
         Job::Residency(step) => residency::apply(machine, step),
         Job::DeclareTheft(theft) => thefts::declare(machine, theft),
         Job::DeclareLoss(since) => losses::declare(machine, since),
-        Job::Adopt(version) => adopt(machine, version),
+        Job::Adopt(version) => {
+            let had_late_undoing = machine.has(Feature::LateUndoing)?;
+            let outcome = adopt(machine, version)?;
+            if !had_late_undoing && machine.has(Feature::LateUndoing)? {
+                retractions::follow_earlier_undoings(machine)?;
+            }
+            Ok(outcome)
+        }
 
         Job::CallForKeys(plan, absent) => certificates::call_for_keys(machine, key, plan, absent),
         Job::ReserveKeys(reserve) => reserves::replace(machine, &reserve),
