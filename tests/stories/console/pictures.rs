@@ -6,7 +6,8 @@
 //! ```
 //!
 //! `BAILIWICK_TESTS_WRITE_PICTURES=1 cargo test -p bailiwick-tests --features tools console` writes
-//! them. Only the texts are compared, because fonts render differently on every machine.
+//! them. Only the texts are compared, because fonts render differently on every machine. A text's
+//! last line is a hash of the text and its screenshot, so neither can change without the other.
 //! `docs/pictures/readme.py` takes the README's two pictures.
 //!
 //! With `BAILIWICK_TESTS_SCREENSHOTS=FOLDER`, the tests also save every page that they inspect, at
@@ -15,6 +16,7 @@
 use std::path::PathBuf;
 
 use anyhow::Context;
+use bailiwick_envelope::sha256;
 use bailiwick_tests::browser::{Browser, WINDOW};
 use bailiwick_tests::pages::repository;
 use serde_json::json;
@@ -45,6 +47,8 @@ const VARYING_WORDS: [&str; 18] = [
 ];
 /// The minimum length at which a run of hexadecimal digits counts as a digest and not as a word.
 const DIGEST: usize = 8;
+/// The start of a text file's last line.
+const HASH_LABEL: &str = "SHA-256 of the lines above and the picture: ";
 
 /// Writes the current page's screenshot if `WRITE` is set. Otherwise returns a message if the saved
 /// screenshot's text differs from the page.
@@ -64,19 +68,27 @@ pub(crate) async fn stale(browser: &Browser, name: &str) -> anyhow::Result<Optio
 
         let picture = browser.screenshot(WINDOW.0, height, false).await?;
         std::fs::create_dir_all(&folder)?;
-        std::fs::write(folder.join(format!("{name}.png")), picture)?;
-        std::fs::write(&path, &text)?;
+        std::fs::write(&path, with_hash(&text, &picture))?;
+        std::fs::write(path.with_extension("png"), picture)?;
         return Ok(None);
     }
 
-    match std::fs::read_to_string(&path) {
-        Ok(shown) if shown == text => Ok(None),
-        Ok(shown) => Ok(Some(format!(
+    let named = || path.display().to_string();
+    let saved = std::fs::read_to_string(&path).with_context(named)?;
+    let picture = std::fs::read(path.with_extension("png")).with_context(named)?;
+    let expected = with_hash(&text, &picture);
+    Ok((saved != expected).then(|| {
+        format!(
             "docs/pictures/{name}.png is of an older page, and {WRITE}=1 makes a new one: {}",
-            difference(&shown, &text)
-        ))),
-        Err(error) => Err(error).with_context(|| path.display().to_string()),
-    }
+            difference(&saved, &expected)
+        )
+    }))
+}
+
+/// Returns the contents of a picture's text file.
+fn with_hash(text: &str, picture: &[u8]) -> String {
+    let hash = sha256(&[text.as_bytes(), picture].concat());
+    format!("{text}{HASH_LABEL}{hash}\n")
 }
 
 /// Saves the text and screenshots of the whole current page, if `ALL` names a folder for them.
@@ -140,6 +152,16 @@ fn varies_between_runs(word: &str) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_text_cannot_be_changed_without_its_picture() {
+        let saved = with_hash("Old words\n", b"old picture");
+        assert_ne!(saved, with_hash("Old words\n", b"another picture"));
+        assert_ne!(
+            saved.replace("Old", "New"),
+            with_hash("New words\n", b"old picture")
+        );
+    }
 
     #[test]
     fn a_picture_is_stale_when_words_change_and_not_with_the_time() {
