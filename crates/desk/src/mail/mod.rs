@@ -3,14 +3,15 @@
 //! `bailiwick_case` decides what follows from them.
 //!
 //! ```text
-//! incoming       the checks of an arriving e-mail's sender, its room and its acknowledgement
-//! vaults         what the vaults and the reviewers are told of a correction or a withdrawal
-//! outgoing       the e-mails that wait to be sent, and what becomes of them
-//! logged_entry   whether two people have vouched for an authority's address
-//! socket         the calls of the mail service
-//! clerks         the calls of the console
-//! messages       its calls that read and file a case's messages
-//! interim        its calls for a letter about an order that cannot be entered yet
+//! incoming           an arriving e-mail's sender, its room and its acknowledgement
+//! vaults             what vaults and reviewers are told of a correction or a withdrawal
+//! withdrawn_answers  the answered requests that they must be told of too
+//! outgoing           the e-mails that wait to be sent, and what becomes of them
+//! logged_entry       whether two people have vouched for an authority's address
+//! socket             the calls of the mail service
+//! clerks             the calls of the console
+//! messages           its calls that read and file a case's messages
+//! interim            its calls for a letter about an order that cannot be entered yet
 //! ```
 
 pub(super) mod clerks;
@@ -23,6 +24,7 @@ pub(super) mod socket;
 #[cfg(test)]
 mod tests;
 pub(super) mod vaults;
+mod withdrawn_answers;
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};

@@ -55,7 +55,10 @@ impl Desk {
         // answer.
         let was_due = self.inbox.is_due(key);
         let view = find_request(&self.cluster, jurisdiction, request).await?;
-        let state = view.map(|view| view.state).filter(|state| !state.is_end());
+        let state = view
+            .as_ref()
+            .map(|view| view.state)
+            .filter(|state| !state.is_end());
 
         let is_opened = matches!(state, Some(RequestState::Delivered | RequestState::Closed));
         let is_answered = is_opened && !was_due;
@@ -75,6 +78,10 @@ impl Desk {
                     return Err(failure.into());
                 }
             }
+        }
+
+        if is_withdrawn && let Some(view) = view.filter(|view| view.state.is_end()) {
+            self.recall_repeated(&view, by).await?;
         }
 
         self.change(id, Change::Stopped(key, is_answered)).await
@@ -135,6 +142,7 @@ pub(crate) async fn keep_informed(desk: Arc<Desk>) {
         );
     }
 
+    let mut has_recalled_answers = false;
     loop {
         let notes = desk.inbox.look(Cases::mail_notes);
         sent.retain(|key, _| notes.contains_key(key));
@@ -155,6 +163,11 @@ pub(crate) async fn keep_informed(desk: Arc<Desk>) {
             .collect(|id, case| (!case.mail.versions.to_stop.is_empty()).then_some(id));
         for id in changed {
             has_failed |= desk.stop_requests(id).await.is_err();
+        }
+
+        if !has_recalled_answers {
+            has_recalled_answers = desk.recall_withdrawn_answers().await.is_ok();
+            has_failed |= !has_recalled_answers;
         }
 
         tokio::time::sleep(if has_failed {
