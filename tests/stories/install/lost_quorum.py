@@ -45,6 +45,33 @@ def check_no_copies(hosts: dict[str, Host]) -> None:
         require(owners == {name}, f"the identity key of {name} is on {owners}")
 
 
+def check_departed_reviewers(reader: Reader) -> None:
+    """Replaces the reviewers of two approvers, which closes older addresses for a day. The leader's
+    metric must agree with `status`.
+    """
+    hosts = reader.hosts
+
+    def metric() -> list[str]:
+        scrapes = "".join(hosts[name].run("curl --silent http://127.0.0.1:7421/metrics")[1] for name in follow.VAULTS)
+        return re.findall(r"^bailiwick_jurisdiction_answers_orders\S* (\d)", scrapes, re.M)
+
+    run(reader, "backend-1", "bailiwick record put --account bob --residence FR --address 9.9.9.9 --at $(date -u +%FT%TZ)")
+    wait_for(lambda: metric() == ["1"], "the metric says that a sound cluster answers no orders")
+
+    for person, approver in zip(["fay", "finn"], LOST, strict=True):
+        card = f"bailiwick node init reviewer new-{person} --for {approver} --dir new"
+        run(reader, person, f"{card} && scp new-{person}.card counsel:/var/lib/bailiwick-org")
+        run(reader, "counsel", f"bailiwick org admit new-{person}.card --replaces {person}")
+    run(reader, "counsel", "scp counsel.roster provider:/var/lib/bailiwick-org")
+    run(reader, "provider", "bailiwick org trust counsel.roster")
+    for name in follow.ADMINS:
+        run(reader, name, "hand_out")
+
+    cause = "can be opened only by requests entered from"
+    wait_for(lambda: cause in said(hosts["olga"], "bailiwick status"), "status does not miss the reviewers")
+    wait_for(lambda: metric() == ["0"], "the metric does not miss the reviewers")
+
+
 def check_refusals(reader: Reader) -> None:
     """Tries to replace the lost approvers. Each refusal must lead to the page."""
     hosts = reader.hosts
@@ -85,6 +112,18 @@ def letter_without_records(clerk: Host, account: str, reference: str) -> str:
     return said(clerk, f"bailiwick request letter {reference} --language en")
 
 
+def check_corrections(hosts: dict[str, Host]) -> None:
+    """Corrects the time of the declared loss, which takes both operators."""
+    command = "bailiwick operator lost --since 2026-12-02T08:00:00Z"
+    for operator, state, since in [("olga", "waiting", "2026-12-01"), ("omar", "declared", "2026-12-02")]:
+        require(f"state {state}" in said(hosts[operator], command), f"the correction by {operator} is not {state}")
+        status = said(hosts["olga"], "bailiwick status")
+        require(re.findall(r"those stored from ([\d-]+)", status) == [since], f"the loss does not begin on {since}")
+
+    entry = "omar declares the records since 2026-12-02T08:00:00Z lost"
+    wait_for(lambda: entry in said(hosts["olga"], "bailiwick log tail FR"), "the log lacks the correction")
+
+
 def main(hosts: dict[str, Host]) -> None:
     set_up, whole_path = section("install.md", "Set up"), section("install.md", "Check the whole path")
     follow.create_hosts(hosts)
@@ -93,6 +132,7 @@ def main(hosts: dict[str, Host]) -> None:
     follow_steps(reader, [*set_up, *whole_path[:6]])
     check_no_copies(hosts)
 
+    check_departed_reviewers(reader)
     check_refusals(reader)
     follow_steps(reader, section(PAGE, "Close the old cluster"))
     run(reader, "olga", "grep 2027/1 FR-requests.txt && ls old-cluster/FR-*")
@@ -101,6 +141,7 @@ def main(hosts: dict[str, Host]) -> None:
     for step in set_up:
         reader.follow(step._replace(command=step.command.replace("--domain ", "--domain second.")))
     follow_steps(reader, [*section(PAGE, "Start a new cluster"), *whole_path[:2]])
+    check_corrections(hosts)
 
     # Only the first account had a record in the old cluster.
     letters = [letter_without_records(hosts["mila"], *order) for order in [(ALICE[0], "2027/2"), ("nobody", "2027/3")]]
