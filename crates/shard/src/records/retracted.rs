@@ -6,13 +6,17 @@
 use std::cell::Cell;
 
 use bailiwick_envelope::block::BorrowedRecord;
-use bailiwick_envelope::retraction::{AccountHash, RecordFilter, Retraction};
+use bailiwick_envelope::retraction::{
+    AccountHash, RecordFilter, Retraction, RetractionPhase, RetractionState,
+};
 use bailiwick_types::store::{ReadStore, StoreError, WriteStore};
 use bailiwick_types::{Category, Digest, Minute, RecordId, SubjectPseudonym, Timestamp};
 use serde::{Deserialize, Serialize};
 
-use crate::state::rows::{ManifestRow, Place, PlacedRecord, corrupt, read, write};
-use crate::state::tables::{Position, RETRACTED, block_key, manifests, record_ids, records};
+use crate::state::rows::{ManifestRow, Place, PlacedRecord, corrupt, read, read_required, write};
+use crate::state::tables::{
+    Position, RETRACTED, RETRACTIONS, block_key, manifests, record_ids, records,
+};
 
 /// A retraction in effect. Its accounts have rows of their own, because each ending reads this
 /// list.
@@ -41,6 +45,18 @@ impl Retracted {
             list: read(store, RETRACTED, &[])?.unwrap_or_default(),
             last_block: Cell::default(),
         })
+    }
+
+    /// Reads only the retractions whose records may already have been deleted.
+    pub(crate) fn read_final(store: &dyn ReadStore) -> Result<Self, StoreError> {
+        let mut retracted = Self::default();
+        for known in Self::read(store)?.list {
+            let state: RetractionState = read_required(store, RETRACTIONS, &known.id.0)?;
+            if state.phase == RetractionPhase::Final {
+                retracted.list.push(known);
+            }
+        }
+        Ok(retracted)
     }
 
     /// Returns whether something that a subject's sender stored at `stored_at` is retracted.

@@ -9,8 +9,8 @@
 //! A retraction names its accounts only by hashes, so the pseudonyms must come from its clerk.
 //!
 //! # Security
-//! Clerks and operators see these numbers. A record that stays after its subject's erasure would
-//! show them a hold, so no count has it.
+//! Clerks and operators see these numbers. A record that stays after its subject's erasure, or
+//! after its retraction has become final, would show them a hold, so no count has it.
 
 use std::collections::BTreeSet;
 
@@ -139,6 +139,7 @@ fn measure_subjects(
     subjects: &BTreeSet<SubjectPseudonym>,
 ) -> Result<RetractionSize, StoreError> {
     let candidates = candidates(store, filter)?;
+    let final_retractions = Retracted::read_final(store)?;
     let mut records = 0;
     let mut endings = 0;
 
@@ -147,7 +148,14 @@ fn measure_subjects(
         for candidate in &candidates {
             for record in subjects_records(store, filter, *subject, candidate.period, filter.to) {
                 let (record, is_selected) = record?;
-                records += u64::from(is_selected && !tombstones::covers(erased, record.time()));
+                if !is_selected || tombstones::covers(erased, record.time()) {
+                    continue;
+                }
+
+                let place = (candidate.period, record.position);
+                let (kind, minute) = (record.category, record.minute);
+                let is_final = final_retractions.has_record(store, subject, kind, minute, place)?;
+                records += u64::from(!is_final);
             }
         }
         endings += ending_counts::count_of_subject(store, subject, filter)?;
@@ -169,6 +177,7 @@ fn count_records(
         retraction,
         records_left: effort,
         blocks_left: effort,
+        final_retractions: Retracted::read_final(store)?,
         has_erasures: !store.scan_prefix(TOMBSTONES, &[], 1)?.is_empty(),
     };
 
@@ -191,6 +200,7 @@ struct RecordCounter<'a> {
     records_left: usize,
     /// The number of sessions and manifests that may still be read.
     blocks_left: usize,
+    final_retractions: Retracted,
     /// Whether any subject has been erased, so that each record needs a further lookup.
     has_erasures: bool,
 }
@@ -249,13 +259,18 @@ impl RecordCounter<'_> {
         for (key, row) in self.store.scan_prefix(table, key, size)? {
             let record = BorrowedRecord::from_row(&row).map_err(|_| corrupt(table))?;
             let position = Position::from_key_tail(&key).ok_or_else(|| corrupt(table))?;
-            let is_covered = self.retraction.covers(
-                &record.subject,
-                record.category,
-                record.minute,
-                block.manifest.edge_time,
-            );
-            covered += u64::from(is_covered && !self.is_erased(period, position, &record)?);
+            let (subject, kind, minute) = (&record.subject, record.category, record.minute);
+            let stored_at = block.manifest.edge_time;
+            if !self.retraction.covers(subject, kind, minute, stored_at)
+                || self.is_erased(period, position, &record)?
+            {
+                continue;
+            }
+
+            let is_final = self
+                .final_retractions
+                .has_event(self.store, subject, kind, minute, stored_at)?;
+            covered += u64::from(!is_final);
         }
         Ok(Amount::Exactly(covered))
     }

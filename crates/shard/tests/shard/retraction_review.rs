@@ -19,7 +19,7 @@ use crate::holds;
 use crate::number_order::{delete, event_time, report_all, store, store_for};
 use crate::numbers::{ago, ready, window};
 use crate::retention::kept;
-use crate::retractions::since;
+use crate::retractions::{delete_after, retract, since};
 use crate::world::*;
 
 /// Stores a block of records of one account.
@@ -126,6 +126,38 @@ fn no_count_shows_a_record_that_a_hold_keeps_after_an_erasure() {
         ]
     };
     assert_eq!(sizes(true), sizes(false));
+}
+
+/// The account has one sound record, and one that is retracted twice.
+#[test]
+fn no_count_shows_a_record_that_a_hold_keeps_after_a_final_retraction() {
+    let counts = |world: &World| {
+        let of_all = since(START, world.now);
+        let of_one = naming(of_all.clone(), 1);
+        let subjects = [subject(1)].into();
+        [
+            measure(world, &of_all, COUNTING_EFFORT),
+            measure(world, &of_one, COUNTING_EFFORT),
+            query::measure_retraction(&world.store, &of_one, &subjects, 0).unwrap(),
+        ]
+        .map(|size| size.records)
+    };
+
+    for is_held in [false, true] {
+        let mut world = ready();
+        store(&mut world, None, ago(50).start());
+        world.wait(1);
+        let from = world.now;
+        store(&mut world, None, ago(40).start());
+        if is_held {
+            hold(&mut world, window(45, 35));
+        }
+
+        retract(&mut world, from);
+        assert_eq!(counts(&world), [Exactly(2); 3], "{is_held}");
+        assert_eq!(delete_after(&mut world, 8), u32::from(!is_held));
+        assert_eq!(counts(&world), [Exactly(1); 3], "{is_held}");
+    }
 }
 
 /// The account's number has ended once before its deletion, and a further ending arrives after it.
