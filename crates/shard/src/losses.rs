@@ -50,7 +50,7 @@ pub fn declared(store: &dyn ReadStore) -> Result<DeclaredLoss, StoreError> {
 
 /// Logs an operator's declaration. A new or longer loss takes effect at once, because a letter
 /// without its reservation would mislead a court. For the same reason, it takes two operators in a
-/// row to shorten or withdraw a loss.
+/// row to shorten or withdraw a loss. Repeating the time that is in effect cancels the first step.
 pub(crate) fn declare(
     machine: &mut Machine<'_>,
     since: Option<Timestamp>,
@@ -61,12 +61,13 @@ pub(crate) fn declare(
     }
 
     let mut state = declared(machine.reader())?;
-    if since == state.since() {
+    let last = state.declarations.last();
+    if since == state.since() && last.is_none_or(|last| last.since == since) {
         return Ok(Outcome::Accepted);
     }
 
     let is_longer = since.is_some_and(|new| state.since().is_none_or(|old| new < old));
-    let is_seconded = state.declarations.last().is_some_and(|first| {
+    let is_seconded = last.is_some_and(|first| {
         first.since == since && first.by != machine.by && now < first.at.plus(CONFIRM_WITHIN)
     });
     if is_longer || is_seconded {

@@ -137,6 +137,25 @@ fn one_operator_declares_a_loss_and_only_two_can_shorten_or_withdraw_it() {
 }
 
 #[test]
+fn repeating_the_time_in_effect_cancels_a_waiting_shortening_or_withdrawal() {
+    let [typed, late] = [1, 2].map(|day| Some(Timestamp::from_seconds(day * 86_400)));
+    for waiting in [late, None] {
+        let mut world = signed::rooted();
+        world.adopt();
+        declare(&mut world, "olga", typed);
+        let declared = losses(&world);
+
+        declare(&mut world, "olga", waiting);
+        declare(&mut world, "olga", typed);
+        declare(&mut world, "omar", waiting);
+        assert_eq!(losses(&world), declared);
+
+        declare(&mut world, "olga", waiting);
+        assert_eq!(query::declared_loss(&world.store).unwrap().since(), waiting);
+    }
+}
+
+#[test]
 fn a_declared_loss_needs_an_operators_signature_and_is_logged() {
     let mut world = signed::rooted();
     world.adopt();
