@@ -204,7 +204,7 @@ impl KnownCase {
             Some(case) => {
                 let logged = logged.ok_or(CaseRefusal::NoTicket)?;
                 let order = read_order(case, logged, request)?;
-                let allowed = allowed_window(&order, request, place, sources);
+                let allowed = allowed_window(&order, request, subjects, place, sources);
                 check_scope(&order, request, subjects, allowed)?;
                 subjects
                     .last_addresses()
@@ -346,13 +346,16 @@ fn check_names(
 fn allowed_window(
     order: &Order,
     request: &DisclosureRequest,
+    subjects: &SubjectsConfirmed,
     place: LeafPlace,
     sources: &CaseSources<'_>,
 ) -> Range<Minute> {
     let scope = &order.scope;
     let (start, end) = scope.minutes();
     let earlier = sources.earlier;
-    let Some(minutes) = earlier.minutes_before_retraction(sources.follower, place, request, scope)
+    let identifiers = subjects.identifiers();
+    let Some(minutes) =
+        earlier.minutes_before_retraction(sources.follower, place, request, scope, identifiers)
     else {
         return start..end;
     };

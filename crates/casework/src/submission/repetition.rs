@@ -6,17 +6,18 @@ use bailiwick_client::{CallFailure, Cluster};
 use bailiwick_envelope::case::RequestView;
 use bailiwick_envelope::request::Purpose;
 use bailiwick_envelope::sha256;
-use bailiwick_threshold::PseudonymKey;
-use bailiwick_types::{Category, Minute, RequestId, RequestState, Timestamp};
+use bailiwick_threshold::{Identifier, PseudonymKey};
+use bailiwick_types::{Category, Minute, RequestId, RequestState, SubjectPseudonym, Timestamp};
 
 use crate::entered_before::is_of_case;
 use crate::entry::Entered;
 use crate::losses::has_result;
 use crate::retractions::Retractions;
 
-/// Adapts `entered` if its case has requests about the same subjects from before the latest
-/// retraction or undoing. Returns those of them that have a result, which must not stand in for it.
-/// `key` is the pseudonym key of the request's jurisdiction.
+/// Adapts `entered` if its case has requests about the same subjects, or searches for its numbers
+/// and addresses, from before the latest retraction or undoing. Returns those of the former that
+/// have a result, which must not stand in for it. `key` is the pseudonym key of the request's
+/// jurisdiction.
 pub(super) async fn adapt(
     cluster: &Cluster,
     entered: &mut Entered,
@@ -26,6 +27,12 @@ pub(super) async fn adapt(
     let jurisdiction = request.jurisdiction;
     let subjects = request.scope.iter().map(|line| line.subject).collect();
     let mut found = find_requests(cluster, jurisdiction, subjects, None).await?;
+    let identifiers = searched_identifiers(entered, key);
+    if !identifiers.is_empty() {
+        let searches = find_requests(cluster, jurisdiction, identifiers, None).await?;
+        found.requests.extend(searches.requests);
+    }
+
     found.requests.retain(|other| is_of_case(other, request));
     if found.requests.is_empty() {
         return Ok(Vec::new());
@@ -50,12 +57,17 @@ fn adapt_to(
     key: &PseudonymKey,
 ) -> Vec<RequestId> {
     views.retain(|view| view.logged_at <= changed_at);
+    let searched_minute = first_search_minute(entered, &views, key);
+
+    let own = entered.request.scope.iter().map(|line| line.subject);
+    let subjects: Vec<SubjectPseudonym> = own.collect();
+    views.retain(|view| asks_about(view, &subjects));
     let repeated: Vec<RequestId> = views
         .iter()
         .filter(|view| has_result(view))
         .map(|view| view.id)
         .collect();
-    let first_minute = first_minute(entered, &views);
+    let first_minute = first_minute(entered, &views).or(searched_minute);
     if repeated.is_empty() && first_minute.is_none() {
         return repeated;
     }
@@ -94,20 +106,65 @@ fn first_minute(entered: &Entered, earlier: &[RequestView]) -> Option<Minute> {
         return None;
     }
 
-    // The approvers count the same requests. A later generation recalls an open one.
-    let is_answered = |view: &&RequestView| {
-        let is_ended = view.refusal.is_some()
-            || matches!(view.state, RequestState::Recalled | RequestState::Withdrawn)
-            || (view.state.is_open() && view.request.generation < entered.request.generation);
-        !view.releases.is_empty() || (view.selection.count == 0 && !is_ended)
-    };
-
     let ordered = entered.ordered.as_ref()?;
     earlier
         .iter()
-        .filter(is_answered)
+        .filter(|view| is_answered(view, entered))
         .filter_map(|view| ordered.current_minute(&view.request.scope, view.logged_at))
         .min()
+}
+
+/// Returns the minute of the first search of an order without a period, among the `earlier`
+/// requests. It applies to people whom only the repeated search has found.
+fn first_search_minute(
+    entered: &Entered,
+    earlier: &[RequestView],
+    key: &PseudonymKey,
+) -> Option<Minute> {
+    let ordered = entered.ordered.as_ref()?;
+    let identifiers = searched_identifiers(entered, key);
+    earlier
+        .iter()
+        .filter(|view| view.request.purpose == Purpose::Search && is_answered(view, entered))
+        .filter(|view| asks_about(view, &identifiers))
+        .filter(|view| (ordered.from..ordered.to).contains(&view.logged_at))
+        .map(|view| view.logged_at.minute())
+        .min()
+}
+
+/// Returns the pseudonyms of the numbers and addresses by which a request for the current phone
+/// number has found its subjects. Other requests have none.
+fn searched_identifiers(entered: &Entered, key: &PseudonymKey) -> Vec<SubjectPseudonym> {
+    let is_current = entered
+        .ordered
+        .as_ref()
+        .is_some_and(|scope| scope.is_current);
+    let mut lines = entered.request.scope.iter();
+    let asks_for_number = lines.any(|line| line.categories == [Category::Phone]);
+    if !is_current || !asks_for_number || entered.request.purpose == Purpose::Search {
+        return Vec::new();
+    }
+
+    let accounts = entered.document.accounts.iter();
+    accounts
+        .filter_map(|account| Identifier::parse(account))
+        .flat_map(|identifier| identifier.forms())
+        .map(|form| form.pseudonym(key))
+        .collect()
+}
+
+fn asks_about(view: &RequestView, subjects: &[SubjectPseudonym]) -> bool {
+    let mut lines = view.request.scope.iter();
+    lines.any(|line| subjects.contains(&line.subject))
+}
+
+/// Returns whether an earlier request can fix the minute of `entered`. The approvers count the same
+/// requests. A later generation recalls an open one.
+fn is_answered(view: &RequestView, entered: &Entered) -> bool {
+    let is_ended = view.refusal.is_some()
+        || matches!(view.state, RequestState::Recalled | RequestState::Withdrawn)
+        || (view.state.is_open() && view.request.generation < entered.request.generation);
+    !view.releases.is_empty() || (view.selection.count == 0 && !is_ended)
 }
 
 #[cfg(test)]
@@ -173,6 +230,42 @@ mod tests {
             let mut retry = entered_on(3);
             assert_eq!(adapt_to(&mut retry, views, day(1), &key()), [first.id]);
             assert_eq!(retry.request.id(), again.request.id());
+        }
+    }
+
+    #[test]
+    fn somebody_whom_only_the_repeated_search_finds_gets_the_first_searchs_minute() {
+        const NUMBER: &str = "+33612345678";
+        let search = |number: &str, state| {
+            let mut search = entered_on(0);
+            let identifier = Identifier::parse(number).expect("a number");
+            search.request.purpose = Purpose::Search;
+            search.request.scope[0].subject = identifier.pseudonym(&key());
+            logged(&search, 0, state)
+        };
+        let first = search(NUMBER, RequestState::Disclosed);
+        let own = logged(&entered_on(1), 1, RequestState::Delivered);
+
+        for (row, views, issued_on, opened_on) in [
+            ("released", vec![first.clone()], 0, 0),
+            ("no data", vec![search(NUMBER, RequestState::NoData)], 0, 0),
+            ("open", vec![search(NUMBER, RequestState::InReview)], 0, 3),
+            (
+                "another number",
+                vec![search("+33698765432", RequestState::Disclosed)],
+                0,
+                3,
+            ),
+            ("a later order", vec![first.clone()], 1, 3),
+            ("a request of its own", vec![first, own], 0, 1),
+        ] {
+            let mut again = entered_on(3);
+            again.document.accounts = vec![NUMBER.to_owned()];
+            again.ordered.as_mut().expect("a scope").from = day(issued_on);
+            adapt_to(&mut again, views, day(2), &key());
+
+            let expected = entered_on(opened_on).request.scope;
+            assert_eq!(again.request.scope, expected, "{row}");
         }
     }
 

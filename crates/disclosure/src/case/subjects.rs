@@ -58,6 +58,7 @@ pub struct SubjectsConfirmed {
     last_addresses: LastAddresses,
     /// The document's IP addresses, by the pseudonyms under which a search asks for them.
     addresses: BTreeMap<SubjectPseudonym, IpAddr>,
+    identifiers: BTreeSet<SubjectPseudonym>,
     all_names: BTreeSet<SubjectPseudonym>,
 }
 
@@ -296,21 +297,23 @@ impl<'a> OpenedOrder<'a> {
         }
 
         let accounts = &self.document.accounts;
-        let identifiers = accounts
+        let identifiers: BTreeSet<SubjectPseudonym> = accounts
             .iter()
             .filter_map(|account| Identifier::parse(account))
             .flat_map(|identifier| identifier.forms())
-            .map(|form| form.pseudonym(pseudonyms));
+            .map(|form| form.pseudonym(pseudonyms))
+            .collect();
         let all_names = pseudonyms
             .pseudonyms_by_account(accounts)
             .into_values()
             .flatten()
-            .chain(identifiers)
+            .chain(identifiers.iter().copied())
             .chain(named_subjects.iter().copied())
             .collect();
 
         Ok(SubjectsConfirmed {
             addresses,
+            identifiers,
             all_names,
             last_addresses: LastAddresses::verify(
                 self.request,
@@ -518,6 +521,11 @@ impl SubjectsConfirmed {
     /// request has its subjects' first pseudonyms, whichever later keys it also covers.
     pub(crate) fn all_names(&self) -> &BTreeSet<SubjectPseudonym> {
         &self.all_names
+    }
+
+    /// Returns the pseudonyms by which a search asks for the document's numbers and addresses.
+    pub(crate) fn identifiers(&self) -> &BTreeSet<SubjectPseudonym> {
+        &self.identifiers
     }
 
     /// Returns the IP address that a line of a search asks for.

@@ -13,7 +13,7 @@ use bailiwick_envelope::retraction::RetractionPhase;
 use bailiwick_envelope::statement::Stated;
 use bailiwick_policy::is_same_reference;
 use bailiwick_policy::order::OrderScope;
-use bailiwick_types::{Minute, RequestId};
+use bailiwick_types::{Minute, RequestId, SubjectPseudonym};
 
 use super::{EarlierRequest, EarlierRequests, is_overruled, requests_logged_before};
 use crate::checks::SignedRetractions;
@@ -25,9 +25,12 @@ impl EarlierRequest {
     /// Returns whether `request` has the same authority and case, and one of the same subjects.
     fn is_repeated_by(&self, request: &DisclosureRequest) -> bool {
         let is_asked = |subject| request.scope.iter().any(|line| line.subject == subject);
+        self.is_of_case(request) && self.scope.iter().any(|line| is_asked(line.subject))
+    }
+
+    fn is_of_case(&self, request: &DisclosureRequest) -> bool {
         self.authority == request.authority
             && is_same_reference(&self.reference, &request.reference)
-            && self.scope.iter().any(|line| is_asked(line.subject))
     }
 }
 
@@ -145,18 +148,23 @@ impl EarlierRequests {
 
     /// Returns the minutes for which the order of `request` has asked for the current phone number
     /// before a retraction, and with a result. Returns `None` while such a request may be unread.
+    ///
+    /// A repeated search can find people who have no such request. The minutes are then those in
+    /// which the order's searches for one of the `identifiers` were logged.
     pub(crate) fn minutes_before_retraction(
         &self,
         follower: &LogFollower,
         place: LeafPlace,
         request: &DisclosureRequest,
         ordered: &OrderScope,
+        identifiers: &BTreeSet<SubjectPseudonym>,
     ) -> Option<BTreeSet<Minute>> {
         let mut minutes = BTreeSet::new();
         if !ordered.is_current || request.purpose == Purpose::Search {
             return Some(minutes);
         }
 
+        let mut searched = BTreeSet::new();
         for (id, history) in requests_logged_before(follower, place) {
             if self.retraction_between(follower, id, place).is_none() {
                 continue;
@@ -169,12 +177,24 @@ impl EarlierRequests {
             if let Some(history) = history
                 && let Some(logged) = history.logged()
                 && has_result(history, place)
-                && earlier.is_repeated_by(request)
             {
-                minutes.extend(ordered.current_minute(&earlier.scope, logged.logged_at));
+                let mut subjects = earlier.scope.iter().map(|line| line.subject);
+                if earlier.is_repeated_by(request) {
+                    minutes.extend(ordered.current_minute(&earlier.scope, logged.logged_at));
+                } else if self.is_search(id)
+                    && earlier.forum == request.forum
+                    && earlier.is_of_case(request)
+                    && subjects.any(|subject| identifiers.contains(&subject))
+                    && (ordered.from..ordered.to).contains(&logged.logged_at)
+                {
+                    searched.insert(logged.logged_at.minute());
+                }
             }
         }
 
+        if minutes.is_empty() {
+            return Some(searched);
+        }
         Some(minutes)
     }
 

@@ -19,7 +19,8 @@ use super::super::retractions::agreed;
 use super::super::world::{Case, NOON, name, seat, signing_key};
 use super::duplicates::{log_recall, log_release};
 use super::last_address::findings;
-use super::story::{HOUR, ORDER, Story, register};
+use super::search::{self, NUMBER};
+use super::story::{Filing, HOUR, ORDER, Story, register};
 use crate::case::CaseRefusal;
 use crate::checks::SignedRetractions;
 use crate::earlier_requests::EarlierRequests;
@@ -334,6 +335,11 @@ fn an_emergency_that_awaits_its_validation_is_not_repeated() {
 
 /// Enters an order without a period, with a request for the minutes from `from` to `last`.
 fn enter_for_current_number(story: &mut Story, salt: u8, from: Timestamp, last: Timestamp) -> Case {
+    let filing = for_current_number(story, salt, from, last);
+    story.submit_filing(filing)
+}
+
+fn for_current_number(story: &mut Story, salt: u8, from: Timestamp, last: Timestamp) -> Filing {
     let mut filing = story.filing(salt);
     let (head, _) = ORDER.split_once("\"scope\"").unwrap();
     let scope = r#"{"subjects": ["account-1"], "kinds": ["phone"], "purpose": "identify"}"#;
@@ -342,7 +348,71 @@ fn enter_for_current_number(story: &mut Story, salt: u8, from: Timestamp, last: 
     let line = &mut filing.request.scope[0];
     line.categories = vec![Category::Phone];
     (line.from, line.to) = (from.minute(), Minute(last.minute().0 + 1));
-    story.submit_filing(filing)
+    filing
+}
+
+/// The search has found somebody who had no request before the retraction.
+#[test]
+fn an_order_by_number_keeps_the_time_of_its_first_search() {
+    const REFERENCE: &str = "2026/999";
+    let late = NOON.plus(5 * HOUR);
+    for (difference, allowed, refused) in [
+        ("none", NOON, late),
+        ("no retraction", late, NOON),
+        ("no result", late, NOON),
+        ("another number", late, NOON),
+        ("another case", late, NOON),
+        ("a later order", late, NOON),
+    ] {
+        let mut story = search::story();
+        let filing = for_current_number(&mut story, 1, NOON, NOON);
+        let searched = search::enter_search(&mut story, filing);
+        story.approve(&searched);
+        let tokens = story.world.search_tokens(&searched);
+        let found = story.world.proof_for_token(&tokens[0]);
+
+        // Each row has a search of its own, under the reference of the requests that follow.
+        let mut first = searched.request.clone();
+        if difference != "another case" {
+            first.reference = REFERENCE.to_owned();
+        }
+        first.salt = [9; 32];
+        if difference == "another number" {
+            first.scope = story.world.search_request(&["+33698765432"]).scope;
+        }
+        let first = story.world.select_sessions(&first);
+        story.world.submit_case(&first);
+        story.world.earlier.add(&first.request);
+        if difference != "no result" {
+            log_release(&mut story, &first);
+        }
+        if difference != "no retraction" {
+            log_steps(&mut story, 1, &[InEffect]);
+        }
+
+        story.world.now = late;
+        let mut enter_at = |salt, at| {
+            let mut filing = for_current_number(&mut story, salt, at, at);
+            filing.order = filing.order.replace(&filing.request.reference, REFERENCE);
+            filing.request.reference = REFERENCE.to_owned();
+            if difference == "a later order" {
+                filing.order = filing.order.replace("11-24T08:00", "11-24T13:00");
+            }
+
+            let (request, ticket) = search::seal(&mut story, filing);
+            story
+                .world
+                .store_search_results(&request, &[(NUMBER, &found)]);
+            let case = story.submit(request, ticket);
+            story.world.sync();
+            let assembled = story.world.assemble_case(&case, seat(Role::Workflow, 1));
+            assembled.err()
+        };
+
+        let beyond = CaseRefusal::Beyond("scope.window");
+        assert_eq!(enter_at(2, allowed), None, "{difference}");
+        assert_eq!(enter_at(3, refused), Some(beyond.into()), "{difference}");
+    }
 }
 
 /// Attack: a clerk uses the repetition to get a number that the account had at another time. For
