@@ -222,9 +222,9 @@ class Office:
         browser.sign(browser.send(form, {"what": what}), "/decide")
 
     def open_by_command(self, case: Case) -> subprocess.CompletedProcess[str]:
-        """Opens the records as a recipient whose profile names the desk, and leaves them to be opened again."""
+        """Opens the records as the recipient, whose profile names the desk, and leaves them to be opened again."""
         request = [self.requests[case][-1], "--jurisdiction", "DE", "--no-acknowledgement"]
-        return self.services.attempt(self.services.recipient_with_desk(), "disclose", "open", *request)
+        return self.services.attempt("desk-1", "disclose", "open", *request)
 
     def open_with_and_without_desk(self, case: Case) -> None:
         """A command opens records that are not held back, and warns only while the desk is down."""

@@ -9,7 +9,6 @@ import time
 from collections.abc import Callable
 from typing import Any
 
-import tomllib
 from browser import PATIENCE_SECONDS
 
 MAIL_SERVER = "mx.example.org"
@@ -33,13 +32,6 @@ class Services:
         self.program, self.folder = program, folder
         self.maildir, self.outbox = folder / "mail/Maildir", folder / "mail/outbox"
         self.desk = None
-
-    def recipient_with_desk(self) -> str:
-        """Writes a copy of the recipient's profile that names the desk, and returns its name."""
-        address = tomllib.loads((self.folder / "clerk/clerk.toml").read_text())["listen"]
-        profile = (self.folder / "profiles/desk-1.toml").read_text()
-        (self.folder / "profiles/with-desk.toml").write_text(f'desk = "https://{address}"\n{profile}')
-        return "with-desk"
 
     def attempt(self, person: str, *arguments: object) -> subprocess.CompletedProcess[str]:
         command = [self.program, "--profile", self.folder / f"profiles/{person}.toml", *arguments]

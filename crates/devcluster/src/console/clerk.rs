@@ -141,7 +141,24 @@ pub fn hand_out_answers(layout: &Layout) -> LocalBoxFuture<'_, ()> {
     })
 }
 
+/// Names the clerk's desk in the recipient's profile, so that `disclose` opens no records that an
+/// e-mail holds back. A profile that already names a desk stays as it is.
+fn name_desk(layout: &Layout) -> anyhow::Result<()> {
+    let path = layout.profile(RECIPIENT);
+    let named = || format!("cannot name the desk in {}", path.display());
+    let text = std::fs::read_to_string(&path).with_context(named)?;
+    let profile: toml::Table = toml::from_str(&text).with_context(named)?;
+    if profile.contains_key("desk") {
+        return Ok(());
+    }
+
+    let address = create::local(layout.ports().clerk());
+    let text = format!("desk = \"https://{address}\"\n{text}");
+    files::replace(&path, text.as_bytes()).with_context(named)
+}
+
 async fn serve_answers(layout: &Layout) -> Result<(), Failure> {
+    name_desk(layout)?;
     let recipient = Caller::load(&layout.profile(RECIPIENT))?;
     let folder = folder(layout);
     let options = ServeOptions {
