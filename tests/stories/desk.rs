@@ -594,7 +594,47 @@ async fn the_response_team_works_with_the_desk() -> anyhow::Result<()> {
         queue.entries.iter().any(|entry| entry.id == waiting),
         "{queue:?}"
     );
-    long_queue(&cluster).await
+    long_queue(&cluster).await?;
+    long_to_do_list(&cluster).await
+}
+
+/// Checks that the desk knows the next step of more orders than the vaults select for it at once.
+/// Germany's policy demands a signature, so these orders need a clerk. Those of [`long_queue`] need
+/// only reviewers, and stay off the list.
+async fn long_to_do_list(cluster: &Running) -> anyhow::Result<()> {
+    let references: Vec<String> = (0..=OPEN).map(|at| format!("unsigned-{at:03}")).collect();
+    let enter = async |references: &[String]| {
+        let mut team = client(cluster, BACKEND)?;
+        let mut order = order();
+        for reference in references {
+            order["reference"] = json!(reference);
+            let body = json!({ "package": { "order": order.to_string() }, "recipient": "desk-1" });
+            let (status, entered) = team.json("POST", "/v1/requests/DE", &body).await?;
+            ensure!(status == 200, "{status}: {entered}");
+        }
+        anyhow::Ok(())
+    };
+    futures::future::try_join_all(references.chunks(OPEN / 8).map(enter)).await?;
+
+    let (_, list) = client(cluster, BACKEND)?
+        .json("GET", "/v1/todo", &Value::Null)
+        .await?;
+    let cases = list["cases"].as_array().context("a list")?;
+    let duties: BTreeMap<&str, &Value> = cases
+        .iter()
+        .filter_map(|case| Some((case["reference"].as_str()?, &case["tasks"][0]["duty"])))
+        .collect();
+
+    ensure!(list["more"] == false, "the list is cut");
+    ensure!(!duties.contains_key("queue-0"), "{duties:?}");
+    for reference in &references {
+        let duty = duties.get(reference.as_str());
+        ensure!(
+            duty == Some(&&json!("signature")),
+            "{reference}: {duties:?}"
+        );
+    }
+    Ok(())
 }
 
 /// Measures how long a page of the queue takes with many open requests, from both the cluster and
