@@ -53,7 +53,7 @@ def check_departed_reviewers(reader: Reader) -> None:
 
     def metric() -> list[str]:
         scrapes = "".join(hosts[name].run("curl --silent http://127.0.0.1:7421/metrics")[1] for name in follow.VAULTS)
-        return re.findall(r"^bailiwick_jurisdiction_answers_orders\S* (\d)", scrapes, re.M)
+        return re.findall(r"^bailiwick_jurisdiction_answers_orders\S* (\d)", scrapes, re.MULTILINE)
 
     run(reader, "backend-1", "bailiwick record put --account bob --residence FR --address 9.9.9.9 --at $(date -u +%FT%TZ)")
     wait_for(lambda: metric() == ["1"], "the metric says that a sound cluster answers no orders")
