@@ -375,6 +375,10 @@ pub(super) fn submission_problem(error: SubmissionError) -> Problem {
                 "a record that the search found has been retracted: enter the search again";
             Problem::input("found", "retracted", reason)
         }
+        SubmissionError::LaterHolder => {
+            let reason = "the order keeps the time of its first entry, and the search has found a later confirmation of its number: ask the authority for a new order";
+            Problem::input("found", "retracted", reason)
+        }
         SubmissionError::TooManySpellings => {
             let reason = "with both letter cases of its UUIDs, the order names more than 256 accounts: enter it in parts";
             Problem::input("subjects", "length", reason)

@@ -361,6 +361,8 @@ fn allowed_window(
     };
 
     match minutes.first() {
+        // Somebody who got the number only later had another one then, which the order does not mean.
+        Some(first) if subjects.has_holder_after(*first) => *first..*first,
         Some(first) => *first..Minute(first.0.saturating_add(1)),
         None => {
             let (earliest, _) = scope.window_at(place.logged_at.minus(CURRENT_NUMBER_SLACK));

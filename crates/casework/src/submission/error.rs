@@ -20,6 +20,9 @@ pub enum SubmissionError {
     /// A record that links one of the order's numbers or addresses to an account has been
     /// retracted.
     RetractedLink,
+    /// The order is entered again for its first minute, and its search has found somebody who
+    /// confirmed the number only afterwards.
+    LaterHolder,
     /// The proofs of who used the order's phone numbers and IP addresses are larger than 1 MiB.
     ProofsTooLarge,
     /// The order has no officer's signature, the policy accepts no call-back, and no file is small
@@ -91,6 +94,11 @@ impl From<SubmissionError> for Failure {
                 "nothing was entered",
                 "a record that the search found has been retracted",
                 "enter the search again: `bailiwick request search --again`",
+            ),
+            SubmissionError::LaterHolder => Self::refused(
+                "nothing was entered",
+                "the order keeps the time of its first entry, and the search has found a later confirmation of its number",
+                "ask the authority for a new order",
             ),
             SubmissionError::TooManySpellings => Self::refused(
                 "nothing was entered",

@@ -143,6 +143,9 @@ pub fn submit<'a>(
         let repeated = Box::pin(repetition::adapt(cluster, &mut entered, options.pseudonyms))
             .await
             .map_err(SubmissionError::Lookup)?;
+        if repetition::has_later_holder(&entered, bailiwick_client::now()) {
+            return Err(SubmissionError::LaterHolder);
+        }
 
         let jurisdiction = entered.request.jurisdiction;
         entered.limits.read_gaps(cluster, jurisdiction).await;

@@ -49,6 +49,28 @@ pub(super) async fn adapt(
     Ok(adapt_to(entered, views, changed_at, key))
 }
 
+/// Returns whether an adapted request for the current number asks for a minute before one of the
+/// people whom its search has found got the order's number. They had another one then.
+pub(super) fn has_later_holder(entered: &Entered, now: Timestamp) -> bool {
+    let (Some(ordered), Some(found)) = (&entered.ordered, &entered.found) else {
+        return false;
+    };
+    let last_link = found
+        .records
+        .iter()
+        .filter(|(_, record)| record.label.category == Category::Phone)
+        .map(|(_, record)| record.label.minute)
+        .max();
+
+    // A request for the present minute is no repetition, and an edge's clock may be ahead.
+    ordered.is_current
+        && entered.request.scope.iter().any(|line| {
+            line.categories == [Category::Phone]
+                && line.to < now.minute()
+                && Some(line.to) <= last_link
+        })
+}
+
 /// Does the work of [`adapt`], once the `views` of the case's requests are known.
 fn adapt_to(
     entered: &mut Entered,

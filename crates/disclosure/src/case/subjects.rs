@@ -54,6 +54,8 @@ pub struct SubjectsConfirmed {
     logins: BTreeSet<(SubjectPseudonym, Minute)>,
     /// When the last of the records by which subjects were found was stored.
     linked_at: Option<Timestamp>,
+    /// The latest minute among the phone records by which subjects were found.
+    last_number_link: Option<Minute>,
     /// The windows of the request, if it asks for the last address.
     last_addresses: LastAddresses,
     /// The document's IP addresses, by the pseudonyms under which a search asks for them.
@@ -328,6 +330,7 @@ impl<'a> OpenedOrder<'a> {
             people: 0,
             logins: BTreeSet::new(),
             linked_at: None,
+            last_number_link: None,
         })
     }
 
@@ -451,6 +454,12 @@ impl SubjectsConfirmed {
         let search_results = keys.by_first_pseudonyms(search_results);
         Ok(Self {
             people: most_people(&opened, &search_results)?,
+            last_number_link: search_results
+                .records
+                .iter()
+                .filter(|(_, record)| record.label.category == Category::Phone)
+                .map(|(_, record)| record.label.minute)
+                .max(),
             linked_at: search_results
                 .records
                 .iter()
@@ -521,6 +530,11 @@ impl SubjectsConfirmed {
     /// request has its subjects' first pseudonyms, whichever later keys it also covers.
     pub(crate) fn all_names(&self) -> &BTreeSet<SubjectPseudonym> {
         &self.all_names
+    }
+
+    /// Returns whether a subject was found by a number that it confirmed after `minute`.
+    pub(crate) fn has_holder_after(&self, minute: Minute) -> bool {
+        self.last_number_link > Some(minute)
     }
 
     /// Returns the pseudonyms by which a search asks for the document's numbers and addresses.

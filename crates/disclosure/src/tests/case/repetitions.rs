@@ -363,8 +363,12 @@ fn an_order_by_number_keeps_the_time_of_its_first_search() {
         ("another number", late, NOON),
         ("another case", late, NOON),
         ("a later order", late, NOON),
+        ("a later holder", NOON, late),
     ] {
-        let mut story = search::story();
+        let mut story = match difference {
+            "a later holder" => search::story_with_number_from(NOON.minute().0 + 1),
+            _ => search::story(),
+        };
         let filing = for_current_number(&mut story, 1, NOON, NOON);
         let searched = search::enter_search(&mut story, filing);
         story.approve(&searched);
@@ -410,7 +414,8 @@ fn an_order_by_number_keeps_the_time_of_its_first_search() {
         };
 
         let beyond = CaseRefusal::Beyond("scope.window");
-        assert_eq!(enter_at(2, allowed), None, "{difference}");
+        let expected = (difference == "a later holder").then(|| beyond.clone().into());
+        assert_eq!(enter_at(2, allowed), expected, "{difference}");
         assert_eq!(enter_at(3, refused), Some(beyond.into()), "{difference}");
     }
 }

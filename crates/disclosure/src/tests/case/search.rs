@@ -21,12 +21,16 @@ pub(super) const NUMBER: &str = "+33612345678";
 
 /// Returns a story in which subject 1 has the phone number `NUMBER`.
 pub(super) fn story() -> Story {
+    story_with_number_from(NOON.minute().0 - 60)
+}
+
+/// Works like [`story`], with a number that was confirmed in this minute.
+pub(super) fn story_with_number_from(minute: u32) -> Story {
     let mut story = Story::new();
     let search = "[search]\nkinds = [\"phone\"]\nmax_minutes = 10\n";
     story.world.use_policy(|_| format!("{POLICY}\n{search}"));
     story.world.trust.recipients[0].searches = true;
     story.world.open_searchable();
-    let minute = NOON.minute().0 - 60;
     story.world.write_findable(&[(1, NUMBER, minute)]);
     story
 }
