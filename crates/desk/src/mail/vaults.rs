@@ -165,7 +165,7 @@ pub(crate) async fn keep_informed(desk: Arc<Desk>) {
             has_failed |= desk.stop_requests(id).await.is_err();
         }
 
-        if !has_recalled_answers {
+        if !has_recalled_answers && !has_failed {
             has_recalled_answers = desk.recall_withdrawn_answers().await.is_ok();
             has_failed |= !has_recalled_answers;
         }

@@ -2,11 +2,11 @@
 //! Approvers would otherwise accept that order again after a retraction.
 
 use bailiwick_case::RequestKey;
+use bailiwick_casework::same_case::may_share_order;
 use bailiwick_client::CallFailure;
 use bailiwick_client::intake::{Intake, find_request, find_requests, read_request};
-use bailiwick_daemon::clock;
 use bailiwick_envelope::case::{RecallReason, RequestView};
-use bailiwick_envelope::request::ScopeLine;
+use bailiwick_envelope::request::{Purpose, ScopeLine};
 use bailiwick_policy::is_same_reference;
 use bailiwick_types::{Name, RequestState};
 
@@ -31,7 +31,8 @@ impl Desk {
         let found = find_requests(&self.cluster, jurisdiction, subjects, None).await?;
 
         for summary in found.requests {
-            if is_answered(summary.state) {
+            // Records that have not left yet are the concern of their own case.
+            if is_answered(summary.state) && !self.inbox.is_due((jurisdiction, summary.id)) {
                 let earlier = read_request(&self.cluster, jurisdiction, summary.id).await?;
                 if repeats(ended, &earlier) {
                     self.recall_as_withdrawn(&earlier, by).await?;
@@ -59,18 +60,22 @@ impl Desk {
             Some((withdrawal.by.clone(), requests))
         });
 
+        // A silent jurisdiction must not hold the others up.
+        let mut outcome = Ok(());
         for (by, requests) in cases {
-            for (jurisdiction, request) in requests {
-                if let Some(view) = find_request(&self.cluster, jurisdiction, request).await?
-                    && is_answered(view.state)
-                    && clock::now() < view.request.not_after
-                {
-                    self.recall_as_withdrawn(&view, &by).await?;
-                }
+            for request in requests {
+                outcome = outcome.and(self.recall_if_answered(request, &by).await);
             }
         }
+        outcome
+    }
 
-        Ok(())
+    async fn recall_if_answered(&self, key: RequestKey, by: &Name) -> Result<(), CallFailure> {
+        let (jurisdiction, request) = key;
+        match find_request(&self.cluster, jurisdiction, request).await? {
+            Some(view) if is_answered(view.state) => self.recall_as_withdrawn(&view, by).await,
+            _ => Ok(()),
+        }
     }
 
     async fn recall_as_withdrawn(&self, view: &RequestView, by: &Name) -> Result<(), CallFailure> {
@@ -86,22 +91,24 @@ fn is_answered(state: RequestState) -> bool {
     matches!(state, RequestState::Delivered | RequestState::Closed)
 }
 
-/// Returns whether `later` asks again for some of the same records, under the same file number.
-/// Only a repetition of the same order does that without being a duplicate.
+/// Returns whether `later` asks for the same records under the same file number. Only a repetition
+/// of the same order does that without being a duplicate.
 fn repeats(later: &RequestView, earlier: &RequestView) -> bool {
-    let overlaps = |line: &ScopeLine| {
-        earlier.request.scope.iter().any(|other| {
-            other.subject == line.subject
-                && other.categories == line.categories
-                && other.from < line.to
-                && line.from < other.to
+    // A search for a number ends at its entry.
+    let is_search = later.request.purpose == Purpose::Search;
+    let is_repeated = |line: &ScopeLine| {
+        later.request.scope.iter().any(|other| {
+            (other.subject, &other.categories, other.from)
+                == (line.subject, &line.categories, line.from)
+                && (is_search || other.to == line.to)
         })
     };
 
     earlier.logged_at < later.logged_at
+        && may_share_order(later, earlier)
         && earlier.request.authority == later.request.authority
         && is_same_reference(&earlier.request.reference, &later.request.reference)
-        && later.request.scope.iter().any(overlaps)
+        && earlier.request.scope.iter().all(is_repeated)
 }
 
 #[cfg(test)]
@@ -127,8 +134,8 @@ mod tests {
             |view| view.request.scope[0].subject.0 = [2; 16]
         ));
         assert!(!is_repetition(|view| {
-            view.request.scope[0].from = Minute(60);
-            view.request.scope[0].to = Minute(120);
+            view.request.scope[0].from = Minute(30);
+            view.request.scope[0].to = Minute(90);
         }));
     }
 }

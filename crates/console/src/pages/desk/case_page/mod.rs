@@ -149,6 +149,9 @@ impl DeskFacts {
     }
 
     fn takeover(&self, visit: &Visit, requests: &[RequestDetail]) -> Option<Errand> {
+        if self.messages.is_withdrawn() {
+            return None;
+        }
         Errand::takeover(visit, self.id?, self.tasks.as_ref(), requests)
     }
 
