@@ -8,10 +8,11 @@ use bailiwick_api::cases::CaseList;
 use bailiwick_api::desk::{ArrivalDetail, RequestDetail};
 use bailiwick_casework::tasks::TodoList;
 use bailiwick_types::{Digest, RequestId, RequestState};
+use futures::future::join_all;
 use serde::Deserialize;
 
 use super::case::facts::{Value, instant};
-use super::desk::{OrderRow, UnansweredOrder, doubts};
+use super::desk::{OrderRow, UnansweredOrder, doubts, note_mail};
 use super::standing::{Reader, RequestStatus};
 use super::{Shell, jurisdiction_sentence, page};
 use crate::page_error::PageError;
@@ -28,6 +29,8 @@ const GROUPS: [(&str, Text); 4] = [
     ("ended", cases::ENDED),
 ];
 const ORDERS_PER_PAGE: usize = 200;
+/// The number of cases about which the list asks the desk at the same time.
+const CONCURRENT_READS: usize = 4;
 
 /// The query parameters of a search.
 #[derive(Default, Deserialize)]
@@ -121,6 +124,12 @@ impl CaseRow {
             received: moments::day(visit.language, detail.received_at.0),
             clerk: detail.entered_by.to_string(),
             standing,
+        }
+    }
+
+    async fn note_mail(&mut self, visit: &Visit) {
+        if let Some(id) = self.arrival {
+            note_mail(visit, id, &mut self.standing, self.has_ended).await;
         }
     }
 }
@@ -220,7 +229,12 @@ pub(crate) async fn show(
         ("before", &asked.before),
     ]);
     let list: CaseList = visit.get(&format!("/v1/cases{wanted}")).await?;
-    Ok(page(&cases_page(&visit, &asked, &list)))
+
+    let mut shown = cases_page(&visit, &asked, &list);
+    for rows in shown.cases.chunks_mut(CONCURRENT_READS) {
+        join_all(rows.iter_mut().map(|row| row.note_mail(&visit))).await;
+    }
+    Ok(page(&shown))
 }
 
 /// Returns the URL of the same search with another filter, or of another of its pages.

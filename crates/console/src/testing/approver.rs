@@ -49,6 +49,8 @@ pub(crate) struct Approver {
     pub(crate) objections: Mutex<Option<Vec<String>>>,
     /// All searches received.
     pub(crate) searches: Mutex<Vec<CaseSearch>>,
+    /// The result of the next search, in place of the usual one.
+    pub(crate) found: Mutex<Option<CaseList>>,
     /// All second looks received.
     pub(crate) looks: Mutex<Vec<SecondLook>>,
     /// The number of upcoming submissions that fail with an unknown outcome.
@@ -66,6 +68,7 @@ impl Approver {
             decisions: Mutex::default(),
             objections: Mutex::new(Some(Vec::new())),
             searches: Mutex::default(),
+            found: Mutex::default(),
             looks: Mutex::default(),
             silent: Mutex::default(),
         }
@@ -118,6 +121,10 @@ async fn search(
     Query(asked): Query<CaseSearch>,
 ) -> Json<CaseList> {
     approver.searches.lock().expect("unpoisoned").push(asked);
+    if let Some(list) = approver.found.lock().expect("unpoisoned").take() {
+        return Json(list);
+    }
+
     let mut list = CaseList::default();
     list.requests.push(RequestDetail {
         state: RequestState::Delivered,

@@ -77,6 +77,7 @@ use axum::extract::DefaultBodyLimit;
 use axum::routing::{get, post};
 
 pub(super) use call_back::next_in_call;
+pub(super) use case_page::note_mail;
 pub(crate) use draft::OrderDraft;
 pub(super) use tasks::unanswered::{OrderRow, UnansweredOrder, doubts};
 pub(super) use tasks::{next_for_clerk, next_for_panel};

@@ -1,7 +1,7 @@
 //! Builds the top of a case's page: its name, its one number, its state and its deadline.
 
 use bailiwick_api::desk::ArrivalDetail;
-use bailiwick_casework::tasks::{CaseTask, CaseTasks, Duty, Phase};
+use bailiwick_casework::tasks::{CaseTasks, Duty, Phase};
 use bailiwick_daemon::clock;
 use bailiwick_types::Digest;
 
@@ -70,7 +70,7 @@ fn badge(visit: &Visit, name: Text, meaning: Option<Text>, colour: &'static str)
 
 /// Describes a case's phase. `has_sent` says whether an answer has left, because a case can also
 /// end without one.
-fn phase_badge(visit: &Visit, phase: Phase, has_sent: bool) -> State {
+pub(super) fn phase_badge(visit: &Visit, phase: Phase, has_sent: bool) -> State {
     match phase {
         Phase::Unread | Phase::ToType => badge(visit, w::RECEIVED, None, "open"),
         Phase::Cleared => badge(visit, w::RELEASED, Some(w::RELEASED_MEANING), "yes"),
@@ -89,6 +89,15 @@ fn phase_badge(visit: &Visit, phase: Phase, has_sent: bool) -> State {
         ),
         Phase::Entering | Phase::Checking => in_progress(visit),
     }
+}
+
+pub(super) fn held_back_badge(visit: &Visit) -> State {
+    badge(visit, w::HELD_BACK, None, "open")
+}
+
+/// Returns whether a duty must wait while the records are held back.
+pub(super) fn uses_records(duty: Duty) -> bool {
+    matches!(duty, Duty::Find | Duty::Open | Duty::Send)
 }
 
 /// This is also true of a case whose phase the desk cannot tell at the moment.
@@ -150,10 +159,8 @@ impl CaseHead {
         whole: Option<&WholeCase>,
         is_held_back: bool,
     ) {
-        let uses_records =
-            |task: &CaseTask| matches!(task.duty, Duty::Find | Duty::Open | Duty::Send);
-        if is_held_back && case.tasks.iter().any(uses_records) {
-            self.state = badge(visit, w::HELD_BACK, None, "open");
+        if is_held_back && case.tasks.iter().any(|task| uses_records(task.duty)) {
+            self.state = held_back_badge(visit);
         } else if let Some(phase) = case.phase
             && !self.is_state_of_request
         {

@@ -16,6 +16,7 @@ mod errands;
 mod head;
 mod history;
 mod leads;
+mod listed;
 mod next;
 mod part;
 mod parts;
@@ -29,11 +30,12 @@ use askama::Template;
 use axum::http::StatusCode;
 use axum::response::{IntoResponse, Response};
 use bailiwick_api::desk::{Assignment, KeptOrder, OfRequest, RequestDetail};
-use bailiwick_casework::tasks::CaseTasks;
+use bailiwick_casework::tasks::{CaseTasks, Duty};
 use bailiwick_types::{Digest, RequestState};
 
 pub(super) use answer::open_and_send;
 pub(super) use head::OrderHead;
+pub(in crate::pages) use listed::note_mail;
 
 use super::assignment::{self, AssignmentForm};
 use super::comments::CommentForm;
@@ -373,6 +375,11 @@ async fn at_part(
         }
         facts.tasks = tasks_of(visit, id, whole.as_ref()).await;
     }
+    if let Some(whole) = &mut whole
+        && facts.is_held_back
+    {
+        whole.note_held_back(visit);
+    }
 
     let assignee = facts
         .assignment
@@ -395,6 +402,9 @@ async fn at_part(
     let has_original = request.has_original();
     let mut part = PartView::new(visit, request, open).await;
     part.add_answer(visit, &of, &mut answer);
+    if facts.is_held_back {
+        part.steps.retain(|step| step.duty != Duty::Open);
+    }
 
     let mut missing = None;
     if let Some(whole) = &whole

@@ -10,6 +10,7 @@ use bailiwick_casework::tasks::{CaseTask, CaseTasks, Duty};
 use bailiwick_envelope::request::Purpose;
 use bailiwick_types::{Digest, RequestId, RequestState};
 
+use super::head::held_back_badge;
 use super::{next, order_case};
 use crate::page_error::PageError;
 use crate::pages::desk::assignment;
@@ -199,6 +200,20 @@ impl WholeCase {
             .or(self.rows.last())
             .map(|row| row.of)
             .ok_or(PageError::NotFound)
+    }
+
+    /// Changes the rows of the parts whose records would otherwise be ready to open.
+    pub(super) fn note_held_back(&mut self, visit: &Visit) {
+        let Some(case) = &self.tasks else {
+            return;
+        };
+        for row in &mut self.rows {
+            let opens = |task: &CaseTask| task.duty == Duty::Open && task.request == Some(row.of);
+            if case.tasks.iter().any(opens) {
+                row.state = held_back_badge(visit);
+                row.task = "";
+            }
+        }
     }
 
     /// Returns the earliest deadline of a part for which the authority still waits.

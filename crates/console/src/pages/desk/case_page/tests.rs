@@ -6,7 +6,7 @@ use std::time::Duration;
 use bailiwick_answer::Language;
 use bailiwick_answer::cover::Period;
 use bailiwick_answer::order::{Matches, Outline, SearchReport, Status};
-use bailiwick_api::cases::OrderCase;
+use bailiwick_api::cases::{CaseList, OrderCase};
 use bailiwick_api::desk::{KeptOrder, OfRequest, RequestDetail, SignerDetail};
 use bailiwick_casework::mail::messages::{Conversation, EnteredHold};
 use bailiwick_casework::mail::{CaseMail, NewMail};
@@ -194,6 +194,78 @@ async fn a_case_with_several_parts_has_the_badge_of_its_phase() {
             "{lead:?}"
         );
     }
+}
+
+#[tokio::test]
+async fn the_list_and_the_page_offer_no_records_that_are_held_back() {
+    let world = World::at(&Arc::default());
+    let ada = world.cookie();
+    let id = two_parts(&world, &ada, Status::Refused(Vec::new())).await;
+    let mut open = CaseTask::new(Duty::Open, Urgency::Routine, None);
+    open.request = Some(OfRequest {
+        jurisdiction: request().jurisdiction,
+        request: APPROVED,
+    });
+    let mut read = CaseTask::new(Duty::ReadMessage, Urgency::Routine, None);
+    read.message = Some(Digest([3; 32]));
+
+    for (tasks, is_held_back) in [(vec![open.clone()], false), (vec![read, open], true)] {
+        serve_tasks(&world, id, Phase::Cleared, tasks);
+        let mut kept = KeptOrder::new(ORDER.to_owned(), id);
+        kept.has_unread_mail = Some(is_held_back);
+        world
+            .office
+            .answer(&format!("/v1{}/order", path(APPROVED)), &kept);
+
+        let list = list_with(&world, &ada, id, RequestState::Disclosed).await;
+        for page in [list, world.get(&path(APPROVED), &ada).await.text] {
+            assert_eq!(page.contains(">Held back</b>"), is_held_back, "{page}");
+            for text in [">Ready to open</b>", "Open the records"] {
+                assert_eq!(page.contains(text), !is_held_back, "{text}: {page}");
+            }
+        }
+    }
+}
+
+#[tokio::test]
+async fn the_list_calls_a_recalled_request_withdrawn_if_its_order_is() {
+    let world = World::at(&Arc::default());
+    let ada = world.cookie();
+    let id = Digest([4; 32]);
+    for (phase, badge) in [(Phase::Withdrawn, "Withdrawn"), (Phase::Sent, "Recalled")] {
+        serve_tasks(&world, id, phase, Vec::new());
+        let list = list_with(&world, &ada, id, RequestState::Recalled).await;
+        assert!(list.contains(&format!(">{badge}</b>")), "{list}");
+    }
+}
+
+fn serve_tasks(world: &World, id: Digest, phase: Phase, tasks: Vec<CaseTask>) {
+    let case = CaseTasks {
+        arrival: Some(id),
+        phase: Some(phase),
+        tasks,
+        ..CaseTasks::new(clock::now().into())
+    };
+    world
+        .office
+        .answer(&format!("/v1/arrivals/{id}/tasks"), &case);
+}
+
+/// Returns the list of all cases, in which the case `id` has one request.
+async fn list_with(world: &World, cookie: &str, id: Digest, state: RequestState) -> String {
+    let mut list = CaseList::default();
+    list.requests.push(RequestDetail {
+        id: APPROVED,
+        state,
+        waits_for: Vec::new(),
+        lapses: clock::now().plus(Duration::from_secs(3600)).into(),
+        ..request()
+    });
+    let parts = json!([{"request": APPROVED, "arrival": id}]);
+    list.arrivals = serde_json::from_str(&parts.to_string()).expect("parts");
+
+    *world.approver.found.lock().expect("unpoisoned") = Some(list);
+    world.get("/cases", cookie).await.text
 }
 
 #[tokio::test]

@@ -311,6 +311,28 @@ async fn done_releases_no_order_that_was_entered_after_the_page_was_loaded() {
 }
 
 #[tokio::test]
+async fn a_case_without_tasks_is_not_idle_while_it_asks_about_an_e_mail() {
+    let world = World::at(&Arc::default());
+    let ada = world.cookie();
+    let tasks = CaseTasks::new(clock::now().into());
+    world
+        .office
+        .answer(&format!("/v1/arrivals/{CASE}/tasks"), &tasks);
+
+    for asks in [false, true] {
+        let request = serve(&world, MessageState::Read, |case| {
+            if asks {
+                case.later = std::mem::take(&mut case.messages);
+                case.clearance = Some(Digest([9; 32]));
+            }
+        });
+        let page = world.get(&request, &ada).await.text;
+        assert_eq!(has_button(&page, "not-about-1"), asks, "{page}");
+        assert_eq!(page.contains(r#"id="idle""#), !asks, "{page}");
+    }
+}
+
+#[tokio::test]
 async fn a_case_asks_about_each_open_e_mail_without_a_default() {
     let world = World::at(&Arc::default());
     let ada = world.cookie();
