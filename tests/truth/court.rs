@@ -8,6 +8,7 @@ use crate::orders::{Fit, LastAddress, Link, Order, Target, Use};
 use crate::random::Random;
 use crate::time::{DAY, HOUR, MINUTE, Window, german_offset, minute};
 use crate::timeline::Stage;
+use crate::today::next_number;
 use crate::world::{Account, End, Holding, Place, World};
 
 struct Court<'a> {
@@ -40,6 +41,7 @@ pub(crate) fn invent_early(
             court.about_accounts("DE", false, !is_odd),
             court.about_accounts("DE", true, false),
             court.about_accounts("FR", true, false),
+            court.about_next_number(story.preserved[0]),
         ]);
     }
 
@@ -308,6 +310,15 @@ impl Court<'_> {
             asks_for_logins,
             is_typed,
             ..self.order(window)
+        }
+    }
+
+    /// Asks who has a number that this user gets only after the order's first answer.
+    fn about_next_number(&mut self, user: usize) -> Order {
+        let number = next_number(&self.story.world.accounts[user], user, "DE");
+        Order {
+            targets: vec![Target::Number(number)],
+            ..self.order_without_period(false)
         }
     }
 

@@ -192,6 +192,17 @@ impl Order {
         }
     }
 
+    /// Returns whether this repeats an order without a period, and somebody has got one of its
+    /// numbers since the first entry.
+    pub(crate) fn has_later_holder(&self, world: &World) -> bool {
+        let is_named = |number: &str| self.targets.iter().any(|target| target.subject() == number);
+        let mut holdings = world.accounts.iter().flat_map(|account| &account.holdings);
+
+        self.is_repeated
+            && self.is_current
+            && holdings.any(|holding| is_named(&holding.number) && self.window.to < holding.start())
+    }
+
     /// Returns whether a letter may give this minute as that of the current number.
     pub(crate) fn is_present(&self, world: &World, stated: Time) -> bool {
         if self.is_repeated {

@@ -106,6 +106,8 @@ pub(crate) enum Case {
     FirstTimeKept,
     /// A repeated order is entered once more, and refused.
     RefusedDuplicate,
+    /// A repetition is refused, because its number got its holder only after the first answer.
+    LaterHolder,
     /// A record is disclosed whose retraction was undone within seven days.
     UndoneEarly,
     /// An answer has the reservation about an undoing after the seventh day.

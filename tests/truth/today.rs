@@ -10,7 +10,7 @@ use crate::backend::Backend;
 use crate::generator::{Event, Route};
 use crate::time::{DAY, MINUTE, Time, Window, iso};
 use crate::timeline::Stage;
-use crate::world::{End, Holding, Place};
+use crate::world::{Account, End, Holding, Place};
 
 impl Backend<'_> {
     /// Lets the users act, and returns their accounts.
@@ -172,8 +172,7 @@ impl Backend<'_> {
         names_custody: bool,
     ) -> Event {
         let account = &mut self.story.world.accounts[index];
-        let prefix = if place == "DE" { "+491714" } else { "+33613" };
-        let number = format!("{prefix}{index:03}{:03}", account.holdings.len());
+        let number = next_number(account, index, place);
         let mut body =
             json!({"account": account.name, "phone": {"number": number, "confirmed_at": iso(at)}});
 
@@ -206,4 +205,10 @@ impl Backend<'_> {
             body,
         }
     }
+}
+
+/// Returns the number that the account at `index` gets at its next change.
+pub(crate) fn next_number(account: &Account, index: usize, place: Place) -> String {
+    let prefix = if place == "DE" { "+491714" } else { "+33613" };
+    format!("{prefix}{index:03}{:03}", account.holdings.len())
 }
