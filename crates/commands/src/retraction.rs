@@ -22,17 +22,20 @@ use bailiwick_envelope::hold::{HoldDecision, SignedHoldDecision};
 use bailiwick_envelope::letter_case::all_spellings;
 use bailiwick_envelope::retraction::{
     AccountHash, RETRACTED_ACCOUNTS, RETRACTION_DELAY, RecordFilter, Retraction, RetractionAction,
-    RetractionState,
+    RetractionPhase, RetractionState,
 };
 use bailiwick_envelope::retraction_review::Protection;
 use bailiwick_service::failure::OrFail;
 use bailiwick_threshold::pseudonym;
-use bailiwick_types::{Category, Jurisdiction, Minute, ShardId, SubjectPseudonym};
+use bailiwick_types::{
+    Category, Digest, Jurisdiction, Minute, ShardId, SubjectPseudonym, Timestamp,
+};
 use clap::{Args, Subcommand};
 use serde::Serialize;
 
 use crate::caller::Caller;
 use crate::confirmation::{ConfirmOptions, confirm_or_fail};
+use crate::disclose::unread_mail::case_id;
 use crate::lookup::read_named;
 use crate::options::{GlobalOptions, instant};
 use crate::output::Column;
@@ -320,16 +323,31 @@ async fn read(caller: &Caller, named: Option<Jurisdiction>) -> Result<Retraction
 /// Finds a retraction by the id that its own content gives, because people sign what they were
 /// shown.
 async fn find(caller: &Caller, name: &RetractionName) -> Result<RetractionState, Failure> {
-    let start = name.retraction.to_ascii_lowercase();
-    let mut found = read(caller, name.jurisdiction).await?.0;
-    found.retain(|state| start.len() >= 8 && state.retraction.id().to_string().starts_with(&start));
-    found.pop().filter(|_| found.is_empty()).ok_or_else(|| {
-        Failure::usage(
-            format!("could not find retraction {}", name.retraction),
-            "exactly one id must begin with these digits, and at least 8 are needed",
-            "see `bailiwick retraction list`, and check --jurisdiction",
-        )
-    })
+    let jurisdiction = caller.profile.jurisdiction_or(name.jurisdiction)?;
+    let retractions = read(caller, Some(jurisdiction)).await?;
+    choose(retractions.0, &name.retraction, jurisdiction)
+}
+
+/// Chooses the one of a jurisdiction's retractions whose id begins with `id`.
+fn choose(
+    mut states: Vec<RetractionState>,
+    id: &str,
+    jurisdiction: Jurisdiction,
+) -> Result<RetractionState, Failure> {
+    let start = id.to_ascii_lowercase();
+    states.retain(|state| state.retraction.id().to_string().starts_with(&start));
+
+    let cause = match states.len() {
+        _ if start.len() < 8 => "at least 8 digits of its id are needed".to_owned(),
+        0 => format!("{jurisdiction} has no retraction with this id"),
+        1 => return Ok(states.remove(0)),
+        _ => format!("several ids in {jurisdiction} begin with these digits"),
+    };
+    Err(Failure::usage(
+        format!("could not find retraction {id}"),
+        cause,
+        "name its jurisdiction with --jurisdiction, and see `bailiwick retraction list`",
+    ))
 }
 
 /// Says whether a hold or an open request covers any of a retraction's records.
@@ -428,13 +446,20 @@ async fn list(caller: &Caller, jurisdiction: Option<Jurisdiction>) -> Result<(),
         entered_at: state.retraction.entered_at.to_string(),
         about: state.retraction.reason.clone(),
     };
-    let lines: Vec<Line> = read(caller, jurisdiction)
+    let jurisdiction = caller.profile.jurisdiction_or(jurisdiction)?;
+    let lines: Vec<Line> = read(caller, Some(jurisdiction))
         .await?
         .0
         .iter()
         .map(line)
         .collect();
     caller.output.list(&lines, &COLUMNS);
+
+    if lines.is_empty() {
+        note(&format!(
+            "note: {jurisdiction} has no retractions; --jurisdiction lists those of another"
+        ));
+    }
     Ok(())
 }
 
@@ -493,7 +518,12 @@ async fn letter(caller: &Caller, view: RequestView) -> Result<(), Failure> {
         .await
         .or_fail("could not read the order's other requests")?;
 
-    let heading = order.heading(profile, Some(&view))?;
+    let mut heading = order.heading(profile, Some(&view))?;
+    let case = case_id(profile, &view).await;
+    let mut warnings = Vec::from_iter(quote_case(&mut heading.case, case));
+    let retractions = read(caller, Some(view.request.jurisdiction)).await?;
+    warnings.extend(waiting_warnings(&retractions.0, now()));
+
     let language = order.letter_language(profile, None, Some(&view))?;
     let statement =
         say(&known.facts, Ask::Correction(&heading, language, &view)).map_err(|why| {
@@ -506,5 +536,85 @@ async fn letter(caller: &Caller, view: RequestView) -> Result<(), Failure> {
         .output
         .document(&document, || text.trim_end().to_owned());
 
+    for warning in warnings {
+        note(&warning);
+    }
     Ok(())
+}
+
+/// Replaces a request's own `number` with that of its `case`, which a desk's answer has quoted.
+/// Returns a warning if the case is not known.
+fn quote_case(number: &mut String, case: Option<Digest>) -> Option<String> {
+    let Some(case) = case else {
+        return Some(format!(
+            "warning: no desk has named the request's case, so the letter gives {number} as our \
+             case. If the answer has another number, use that one, or the console's letter"
+        ));
+    };
+    *number = case.short();
+    None
+}
+
+fn waiting_warnings(states: &[RetractionState], now: Timestamp) -> Vec<String> {
+    let warning = |state: &RetractionState| {
+        format!(
+            "warning: retraction {} still waits for reviewers; if this letter is about it, do not \
+             send it yet",
+            state.retraction.id().short()
+        )
+    };
+    states
+        .iter()
+        .filter(|state| state.phase_at(now) == RetractionPhase::Waiting)
+        .map(warning)
+        .collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use bailiwick_envelope::retraction::RetractedCount;
+
+    use super::*;
+
+    fn waiting() -> RetractionState {
+        let retraction = Retraction::new(
+            "FR".parse().expect("a code"),
+            RecordFilter::new(Timestamp(0), Timestamp(1)),
+            "a wrong import".to_owned(),
+            "clerk".parse().expect("a name"),
+            Timestamp(1),
+        );
+        RetractionState::new(retraction, RetractedCount::default())
+    }
+
+    #[test]
+    fn a_letter_quotes_the_desks_case_or_warns() {
+        let mut number = "17929bd4".to_owned();
+        assert!(quote_case(&mut number, None).is_some());
+        assert_eq!(number, "17929bd4");
+
+        assert_eq!(quote_case(&mut number, Some(Digest([0xcf; 32]))), None);
+        assert_eq!(number, "cfcfcfcf");
+    }
+
+    #[test]
+    fn a_letter_has_a_warning_while_a_retraction_waits() {
+        let mut states = [waiting()];
+        assert_eq!(waiting_warnings(&states, Timestamp(2)).len(), 1);
+
+        states[0].phase = RetractionPhase::InEffect;
+        states[0].effective_at = Some(Timestamp(2));
+        assert_eq!(waiting_warnings(&states, Timestamp(2)), [""; 0]);
+    }
+
+    #[test]
+    fn a_missing_retraction_names_the_jurisdiction_that_was_searched() {
+        let id = waiting().retraction.id().to_string();
+        let germany = "DE".parse().expect("a code");
+        let failure = |id: &str, states| format!("{:?}", choose(states, id, germany).err());
+
+        assert!(choose(vec![waiting()], &id[..8], germany).is_ok());
+        assert!(failure(&id, Vec::new()).contains("DE has no retraction with this id"));
+        assert!(failure(&id[..7], vec![waiting()]).contains("at least 8"));
+    }
 }

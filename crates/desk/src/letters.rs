@@ -10,7 +10,7 @@ use bailiwick_answer::reply::is_wrongly_entered;
 use bailiwick_answer::{Language, Reply};
 use bailiwick_api::cases::{OrderStatement, StatementFile};
 use bailiwick_api::desk::{LetterKind, LetterPart, LetterText, OfArrival, OfRequest};
-use bailiwick_casework::gate::{Ask, Notes, Statement, say};
+use bailiwick_casework::gate::{self, Ask, Notes, Statement, say};
 use bailiwick_casework::holds::coverage::Preserved;
 use bailiwick_casework::letter::{Content, Draft, Form};
 use bailiwick_casework::losses::has_result;
@@ -64,7 +64,9 @@ pub(super) async fn correction(desk: Call<Desk>, asked: OfRequest) -> Result<Let
     }
     let language = desk.letter_language(None, &order, &view)?;
     let heading = desk.heading(&view);
-    let statement = say(&known.facts, Ask::Correction(&heading, language, &view));
+    let case = desk.inbox.of_request(asked.jurisdiction, view.id);
+    let is_withdrawn = case.is_some_and(|(_, case, _)| case.mail.versions.is_withdrawn());
+    let statement = gate::correction(&known.facts, &heading, language, &view, is_withdrawn);
     Ok(statement.map_err(refusal)?.into_letter())
 }
 

@@ -26,7 +26,7 @@ use bailiwick_answer::package::{AnswerRecord, Package, PackageError};
 use bailiwick_answer::{Heading, Language};
 use bailiwick_api::desk::LetterText;
 use bailiwick_envelope::case::RequestView;
-use bailiwick_types::Digest;
+use bailiwick_types::{Digest, RequestState};
 
 use crate::letter::{Content, Draft};
 use crate::standing::{Obstacle, Standing};
@@ -75,11 +75,7 @@ pub fn say(facts: &Facts, ask: Ask<'_>) -> Result<Statement, Obstacle> {
         Ask::Acknowledgement(mail) => Ok(Statement::of_letter("message", mail.write())),
         Ask::Plain(heading, body) => Ok(Statement::of_letter("letter", body.write(&heading)?)),
         Ask::Correction(heading, language, view) => {
-            facts.check_answered(view)?;
-            Ok(Statement::of_letter(
-                "correction",
-                plain::correction(heading, language),
-            ))
+            correction(facts, heading, language, view, false)
         }
         Ask::Letter(content) => letter(facts, content),
         Ask::Letters(contents) => letters(facts, contents),
@@ -96,6 +92,24 @@ pub fn say(facts: &Facts, ask: Ask<'_>) -> Result<Statement, Obstacle> {
             })
         }
     }
+}
+
+/// Writes the letter of [`Ask::Correction`], for a caller who knows whether the order
+/// `is_withdrawn`. Neither such an order nor one whose request is recalled is invited again.
+///
+/// # Errors
+/// Returns an [`Obstacle`] if the authority cannot have been told the request's result.
+pub fn correction(
+    facts: &Facts,
+    heading: &Heading,
+    language: Language,
+    view: &RequestView,
+    is_withdrawn: bool,
+) -> Result<Statement, Obstacle> {
+    facts.check_answered(view)?;
+    let has_ended = is_withdrawn || view.state == RequestState::Recalled;
+    let letter = plain::correction(heading, language, has_ended);
+    Ok(Statement::of_letter("correction", letter))
 }
 
 /// Builds the package of records that both committees have released. They never wait for the lead.

@@ -126,8 +126,9 @@ impl PlainBody<'_> {
     }
 }
 
-/// Writes that an earlier answer may be wrong. The words are the same for every answer.
-pub(super) fn correction(heading: &Heading, language: Language) -> LetterText {
+/// Writes that an earlier answer may be wrong. The words are the same for every answer, but only an
+/// order that still stands is invited again.
+pub(super) fn correction(heading: &Heading, language: Language, has_ended: bool) -> LetterText {
     let plain = PlainHeading {
         sender: &heading.sender,
         signatory: &heading.signatory,
@@ -137,8 +138,12 @@ pub(super) fn correction(heading: &Heading, language: Language) -> LetterText {
         written_at: heading.written_at,
         language,
     };
-    let body =
-        [text::CORRECTION_FAULT, text::CORRECTION_NEXT].map(|texts| language.of(texts).to_owned());
+
+    let mut next = language.of(text::CORRECTION_NEXT).to_owned();
+    if !has_ended {
+        next = format!("{next} {}", language.of(text::CORRECTION_INVITATION));
+    }
+    let body = [language.of(text::CORRECTION_FAULT).to_owned(), next];
     plain.letter(text::CORRECTION_SUBJECT, &body)
 }
 

@@ -260,6 +260,31 @@ fn a_correction_has_the_same_words_with_and_without_records() {
 }
 
 #[test]
+fn a_correction_does_not_invite_a_withdrawn_order() {
+    for (state, is_withdrawn, invites) in [
+        (Delivered, false, true),
+        (NoData, true, false),
+        (RequestState::Recalled, false, false),
+    ] {
+        let views = [part("DE", state)];
+        let mut facts = facts(&views);
+        facts.sent = vec![views[0].id];
+
+        let said = correction(
+            &facts,
+            &heading(),
+            Language::English,
+            &views[0],
+            is_withdrawn,
+        );
+        let text = said.unwrap().into_letter().text.replace('\n', " ");
+        assert!(text.contains("may be wrong or incomplete"), "{text}");
+        assert!(text.contains("does not say whether we hold"), "{text}");
+        assert_eq!(text.contains("the order again"), invites, "{text}");
+    }
+}
+
+#[test]
 fn without_its_lead_an_order_is_refused_but_not_denied() {
     let refused = [part("FR", Refused)];
     assert!(letter_about(&facts(&refused), &refused[0]).is_ok());

@@ -1,10 +1,12 @@
-//! Asks the profile's desk whether an e-mail holds a request's records or its denial back.
+//! Asks the profile's desk about a request: whether an e-mail holds its records or its denial back,
+//! and which case it belongs to.
 
 use std::time::Duration;
 
 use anyhow::{Context, bail};
 use axum::body::Bytes;
 use axum::http::Request;
+use bailiwick_api::desk::KeptOrder;
 use bailiwick_casework::mail::UnreadMail;
 use bailiwick_casework::profile::Profile;
 use bailiwick_casework::standing::Obstacle;
@@ -13,7 +15,8 @@ use bailiwick_envelope::case::RequestView;
 use bailiwick_service::http::ApiErrorBody;
 use bailiwick_transport::http::{HttpConnection, read_body};
 use bailiwick_transport::{ExpectedPeer, TlsIdentity};
-use bailiwick_types::PeerRole;
+use bailiwick_types::{Digest, PeerRole};
+use serde::de::DeserializeOwned;
 
 use crate::{connect, output};
 
@@ -62,7 +65,8 @@ pub(crate) async fn has_unread_mail(
     })?;
 
     let tls = connect::identity(profile)?;
-    let reply = tokio::time::timeout(TIMEOUT, Box::pin(ask(address, &tls, view))).await;
+    let asking = Box::pin(ask::<UnreadMail>(address, &tls, view, "unread"));
+    let reply = tokio::time::timeout(TIMEOUT, asking).await;
     match reply.context("it does not answer").and_then(|reply| reply) {
         Ok(reply) => Ok(reply.has_unread_mail),
         Err(error) => {
@@ -75,14 +79,28 @@ pub(crate) async fn has_unread_mail(
     }
 }
 
-async fn ask(address: &str, tls: &TlsIdentity, view: &RequestView) -> anyhow::Result<UnreadMail> {
+/// Returns the id of a request's case, if the profile has a desk that names one.
+pub(crate) async fn case_id(profile: &Profile, view: &RequestView) -> Option<Digest> {
+    let address = connect::https_address(profile.desk.as_ref()?)?;
+    let tls = connect::identity(profile).ok()?;
+    let asking = Box::pin(ask::<KeptOrder>(address, &tls, view, "order"));
+    let kept = tokio::time::timeout(TIMEOUT, asking).await.ok()?.ok()?;
+    Some(kept.arrival)
+}
+
+async fn ask<T: DeserializeOwned>(
+    address: &str,
+    tls: &TlsIdentity,
+    view: &RequestView,
+    topic: &str,
+) -> anyhow::Result<T> {
     let mut config = (*tls.client_config_http_for(&ExpectedPeer::role(PeerRole::Intake))).clone();
     config.alpn_protocols = vec![b"http/1.1".to_vec()];
     let connector = std::sync::Arc::new(config).into();
     let mut connection = HttpConnection::open(address, Some(&connector)).await?;
     let jurisdiction = view.request.jurisdiction;
     let id = view.id;
-    let call = Request::get(format!("/v1/requests/{jurisdiction}/{id}/unread"))
+    let call = Request::get(format!("/v1/requests/{jurisdiction}/{id}/{topic}"))
         .header("host", address)
         .body(Bytes::new())?;
     let response = connection.send(call).await?;

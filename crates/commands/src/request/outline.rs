@@ -4,20 +4,24 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
+use bailiwick_api::desk::OfRequest;
 use bailiwick_casework::correspondence::OrderSaid;
 use bailiwick_casework::files::write_new;
 use bailiwick_casework::gate::{Ask, say, waits_for_mail};
 use bailiwick_casework::profile::{policies_for, pseudonym_key};
+use bailiwick_casework::review::history::{Signers, events, shows_withdrawal};
 use bailiwick_casework::same_case::{refusing_places, silent_places};
 use bailiwick_casework::sources::{Omissions, Sources};
 use bailiwick_casework::standing::{Cause, Standing};
 use bailiwick_casework::whole_order::WholeOrder;
+use bailiwick_client::related::was_answered;
 use bailiwick_daemon::failure::Failure;
 use bailiwick_daemon::terminal::note;
 use bailiwick_envelope::case::RequestView;
 use bailiwick_envelope::request::Purpose;
 use bailiwick_policy::Policy;
 use bailiwick_service::failure::OrFail;
+use bailiwick_types::RequestState;
 
 use super::letter::LetterOptions;
 use crate::caller::Caller;
@@ -66,6 +70,9 @@ pub(super) async fn run(
     let places = profile.keyed_jurisdictions().collect();
     let silent = silent_places(&caller.cluster, view, places).await;
     let views = requests_of(caller, view, &silent).await?;
+    for view in &views {
+        Box::pin(check_not_withdrawn(caller, view)).await?;
+    }
 
     let mut keys = BTreeMap::new();
     for jurisdiction in views.iter().map(|it| it.request.jurisdiction) {
@@ -153,5 +160,28 @@ pub(super) async fn run(
     report_missing(&standing);
     write_new(out, &statement.into_bytes())?;
     caller.output.fields(&[(name, out.display().to_string())]);
+    Ok(())
+}
+
+/// Refuses an order that was withdrawn after its answer, which the letter would call refused.
+async fn check_not_withdrawn(caller: &Caller, view: &RequestView) -> Result<(), Failure> {
+    if view.state != RequestState::Recalled || !was_answered(view) {
+        return Ok(());
+    }
+
+    let request = OfRequest {
+        jurisdiction: view.request.jurisdiction,
+        request: view.id,
+    };
+    let history = events(&caller.cluster, request, &Signers::default())
+        .await
+        .or_fail("could not find out why the request was recalled")?;
+    if shows_withdrawal(&history) {
+        return Err(Failure::refused(
+            "no letter was written",
+            "the authority has withdrawn the order after its records were released",
+            "a withdrawn order needs no further answer",
+        ));
+    }
     Ok(())
 }

@@ -1,13 +1,14 @@
 //! The tasks of a case that are done elsewhere: on another part, or on a page of their own.
 
-use bailiwick_api::desk::OfRequest;
+use bailiwick_api::desk::{OfRequest, Pending, RequestDetail};
 use bailiwick_casework::tasks::{CaseTask, CaseTasks, Duty};
 
 use super::parts::part_name;
-use crate::pages::desk::sheet::Link;
+use crate::pages::desk::sheet::{Link, link};
 use crate::pages::desk::tasks::task_link;
 use crate::pages::standing::{NextStep, Reader};
 use crate::visit::Visit;
+use crate::words::office::retractions::TO_CORRECT;
 
 /// Returns a link for each task that the visitor can do, and for which the page has no form. `part`
 /// is the request whose forms the page shows. Without one, it shows the order's form.
@@ -43,4 +44,20 @@ pub(super) fn links(visit: &Visit, case: &CaseTasks, part: Option<OfRequest>) ->
         .filter(is_elsewhere)
         .filter_map(link)
         .collect()
+}
+
+/// Returns the link to the letter which says that the answer to `requests` may be wrong, if that is
+/// on the visitor's to-do list.
+pub(super) async fn correction(visit: &Visit, requests: &[RequestDetail]) -> Option<Link> {
+    if !visit.is_clerk() || requests.iter().all(|detail| detail.unsent != Some(false)) {
+        return None;
+    }
+
+    let pending: Pending = visit.optional(visit.get("/v1/pending").await)?;
+    let task = pending
+        .corrections
+        .iter()
+        .find(|task| requests.iter().any(|detail| detail.id == task.request))?;
+    let path = format!("/corrections/{}/{}", task.jurisdiction, task.request);
+    Some(link(visit, &path, visit.say(TO_CORRECT)))
 }

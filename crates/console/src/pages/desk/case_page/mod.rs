@@ -422,7 +422,8 @@ async fn at_part(
         .into_iter()
         .chain(facts.takeover(visit, &requests))
         .collect();
-    let leads = tasks.map_or_else(Vec::new, |tasks| leads::links(visit, tasks, Some(of)));
+    let mut leads = tasks.map_or_else(Vec::new, |tasks| leads::links(visit, tasks, Some(of)));
+    leads.extend(Box::pin(leads::correction(visit, &requests)).await);
     let next = match tasks.and_then(|tasks| next::first_task(tasks, of, &part)) {
         _ if facts.has_obstacle() => Next::Obstacle,
         _ if missing.is_some() => Next::Entry,

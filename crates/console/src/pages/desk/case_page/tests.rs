@@ -390,6 +390,66 @@ async fn two_orders_of_one_arrival_get_no_common_letter() {
 }
 
 #[tokio::test]
+async fn an_order_that_was_withdrawn_after_its_answer_gets_no_refusal() {
+    use bailiwick_api::cases::{CaseEvent, CaseHistory};
+    use bailiwick_envelope::case::RecallReason;
+
+    for (reason, is_written) in [(RecallReason::WITHDRAWN, false), ("annulled", true)] {
+        let desk = Arc::new(Desk::default());
+        let world = World::at(&desk);
+        let ada = world.cookie();
+        let id = changed_case(&world, &ada, Status::Refused(Vec::new()), |case, _| {
+            case.requests[1].state = RequestState::Recalled;
+            case.requests[1].unsent = Some(false);
+        })
+        .await;
+
+        let mut recall = CaseEvent::new(clock::now(), "stopped", None);
+        recall.note = Some(reason.to_owned());
+        let mut history = CaseHistory::default();
+        history.events.push(recall);
+        *desk.history.lock().expect("unpoisoned") = Some(history);
+
+        let reply = world.get(&format!("/orders/{id}/answer"), &ada).await;
+        assert_eq!(reply.status.is_success(), is_written);
+        assert_eq!(reply.text.contains("has withdrawn this order"), !is_written);
+    }
+}
+
+#[tokio::test]
+async fn a_case_leads_to_the_letter_about_its_wrong_answer() {
+    use bailiwick_api::desk::Pending;
+
+    let desk = Arc::new(Desk::default());
+    let world = World::at(&desk);
+    let ada = world.cookie();
+    let mut sent = RequestDetail {
+        state: RequestState::Closed,
+        unsent: Some(false),
+        ..request()
+    };
+    sent.set_steps(&[]);
+    let own = sent.id;
+    *desk.changed.lock().expect("unpoisoned") = Some(sent);
+
+    for (wrong, is_due) in [(own, true), (REFUSED, false)] {
+        let mut view = bailiwick_testkit::views::view_about(&[]);
+        view.id = wrong;
+        let mut pending = Pending::default();
+        pending.corrections = vec![bailiwick_api::desk::CorrectionTask::new(
+            &view,
+            clock::now(),
+        )];
+        world.office.answer("/v1/pending", &pending);
+
+        let page = world.get(&path(own), &ada).await.text;
+        assert_eq!(page.contains("/corrections/"), is_due, "{page}");
+        let idle = Language::English.of(desk::NOTHING_TO_DO);
+        assert_eq!(page.contains(idle), !is_due, "{page}");
+    }
+}
+
+#[tokio::test]
 async fn the_history_has_the_earlier_version_and_the_holds() {
     let world = World::at(&Arc::default());
     let ada = world.cookie();
