@@ -473,10 +473,15 @@ impl Answer {
                 None
             };
         }
-        let has_account = |person: &Person| person.account.as_deref() == Some(called);
+
+        // Each letter case of a UUID is a subject, and a search leads to only one of them.
+        let spellings = self
+            .people
+            .iter()
+            .filter(|(_, person)| person.account.as_deref() == Some(called));
         self.people
             .get_key_value(self.aliases.get(called).map_or(called, String::as_str))
-            .or_else(|| self.people.iter().find(|(_, person)| has_account(person)))
+            .or_else(|| spellings.min_by_key(|(_, person)| person.found_by.is_none()))
     }
 
     /// Fills in a record's account, and the phone number or IP address by which its subject was

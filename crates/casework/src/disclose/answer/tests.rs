@@ -268,6 +268,25 @@ fn saved_records_keep_their_link_whichever_pseudonym_had_the_accounts_id() {
     }
 }
 
+#[test]
+fn a_named_account_keeps_the_link_of_its_other_letter_case() {
+    let folder = tempfile::tempdir().unwrap();
+    let profile = profile(folder.path());
+    let spellings = [1, 2].map(|byte| SubjectPseudonym([byte; 16]));
+    let view = view_about(&spellings);
+
+    for found in spellings {
+        let mut note = CoverNote::default();
+        for subject in spellings {
+            note.people.entry(subject).or_default().account = Some("zoe".to_owned());
+        }
+        note.people.entry(found).or_default().found_by = Some(NUMBER.to_owned());
+
+        let answer = Answer::with_note(&profile, &view, &AnswerOptions::default(), note).unwrap();
+        assert!(answer.is_found_by_number("zoe"));
+    }
+}
+
 const SHARED: &str = "192.0.2.7";
 const NUMBER: &str = "+491713920078";
 
