@@ -330,6 +330,8 @@ features! {
     /// The report counts only the disclosure of an order's further part. A request for the last
     /// address has a category that does not depend on its windows.
     OrdersCountedOnce = 22,
+    /// A request gets the doubtful ending of a number that has certainly ended before its period.
+    DoubtsOfEndedNumbers = 22,
     /// A retraction is entered with its numbers of records and endings, and a group counts its
     /// endings by the hour of their arrival.
     RetractionSizes = 22,

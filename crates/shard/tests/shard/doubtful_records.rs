@@ -18,6 +18,7 @@ use crate::numbers::{ago, enter_scope, ready, selected, spans, window};
 use crate::retention::{kept, sweep};
 use crate::searches;
 use crate::thefts::declare;
+use crate::unconfirmed::keeping;
 use crate::world::*;
 
 fn confirm(world: &mut World, number: u8, days: u32) {
@@ -59,6 +60,21 @@ fn after_theft() -> World {
     );
     world.wait(120);
     world
+}
+
+#[test]
+fn a_number_that_may_be_selected_despite_its_end_keeps_its_doubtful_ending() {
+    let mut world = ready();
+    confirm(&mut world, 1, 20);
+    let at = EventTime::new(ago(15), Rank::NONE);
+    let waiting = vec![Ending::new(subject(1), at, EndingKind::AnyNumber)];
+    world.by("edge-1", keeping(&world, waiting));
+    end(&mut world, 10);
+
+    let (request, _) = enter_scope(&world, window(6, 5));
+    let doubts = query::doubtful_endings(&world.store, &request).unwrap();
+    let found = Vec::from_iter(doubts.iter().map(|doubt| (doubt.minute, doubt.ended_by)));
+    assert_eq!(found, [(ago(15), Some(ago(10)))]);
 }
 
 #[test]

@@ -14,7 +14,7 @@ use bailiwick_envelope::selection::RecordPosition;
 use bailiwick_types::store::{ReadStore, StoreError};
 use bailiwick_types::{Category, Minute, RecordId, SubjectPseudonym};
 
-use super::doubtful_records::SortedRecords;
+use super::doubtful_records::{CarryRule, SortedRecords};
 use super::examined::ExaminedSessions;
 use super::history::{EndedBy, History, NumberRecord};
 use super::reports::{self, LAST_MINUTE, Thieves};
@@ -151,7 +151,16 @@ pub(crate) fn doubts(
     last: Minute,
 ) -> Result<Vec<DoubtfulEnding>, StoreError> {
     let records = SortedRecords::read(store, periods, &line.subject, last, None)?;
-    let carried = records.carried(History::carried, line.from)?;
+
+    // A request also selects a number whose end was reported only after its order.
+    let rule: CarryRule = if line.categories.contains(&Category::Phone)
+        && has_feature(store, Feature::DoubtsOfEndedNumbers)?
+    {
+        History::carried_despite_endings
+    } else {
+        History::carried
+    };
+    let carried = records.carried(rule, line.from)?;
     let concerned = carried.unwrap_or(line.from)..line.to;
     let stated = stated_spans(store, periods, &line.subject, last, SpanUse::Answer)?;
 
