@@ -54,7 +54,7 @@ fn follow_greeting(commands: &str) -> anyhow::Result<()> {
 
     let shown = String::from_utf8_lossy(&output.stdout);
     ensure!(
-        output.status.success() && shown.contains("+33612345678"),
+        output.status.success() && shown.contains("+12025550143"),
         "{shown}{}",
         String::from_utf8_lossy(&output.stderr)
     );

@@ -264,7 +264,8 @@ fn usage(layout: &Layout) -> String {
     let start = layout.ports().console_origin();
     let forum = court::jurisdiction();
     let log = public_log(layout);
-    let (jurisdiction, _, authority) = JURISDICTIONS[0];
+    // Only this jurisdiction's policy never demands an order.
+    let (jurisdiction, _, authority) = JURISDICTIONS[2];
     let reviewers: Vec<&str> = quorums(layout.committee())
         .map(|(_, _, person)| person)
         .collect();
@@ -284,7 +285,7 @@ To store a phone number and read it again, paste this into bash:
   curl --cacert "$DEV/tls/authority.pem" --cert "$DEV/tls/backend-1.pem" \
     --key "$DEV/tls/backend-1.key" -H 'content-type: application/json' \
     https://127.0.0.1:{edge}/v1/numbers -d '{{"numbers": [{{"account": "alice",
-    "residence": "{jurisdiction}", "number": "+33612345678", "since": "{since}"}}]}}'
+    "residence": "{jurisdiction}", "number": "+12025550143", "since": "{since}"}}]}}'
   as {INTAKE} request new --subject alice --kind phone --purpose identify --reference case-1 \
     --forum {jurisdiction} --authority {authority} --legal-basis 'an example' \
     --recipient "$DEV/keys/{RECIPIENT}.card.toml"

@@ -3,7 +3,6 @@
 
 use anyhow::{Context, ensure};
 use bailiwick_devcluster::layout::{BACKEND, INTAKE};
-use bailiwick_envelope::case::RecallReason;
 use bailiwick_tests::development::Development;
 use serde_json::json;
 
@@ -57,10 +56,11 @@ impl Story<'_> {
         let shown = said(["--profile", &profile, "request", "show", id]).await?;
         ensure!(shown["state"] == "recalled", "{shown}");
 
+        // The clerk has chosen German in the step before.
         self.browser.open(&request).await?;
         let page = self.browser.find("main").await?.text().await?;
-        let is_final =
-            page.contains(RecallReason::WITHDRAWN) && !page.contains("before its answer");
+        let is_final = page.contains("die Behörde hat die Anordnung zurückgenommen")
+            && !page.contains("bevor die Antwort versandt wurde");
         ensure!(is_final, "{page}");
         Ok(())
     }
