@@ -55,7 +55,8 @@ def check_departed_reviewers(reader: Reader) -> None:
         scrapes = "".join(hosts[name].run("curl --silent http://127.0.0.1:7421/metrics")[1] for name in follow.VAULTS)
         return re.findall(r"^bailiwick_jurisdiction_answers_orders\S* (\d)", scrapes, re.MULTILINE)
 
-    run(reader, "backend-1", "bailiwick record put --account bob --residence FR --address 9.9.9.9 --at $(date -u +%FT%TZ)")
+    login = "--account bob --residence FR --address 9.9.9.9 --at $(date -u +%FT%TZ)"
+    run(reader, "backend-1", f"bailiwick record put {login}")
     wait_for(lambda: metric() == ["1"], "the metric says that a sound cluster answers no orders")
 
     for person, approver in zip(["fay", "finn"], LOST, strict=True):
