@@ -56,7 +56,7 @@ pub enum OrderPart {
      the order twice. Enter it again once {jurisdiction} answers"
 )]
 #[non_exhaustive]
-pub struct Unreached {
+pub struct SilentJurisdiction {
     /// A jurisdiction that has refused a call, or has not answered in time.
     pub jurisdiction: Jurisdiction,
 }
@@ -184,14 +184,14 @@ fn is_mixed(ordered: &OrderScope) -> bool {
 /// vault runs a release that cannot count so.
 ///
 /// # Errors
-/// Returns [`Unreached`] after it has done what it could.
+/// Returns [`SilentJurisdiction`] after it has done what it could.
 pub fn count_once<'a>(
     cluster: &'a Cluster,
     entered: &'a OrderPart,
     ordered: Option<&'a OrderScope>,
     mut jurisdictions: Vec<Jurisdiction>,
     policies: Vec<&'a Policy>,
-) -> BoxFuture<'a, Result<(), Unreached>> {
+) -> BoxFuture<'a, Result<(), SilentJurisdiction>> {
     Box::pin(async move {
         let own = entered.jurisdiction();
         let is_own_hold = matches!(entered, OrderPart::Hold(_)) && entered.ticket().is_none();
@@ -222,8 +222,8 @@ pub fn count_once<'a>(
             match list {
                 Ok(Ok(found)) => parts.extend(found),
                 // This jurisdiction's own search may be the part that counts.
-                _ if jurisdiction == own => return Err(Unreached { jurisdiction }),
-                _ => result = Err(Unreached { jurisdiction }),
+                _ if jurisdiction == own => return Err(SilentJurisdiction { jurisdiction }),
+                _ => result = Err(SilentJurisdiction { jurisdiction }),
             }
         }
 
@@ -240,7 +240,7 @@ pub fn count_once<'a>(
         for (part, sent) in parts.iter().zip(join_all(notes).await) {
             if !matches!(sent, Ok(Ok(()))) {
                 let jurisdiction = part.jurisdiction();
-                result = Err(Unreached { jurisdiction });
+                result = Err(SilentJurisdiction { jurisdiction });
             }
         }
 
