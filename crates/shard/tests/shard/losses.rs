@@ -112,7 +112,7 @@ fn one_operator_declares_a_loss_and_only_two_can_shorten_or_withdraw_it() {
     let lost_since = |since: Option<Timestamp>| [Loss::new(since.unwrap(), until)];
     assert_eq!(losses(&world), lost_since(typed));
 
-    // An earlier start needs nobody else, and keeps the end.
+    // One operator alone can move the loss's start earlier, and its end stays.
     declare(&mut world, "olga", early);
     assert_eq!(losses(&world), lost_since(early));
 

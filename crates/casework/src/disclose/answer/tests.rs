@@ -940,7 +940,7 @@ fn a_result_rests_on_the_searched_minutes_of_each_address() {
     let mut answer =
         Answer::prepare(&profile(folder.path()), &view, &AnswerOptions::default()).unwrap();
 
-    // A phone number has led to the account, and the address to nobody.
+    // The search has found an account for the order's phone number, but none for its address.
     answer.is_found = true;
     answer.people = [(
         "found".to_owned(),

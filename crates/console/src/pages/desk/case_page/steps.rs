@@ -168,7 +168,7 @@ impl StepContext<'_> {
             Duty::Find => step.find_by_command(language, detail),
             Duty::Send => {
                 step.how = how(desk::SEND_ANSWER_HINT);
-                // The search has found nobody, and its result can still be shown.
+                // The clerk can still open the result of a search that has found nobody.
                 if detail.purpose == Purpose::Search && self.can_search {
                     step.search_button = Some(language.of(search::SHOW));
                 }
