@@ -89,13 +89,13 @@ impl Desk {
     /// (`post`), such as clerk.
     pub(super) fn reach(&self, caller: &Identity, post: Post) -> Result<Reach, Problem> {
         if caller.role != PERSON {
-            return Ok(Reach(None));
+            return Ok(Reach::EVERYWHERE);
         }
         Ok(Reach(Some(self.people.now()?.places(&caller.id, post))))
     }
 
     /// Returns the desk's jurisdictions in which the caller has the given job.
-    pub(super) fn places(
+    pub(super) fn jurisdictions_for(
         &self,
         caller: &Identity,
         post: Post,
@@ -184,6 +184,11 @@ impl Desk {
 
         failure.map_or(Ok(false), |error| Err(error.into()))
     }
+}
+
+/// Returns the refusal for a clerk who does not work in all jurisdictions of an order.
+pub(super) fn out_of_reach() -> Problem {
+    forbidden("the order has a request in a jurisdiction in which you are not a clerk")
 }
 
 pub(super) fn is_before_panel(view: &RequestView) -> bool {

@@ -16,13 +16,13 @@ use bailiwick_daemon::clock;
 use bailiwick_envelope::order::{ATTACHMENTS, ORIGINALS_BYTES};
 use bailiwick_envelope::sha256;
 use bailiwick_policy::Order;
-use bailiwick_service::access::forbidden;
 use bailiwick_service::http::{Call, Problem};
 use bailiwick_types::limits::{ORDER_BYTES, TEXT_BYTES};
 use bailiwick_types::{Digest, Jurisdiction, RequestId, Timestamp};
 use base64::prelude::{BASE64_STANDARD, Engine};
 
 use super::Desk;
+use super::access::out_of_reach;
 use super::inbox::{Inbox, not_saved, problem};
 
 /// The maximum number of arrivals that may be waiting to be entered.
@@ -129,7 +129,7 @@ impl Desk {
         detail
     }
 
-    fn arrival(&self, id: Digest) -> Result<ArrivalDetail, Problem> {
+    fn find_detail(&self, id: Digest) -> Result<ArrivalDetail, Problem> {
         Ok(self.detail(id, self.inbox.get(id).ok_or_else(no_such_arrival)?))
     }
 
@@ -202,7 +202,7 @@ pub(super) async fn add(
             tracing::warn!("the inbox is full, and refuses new orders: raise inbox_gib");
             problem(Refused::INBOX_FULL)
         })?;
-    desk.arrival(id)
+    desk.find_detail(id)
 }
 
 pub(super) async fn list(desk: Call<Desk>, _: Nothing) -> Result<ArrivalList, Problem> {
@@ -215,7 +215,7 @@ pub(super) async fn list(desk: Call<Desk>, _: Nothing) -> Result<ArrivalList, Pr
 }
 
 pub(super) async fn read(desk: Call<Desk>, asked: OfArrival) -> Result<ArrivalDetail, Problem> {
-    desk.arrival(asked.arrival)
+    desk.find_detail(asked.arrival)
 }
 
 pub(super) async fn note(
@@ -232,7 +232,7 @@ pub(super) async fn note(
         return Err(Problem::input("typed", "length", "more than 128 KiB"));
     }
     desk.change(asked.arrival, Change::Typed(notes)).await?;
-    desk.arrival(asked.arrival)
+    desk.find_detail(asked.arrival)
 }
 
 /// Corrects the time of an arrival. That is no longer possible once a request has been entered,
@@ -244,7 +244,7 @@ pub(super) async fn correct_time(
 ) -> Result<ArrivalDetail, Problem> {
     desk.change(asked.arrival, Change::Dated(time.received_at.0))
         .await?;
-    desk.arrival(asked.arrival)
+    desk.find_detail(asked.arrival)
 }
 
 pub(super) async fn close(
@@ -262,9 +262,7 @@ pub(super) async fn close(
             .any(|entry| is_foreign(entry.jurisdiction)))
         || case.planned().any(|step| is_foreign(step.jurisdiction))
     {
-        return Err(forbidden(
-            "the order has a request in a jurisdiction in which you are not a clerk",
-        ));
+        return Err(out_of_reach());
     }
 
     desk.change(asked.arrival, Change::Closed(desk.caller.id.clone()))

@@ -9,12 +9,11 @@ use bailiwick_api::cases::AssignedRequest;
 use bailiwick_api::desk::{Assignment, Handover, OfArrival, RequestDetail};
 use bailiwick_case::Change;
 use bailiwick_daemon::access::Post;
-use bailiwick_service::access::forbidden;
 use bailiwick_service::http::{Call, Problem};
 use bailiwick_types::{Digest, Name, RequestId};
 
 use super::Desk;
-use super::access::PERSON;
+use super::access::{PERSON, out_of_reach};
 use super::arrivals::no_such_arrival;
 
 impl Desk {
@@ -75,9 +74,7 @@ pub(super) async fn hand_over(
 ) -> Result<Assignment, Problem> {
     let clerks = desk.assignment(asked.arrival)?.clerks;
     if desk.caller.role == PERSON && !clerks.contains(&desk.caller.id) {
-        return Err(forbidden(
-            "the order has a request in a jurisdiction in which you are not a clerk",
-        ));
+        return Err(out_of_reach());
     }
     if handover.to.as_ref().is_some_and(|to| !clerks.contains(to)) {
         let reason = "this person is not a clerk in every jurisdiction of the case";

@@ -96,7 +96,6 @@ pub(super) async fn read_register(
         (None, Some(_)) => register::read_register_page(cluster, jurisdiction, None),
         (None, None) => register::read_register(cluster, jurisdiction),
     };
-
     let mut page = read.await?;
 
     // If more pages follow, this page's last authority begins the next one.

@@ -25,8 +25,12 @@ impl Desk {
         let lacks_validator = AssessedDisposition::Incomplete {
             rule: RuleId::R06 as u8,
         };
-        let mut assessments = view.case.iter().flat_map(|case| &case.assessments);
-        if assessments.any(|said| said.disposition == lacks_validator) {
+        let needs_validator = view
+            .case
+            .iter()
+            .flat_map(|case| &case.assessments)
+            .any(|assessment| assessment.disposition == lacks_validator);
+        if needs_validator {
             self.validator_contact(view.request.jurisdiction, view.id)
         } else {
             self.contact(view.request.forum, &view.request.authority)
@@ -66,7 +70,6 @@ pub(super) async fn plan(desk: Call<Desk>, asked: OfRequest) -> Result<CallPlan,
     let as_clerk = desk.reach(&desk.caller, Post::Clerk)?;
     let mut parts = desk.other_parts(asked);
     parts.retain(|(jurisdiction, _)| as_clerk.covers(*jurisdiction));
-
     let is_part = |request: RequestId| parts.iter().any(|part| part.1 == request);
 
     let queue = desk.office_queue().await?;

@@ -121,8 +121,8 @@ pub(super) async fn read_several(
     });
 
     let mut read = ReadRequests::default();
-    for some in wanted.chunks(PARALLEL_READS) {
-        let reads: Vec<_> = some
+    for batch in wanted.chunks(PARALLEL_READS) {
+        let reads: Vec<_> = batch
             .iter()
             .map(|asked| read_request(&desk.cluster, asked.jurisdiction, asked.request))
             .collect();

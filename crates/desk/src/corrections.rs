@@ -276,7 +276,7 @@ pub(super) async fn mark_sent(
     }
 
     // The letter also corrects the order's other requests, which have no task of their own.
-    let jurisdictions = desk.places(&desk.caller, Post::Clerk)?;
+    let jurisdictions = desk.jurisdictions_for(&desk.caller, Post::Clerk)?;
     let mut missing = Vec::new();
     let retractions = desk.read_retractions(&jurisdictions, &mut missing).await;
     let corrections = desk

@@ -85,7 +85,7 @@ pub(super) async fn enter(
 
     let mut steps = Vec::new();
     for call in &plan.requests {
-        steps.push(desk.step(call, caller, clerk)?);
+        steps.push(desk.plan_step(call, caller, clerk)?);
     }
 
     if steps.iter().any(|step| step.order != steps[0].order) {
@@ -115,7 +115,7 @@ pub(super) async fn enter(
     desk.change(id, Change::Planned(steps)).await?;
 
     // A colleague's steps for the same text go on too, but are not the caller's to see.
-    let mut outcomes = desk.service().go_on(id).await?;
+    let mut outcomes = desk.service().carry_out_plan(id).await?;
     outcomes
         .requests
         .retain(|outcome| jurisdictions.contains(&outcome.jurisdiction));
@@ -132,9 +132,9 @@ pub(super) async fn take_over(
     let caller = &*desk.caller;
     let _turn = desk.turns.wait_for(id).await;
     let case = own_case(&desk, id)?;
+
     let mut unsigned = Vec::new();
     let mut calls = Vec::new();
-
     let mut steps = Vec::new();
     for (jurisdiction, request) in case.due_requests().collect::<Vec<_>>() {
         let view = find_request(&desk.cluster, jurisdiction, request).await?;
@@ -157,7 +157,7 @@ pub(super) async fn take_over(
 
         // Earlier releases kept no calls, so the clerk then enters the order from its form.
         if let Some(call) = desk.read_call(id, kept_call(request)).await? {
-            steps.push(desk.step(&call, caller, None)?);
+            steps.push(desk.plan_step(&call, caller, None)?);
             calls.push(call);
         }
     }
@@ -186,11 +186,12 @@ pub(super) async fn take_over(
     )
     .await?;
 
-    desk.service().go_on(id).await
+    desk.service().carry_out_plan(id).await
 }
 
 impl Desk {
-    /// The desk may send a request long after the call, so this is asked each time.
+    /// Returns whether the caller may enter requests in a jurisdiction. The desk may send a request
+    /// long after the call, so it checks this each time.
     fn may_enter(&self, caller: &Identity, jurisdiction: Jurisdiction) -> Result<bool, Problem> {
         let is_caller = self.config.callers.contains(&caller.id);
         Ok(is_caller && self.reach(caller, Post::Clerk)?.covers(jurisdiction))
@@ -207,7 +208,7 @@ impl Desk {
         Ok(())
     }
 
-    fn step(
+    fn plan_step(
         &self,
         call: &PlannedRequest,
         by: &Identity,
@@ -253,8 +254,10 @@ impl Desk {
     ) -> Result<(), Problem> {
         let names: Vec<String> = steps.iter().map(|step| planned_call(step.call)).collect();
         self.in_inbox(move |inbox| {
-            let mut files = names.iter().zip(calls);
-            files.try_for_each(|(name, call)| inbox.write(id, name, &serde_json::to_vec(&call)?))
+            names
+                .iter()
+                .zip(calls)
+                .try_for_each(|(name, call)| inbox.write(id, name, &serde_json::to_vec(&call)?))
         })
         .await
     }
@@ -290,20 +293,20 @@ impl Desk {
 
     /// Carries out the plan of the case `id`, until only those jurisdictions remain that have just
     /// failed. The caller must have its turn.
-    async fn go_on(self: &Arc<Self>, id: Digest) -> Result<EntryOutcomes, Problem> {
+    async fn carry_out_plan(self: &Arc<Self>, id: Digest) -> Result<EntryOutcomes, Problem> {
         let mut requests = Vec::new();
         let mut silent = BTreeSet::new();
         loop {
             // A jurisdiction that has yet to stop a request gets no new one.
             let _ = self.stop_requests(id).await;
             let tick = Event::Case(id, Change::Tick);
-            let mut sending = Vec::new();
-
-            let mut has_traced = false;
-            for effect in self
+            let effects = self
                 .in_inbox(move |inbox| inbox.apply(tick, clock::now()))
-                .await?
-            {
+                .await?;
+
+            let mut sending = Vec::new();
+            let mut has_traced = false;
+            for effect in effects {
                 match effect {
                     Effect::Submit(step) if !silent.contains(&step.jurisdiction) => {
                         sending.push(self.send_step(id, step))
@@ -323,14 +326,13 @@ impl Desk {
             }
 
             for outcome in join_all(sending).await {
-                let outcome = outcome?;
-                silent.extend(
-                    outcome
-                        .iter()
-                        .filter(|outcome| outcome.is_pending())
-                        .map(|outcome| outcome.jurisdiction),
-                );
-                requests.extend(outcome);
+                let Some(outcome) = outcome? else {
+                    continue;
+                };
+                if outcome.is_pending() {
+                    silent.insert(outcome.jurisdiction);
+                }
+                requests.push(outcome);
             }
         }
 
@@ -442,13 +444,8 @@ impl Desk {
             return Ok(());
         };
 
-        for outcome in self
-            .go_on(id)
-            .await?
-            .requests
-            .iter()
-            .filter(|outcome| outcome.is_refused())
-        {
+        let outcomes = self.carry_out_plan(id).await?.requests;
+        for outcome in outcomes.iter().filter(|outcome| outcome.is_refused()) {
             let is_withdrawn = self
                 .inbox
                 .get(id)

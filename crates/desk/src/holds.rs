@@ -65,8 +65,8 @@ pub(super) async fn read(desk: Call<Desk>, asked: OfHold) -> Result<HoldDetail, 
 }
 
 pub(super) async fn list_cases(desk: Call<Desk>, _: Nothing) -> Result<HoldCases, Problem> {
-    let codes = desk.places(&desk.caller, Post::Clerk)?;
-    Ok(cases::list(&desk.cluster, &codes, Listing::All, cases::case).await)
+    let jurisdictions = desk.jurisdictions_for(&desk.caller, Post::Clerk)?;
+    Ok(cases::list(&desk.cluster, &jurisdictions, Listing::All, cases::case).await)
 }
 
 pub(super) async fn read_case(desk: Call<Desk>, asked: OfHold) -> Result<HoldCase, Problem> {
@@ -184,11 +184,11 @@ impl Desk {
             return Ok(());
         }
 
-        let places = self.places(caller, Post::Clerk)?;
+        let as_clerk = self.jurisdictions_for(caller, Post::Clerk)?;
         let keys: BTreeMap<_, _> = self
             .custodies
             .iter()
-            .filter(|(other, _)| **other != jurisdiction && places.contains(other))
+            .filter(|(other, _)| **other != jurisdiction && as_clerk.contains(other))
             .map(|(other, custody)| (*other, &custody.pseudonyms))
             .collect();
 
@@ -276,9 +276,9 @@ pub(super) async fn place_found(
     desk.home_shard(jurisdiction).await?;
     let (order, _) = read_order(&ask.searches.package)?;
     let key = &desk.custody(jurisdiction)?.pseudonyms;
-    let mut people = Vec::new();
-
     let searches = own_files(&desk.found_files(&ask.searches.found)?, jurisdiction)?;
+
+    let mut people = Vec::new();
     for file in &searches {
         for (_, result) in file.people_of(&order, key)? {
             let candidates = result.people.iter().chain(&result.rivals);
@@ -404,11 +404,13 @@ pub(super) async fn decide(
     let is_same = decision.statement.hold == asked.hold;
     check_signature(is_same, "signed.hold", decision.verify())?;
     let shard = desk.home_shard(asked.jurisdiction).await?;
+
     let known = holds::read_hold(&desk.cluster, asked.jurisdiction, asked.hold)
         .await?
         .ok_or_else(|| Problem::missing("hold", "no hold has this id"))?;
     let entered_by = &known.order.entered_by;
     desk.refuse_own_decision(asked.jurisdiction, &decision.reviewer, entered_by)?;
+
     let message = DecideHold { shard, decision };
     let decided = desk.cluster.send(shard, calls::DECIDE_HOLD, &message);
     Ok(hold(&decided.await?))

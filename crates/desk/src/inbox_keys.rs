@@ -101,7 +101,9 @@ impl InboxKeys {
     /// Adds the keys of a running inbox. The file no longer yields them if the desk's own keys have
     /// been replaced since it was written.
     pub(super) fn keep(&mut self, running: &[DecapsulationKey]) {
-        running.iter().for_each(|key| self.add(key.to_bytes()));
+        for key in running {
+            self.add(key.to_bytes());
+        }
     }
 
     fn open(&self, copy: &str) -> Option<Zeroizing<Vec<u8>>> {
@@ -123,6 +125,7 @@ impl InboxKeys {
         for seed in &self.seeds {
             seeds.extend_from_slice(seed.as_slice());
         }
+
         let mut copies = Vec::new();
         for key in &self.own {
             let to = key.encapsulation_key();
@@ -132,6 +135,7 @@ impl InboxKeys {
         if unreadable_arrivals > 0 {
             copies.extend_from_slice(&self.unopened);
         }
+
         files::replace(&self.path, &serde_json::to_vec(&copies)?)
             .with_context(|| format!("write {}", self.path.display()))
     }

@@ -32,8 +32,10 @@ fn is_owed(state: RequestState) -> bool {
 
 /// Returns whether a caseworker has stated that the request's order was withdrawn or annulled.
 fn has_lost_order(view: &RequestView) -> bool {
-    let mut statements = view.case.iter().flat_map(|case| &case.statements);
-    statements.any(|statement| matches!(statement.what, Stated::Withdrawn | Stated::Annulled))
+    view.case
+        .iter()
+        .flat_map(|case| &case.statements)
+        .any(|statement| matches!(statement.what, Stated::Withdrawn | Stated::Annulled))
 }
 
 impl LastViews {
@@ -80,6 +82,7 @@ impl LastViews {
                 self.note(inbox, request, view);
             }
         }
+
         let due = inbox.due_replies();
         let mut views = self.lock();
         views.retain(|request, _| due.contains(request) && !queue.contains(request));
@@ -97,7 +100,10 @@ impl LastViews {
     /// `view` is `None` if the request ended so long ago that the vaults have deleted it.
     fn note(&self, inbox: &Inbox, request: RequestKey, view: Option<RequestView>) {
         let change = match view {
-            Some(view) if is_owed(view.state) => return drop(self.lock().insert(request, view)),
+            Some(view) if is_owed(view.state) => {
+                self.lock().insert(request, view);
+                return;
+            }
             Some(view) if !has_lost_order(&view) => PartChange::TakenBack,
             _ => PartChange::Settled,
         };

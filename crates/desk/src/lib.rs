@@ -262,11 +262,11 @@ pub fn run(config: DeskConfig, stop: CancellationToken) -> BoxFuture<'static, an
             .transpose()?;
 
         // The background tasks are aborted when this set is dropped.
-        let mut beside = JoinSet::new();
+        let mut tasks = JoinSet::new();
         if let Some(section) = config.backup.clone() {
             let data = config.data.clone();
             let health = desk.backup.clone();
-            beside.spawn(backup::keep_writing(
+            tasks.spawn(backup::keep_writing(
                 section,
                 data,
                 desk.inbox.clone(),
@@ -278,8 +278,8 @@ pub fn run(config: DeskConfig, stop: CancellationToken) -> BoxFuture<'static, an
         desk.answer_console(routes.console.router(), stop.clone());
         let router = routes.programs.router();
         let current = Current::new(desk);
-        beside.spawn(reload::run(current.clone(), routes));
-        beside.spawn(reminders::watch(current.clone(), sender, metrics));
+        tasks.spawn(reload::run(current.clone(), routes));
+        tasks.spawn(reminders::watch(current.clone(), sender, metrics));
         mail::socket::serve(&current, stop.clone());
 
         if let Some(section) = config.notices.clone() {
@@ -289,7 +289,7 @@ pub fn run(config: DeskConfig, stop: CancellationToken) -> BoxFuture<'static, an
                 }
                 _ => None,
             };
-            beside.spawn(announcements::watch(current.clone(), section, webhook));
+            tasks.spawn(announcements::watch(current.clone(), section, webhook));
         }
 
         let listener = service::listen(&config.listen).await?;
@@ -403,8 +403,11 @@ impl Reporting for Desk {
     }
 
     fn warnings(&self) -> Vec<String> {
-        let lacks_backup = self.config.backup.is_none();
-        Vec::from_iter(lacks_backup.then(|| NO_DESK_BACKUP.to_owned()))
+        if self.config.backup.is_none() {
+            vec![NO_DESK_BACKUP.to_owned()]
+        } else {
+            Vec::new()
+        }
     }
 
     fn trust_comparison(&self) -> &TrustComparison {
@@ -442,8 +445,8 @@ impl Health for Desk {
 
         let backup = locks::lock(&self.backup).fault();
 
-        let mail = self.config.mail.iter();
-        self.source
+        let mut faults: Vec<String> = self
+            .source
             .fault()
             .into_iter()
             .chain(self.console.fault(Instant::now()))
@@ -454,7 +457,10 @@ impl Health for Desk {
             .chain(self.trust_comparison.faults())
             .chain(self.register.fault())
             .chain(without_leader)
-            .chain(mail.flat_map(|_| self.mailroom.faults(Instant::now())))
-            .collect()
+            .collect();
+        if self.config.mail.is_some() {
+            faults.extend(self.mailroom.faults(Instant::now()));
+        }
+        faults
     }
 }

@@ -22,12 +22,12 @@ use bailiwick_daemon::clock;
 use bailiwick_envelope::case::RequestView;
 use bailiwick_envelope::request::Purpose;
 use bailiwick_policy::Order;
-use bailiwick_service::access::forbidden;
 use bailiwick_service::http::{Call, Problem};
 use bailiwick_types::{Category, Digest, Identity, Jurisdiction};
 use futures::future::join_all;
 
 use super::Desk;
+use super::access::out_of_reach;
 use super::office::{HoldingsIn, look_up};
 use super::order_case::{covers, no_case};
 
@@ -65,8 +65,7 @@ impl EntryPlaces {
         let refusing = refusing_places(desk.policies.values().map(|file| &file.policy), view);
         let mut served = Vec::new();
         for jurisdiction in desk.custodies.keys() {
-            let shard = desk.home_shard(*jurisdiction).await;
-            if shard.is_ok() {
+            if desk.home_shard(*jurisdiction).await.is_ok() {
                 served.push(*jurisdiction);
             }
         }
@@ -172,11 +171,14 @@ struct Lookups<'a> {
 }
 
 impl<'a> Lookups<'a> {
-    fn of_case(case: &'a Case, order: &'a Order) -> Self {
+    fn for_case(case: &'a Case, order: &'a Order) -> Self {
         let versions = &case.mail.versions;
-        let requests = versions.missing.iter().filter(|(_, is_search)| !is_search);
-        let announced: BTreeSet<Jurisdiction> =
-            requests.map(|(jurisdiction, _)| *jurisdiction).collect();
+        let announced: BTreeSet<Jurisdiction> = versions
+            .missing
+            .iter()
+            .filter(|(_, is_search)| !is_search)
+            .map(|(jurisdiction, _)| *jurisdiction)
+            .collect();
         let entered = case.current_entries().map(|entry| entry.jurisdiction);
         Self {
             order,
@@ -279,7 +281,7 @@ impl Desk {
         let request = latest.request;
         let lookups = Lookups {
             silent,
-            ..Lookups::of_case(&case, &order)
+            ..Lookups::for_case(&case, &order)
         };
         let findings = self.make_lookups(caller, lookups, known).await;
         self.change(id, Change::LookedUp(request, findings)).await
@@ -352,9 +354,7 @@ pub(super) async fn settle(
     let id = asked.arrival;
     let case = desk.inbox.get(id).ok_or_else(no_case)?;
     if !covers(&desk.reach(&desk.caller, Post::Clerk)?, &case) {
-        return Err(forbidden(
-            "the order has a request in a jurisdiction in which you are not a clerk",
-        ));
+        return Err(out_of_reach());
     }
 
     // A jurisdiction with a request can be left out only if that was taken back.

@@ -42,15 +42,9 @@ use super::access::attributed;
 use super::others_requests::records_wait;
 
 pub(super) async fn office(desk: Call<Desk>, part: OfficePart) -> Result<OfficeDetail, Problem> {
-    let as_clerk = desk.reach(&desk.caller, Post::Clerk)?;
     Ok(OfficeDetail {
         name: desk.config.name.clone(),
-        jurisdictions: desk
-            .custodies
-            .keys()
-            .copied()
-            .filter(|jurisdiction| as_clerk.covers(*jurisdiction))
-            .collect(),
+        jurisdictions: desk.jurisdictions_for(&desk.caller, Post::Clerk)?,
         recipients: desk.recipients.keys().cloned().collect(),
         authorities: match part.titles {
             Some(false) => Vec::new(),

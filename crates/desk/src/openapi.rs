@@ -84,11 +84,13 @@ fn examples() -> Value {
 
 fn add_examples(paths: &mut Value) {
     let examples = examples();
-    let methods = paths.as_object_mut().into_iter().flatten();
-    for (_, operation) in methods
-        .filter_map(|(_, path)| path.as_object_mut())
+    let operations = paths
+        .as_object_mut()
+        .into_iter()
         .flatten()
-    {
+        .filter_map(|(_, path)| path.as_object_mut())
+        .flatten();
+    for (_, operation) in operations {
         let example = &examples[operation["operationId"].as_str().unwrap_or_default()];
         if let Some(body) = example.get("body") {
             operation["requestBody"]["content"][JSON]["example"] = body.clone();

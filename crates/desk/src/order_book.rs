@@ -108,8 +108,8 @@ impl Desk {
             unknown.retain(|request| self.inbox.part((jurisdiction, *request)).facts.is_none());
 
             let mut new = Vec::new();
-            for some in unknown.chunks(PARALLEL_READS) {
-                let reads: Vec<_> = some
+            for batch in unknown.chunks(PARALLEL_READS) {
+                let reads: Vec<_> = batch
                     .iter()
                     .map(|request| find_request(&self.cluster, jurisdiction, *request))
                     .collect();

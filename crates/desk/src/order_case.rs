@@ -19,12 +19,11 @@ use bailiwick_daemon::access::Post;
 use bailiwick_daemon::clock;
 use bailiwick_envelope::case::RequestView;
 use bailiwick_policy::{Order, Policy};
-use bailiwick_service::access::forbidden;
 use bailiwick_service::http::{Call, Problem};
 use bailiwick_types::{Digest, RequestId};
 
 use super::Desk;
-use super::access::Reach;
+use super::access::{Reach, out_of_reach};
 
 pub(super) fn no_case() -> Problem {
     Problem::missing(
@@ -207,9 +206,7 @@ pub(super) async fn outline(
     let case = desk.inbox.get(id).ok_or_else(no_case)?;
     let latest = case.current_entries().next_back().ok_or_else(no_case)?;
     if !covers(&desk.reach(&desk.caller, Post::Clerk)?, &case) {
-        return Err(forbidden(
-            "the order has a request in a jurisdiction in which you are not a clerk",
-        ));
+        return Err(out_of_reach());
     }
 
     let order = desk

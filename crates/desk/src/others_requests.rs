@@ -40,7 +40,7 @@ type ReadyRequests = BTreeMap<RequestId, Option<EnteredRequest>>;
 /// through this desk.
 #[derive(Default)]
 pub(super) struct OthersRequests {
-    seen: Mutex<BTreeMap<Jurisdiction, Scan>>,
+    scans: Mutex<BTreeMap<Jurisdiction, Scan>>,
 }
 
 /// The progress of the repeated scan through one jurisdiction's requests. If a request changes
@@ -49,14 +49,14 @@ pub(super) struct OthersRequests {
 struct Scan {
     /// All requests up to and including this one are finished, so each round of the scan through
     /// the jurisdiction's requests starts after it.
-    over: Option<RequestId>,
+    finished_up_to: Option<RequestId>,
     /// The last request that was listed, after which the next page starts.
     last: Option<RequestId>,
     /// The requests with records ready to open that the current round of the scan has found.
     found: ReadyRequests,
     /// The requests with records ready to open that the previous round of the scan found, and that
     /// the current round has not reached yet.
-    before: ReadyRequests,
+    previous: ReadyRequests,
 }
 
 /// Returns whether a request will never need to be shown to the clerks again.
@@ -87,7 +87,7 @@ impl Scan {
             .iter()
             .filter(|summary| is_shown(summary.state, summary.not_after, now))
             .map(|summary| summary.id)
-            .filter(|id| !self.found.contains_key(id) && !self.before.contains_key(id))
+            .filter(|id| !self.found.contains_key(id) && !self.previous.contains_key(id))
             .collect()
     }
 
@@ -95,7 +95,7 @@ impl Scan {
     /// could not be read is tried again in the next round.
     fn advance(&mut self, page: &RequestList, mut read: ReadyRequests, now: Timestamp) {
         for summary in &page.requests {
-            let known = [&mut self.found, &mut self.before, &mut read]
+            let known = [&mut self.found, &mut self.previous, &mut read]
                 .into_iter()
                 .find_map(|requests| requests.remove(&summary.id));
             if let Some(known) = known
@@ -103,8 +103,8 @@ impl Scan {
             {
                 self.found.insert(summary.id, known);
             }
-            if self.over == self.last && is_over(summary.state, summary.not_after, now) {
-                self.over = Some(summary.id);
+            if self.finished_up_to == self.last && is_over(summary.state, summary.not_after, now) {
+                self.finished_up_to = Some(summary.id);
             }
 
             self.last = Some(summary.id);
@@ -113,20 +113,20 @@ impl Scan {
         if !page.more {
             // The scan has reached the end of the jurisdiction's requests. Drop those that only the
             // previous round saw, because the vaults have deleted them.
-            self.before = std::mem::take(&mut self.found);
-            self.last = self.over;
+            self.previous = std::mem::take(&mut self.found);
+            self.last = self.finished_up_to;
         }
     }
 
     /// Returns the requests whose records are ready for one of this desk's recipients.
     fn to_open(&self) -> impl Iterator<Item = &EnteredRequest> {
-        self.found.values().chain(self.before.values()).flatten()
+        self.found.values().chain(self.previous.values()).flatten()
     }
 }
 
 impl OthersRequests {
     fn lock(&self) -> MutexGuard<'_, BTreeMap<Jurisdiction, Scan>> {
-        lock(&self.seen)
+        lock(&self.scans)
     }
 
     /// Returns the requests whose records are ready for one of the desk's recipients. It leaves out
@@ -191,8 +191,9 @@ async fn scan_next_page(desk: &Desk, jurisdiction: Jurisdiction) {
         }
     }
 
-    let mut seen = others.lock();
-    seen.entry(jurisdiction)
+    let mut scans = others.lock();
+    scans
+        .entry(jurisdiction)
         .or_default()
         .advance(&page, read, now);
 }

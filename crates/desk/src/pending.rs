@@ -42,8 +42,8 @@ fn notice_task(desk: &Desk, case: &CaseTasks) -> Option<NoticeTask> {
 
 /// A jurisdiction that does not answer is listed in `missing`.
 pub(super) async fn read(desk: Call<Desk>, _: Nothing) -> Result<Pending, Problem> {
-    let as_clerk = desk.places(&desk.caller, Post::Clerk)?;
-    let on_panel = desk.places(&desk.caller, Post::Panel)?;
+    let as_clerk = desk.jurisdictions_for(&desk.caller, Post::Clerk)?;
+    let on_panel = desk.jurisdictions_for(&desk.caller, Post::Panel)?;
     let mut pending = Pending::default();
     let urgent = cases::list(&desk.cluster, &as_clerk, Listing::Urgent, cases::case).await;
     pending.holds = urgent.holds;

@@ -11,7 +11,6 @@ use bailiwick_client::holds::read_holds;
 use bailiwick_daemon::access::Post;
 use bailiwick_daemon::clock;
 use bailiwick_envelope::preservation::HoldOrigin;
-use bailiwick_service::access::forbidden;
 use bailiwick_service::http::{Call, Problem};
 use bailiwick_threshold::pseudonym;
 use bailiwick_types::Digest;
@@ -19,6 +18,7 @@ use bailiwick_types::account::plain;
 use bailiwick_types::limits::SCOPE_LINES;
 
 use super::Desk;
+use super::access::out_of_reach;
 use super::arrivals::no_such_arrival;
 use super::order_case::covers;
 
@@ -60,9 +60,7 @@ pub(super) fn own_case(desk: &Call<Desk>, id: Digest) -> Result<Case, Problem> {
     if covers(&desk.reach(&desk.caller, Post::Clerk)?, &case) {
         return Ok(case);
     }
-    Err(forbidden(
-        "the order has a request in a jurisdiction in which you are not a clerk",
-    ))
+    Err(out_of_reach())
 }
 
 /// Says what the order's holds protect. A jurisdiction in which the caller is no clerk counts as
@@ -80,7 +78,7 @@ pub(super) async fn coverage(
         .inbox
         .get(parameters.arrival)
         .ok_or_else(no_such_arrival)?;
-    let as_clerk = desk.places(&desk.caller, Post::Clerk)?;
+    let as_clerk = desk.jurisdictions_for(&desk.caller, Post::Clerk)?;
     let mut subjects = vec![Vec::new(); asked.subjects.len()];
     for (jurisdiction, custody) in &desk.custodies {
         let mut holds = Vec::new();

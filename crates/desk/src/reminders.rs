@@ -184,17 +184,20 @@ fn due_reminders(
 ) -> Vec<Reminder> {
     let left = due.0.saturating_sub(now.0);
     let waited = now.0.saturating_sub(entry.received_at.0.0);
-    let mut within = section.due_within_hours.iter().copied();
     let deadline = match left {
         0 => Some((ReminderEvent::Overdue, 0)),
-        left => within
+        left => section
+            .due_within_hours
+            .iter()
+            .copied()
             .find(|hours| left <= u64::from(*hours) * HOUR)
             .map(|hours| (ReminderEvent::DueSoon, hours)),
     };
 
-    let is_waiting = waited >= u64::from(section.waited_hours) * HOUR;
-    let waits = is_waiting.then_some((ReminderEvent::Waiting, section.waited_hours));
-    let events = deadline.into_iter().chain(waits);
+    let mut events = Vec::from_iter(deadline);
+    if waited >= u64::from(section.waited_hours) * HOUR {
+        events.push((ReminderEvent::Waiting, section.waited_hours));
+    }
 
     let reminder = |(event, hours): (ReminderEvent, u32)| {
         let key = format!("{} {} {hours}", entry.id, event.as_str());
@@ -210,7 +213,7 @@ fn due_reminders(
         }
     };
 
-    events.map(reminder).collect()
+    events.into_iter().map(reminder).collect()
 }
 
 /// The configuration and state for sending reminders. Each case records those that were given.
@@ -260,9 +263,9 @@ pub(super) async fn watch(
         let section = sender.as_ref().map(|sender| &sender.section);
         let due = read_due_reminders(&current.get(), section, &metrics).await;
         match due {
-            Ok((reminders, whole)) => {
+            Ok((reminders, is_whole)) => {
                 if let Some(sender) = &mut sender {
-                    sender.send_new(reminders, whole, &metrics).await;
+                    sender.send_new(reminders, is_whole, &metrics).await;
                 }
             }
             Err(error) => tracing::warn!(%error, "the queue was not read"),
@@ -280,7 +283,7 @@ async fn read_due_reminders(
     metrics: &ReminderMetrics,
 ) -> Result<(Vec<Reminder>, bool), CallFailure> {
     let mut reminders = Vec::new();
-    let mut whole = true;
+    let mut is_whole = true;
     let now = clock::now();
     let mut ask = QueueAsk {
         limit: QUEUE_PAGE,
@@ -300,21 +303,26 @@ async fn read_due_reminders(
             }
         }
 
-        whole &= page.missing.is_empty();
+        is_whole &= page.missing.is_empty();
         metrics.open.set(i64::from(page.open));
         metrics.overdue.set(i64::from(page.overdue));
 
         match page.next {
             Some(next) if section.is_some() => ask.after = Some(next),
-            _ => return Ok((reminders, whole)),
+            _ => return Ok((reminders, is_whole)),
         }
     }
 }
 
 impl Reminders {
-    /// Sends the reminders that have not been sent before. If `whole` is true, `reminders` covers
-    /// every jurisdiction, so the ids of sent reminders that are not in it can be forgotten.
-    async fn send_new(&mut self, reminders: Vec<Reminder>, whole: bool, metrics: &ReminderMetrics) {
+    /// Sends the reminders that have not been sent before. If `is_whole` is true, `reminders`
+    /// covers every jurisdiction, so the ids of sent reminders that are not in it can be forgotten.
+    async fn send_new(
+        &mut self,
+        reminders: Vec<Reminder>,
+        is_whole: bool,
+        metrics: &ReminderMetrics,
+    ) {
         for reminder in &reminders {
             let request = (reminder.jurisdiction, reminder.request);
             if self.inbox.part(request).reminders.contains(&reminder.id) {
@@ -322,7 +330,7 @@ impl Reminders {
             }
 
             if !self.unrecorded.contains(&reminder.id) {
-                match delivered(&self.webhook, reminder, metrics).await {
+                match deliver(&self.webhook, reminder, metrics).await {
                     DeliveryOutcome::Taken => {}
                     DeliveryOutcome::Rejected => continue,
                     DeliveryOutcome::Unanswered => return,
@@ -334,7 +342,7 @@ impl Reminders {
             }
         }
 
-        if whole && let Err(error) = self.forget_others(&reminders) {
+        if is_whole && let Err(error) = self.forget_others(&reminders) {
             tracing::warn!(%error, "cannot forget the reminders that no longer apply");
         }
     }
@@ -384,7 +392,7 @@ fn is_rejection(status: StatusCode) -> bool {
 
 /// Posts a reminder until it is accepted or rejected, or the attempts run out. The pause grows
 /// after each failure.
-async fn delivered(
+async fn deliver(
     webhook: &Webhook,
     reminder: &Reminder,
     metrics: &ReminderMetrics,

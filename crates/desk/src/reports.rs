@@ -14,14 +14,14 @@ pub(super) async fn build(desk: Call<Desk>, asked: OfQuarter) -> Result<QuarterR
     let period: Quarter = asked.quarter.parse().map_err(|_| {
         Problem::input("quarter", "malformed", "expected a quarter such as 2026-Q4")
     })?;
-    let own = desk.places(&desk.caller, Post::Clerk)?;
+    let as_clerk = desk.jurisdictions_for(&desk.caller, Post::Clerk)?;
     let trust = &desk.trust;
     let mut report = QuarterReport::default();
 
     let mut openings = Vec::new();
     for known in &trust.jurisdictions {
         let jurisdiction = known.jurisdiction;
-        let opened = if own.contains(&jurisdiction) {
+        let opened = if as_clerk.contains(&jurisdiction) {
             opened_in(&desk.cluster, trust, jurisdiction, period)
                 .await
                 .map_err(report_problem)?

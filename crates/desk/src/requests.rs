@@ -161,6 +161,7 @@ pub(super) async fn withdraw(
         let reason = "outside 1 to 1,024 bytes";
         return Err(Problem::input("reason", "length", reason));
     }
+
     let intake = Intake::new(desk.cluster.clone());
     let jurisdiction = asked.jurisdiction;
     let request = asked.request;
@@ -181,6 +182,7 @@ pub(super) async fn decide(
     let known = read_request(&desk.cluster, asked.jurisdiction, asked.request).await?;
     let entered_by = &known.request.entered_by;
     desk.refuse_own_decision(asked.jurisdiction, &approval.reviewer, entered_by)?;
+
     let message = Decide { shard, approval };
     let decided = desk.cluster.send(shard, calls::DECIDE, &message);
     Ok(views::detail(&decided.await?))
@@ -227,6 +229,7 @@ pub(super) async fn decide_panel(
     check_signed(asked.request, decision.request, decision.verify())?;
     desk.check_panel_decision(asked.jurisdiction, &decision)?;
     let shard = desk.home_shard(asked.jurisdiction).await?;
+
     let message = DecidePanel { shard, decision };
     let decided = desk.cluster.send(shard, calls::DECIDE_PANEL, &message);
     Ok(views::detail(&decided.await?))

@@ -38,13 +38,17 @@ impl Desk {
         &self,
         jurisdiction: Jurisdiction,
     ) -> impl Iterator<Item = &Caseworker> {
-        let trust = self.trust.jurisdiction(jurisdiction);
-        trust.into_iter().flat_map(|trust| &trust.caseworkers)
+        self.trust
+            .jurisdiction(jurisdiction)
+            .into_iter()
+            .flat_map(|trust| &trust.caseworkers)
     }
 
     fn panel(&self, jurisdiction: Jurisdiction) -> impl Iterator<Item = &PanelMember> {
-        let trust = self.trust.jurisdiction(jurisdiction);
-        trust.into_iter().flat_map(|trust| &trust.panel)
+        self.trust
+            .jurisdiction(jurisdiction)
+            .into_iter()
+            .flat_map(|trust| &trust.panel)
     }
 
     /// Returns whether every vault accepts passkey signatures on statements and rights panel

@@ -20,6 +20,7 @@ fn check(wanted: &WantedYear, now: Timestamp) -> Result<(), Problem> {
         let reason = format!("expected a year from {first_year} to {this_year}");
         return Err(Problem::input("year", "range", &reason));
     }
+
     let service = wanted.service.trim();
     if !(1..=MAX_SERVICE_CHARS).contains(&service.chars().count())
         || service.contains(char::is_control)
@@ -64,7 +65,7 @@ pub(super) async fn build(
     check(&wanted, now)?;
     let year = wanted.year;
     let year_of = |at: Timestamp| Quarter::of(at).year();
-    let as_clerk = desk.places(&desk.caller, Post::Clerk)?;
+    let as_clerk = desk.jurisdictions_for(&desk.caller, Post::Clerk)?;
 
     // A jurisdiction that has left the cluster has its orders only in the inbox.
     let served = desk.cluster.describe().await?.jurisdictions();

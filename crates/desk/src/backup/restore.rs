@@ -1,4 +1,4 @@
-//! Reads a desk's backup, and adds to a data folder what that lacks.
+//! Reads a desk's backup, and adds the missing cases to a data folder.
 
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
@@ -171,8 +171,8 @@ impl DeskBackup {
         let days = days(folder).with_context(|| format!("cannot read {}", folder.display()))?;
         let is_chosen = day.is_some();
         let last_day = day.unwrap_or_else(|| day_of(now));
-        let mut newest: Option<StateFile> = None;
 
+        let mut newest: Option<StateFile> = None;
         let mut skipped = Vec::new();
         for name in days.iter().rev().filter(|name| **name <= last_day) {
             let mut copies = Vec::new();

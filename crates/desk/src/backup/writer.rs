@@ -149,6 +149,7 @@ impl Writer {
             "{} is a key of the vaults: make one for the desk, without --region",
             self.section.key.display()
         );
+
         let folder = self.section.folder.clone();
         self.claim_folder()
             .and_then(|()| self.expire(now))
@@ -169,12 +170,14 @@ impl Writer {
             );
             return Ok(());
         }
+
         let id = own.unwrap_or_else(|| hex::encode(bailiwick_random::bytes::<16>()).into_bytes());
         files::replace(&own_path, &id)?;
         Ok(files::replace(&owner_path, &id)?)
     }
 
-    /// The newest sound copy and all later ones stay, however old they are.
+    /// Deletes the expired copies. The newest sound copy and all later ones stay, however old they
+    /// are.
     fn expire(&self, now: Timestamp) -> anyhow::Result<()> {
         let folder = &self.section.folder;
         let last_expired = day_of(now.minus(DAY * u32::from(self.section.keep_days)));

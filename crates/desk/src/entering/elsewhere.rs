@@ -43,8 +43,8 @@ pub(super) struct PartSearch {
 
 impl Desk {
     /// Returns the lead of an order with accounts, unless `view` is there, or its case has or
-    /// expects a request there. A search needs no such check, because the order lacks every allowed
-    /// one.
+    /// expects a request there. A search needs no such check, because every allowed search counts
+    /// as missing until it is entered.
     pub(super) async fn missing_lead(
         &self,
         order: &Order,
@@ -54,8 +54,8 @@ impl Desk {
         let lead = self.leads().await.ok()?.of_order(order)?;
         let is_entered = lead == view.request.jurisdiction
             || case.is_some_and(|case| {
-                let mut entries = case.current_entries();
-                entries.any(|entry| entry.jurisdiction == lead && !entry.is_search)
+                case.current_entries()
+                    .any(|entry| entry.jurisdiction == lead && !entry.is_search)
                     || case.mail.versions.missing.contains(&(lead, false))
             });
         let accounts = Demand::disclosure(order.forum, &order.scope.subjects).accounts;

@@ -114,9 +114,11 @@ struct CheckedEntry<'a> {
 
 impl CheckedEntry<'_> {
     fn typed_subjects(&self) -> &str {
-        let mut typed = self.case.iter().flat_map(|case| &case.notes.typed);
-        let field = typed.find(|field| field.name == TYPED_SUBJECTS);
-        field.map_or("", |field| field.value.as_str())
+        self.case
+            .iter()
+            .flat_map(|case| &case.notes.typed)
+            .find(|field| field.name == TYPED_SUBJECTS)
+            .map_or("", |field| field.value.as_str())
     }
 
     /// Returns the warnings about the case. They depend only on what is stored, so a call that
@@ -506,7 +508,6 @@ impl Desk {
         let view = &sent.submission.view;
         let request = (parameters.jurisdiction, view.id);
         let arrival = parameters.arrival;
-
         let is_empty = view.selection.count == 0;
 
         // An entry that is interrupted during its look-ups must not leave a final denial.

@@ -106,6 +106,7 @@ impl Inbox {
     fn store(&self, cases: &mut Cases, id: Digest, case: Case) -> io::Result<()> {
         let unread_in = case.unread_in();
         let before = cases.get(id).map(Case::unread_in);
+
         self.mark_unread(id, &unread_in)?;
         self.write(id, CASE, &serde_json::to_vec(&case)?)?;
         cases.insert(id, case);
@@ -113,6 +114,8 @@ impl Inbox {
         if before.is_none() {
             self.note_growth(cases);
         }
+
+        // A mark is removed only after the case has been saved, so that a crash cannot lose one.
         before
             .iter()
             .flatten()
@@ -160,11 +163,13 @@ impl Inbox {
 
     fn delete(&self, cases: &mut Cases, id: Digest) -> io::Result<()> {
         self.write_header(cases.count().saturating_sub(1))?;
+
         // After these two steps, the next start deletes the rest.
         self.mark_unwanted(id)?;
         self.remove_file(id, CASE)?;
         cases.remove(id);
         self.changed().cases.insert(id);
+
         let folder = self.folder.join(id.to_string());
         for entry in std::fs::read_dir(&folder)? {
             let entry = entry?;

@@ -15,7 +15,8 @@ use serde::{Deserialize, Serialize};
 use super::parts::PARTS;
 use super::{CASE, Inbox, OWN_ID, UNREAD, UNWANTED, checked, compat};
 
-/// The name of the [`Header`]. It is beside the inbox's folder, so that it shows the loss of that.
+/// The name of the [`Header`]. It lies beside the inbox's folder, so that the desk notices if
+/// that folder is lost.
 pub(super) const HEADER: &str = "inbox-header";
 /// The newest version of the inbox's format. Version 1 had no header and no parts, and version 2 no
 /// plans, comments or readings.
@@ -171,8 +172,8 @@ impl Inbox {
 
         // Earlier releases wrote no marks.
         self.mark_unread(id, &case.unread_in())?;
-        let originals = 0..case.files.len();
-        let sizes: Vec<u64> = originals
+
+        let sizes: Vec<u64> = (0..case.files.len())
             .filter_map(|number| self.folder.join(format!("{id}/{number}")).metadata().ok())
             .map(|file| file.len())
             .collect();
@@ -187,14 +188,14 @@ impl Inbox {
 
         // While this case could not be read, another arrival of its order may have got the same
         // part.
-        let twice: Vec<_> = case
+        let duplicates: Vec<_> = case
             .parts
             .extract_if(.., |request, _| contents.held(*request).is_some())
             .collect();
         contents.insert(id, case);
         drop(contents);
 
-        twice
+        duplicates
             .iter()
             .try_for_each(|(request, part)| self.merge_part(*request, part))
     }
@@ -240,13 +241,14 @@ impl Inbox {
     /// Returns the faults for the desk's health.
     pub(crate) fn faults(&self) -> Vec<String> {
         let unreadable = self.unreadable;
-        let unreadable = (unreadable > 0).then(|| {
-            format!("{unreadable} arrivals in the inbox are damaged, or their key is gone")
-        });
-        unreadable
-            .into_iter()
-            .chain(checked::faults(&self.data))
-            .collect()
+        let mut faults = Vec::new();
+        if unreadable > 0 {
+            faults.push(format!(
+                "{unreadable} arrivals in the inbox are damaged, or their key is gone"
+            ));
+        }
+        faults.extend(checked::faults(&self.data));
+        faults
     }
 
     fn save_header(&self) -> io::Result<()> {

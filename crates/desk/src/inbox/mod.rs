@@ -67,7 +67,7 @@ pub(super) struct Inbox {
     /// before the desk's keys changed.
     keys: ArcSwap<Vec<DecapsulationKey>>,
     contents: Mutex<Cases>,
-    /// What the backup has yet to learn of.
+    /// The cases and parts that have changed since the backup last read them.
     changed: Mutex<ChangedIds>,
     /// The maximum size of all arrivals, including closed ones that are still kept.
     pub(super) max_bytes: u64,
@@ -138,6 +138,7 @@ impl Inbox {
             self.change(id, Change::Uploaded(received_at), clock::now())?;
             return Ok(Some(id));
         }
+
         let id = Digest(bailiwick_random::bytes());
         let has_room = self.insert(id, title, received_at, contents, MailRecord::default())?;
         Ok(has_room.then_some(id))

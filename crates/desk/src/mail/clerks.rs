@@ -28,7 +28,6 @@ use bailiwick_daemon::clock;
 use bailiwick_envelope::case::RequestView;
 use bailiwick_policy::vocabulary::{AuthorityStatus, EncryptionForm};
 use bailiwick_policy::{AuthorityEntry, Order, Register};
-use bailiwick_service::access::forbidden;
 use bailiwick_service::http::{Call, Problem};
 use bailiwick_types::{Digest, Jurisdiction, RequestId};
 use base64::prelude::{BASE64_STANDARD, Engine};
@@ -37,6 +36,7 @@ use super::logged_entry::{LoggedEntry, not_logged};
 use super::messages::check_reach;
 use super::outgoing::subject;
 use crate::Desk;
+use crate::access::out_of_reach;
 use crate::inbox::problem;
 use crate::letters::refusal;
 use crate::office::Completion;
@@ -95,6 +95,31 @@ pub(super) fn check_connected(desk: &Desk) -> Result<(), Problem> {
     desk.config.mail.as_ref().map(drop).ok_or_else(missing)
 }
 
+/// Refuses a further e-mail about a case that has reached [`MAX_DISPATCHES`].
+pub(super) fn check_dispatch_limit(case: &Case) -> Result<(), Problem> {
+    if case.mail.dispatches.len() >= MAX_DISPATCHES {
+        let reason = "the case has 100 e-mails already";
+        return Err(Problem::new(StatusCode::CONFLICT, "id", "length", reason));
+    }
+    Ok(())
+}
+
+/// Returns the refusal of an e-mail for which the clerk was not shown the register's address.
+pub(super) fn other_address() -> Problem {
+    let status = StatusCode::CONFLICT;
+    let reason = "it is not the address of an active authority in the desk's register";
+    Problem::new(status, "shown_address", "other_address", reason)
+}
+
+/// Returns a case's outgoing e-mails, including those that still wait or have failed.
+pub(super) fn sent_mail(case: Case) -> Vec<SentMail> {
+    case.mail
+        .dispatches
+        .into_iter()
+        .map(|dispatch| dispatch.mail)
+        .collect()
+}
+
 /// Returns whether an authority's entry is in effect in its own state or where its order was
 /// entered, and none of those jurisdictions has another.
 async fn is_logged(desk: &Desk, entry: &AuthorityEntry, case: &Case) -> Result<bool, Problem> {
@@ -106,24 +131,22 @@ async fn is_logged(desk: &Desk, entry: &AuthorityEntry, case: &Case) -> Result<b
     Ok(LoggedEntry::read(desk, entry, jurisdictions).await? == LoggedEntry::Equal)
 }
 
-/// Returns the arrival of a request, if the caller is a clerk wherever its order was entered.
-fn case_of(desk: &Call<Desk>, asked: OfRequest) -> Result<(Digest, Case), Problem> {
+/// Returns the case of a request, if the caller is a clerk wherever its order was entered.
+fn find_case(desk: &Call<Desk>, asked: OfRequest) -> Result<(Digest, Case), Problem> {
     check_connected(desk)?;
     let (id, case, _) = desk
         .inbox
         .of_request(asked.jurisdiction, asked.request)
         .ok_or_else(|| Problem::missing("request", "the desk's inbox does not have its order"))?;
     if !covers(&desk.reach(&desk.caller, Post::Clerk)?, &case) {
-        return Err(forbidden(
-            "the order has a request in a jurisdiction in which you are not a clerk",
-        ));
+        return Err(out_of_reach());
     }
     Ok((id, case))
 }
 
 /// Returns those of the `answered` requests that the authority may hear about. An e-mail about the
 /// others alone is refused, because its mere arrival would show that the order has a further part.
-async fn heard(
+async fn keep_heard(
     desk: &Desk,
     case: &Case,
     mut answered: Vec<RequestView>,
@@ -213,7 +236,7 @@ pub(crate) async fn passphrase(
 }
 
 pub(crate) async fn read(desk: Call<Desk>, asked: OfRequest) -> Result<CaseMail, Problem> {
-    let (id, case) = case_of(&desk, asked)?;
+    let (id, case) = find_case(&desk, asked)?;
     let register = desk.register.get();
     let authority = addressee(&register, &case)
         .filter(|entry| addresses(&entry.callback_contact).next().is_some());
@@ -231,12 +254,7 @@ pub(crate) async fn read(desk: Call<Desk>, asked: OfRequest) -> Result<CaseMail,
         contact: contact.to_owned(),
         is_unlogged,
         encryption: authority.map(|entry| register.encryption(&entry.name)),
-        sent: case
-            .mail
-            .dispatches
-            .into_iter()
-            .map(|dispatch| dispatch.mail)
-            .collect(),
+        sent: sent_mail(case),
         replies: desk
             .mailroom
             .items(|message| message.mail.reply_to == Some(id)),
@@ -268,7 +286,7 @@ async fn read_answered(
         }
         answered.push(view);
     }
-    Ok((completes, Box::pin(heard(desk, case, answered)).await?))
+    Ok((completes, Box::pin(keep_heard(desk, case, answered)).await?))
 }
 
 /// Writes the text of an e-mail, which only says what its attachment is.
@@ -300,10 +318,13 @@ pub(crate) async fn send(
     asked: OfRequest,
     new: NewMail,
 ) -> Result<Nothing, Problem> {
-    let conflict = |field, code, reason| Problem::new(StatusCode::CONFLICT, field, code, reason);
-    let (id, case) = case_of(&desk, asked)?;
-    let mut answered = new.requests.iter().chain([&asked.request]);
-    if answered.any(|request| case.mail.versions.is_replaced(*request)) {
+    let (id, case) = find_case(&desk, asked)?;
+    if new
+        .requests
+        .iter()
+        .chain([&asked.request])
+        .any(|request| case.mail.versions.is_replaced(*request))
+    {
         return Err(problem(Refused::ORDER_CHANGED));
     }
 
@@ -311,10 +332,7 @@ pub(crate) async fn send(
     let (authority, to) = addressee(&register, &case)
         .and_then(|entry| Some((entry, addresses(&entry.callback_contact).next()?)))
         .filter(|(_, to)| *to == new.shown_address)
-        .ok_or_else(|| {
-            let reason = "it is not the address of an active authority in the desk's register";
-            conflict("shown_address", "other_address", reason)
-        })?;
+        .ok_or_else(other_address)?;
     if !is_logged(&desk, authority, &case).await? {
         return Err(not_logged(authority));
     }
@@ -328,9 +346,7 @@ pub(crate) async fn send(
             Problem::input("file", "malformed", reason)
         })?;
 
-    if case.mail.dispatches.len() >= MAX_DISPATCHES {
-        return Err(conflict("id", "length", "the case has 100 e-mails already"));
-    }
+    check_dispatch_limit(&case)?;
 
     // The desk must know of a disclosure before a restore can lose it.
     desk.refresh_notice_of(asked).await;

@@ -263,9 +263,9 @@ impl Mailroom {
             .filter_map(|code| self.find_dispatch(|sent| sent.receipt == Some(*code)));
 
         let mut case = None;
-        for (arrival, dispatch) in confirmed {
-            self.advance(arrival, dispatch.mail.id, Delivery::Confirmed, now)?;
-            case = case.or(Some(arrival));
+        for (case_id, dispatch) in confirmed {
+            self.advance(case_id, dispatch.mail.id, Delivery::Confirmed, now)?;
+            case = case.or(Some(case_id));
         }
 
         let referred = mail
@@ -273,12 +273,12 @@ impl Mailroom {
             .iter()
             .find_map(|id| self.find_dispatch(|sent| sent.mail.id == *id));
         if mail.is_bounce
-            && let Some((arrival, dispatch)) = &referred
+            && let Some((case_id, dispatch)) = &referred
         {
-            self.advance(*arrival, dispatch.mail.id, Delivery::Bounced, now)?;
+            self.advance(*case_id, dispatch.mail.id, Delivery::Bounced, now)?;
         }
 
-        Ok(case.or(referred.map(|(arrival, _)| arrival)))
+        Ok(case.or(referred.map(|(case_id, _)| case_id)))
     }
 
     /// Returns whether an e-mail that anybody could have sent fits. It deletes discarded ones to
@@ -397,15 +397,21 @@ fn is_unchecked_copy(stored: &Case, files: &[Vec<u8>]) -> bool {
 impl State {
     fn may_acknowledge(&mut self, address: &str, is_registered: bool, now: Timestamp) -> bool {
         self.acknowledged.retain(|sent| now < sent.at.plus(HOUR));
-        let recent = self.acknowledged.iter();
-        let to_address = recent
-            .clone()
+
+        let to_address = self
+            .acknowledged
+            .iter()
             .filter(|sent| sent.address == address)
             .count();
         if is_registered {
             return to_address < ACKNOWLEDGEMENTS;
         }
-        let to_strangers = recent.filter(|sent| !sent.is_registered).count();
+
+        let to_strangers = self
+            .acknowledged
+            .iter()
+            .filter(|sent| !sent.is_registered)
+            .count();
         to_address < STRANGERS_ACKNOWLEDGEMENTS && to_strangers < ACKNOWLEDGEMENTS
     }
 }

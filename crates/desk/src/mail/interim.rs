@@ -23,15 +23,11 @@ use bailiwick_service::http::{Call, Problem};
 use bailiwick_types::{Digest, Name};
 use base64::prelude::{BASE64_STANDARD, Engine};
 
-use super::clerks::{LETTER, MAX_DISPATCHES, check_connected};
+use super::clerks::{LETTER, check_connected, check_dispatch_limit, other_address, sent_mail};
 use super::logged_entry::{LoggedEntry, not_logged};
 use super::outgoing::subject;
 use crate::Desk;
 use crate::preservations::own_case;
-
-fn conflict(field: &str, code: &'static str, reason: &str) -> Problem {
-    Problem::new(StatusCode::CONFLICT, field, code, reason)
-}
 
 /// Returns the address and the language of an active authority.
 fn addressee<'a>(register: &'a Register, authority: &Name) -> Option<(&'a str, Language)> {
@@ -55,15 +51,17 @@ async fn is_logged(desk: &Desk, entry: &AuthorityEntry, case: &Case) -> Result<b
 
 /// Returns an arrival that has no request, or is a preservation. The letters of any other belong to
 /// its requests.
-fn unentered(desk: &Call<Desk>, id: Digest) -> Result<Case, Problem> {
+fn unentered_case(desk: &Call<Desk>, id: Digest) -> Result<Case, Problem> {
     let case = own_case(desk, id)?;
     if case.entries.is_empty() || case.notes.preservation {
         return Ok(case);
     }
-    Err(conflict(
+    let reason = "the order has been entered";
+    Err(Problem::new(
+        StatusCode::CONFLICT,
         "arrival",
         "conflict",
-        "the order has been entered",
+        reason,
     ))
 }
 
@@ -75,10 +73,7 @@ pub(super) fn check(
 ) -> Result<(Language, Vec<u8>), Problem> {
     let (_, language) = addressee(register, authority)
         .filter(|(to, _)| *to == new.shown_address)
-        .ok_or_else(|| {
-            let reason = "it is not the address of an active authority in the desk's register";
-            conflict("shown_address", "other_address", reason)
-        })?;
+        .ok_or_else(other_address)?;
     BASE64_STANDARD
         .decode(&new.file)
         .ok()
@@ -88,7 +83,7 @@ pub(super) fn check(
 }
 
 pub(crate) async fn read(desk: Call<Desk>, asked: OfArrivalLetter) -> Result<Stationery, Problem> {
-    let case = unentered(&desk, asked.arrival)?;
+    let case = unentered_case(&desk, asked.arrival)?;
     let register = desk.register.get();
 
     // The page also offers a hold and a download, so it must not fail with one jurisdiction's
@@ -108,12 +103,7 @@ pub(crate) async fn read(desk: Call<Desk>, asked: OfArrivalLetter) -> Result<Sta
         } else {
             None
         },
-        sent: case
-            .mail
-            .dispatches
-            .into_iter()
-            .map(|dispatch| dispatch.mail)
-            .collect(),
+        sent: sent_mail(case),
     })
 }
 
@@ -123,10 +113,8 @@ pub(crate) async fn send(
     new: NewMail,
 ) -> Result<Nothing, Problem> {
     check_connected(&desk)?;
-    let case = unentered(&desk, asked.arrival)?;
-    if case.mail.dispatches.len() >= MAX_DISPATCHES {
-        return Err(conflict("id", "length", "the case has 100 e-mails already"));
-    }
+    let case = unentered_case(&desk, asked.arrival)?;
+    check_dispatch_limit(&case)?;
 
     let register = desk.register.get();
     let (language, file) = check(&register, &asked.authority, &new)?;

@@ -13,13 +13,12 @@ use bailiwick_daemon::clock;
 use bailiwick_envelope::order::ORIGINALS_BYTES;
 use bailiwick_envelope::sha256;
 use bailiwick_intake::superseded;
-use bailiwick_service::access::forbidden;
 use bailiwick_service::http::{Call, Problem};
 use bailiwick_types::{Digest, Timestamp};
 
 use super::Mailroom;
 use crate::Desk;
-use crate::access::Reach;
+use crate::access::{Reach, out_of_reach};
 use crate::arrivals::no_such_arrival;
 use crate::inbox::{Inbox, problem};
 use crate::locks::lock;
@@ -110,9 +109,7 @@ pub(super) fn check_reach(
     if cases.all(|case| covers(&reach, &case)) {
         return Ok(());
     }
-    Err(forbidden(
-        "the order has a request in a jurisdiction in which you are not a clerk",
-    ))
+    Err(out_of_reach())
 }
 
 pub(crate) async fn read(desk: Call<Desk>, asked: OfArrival) -> Result<Conversation, Problem> {

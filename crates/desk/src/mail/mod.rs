@@ -94,9 +94,14 @@ impl Mailroom {
         let (failed, _) = self
             .inbox
             .measure(|case| case.open_failures().next().is_some());
-        let failed =
-            (failed > 0).then(|| format!("cases with an e-mail that was not sent: {failed}"));
-        let faults = self.service_faults(now).into_iter().chain(failed);
-        faults.map(|fault| format!("mail: {fault}")).collect()
+
+        let mut faults = self.service_faults(now);
+        if failed > 0 {
+            faults.push(format!("cases with an e-mail that was not sent: {failed}"));
+        }
+        faults
+            .iter()
+            .map(|fault| format!("mail: {fault}"))
+            .collect()
     }
 }

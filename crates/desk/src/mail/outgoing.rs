@@ -24,32 +24,34 @@ pub(super) fn subject(language: Language, number: &str) -> String {
 }
 
 impl Mailroom {
-    /// Returns an e-mail to an authority, after the id of its arrival.
+    /// Finds an e-mail to an authority, and returns it with the id of its case.
     pub(super) fn find_dispatch(
         &self,
         is_wanted: impl Fn(&Dispatch) -> bool,
     ) -> Option<(Digest, Dispatch)> {
         self.inbox.look(|cases| {
-            let (arrival, dispatch) = cases.find_dispatch(is_wanted)?;
-            Some((arrival, dispatch.clone()))
+            let (case_id, dispatch) = cases.find_dispatch(is_wanted)?;
+            Some((case_id, dispatch.clone()))
         })
     }
 
-    /// Adds a clerk's e-mail to an arrival, unless it must not be sent.
-    pub(super) fn post(&self, arrival: Digest, dispatch: Dispatch, file: &[u8]) -> io::Result<()> {
+    /// Adds a clerk's e-mail to a case, unless it must not be sent.
+    pub(super) fn post(&self, case_id: Digest, dispatch: Dispatch, file: &[u8]) -> io::Result<()> {
         let _state = lock(&self.state);
         let id = dispatch.mail.id;
         let now = dispatch.mail.at;
+
         // A repeated form is refused, and must not replace the attachment of the first.
         let is_new = self.find_dispatch(|known| known.mail.id == id).is_none();
         if is_new {
-            self.inbox.write(arrival, &id.to_string(), file)?;
+            self.inbox.write(case_id, &id.to_string(), file)?;
         }
+
         let posted = self
             .inbox
-            .change(arrival, Change::Posted(Box::new(dispatch)), now);
+            .change(case_id, Change::Posted(Box::new(dispatch)), now);
         if is_new && posted.is_err() {
-            self.inbox.remove_file(arrival, &id.to_string())?;
+            self.inbox.remove_file(case_id, &id.to_string())?;
         }
         posted
     }
@@ -79,20 +81,20 @@ impl Mailroom {
                     .announcements
                     .retain(|announcement| announcement.id != id);
 
-                if let Some((arrival, _)) = self.find_dispatch(|dispatch| dispatch.mail.id == id) {
+                if let Some((case_id, _)) = self.find_dispatch(|dispatch| dispatch.mail.id == id) {
                     let delivery = match outcome {
                         Outcome::Accepted => Delivery::Sent,
                         _ => Delivery::Failed,
                     };
-                    self.advance(arrival, id, delivery, now)?;
+                    self.advance(case_id, id, delivery, now)?;
                 }
             }
         }
 
-        while let Some((arrival, late)) =
+        while let Some((case_id, late)) =
             self.find_dispatch(|dispatch| dispatch.is_waiting() && dispatch.expires_at() <= now)
         {
-            self.advance(arrival, late.mail.id, Delivery::Failed, now)?;
+            self.advance(case_id, late.mail.id, Delivery::Failed, now)?;
         }
 
         let is_due = |id: &Digest| !state.retry_at.contains_key(id);
@@ -115,7 +117,7 @@ impl Mailroom {
         if announcement.is_some() {
             return Ok(announcement.cloned());
         }
-        let Some((arrival, Dispatch { mail, .. })) = &next else {
+        let Some((case_id, Dispatch { mail, .. })) = &next else {
             return Ok(None);
         };
 
@@ -123,12 +125,12 @@ impl Mailroom {
         let to = mail.to.clone();
         let attachment = match mail.kind.file_name() {
             None => None,
-            Some(name) => match self.inbox.read(*arrival, &id.to_string()) {
+            Some(name) => match self.inbox.read(*case_id, &id.to_string()) {
                 Ok(file) => Some((name.to_owned(), BASE64_STANDARD.encode(file))),
                 Err(error) => {
                     tracing::warn!(%error, "cannot read the attachment of an e-mail");
                     return self
-                        .advance(*arrival, id, Delivery::Failed, now)
+                        .advance(*case_id, id, Delivery::Failed, now)
                         .map(|()| None);
                 }
             },
@@ -147,12 +149,12 @@ impl Mailroom {
     /// Records that an e-mail has got as far as `delivery`, unless it has got further.
     pub(super) fn advance(
         &self,
-        arrival: Digest,
+        case_id: Digest,
         id: Digest,
         delivery: Delivery,
         now: Timestamp,
     ) -> io::Result<()> {
         self.inbox
-            .change(arrival, Change::Delivered(id, delivery), now)
+            .change(case_id, Change::Delivered(id, delivery), now)
     }
 }

@@ -67,10 +67,10 @@ async fn receive(
         .collect::<Result<_, _>>()
         .map_err(|_| Problem::input("files", "malformed", "not base64"))?;
 
-    let texts = std::iter::once(&mail.title).chain(&mail.address);
     let is_within_limits = (1..=ATTACHMENTS).contains(&files.len())
         && files.iter().map(Vec::len).sum::<usize>() <= ORIGINALS_BYTES
-        && texts
+        && std::iter::once(&mail.title)
+            .chain(&mail.address)
             .chain(&mail.message_id)
             .all(|text| text.len() < TEXT_BYTES)
         && mail.references.len().max(mail.receipts.len()) <= MAX_REFERENCES;

@@ -65,12 +65,12 @@ impl Desk {
         requests: &[RequestKey],
     ) -> Vec<(RequestKey, Result<OpenRequest, Problem>)> {
         let mut read = Vec::new();
-        for some in requests.chunks(PARALLEL_READS) {
-            let reads: Vec<_> = some
+        for batch in requests.chunks(PARALLEL_READS) {
+            let reads: Vec<_> = batch
                 .iter()
                 .map(|request| find_request(&self.cluster, request.0, request.1))
                 .collect();
-            for (request, view) in some.iter().zip(join_all(reads).await) {
+            for (request, view) in batch.iter().zip(join_all(reads).await) {
                 match view {
                     Ok(Some(view)) => {
                         self.last_views.note_end(&self.inbox, &view);
@@ -118,6 +118,7 @@ impl Desk {
         keys.retain(|(jurisdiction, request)| {
             viewer.is_clerk_in(*jurisdiction) && !case.mail.versions.is_replaced(*request)
         });
+
         let mut requests = Vec::new();
         for (_, request) in self.read_in_full(&keys).await {
             requests.push(request?);
@@ -165,8 +166,12 @@ pub(super) async fn list(desk: Call<Desk>, _: Nothing) -> Result<TodoList, Probl
     let mut missing = BTreeSet::from_iter(queue.missing);
     for (key, read) in desk.read_in_full(&wanted).await {
         match read {
-            Ok(request) => drop(requests.insert(key, request)),
-            Err(_) => missing.extend([key.0]),
+            Ok(request) => {
+                requests.insert(key, request);
+            }
+            Err(_) => {
+                missing.insert(key.0);
+            }
         }
     }
 
@@ -204,6 +209,7 @@ pub(super) async fn of_request(desk: Call<Desk>, asked: OfRequest) -> Result<Cas
     {
         return desk.whole_case(&viewer, id).await?.ok_or_else(not_yours);
     }
+
     let view = read_request(&desk.cluster, asked.jurisdiction, asked.request).await?;
     let request = desk.whole_request(&view);
     Ok(desk.listing(&viewer, clock::now()).lone_case(&request).case)

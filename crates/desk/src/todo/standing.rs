@@ -43,9 +43,11 @@ impl Viewer {
 
     /// Any clerk may see a case until it is entered.
     fn may_see(&self, case: &Case) -> bool {
-        let mut jurisdictions = case.entries.iter().map(|entry| entry.jurisdiction);
         (case.entries.is_empty() && !self.as_clerk.is_empty())
-            || jurisdictions.any(|jurisdiction| self.is_clerk_in(jurisdiction))
+            || case
+                .entries
+                .iter()
+                .any(|entry| self.is_clerk_in(entry.jurisdiction))
     }
 }
 
@@ -148,7 +150,7 @@ impl Listing<'_> {
         let state = phase(cases, id, &seen, self.now)
             .filter(|state| state.is_open() || scope != Scope::Open)?;
         let mut listed = describe(state, parts, case.received_at);
-        name(&mut listed, id, case);
+        add_names(&mut listed, id, case);
         Some(listed)
     }
 
@@ -189,7 +191,7 @@ pub(super) struct LoneCase {
     is_open: bool,
 }
 
-/// Converts where a case stands for the reply, and adds what its requests say.
+/// Converts a case's state for the reply, and adds the details of its requests.
 fn describe(state: CaseState, parts: &[&OpenRequest], at: Timestamp) -> CaseTasks {
     let mut listed = CaseTasks::new(at.into());
     listed.phase = Some(state.phase);
@@ -225,8 +227,8 @@ fn describe(state: CaseState, parts: &[&OpenRequest], at: Timestamp) -> CaseTask
     listed
 }
 
-/// Adds what people know the case `id` by.
-fn name(listed: &mut CaseTasks, id: Digest, case: &Case) {
+/// Adds the number, the title and the other details by which people recognise the case `id`.
+fn add_names(listed: &mut CaseTasks, id: Digest, case: &Case) {
     listed.arrival = Some(id);
     listed.number = id.short();
     listed.title.clone_from(&case.title);

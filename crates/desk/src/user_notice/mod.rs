@@ -28,12 +28,12 @@ use bailiwick_envelope::case::{Awaited, PendingStep, RequestView};
 use bailiwick_envelope::statement::Stated;
 use bailiwick_import::account_list::look_in;
 use bailiwick_policy::intake_note::IntakeNote;
-use bailiwick_service::access::forbidden;
 use bailiwick_service::http::{Call, Problem};
 use bailiwick_types::{Category, Digest, Identity, RequestState, Timestamp};
 use base64::prelude::{BASE64_STANDARD, Engine};
 
 use super::Desk;
+use super::access::out_of_reach;
 use super::accounts::unusable_list;
 use super::arrivals::no_such_arrival;
 use super::inbox::problem;
@@ -70,9 +70,7 @@ impl Desk {
         if covers(&self.reach(caller, Post::Clerk)?, &case) {
             return Ok(case);
         }
-        Err(forbidden(
-            "the order has a request in a jurisdiction in which you are not a clerk",
-        ))
+        Err(out_of_reach())
     }
 
     /// Reads a case's requests from the vaults, and stores what follows for its notice.
@@ -184,8 +182,8 @@ impl Desk {
 
         let _sending = self.sending_extension.lock().await;
         let mut is_complete = true;
-        let case = self.inbox.look(|cases| cases.whole_case(id));
-        for id in &case {
+        let arrivals = self.inbox.look(|cases| cases.whole_case(id));
+        for id in &arrivals {
             let until = self
                 .inbox
                 .look(|cases| cases.extended_until(*id))
@@ -214,7 +212,7 @@ impl Desk {
         }
 
         // The findings may still have an end of secrecy that the vaults no longer show.
-        for id in case {
+        for id in arrivals {
             self.refresh_notice(id).await?;
         }
 
@@ -252,8 +250,10 @@ impl Desk {
     /// Refuses to settle a request's notice during an extension, of which the vaults may not know
     /// yet.
     pub(super) fn check_not_extended(&self, asked: OfRequest) -> Result<(), Problem> {
-        self.extension_of(asked)
-            .map_or(Ok(()), |_| Err(problem(Refused::SECRET)))
+        if self.extension_of(asked).is_some() {
+            return Err(problem(Refused::SECRET));
+        }
+        Ok(())
     }
 
     /// Makes a request show its extended secrecy in place of what the vaults say about the notice.

@@ -15,9 +15,9 @@ pub(crate) async fn check(
     asked: OfArrival,
     _: Nothing,
 ) -> Result<Nothing, Problem> {
-    let case = desk.inbox.look(|cases| cases.whole_case(asked.arrival));
+    let arrivals = desk.inbox.look(|cases| cases.whole_case(asked.arrival));
     let mut is_extended = false;
-    for id in &case {
+    for id in &arrivals {
         is_extended |= !desk
             .own_case(&desk.caller, *id)?
             .notice
@@ -25,7 +25,7 @@ pub(crate) async fn check(
             .is_empty();
     }
 
-    for id in case {
+    for id in arrivals {
         let (findings, _) = desk.refresh_notice(id).await?;
         let language = findings
             .disclosed
