@@ -12,7 +12,7 @@ use bailiwick_types::{Category, Minute, RecordId, SubjectPseudonym};
 
 use crate::records::numbers::examined::ExaminedSessions;
 use crate::records::numbers::spans::{SpanUse, doubts, ends, links, spans};
-use crate::records::numbers::{has_numbers, is_confirmed_and_kept, number_periods};
+use crate::records::numbers::{is_confirmed_and_kept, may_have_numbers, number_periods};
 use crate::records::tombstones;
 use crate::state::PAGE;
 
@@ -160,7 +160,8 @@ pub fn endings_without_effect(
 }
 
 /// Returns, for each of up to 1,024 subjects, whether it has a phone record or an ending that could
-/// concern an event under another pseudonym of the same account.
+/// concern an event under another pseudonym of the same account. Retracted ones count for the
+/// retraction's first seven days.
 ///
 /// # Errors
 /// [`StoreError`] when the disk fails.
@@ -172,7 +173,7 @@ pub fn subjects_with_numbers(
     subjects
         .iter()
         .take(PAGE)
-        .map(|subject| has_numbers(store, &periods, subject))
+        .map(|subject| may_have_numbers(store, &periods, subject))
         .collect()
 }
 
@@ -187,7 +188,8 @@ pub fn endable_subjects(
 ) -> Result<Vec<bool>, StoreError> {
     let periods = number_periods(store)?;
     let is_endable = |subject| {
-        Ok(tombstones::read(store, subject)?.is_some() || has_numbers(store, &periods, subject)?)
+        Ok(tombstones::read(store, subject)?.is_some()
+            || may_have_numbers(store, &periods, subject)?)
     };
     subjects.iter().take(PAGE).map(is_endable).collect()
 }

@@ -459,6 +459,38 @@ fn a_hold_keeps_retracted_records_and_their_capsules() {
     assert_eq!(delete_after(&mut world, 1), 1);
 }
 
+/// Otherwise a number that is sent again goes under a newer pseudonym key, where its ending is not.
+#[test]
+fn edges_find_retracted_numbers_and_endings_for_seven_days_and_never_a_hold() {
+    let mut world = ready();
+    store(&mut world, Some(1), ago(40).start());
+    let ending = Ending::new(
+        subject(2),
+        event_time(ago(38).start()),
+        EndingKind::AnyNumber,
+    );
+    report_all(&mut world, vec![ending]);
+
+    let mut hold = holds::order(&world, 1, 1);
+    hold.scope = window(45, 35);
+    holds::place(&mut world, &hold);
+    holds::agree(&mut world, hold.id(), HoldAction::Place, hold.expires_at);
+
+    let subjects = [1, 2, 3].map(subject);
+    let found = |world: &World| {
+        let in_use = query::subjects_with_numbers(&world.store, &subjects).unwrap();
+        let endable = query::endable_subjects(&world.store, &subjects).unwrap();
+        assert_eq!(in_use, endable);
+        in_use
+    };
+
+    retract(&mut world, START);
+    assert_eq!(found(&world), [true, true, false]);
+
+    assert_eq!(delete_after(&mut world, 8), 0, "the hold keeps the number");
+    assert_eq!(found(&world), [false, false, false]);
+}
+
 #[test]
 fn an_open_request_keeps_retracted_records() {
     let mut world = ready();

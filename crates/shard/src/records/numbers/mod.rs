@@ -30,17 +30,20 @@ use bailiwick_types::store::{ReadStore, StoreError, Table};
 use bailiwick_types::{Category, Minute, SubjectPseudonym, Timestamp};
 use serde::{Deserialize, Serialize};
 
-use super::retracted::Retracted;
+use super::retracted::{Retracted, ids_in_effect};
 use super::tombstones;
 use crate::compat::{Feature, has_feature};
 use crate::machine::Machine;
 use crate::outcome::INDEX_BITS;
 use crate::state::rows::{PeriodStatistics, PlacedRecord, read, statistics, write};
-use crate::state::tables::{Position, numbers, subject_key, subjects};
+use crate::state::tables::{
+    NUMBER_REPORTS, Position, UNCONFIRMED_REPORTS, numbers, subject_key, subjects,
+};
 
 use doubtful_records::{CarryRule, SortedRecords};
 use history::History;
 pub(crate) use history::{EndedBy, NumberRecord};
+use reports::LAST_MINUTE;
 
 /// The data that a vault stores about a phone record in addition to its label.
 #[derive(Clone, Copy, Debug, Serialize, Deserialize)]
@@ -291,6 +294,43 @@ pub(crate) fn has_numbers(
     if times.is_empty() {
         return Ok(false);
     }
+    let erased = tombstones::read(store, subject)?;
+    Ok(times.iter().any(|time| !tombstones::covers(erased, *time)))
+}
+
+/// Works like [`has_numbers`], but also counts what a retraction hides during its first seven days.
+///
+/// The edge then keeps an account's events under the pseudonym that has those numbers, and sends
+/// its endings there, so an undoing finds one whole history. Later, the result would show whether a
+/// hold has kept the numbers.
+pub(crate) fn may_have_numbers(
+    store: &dyn ReadStore,
+    periods: &[NumberPeriod],
+    subject: &SubjectPseudonym,
+) -> Result<bool, StoreError> {
+    if has_numbers(store, periods, subject)? {
+        return Ok(true);
+    }
+    if ids_in_effect(store)?.is_empty() {
+        return Ok(false);
+    }
+
+    let gone = Retracted::read_final(store)?;
+    let records = History::read_except(store, periods, subject, LAST_MINUTE, &gone)?;
+    let mut times: Vec<_> = records.iter().map(|record| record.time()).collect();
+
+    for table in [NUMBER_REPORTS, UNCONFIRMED_REPORTS] {
+        let rows = reports::read_rows(store, table, subject, LAST_MINUTE)?;
+        for row in reports::without_void(store, rows)? {
+            let minute = row.at.minute;
+            if row.is_backends_ending()
+                && !gone.has_event(store, subject, Category::Phone, minute, row.stored_at)?
+            {
+                times.push(row.at);
+            }
+        }
+    }
+
     let erased = tombstones::read(store, subject)?;
     Ok(times.iter().any(|time| !tombstones::covers(erased, *time)))
 }
