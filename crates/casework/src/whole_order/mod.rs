@@ -287,15 +287,16 @@ impl WholeOrder<'_> {
         }
     }
 
-    /// Describes the requests that are neither void nor replaced. A repetition replaces those that
-    /// a retraction has `outdated`, even if they have disclosed records.
+    /// Describes the requests that are neither void nor replaced. A repetition takes its targets
+    /// from those that a retraction has `outdated`, even if they have disclosed records.
     fn parts(&self, targets: &[Target], outdated: &[RequestId]) -> Vec<Part> {
         let mut parts: Vec<(Part, &RequestView)> = Vec::new();
         for request in self.requests {
-            if let Some(part) = self.part(request, targets) {
-                parts.retain(|(earlier, view)| {
+            if let Some(part) = self.part(request, targets, outdated) {
+                parts.retain_mut(|(earlier, view)| {
                     if outdated.contains(&view.id) && repeats(&part, earlier) {
-                        return false;
+                        earlier.targets = &earlier.targets - &part.targets;
+                        return !earlier.targets.is_empty();
                     }
 
                     !replaces(&part, earlier, view)
@@ -366,7 +367,12 @@ impl WholeOrder<'_> {
     }
 
     /// Describes a request, unless it is void or concerns none of the targets.
-    fn part(&self, request: &OrderRequest<'_>, targets: &[Target]) -> Option<Part> {
+    fn part(
+        &self,
+        request: &OrderRequest<'_>,
+        targets: &[Target],
+        outdated: &[RequestId],
+    ) -> Option<Part> {
         let view = &request.view;
         let scope = subjects(view);
 
@@ -385,7 +391,7 @@ impl WholeOrder<'_> {
         };
 
         let covered = self.positions(targets, is_covered);
-        let status = self.status(request, targets)?;
+        let status = self.status(request, targets, outdated)?;
         let ordered = self.order.scope.as_ref();
         let retention = match status {
             Status::Open | Status::Refused(_) => Vec::new(),
@@ -427,7 +433,12 @@ impl WholeOrder<'_> {
         })
     }
 
-    fn status(&self, request: &OrderRequest<'_>, targets: &[Target]) -> Option<Status> {
+    fn status(
+        &self,
+        request: &OrderRequest<'_>,
+        targets: &[Target],
+        outdated: &[RequestId],
+    ) -> Option<Status> {
         let view = &request.view;
         let is_search = view.request.purpose == Purpose::Search;
         let now = self.heading.written_at;
@@ -439,7 +450,7 @@ impl WholeOrder<'_> {
 
         Some(match stage {
             _ if view.state.is_disclosed() && summary.is_some() => {
-                self.report(request, summary, targets)
+                self.report(request, summary, targets, outdated)
             }
             Stage::Released if !is_search => Status::Opened,
             Stage::Refusal => match refusal_of(view, now) {
@@ -447,7 +458,9 @@ impl WholeOrder<'_> {
                 None => Status::Refused(stopped_reasons(self.language)),
             },
             // The letter shows an uncompared denial only if another part has its targets compared.
-            Stage::Denial | Stage::Uncompared if is_search => self.report(request, None, targets),
+            Stage::Denial | Stage::Uncompared if is_search => {
+                self.report(request, None, targets, outdated)
+            }
             Stage::Denial | Stage::Uncompared => {
                 // An order for numbers also has a line for each person's matched logins, which says
                 // nothing about the others.
@@ -474,6 +487,7 @@ impl WholeOrder<'_> {
         request: &OrderRequest<'_>,
         summary: Option<&SearchSummary>,
         targets: &[Target],
+        outdated: &[RequestId],
     ) -> Status {
         let matches: BTreeMap<usize, Matches> = targets
             .iter()
@@ -481,7 +495,7 @@ impl WholeOrder<'_> {
             .filter(|(_, target)| target.kind.is_some())
             .filter_map(|(position, target)| {
                 let (people, matches) = summary?.people.get(&target.name)?;
-                let requested = self.count_requested(request, &target.name, people);
+                let requested = self.count_requested(request, &target.name, people, outdated);
                 Some((
                     position,
                     Matches {
@@ -503,12 +517,13 @@ impl WholeOrder<'_> {
     }
 
     /// Counts the `people` whom a search found for the target `name`, and whose records an answered
-    /// request has looked up.
+    /// request has looked up. An `outdated` result does not count, because the letter lacks it.
     fn count_requested(
         &self,
         search: &OrderRequest<'_>,
         name: &str,
         people: &[SubjectPseudonym],
+        outdated: &[RequestId],
     ) -> usize {
         // The records of a person to whom another target leads may have been opened for that target
         // alone.
@@ -531,13 +546,14 @@ impl WholeOrder<'_> {
             let view = &request.view;
             if view.request.purpose == Purpose::Search
                 || view.request.jurisdiction != search.view.request.jurisdiction
+                || outdated.contains(&view.id)
             {
                 continue;
             }
 
             let mut requested = subjects(view);
             requested.retain(|person| people.contains(person));
-            match self.status(request, &[]) {
+            match self.status(request, &[], outdated) {
                 _ if requested.is_empty() => continue,
                 Some(Status::Opened) => {
                     requested.retain(|person| !of_other_targets.contains(person))
@@ -607,11 +623,12 @@ fn target(subject: &str, order: &OrderSaid) -> Target {
     }
 }
 
-/// Returns whether a later request asks for all that the order has about an earlier one's targets.
+/// Returns whether a later request answers anew for the targets that it shares with an earlier one.
+/// A search also does so for the requests that followed the earlier search, because it can find
+/// other people, or nobody.
 fn repeats(later: &Part, earlier: &Part) -> bool {
-    (later.jurisdiction, later.is_search) == (earlier.jurisdiction, earlier.is_search)
-        && earlier.targets.is_subset(&later.targets)
-        && !later.is_narrowed
+    later.jurisdiction == earlier.jurisdiction
+        && (later.is_search || !(earlier.is_search || later.is_narrowed))
 }
 
 /// Returns whether a later request takes the place of an earlier one that disclosed nothing. A

@@ -84,6 +84,56 @@ fn a_repetition_replaces_an_answer_only_if_that_is_outdated() {
     assert_eq!(listed(&[first]), [second]);
 }
 
+/// Both searches find Ada for one number and Bob for the other. Only Ada is requested again.
+#[test]
+fn a_repeated_search_replaces_the_requests_that_followed_the_outdated_one() {
+    let key = PseudonymKey::new(1, [1; 32]);
+    let numbers = ["+491713920077", "+491713920078"];
+    let [searched, ada, bob] = [&numbers[..], &["ada"], &["bob"]].map(|names| {
+        let subjects = names.iter().flat_map(|name| pseudonyms(&key, name));
+        subjects.collect::<Vec<_>>()
+    });
+    let both = [ada.clone(), bob.clone()].concat();
+
+    let requests = [(1, &searched), (2, &both), (3, &searched), (4, &ada)].map(|(id, scope)| {
+        let mut view = view_about(scope);
+        view.id = RequestId([id; 32]);
+        view.state = RequestState::Delivered;
+        if *scope == searched {
+            view.request.purpose = Purpose::Search;
+        }
+        request(view, &key)
+    });
+    let ids = requests.each_ref().map(|request| request.view.id);
+
+    let people = [(numbers[0], ada), (numbers[1], bob)];
+    let summary = SearchSummary {
+        origins: BTreeMap::new(),
+        request: ids[2],
+        is_whole: true,
+        people: people
+            .map(|(number, people)| (number.to_owned(), (people, Matches::default())))
+            .into(),
+    };
+    let order = OrderSaid {
+        targets: numbers.map(str::to_owned).into(),
+        ..OrderSaid::default()
+    };
+
+    let searches = [summary];
+    let outline = whole_order(&order, &requests, &searches).describe(|_| true, &ids[..2]);
+    let [search, opened] = &outline.parts[..] else {
+        panic!("{:?}", outline.parts);
+    };
+    assert_eq!([search.request, opened.request], ids[2..]);
+
+    let Status::Searched(report) = &search.status else {
+        panic!("{search:?}");
+    };
+    let requested = [0, 1].map(|target| report.matches[&target].requested);
+    assert_eq!(requested, [1, 0]);
+}
+
 #[test]
 fn void_and_replaced_requests_are_no_parts_of_the_answer() {
     use RequestState::{Delivered, InReview, Refused, Withdrawn};
