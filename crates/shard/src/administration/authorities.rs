@@ -64,11 +64,11 @@ pub fn page(
     let limit = limit.clamp(1, SHORT_PAGE);
     let after = after.map_or(&[][..], |name| name.as_str().as_bytes());
     let (rows, more) = page_after(store, AUTHORITIES, after, limit)?;
-    let rows: Result<_, _> = rows
+    let authorities = rows
         .iter()
         .map(|(_, row)| parse(AUTHORITIES, row))
-        .collect();
-    Ok((rows?, more))
+        .collect::<Result<_, _>>()?;
+    Ok((authorities, more))
 }
 
 fn decode_entry(statement: &AuthorityStatement) -> Result<AuthorityEntry, ChangeRejection> {

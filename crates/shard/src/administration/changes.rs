@@ -104,8 +104,9 @@ pub fn policy_statement(store: &dyn ReadStore) -> Result<Option<PolicyStatement>
     let state: Option<ShardState> = read(store, STATE, &[])?;
     let in_force = state.and_then(|state| state.policy);
     // The first policy may have been replaced without terms, which leaves this row outdated.
-    let stands = |row: &TermsRow| in_force == Some((row.statement.digest, row.statement.version));
-    Ok(row.filter(stands).map(|row| row.statement))
+    let is_current =
+        |row: &TermsRow| in_force == Some((row.statement.digest, row.statement.version));
+    Ok(row.filter(is_current).map(|row| row.statement))
 }
 
 /// Returns the policy in force once its terms are known. A policy for which none were stated has

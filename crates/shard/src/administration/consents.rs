@@ -127,11 +127,13 @@ pub fn deletion_obstacle(
     let Some(state) = state.filter(|state| state.certificates > 0) else {
         return Ok(None);
     };
+
     let people = load_consents(store, Topic::Deletion)?;
     let Some((_, agreed_at)) = people.get(DELETION_SIGNERS - 1) else {
         let signed = people.len() as u8;
         return Ok(Some(SignerRejection::Deletion { signed }));
     };
+
     let from = agreed_at.plus(COOL_DOWN);
     if deletion_time(store, now)? < from {
         return Ok(Some(SignerRejection::DeletionDelay { from }));
@@ -149,9 +151,11 @@ fn in_use(
     if state.frozen.is_none() {
         return Ok(Some(SignerRejection::NotFrozen));
     }
+
     // Holds that expire during a freeze stay listed as open.
     let expired = hold_rows::count_ending(store, deletion_time(store, now)?)?;
     let holds = hold_rows::open_count(store)?.saturating_sub(expired);
+
     let mut requests = 0;
     let mut next = Some(0);
     while let Some(after) = next {

@@ -92,15 +92,15 @@ pub fn revoked_enrolments(store: &dyn ReadStore) -> Result<Vec<Enrolled>, StoreE
 /// Lists the enrolled keys of the rights panel, each as its kind, its owner and the owner's seat.
 /// Each of the 7 seats belongs to at most one person.
 fn panel_keys(store: &dyn ReadStore) -> Result<Vec<(Kind, Name, Slot)>, StoreError> {
-    let mut persons = Vec::new();
+    let mut keys = Vec::new();
     for kind in PANEL {
         for (_, value) in store.scan_prefix(ENROLMENTS, &[kind as u8], ENROLLED_OF_A_KIND)? {
             if let Enrolled::Panel { name, seat, .. } = parse(ENROLMENTS, &value)? {
-                persons.push((kind, name, seat));
+                keys.push((kind, name, seat));
             }
         }
     }
-    Ok(persons)
+    Ok(keys)
 }
 
 /// Counts the occupied seats of the rights panel.
@@ -130,17 +130,14 @@ pub(crate) fn panel_seat(
 /// Checks that no other person has the seat, and that this person's other key is not enrolled for a
 /// different seat.
 fn check_seat(machine: &Machine<'_>, kind: Kind, name: &Name, seat: Slot) -> Result<(), Stop> {
-    let stands_against = |(by, person, taken): &(Kind, Name, Slot)| {
+    let conflicts = |(enrolled_kind, person, taken): &(Kind, Name, Slot)| {
         if person == name {
-            *by != kind && *taken != seat
+            *enrolled_kind != kind && *taken != seat
         } else {
             *taken == seat
         }
     };
-    match panel_keys(machine.reader())?
-        .into_iter()
-        .find(stands_against)
-    {
+    match panel_keys(machine.reader())?.into_iter().find(conflicts) {
         Some((_, person, seat)) => Err(EnrolmentRejection::Seat { person, seat }.into()),
         None => Ok(()),
     }
@@ -237,12 +234,10 @@ pub(crate) fn log_all(machine: &mut Machine<'_>) -> Result<(), StoreError> {
         .iter()
         .map(|enrolled| enrolment_digest("enrol", |e| encode_enrolment(e, enrolled)))
         .collect();
-    digests.extend(
-        machine
-            .state
-            .policy
-            .map(|(digest, version)| policy_digest(digest, version)),
-    );
+    if let Some((digest, version)) = machine.state.policy {
+        digests.push(policy_digest(digest, version));
+    }
+
     for digest in digests {
         machine.log(LeafContent::Enrolment { digest })?;
     }

@@ -24,7 +24,7 @@ pub(crate) fn apply(
     consent: &PasskeyConsent,
 ) -> Result<Outcome, Stop> {
     let is_of_register = |change: &Change| matches!(change, Change::Authority(_));
-    let is_for_it = match (consent.step, &change) {
+    let matches_step = match (consent.step, &change) {
         (ChangeStep::Propose, Some(change)) => {
             change.id() == consent.change && is_of_register(change)
         }
@@ -35,7 +35,7 @@ pub(crate) fn apply(
         _ => false,
     };
 
-    let is_valid = is_for_it
+    let is_valid = matches_step
         && consent.jurisdiction == machine.state.shard.jurisdiction
         && consent.verify_in(&machine.state.origin).is_ok();
     if !is_valid {

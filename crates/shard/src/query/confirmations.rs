@@ -33,8 +33,8 @@ pub fn confirmations(
         let mut phones = number_records(store, &periods, subject)?;
         phones.retain(|record| after < Some((*subject, record.minute)));
         for minute in phones.chunk_by(|a, b| a.minute == b.minute) {
-            let all = minute.iter().map(|record| (record.period, record.position));
-            let proven = minute[choose_confirmation(store, all)?];
+            let candidates = minute.iter().map(|record| (record.period, record.position));
+            let proven = minute[choose_confirmation(store, candidates)?];
             places.push((proven.period, proven.position));
         }
 

@@ -83,11 +83,14 @@ pub fn kept_by_holds(
 
     let mut kept = Vec::new();
     for id in open {
-        let standing = hold_rows::load(store, id)?.filter(|row| row.holds_at(now));
-        kept.extend(standing.map(|row| KeptScope {
-            id: Digest(id.0),
-            scope: row.order.scope,
-        }));
+        if let Some(row) = hold_rows::load(store, id)?
+            && row.holds_at(now)
+        {
+            kept.push(KeptScope {
+                id: Digest(id.0),
+                scope: row.order.scope,
+            });
+        }
     }
 
     Ok((kept, last))

@@ -56,8 +56,10 @@ pub fn labels(
         }
     }
 
-    let more = false;
-    Ok(LabelList { labels, more })
+    Ok(LabelList {
+        labels,
+        more: false,
+    })
 }
 
 /// Returns the indices of the scope's lines that have records. A line names a subject, kinds of
@@ -72,7 +74,7 @@ pub fn lines_with_records(
 ) -> Result<Vec<u32>, StoreError> {
     let known = known_periods(store)?;
     let mut found = Vec::new();
-    for (place, line) in (0..).zip(lines).filter(|(_, line)| line.from < line.to) {
+    for (index, line) in (0..).zip(lines).filter(|(_, line)| line.from < line.to) {
         let days = ScopeLine {
             from: start_of_day(line.from),
             to: end_of_window(line.to),
@@ -81,7 +83,7 @@ pub fn lines_with_records(
         'line: for asked in with_carried(store, &[days])? {
             for period in periods_in_range(&known, asked.from, asked.to) {
                 if has_record(store, period, &asked)? {
-                    found.push(place);
+                    found.push(index);
                     break 'line;
                 }
             }
@@ -105,12 +107,20 @@ fn end_of_window(to: Minute) -> Minute {
 }
 
 /// A key period's number, with the first and last minute of its records.
-type KnownPeriod = (u32, Minute, Minute);
+struct KnownPeriod {
+    number: u32,
+    first: Minute,
+    last: Minute,
+}
 
 fn known_periods(store: &dyn ReadStore) -> Result<Vec<KnownPeriod>, StoreError> {
     Ok(statistics(store)?
         .into_iter()
-        .map(|(period, found)| (period, found.first_minute, found.last_minute))
+        .map(|(number, found)| KnownPeriod {
+            number,
+            first: found.first_minute,
+            last: found.last_minute,
+        })
         .collect())
 }
 
@@ -118,8 +128,8 @@ fn known_periods(store: &dyn ReadStore) -> Result<Vec<KnownPeriod>, StoreError> 
 fn periods_in_range(known: &[KnownPeriod], from: Minute, to: Minute) -> impl Iterator<Item = u32> {
     known
         .iter()
-        .filter(move |(_, first, last)| from <= *last && *first < to)
-        .map(|(period, ..)| *period)
+        .filter(move |period| from <= period.last && period.first < to)
+        .map(|period| period.number)
 }
 
 /// A reader of one subject's records across all key periods.
@@ -156,16 +166,17 @@ impl<'a> Search<'a> {
     fn next_day(&self, from: Minute, to: Minute) -> Result<Option<Minute>, StoreError> {
         let mut earliest = None;
         let mut until = to;
-        for (period, first, last) in &self.periods {
+        for period in &self.periods {
             // Periods are in chronological order, so once a record is found, this skips nearly all
             // later periods.
-            if *last < from || until <= from.max(*first) {
+            if period.last < from || until <= from.max(period.first) {
                 continue;
             }
-            for (key, _) in self.rows(*period, from, until, 1)? {
-                let table = subjects(*period);
+            for (key, _) in self.rows(period.number, from, until, 1)? {
+                let table = subjects(period.number);
                 let (minute, _) = subject_key_parts(&key).ok_or_else(|| corrupt(table))?;
-                (earliest, until) = (Some(minute), minute);
+                earliest = Some(minute);
+                until = minute;
             }
         }
         Ok(earliest.map(start_of_day))

@@ -193,8 +193,8 @@ pub fn unanswered_sessions(
     let to = end.as_deref().map_or(Bound::Unbounded, Bound::Excluded);
     let keys = (Bound::Included(&from[..]), to);
     let rows = store.scan(UNANSWERED, keys, MAX_UNANSWERED_SCANNED + 1)?;
-    let mut headers = Vec::new();
 
+    let mut headers = Vec::new();
     let mut expired = 0;
     for (key, value) in rows.iter().rev() {
         // Sessions expire roughly in the order of their numbers, so after many expired ones, all

@@ -126,7 +126,9 @@ pub(super) fn request_view(
     };
 
     let mut awaited = match &case {
-        Some(case) if row.state == RequestState::Incomplete => looked_at_again(case, awaited),
+        Some(case) if row.state == RequestState::Incomplete => {
+            awaited_after_statement(case, awaited)
+        }
         _ => awaited,
     };
 
@@ -154,7 +156,11 @@ pub(super) fn request_view(
         request: row.request,
         logged_at: row.logged_at,
         selection: row.selection,
-        decisions: row.decisions.into_iter().map(|d| d.approval).collect(),
+        decisions: row
+            .decisions
+            .into_iter()
+            .map(|decision| decision.approval)
+            .collect(),
         releases: row.releases,
         member_refusals: row
             .member_refusals
@@ -169,7 +175,7 @@ pub(super) fn request_view(
 /// has assessed it since a new statement such as a call-back. Until then it is unknown whether a
 /// correction is needed. Only readers see this adjustment, because replicas store the result of
 /// [`awaited::awaited_parties`] and that must not change.
-fn looked_at_again(case: &CaseRow, awaited: Vec<Awaited>) -> Vec<Awaited> {
+fn awaited_after_statement(case: &CaseRow, awaited: Vec<Awaited>) -> Vec<Awaited> {
     let members = case.pending_assessors(RequestState::Incomplete);
     if members.len() < case.members.len() {
         return awaited;
@@ -349,19 +355,19 @@ pub fn requests_about(
     limit: usize,
     now: Timestamp,
 ) -> Result<(Vec<RequestView>, bool), StoreError> {
-    let of_order = match order {
+    let order_requests = match order {
         Some(order) => requests_of_order(store, order)?,
         None => BTreeSet::new(),
     };
     if subjects.is_empty() {
-        let rows = of_order
+        let rows = order_requests
             .iter()
             .map(|id| read_required(store, REQUESTS, &id.0));
         return latest_views(store, rows, limit, now);
     }
     let is_asked = |line: &ScopeLine| subjects.contains(&line.subject);
     let rows = requests_where(store, |id, row| {
-        of_order.contains(id) || row.request.scope.iter().any(is_asked)
+        order_requests.contains(id) || row.request.scope.iter().any(is_asked)
     });
     latest_views(store, rows, limit, now)
 }
@@ -381,13 +387,13 @@ pub fn requests_named(
     limit: usize,
     now: Timestamp,
 ) -> Result<(Vec<RequestView>, bool), StoreError> {
-    let beginning = name.to_ascii_lowercase();
-    let is_beginning = beginning.len() >= MIN_ID_PREFIX_DIGITS;
+    let prefix = name.to_ascii_lowercase();
+    let may_be_id = prefix.len() >= MIN_ID_PREFIX_DIGITS;
     let rows = requests_where(store, |id, row| {
         let request = &row.request;
         let may_read = recipient.is_none_or(|recipient| request.recipient.name == *recipient);
         let is_named = is_same_reference(&request.reference, name)
-            || (is_beginning && id.to_string().starts_with(&beginning));
+            || (may_be_id && id.to_string().starts_with(&prefix));
         may_read && is_named
     });
     latest_views(store, rows, limit, now)
@@ -567,11 +573,11 @@ fn load_released(
     let (Some(state), Some(row)) = (state(store)?, cases::request_rows::load(store, &id)?) else {
         return Ok(None);
     };
-    let stands = matches!(
+    let is_in_force = matches!(
         row.state,
         State::Releasing | State::Disclosed | State::Delivered | State::Closed
     );
-    Ok(stands.then_some((state.shard, row)))
+    Ok(is_in_force.then_some((state.shard, row)))
 }
 
 /// Returns the id of the selection that this group has fixed for a request, or `None` if there is
@@ -633,7 +639,7 @@ pub fn indexed(
 
     let mut shown = Vec::new();
     let mut bytes = 0;
-    let mut looked = 0;
+    let mut rows_read = 0;
     for wanted in asked {
         let Some((subject, rows)) =
             indexes::prove_entries(store, &row.request.scope, wanted, size)?
@@ -648,10 +654,10 @@ pub fn indexed(
             .sum();
         let hashes = 2 * subject.bucket.len() + subject.records.len() + erased;
         bytes += PROOF_BYTES * (1 + subject.erasures.len()) + RECORD_BYTES * hashes;
-        looked += rows;
+        rows_read += rows;
         shown.push(subject);
 
-        if bytes > MESSAGE_BYTES / 2 || looked > MAX_INDEX_ROWS_READ {
+        if bytes > MESSAGE_BYTES / 2 || rows_read > MAX_INDEX_ROWS_READ {
             break;
         }
     }

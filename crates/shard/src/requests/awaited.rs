@@ -21,8 +21,8 @@ pub(crate) fn awaited_parties(
     use RequestState as State;
 
     // A committee has at most 7 slots.
-    let few = |asked: usize, done: usize| asked.saturating_sub(done).min(7) as u8;
-    let missing = |role, done| few(highest_threshold(certificates, role), done);
+    let shortfall = |asked: usize, done: usize| asked.saturating_sub(done).min(7) as u8;
+    let missing = |role, done| shortfall(highest_threshold(certificates, role), done);
     let asked = |role| match case {
         Some(case) => approvals_asked(case, certificates, role),
         None => highest_threshold(certificates, role),
@@ -50,7 +50,7 @@ pub(crate) fn awaited_parties(
         }],
         (State::Escalated, Some(case)) => vec![Awaited::Panel(panel_missing(case))],
         (State::InReview, _) => for_each_role(|role| {
-            let more = few(asked(role), slots_that(row, role, true));
+            let more = shortfall(asked(role), slots_that(row, role, true));
             (more > 0).then_some(Awaited::Approvals(role, more))
         }),
         (State::Approved | State::Releasing | State::Failed, _) => for_each_role(|role| {
@@ -74,8 +74,8 @@ pub(crate) fn awaited_parties(
         _ => Vec::new(),
     };
 
-    let is_told_later = matches!(row.state, State::Disclosed | State::Delivered) && !is_search;
-    if let Some(case) = case.filter(|case| is_told_later && case.notice.is_secret(now)) {
+    let may_owe_notice = matches!(row.state, State::Disclosed | State::Delivered) && !is_search;
+    if let Some(case) = case.filter(|case| may_owe_notice && case.notice.is_secret(now)) {
         awaited.push(Awaited::Secrecy(case.notice.secret_until));
     }
     if !row.state.is_end() {

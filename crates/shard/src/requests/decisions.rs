@@ -28,8 +28,8 @@ pub(crate) fn decide(machine: &mut Machine<'_>, approval: Approval) -> Result<Ou
     let unknown = DecisionRejection::UnknownRequest(rd);
     let (mut row, case) = load_at(machine.reader(), &rd, machine.stamp)?.ok_or(unknown)?;
     let case = case.filter(|case| case.ticket.is_some());
-    let role = statement.role;
 
+    let role = statement.role;
     let slot = statement.slot;
     if let Some(known) = row
         .decisions
@@ -62,8 +62,8 @@ pub(crate) fn decide(machine: &mut Machine<'_>, approval: Approval) -> Result<Ou
         .map_err(|_| DecisionRejection::Signature)?;
     check_person(machine, &row)?;
 
-    let sits = |case: &CaseRow| case.panel.iter().any(|(_, by, _)| *by == machine.by);
-    if case.as_ref().is_some_and(sits) {
+    let is_on_panel = |case: &CaseRow| case.panel.iter().any(|(_, by, _)| *by == machine.by);
+    if case.as_ref().is_some_and(is_on_panel) {
         return Err(DecisionRejection::PanelPerson(machine.by.clone()).into());
     }
     if row.is_empty() && approval.statement.decision == Decision::Approve {
@@ -171,6 +171,13 @@ pub(crate) fn involved_certificates(
     Ok(rows)
 }
 
+/// A slot in a certificate that does not list a reviewer's key.
+struct OlderSeat {
+    member: IdentityKey,
+    /// Whether the certificate has lasting keys.
+    is_lasting: bool,
+}
+
 /// Checks that every certificate involved lists `key` as a reviewer of the slot. It uses the
 /// rosters in force when the request was logged, because a decision names those.
 ///
@@ -188,12 +195,14 @@ pub(super) fn check_reviewer(
     let seated = |number| member(machine.reader(), number, role, slot, row.logged_at);
     let not_reviewer = DecisionRejection::NotReviewer { role, slot };
 
-    // The members of the certificates that do not list the key, and whether those are lasting.
     let mut older = Vec::new();
     for certificate in certificates {
         let member = seated(certificate.certificate_number)?.ok_or(not_reviewer.clone())?;
         if !member.reviewers.contains(key) {
-            older.push((member.identity, certificate.is_lasting()));
+            older.push(OlderSeat {
+                member: member.identity,
+                is_lasting: certificate.is_lasting(),
+            });
         }
     }
 
@@ -216,8 +225,8 @@ pub(super) fn check_reviewer(
         None
     };
 
-    let has_joined = |(member, is_lasting): (IdentityKey, bool)| {
-        newest == Some(member) && (is_lasting || day_old == Some(member))
+    let has_joined = |seat: OlderSeat| {
+        newest == Some(seat.member) && (seat.is_lasting || day_old == Some(seat.member))
     };
     if older.into_iter().all(has_joined) {
         Ok(())
@@ -251,17 +260,16 @@ pub(super) fn count(
     certificates: &[PeriodRow],
     decision: Decision,
 ) -> Result<(), StoreError> {
-    let mut roles = Role::ALL.into_iter();
     let approved = |role| is_quorum(certificates, role, slots_that(row, role, true));
     let refused = |role| is_blocked(certificates, role, slots_that(row, role, false));
     match decision {
-        Decision::Approve if roles.all(approved) => {
+        Decision::Approve if Role::ALL.into_iter().all(approved) => {
             if row.is_empty() {
                 return empty::end(machine.reader(), row);
             }
             row.apply_event(Event::Approved);
         }
-        Decision::Refuse(code) if roles.any(refused) => {
+        Decision::Refuse(code) if Role::ALL.into_iter().any(refused) => {
             row.apply_event(Event::Refused);
             row.refusal = Some(code);
             let request = row.request.id();
@@ -278,7 +286,9 @@ pub(crate) fn slots_that(row: &RequestRow, role: Role, approve: bool) -> usize {
     row.decisions
         .iter()
         .map(|known| &known.approval.statement)
-        .filter(|s| s.role == role && (s.decision == Decision::Approve) == approve)
+        .filter(|statement| {
+            statement.role == role && (statement.decision == Decision::Approve) == approve
+        })
         .count()
 }
 
@@ -299,7 +309,7 @@ pub(crate) fn is_out_of_reach(
         && certificates
             .iter()
             .map(|period| period.threshold(role))
-            .any(|t| asked + against > usize::from(t.members()))
+            .any(|threshold| asked + against > usize::from(threshold.members()))
 }
 
 /// Returns whether a role can no longer reach a quorum, given that `against` slots disagree.
@@ -307,7 +317,7 @@ pub(crate) fn is_blocked(certificates: &[PeriodRow], role: Role, against: usize)
     certificates
         .iter()
         .map(|period| period.threshold(role))
-        .any(|t| against > usize::from(t.members() - t.needed()))
+        .any(|threshold| against > usize::from(threshold.members() - threshold.needed()))
 }
 
 /// Returns a role's highest threshold among the certificates involved.

@@ -28,10 +28,12 @@ pub(crate) fn deliver(
         let state = row.state;
         return Err(RequestRejection::State { state }.into());
     }
+
     let selected = row.selection.count;
     if count > selected {
         return Err(RequestRejection::DeliveredCount { count, selected }.into());
     }
+
     row.delivered = Some(count);
     let leaf_index = machine.log(LeafContent::Delivery { request: rd, count })?;
     save(machine, &row)?;

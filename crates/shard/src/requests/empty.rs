@@ -82,8 +82,8 @@ pub(super) fn check_approval(
     let slot = approval.statement.slot;
     let reviewer = |known: &Approval| root.signers.owner(Right::Reviewer, &known.reviewer);
     let by = reviewer(approval).ok_or(DecisionRejection::NotReviewer { role, slot })?;
-    let mut votes = case.iter().flat_map(|case| &case.panel);
 
+    let mut votes = case.iter().flat_map(|case| &case.panel);
     let mut earlier = row.decisions.iter().map(|known| &known.approval);
     if *by == row.request.entered_by {
         Err(DecisionRejection::OwnRequest(by.clone()).into())

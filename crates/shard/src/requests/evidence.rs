@@ -80,8 +80,8 @@ pub(crate) fn page(
     let mut blocks = BTreeMap::new();
     let mut page = Vec::new();
     let mut headers = Vec::new();
-
     let mut bytes = 0;
+
     for (index, (period, at)) in places {
         reader.load_chunk(period, at)?;
         let Some((record, place)) = reader.find(period, at)? else {
@@ -273,6 +273,7 @@ pub(crate) fn whole_records(
     } else {
         sealed_records(store, shard, from, &entries, &mut periods)?
     };
+
     let mut kids = Vec::with_capacity(periods.len());
     for (sid, number) in periods {
         kids.push((sid, period(store, number)?.kid));

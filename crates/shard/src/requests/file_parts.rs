@@ -66,9 +66,9 @@ pub(crate) fn store_part(
         .reader()
         .get(FILES, &key)?
         .map_or(0, |old| old.len());
-
     let before: u64 = read(machine.reader(), FILES, &total_key)?.unwrap_or(0);
     let total = before.saturating_sub(replaced as u64) + part.bytes.len() as u64;
+
     let fits =
         (1..=FILE_PART_BYTES).contains(&part.bytes.len()) && total <= FILE_PARTS_BYTES as u64;
     let is_known = usize::from(part.number) < ATTACHMENTS || part.number == COVER_NOTE_FILE;

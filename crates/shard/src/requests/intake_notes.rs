@@ -88,6 +88,7 @@ fn fits_scope(request: &DisclosureRequest, aliases: &Aliases) -> bool {
             .entry(aliases.get(*subject).unwrap_or(subject))
             .or_default() += 1;
     }
+
     counts
         .values()
         .all(|count| *count == request.pseudonym_keys())

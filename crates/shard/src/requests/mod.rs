@@ -148,8 +148,14 @@ fn members_asked(row: &RequestRow, asks_again: bool) -> Vec<AskedMember> {
         .filter(|statement| statement.decision == bailiwick_envelope::approval::Decision::Approve)
         .map(|statement| {
             let seat = (statement.role, statement.slot);
-            let released = row.releases.iter().any(|(r, s, _)| (*r, *s) == seat);
-            let refused = row.member_refusals.iter().any(|r| (r.role, r.slot) == seat);
+            let released = row
+                .releases
+                .iter()
+                .any(|(role, slot, _)| (*role, *slot) == seat);
+            let refused = row
+                .member_refusals
+                .iter()
+                .any(|refusal| (refusal.role, refusal.slot) == seat);
             let answered = released || (refused && !asks_again);
             AskedMember {
                 role: statement.role,

@@ -83,12 +83,12 @@ pub fn office_queue(
     let mut waiting = Vec::new();
     visit_entries(store, None, now, |entry| {
         for awaited in &entry.awaited {
-            let kind = match awaited {
+            let list = match awaited {
                 Awaited::Panel(_) => &mut panel,
                 _ => &mut desk,
             };
             if let Some(due) = due_at_office(awaited, entry.place.due) {
-                kind.consider(due, &entry, query.limit);
+                list.consider(due, &entry, query.limit);
             }
         }
 
@@ -104,7 +104,7 @@ pub fn office_queue(
     let more_panel = panel.more;
     let entries: BTreeMap<QueuePlace, QueueEntry> = [desk, panel, entered]
         .into_iter()
-        .flat_map(|kind| kind.entries.into_values())
+        .flat_map(|list| list.entries.into_values())
         .map(|entry| (entry.place, entry))
         .collect();
 

@@ -181,7 +181,7 @@ fn check_parts(
     machine: &Machine<'_>,
     rd: &RequestId,
     request: &DisclosureRequest,
-    parted: &FrozenParts,
+    frozen: &FrozenParts,
 ) -> Result<(), Stop> {
     let history = layout_history(machine.reader())?;
 
@@ -191,12 +191,12 @@ fn check_parts(
     }
 
     let expected = history.latest().of_request(request);
-    let got = parted.parts.iter().map(|part| part.partition);
+    let got = frozen.parts.iter().map(|part| part.partition);
     if !got.eq(expected) {
         return Err(PartitionRejection::Touched.into());
     }
 
-    let whole = &parted.selection;
+    let whole = &frozen.selection;
     let found = whole.count;
     let cap = request.cap;
     if found > cap {
@@ -204,7 +204,7 @@ fn check_parts(
     }
 
     let sum = |field: fn(&Selection) -> u32| -> u64 {
-        parted
+        frozen
             .parts
             .iter()
             .map(|part| u64::from(field(&part.selection)))
@@ -213,16 +213,16 @@ fn check_parts(
 
     let adds_up = sum(|part| part.count) == u64::from(whole.count)
         && sum(|part| part.phones) == u64::from(whole.phones);
-    let is_only = match &parted.parts[..] {
+    let matches_single_part = match &frozen.parts[..] {
         [only] => only.selection == *whole,
         _ => true,
     };
-    if whole.request != *rd || !adds_up || !is_only {
+    if whole.request != *rd || !adds_up || !matches_single_part {
         return Err(PartitionRejection::Whole.into());
     }
 
-    for claim in &parted.parts {
-        check_claim(machine, rd, claim, &parted.roots)?;
+    for claim in &frozen.parts {
+        check_claim(machine, rd, claim, &frozen.roots)?;
     }
 
     Ok(())
@@ -238,9 +238,9 @@ fn check_claim(
     roots: &[bailiwick_envelope::partition::PartitionRoot],
 ) -> Result<(), Stop> {
     let partition = claim.partition;
-    let refused = PartitionRejection::Part { partition };
+    let rejection = PartitionRejection::Part { partition };
     if claim.selection.request != *rd {
-        return Err(refused.into());
+        return Err(rejection.into());
     }
 
     if partition == 0 {
@@ -248,7 +248,7 @@ fn check_claim(
         return if own.is_some_and(|own| own.selection == claim.selection) {
             Ok(())
         } else {
-            Err(refused.into())
+            Err(rejection.into())
         };
     }
 

@@ -125,8 +125,8 @@ pub(crate) fn update_index(
     case: Option<&CaseRow>,
 ) -> Result<(), StoreError> {
     let number = row.number.to_be_bytes();
-    if let Some(place) = machine.store.get(QUEUED, &number)? {
-        let due = place.get(..8).ok_or_else(|| corrupt(QUEUED))?;
+    if let Some(times) = machine.store.get(QUEUED, &number)? {
+        let due = times.get(..8).ok_or_else(|| corrupt(QUEUED))?;
         machine.store.delete(QUEUE, &[due, &number].concat())?;
     }
     if !row.state.is_open() {
@@ -136,8 +136,8 @@ pub(crate) fn update_index(
     let entry = build_entry(machine.reader(), rd, row, case, machine.stamp)?;
     let due = entry.as_ref().map_or(NEVER, |entry| entry.place.due.0);
     let lapses = row.request.not_after.0;
-    let place = [due.to_be_bytes(), lapses.to_be_bytes()].concat();
-    machine.store.put(QUEUED, &number, &place)?;
+    let times = [due.to_be_bytes(), lapses.to_be_bytes()].concat();
+    machine.store.put(QUEUED, &number, &times)?;
 
     match entry {
         Some(entry) => {
@@ -149,9 +149,9 @@ pub(crate) fn update_index(
 }
 
 /// Decodes the deadline and the lapse time from a row of `QUEUED`.
-fn decode_times(place: &[u8]) -> Result<(Timestamp, Timestamp), StoreError> {
-    let place: [u8; 16] = array(QUEUED, place)?;
-    let both = u128::from_be_bytes(place);
+fn decode_times(times: &[u8]) -> Result<(Timestamp, Timestamp), StoreError> {
+    let times: [u8; 16] = array(QUEUED, times)?;
+    let both = u128::from_be_bytes(times);
     Ok((Timestamp((both >> 64) as u64), Timestamp(both as u64)))
 }
 
@@ -209,7 +209,7 @@ fn build_entry(
 
 /// Returns the slots of the certificates involved whose reviewers have not decided.
 fn undecided_slots(row: &RequestRow, certificates: &[PeriodRow]) -> Vec<(Role, Slot)> {
-    let of_role = |role: Role| {
+    let seats_of_role = |role: Role| {
         certificates
             .iter()
             .map(|period| period.threshold(role))
@@ -228,7 +228,7 @@ fn undecided_slots(row: &RequestRow, certificates: &[PeriodRow]) -> Vec<(Role, S
 
     Role::ALL
         .into_iter()
-        .flat_map(of_role)
+        .flat_map(seats_of_role)
         .filter(|seat| !decided(seat))
         .collect()
 }
@@ -259,12 +259,13 @@ pub fn review_queue(
 
     let more = entries.len() > limit;
     entries.truncate(limit);
+
     let mut open = 0;
     let mut overdue = 0;
     let last = newest_request_number(store)?.to_be_bytes();
     let keys = (Bound::Unbounded, Bound::Included(&last[..]));
-    for (_, place) in store.scan(QUEUED, keys, OPEN_REQUEST_LIMIT as usize)? {
-        let (due, lapses) = decode_times(&place)?;
+    for (_, times) in store.scan(QUEUED, keys, OPEN_REQUEST_LIMIT as usize)? {
+        let (due, lapses) = decode_times(&times)?;
         if due.0 != NEVER && now < lapses {
             open += 1;
             overdue += u32::from(due <= now);
@@ -298,12 +299,12 @@ fn newest_request_number(store: &dyn ReadStore) -> Result<u32, StoreError> {
     Ok(state.map_or(0, |state| state.requests))
 }
 
-/// Passes the entries after a position to `note`, most urgent first, until it breaks.
+/// Passes the entries after a position to `visit`, most urgent first, until it breaks.
 pub(super) fn visit_entries(
     store: &dyn ReadStore,
     after: Option<QueuePlace>,
     now: Timestamp,
-    mut note: impl FnMut(QueueEntry) -> ControlFlow<()>,
+    mut visit: impl FnMut(QueueEntry) -> ControlFlow<()>,
 ) -> Result<(), StoreError> {
     let newest = newest_request_number(store)?;
     let demands_ticket = demands_ticket(store)?;
@@ -311,7 +312,7 @@ pub(super) fn visit_entries(
     for row in rows_between(store, QUEUE, after, None, ROWS_PER_STEP) {
         let entry = decode_current_entry(&row?.1, demands_ticket)?;
         let is_open = entry.place.number <= newest && now < entry.lapses;
-        if is_open && note(entry).is_break() {
+        if is_open && visit(entry).is_break() {
             break;
         }
     }

@@ -74,13 +74,11 @@ pub(super) fn follow_answers(row: &mut RequestRow, certificates: &[PeriodRow], m
             .count()
     };
 
-    let mut roles = Role::ALL.into_iter();
-    let event = if roles
-        .clone()
-        .all(|role| released(role) >= highest_threshold(certificates, role))
-    {
+    let has_quorum = |role| released(role) >= highest_threshold(certificates, role);
+    let lacks_members = |role| is_blocked(certificates, role, refused(role));
+    let event = if Role::ALL.into_iter().all(has_quorum) {
         Event::ReleasedByQuorum
-    } else if may_fail && roles.any(|role| is_blocked(certificates, role, refused(role))) {
+    } else if may_fail && Role::ALL.into_iter().any(lacks_members) {
         Event::ReleaseRefused
     } else if !row.releases.is_empty() {
         Event::Released
@@ -148,11 +146,11 @@ pub(crate) fn refuse(
     signature: Option<&Signature>,
 ) -> Result<Outcome, Stop> {
     let by = machine.by.clone();
-    let genuine = |member: &MemberRow| match signature {
+    let is_genuine = |member: &MemberRow| match signature {
         Some(signature) => refusal.verify(&member.identity, signature).is_ok(),
         None => member.name == by,
     };
-    if let Some((row, certificates)) = check_refusal(machine, &refusal, genuine)? {
+    if let Some((row, certificates)) = check_refusal(machine, &refusal, is_genuine)? {
         note_refusal(machine, row, &certificates, refusal)?;
     }
     Ok(Outcome::Accepted)
@@ -169,8 +167,8 @@ pub(crate) fn record_refusal(
         slot: signed.slot,
         reason: signed.reason.clone(),
     };
-    let genuine = |member: &MemberRow| signed.verify(&member.identity).is_ok();
-    if let Some((row, certificates)) = check_refusal(machine, &refusal, genuine)? {
+    let is_genuine = |member: &MemberRow| signed.verify(&member.identity).is_ok();
+    if let Some((row, certificates)) = check_refusal(machine, &refusal, is_genuine)? {
         machine.log(LeafContent::MemberRefusal(Box::new(signed)))?;
         note_refusal(machine, row, &certificates, refusal)?;
     }
@@ -195,7 +193,7 @@ fn note_refusal(
 fn check_refusal(
     machine: &Machine<'_>,
     refusal: &MemberRefusal,
-    genuine: impl Fn(&MemberRow) -> bool,
+    is_genuine: impl Fn(&MemberRow) -> bool,
 ) -> Result<Option<(RequestRow, Vec<PeriodRow>)>, Stop> {
     check_text(TextField::Reason, &refusal.reason)?;
     let unknown = ReleaseRejection::UnknownRequest(refusal.request);
@@ -210,12 +208,12 @@ fn check_refusal(
     let certificates = involved_certificates(machine.reader(), &row)?;
     if !members_in_slot(machine, &certificates, role, slot, row.logged_at)?
         .iter()
-        .all(genuine)
+        .all(is_genuine)
     {
         return Err(ReleaseRejection::Signature { role, slot }.into());
     }
 
-    let place = |known: &MemberRefusal| (known.role, known.slot) == (role, slot);
-    let is_known = row.member_refusals.iter().any(place);
+    let is_same_seat = |known: &MemberRefusal| (known.role, known.slot) == (role, slot);
+    let is_known = row.member_refusals.iter().any(is_same_seat);
     Ok((!is_known).then_some((row, certificates)))
 }

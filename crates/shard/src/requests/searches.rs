@@ -225,6 +225,7 @@ pub(super) fn windows(scope: &[ScopeLine], category: Category) -> Vec<(Minute, M
         .map(|line| (line.from, line.to))
         .collect();
     lines.sort_unstable();
+
     let mut windows: Vec<(Minute, Minute)> = Vec::new();
     for (from, to) in lines {
         match windows.last_mut() {
@@ -261,16 +262,16 @@ fn label_entries(
     entries: &[(u32, SelectionEntry)],
 ) -> Result<Vec<ShownEntry>, StoreError> {
     let mut shown = Vec::with_capacity(entries.len());
-    for of_session in entries.chunk_by(|(_, a), (_, b)| a.position.session == b.position.session) {
-        let period = of_session[0].1.period;
-        let session = of_session[0].1.position.session;
+    for in_session in entries.chunk_by(|(_, a), (_, b)| a.position.session == b.position.session) {
+        let period = in_session[0].1.period;
+        let session = in_session[0].1.position.session;
         if is_dropped(store, period)? {
             continue;
         }
 
         let row: SessionRow = read_required(store, sessions(period), &session.to_be_bytes())?;
         let searched = session_entries(scope, &row);
-        for (index, entry) in of_session {
+        for (index, entry) in in_session {
             let searched = searched
                 .iter()
                 .find(|candidate| candidate.index == entry.position.index)
@@ -379,7 +380,7 @@ pub(super) fn ciphertexts(
 /// record's key period and position.
 type Match = (u32, u32, Position);
 
-/// What a matching record states about its subject. A result has one record for each event.
+/// The event that a matching record states. A result has one record for each event.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
 struct Event {
     minute: Minute,
@@ -406,6 +407,7 @@ impl Event {
                 store.get(subjects(period), &key)?.unwrap_or_default(),
             ));
         }
+
         let login = record.details().and_then(|details| details.login);
         Ok(Self {
             minute: record.minute,
@@ -438,17 +440,22 @@ pub(crate) fn records_of_tokens(
     let mut people = BTreeMap::<_, BTreeMap<Event, Vec<Match>>>::new();
     let mut withheld = BTreeMap::new();
     let retracted = Retracted::read(store)?;
+    let mut reads_left = MAX_TOKEN_RECORDS_READ;
 
-    let mut room = MAX_TOKEN_RECORDS_READ;
     for (index, token) in wanted {
         let Some(row) = store.get(SELECTIONS, &selection_key(&rd, *index))? else {
             continue;
         };
 
         let entry = SelectionEntry::from_row(&row)?;
-        let positions =
-            tokens::positions(store, entry.period, entry.position.session, token, room)?;
-        room -= positions.len();
+        let positions = tokens::positions(
+            store,
+            entry.period,
+            entry.position.session,
+            token,
+            reads_left,
+        )?;
+        reads_left -= positions.len();
         if positions.is_empty() {
             continue;
         }
@@ -512,7 +519,7 @@ pub(crate) fn records_of_tokens(
         records.push(record);
     }
 
-    let more = room == 0 || records.len() < found.len().saturating_sub(skip);
+    let more = reads_left == 0 || records.len() < found.len().saturating_sub(skip);
     Ok(FoundRecords { records, more })
 }
 

@@ -56,12 +56,12 @@ pub(super) fn is_taken_back(
     }
     let approves = approval.statement.decision == Decision::Approve;
     let looks = load_second_looks(store, &approval.statement.request)?;
-    let is_like_it = |known: &LoggedLook| {
+    let takes_back_same = |known: &LoggedLook| {
         known.look.takes_back()
             && known.decided_by == approval.reviewer
             && known.approved == approves
     };
-    Ok(looks.iter().any(is_like_it))
+    Ok(looks.iter().any(takes_back_same))
 }
 
 /// Applies a reviewer's second look at a decision of their own slot.
@@ -76,9 +76,9 @@ pub(crate) fn look_again(machine: &mut Machine<'_>, look: SecondLook) -> Result<
     }
 
     let certificates = involved_certificates(machine.reader(), &row)?;
-    let at = find_decision(machine, &row, &certificates, &look)?;
+    let position = find_decision(machine, &row, &certificates, &look)?;
     let leaf_index = machine.log(LeafContent::SecondLook(Box::new(look.clone())))?;
-    let decided = &row.decisions[at].approval;
+    let decided = &row.decisions[position].approval;
     let takes_back = look.takes_back();
     looks.push(LoggedLook {
         look,
@@ -89,7 +89,7 @@ pub(crate) fn look_again(machine: &mut Machine<'_>, look: SecondLook) -> Result<
 
     write(machine.store, SECOND_LOOKS, &rd.0, &looks)?;
     if takes_back {
-        let LoggedDecision { approval, .. } = row.decisions.remove(at);
+        let LoggedDecision { approval, .. } = row.decisions.remove(position);
         let role = approval.statement.role;
         let slot = approval.statement.slot;
         let key = member_key(&[], role, slot, &row.number.to_be_bytes());
@@ -108,14 +108,14 @@ fn find_same<'a>(
     looks: &'a [LoggedLook],
     look: &SecondLook,
 ) -> Option<&'a LoggedLook> {
-    let what = |look: &SecondLook| (look.statement.decision, look.statement.action);
+    let effect = |look: &SecondLook| (look.statement.decision, look.statement.action);
     let standing = row
         .decisions
         .iter()
         .map(|known| &known.approval)
         .find(|approval| look.is_about(approval));
     let is_same = |known: &&LoggedLook| {
-        what(&known.look) == what(look)
+        effect(&known.look) == effect(look)
             && standing.is_none_or(|approval| approval.reviewer == known.decided_by)
     };
     looks.iter().rfind(is_same)
@@ -135,12 +135,12 @@ fn find_decision(
     }
 
     let is_about = |known: &LoggedDecision| look.is_about(&known.approval);
-    let at = row
+    let position = row
         .decisions
         .iter()
         .position(is_about)
         .ok_or(DecisionRejection::Unknown)?;
-    if !look.is_allowed_for(&row.decisions[at].approval) {
+    if !look.is_allowed_for(&row.decisions[position].approval) {
         return Err(DecisionRejection::Confirmation.into());
     }
 
@@ -150,23 +150,27 @@ fn find_decision(
     check_reviewer(machine, certificates, role, slot, key, row)?;
     look.verify_in(&machine.state.origin)
         .map_err(|_| DecisionRejection::Signature)?;
-    check_same_person(machine.reader(), &row.decisions[at].approval.reviewer, key)?;
+    check_same_person(
+        machine.reader(),
+        &row.decisions[position].approval.reviewer,
+        key,
+    )?;
 
-    Ok(at)
+    Ok(position)
 }
 
 /// Checks that the root gives both keys to one person. Members ignore a second look by anyone else,
 /// and would go on counting a decision that the shard has dropped.
 fn check_same_person(
     store: &dyn ReadStore,
-    decided: &IdentityKey,
-    looks: &IdentityKey,
+    decision_key: &IdentityKey,
+    look_key: &IdentityKey,
 ) -> Result<(), Stop> {
     let Some(root) = root(store)? else {
         return Ok(());
     };
     let person = |key| root.signers.owner(Right::Reviewer, key);
-    if person(decided).is_some() && person(decided) != person(looks) {
+    if person(decision_key).is_some() && person(decision_key) != person(look_key) {
         return Err(SignerRejection::OtherReviewer.into());
     }
     Ok(())
@@ -183,6 +187,7 @@ fn count_again(
     if row.apply_event(Event::DecisionTakenBack) {
         row.releases.clear();
     }
+
     let may_fail = tally::is_open(machine.reader())?;
     let Some(mut case) = case else {
         if row.state == RequestState::InReview {
@@ -191,6 +196,7 @@ fn count_again(
         follow_refusals(row, certificates, may_fail);
         return save(machine, row);
     };
+
     advance(machine, row, &mut case)?;
     follow_refusals(row, certificates, may_fail);
     save_with(machine, row, case)

@@ -82,6 +82,7 @@ pub(crate) fn find_records(
     if request.purpose == Purpose::Search {
         return searches::find_sessions(machine, rd, request);
     }
+
     let store = machine.reader();
     let shard = machine.state.shard;
     // A login can arrive between intake's look-up and the request, which no approver would release.
@@ -90,6 +91,7 @@ pub(crate) fn find_records(
             return Err(RequestRejection::LaterAddress.into());
         }
     }
+
     let positions = find_positions(store, shard, request, rules, spent, machine.stamp)?;
     check_cap(request, positions.len())?;
     let entries = read_entries(store, shard, positions.into_values())?;
@@ -119,8 +121,9 @@ fn find_positions(
             if search.is_full() {
                 return Ok(search.positions);
             }
-            let apart = statistics.last_minute < line.from || line.to <= statistics.first_minute;
-            if !apart {
+            let is_disjoint =
+                statistics.last_minute < line.from || line.to <= statistics.first_minute;
+            if !is_disjoint {
                 search.select_line(period, line)?;
             }
         }

@@ -137,8 +137,8 @@ pub(crate) fn keep_files(
 /// another state issued the order, each approver checks that state's policy itself.
 fn check_policies(machine: &Machine<'_>, request: &DisclosureRequest) -> Result<(), Stop> {
     let (policy, _) = machine.state.policy.ok_or(RequestRejection::NoPolicy)?;
-    let own = request.forum != request.jurisdiction || request.forum_policy == policy;
-    if own && request.custody_policy == policy {
+    let forum_matches = request.forum != request.jurisdiction || request.forum_policy == policy;
+    if forum_matches && request.custody_policy == policy {
         Ok(())
     } else {
         Err(RequestRejection::Policy { policy }.into())
@@ -158,15 +158,18 @@ fn check_order(
         .ok_or(RequestRejection::Copies)?;
     let row: CertificateRow = read_required(machine.reader(), CERTIFICATES, &number.to_be_bytes())?;
     let body = &row.certificate.body;
-    let members: Vec<_> = body.members().map(|(role, m)| (role, m.slot)).collect();
+    let members: Vec<_> = body
+        .members()
+        .map(|(role, member)| (role, member.slot))
+        .collect();
     let copies = documents.iter().map(|copy| (copy.role, copy.slot));
 
-    let same = |copy: &SealedDocument| {
+    let is_same_document = |copy: &SealedDocument| {
         copy.certificate == first.certificate && copy.digest == request.documents
     };
     let length: usize = documents.iter().map(|copy| copy.sealed.len()).sum();
-    let whole = members.iter().copied().eq(copies) && documents.iter().all(same);
-    if !whole || machine.stamp >= body.not_after || length > COPIES_BYTES {
+    let is_complete = members.iter().copied().eq(copies) && documents.iter().all(is_same_document);
+    if !is_complete || machine.stamp >= body.not_after || length > COPIES_BYTES {
         return Err(RequestRejection::Copies.into());
     }
     if let Some(ticket) = &ticket
@@ -324,6 +327,7 @@ fn store_request(
     machine.log(LeafContent::Selection(found.selection.clone()))?;
     machine.state.requests += 1;
     let number = machine.state.requests;
+
     let mut rosters = Vec::new();
     for number in &found.periods {
         let period = period(machine.reader(), *number)?;
@@ -331,9 +335,9 @@ fn store_request(
         let roster = rosters::number_at(machine.reader(), certificate, machine.stamp)?;
         rosters.push((period.certificate, roster));
     }
-
     rosters.sort();
     rosters.dedup();
+
     period_end::compat::rescan_for_request(machine, &found.periods)?;
 
     let order = order_digest(&request);
@@ -362,8 +366,8 @@ fn store_request(
         .store
         .put(REQUEST_NUMBERS, &number.to_be_bytes(), &rd.0)?;
 
-    let order = [&order[..], &number.to_be_bytes()].concat();
-    machine.store.put(ORDERS, &order, &rd.0)?;
+    let order_key = [&order[..], &number.to_be_bytes()].concat();
+    machine.store.put(ORDERS, &order_key, &rd.0)?;
     tally::receive(machine, &row, case.ticket.as_ref(), rules, &found.empty)?;
 
     for copy in copies {

@@ -63,8 +63,8 @@ pub(crate) fn assess(
     check_member(machine, &case, &assessment)?;
 
     let leaf_index = machine.log(LeafContent::Assessment(assessment))?;
-    let other = |said: &LoggedAssessment| (said.assessment.role, said.assessment.slot);
-    case.assessments.retain(|said| other(said) != (role, slot));
+    let seat = |said: &LoggedAssessment| (said.assessment.role, said.assessment.slot);
+    case.assessments.retain(|said| seat(said) != (role, slot));
     case.assessments.push(LoggedAssessment {
         assessment,
         turn,
@@ -88,9 +88,9 @@ pub(crate) fn refuse(machine: &mut Machine<'_>, assessment: Assessment) -> Resul
 
     let role = assessment.role;
     let slot = assessment.slot;
-    let place =
+    let is_same_seat =
         |said: &&LoggedAssessment| (said.assessment.role, said.assessment.slot) == (role, slot);
-    if let Some(known) = case.assessments.iter().find(place) {
+    if let Some(known) = case.assessments.iter().find(is_same_seat) {
         return Ok(case_outcome(known.leaf_index, &row));
     }
 
@@ -314,7 +314,7 @@ fn review_event(
     now: Timestamp,
 ) -> (Event, Option<RefusalCode>) {
     let refuses = |a: &Assessment| matches!(a.disposition, Says::Refuse { .. });
-    let misses = |a: &Assessment| matches!(a.disposition, Says::Incomplete { .. });
+    let finds_incomplete = |a: &Assessment| matches!(a.disposition, Says::Incomplete { .. });
     if any_role_is_blocked(case, certificates, &refuses) {
         return (Event::Refused, members_code(case));
     }
@@ -326,7 +326,7 @@ fn review_event(
     if Role::ALL.into_iter().any(refused) {
         return (Event::Refused, reviewers_code(row));
     }
-    if any_role_is_blocked(case, certificates, &|a| refuses(a) || misses(a)) {
+    if any_role_is_blocked(case, certificates, &|a| refuses(a) || finds_incomplete(a)) {
         return (Event::FoundIncomplete, None);
     }
     let Some(terms) = case.terms else {
@@ -335,7 +335,7 @@ fn review_event(
 
     let waits = |a: &Assessment| a.disposition == Says::HoldForAuthority;
     let counted = |a: &Assessment| {
-        let stopped = refuses(a) || misses(a) || (waits(a) && case.authority_cleared);
+        let stopped = refuses(a) || finds_incomplete(a) || (waits(a) && case.authority_cleared);
         a.terms == terms && !stopped
     };
     if !every_role_has_quorum(case, certificates, &counted) {
@@ -351,9 +351,9 @@ fn review_event(
         return (Event::AuthorityAwaited, None);
     }
 
-    let asks = any(&|a| matches!(a.disposition, Says::Escalate { .. }));
-    let objects = terms.panel > 0 && reviewers_code(row).is_some();
-    if (asks || objects) && !case.panel_cleared {
+    let asks_for_panel = any(&|a| matches!(a.disposition, Says::Escalate { .. }));
+    let reviewer_objects = terms.panel > 0 && reviewers_code(row).is_some();
+    if (asks_for_panel || reviewer_objects) && !case.panel_cleared {
         return (Event::PanelAwaited, None);
     }
 
@@ -365,12 +365,12 @@ fn review_event(
 
     // Approvers check a release once more, but not a denial. A quorum must therefore have read the
     // latest statements and the panel's votes, see no obstacle, and demand no more than was done.
-    let behind = case.pending_assessors(row.state);
+    let pending_assessors = case.pending_assessors(row.state);
     let agrees = |a: &Assessment| {
         let is_met =
             |role| usize::from(a.quorum.of(role)) <= approvals_asked(case, certificates, role);
         (a.disposition, a.terms, a.notice) == (Says::Review, terms, case.notice)
-            && !behind.contains(&(a.role, a.slot, case.turn))
+            && !pending_assessors.contains(&(a.role, a.slot, case.turn))
             && Role::ALL.into_iter().all(is_met)
     };
 
@@ -391,9 +391,11 @@ fn review_event(
     (event, None)
 }
 
+/// Returns the code of the latest refusal by an approver.
 fn members_code(case: &CaseRow) -> Option<RefusalCode> {
-    let said = case.assessments.iter().rev();
-    said.into_iter()
+    case.assessments
+        .iter()
+        .rev()
         .find_map(|said| match said.assessment.disposition {
             Says::Refuse { code, .. } => Some(code),
             _ => None,
