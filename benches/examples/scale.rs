@@ -1,7 +1,7 @@
 //! Measures how three vault processes on one machine cope with hundreds of jurisdictions: the time
 //! to create them, their processor and memory use when idle, and the rate of appending sealed
-//! blocks to many groups at once compared with a single group. It also measures how much a vault
-//! writes when each group gets one record every few seconds.
+//! blocks to many groups at once compared with a single group. It also measures a vault's peak
+//! memory, and how much it writes when each group gets one record every few seconds.
 //!
 //! ```text
 //! cargo run --release -p bailiwick-benches -F programs --example scale [-- JURISDICTIONS]
@@ -115,6 +115,7 @@ async fn measure(count: usize, only_blocks: bool) -> anyhow::Result<()> {
         &jurisdictions[..ACTIVE.min(jurisdictions.len())],
     )
     .await?;
+    print_peak_memory()?;
 
     let elections = sum_of_raft_terms(&operator).await?.saturating_sub(terms);
     println!("elections at rest and under load: {elections}, none is wanted");
@@ -216,6 +217,14 @@ async fn print_idle_usage() -> anyhow::Result<()> {
             read_field(&format!("{node}/status"), "VmRSS:") * 1024.0 / 1e6,
             read_field(&format!("{node}/status"), "Threads:"),
         );
+    }
+    Ok(())
+}
+
+fn print_peak_memory() -> anyhow::Result<()> {
+    for node in child_process_ids()? {
+        let megabytes = read_field(&format!("{node}/status"), "VmHWM:") * 1024.0 / 1e6;
+        println!("under load: process {node}: at most {megabytes:.0} MB resident");
     }
     Ok(())
 }
