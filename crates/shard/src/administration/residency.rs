@@ -85,14 +85,16 @@ impl ResidencyRow {
         former.retain(|region| !rules.regions.contains(region));
         former.sort();
         former.dedup();
-        (self.rules, self.leaving) = (rules, former);
+
+        self.rules = rules;
+        self.leaving = former;
         self.revision = self
             .revision
             .saturating_add(u32::from(self.admitted() != before));
     }
 }
 
-/// What one replica says about its group's rules.
+/// One replica's view of its group's rules.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ResidencyStatus {
     /// Whether the group has a key certificate. Only then can it have records.
@@ -207,6 +209,7 @@ fn restrict(
             "a new region, fewer replicas and retirement need two operators' signatures",
         ));
     }
+
     cancel_waiting(machine, &mut row)?;
     if rules != row.rules {
         log(machine, ResidencyAct::Applies, &rules)?;

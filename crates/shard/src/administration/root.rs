@@ -83,7 +83,7 @@ pub(crate) fn publish(
     let roster = &extended.roster;
     let role = roster.role;
     let slot = roster.slot;
-    let is_valid = is_for_here(machine, roster)
+    let is_valid = names_this_log(machine, roster)
         && roster.signers.is_bounded()
         && extended.later_keys().is_ok();
     let member = occupant_key(machine, role, slot)?
@@ -135,7 +135,7 @@ pub(crate) fn publish(
 
 /// Returns whether a roster names this shard's log. Other partitions do not know the origin of the
 /// home group's log, so they compare the trust domain with which both origins start.
-fn is_for_here(machine: &Machine<'_>, roster: &SignerRoster) -> bool {
+fn names_this_log(machine: &Machine<'_>, roster: &SignerRoster) -> bool {
     let state = &machine.state;
     let is_same_log = if state.shard.partition == 0 {
         roster.origin == state.origin
@@ -214,6 +214,7 @@ pub(super) fn agreed_later_keys(machine: &Machine<'_>) -> Result<Vec<KeySuccesso
     if !machine.has(Feature::Extensions)? {
         return Ok(root(store)?.map_or_else(Vec::new, |root| root.signers.released_later_keys()));
     }
+
     let mut agreed = committee_later_keys(machine, Role::Workflow)?;
     let others = committee_later_keys(machine, Role::LegalReview)?;
     agreed.retain(|key| others.contains(key));

@@ -47,7 +47,7 @@ impl CommandBody {
         const EDGE: &[Right] = &[Right::Edge];
         const PERSON: &[Right] = &[Right::Operator, Right::Panel];
 
-        let enrol = |who| (Action::Enrol(who), OPERATOR);
+        let enrol = |enrolled| (Action::Enrol(enrolled), OPERATOR);
         Some(match self {
             Self::RecallRequest { request, reason } => (
                 Action::Recall {
@@ -215,8 +215,8 @@ fn verify(machine: &Machine<'_>, proof: &Proof, action: &Action) -> Result<Vec<u
         return Err(SignerRejection::Invalid.into());
     }
     let (signature, lifetime) = match proof {
-        Proof::Signature(it) => (it.signature, VALID_FOR),
-        Proof::Consent(it) => (it.signature, CONFIRM_WITHIN),
+        Proof::Signature(signed) => (signed.signature, VALID_FOR),
+        Proof::Consent(consent) => (consent.signature, CONFIRM_WITHIN),
     };
     check_unused(machine, proof.signed_at(), lifetime, &signature.0)
 }
@@ -234,6 +234,7 @@ pub(super) fn check_unused(
     if at > stamp.plus(VALID_FOR) || expiry < stamp {
         return Err(SignerRejection::Expired { stamp }.into());
     }
+
     let used = [&expiry.0.to_be_bytes()[..], &sha256(unique).0].concat();
     if machine.reader().get(USED_SIGNATURES, &used)?.is_some() {
         return Err(SignerRejection::Used.into());

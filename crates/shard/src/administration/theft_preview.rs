@@ -33,7 +33,7 @@ pub fn preview(
     }
 
     for enrolled in all_enrolments(store)? {
-        if let (Enrolled::Edge { name, .. }, true) = (enrolled, is_edge) {
+        if is_edge && let Enrolled::Edge { name, .. } = enrolled {
             preview.known_names.insert(name);
         }
     }

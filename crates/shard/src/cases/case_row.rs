@@ -35,7 +35,7 @@ pub(crate) struct CaseRow {
     /// request again.
     pub(crate) turn: u32,
     /// Each approver's latest assessment with its round and leaf, oldest first. Not all of them
-    /// count: see [`Self::counting`].
+    /// count: see [`Self::valid_assessments`].
     pub(crate) assessments: Vec<LoggedAssessment>,
     /// The deadlines and other terms on which a quorum of each committee agrees.
     pub(crate) terms: Option<CaseTerms>,
@@ -366,6 +366,7 @@ impl CaseRow {
             .min()
     }
 
+    /// Returns whether the stored timer or list of asked approvers no longer fits the request.
     pub(crate) fn is_behind(
         &self,
         store: &dyn ReadStore,
@@ -394,15 +395,15 @@ impl CaseRow {
         if self.ticket.is_none() || !state.is_pending() {
             return Vec::new();
         }
-        let done = |role: Role, slot: Slot| {
+        let has_assessed = |role: Role, slot: Slot| {
             self.assessments.iter().any(|said| {
-                let by = (said.assessment.role, said.assessment.slot);
-                by == (role, slot) && said.turn == self.turn
+                let seat = (said.assessment.role, said.assessment.slot);
+                seat == (role, slot) && said.turn == self.turn
             })
         };
         self.members
             .iter()
-            .filter(|(role, slot)| !done(*role, *slot))
+            .filter(|(role, slot)| !has_assessed(*role, *slot))
             .map(|(role, slot)| (*role, *slot, self.turn))
             .collect()
     }

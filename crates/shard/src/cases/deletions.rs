@@ -36,7 +36,7 @@ impl DeletionKind {
     pub(crate) fn from_code(code: u8) -> Option<Self> {
         [Self::Copies, Self::Request, Self::Hold, Self::Part]
             .into_iter()
-            .find(|what| *what as u8 == code)
+            .find(|kind| *kind as u8 == code)
     }
 }
 
@@ -67,17 +67,17 @@ pub(crate) struct ForgettingRow {
 }
 
 /// Builds the key of a scheduled deletion: `due u64 | kind u8 | hold or request id 32`.
-fn key(due: Timestamp, what: DeletionKind, id: &[u8; 32]) -> Vec<u8> {
-    [&due.0.to_be_bytes()[..], &[what as u8], id].concat()
+fn key(due: Timestamp, kind: DeletionKind, id: &[u8; 32]) -> Vec<u8> {
+    [&due.0.to_be_bytes()[..], &[kind as u8], id].concat()
 }
 
 pub(crate) fn schedule_deletion(
     machine: &mut Machine<'_>,
     due: Timestamp,
-    what: DeletionKind,
+    kind: DeletionKind,
     id: &[u8; 32],
 ) -> Result<(), StoreError> {
-    machine.store.put(OUTDATED, &key(due, what, id), &[])
+    machine.store.put(OUTDATED, &key(due, kind, id), &[])
 }
 
 /// Turns on the deletion of ended requests and holds, when the shard adopts

@@ -73,10 +73,10 @@ impl HoldRow {
                 .map(|known| &known.decision)
                 .filter(|decision| decision.statement == *statement)
         };
-        let by = |role| signed().any(|decision| decision.role == role);
-        let ends = statement.action == HoldAction::Release;
+        let has_signed = |role| signed().any(|decision| decision.role == role);
+        let is_release = statement.action == HoldAction::Release;
         signed().count() >= usize::from(self.terms.quorum)
-            && (!ends || Role::ALL.into_iter().all(by))
+            && (!is_release || Role::ALL.into_iter().all(has_signed))
     }
 }
 
@@ -101,11 +101,11 @@ fn save(
         machine.store.put(HOLD_ENDS, &key, &[])?;
     }
 
-    let indexed = before.is_some_and(|before| before.phase.holds());
-    if indexed != row.phase.holds() {
+    let was_indexed = before.is_some_and(|before| before.phase.holds());
+    if was_indexed != row.phase.holds() {
         for line in &row.order.scope {
             let key = held_key(&line.subject, held_index::BY_HOLD, &id.0);
-            if indexed {
+            if was_indexed {
                 machine.store.delete(HELD, &key)?
             } else {
                 machine.store.put(HELD, &key, &[])?
@@ -114,7 +114,7 @@ fn save(
     }
 
     write(machine.store, HOLDS, &id.0, row)?;
-    if indexed && !row.phase.holds() {
+    if was_indexed && !row.phase.holds() {
         period_end::holder_ends(machine, &id.0)?;
     }
     if !is_open(row.phase) && before.is_none_or(|before| is_open(before.phase)) {
@@ -166,7 +166,7 @@ pub(crate) fn store_new_hold(
     let is_available = is_available(machine, &order.scope, &origin)?;
 
     // A hold that ends at once does not use up its order.
-    if let (HoldOrigin::Authority(ticket), true) = (&origin, is_available) {
+    if is_available && let HoldOrigin::Authority(ticket) = &origin {
         machine.store.put(HOLD_OF_ORDER, &ticket.order.0, &id.0)?;
     }
 
@@ -184,7 +184,8 @@ pub(crate) fn store_new_hold(
         decisions: Vec::new(),
     };
     if !is_available {
-        (row.phase, row.until) = (Phase::NotAvailable, machine.stamp);
+        row.phase = Phase::NotAvailable;
+        row.until = machine.stamp;
         log_phase(machine, id, &row)?;
     }
 
@@ -222,9 +223,8 @@ fn is_available(
                 // This check comes second because it reads every slot's approver, which costs more.
                 if period_end::is_past_keeping(store, period, now)? {
                     break;
-                } else {
-                    return Ok(true);
                 }
+                return Ok(true);
             }
         }
     }
@@ -409,11 +409,11 @@ fn check_step(
     statement: &HoldStatement,
 ) -> Result<(), HoldRejection> {
     let phase = row.phase_at(stamp);
-    let possible = match statement.action {
+    let is_possible = match statement.action {
         HoldAction::Place | HoldAction::Refuse => phase == Phase::Received,
         HoldAction::Extend | HoldAction::Release => phase.holds(),
     };
-    if !possible {
+    if !is_possible {
         return Err(HoldRejection::Phase { phase });
     }
 
@@ -456,12 +456,12 @@ pub(crate) fn link(
     }
 
     let unknown = RequestRejection::Unknown(request);
-    let asked = request_rows::load(machine.reader(), &request)?.ok_or(unknown)?;
-    let shares = |line: &ScopeLine| {
-        let scope = &asked.request.scope;
+    let request_row = request_rows::load(machine.reader(), &request)?.ok_or(unknown)?;
+    let shares_subject = |line: &ScopeLine| {
+        let scope = &request_row.request.scope;
         scope.iter().any(|other| other.subject == line.subject)
     };
-    if !before.order.scope.iter().any(shares) {
+    if !before.order.scope.iter().any(shares_subject) {
         return Err(HoldRejection::OtherSubjects.into());
     }
 
@@ -471,8 +471,8 @@ pub(crate) fn link(
 
     // Limiting the hold's duration does not endanger the linked request, which protects its own
     // records while it is open.
-    let asked_until = request_rows::request_until(&asked).min(row.latest_possible_end());
-    row.until = row.until.max(asked_until);
+    let request_end = request_rows::request_until(&request_row).min(row.latest_possible_end());
+    row.until = row.until.max(request_end);
     log_phase(machine, id, &row)?;
     save(machine, &id, Some(&before), &row)?;
     Ok(hold_outcome(&row))
@@ -501,7 +501,8 @@ pub(crate) fn cancel(machine: &mut Machine<'_>, id: HoldId) -> Result<Outcome, S
     }
 
     let mut row = before.clone();
-    (row.phase, row.until) = (Phase::Cancelled, machine.stamp);
+    row.phase = Phase::Cancelled;
+    row.until = machine.stamp;
     log_phase(machine, id, &row)?;
     save(machine, &id, Some(&before), &row)?;
     Ok(hold_outcome(&row))

@@ -90,22 +90,22 @@ pub(super) fn check_person(
 
     let person = |key: &IdentityKey| root.as_ref()?.signers.owner(Right::Reviewer, key);
     let signer = person(&decision.reviewer);
-    let same = |known: &LoggedHoldDecision| {
+    let has_decided = |known: &LoggedHoldDecision| {
         let earlier = &known.decision.reviewer;
-        let twice = known.by == by
+        let is_same_person = known.by == by
             || *earlier == decision.reviewer
             || signer.is_some_and(|signer| *signer == known.by || Some(signer) == person(earlier));
-        let before = known.decision.statement;
-        let now = decision.statement;
+        let earlier_statement = known.decision.statement;
+        let statement = decision.statement;
 
         // A reviewer cannot both agree to a hold and refuse it.
-        let contradicts = begins_or_refuses(before.action, now.action);
-        twice && (before == now || contradicts)
+        let contradicts = are_opposite(earlier_statement.action, statement.action);
+        is_same_person && (earlier_statement == statement || contradicts)
     };
 
     let id = row.order.id().0;
     let entered = has_entered(machine.reader(), &id, &row.order.entered_by, &by)?;
-    if entered || row.decisions.iter().any(same) {
+    if entered || row.decisions.iter().any(has_decided) {
         return Err(HoldRejection::SamePerson(by).into());
     }
 
@@ -119,7 +119,7 @@ pub(super) fn check_person(
     }
 }
 
-fn begins_or_refuses(action: HoldAction, other: HoldAction) -> bool {
+fn are_opposite(action: HoldAction, other: HoldAction) -> bool {
     use HoldAction::{Place, Refuse};
     matches!((action, other), (Place, Refuse) | (Refuse, Place))
 }

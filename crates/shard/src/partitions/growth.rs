@@ -101,8 +101,8 @@ pub(crate) fn copy(machine: &mut Machine<'_>, copied: CopiedLayout) -> Result<Ou
     let mut known = layout_history(machine.reader())?;
     let given = copied.history;
     let is_new = here >= known.latest().count();
-    let own = known.growth_of(here).map_or(0, |growth| growth.count);
-    known.growths.retain(|growth| growth.count <= own);
+    let own_count = known.growth_of(here).map_or(0, |growth| growth.count);
+    known.growths.retain(|growth| growth.count <= own_count);
 
     let fits = if is_new {
         // A growth in the far future would make this partition refuse its addresses for good.

@@ -83,6 +83,7 @@ pub(crate) fn mirror(machine: &mut Machine<'_>, home: HomeState) -> Result<Outco
 
     row.home_leaves = home.leaves;
     write(machine.store, PARTITIONING, &[], &row)?;
+
     let edges: BTreeSet<_> = home.edges.iter().map(|(name, _)| name.clone()).collect();
     let intakes: BTreeSet<_> = home.intakes.iter().cloned().collect();
 
@@ -134,23 +135,23 @@ pub(crate) fn install(
         });
     }
 
-    let body = |reason: String| CertificateRejection::Body { reason };
+    let invalid = |reason: String| CertificateRejection::Body { reason };
     if certificate.body.jurisdiction != machine.state.shard.jurisdiction {
-        return Err(body("certificate.jurisdiction: another one".to_owned()).into());
+        return Err(invalid("certificate.jurisdiction: another one".to_owned()).into());
     }
 
     certificate
         .body
         .check()
-        .map_err(|error| body(error.to_string()))?;
+        .map_err(|error| invalid(error.to_string()))?;
 
     let absent = certificate
         .absent_members()
-        .map_err(|error| body(error.to_string()))?;
+        .map_err(|error| invalid(error.to_string()))?;
     if let Some((role, slot)) = absent.first()
         && !machine.has(Feature::KeyReserves)?
     {
-        return Err(body(format!("{role} slot {slot} did not sign this certificate")).into());
+        return Err(invalid(format!("{role} slot {slot} did not sign this certificate")).into());
     }
 
     let added_at = partitioning::added_at(machine)?;

@@ -38,11 +38,13 @@ pub fn frozen_part(
     let Some(row) = load_part(store, &request)? else {
         return Ok(None);
     };
+
     let mut kids = Vec::with_capacity(row.periods.len());
     for number in &row.periods {
         kids.push(period(store, *number)?.kid);
     }
     kids.sort();
+
     Ok(Some(PartView {
         selection: row.selection,
         leaf_index: row.leaf_index,
@@ -141,8 +143,8 @@ pub fn part_page(
 
     let mut blocks = Vec::with_capacity(evidence.blocks.len());
     for block in &evidence.blocks {
-        let place = (block.manifest.sid, block.manifest.block);
-        let index = indices.get(&place).ok_or_else(|| corrupt(LEAVES))?;
+        let key = (block.manifest.sid, block.manifest.block);
+        let index = indices.get(&key).ok_or_else(|| corrupt(LEAVES))?;
         match prove(store, *index, size)? {
             Some(proven) => blocks.push(proven),
             None => return Ok(None),

@@ -103,6 +103,7 @@ fn find_signer(
         .map(|roster| roster.origin)
         .collect();
     origins.dedup();
+
     let is_valid = proof.signed_at() <= machine.stamp.plus(VALID_FOR)
         && origins
             .iter()

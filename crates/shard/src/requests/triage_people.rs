@@ -236,19 +236,19 @@ fn check_speaker(
         return Err(CaseRejection::Signature(by.clone()).into());
     }
 
-    let mut known = find(machine.reader(), Kind::Intake, service.unwrap_or(by))?.is_some();
-    known |= panel_seat(machine.reader(), by, &statement.key)?.is_some();
+    let mut may_speak = find(machine.reader(), Kind::Intake, service.unwrap_or(by))?.is_some();
+    may_speak |= panel_seat(machine.reader(), by, &statement.key)?.is_some();
     for (role, slot) in &case.members {
-        if known {
+        if may_speak {
             break;
         }
         let certificate = case.certificate;
         let at = machine.stamp;
         let found = member(machine.reader(), certificate, *role, *slot, at)?;
-        known = found.is_some_and(|member| member.reviewers.contains(&statement.key));
+        may_speak = found.is_some_and(|member| member.reviewers.contains(&statement.key));
     }
 
-    if known {
+    if may_speak {
         Ok(())
     } else {
         Err(CaseRejection::Person(by.clone()).into())
@@ -420,14 +420,14 @@ pub fn refused_clearance(
 fn is_confirmed(case: &CaseRow, by: &Name) -> bool {
     let notified = |(known, _): &(CaseStatement, u64)| known.what == Stated::Notified;
     let since = case.statements.iter().position(notified).unwrap_or(0);
-    let persons: BTreeSet<&Name> = case.statements[since..]
+    let people: BTreeSet<&Name> = case.statements[since..]
         .iter()
         .map(|(known, _)| known)
         .filter(|known| known.what == Stated::EnforcingCleared)
         .map(|known| &known.by)
         .chain([by])
         .collect();
-    persons.len() >= usize::from(case.notice.confirmations)
+    people.len() >= usize::from(case.notice.confirmations)
 }
 
 /// Checks that a validation's key belongs to another registered authority of the request's forum.
@@ -439,18 +439,18 @@ fn check_validator(
     validation: &OrderValidation,
     rules: StatementRules,
 ) -> Result<(), Stop> {
-    let asked = &row.request;
+    let request = &row.request;
     let by = &validation.authority;
     let known = authorities::find(machine.reader(), by)?.map(|known| known.entry);
     let speaks = |entry: &AuthorityEntry| {
-        entry.forum == asked.forum && entry.speaks(&validation.key, validation.signed_at)
+        entry.forum == request.forum && entry.speaks(&validation.key, validation.signed_at)
     };
-    let Some(entry) = known.filter(|entry| speaks(entry) && *by != asked.authority) else {
+    let Some(entry) = known.filter(|entry| speaks(entry) && *by != request.authority) else {
         return Err(CaseRejection::Validation.into());
     };
 
     let issuer =
-        authorities::find(machine.reader(), &asked.authority)?.map(|issuer| issuer.entry.kind);
+        authorities::find(machine.reader(), &request.authority)?.map(|issuer| issuer.entry.kind);
     if !rules.restricts_speakers || may_validate(entry.kind, issuer) {
         Ok(())
     } else {
@@ -530,21 +530,21 @@ fn apply_statement(
         }
         Stated::EnforcingObjected => return apply_objection(row, case, now),
         Stated::Validated(validation) => {
-            let awaited = state.is_pending() || case.validate_by(row).is_some();
+            let is_awaited = state.is_pending() || case.validate_by(row).is_some();
             let is_known = if rules.allows_several_validators {
                 case.is_validated_by(&validation.authority)
             } else {
                 case.validated
             };
-            if state.is_end() || is_known || !awaited {
+            if state.is_end() || is_known || !is_awaited {
                 return Err(illegal_event(state, word));
             }
 
-            let of_order = case
+            let is_of_order = case
                 .ticket
                 .as_ref()
-                .is_some_and(|t| t.order == validation.order);
-            if !of_order || validation.verify().is_err() {
+                .is_some_and(|ticket| ticket.order == validation.order);
+            if !is_of_order || validation.verify().is_err() {
                 return Err(CaseRejection::Validation);
             }
 
@@ -568,9 +568,9 @@ pub(crate) fn is_notice_owed(store: &dyn ReadStore, row: &RequestRow) -> Result<
     if row.request.purpose == Purpose::Search {
         return Ok(false);
     }
-    let is_told =
+    let is_settled =
         triage_row::load(store, &row.request.id())?.is_none_or(|case| case.is_notice_settled());
-    Ok(!is_told && (row.state.is_disclosed() || !row.releases.is_empty()))
+    Ok(!is_settled && (row.state.is_disclosed() || !row.releases.is_empty()))
 }
 
 /// Returns whether a request has releases but no acknowledged delivery, or was recalled after a
@@ -633,7 +633,7 @@ pub(crate) fn decide(machine: &mut Machine<'_>, decision: PanelDecision) -> Resu
     let verdict = decision.decision;
     case.panel.push((decision, machine.by.clone(), leaf_index));
 
-    let refused = |d: &PanelDecision| matches!(d.decision, Decision::Refuse(_));
+    let refused = |vote: &PanelDecision| matches!(vote.decision, Decision::Refuse(_));
     let against = case.panel.iter().filter(|known| refused(&known.0)).count();
     let needed = usize::from(case.terms.map_or(u8::MAX, |terms| terms.panel).max(2));
     let seats = panel_seats(machine.reader())?.max(needed);
@@ -684,7 +684,7 @@ fn check_panel_person(
 
 /// Returns how many more members of the rights panel must agree before a request can go on.
 pub(crate) fn panel_missing(case: &CaseRow) -> u8 {
-    let approves = |d: &PanelDecision| d.decision == Decision::Approve;
+    let approves = |vote: &PanelDecision| vote.decision == Decision::Approve;
     let agreed = case.panel.iter().filter(|known| approves(&known.0)).count();
     let needed = case.terms.map_or(2, |terms| terms.panel.max(2));
     // There are at most 7 seats.

@@ -20,12 +20,19 @@ use crate::state::tables::{Position, records, sweep_queue};
 /// The number of a queue's rows that are read at once.
 const ROWS_PER_READ: usize = 32;
 
-/// Examines the next batch of records in a pass. Returns the records to delete, sorted by position,
-/// and whether the pass is at its end.
+/// The result of examining one batch.
+pub(super) struct BatchResult {
+    /// The records to delete, sorted by position.
+    pub(super) gone: Vec<PlacedRecord>,
+    /// Whether the pass is at its end.
+    pub(super) finished: bool,
+}
+
+/// Examines the next batch of records in a pass.
 pub(super) fn examine(
     machine: &mut Machine<'_>,
     pass: &mut Pass,
-) -> Result<(Vec<PlacedRecord>, bool), StoreError> {
+) -> Result<BatchResult, StoreError> {
     let period = pass.period;
     let now = machine.deletion_time();
     let mut state = queue::load(machine.reader(), period)?;
@@ -61,7 +68,7 @@ pub(super) fn examine(
         queue::save(machine, period, &state)?;
     }
 
-    Ok((gone, finished))
+    Ok(BatchResult { gone, finished })
 }
 
 /// A key of the queue with its new runs, or with `None` if its row must be deleted.
@@ -126,8 +133,9 @@ impl Batch<'_> {
                 // it again.
                 if staying.is_empty() {
                     changes.push((key.clone(), None));
-                    changes
-                        .extend(queue::key(category, block, &later).map(|key| (key, Some(later))));
+                    if let Some(later_key) = queue::key(category, block, &later) {
+                        changes.push((later_key, Some(later)));
+                    }
                 } else {
                     staying.append(&mut later);
                     changes.push((key.clone(), Some(staying)));
@@ -169,8 +177,8 @@ impl Batch<'_> {
         let position = Position::from_key_tail(&row.0).ok_or_else(|| corrupt(table))?;
         let record = SealedRecord::from_row(&row.1).map_err(|_| corrupt(table))?;
         let category = record.category;
-
         let minute = record.minute;
+
         if self.is_due(category, minute) {
             if self.guard.keeps(&record)? {
                 self.pass.held += u64::from(!is_late(self.store, self.pass.period, position)?);

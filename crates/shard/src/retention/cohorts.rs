@@ -107,16 +107,16 @@ impl Allowance {
         if !machine.has(Feature::FirmBudgets)? {
             return Ok(None);
         }
+
         let key = position.session.to_be_bytes();
         // The sessions of a period whose keys are destroyed may be gone.
         let Some(session) = read::<SessionRow>(machine.reader(), sessions(period), &key)? else {
             return Ok(None);
         };
+
         let arrived = session.committed_at.plus(LONGEST_SESSION);
         let limit = self.removal.limit_after(machine, arrived)?;
-        Ok(Some(limit)
-            .filter(|limit| *limit < self.group_limit)
-            .map(round_down))
+        Ok((limit < self.group_limit).then(|| round_down(limit)))
     }
 }
 

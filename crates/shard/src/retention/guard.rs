@@ -26,9 +26,14 @@ use crate::state::tables::HELD;
 /// looking up each further subject.
 const LOOKUPS_BEFORE_READING: usize = 64;
 
-/// An entry of the `HELD` index: its kind (`BY_HOLD`, `BY_REQUEST` or `BY_HOME`) and the id of the
-/// hold or request.
-type Place = (u8, [u8; 32]);
+/// An entry of the `HELD` index.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+struct IndexEntry {
+    /// The kind of entry: `BY_HOLD`, `BY_REQUEST` or `BY_HOME`.
+    kind: u8,
+    /// The id of the hold or request.
+    id: [u8; 32],
+}
 
 /// Checks whether records are protected from deletion, and caches the holds and requests that it
 /// reads.
@@ -36,7 +41,7 @@ pub(crate) struct Guard<'a> {
     store: &'a dyn ReadStore,
     now: Timestamp,
     /// The scope of each hold and request read so far. It is empty for those that have ended.
-    known: BTreeMap<Place, Vec<ScopeLine>>,
+    known: BTreeMap<IndexEntry, Vec<ScopeLine>>,
     /// Cached results of [`Guard::lines_about`], for subjects that have protected records.
     about: BTreeMap<SubjectPseudonym, Vec<ScopeLine>>,
     /// The number of records whose subjects were looked up in the index.
@@ -93,9 +98,9 @@ impl<'a> Guard<'a> {
     ) -> Result<Vec<ScopeLine>, StoreError> {
         let store = self.store;
         let mut lines = Vec::new();
-        for place in self.index_entries(subject)? {
+        for entry in self.index_entries(subject)? {
             let about: Vec<_> = self
-                .active_scope(place)?
+                .active_scope(entry)?
                 .iter()
                 .filter(|line| line.subject == *subject)
                 .cloned()
@@ -103,8 +108,8 @@ impl<'a> Guard<'a> {
             lines.extend(with_preserved(store, &about)?);
 
             // A request can also select a number that was replaced only after its order.
-            if place.0 != BY_HOLD
-                && let Some(list) = request_extensions(store, RequestId(place.1))?
+            if entry.kind != BY_HOLD
+                && let Some(list) = request_extensions(store, RequestId(entry.id))?
             {
                 lines.extend(with_carried_under(store, &about, &list.carry_rules())?);
             }
@@ -120,45 +125,48 @@ impl<'a> Guard<'a> {
         subject: &SubjectPseudonym,
     ) -> Result<Vec<ScopeLine>, StoreError> {
         let mut lines = Vec::new();
-        for place in self.index_entries(subject)? {
-            let scope = self.active_scope(place)?.iter();
+        for entry in self.index_entries(subject)? {
+            let scope = self.active_scope(entry)?.iter();
             lines.extend(scope.filter(|line| line.subject == *subject).cloned());
         }
         Ok(lines)
     }
 
     /// Returns the entries that the `HELD` index has for a subject.
-    fn index_entries(&self, subject: &SubjectPseudonym) -> Result<Vec<Place>, StoreError> {
-        let place = |key: &[u8]| -> Result<Place, StoreError> {
-            let (by, id) = key
+    fn index_entries(&self, subject: &SubjectPseudonym) -> Result<Vec<IndexEntry>, StoreError> {
+        let decode = |key: &[u8]| -> Result<IndexEntry, StoreError> {
+            let (kind, id) = key
                 .get(16..)
                 .and_then(<[u8]>::split_first)
                 .ok_or_else(|| corrupt(HELD))?;
-            Ok((*by, array(HELD, id)?))
+            Ok(IndexEntry {
+                kind: *kind,
+                id: array(HELD, id)?,
+            })
         };
         self.store
             .scan_prefix(HELD, &subject.0, usize::MAX)?
             .iter()
-            .map(|(key, _)| place(key))
+            .map(|(key, _)| decode(key))
             .collect()
     }
 
     /// Returns the scope of an index entry's hold or request, which is empty if that has ended.
-    fn active_scope(&mut self, place: Place) -> Result<&[ScopeLine], StoreError> {
-        if !self.known.contains_key(&place) {
-            let scope = self.scope(place)?;
-            self.known.insert(place, scope);
+    fn active_scope(&mut self, entry: IndexEntry) -> Result<&[ScopeLine], StoreError> {
+        if !self.known.contains_key(&entry) {
+            let scope = self.scope(entry)?;
+            self.known.insert(entry, scope);
         }
-        Ok(&self.known[&place])
+        Ok(&self.known[&entry])
     }
 
-    fn scope(&self, (by, id): Place) -> Result<Vec<ScopeLine>, StoreError> {
-        if by == BY_HOLD {
+    fn scope(&self, IndexEntry { kind, id }: IndexEntry) -> Result<Vec<ScopeLine>, StoreError> {
+        if kind == BY_HOLD {
             return Ok(hold_rows::load(self.store, HoldId(id))?
                 .filter(|hold| hold.holds_at(self.now))
                 .map_or_else(Vec::new, |hold| hold.order.scope));
         }
-        if by == BY_HOME {
+        if kind == BY_HOME {
             return partitioned::scope(self.store, &id, self.now);
         }
         Ok(request_rows::load(self.store, &RequestId(id))?

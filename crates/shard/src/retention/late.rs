@@ -181,6 +181,7 @@ pub(super) fn review(
     if now < owed_until {
         return Ok(Some(owed_until));
     }
+
     let scope = Guard::new(machine.reader(), now).scope_about(subject)?;
     if scope.iter().any(has_numbers) {
         return Ok(Some(now.plus(RECHECK_HELD)));
@@ -199,6 +200,7 @@ pub(super) fn keep_ends(
     let Some(erased) = late_records::awaited_until(machine.reader(), subject)? else {
         return Ok(());
     };
+
     let mut places = BTreeSet::new();
     for (period, records) in gone {
         let covered = records
@@ -206,6 +208,7 @@ pub(super) fn keep_ends(
             .filter(|(_, record)| record.minute <= erased.minute);
         places.extend(covered.map(|(position, _)| (*period, *position)));
     }
+
     let periods = number_periods(machine.reader())?;
     reports::keep_starts(machine, &periods, subject, &places)
 }

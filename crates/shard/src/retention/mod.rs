@@ -247,7 +247,7 @@ pub(crate) fn sweep(machine: &mut Machine<'_>) -> Result<Outcome, Stop> {
         });
     };
 
-    let (mut gone, finished) = batch::examine(machine, &mut pass)?;
+    let batch::BatchResult { mut gone, finished } = batch::examine(machine, &mut pass)?;
     if terms.keeps_numbers_in_use {
         leave_numbers_to_checks(machine, pass.period, &mut gone)?;
     }
@@ -387,12 +387,12 @@ fn erase(machine: &mut Machine<'_>, period: u32, gone: &[PlacedRecord]) -> Resul
         return Ok(());
     }
 
-    let same =
+    let is_same_block =
         |(a, _): &PlacedRecord, (b, _): &PlacedRecord| (a.session, a.block) == (b.session, b.block);
     let late = late_records::unmark(machine, period, gone)?;
     let reused = reused_ids(machine.reader(), period, gone)?;
 
-    for block in gone.chunk_by(same) {
+    for block in gone.chunk_by(is_same_block) {
         erase_in_block(machine, period, block, &late)?;
     }
 
@@ -402,9 +402,11 @@ fn erase(machine: &mut Machine<'_>, period: u32, gone: &[PlacedRecord]) -> Resul
 
     tokens::erase(machine, period, gone)?;
     crate::records::numbers::erase(machine, period, gone)?;
+
     let count = gone.len() as u64;
-    let phone = |(_, record): &&PlacedRecord| record.category == Category::Phone;
-    let phones = gone.iter().filter(phone).count() as u64;
+    let is_phone = |(_, record): &&PlacedRecord| record.category == Category::Phone;
+    let phones = gone.iter().filter(is_phone).count() as u64;
+
     let key = period.to_be_bytes();
     let mut statistics: PeriodStatistics =
         read(machine.reader(), STATISTICS, &key)?.ok_or_else(|| corrupt(STATISTICS))?;
@@ -443,9 +445,9 @@ fn erase_in_block(
 
         let minute = record.minute;
         let category = record.category;
-        let subject = subject_key(&record.subject, minute, category, *position);
+        let index_key = subject_key(&record.subject, minute, category, *position);
         machine.store.delete(records(period), &position.key())?;
-        machine.store.delete(subjects(period), &subject)?;
+        machine.store.delete(subjects(period), &index_key)?;
         if !late.contains(position) {
             machine.store.delete(record_ids(period), &record.record.0)?;
         }

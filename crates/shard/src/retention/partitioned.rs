@@ -92,10 +92,12 @@ pub(crate) fn protect(
     if scope.is_empty() {
         return Ok(false);
     }
+
     for line in &scope {
         let key = held_key(&line.subject, BY_HOME, &id);
         machine.store.put(HELD, &key, &[])?;
     }
+
     let until = until.max(machine.stamp.plus(KEEP_FOR));
     write(machine.store, KEPT, &id, &KeptRow { scope, until })?;
     Ok(true)
@@ -170,12 +172,13 @@ fn proven_policy(
     if root::demanding_root(machine.reader())?.is_none() {
         return Ok(given);
     }
-    let proven = if machine.state.shard.partition == 0 {
+
+    let known_policy = if machine.state.shard.partition == 0 {
         settled_statement(machine.reader())?
     } else {
         Some(known.map_or(given, |known| known.policy))
     };
-    let proven = proven.filter(|proven| proven.terms.retention == given.terms.retention);
+    let proven = known_policy.filter(|proven| proven.terms.retention == given.terms.retention);
     Ok(proven.ok_or(SignerRejection::UnprovenPolicy)?)
 }
 

@@ -75,15 +75,15 @@ pub(crate) fn step(machine: &mut Machine<'_>) -> Result<Outcome, Stop> {
 
         let mut pass: PassRow = parse(PURGES, &value)?;
         let awaited = late::review(machine, terms, &subject)?;
-        let (found, staying) = examine(machine, terms, subject, &mut pass, &mut room)?;
+        let (plan, staying) = examine(machine, terms, subject, &mut pass, &mut room)?;
         for (period, id) in staying {
             machine.store.delete(record_ids(period), &id.0)?;
         }
 
-        if found.gone.iter().any(|(_, gone)| !gone.is_empty()) {
-            deleted += carry_out(machine, subject, &found)?.erased;
+        if plan.gone.iter().any(|(_, gone)| !gone.is_empty()) {
+            deleted += carry_out(machine, subject, &plan)?.erased;
         }
-        if found.more {
+        if plan.more {
             write(machine.store, PURGES, &old_key, &pass)?;
             break;
         }
@@ -121,11 +121,11 @@ fn examine(
         return Ok(Default::default());
     };
 
-    let standing = Guard::new(store, now).lines_about(&subject)?;
-    let mut found = ErasurePlan::default();
+    let protected = Guard::new(store, now).lines_about(&subject)?;
+    let mut plan = ErasurePlan::default();
     let mut staying = KeptRecords::new();
     for (period, _) in statistics(store)? {
-        if period < pass.after.0 || found.more {
+        if period < pass.after.0 || plan.more {
             continue;
         }
         if period > pass.after.0 {
@@ -142,7 +142,7 @@ fn examine(
         ) {
             let record = record?;
             if *room == 0 {
-                found.more = true;
+                plan.more = true;
                 break;
             }
 
@@ -156,10 +156,10 @@ fn examine(
             let owed_until = lifetimes.owed_until(&record);
             let covers = |line: &ScopeLine| line.covers(&subject, record.category, record.minute);
             if now < owed_until {
-                found.owed += 1;
+                plan.owed += 1;
                 pass.owed_until = pass.owed_until.max(Some(owed_until));
-            } else if standing.iter().any(covers) {
-                found.held += 1;
+            } else if protected.iter().any(covers) {
+                plan.held += 1;
                 pass.has_held = true;
             } else {
                 gone.push(record.read(store)?);
@@ -173,8 +173,8 @@ fn examine(
         }
 
         gone.sort_unstable_by_key(|(position, _)| *position);
-        found.gone.push((period, gone));
+        plan.gone.push((period, gone));
     }
 
-    Ok((found, staying))
+    Ok((plan, staying))
 }

@@ -110,7 +110,8 @@ fn next_batch(
                     covered.push((position, record));
                 }
 
-                (last, room) = (key, room - 1);
+                last = key;
+                room -= 1;
             }
         }
 
@@ -204,8 +205,10 @@ pub fn next_due(store: &dyn ReadStore, now: Timestamp) -> Result<Option<Digest>,
     }
     let now = deletion_time(store, now)?;
     let passes: Vec<(Digest, PassRow)> = decode_rows_by_id(RETRACTION_PASSES, &rows, Digest)?;
-    let mut due = passes.into_iter().filter(|(_, pass)| pass.due <= now);
-    Ok(due.next().map(|(id, _)| id))
+    Ok(passes
+        .into_iter()
+        .find(|(_, pass)| pass.due <= now)
+        .map(|(id, _)| id))
 }
 
 /// Continues the pass over a retraction's records, and returns how many it deleted.

@@ -153,7 +153,8 @@ fn measure_subjects(
                 }
 
                 let place = (candidate.period, record.position);
-                let (kind, minute) = (record.category, record.minute);
+                let kind = record.category;
+                let minute = record.minute;
                 let is_final = final_retractions.has_record(store, subject, kind, minute, place)?;
                 records += u64::from(!is_final);
             }
@@ -259,7 +260,9 @@ impl RecordCounter<'_> {
         for (key, row) in self.store.scan_prefix(table, key, size)? {
             let record = BorrowedRecord::from_row(&row).map_err(|_| corrupt(table))?;
             let position = Position::from_key_tail(&key).ok_or_else(|| corrupt(table))?;
-            let (subject, kind, minute) = (&record.subject, record.category, record.minute);
+            let subject = &record.subject;
+            let kind = record.category;
+            let minute = record.minute;
             let stored_at = block.manifest.edge_time;
             if !self.retraction.covers(subject, kind, minute, stored_at)
                 || self.is_erased(period, position, &record)?

@@ -57,7 +57,7 @@ pub(crate) fn erase_subject(
     subject: SubjectPseudonym,
 ) -> Result<Outcome, Stop> {
     check_sender(machine, &machine.by)?;
-    check_place(machine, shard, &subject)?;
+    check_shard(machine, shard, &subject)?;
     let terms = if !machine.has(Feature::Tombstones)? {
         Some(check_terms(machine)?)
     } else {
@@ -67,14 +67,14 @@ pub(crate) fn erase_subject(
             Removal::Erasure,
             terms,
             subject,
-            whole(LAST_MINUTE),
+            whole_minute(LAST_MINUTE),
         )?;
 
         let previous = tombstones::read(machine.reader(), &subject)?;
         tombstones::place(
             machine,
             &subject,
-            whole(machine.stamp.minute()),
+            whole_minute(machine.stamp.minute()),
             CLERKS_HEAD_START,
             Source::Clerk,
         )?;
@@ -85,8 +85,8 @@ pub(crate) fn erase_subject(
 
     note_open_requests(machine)?;
     late::review(machine, terms, &subject)?;
-    let found = plan_erasure(machine, terms, subject)?;
-    let receipt = carry_out(machine, subject, &found)?;
+    let plan = plan_erasure(machine, terms, subject)?;
+    let receipt = carry_out(machine, subject, &plan)?;
 
     // The outcome omits the subject, because remembered outcomes outlive the erased records.
     Ok(Outcome::SubjectErased {
@@ -95,7 +95,7 @@ pub(crate) fn erase_subject(
         held: receipt.held,
         owed: receipt.owed,
         salt: receipt.salt,
-        more: found.more,
+        more: plan.more,
     })
 }
 
@@ -112,7 +112,7 @@ pub(crate) enum DeletedAt {
 }
 
 /// Returns the time of an erasure that covers all of a minute.
-fn whole(minute: Minute) -> EventTime {
+fn whole_minute(minute: Minute) -> EventTime {
     EventTime::new(minute, Rank::NONE)
 }
 
@@ -126,7 +126,7 @@ pub(crate) fn delete_account(
     deleted_at: DeletedAt,
 ) -> Result<Outcome, Stop> {
     let mut at = match deleted_at {
-        DeletedAt::Minute(minute) => whole(minute),
+        DeletedAt::Minute(minute) => whole_minute(minute),
         DeletedAt::Stated(at) | DeletedAt::Call(at) => at,
     };
 
@@ -135,7 +135,7 @@ pub(crate) fn delete_account(
         return Err(BlockRejection::NotEnrolled(machine.by.clone()).into());
     }
 
-    check_place(machine, shard, &subject)?;
+    check_shard(machine, shard, &subject)?;
     thefts::check_backend(machine, backend)?;
 
     // Records dated up to the account's deletion are refused from now on, so a deletion time in the
@@ -192,7 +192,7 @@ fn latest_time(
     Ok(latest)
 }
 
-fn check_place(
+fn check_shard(
     machine: &Machine<'_>,
     shard: ShardId,
     subject: &SubjectPseudonym,
@@ -224,6 +224,7 @@ fn charge(
     let Some(live) = find_live_record(machine, terms, subject, last)? else {
         return Ok(());
     };
+
     // A former number decides the cohort too, because a false number can make the real one look
     // past its retention.
     let store = machine.reader();
@@ -231,6 +232,7 @@ fn charge(
     let mut history = number_records(store, &number_periods(store)?, &subject)?;
     history.retain(|phone| erased.is_none_or(|erased| erased.minute < phone.minute));
     let earliest = earliest_place(&history).filter(|(_, position)| *position < live.1);
+
     let mut allowance = Allowance::read(machine, removal)?;
     if !allowance.take(machine, earliest.unwrap_or(live))? {
         return Err(Rejection::ErasuresSpent.into());
@@ -258,10 +260,10 @@ fn find_live_record(
         return Ok(None);
     }
 
-    let last = if !has_feature(store, Feature::FirmBudgets)? {
-        last.minute
-    } else {
+    let last = if has_feature(store, Feature::FirmBudgets)? {
         LAST_MINUTE
+    } else {
+        last.minute
     };
 
     let after = lifetimes.erased.map_or_else(Vec::new, |erased| {
@@ -303,13 +305,13 @@ pub(super) struct ErasurePlan {
 pub(super) fn carry_out(
     machine: &mut Machine<'_>,
     subject: SubjectPseudonym,
-    found: &ErasurePlan,
+    plan: &ErasurePlan,
 ) -> Result<ErasureReceipt, StoreError> {
-    late::keep_ends(machine, &subject, &found.gone)?;
+    late::keep_ends(machine, &subject, &plan.gone)?;
     let mut erased = 0;
     let mut indexed = Vec::new();
     let mut deleted = endings::DeletedMinutes::new();
-    for (period, gone) in found.gone.iter().filter(|(_, gone)| !gone.is_empty()) {
+    for (period, gone) in plan.gone.iter().filter(|(_, gone)| !gone.is_empty()) {
         let known = indexes::capture_entries(machine.reader(), &subject, *period, gone)?;
         indexed.extend(known);
         endings::note_deleted(machine.reader(), &mut deleted, *period, gone)?;
@@ -327,8 +329,8 @@ pub(super) fn carry_out(
         subject,
         at: machine.stamp,
         erased,
-        held: found.held,
-        owed: found.owed,
+        held: plan.held,
+        owed: plan.owed,
         salt: salt.0,
     };
     machine.log(LeafContent::SubjectErasure(SubjectErasure {
@@ -352,13 +354,13 @@ fn plan_erasure(
     // Stop once the batch is full, and leave the full counts of kept records to the last step.
     // Counting a million records in every step would take longer than erasing them.
     let stops_when_full = has_feature(store, Feature::BoundedErasureSteps)?;
-    let standing = Guard::new(store, now).lines_about(&subject)?;
+    let protected = Guard::new(store, now).lines_about(&subject)?;
     let lifetimes = Lifetimes::read(store, terms, &subject)?;
-    let mut found = ErasurePlan::default();
+    let mut plan = ErasurePlan::default();
 
     let mut room = ERASED_PER_STEP;
     for (period, _) in statistics(store)? {
-        if found.more && stops_when_full {
+        if plan.more && stops_when_full {
             break;
         }
 
@@ -366,12 +368,12 @@ fn plan_erasure(
         for record in list_records(store, subject, period, Vec::new(), LAST_MINUTE) {
             let record = record?;
             let covers = |line: &ScopeLine| line.covers(&subject, record.category, record.minute);
-            if standing.iter().any(covers) {
-                found.held += 1;
+            if protected.iter().any(covers) {
+                plan.held += 1;
             } else if now < lifetimes.owed_until(&record) {
-                found.owed += 1;
+                plan.owed += 1;
             } else if room == 0 {
-                found.more = true;
+                plan.more = true;
                 if stops_when_full {
                     break;
                 }
@@ -382,8 +384,8 @@ fn plan_erasure(
         }
 
         gone.sort_unstable_by_key(|(position, _)| *position);
-        found.gone.push((period, gone));
+        plan.gone.push((period, gone));
     }
 
-    Ok(found)
+    Ok(plan)
 }
