@@ -67,8 +67,11 @@ impl Cases {
 
     /// Iterates over the open e-mails of a sender, oldest first.
     pub(crate) fn open_mail_of(&self, sender: &Sender) -> impl Iterator<Item = (Digest, &Case)> {
-        let open = self.open_mail.get(sender).into_iter().flatten();
-        open.map(|(_, id)| (*id, &self.cases[id]))
+        self.open_mail
+            .get(sender)
+            .into_iter()
+            .flatten()
+            .map(|(_, id)| (*id, &self.cases[id]))
     }
 
     /// Iterates over the done changes of a sender that arrived during `time`, oldest first.
@@ -79,12 +82,11 @@ impl Cases {
     ) -> impl Iterator<Item = (Digest, &Case)> {
         let first = (*time.start(), Digest([0; 32]));
         let end = *time.end();
-        let done = self
-            .done_changes
+        self.done_changes
             .get(sender)
             .into_iter()
-            .flat_map(move |done| done.range(first..));
-        done.take_while(move |(at, _)| *at <= end)
+            .flat_map(move |done| done.range(first..))
+            .take_while(move |(at, _)| *at <= end)
             .map(|(_, id)| (*id, &self.cases[id]))
     }
 

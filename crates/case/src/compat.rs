@@ -186,13 +186,15 @@ pub(crate) fn upgraded(
     let mut upgraded = mail.clone();
     upgraded.mail.comparison = None;
     upgraded.mail.reading = Some(reading);
-    upgraded.comments.extend(old.answer.note().and_then(|note| {
-        Some(Comment {
-            by: "desk".parse().ok()?,
+    if let Some(note) = old.answer.note()
+        && let Ok(by) = "desk".parse()
+    {
+        upgraded.comments.push(Comment {
+            by,
             at: mail.received_at,
             text: note.text.clone(),
-        })
-    }));
+        });
+    }
 
     upgraded
 }

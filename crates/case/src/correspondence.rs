@@ -139,7 +139,7 @@ impl Dispatch {
             )
     }
 
-    /// A receipt shows that the authority has the passphrase.
+    /// Returns whether the authority still needs the passphrase. A receipt shows that it has it.
     pub(crate) fn awaits_call(&self) -> bool {
         self.needs_call && matches!(self.mail.delivery, Delivery::Waiting | Delivery::Sent)
     }
@@ -203,7 +203,7 @@ impl Case {
         self.mail.fingerprint.is_some()
     }
 
-    /// Returns the ids of the clerks' e-mails whose failure nobody has taken note of.
+    /// Iterates over the clerks' e-mails whose failure nobody has taken note of.
     pub fn open_failures(&self) -> impl Iterator<Item = &SentMail> {
         self.mail
             .dispatches

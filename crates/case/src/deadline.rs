@@ -24,12 +24,12 @@ const HOUR: Duration = Duration::from_secs(3600);
 /// clerk's notes.
 fn time_allowed<'a>(policies: impl Iterator<Item = &'a Policy>, notes: &ArrivalNotes) -> Duration {
     if notes.preservation {
-        return HOUR
-            * if notes.emergency {
-                EMERGENCY_HOURS
-            } else {
-                PRESERVATION_HOURS
-            };
+        let hours = if notes.emergency {
+            EMERGENCY_HOURS
+        } else {
+            PRESERVATION_HOURS
+        };
+        return HOUR * hours;
     }
 
     let hours = policies
@@ -83,17 +83,15 @@ pub fn due_since_entry<'a>(
     detail: &RequestDetail,
 ) -> Timestamp {
     let case = detail.case.as_ref();
-    let due = case.and_then(|case| case.due).map_or_else(
-        || {
-            let mut notes = ArrivalNotes::default();
-            notes.forum = Some(detail.forum);
-            notes.instrument = case.map(|case| case.instrument.clone());
-            notes.emergency =
-                case.is_some_and(|case| case.priority == TicketPriority::Emergency.as_str());
-            detail.received_at.0.plus(time_allowed(policies, &notes))
-        },
-        |due| due.0,
-    );
+    if let Some(agreed) = case.and_then(|case| case.due) {
+        return agreed.0.min(detail.lapses.0);
+    }
+
+    let mut notes = ArrivalNotes::default();
+    notes.forum = Some(detail.forum);
+    notes.instrument = case.map(|case| case.instrument.clone());
+    notes.emergency = case.is_some_and(|case| case.priority == TicketPriority::Emergency.as_str());
+    let due = detail.received_at.0.plus(time_allowed(policies, &notes));
     due.min(detail.lapses.0)
 }
 

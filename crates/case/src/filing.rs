@@ -315,10 +315,9 @@ impl Case {
     /// Undoes a discard, or the closing of an order without a request.
     pub(crate) fn restore(&mut self) {
         if self.entries.is_empty() && !self.mail.versions.is_withdrawn() {
-            let is_discarded = self.is_discarded();
-            let reading = self.mail.reading.as_mut();
-            if let Some(reading) =
-                reading.filter(|reading| is_discarded && reading.state == ReadingState::Closed)
+            if self.is_discarded()
+                && let Some(reading) = &mut self.mail.reading
+                && reading.state == ReadingState::Closed
             {
                 reading.state = ReadingState::Unread;
             }

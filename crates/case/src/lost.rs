@@ -1,15 +1,14 @@
 //! Keeps a copy of each disclosure. A restore under a new origin removes all requests from the
 //! vaults, but their users still have to be told.
 
-use crate::Refused;
 use bailiwick_api::desk::NoticeStage;
 use bailiwick_envelope::case::{Awaited, RequestView};
 use bailiwick_types::{RequestId, Timestamp};
 use serde::{Deserialize, Serialize};
 
-use crate::Case;
 use crate::findings::CasePart;
 use crate::notice::NoticeRecord;
+use crate::{Case, Refused};
 
 /// A disclosure, as the vaults last showed it.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]

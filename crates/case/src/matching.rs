@@ -4,11 +4,29 @@ use std::cmp::Reverse;
 
 use bailiwick_casework::mail::Delivery;
 use bailiwick_casework::mail::service::Incoming;
-use bailiwick_types::{Digest, Name};
+use bailiwick_types::{Digest, Name, Timestamp};
 
 use crate::correspondence::Dispatch;
 use crate::reference::has_reference;
 use crate::{Case, Cases, Refused};
+
+/// An arrival to which an incoming e-mail refers.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+struct Match {
+    /// The signs of the match, the strongest first, and the time of arrival.
+    rank: Reverse<([bool; 4], Timestamp)>,
+    /// The case in which the arrival is filed, if it is a message.
+    home: Option<Digest>,
+    id: Digest,
+    is_discarded: bool,
+}
+
+impl Match {
+    /// Iterates over the arrival's case, and the arrival itself.
+    fn ids(&self) -> impl Iterator<Item = Digest> {
+        self.home.into_iter().chain([self.id])
+    }
+}
 
 impl Case {
     /// Returns whether this order still needs its reply, and an e-mail of `authorities` with these
@@ -93,27 +111,28 @@ impl Cases {
                 }),
             ];
 
-            let case = stored.mail.home();
-            let rank = Reverse((signs, stored.received_at));
-            signs
-                .contains(&true)
-                .then_some((rank, case, id, stored.is_discarded()))
+            signs.contains(&true).then(|| Match {
+                rank: Reverse((signs, stored.received_at)),
+                home: stored.mail.home(),
+                id,
+                is_discarded: stored.is_discarded(),
+            })
         });
         matches.sort_unstable();
 
         let changed = self.collect(|id, case| {
             matches
                 .iter()
-                .flat_map(|(_, parent, message, _)| parent.iter().chain([message]))
-                .any(|message| case.mail.versions.rests_on(*message))
+                .flat_map(Match::ids)
+                .any(|message| case.mail.versions.rests_on(message))
                 .then_some(id)
         });
 
         let mut cases = Vec::new();
         for case in matches
-            .into_iter()
-            .filter(|(.., is_discarded)| !is_discarded)
-            .flat_map(|(_, case, id, _)| case.into_iter().chain([id]))
+            .iter()
+            .filter(|found| !found.is_discarded)
+            .flat_map(Match::ids)
             .chain(changed)
             .flat_map(|id| self.cases_of_order(id))
         {

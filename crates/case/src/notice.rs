@@ -10,16 +10,15 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use crate::Refused;
 use bailiwick_api::desk::{ExtendSecrecy, NoticeStage, SecrecyExtension};
 use bailiwick_envelope::sha256;
 use bailiwick_types::limits::{NOTICE_AWAITED, TEXT_BYTES};
 use bailiwick_types::{Category, Digest, Name, Timestamp};
 use serde::{Deserialize, Serialize};
 
-use crate::Case;
 use crate::findings::{Disclosure, Findings, Users};
 use crate::lost::DisclosureCopy;
+use crate::{Case, Refused};
 
 /// The maximum number of extensions of one order: one a month for twenty years.
 const MAX_EXTENSIONS: usize = 240;

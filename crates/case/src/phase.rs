@@ -85,28 +85,29 @@ pub fn phase(cases: &Cases, id: Digest, seen: &Seen<'_>, now: Timestamp) -> Opti
         };
 
         // The authority cannot read its answer yet, so the notice to the users comes later.
-        let place = tasks.iter().position(|task| {
+        let position = tasks.iter().position(|task| {
             use Duty::{ChaseNotice, Notice, SettleNotice, TellUsers};
             matches!(task.duty, Notice | TellUsers | ChaseNotice | SettleNotice)
         });
         let task = CaseTask::new(Duty::GivePassphrase, urgency, Some(legal()));
-        tasks.insert(place.unwrap_or(tasks.len()), task);
+        tasks.insert(position.unwrap_or(tasks.len()), task);
     }
 
     if uses_records(&tasks, &standing) {
         let later = cases
             .later_mail(id, LISTED_MAILS)
             .into_iter()
-            .map(|(mail, _)| reading(mail, urgency, due));
+            .map(|(mail, _)| reading_task(mail, urgency, due));
         tasks.splice(standing.unread.len()..standing.unread.len(), later);
     }
 
     add_own_reading(cases, id, case, seen, &mut tasks);
+
     let mut missing = case.missing_parts();
     for step in case.planned() {
         if missing
             .iter()
-            .all(|part| (part.jurisdiction, part.is_search) != (step.jurisdiction, step.is_search))
+            .all(|part| (part.jurisdiction, part.is_search) != step.part())
         {
             missing.push(MissingPart {
                 jurisdiction: step.jurisdiction,
@@ -204,7 +205,7 @@ fn entered_phase(tasks: &[CaseTask], due: Option<Timestamp>) -> Phase {
     }
 }
 
-fn reading(message: Digest, urgency: Urgency, due: Option<Timestamp>) -> CaseTask {
+fn reading_task(message: Digest, urgency: Urgency, due: Option<Timestamp>) -> CaseTask {
     CaseTask {
         message: Some(message),
         ..CaseTask::new(Duty::ReadMessage, urgency, due)
@@ -239,13 +240,13 @@ fn add_own_reading(
         task.due = task.due.min(Some(read_by.into()));
     } else if case.is_open_change() {
         // A clerk who is unsure calls an e-mail a change, so it may still be an emergency order.
-        tasks.push(reading(id, urgency_of(case), Some(read_by)));
+        tasks.push(reading_task(id, urgency_of(case), Some(read_by)));
     } else if case.is_unread()
         && !cases.is_unattended
         && !is_task_of_other_case(cases, case)
         && (seen.reader == Reader::Person || case.entries.is_empty())
     {
-        tasks.insert(0, reading(id, urgency_of(case), Some(read_by)));
+        tasks.insert(0, reading_task(id, urgency_of(case), Some(read_by)));
     }
 }
 
@@ -286,19 +287,22 @@ fn standing(
 
     // The follow-ups of a message in a case are tasks of that case.
     let has_row = !case.mail.is_aside || case.mail.reply_to.is_none();
-    let mut unread: Vec<UnreadMessage> = cases
-        .unread_messages(id)
-        .filter(|_| has_row)
-        .map(|(id, message)| UnreadMessage {
-            id,
-            received_at: message.received_at,
-            urgency: if message.mail.is_emergency() {
-                Urgency::Emergency
-            } else {
-                urgency_of(message)
-            },
-        })
-        .collect();
+    let mut unread: Vec<UnreadMessage> = Vec::new();
+    if has_row {
+        unread.extend(
+            cases
+                .unread_messages(id)
+                .map(|(id, message)| UnreadMessage {
+                    id,
+                    received_at: message.received_at,
+                    urgency: if message.mail.is_emergency() {
+                        Urgency::Emergency
+                    } else {
+                        urgency_of(message)
+                    },
+                }),
+        );
+    }
     unread.sort_by_key(|message| message.received_at);
 
     let is_over = case.closed_at.is_some() && seen.requests.is_empty();

@@ -5,9 +5,8 @@ use bailiwick_policy::is_same_reference;
 use bailiwick_types::{Digest, Timestamp};
 use serde::Deserialize;
 
-use crate::Case;
-use crate::Cases;
 use crate::notice::Confirmation;
+use crate::{Case, Cases};
 
 /// The maximum number of notices that the backend gets at once.
 pub const NOTICES_AT_ONCE: usize = 100;
@@ -29,7 +28,7 @@ fn case_names(case: &Case) -> impl Iterator<Item = CaseName> {
 impl Cases {
     /// Returns the other arrivals with the same authority and reference that match a condition,
     /// each with the end of its extensions.
-    pub(crate) fn of_same_case(
+    pub(crate) fn other_arrivals(
         &self,
         id: Digest,
         is_wanted: impl Fn(&Case) -> bool,
@@ -49,7 +48,7 @@ impl Cases {
 
     /// Returns the latest end of an extension that was recorded with another arrival of the case.
     pub fn extended_elsewhere(&self, id: Digest) -> Option<Timestamp> {
-        let others = self.of_same_case(id, |case| case.notice.extended_until().is_some());
+        let others = self.other_arrivals(id, |case| case.notice.extended_until().is_some());
         others.into_iter().filter_map(|(_, until)| until).max()
     }
 
@@ -64,7 +63,7 @@ impl Cases {
     /// Returns all arrivals of the case, starting with `id`.
     pub fn whole_case(&self, id: Digest) -> Vec<Digest> {
         let others = self
-            .of_same_case(id, |_| true)
+            .other_arrivals(id, |_| true)
             .into_iter()
             .map(|(other, _)| other);
         std::iter::once(id).chain(others).collect()
@@ -80,7 +79,7 @@ impl Cases {
     /// Returns the time of the backup if any arrival of the case was restored, and has not been
     /// checked.
     pub fn unchecked_since(&self, id: Digest) -> Option<Timestamp> {
-        let others = self.of_same_case(id, |other| other.restored_from.is_some());
+        let others = self.other_arrivals(id, |other| other.restored_from.is_some());
         std::iter::once(id)
             .chain(others.into_iter().map(|(other, _)| other))
             .filter_map(|id| self.get(id)?.restored_from)

@@ -153,8 +153,12 @@ impl Versions {
         let newer = self.corrections.get(count);
         match newer {
             Some(_) => self.replaced.extend(request.map(|(_, id)| id)),
-            None => (self.is_reopened, self.awaits_entry) = (false, false),
+            None => {
+                self.is_reopened = false;
+                self.awaits_entry = false;
+            }
         }
+
         let change = newer
             .map(|newer| &newer.change)
             .or(self.withdrawal.as_ref());
@@ -180,12 +184,14 @@ impl Case {
     /// taken back.
     pub fn taken_back(&self, views: &[RequestView], now: Timestamp) -> Vec<PartStanding> {
         let versions = &self.mail.versions;
+        if versions.is_withdrawn() {
+            return Vec::new();
+        }
+
         let mut current = views.to_vec();
         current.retain(|view| self.current_entries().any(|entry| entry.request == view.id));
         let mut parts = PartStanding::taken_back(&current, now);
-        parts.retain(|part| {
-            !versions.is_withdrawn() && !versions.whereabouts.left_out.contains(&part.jurisdiction)
-        });
+        parts.retain(|part| !versions.whereabouts.left_out.contains(&part.jurisdiction));
         parts
     }
 
@@ -221,19 +227,23 @@ impl Case {
     /// Returns the jurisdictions whose request was taken back without a successor, and which are
     /// not yet known to be missing. Once a result has been sent, they are all that keeps the order
     /// on the to-do list.
-    pub(crate) fn lost_places(&self) -> Vec<(Jurisdiction, bool)> {
+    pub(crate) fn lost_requests(&self) -> Vec<(Jurisdiction, bool)> {
         let versions = &self.mail.versions;
-        let is_lost = |part: &(Jurisdiction, bool)| {
-            !versions.is_withdrawn()
-                && !versions.missing.contains(part)
-                && !versions.whereabouts.left_out.contains(&part.0)
+        if versions.is_withdrawn() {
+            return Vec::new();
+        }
+
+        let is_lost = |entry: &&EnteredOrder| {
+            let jurisdiction = entry.jurisdiction;
+            !versions.missing.contains(&(jurisdiction, entry.is_search))
+                && !versions.whereabouts.left_out.contains(&jurisdiction)
                 && self
                     .standing_entries()
-                    .all(|entry| entry.jurisdiction != part.0)
+                    .all(|other| other.jurisdiction != jurisdiction)
         };
         self.current_entries()
-            .map(|entry| (entry.jurisdiction, entry.is_search))
             .filter(is_lost)
+            .map(|entry| (entry.jurisdiction, entry.is_search))
             .collect()
     }
 

@@ -15,6 +15,7 @@ impl Work<'_> {
         // An e-mail that calls itself urgent counts as an emergency until a clerk has saved its
         // form.
         case.notes.emergency = case.mail.is_emergency();
+
         let mail = &case.mail;
         // A bounce is often marked as an automatic reply too, but somebody must act on it.
         let is_no_task = mail.is_report || (mail.is_auto_reply && !mail.is_bounce);
@@ -134,7 +135,7 @@ impl Work<'_> {
         case.mail
             .versions
             .missing
-            .extend(planned.map(|step| (step.jurisdiction, step.is_search)));
+            .extend(planned.map(|step| step.part()));
         self.save(id, case);
 
         Ok(())

@@ -43,6 +43,7 @@ impl Work<'_> {
 
         let cancelled = || case.plan.iter().filter(|step| step.cancelled.is_some());
         effects.extend(cancelled().cloned().map(Effect::Trace));
+
         let is_free = |step: &&Step| {
             let stopping = versions.to_stop.iter().map(|(request, _)| request.0);
             cancelled()
@@ -244,7 +245,9 @@ impl Work<'_> {
                 match only_in {
                     None => versions.missing.clear(),
                     Some(entered) if entered == key.0 => {}
-                    Some(_) => versions.missing.extend([(key.0, *was_search)]),
+                    Some(_) => {
+                        versions.missing.insert((key.0, *was_search));
+                    }
                 }
             }
 

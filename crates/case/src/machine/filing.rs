@@ -19,7 +19,7 @@ impl Work<'_> {
 
         // An e-mail that holds the case back can be filed like one that matches it, and so can any
         // open change.
-        let is_later = order.iter().any(|order| message.holds(order));
+        let is_later = order.as_ref().is_some_and(|order| message.holds(order));
         let is_in = message.is_in(case) || is_later || (is_change && message.is_open_change());
         self.check_filing(id, &message, action, case, is_in)?;
 
@@ -64,6 +64,7 @@ impl Work<'_> {
                     .extend(order.and_then(|order| order.clearance));
             }
         })?;
+
         if is_change { self.go_on(case) } else { Ok(()) }
     }
 
@@ -90,19 +91,20 @@ impl Work<'_> {
         let message = self.get(id)?.clone();
         let versions = &self.get(case)?.mail.versions;
         let replies = self.cases.collect(|other, reply| {
-            let may_change_it =
+            let may_change_correction =
                 reply.is_unread_reply(id) || (other != id && message.mail.versions.rests_on(other));
 
             // A withdrawal may have overtaken the correction.
             let is_withdrawal = versions
                 .withdrawal
-                .iter()
-                .any(|withdrawal| withdrawal.message == other && other != id);
-            let outdates_it = case != id
+                .as_ref()
+                .is_some_and(|withdrawal| withdrawal.message == other && other != id);
+            let outdates_correction = case != id
                 && versions.rests_on(other)
                 && (is_withdrawal || reply.received_at > message.received_at);
-            (other != case && (outdates_it || (may_change_it && !reply.is_in(case))))
-                .then_some(other)
+            (other != case
+                && (outdates_correction || (may_change_correction && !reply.is_in(case))))
+            .then_some(other)
         });
 
         for reply in replies {

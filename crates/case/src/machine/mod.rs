@@ -135,10 +135,7 @@ impl Work<'_> {
             Change::Commented(text, by) => self.try_update(id, |case| case.comment(&text, by, now)),
             Change::Closed(by) => self.close(id, by),
             Change::Announced(jurisdiction, is_search) => self.update(id, |case| {
-                case.mail
-                    .versions
-                    .missing
-                    .extend([(jurisdiction, is_search)])
+                case.mail.versions.missing.insert((jurisdiction, is_search));
             }),
             Change::Planned(steps) => self.plan(id, steps),
             Change::Submitted {
@@ -227,7 +224,7 @@ impl Work<'_> {
         change: impl FnOnce(&mut Case) -> Result<(), Refused>,
     ) -> Result<(), Refused> {
         self.try_update(id, change)?;
-        for (other, _) in self.cases.of_same_case(id, |_| true) {
+        for (other, _) in self.cases.other_arrivals(id, |_| true) {
             self.update(other, |case| case.notice.reopen())?;
         }
         Ok(())

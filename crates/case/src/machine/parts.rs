@@ -21,7 +21,7 @@ impl Work<'_> {
         if matches!(change, PartChange::Answered(_)) {
             for id in cases.entered_from(request.1) {
                 self.update(id, |case| case.mail.versions.is_answered_by_hand = true)?;
-                self.note_lost_places(id)?;
+                self.note_lost_requests(id)?;
             }
         }
 
@@ -48,7 +48,9 @@ impl Work<'_> {
             PartChange::Needs(jurisdictions) => part.needs = jurisdictions,
             PartChange::Unasked(unasked) => part.unasked = unasked,
             PartChange::Corrected(at) => part.corrected_at = Some(at),
-            PartChange::Reminded(id) => part.reminders.extend([id]),
+            PartChange::Reminded(id) => {
+                part.reminders.insert(id);
+            }
             PartChange::StillReminded(ids) => part.reminders.retain(|id| ids.contains(id)),
             PartChange::Booked { facts, order, case } => {
                 part.facts = part.facts.take().or(facts);
@@ -74,7 +76,10 @@ impl Work<'_> {
     fn reopen(&mut self, request: RequestKey) -> Result<(), Refused> {
         let cases = self.cases;
         for id in cases.entered_from(request.1) {
-            self.update(id, |case| case.mail.versions.taken_back.extend([request.1]))?;
+            self.update(id, |case| {
+                case.mail.versions.taken_back.insert(request.1);
+            })?;
+
             let case = self.get(id)?;
             let is_sent = |entry: &EnteredOrder| {
                 cases
@@ -86,7 +91,7 @@ impl Work<'_> {
                 && (case.mail.versions.is_answered_by_hand
                     || case.mail.dispatches.iter().any(Dispatch::has_result))
             {
-                self.note_lost_places(id)?;
+                self.note_lost_requests(id)?;
             }
 
             let case = self.get(id)?;
@@ -112,8 +117,8 @@ impl Work<'_> {
     }
 
     /// Records that the case `id` lacks the requests that were taken back.
-    pub(super) fn note_lost_places(&mut self, id: Digest) -> Result<(), Refused> {
-        let lost = self.get(id)?.lost_places();
+    pub(super) fn note_lost_requests(&mut self, id: Digest) -> Result<(), Refused> {
+        let lost = self.get(id)?.lost_requests();
         if lost.is_empty() {
             return Ok(());
         }
@@ -159,7 +164,9 @@ impl Work<'_> {
         }
 
         change(&mut part);
-        let mut part = Some(part).filter(|part| !part.is_empty());
+
+        // An empty part is not stored, and a part that has a case is no longer stored alone.
+        let mut part = if part.is_empty() { None } else { Some(part) };
         if let Some(id) = home {
             let part = part.take();
             if part != held {

@@ -185,7 +185,11 @@ impl Work<'_> {
         let cases = self.cases;
         let present = cases.collect(|id, case| {
             let is_candidate = !cleared.is_empty() && !case.entries.is_empty();
-            is_candidate.then(|| cases.standing_order(id)?.clearance)?
+            if is_candidate {
+                cases.clearance(id)
+            } else {
+                None
+            }
         });
         cleared.retain(|clearance| present.contains(clearance));
 

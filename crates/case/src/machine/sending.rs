@@ -48,9 +48,11 @@ impl Work<'_> {
             .filter(|sent| sent.has_result())
             .map(|sent| sent.mail.id)
             .collect();
-        answers
-            .into_iter()
-            .try_for_each(|answer| self.advance(id, answer, Delivery::Failed))
+
+        for answer in answers {
+            self.advance(id, answer, Delivery::Failed)?;
+        }
+        Ok(())
     }
 
     /// Records that an e-mail has got as far as `delivery`, unless it has got further. The e-mail's
@@ -68,7 +70,7 @@ impl Work<'_> {
             return Ok(());
         };
         if delivery == Delivery::Sent && own.has_result() {
-            self.note_lost_places(id)?;
+            self.note_lost_requests(id)?;
         }
 
         for (request, is_reply) in own.completes.iter().copied() {
