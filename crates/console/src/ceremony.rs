@@ -21,7 +21,7 @@ use crate::visit::{Fields, Visit};
 /// Produces passkey signatures in place of a browser. Only `bailiwick dev` implements it.
 pub trait Authenticator: Send + Sync {
     /// Signs `challenge` with the person's passkey. Returns `None` if there is no such passkey.
-    fn assert(&self, person: &Name, use_of: PasskeyUse, challenge: &Digest) -> Option<Assertion>;
+    fn assert(&self, person: &Name, purpose: PasskeyUse, challenge: &Digest) -> Option<Assertion>;
 }
 
 /// The purpose of a passkey. Each person has a separate passkey for each purpose, so a prompt for
@@ -77,14 +77,14 @@ impl Console {
     pub(crate) fn ask_passkey(
         &self,
         person: Option<&Name>,
-        use_of: PasskeyUse,
+        purpose: PasskeyUse,
         challenge: &Digest,
     ) -> PasskeyForm {
         let people = self.people.now();
         let ids: Vec<&str> = people
             .iter()
             .filter(|enrolled| Some(&enrolled.person) == person)
-            .flat_map(|enrolled| enrolled.passkeys(use_of))
+            .flat_map(|enrolled| enrolled.passkeys(purpose))
             .map(|passkey| passkey.id.as_str())
             .collect();
         PasskeyForm {
@@ -102,11 +102,11 @@ impl Console {
     /// [`PageError`] when the response is malformed, or the passkey is not enrolled.
     pub(crate) fn assertion(
         &self,
-        use_of: PasskeyUse,
+        purpose: PasskeyUse,
         form: &SignedForm,
     ) -> Result<(Name, Assertion), PageError> {
         let people = self.people.now();
-        let (person, passkey) = find(&people, use_of, |passkey| passkey.id == form.credential)
+        let (person, passkey) = find(&people, purpose, |passkey| passkey.id == form.credential)
             .ok_or(PageError::UnknownPasskey)?;
 
         // A development passkey sends the whole encoded assertion in the `signature` field.
@@ -128,14 +128,14 @@ impl Console {
 
 fn find(
     people: &[EnrolledPerson],
-    use_of: PasskeyUse,
-    is_it: impl Fn(&EnrolledPasskey) -> bool,
+    purpose: PasskeyUse,
+    is_wanted: impl Fn(&EnrolledPasskey) -> bool,
 ) -> Option<(&EnrolledPerson, &EnrolledPasskey)> {
     people.iter().find_map(|person| {
         let passkey = person
-            .passkeys(use_of)
+            .passkeys(purpose)
             .iter()
-            .find(|candidate| is_it(candidate))?;
+            .find(|candidate| is_wanted(candidate))?;
         Some((person, passkey))
     })
 }
@@ -161,7 +161,7 @@ pub(crate) async fn pretend(
     let people = console.people.now();
 
     // A visitor who has not signed in is taken to be the development console's only user.
-    let (person, use_of) = match &visit {
+    let (person, purpose) = match &visit {
         Ok(visit) => (&visit.person, PasskeyUse::Decide),
         Err(_) => {
             let first = people.first().ok_or(PageError::UnknownPasskey)?;
@@ -172,9 +172,9 @@ pub(crate) async fn pretend(
     let assertion = console
         .authenticator
         .as_ref()
-        .and_then(|passkeys| passkeys.assert(person, use_of, &challenge))
+        .and_then(|passkeys| passkeys.assert(person, purpose, &challenge))
         .ok_or(PageError::UnknownPasskey)?;
-    let (_, passkey) = find(&people, use_of, |passkey| {
+    let (_, passkey) = find(&people, purpose, |passkey| {
         passkey.credential == *assertion.credential()
     })
     .ok_or(PageError::UnknownPasskey)?;

@@ -109,7 +109,7 @@ impl ConsoleConfig {
                           the name or port";
             return Some(("origin", reason));
         }
-        if self.tls.is_none() && !is_of_this_machine(&self.listen) {
+        if self.tls.is_none() && !is_loopback(&self.listen) {
             let reason = "without [tls] only an address of this machine, such as 127.0.0.1:8443";
             return Some(("listen", reason));
         }
@@ -136,7 +136,7 @@ pub(crate) fn host_of(origin: &str) -> &str {
     origin.split_once("://").map_or(origin, |(_, host)| host)
 }
 
-fn is_of_this_machine(listen: &str) -> bool {
+fn is_loopback(listen: &str) -> bool {
     let address: Result<SocketAddr, _> = listen.parse();
     match address {
         Ok(address) => address.ip().is_loopback(),

@@ -237,13 +237,12 @@ pub fn run_with(
             .with_context(|| format!("listen on {listen}"))?;
 
         // The console's background tasks are aborted when this `JoinSet` is dropped.
-        let mut beside = JoinSet::new();
-        beside.spawn(forget_orders(console.clone()));
-
+        let mut background = JoinSet::new();
+        background.spawn(forget_orders(console.clone()));
         let socket = console.config.socket.clone();
-        beside.spawn(heartbeat::run(socket, certificate.clone()));
+        background.spawn(heartbeat::run(socket, certificate.clone()));
         if let Some(certificate) = certificate.clone() {
-            beside.spawn(async move { certificate.watch().await });
+            background.spawn(async move { certificate.watch().await });
         }
 
         tracing::info!(%name, listen, origin = console.config.origin, "console is up");

@@ -62,8 +62,8 @@ pub struct EnrolledPasskey {
 
 impl EnrolledPerson {
     /// Returns the person's passkeys for one purpose.
-    pub(crate) fn passkeys(&self, use_of: PasskeyUse) -> &[EnrolledPasskey] {
-        match use_of {
+    pub(crate) fn passkeys(&self, purpose: PasskeyUse) -> &[EnrolledPasskey] {
+        match purpose {
             PasskeyUse::SignIn => &self.sign_in,
             PasskeyUse::Decide => &self.decide,
         }
@@ -138,7 +138,13 @@ type Stamp = Option<(SystemTime, u64, u64)>;
 /// The users of a running console, cached from `people.toml`.
 pub(crate) struct People {
     data: PathBuf,
-    read: Mutex<(Stamp, Arc<[EnrolledPerson]>)>,
+    cache: Mutex<PeopleCache>,
+}
+
+/// The last valid list of people, and the stamp of the last file that was read.
+struct PeopleCache {
+    stamp: Stamp,
+    people: Arc<[EnrolledPerson]>,
 }
 
 impl People {
@@ -149,24 +155,27 @@ impl People {
     pub(crate) fn open(data: &Path) -> anyhow::Result<Self> {
         let stamp = stamp(data);
         Ok(Self {
-            read: Mutex::new((stamp, read(data)?)),
+            cache: Mutex::new(PeopleCache {
+                stamp,
+                people: read(data)?,
+            }),
             data: data.to_owned(),
         })
     }
 
     /// Returns all people who may currently sign in.
     pub(crate) fn now(&self) -> Arc<[EnrolledPerson]> {
-        self.lock_cache().1.clone()
+        self.lock_cache().people.clone()
     }
 
     /// Locks the cache, and reloads the file if it has changed. If the new file is invalid, the
     /// previous list stays in use.
-    fn lock_cache(&self) -> MutexGuard<'_, (Stamp, Arc<[EnrolledPerson]>)> {
-        let mut known = mutex::lock(&self.read);
+    fn lock_cache(&self) -> MutexGuard<'_, PeopleCache> {
+        let mut known = mutex::lock(&self.cache);
         let stamp = stamp(&self.data);
-        if stamp != known.0 {
+        if stamp != known.stamp {
             match read(&self.data) {
-                Ok(people) => known.1 = people,
+                Ok(people) => known.people = people,
                 Err(error) => {
                     let error = format!("{error:#}");
                     tracing::error!(
@@ -176,7 +185,7 @@ impl People {
                 }
             }
 
-            known.0 = stamp;
+            known.stamp = stamp;
         }
 
         known

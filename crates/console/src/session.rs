@@ -164,15 +164,15 @@ impl Session {
 
     /// Records that the user has signed a statement, so that the request's page shows a
     /// confirmation once.
-    pub(crate) fn note_done(&self, request: RequestId, deed: SignedAction) {
-        *lock(&self.done) = Some((request, deed));
+    pub(crate) fn note_done(&self, request: RequestId, action: SignedAction) {
+        *lock(&self.done) = Some((request, action));
     }
 
     /// Returns and clears the kind of statement that the user has just signed for `request`.
     pub(crate) fn just_done(&self, request: RequestId) -> Option<SignedAction> {
         lock(&self.done)
             .take_if(|(signed, _)| *signed == request)
-            .map(|(_, deed)| deed)
+            .map(|(_, action)| action)
     }
 
     /// Records the decided case, so that the page of the request `next` names it once.

@@ -144,16 +144,12 @@ impl Upstream {
             let call = build_call(method.clone(), person, path, body.clone())?;
             let (_sender, response) = self.begin(call).await?;
             let status = response.status();
+
             let is_key_holder = status == StatusCode::MISDIRECTED_REQUEST;
-            let own_routes = if is_key_holder {
-                self.own_routes.get()
-            } else {
-                None
-            };
-            let Some(routes) = own_routes else {
-                return anyhow::Ok((status, read_whole_body(response.into_body()).await?));
-            };
-            run_route(routes.clone(), build_call(method, person, path, body)?).await
+            if is_key_holder && let Some(routes) = self.own_routes.get() {
+                return run_route(routes.clone(), build_call(method, person, path, body)?).await;
+            }
+            anyhow::Ok((status, read_whole_body(response.into_body()).await?))
         };
         let answered = tokio::time::timeout(timeout, exchanged).await;
 

@@ -89,10 +89,10 @@ impl Visit {
     /// Returns whether the user has a passkey for signing decisions.
     pub(crate) fn can_sign(&self) -> bool {
         let people = self.console.people.now();
-        let mut own = people
+        people
             .iter()
-            .filter(|enrolled| enrolled.person == self.person);
-        own.any(|enrolled| !enrolled.passkeys(PasskeyUse::Decide).is_empty())
+            .filter(|enrolled| enrolled.person == self.person)
+            .any(|enrolled| !enrolled.passkeys(PasskeyUse::Decide).is_empty())
     }
 
     /// Sends a `GET` request to the upstream service on the user's behalf.
@@ -141,16 +141,16 @@ impl Visit {
     }
 
     /// Returns the URL of the page of a case or request.
-    pub(crate) fn case_link(&self, code: Jurisdiction, request: RequestId) -> String {
-        self.console.address(&self.case_path(code, request))
+    pub(crate) fn case_link(&self, jurisdiction: Jurisdiction, request: RequestId) -> String {
+        self.console.address(&self.case_path(jurisdiction, request))
     }
 
-    fn case_path(&self, code: Jurisdiction, request: RequestId) -> String {
+    fn case_path(&self, jurisdiction: Jurisdiction, request: RequestId) -> String {
         let kind = match self.console.config.serves {
             Serves::Approver => "cases",
             Serves::Desk => "requests",
         };
-        format!("/{kind}/{code}/{request}")
+        format!("/{kind}/{jurisdiction}/{request}")
     }
 }
 

@@ -18,10 +18,9 @@ pub(crate) mod signed_answers;
 mod standing;
 
 use std::sync::Arc;
-
-use askama::Template;
 use std::sync::atomic::{AtomicBool, Ordering};
 
+use askama::Template;
 use axum::extract::State;
 use axum::http::StatusCode;
 use axum::http::header::SET_COOKIE;

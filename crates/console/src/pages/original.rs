@@ -277,8 +277,8 @@ async fn show(
     let shell = Shell::for_visit(&visit, visit.say(arrival::ORIGINAL));
     let mut items: Vec<Item> = Vec::new();
     let mut seen: BTreeMap<Digest, usize> = BTreeMap::new();
-
     let mut fax_room = FaxRoom::default();
+
     for file in 0..ATTACHMENTS {
         let (count, contents) = fetch(&visit, &path, file).await?;
         if let Some(contents) = contents {

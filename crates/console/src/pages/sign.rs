@@ -46,7 +46,7 @@ pub(super) enum Statement {
 }
 
 impl Statement {
-    fn deed(&self) -> SignedAction {
+    fn action(&self) -> SignedAction {
         match self {
             Self::Decision(_) => SignedAction::Decided,
             Self::SecondLook(_) => SignedAction::TakenBack,
@@ -93,7 +93,7 @@ pub(crate) struct PendingStatement {
 pub(crate) struct SignedStatement {
     person: Name,
     request_ref: OfRequest,
-    deed: SignedAction,
+    action: SignedAction,
     object: SignedObject,
     answers: String,
 }
@@ -203,11 +203,11 @@ pub(crate) async fn decide(
     let signed = SignedStatement {
         person,
         request_ref,
-        deed: statement.deed(),
+        action: statement.action(),
         object: statement.signed(assertion),
         answers,
     };
-    hand_in(&visit, signed).await
+    submit(&visit, signed).await
 }
 
 /// The form that resends a signed statement whose delivery was not confirmed. It has the token
@@ -230,13 +230,13 @@ pub(crate) async fn again(
         .take(&form.ticket)
         .filter(|signed| signed.person == visit.person && signed.request_ref == request_ref)
         .ok_or(PageError::Expired)?;
-    hand_in(&visit, signed).await
+    submit(&visit, signed).await
 }
 
 /// Returns the last segment of the API path at the approver or intake desk to which this kind of
 /// statement is sent.
-pub(super) fn path_of(deed: SignedAction) -> &'static str {
-    match deed {
+pub(super) fn path_of(action: SignedAction) -> &'static str {
+    match action {
         SignedAction::Decided | SignedAction::ObjectedWithoutReason => "decisions",
         SignedAction::TakenBack => "second-look",
         SignedAction::DecidedForPanel => "panel-decisions",
@@ -264,16 +264,16 @@ pub(super) fn confirmation_texts(visit: &Visit, request: RequestId) -> Option<[&
     })
 }
 
-async fn hand_in(visit: &Visit, signed: SignedStatement) -> Result<Response, PageError> {
+async fn submit(visit: &Visit, signed: SignedStatement) -> Result<Response, PageError> {
     let console = &visit.console;
     let request_ref = signed.request_ref;
     let path = format!(
         "{}/{}",
         visit.upstream_path(&request_ref),
-        path_of(signed.deed)
+        path_of(signed.action)
     );
 
-    let in_call = match signed.deed {
+    let in_call = match signed.action {
         SignedAction::CalledBack => next_in_call(visit, &request_ref).await,
         _ => None,
     };
@@ -287,10 +287,10 @@ async fn hand_in(visit: &Visit, signed: SignedStatement) -> Result<Response, Pag
     }
 
     let detail = sent?;
-    let deed = signed_answers::send_reason(visit, &request_ref, signed.answers)
+    let action = signed_answers::send_reason(visit, &request_ref, signed.answers)
         .await
-        .map_or(SignedAction::ObjectedWithoutReason, |()| signed.deed);
-    visit.session.note_done(request_ref.request, deed);
+        .map_or(SignedAction::ObjectedWithoutReason, |()| signed.action);
+    visit.session.note_done(request_ref.request, action);
 
     let here = console.address(&visit.path);
     let page_of = |next: OfRequest| {
@@ -302,11 +302,11 @@ async fn hand_in(visit: &Visit, signed: SignedStatement) -> Result<Response, Pag
 
     let next = match in_call {
         Some((next, sentence)) => Some((page_of(next), [desk::STATED, sentence])),
-        None if matches!(deed, SignedAction::Transcribed | SignedAction::CalledBack) => {
+        None if matches!(action, SignedAction::Transcribed | SignedAction::CalledBack) => {
             let next = next_for_clerk(visit, request_ref.request).await;
             next.map(|next| (next, [desk::STATED, team::NEXT_TASK]))
         }
-        None => next_case(visit, request_ref.request, deed)
+        None => next_case(visit, request_ref.request, action)
             .await
             .map(|next| (page_of(next), [team::PREVIOUS_LOGGED, team::NEXT_IS_OPEN])),
     };
@@ -328,8 +328,8 @@ async fn hand_in(visit: &Visit, signed: SignedStatement) -> Result<Response, Pag
 
 /// Returns the case to open after a decision. The decision is logged, so a failure to find the next
 /// case only leaves the visitor on the decided one.
-async fn next_case(visit: &Visit, decided: RequestId, deed: SignedAction) -> Option<OfRequest> {
-    match deed {
+async fn next_case(visit: &Visit, decided: RequestId, action: SignedAction) -> Option<OfRequest> {
+    match action {
         SignedAction::Decided => next_for_reviewer(visit, decided).await.ok()?,
         SignedAction::DecidedForPanel => next_for_panel(visit, decided).await.ok()?,
         SignedAction::ObjectedWithoutReason

@@ -100,9 +100,8 @@ impl NextStep {
         let language = reader.language;
         let duty = task.duty;
         let has_entered = request.is_some_and(|request| request.entered_by == *reader.person);
-        let seat = reader
-            .seat
-            .filter(|_| duty == Duty::Panel && request.is_some() && !has_entered);
+        let may_decide = duty == Duty::Panel && request.is_some() && !has_entered;
+        let seat = if may_decide { reader.seat } else { None };
         let has_decided = request
             .and_then(|request| request.case.as_ref())
             .is_some_and(|case| {
@@ -127,10 +126,10 @@ impl NextStep {
                 None if is_recipients => language.of(cases::RECIPIENT_TASK),
                 None => duty_name(language, duty),
             },
-            in_charge: match recipient.filter(|_| is_recipients) {
-                Some(recipient) => recipient,
-                None if is_yours && duty == Duty::Panel => reader.person.to_string(),
-                None => in_charge(language, task, request),
+            in_charge: match recipient {
+                Some(recipient) if is_recipients => recipient,
+                _ if is_yours && duty == Duty::Panel => reader.person.to_string(),
+                _ => in_charge(language, task, request),
             },
             due: task
                 .due
@@ -150,7 +149,10 @@ impl NextStep {
     /// Gives `assignee` the step, if it would otherwise fall to the clerk who entered the request.
     pub(crate) fn assign(&mut self, assignee: Option<&Name>) {
         let is_recipients = !self.is_yours && matches!(self.duty, Duty::Open | Duty::Find);
-        if let Some(assignee) = assignee.filter(|_| self.duty.can_be_assigned() && !is_recipients) {
+        if let Some(assignee) = assignee
+            && self.duty.can_be_assigned()
+            && !is_recipients
+        {
             self.in_charge = assignee.to_string();
         }
     }
@@ -258,13 +260,16 @@ impl RequestStatus {
             .collect();
         steps.sort_by_key(|step| !step.is_yours);
 
+        let refusal = match detail.whole {
+            Some(whole) if shown_state(detail) == RequestState::Refused => {
+                rules::refusal_of_request(language, whole)
+            }
+            _ => None,
+        };
+
         Self {
             state: label(reader, detail),
-            reason: detail
-                .whole
-                .filter(|_| shown_state(detail) == RequestState::Refused)
-                .and_then(|whole| rules::refusal_of_request(language, whole))
-                .map(|reason| cases::refusal_reason(language, reason)),
+            reason: refusal.map(|reason| cases::refusal_reason(language, reason)),
             is_emergency: standing.is_emergency,
             has_failed: standing.is_missed(reader.now) || is_failure(shown_state(detail)),
             due: standing
@@ -302,7 +307,10 @@ impl RequestStatus {
         let mut steps: Vec<NextStep> = case
             .tasks
             .iter()
-            .filter(|task| task.request.is_some_and(|of| of.request == detail.id))
+            .filter(|task| {
+                task.request
+                    .is_some_and(|request_ref| request_ref.request == detail.id)
+            })
             .map(describe)
             .collect();
         steps.sort_by_key(|step| !step.is_yours);

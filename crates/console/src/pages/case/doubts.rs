@@ -17,10 +17,10 @@ pub(super) fn fact(language: Language, doubts: &Doubts) -> Option<Fact> {
     let unknown = doubts
         .unknown
         .then(|| language.of(text::UNKNOWN).to_owned());
-
     let replaced = doubts
         .has_replaced_number
         .then(|| language.of(text::REPLACED).to_owned());
+
     (!doubts.is_empty()).then(|| Fact {
         name: language.of(text::NAME),
         values: ends

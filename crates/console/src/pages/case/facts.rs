@@ -271,7 +271,7 @@ fn person_facts(language: Language, file: &CaseFile, order: Option<&Order>) -> V
         ));
     }
 
-    facts.extend(order.map(|order| {
+    if let Some(order) = order {
         let mut role = fact(
             language.of(case::PART),
             codes::subject(language, order.subject_role),
@@ -279,9 +279,8 @@ fn person_facts(language: Language, file: &CaseFile, order: Option<&Order>) -> V
         if order.is_victim_emergency() {
             role.values.push(language.of(case::VICTIM_HINT).into());
         }
-
-        role
-    }));
+        facts.push(role);
+    }
 
     facts
 }

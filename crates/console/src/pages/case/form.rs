@@ -193,9 +193,11 @@ pub(in crate::pages) fn form(
     let question = |question: &Question| {
         let answer = question.answer(draft).unwrap_or_default();
         let verdict = checklist::verdict(answer);
-        let error = verdict.map_or(Some(visit.say(case::UNANSWERED)), |is_yes| {
-            (!is_yes).then_some(visit.say(case::CONTRADICTS))
-        });
+        let error = match verdict {
+            None => Some(visit.say(case::UNANSWERED)),
+            Some(false) => Some(visit.say(case::CONTRADICTS)),
+            Some(true) => None,
+        };
 
         QuestionField {
             key: question.key(),

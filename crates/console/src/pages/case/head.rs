@@ -81,13 +81,13 @@ pub(in crate::pages) fn summary(
         }
     };
 
-    let named: Vec<String> = scope
+    let described: Vec<String> = scope
         .subjects
         .iter()
         .take(MAX_NAMED)
         .map(with_uses)
         .collect();
-    let named: Vec<&str> = named.iter().map(String::as_str).collect();
+    let named: Vec<&str> = described.iter().map(String::as_str).collect();
     let subjects = cases::some_of(language, &named, scope.subjects.len());
 
     let kinds: Vec<_> = scope.kinds.iter().copied().collect();

@@ -132,7 +132,7 @@ pub(super) async fn load(visit: &Visit, id: Digest) -> Result<Arc<OrderDraft>, P
     let mut searched = None;
     if typed != draft.typed {
         draft.lookup = None;
-        searched = draft.stand().whole().cloned();
+        searched = draft.status().whole().cloned();
     }
 
     draft.typed = typed;
@@ -169,7 +169,7 @@ pub(super) async fn retype<T>(
 pub(super) async fn end_period(visit: &Visit, id: Digest) -> Result<Arc<OrderDraft>, PageError> {
     let _typing = visit.console.typing.lock().await;
     let mut draft = OrderDraft::clone(&*load(visit, id).await?);
-    if draft.stand().ends_now {
+    if draft.status().ends_now {
         draft.first_entry = Some(clock::now());
         save(visit, id, draft.clone()).await?;
     }
@@ -180,7 +180,7 @@ pub(super) async fn end_period(visit: &Visit, id: Digest) -> Result<Arc<OrderDra
 /// that determine the deadline for answering it.
 async fn save(visit: &Visit, id: Digest, mut draft: OrderDraft) -> Result<(), PageError> {
     draft.lists = Arc::new(Lists::read(visit, &draft).await?);
-    let stand = draft.stand();
+    let status = draft.status();
     let mut notes = ArrivalNotes::default();
     notes.typed = draft
         .typed
@@ -190,9 +190,9 @@ async fn save(visit: &Visit, id: Digest, mut draft: OrderDraft) -> Result<(), Pa
 
     form_times::add(&mut notes, OWN_DEADLINE, draft.own_deadline());
     form_times::add(&mut notes, FIRST_ENTRY, draft.first_entry);
-    notes.forum = stand.forum();
-    notes.instrument = stand.instrument();
-    notes.emergency = stand.is_emergency() || draft.awaits_urgency(&stand);
+    notes.forum = status.forum();
+    notes.instrument = status.instrument();
+    notes.emergency = status.is_emergency() || draft.awaits_urgency(&status);
     notes.preservation = draft.is_preservation();
 
     let _: ArrivalDetail = visit.post(&format!("{}/notes", path(id)), &notes).await?;

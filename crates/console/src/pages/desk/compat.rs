@@ -30,9 +30,9 @@ pub(super) fn as_entered(
                 .typed
                 .push((DATE_ORDER.to_owned(), reading.to_owned()));
 
-            let stand = guess.build(lists);
-            if matches!(&stand.order, Some(Ok((_, json))) if sha256(json.as_bytes()) == entered) {
-                return Some(stand);
+            let status = guess.build(lists);
+            if matches!(&status.order, Some(Ok((_, json))) if sha256(json.as_bytes()) == entered) {
+                return Some(status);
             }
         }
     }

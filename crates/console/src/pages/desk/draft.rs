@@ -214,17 +214,17 @@ impl OrderDraft {
     }
 
     /// Builds the order from all fields that are known so far, and reports its state of completion.
-    pub(super) fn stand(&self) -> DraftStatus {
-        self.stand_with(&self.lists)
+    pub(super) fn status(&self) -> DraftStatus {
+        self.status_with(&self.lists)
     }
 
-    /// Builds the order and reports its state of completion like `stand`, but takes the authorities
-    /// and the policy from `lists`.
-    pub(super) fn stand_with(&self, lists: &Lists) -> DraftStatus {
-        let stand = self.build(lists);
-        match stand.order {
-            Some(_) => stand,
-            None => compat::as_entered(self, lists, &stand).unwrap_or(stand),
+    /// Builds the order and reports its state of completion like `status`, but takes the
+    /// authorities and the policy from `lists`.
+    pub(super) fn status_with(&self, lists: &Lists) -> DraftStatus {
+        let status = self.build(lists);
+        match status.order {
+            Some(_) => status,
+            None => compat::as_entered(self, lists, &status).unwrap_or(status),
         }
     }
 
@@ -296,8 +296,9 @@ impl OrderDraft {
         }
 
         let mut filled = filled.with(&scope_of(&targets));
-        if let Some(issue) =
-            issue.filter(|issue| issue.has_only_date && filled.asks_for_last_address())
+        if let Some(issue) = issue
+            && issue.has_only_date
+            && filled.asks_for_last_address()
         {
             // A clerk who has typed the field keeps her value.
             let _ = filled.set("scope.day_end", &issue.day_end.to_string());
@@ -321,28 +322,28 @@ impl OrderDraft {
 
     /// Leaves the order unfinished while the meaning of a time zone is open. Release 1.4.0 took
     /// `BST` for British time, and an order that it has entered stays as it is.
-    fn with_known_zones(&self, mut stand: DraftStatus) -> DraftStatus {
+    fn with_known_zones(&self, mut status: DraftStatus) -> DraftStatus {
         let entered = self
             .arrival
             .as_ref()
             .and_then(|arrival| arrival.entered_order);
         let is_entered = !self.has_unread_zone()
-            && matches!(&stand.order, Some(Ok((_, json))) if entered == Some(sha256(json.as_bytes())));
+            && matches!(&status.order, Some(Ok((_, json))) if entered == Some(sha256(json.as_bytes())));
         let is_open = |word: &&str| self.meaning_of(word).is_none();
-        if !is_entered && self.abbreviations(&stand).iter().any(is_open) {
+        if !is_entered && self.abbreviations(&status).iter().any(is_open) {
             let reason = "a time zone is ambiguous".to_owned();
-            stand.wrong.push((ZONE_MEANING.to_owned(), reason));
-            stand.order = None;
+            status.wrong.push((ZONE_MEANING.to_owned(), reason));
+            status.order = None;
         }
-        stand
+        status
     }
 
     /// Lists the typed time zones whose meaning the clerk must choose, or has chosen.
-    pub(super) fn abbreviations<'a>(&'a self, stand: &'a DraftStatus) -> Vec<&'a str> {
+    pub(super) fn abbreviations<'a>(&'a self, status: &'a DraftStatus) -> Vec<&'a str> {
         let own = self
             .typed_zone()
-            .filter(|word| is_ambiguous(word, stand.forum()) || self.meaning_of(word).is_some());
-        let of_lines = stand
+            .filter(|word| is_ambiguous(word, status.forum()) || self.meaning_of(word).is_some());
+        let of_lines = status
             .targets
             .iter()
             .filter_map(|target| target.abbreviation.as_deref());
@@ -437,14 +438,14 @@ impl OrderDraft {
 
     /// Returns whether the e-mail calls itself urgent, and the clerk has yet to say how urgent the
     /// unfinished order is. The form then suggests no urgency.
-    pub(super) fn awaits_urgency(&self, stand: &DraftStatus) -> bool {
+    pub(super) fn awaits_urgency(&self, status: &DraftStatus) -> bool {
         let is_stated = |stated: &Draft| stated.stated("priority").is_some();
         self.arrival
             .as_ref()
             .is_some_and(|arrival| arrival.announced_as_urgent == Some(true))
             && self.typed_text("priority").is_none()
-            && !stand.stated.as_ref().is_some_and(is_stated)
-            && !self.missing(stand).is_empty()
+            && !status.stated.as_ref().is_some_and(is_stated)
+            && !self.missing(status).is_empty()
     }
 
     /// Returns the fields that are known from the way in which the order arrived.
@@ -527,8 +528,8 @@ impl OrderDraft {
 
     /// Returns the order's fields that are still missing. An order to preserve records needs fewer
     /// than an order to disclose them.
-    pub(super) fn missing(&self, stand: &DraftStatus) -> Vec<Missing> {
-        let mut missing = stand.filled.missing();
+    pub(super) fn missing(&self, status: &DraftStatus) -> Vec<Missing> {
+        let mut missing = status.filled.missing();
         missing.retain(|gap| !self.is_preservation() || preservation::FIELDS.contains(&gap.field));
         missing
     }
@@ -538,7 +539,7 @@ impl OrderDraft {
         if let Source::Own(package) = &*self.source {
             return Some(package.clone());
         }
-        let (_, order) = self.stand().order?.ok()?;
+        let (_, order) = self.status().order?.ok()?;
         Some(OrderPackage {
             order,
             ..OrderPackage::default()
@@ -569,8 +570,8 @@ impl OrderDraft {
     /// Returns whether a search that was entered for `searched` serves the order as it is typed
     /// now.
     pub(super) fn is_served_by(&self, searched: &Order) -> bool {
-        let stand = self.stand();
-        stand
+        let status = self.status();
+        status
             .whole()
             .is_some_and(|typed| is_same_search(searched, typed))
     }
@@ -662,14 +663,14 @@ mod tests {
             files: vec![Digest([1; 32])],
             ..OrderDraft::default()
         };
-        let stand = draft.stand();
-        assert!(stand.order.is_none() && stand.filled.missing().len() > 15);
+        let status = draft.status();
+        assert!(status.order.is_none() && status.filled.missing().len() > 15);
 
         draft.typed = pairs(&TYPED);
-        let stand = draft.stand();
-        assert_eq!(stand.wrong, []);
+        let status = draft.status();
+        assert_eq!(status.wrong, []);
 
-        let (order, json) = stand.order.expect("whole").expect("accepted");
+        let (order, json) = status.order.expect("whole").expect("accepted");
         assert_eq!(order.scope.subjects, ["account-4711", "account-4712"]);
         assert_eq!(order.documents, attachments_digest(&draft.files));
         assert_eq!(Order::parse(&json), Ok(order));
@@ -678,9 +679,9 @@ mod tests {
             .typed
             .push(("scope.to".to_owned(), "tomorrow".to_owned()));
 
-        let stand = draft.stand();
-        assert!(stand.order.is_none());
-        assert_eq!(stand.wrong[0].0, "scope.to");
+        let status = draft.status();
+        assert!(status.order.is_none());
+        assert_eq!(status.wrong[0].0, "scope.to");
     }
 
     #[test]
@@ -698,7 +699,7 @@ mod tests {
                 typed: pairs(typed),
                 ..OrderDraft::default()
             };
-            assert_eq!(draft.stand().filled.value("case_type"), kind);
+            assert_eq!(draft.status().filled.value("case_type"), kind);
         }
     }
 
@@ -716,7 +717,7 @@ mod tests {
                 typed,
                 ..OrderDraft::default()
             };
-            draft.stand().order.expect("whole").expect("accepted")
+            draft.status().order.expect("whole").expect("accepted")
         };
 
         for (issued, day_end) in [
@@ -759,7 +760,7 @@ mod tests {
                 typed,
                 ..OrderDraft::default()
             };
-            let (order, _) = draft.stand().order.expect("whole").expect("accepted");
+            let (order, _) = draft.status().order.expect("whole").expect("accepted");
             let english = bailiwick_answer::Language::English;
             let value =
                 crate::pages::case::facts::issued(english, order.issued_at, order.issued_offset);
@@ -778,7 +779,7 @@ mod tests {
             typed,
             ..OrderDraft::default()
         };
-        let (order, _) = draft.stand().order.expect("whole").expect("accepted");
+        let (order, _) = draft.status().order.expect("whole").expect("accepted");
         let midnight = Timestamp::parse_rfc3339("2027-01-01T00:00:00Z").ok();
         assert_eq!(
             [
@@ -809,15 +810,15 @@ mod tests {
             typed,
             ..OrderDraft::default()
         };
-        let stand = draft.stand();
-        let reading = stand.targets[1].explanation(bailiwick_answer::Language::English);
+        let status = draft.status();
+        let reading = status.targets[1].explanation(bailiwick_answer::Language::English);
         assert!(
             reading
                 .expect("an address")
                 .contains("2026-11-20 20:14:50 (UTC)")
         );
 
-        let (order, _) = stand.order.expect("whole").expect("accepted");
+        let (order, _) = status.order.expect("whole").expect("accepted");
         assert_eq!(
             order.scope.subjects,
             ["+491713920077", "203.0.113.70", "ada"]
@@ -859,13 +860,13 @@ mod tests {
             (Some("hate-speech"), "hate-speech", false),
         ] {
             draft.typed = pairs(offence.map(|code| ("offence.code", code)).as_slice());
-            let stand = draft.stand();
-            assert_eq!(stand.filled.value("case_type"), Some(kind));
+            let status = draft.status();
+            assert_eq!(status.filled.value("case_type"), Some(kind));
 
             let form = OrderForm {
                 language: bailiwick_answer::Language::English,
                 draft: &draft,
-                stand: &stand,
+                status: &status,
             };
             let fields = form.fields();
             assert_eq!(
@@ -904,7 +905,7 @@ mod tests {
             source: Arc::new(Source::Received(kept)),
             ..OrderDraft::default()
         };
-        let missing = draft.stand().filled.missing();
+        let missing = draft.status().filled.missing();
         let is_missing = |field| missing.iter().any(|gap| gap.field == field);
         assert!(is_missing("officer") && !is_missing("forum"));
     }

@@ -112,7 +112,7 @@ pub(crate) async fn read(
 
     let mut draft = OrderDraft::clone(&*arrival::load(&visit, id).await?);
     draft.found = Arc::default();
-    if let Some(Ok((order, _))) = draft.stand().order {
+    if let Some(Ok((order, _))) = draft.status().order {
         match found.iter().map(|file| read_found(file, &order)).collect() {
             Ok(found) => draft.found = Arc::new(found),
             Err(error) => return unreadable(errors::explain_read_error(visit.language, &error)),

@@ -12,9 +12,9 @@ use bailiwick_service::http::ApiErrorBody;
 use bailiwick_types::{Digest, Jurisdiction};
 use serde::Deserialize;
 
-use super::case_page::{self, Entered};
+use super::case_page::{self, EntryOutcome};
 use super::found;
-use super::lookup::place_lines;
+use super::lookup::describe_jurisdictions;
 use super::office::holds::link_entered;
 use super::over_cap::{self, CAP_FIELD, RaiseForm};
 use crate::page_error::PageError;
@@ -143,8 +143,11 @@ pub(super) async fn send(
     id: Digest,
     requests: Vec<PlannedRequest>,
 ) -> Result<Result<Vec<Attempt>, EntryResult>, PageError> {
-    let places: Vec<Jurisdiction> = requests.iter().map(|it| it.jurisdiction).collect();
-    let Some(&jurisdiction) = places.first() else {
+    let jurisdictions: Vec<Jurisdiction> = requests
+        .iter()
+        .map(|request| request.jurisdiction)
+        .collect();
+    let Some(&jurisdiction) = jurisdictions.first() else {
         return Ok(Ok(Vec::new()));
     };
 
@@ -154,14 +157,16 @@ pub(super) async fn send(
     };
     match visit.post(&format!("/v1/arrivals/{id}/entry"), &plan).await {
         Ok(PlanReply { requests }) => Ok(Ok(requests.into_iter().map(Attempt::from).collect())),
-        Err(error @ PageError::Refused { .. }) if places.len() == 1 => Ok(Ok(vec![Attempt {
-            jurisdiction,
-            part: None,
-            outcome: Err(error),
-            is_planned: false,
-        }])),
+        Err(error @ PageError::Refused { .. }) if jurisdictions.len() == 1 => {
+            Ok(Ok(vec![Attempt {
+                jurisdiction,
+                part: None,
+                outcome: Err(error),
+                is_planned: false,
+            }]))
+        }
         Err(error @ PageError::Refused { .. }) => {
-            let codes: Vec<&str> = places.iter().map(Jurisdiction::as_str).collect();
+            let codes: Vec<&str> = jurisdictions.iter().map(Jurisdiction::as_str).collect();
             Ok(Err(EntryResult {
                 jurisdiction: codes.join(", "),
                 lines: vec![visit.say(desk::ENTERED_NOWHERE).to_owned()],
@@ -188,8 +193,10 @@ pub(super) async fn take_over(
         return Ok(Redirect::to(&form).into_response());
     }
 
-    let mut entered = requests.iter().filter_map(|sent| sent.entered.as_ref());
-    let is_search = entered.any(|reply| reply.detail.purpose == Purpose::Search);
+    let is_search = requests
+        .iter()
+        .filter_map(|sent| sent.entered.as_ref())
+        .any(|reply| reply.detail.purpose == Purpose::Search);
     let mut report = Report {
         id,
         is_search,
@@ -285,9 +292,12 @@ impl Report {
             return result;
         };
 
-        let parts = period
-            .filter(|_| matched > allowed && is_whole)
-            .and_then(|period| period.divide(matched.div_ceil(allowed.max(1))));
+        let parts = match period {
+            Some(period) if is_whole && matched > allowed => {
+                period.divide(matched.div_ceil(allowed.max(1)))
+            }
+            _ => None,
+        };
         let reason = over_cap::explain(visit.language, matched, allowed, parts.is_some());
         result.reason = Some(reason);
 
@@ -359,7 +369,7 @@ impl Report {
         });
 
         if self.is_entered && raise.is_none() {
-            let entered = Entered {
+            let entered = EntryOutcome {
                 title,
                 results: self.results,
                 is_takeover: self.is_takeover,
@@ -378,15 +388,17 @@ impl Report {
 /// Describes an entered request, and the desk's warnings about it.
 fn with_warnings(visit: &Visit, reply: &EntryReply) -> EntryResult {
     let EntryReply { detail, warnings } = reply;
-    let has = |code: &str| warnings.iter().any(|it| it.code == code);
+    let has = |code: &str| warnings.iter().any(|warning| warning.code == code);
     let mut result = success_result(visit, detail, has("not_applied"));
     if has("replaces_request") {
         let text = visit.say(words::office::mail::REPLACES_REQUEST);
         result.lines.push(text.to_owned());
     }
 
-    let lead = warnings.iter().find(|it| it.code == "lead_missing");
-    if let Some(lead) = lead.and_then(|it| it.jurisdiction) {
+    let lead = warnings
+        .iter()
+        .find(|warning| warning.code == "lead_missing");
+    if let Some(lead) = lead.and_then(|warning| warning.jurisdiction) {
         let text = desk::lead_missing(visit.language, lead.as_str());
         result.lines.push(text);
     }
@@ -448,10 +460,10 @@ fn success_result(visit: &Visit, detail: &RequestDetail, is_dropped: bool) -> En
     let unchecked = detail.elsewhere.as_ref().and_then(|others| {
         crate::pages::jurisdiction_sentence(language, &others.missing, case::earlier_missing)
     });
-    let places = detail
+    let whereabouts = detail
         .records
         .as_ref()
-        .map(|places| place_lines(visit.language, places));
+        .map(|records| describe_jurisdictions(language, records));
 
     let first = [format!("{}: {records}", visit.say(case::FOUND))];
     let link = format!("/requests/{}/{}", detail.jurisdiction, detail.id);
@@ -466,7 +478,7 @@ fn success_result(visit: &Visit, detail: &RequestDetail, is_dropped: bool) -> En
             .chain(before)
             .chain(elsewhere)
             .chain(unchecked)
-            .chain(places.into_iter().flatten())
+            .chain(whereabouts.into_iter().flatten())
             .collect(),
         reason: None,
         link: Some(visit.console.address(&link)),

@@ -102,7 +102,7 @@ pub(super) fn entry_form(
     }
 
     // A prefilled time would narrow a period that has moved on by the time of the entry.
-    if draft.stand().ends_now {
+    if draft.status().ends_now {
         for field in less
             .iter_mut()
             .filter(|field| field.kind == "datetime-local")
@@ -401,7 +401,7 @@ pub(crate) async fn enter(
     Fields(given): Fields<Vec<(String, String)>>,
 ) -> Result<Response, PageError> {
     let mut draft = arrival::load(&visit, id).await?;
-    if draft.stand().ends_now && reject_outdated(&visit, &draft, &given).is_none() {
+    if draft.status().ends_now && reject_outdated(&visit, &draft, &given).is_none() {
         draft = Box::pin(arrival::end_period(&visit, id)).await?;
     }
     if let Some(outdated) = reject_outdated(&visit, &draft, &given) {

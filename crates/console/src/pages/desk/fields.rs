@@ -66,6 +66,13 @@ pub(super) struct OptionGroup {
     pub(super) is_folded: bool,
 }
 
+/// An [`OptionGroup`] as the form shows it.
+pub(super) struct ShownGroup<'a> {
+    pub(super) title: &'static str,
+    pub(super) options: Vec<&'a Choice>,
+    pub(super) is_folded: bool,
+}
+
 /// An option of a selection field.
 pub(super) struct Choice {
     pub(super) word: String,
@@ -126,14 +133,18 @@ impl Field {
         }
     }
 
-    /// Returns each group's title and options, and whether it is folded away.
-    pub(super) fn grouped(&self) -> Vec<(&'static str, Vec<&Choice>, bool)> {
+    /// Returns each group with its options.
+    pub(super) fn grouped(&self) -> Vec<ShownGroup<'_>> {
         let mut groups = Vec::new();
         for group in &self.groups {
             let mut options: Vec<&Choice> = self.options.iter().collect();
             options.retain(|option| group.words.contains(&option.word));
             let is_folded = group.is_folded && !options.iter().any(|option| option.is_chosen);
-            groups.push((group.title, options, is_folded));
+            groups.push(ShownGroup {
+                title: group.title,
+                options,
+                is_folded,
+            });
         }
         groups
     }
@@ -228,14 +239,14 @@ fn serves_preservation(key: &str) -> bool {
 pub(super) struct OrderForm<'a> {
     pub(super) language: Language,
     pub(super) draft: &'a OrderDraft,
-    pub(super) stand: &'a DraftStatus,
+    pub(super) status: &'a DraftStatus,
 }
 
 impl OrderForm<'_> {
     /// Returns the fields that the clerk must fill in or check. An order in Bailiwick's own format
     /// has none.
     pub(super) fn fields(&self) -> Vec<Field> {
-        if self.stand.stated.is_none() {
+        if self.status.stated.is_none() {
             return Vec::new();
         }
 
@@ -292,7 +303,7 @@ impl OrderForm<'_> {
 
     fn hide_if_needless(&self, field: &mut Field) {
         let name = field.name.as_str();
-        let is_needless = applies::is_needless(&self.stand.filled, name);
+        let is_needless = applies::is_needless(&self.status.filled, name);
         field.is_needless = is_needless && field.is_blank();
 
         if is_needless && !field.is_blank() {
@@ -321,7 +332,7 @@ impl OrderForm<'_> {
         let may_act_alone = || {
             self.draft
                 .lists
-                .terms(&self.stand.filled)
+                .terms(&self.status.filled)
                 .any(|terms| self.may_issue(terms))
         };
         let title = match key {
@@ -336,7 +347,7 @@ impl OrderForm<'_> {
 
     /// Returns whether the order's issuer needs no validation under these terms.
     fn may_issue(&self, terms: &CategoryTerms) -> bool {
-        let issuer = self.stand.filled.value("issuer");
+        let issuer = self.status.filled.value("issuer");
         terms
             .issuers
             .iter()
@@ -345,14 +356,14 @@ impl OrderForm<'_> {
 
     /// Returns the choice among the meanings of a time zone, if one has several.
     fn zone_meaning_field(&self) -> Option<Field> {
-        let word = *self.draft.abbreviations(self.stand).first()?;
+        let word = *self.draft.abbreviations(self.status).first()?;
         let chosen = self.draft.typed_text(ZONE_MEANING);
         let options = meanings(word)
             .into_iter()
             .map(|(text, label)| Choice::new(text, label, chosen == Some(text)));
 
         let is_open = self
-            .stand
+            .status
             .wrong
             .iter()
             .any(|(name, _)| name == ZONE_MEANING);
@@ -372,7 +383,7 @@ impl OrderForm<'_> {
         let (_, name) = SEARCHES.into_iter().find(|(field, _)| *field == key)?;
         let is_large = self.draft.lists.matches.is_some();
         let is_issuer = name == AUTHORITY_NAME;
-        if !(is_large || (is_issuer && self.stand.is_unregistered())) {
+        if !(is_large || (is_issuer && self.status.is_unregistered())) {
             return None;
         }
 
@@ -400,7 +411,7 @@ impl OrderForm<'_> {
 
     fn zone_field(&self) -> Field {
         let hint = self.language.of(arrival::ZONE_HINT);
-        let is_wrong = self.stand.wrong.iter().any(|(name, _)| name == ZONE);
+        let is_wrong = self.status.wrong.iter().any(|(name, _)| name == ZONE);
         let typed = self.draft.typed_zone().unwrap_or_default().to_owned();
         Field {
             error: is_wrong.then(|| hint.to_owned()),
@@ -414,7 +425,7 @@ impl OrderForm<'_> {
     /// Returns the choice between the two readings of the targets' dates, if any date has two.
     fn date_order_field(&self) -> Option<Field> {
         let language = self.language;
-        let targets = &self.stand.targets;
+        let targets = &self.status.targets;
         let dates: BTreeSet<_> = targets
             .iter()
             .filter_map(|target| target.readings)
@@ -448,9 +459,9 @@ impl OrderForm<'_> {
     pub(super) fn lacks_authority(&self) -> bool {
         let lists = &self.draft.lists;
         !lists.authorities.is_empty()
-            && !self.stand.is_unregistered()
+            && !self.status.is_unregistered()
             && lists
-                .authority(self.stand.filled.value("authority"))
+                .authority(self.status.filled.value("authority"))
                 .is_none()
     }
 
@@ -466,7 +477,7 @@ impl OrderForm<'_> {
     /// Returns the reason why a field's value was assumed, if the file does not state it
     /// explicitly.
     pub(super) fn assumption(&self, key: &str) -> Option<&'static str> {
-        let assumed = self.stand.stated.as_ref()?.assumptions();
+        let assumed = self.status.stated.as_ref()?.assumptions();
         assumed
             .iter()
             .find(|assumption| assumption.field == key)
@@ -475,8 +486,8 @@ impl OrderForm<'_> {
 
     fn is_asked(&self, key: &str) -> bool {
         let lists = &self.draft.lists;
-        let order = &self.stand.filled;
-        let file = self.stand.stated.as_ref();
+        let order = &self.status.filled;
+        let file = self.status.stated.as_ref();
         let is_stated = file.is_some_and(|file| file.stated(key).is_some());
         let issuer = lists.authority(order.value("authority"));
 
@@ -540,7 +551,7 @@ impl OrderForm<'_> {
     /// and label.
     fn listed(&self, key: &str) -> Vec<(String, String)> {
         let lists = &self.draft.lists;
-        let order = &self.stand.filled;
+        let order = &self.status.filled;
         let in_words = |name: &Name| {
             (
                 name.to_string(),
@@ -564,7 +575,7 @@ impl OrderForm<'_> {
                 .map(in_words)
                 .chain([not_listed(arrival::OTHER_OFFICER)])
                 .collect(),
-            ("officer", None) if self.stand.is_unregistered() => {
+            ("officer", None) if self.status.is_unregistered() => {
                 vec![not_listed(arrival::OTHER_OFFICER)]
             }
             ("law", ..) => {
@@ -596,7 +607,7 @@ impl OrderForm<'_> {
         }
 
         let label = tables::field(language, key)?;
-        let awaits_urgency = key == "priority" && self.draft.awaits_urgency(self.stand);
+        let awaits_urgency = key == "priority" && self.draft.awaits_urgency(self.status);
         let hint = match key {
             _ if awaits_urgency => language.of(typing::CALLED_URGENT),
             "authority" => language.of(arrival::AUTHORITY_HINT),
@@ -626,15 +637,15 @@ impl OrderForm<'_> {
         let is_prefilled =
             ["authority", "priority", "instrument", "officer"].contains(&key) && !awaits_urgency;
         let value = if typed.is_empty() && (assumption.is_some() || is_prefilled) {
-            self.stand.filled.texts(key).join("\n")
+            self.status.filled.texts(key).join("\n")
         } else {
             typed.join("\n")
         };
 
-        let wrong = self.stand.wrong.iter().find(|(name, _)| name == key);
-        let advice = match (key, self.stand.filled.extent()) {
+        let wrong = self.status.wrong.iter().find(|(name, _)| name == key);
+        let advice = match (key, self.status.filled.extent()) {
             (EXTENT, Extent::Other) => language.of(typing::INEXPRESSIBLE),
-            _ if applies::is_needless(&self.stand.filled, key) => language.of(typing::NEEDLESS),
+            _ if applies::is_needless(&self.status.filled, key) => language.of(typing::NEEDLESS),
             _ => errors::field_advice(language, key),
         };
 
@@ -678,7 +689,7 @@ impl OrderForm<'_> {
             Input::Instant => {
                 field.kind = "datetime-local";
                 let start = if key == until::PERIOD_END {
-                    self.stand
+                    self.status
                         .filled
                         .value(until::PERIOD_START)
                         .and_then(until::parse_start)
@@ -769,7 +780,7 @@ mod tests {
         let form = OrderForm {
             language: Language::German,
             draft: &draft,
-            stand: &draft.stand(),
+            status: &draft.status(),
         };
 
         let fields = form.fields();

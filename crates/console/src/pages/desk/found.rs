@@ -243,8 +243,12 @@ pub(super) fn choices(language: Language, people: &[SearchResults]) -> Vec<Field
 
 /// Returns the people who count for a number or an address only if the clerk chooses them.
 fn offered(search: &MatchedBy) -> impl Iterator<Item = &PersonFound> {
-    let undecided = search.people.iter().filter(move |_| needs_choice(search));
-    undecided.chain(&search.rivals)
+    let undecided = if needs_choice(search) {
+        &search.people[..]
+    } else {
+        &[]
+    };
+    undecided.iter().chain(&search.rivals)
 }
 
 /// Builds the option for one person, labelled with when they used the number or address.

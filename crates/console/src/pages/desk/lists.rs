@@ -52,13 +52,13 @@ pub(super) async fn policy(
 impl Lists {
     /// Fetches the register and the issuing state's policy from the desk.
     pub(super) async fn read(visit: &Visit, draft: &OrderDraft) -> Result<Self, PageError> {
-        let stand = draft.stand_with(&Self::default());
+        let status = draft.status_with(&Self::default());
         let named = query(&[
             ("limit", SMALL_REGISTER),
-            ("authority", stand.authority().unwrap_or_default()),
+            ("authority", status.authority().unwrap_or_default()),
             (
                 "validator",
-                stand.id("validator.authority").unwrap_or_default(),
+                status.id("validator.authority").unwrap_or_default(),
             ),
         ]);
         let cards: AuthorityCards = visit.get(&format!("/v1/register{named}")).await?;
@@ -76,7 +76,7 @@ impl Lists {
             }
         }
 
-        if let Some(forum) = draft.stand_with(&lists).forum() {
+        if let Some(forum) = draft.status_with(&lists).forum() {
             lists.policy = policy(visit, forum).await?;
         }
 

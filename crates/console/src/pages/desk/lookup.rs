@@ -134,7 +134,7 @@ impl Lookup {
 
         // "No records in DE" would seem to cover the numbers and addresses too.
         let mut lines = if targets.iter().all(|target| is_account(target)) {
-            place_lines(language, &places)
+            describe_jurisdictions(language, &places)
         } else {
             Vec::new()
         };
@@ -263,7 +263,7 @@ fn is_account(target: &str) -> bool {
 }
 
 /// Describes which jurisdictions have records, have none, or could not be checked.
-pub(super) fn place_lines(language: Language, places: &RecordPlaces) -> Vec<String> {
+pub(super) fn describe_jurisdictions(language: Language, places: &RecordPlaces) -> Vec<String> {
     [
         jurisdiction_sentence(language, &places.found, desk::found_in),
         jurisdiction_sentence(language, &places.empty, desk::none_in),

@@ -55,8 +55,8 @@ pub(super) fn merge(
         .split(' ')
         .filter_map(|pair| pair.rsplit_once(':'))
         .collect();
-    let mut merged = MergeResult::default();
 
+    let mut merged = MergeResult::default();
     let mut done = BTreeSet::new();
     for (name, _) in submitted.iter().chain(saved) {
         if !done.insert(name) {

@@ -268,19 +268,19 @@ impl<'a> OrderCheck<'a> {
         visit: &Visit,
         id: Digest,
         draft: &OrderDraft,
-        stand: &'a DraftStatus,
+        status: &'a DraftStatus,
         query: &str,
     ) -> Result<Self, PageError> {
-        let (evidence, mut search) = evidence(visit, draft, stand).await?;
+        let (evidence, mut search) = evidence(visit, draft, status).await?;
         if query == "only=accounts"
-            && matches!(&stand.order, Some(Ok((order, _))) if !accounts_of(&order.scope.subjects).is_empty())
+            && matches!(&status.order, Some(Ok((order, _))) if !accounts_of(&order.scope.subjects).is_empty())
         {
             search.clear();
         }
 
-        let mut problems = problems(visit, draft, stand, &evidence);
+        let mut problems = problems(visit, draft, status, &evidence);
         if !search.is_empty()
-            && let Some(order) = stand.whole()
+            && let Some(order) = status.whole()
         {
             problems.extend(
                 found::without_time(visit.language, order)
@@ -289,15 +289,15 @@ impl<'a> OrderCheck<'a> {
             );
         }
 
-        let wait = Wait::for_draft(draft, stand)
+        let wait = Wait::for_draft(draft, status)
             .filter(|wait| wait.is_known() || evidence != Evidence::Signature);
         let obstacle =
             |wanted: &[Jurisdiction]| wait.as_ref()?.obstacle(visit.language, wanted).map(problem);
-        if !draft.is_preservation() || stand.is_unregistered() {
+        if !draft.is_preservation() || status.is_unregistered() {
             problems.extend(obstacle(&search));
         }
 
-        let rules = rules::try_rules(visit, draft, stand, !search.is_empty()).unwrap_or_else(
+        let rules = rules::try_rules(visit, draft, status, !search.is_empty()).unwrap_or_else(
             |jurisdiction| {
                 problems.push(problem(desk::no_policy(
                     visit.language,
@@ -313,17 +313,17 @@ impl<'a> OrderCheck<'a> {
             people(visit, draft, &search, &mut problems).await?
         };
 
-        let order = match &stand.order {
+        let order = match &status.order {
             Some(Ok((order, _))) if problems.is_empty() => Some(order),
             _ => None,
         };
 
         // What prevents a search does not prevent preserving the accounts.
         let can_preserve =
-            draft.is_preservation() && (problems.is_empty() || stand.order.is_some());
+            draft.is_preservation() && (problems.is_empty() || status.order.is_some());
         let preview = match order {
             _ if can_preserve => {
-                plan::preservation(visit, id, draft, stand, order, &search, &people).await?
+                plan::preservation(visit, id, draft, status, order, &search, &people).await?
             }
             Some(order) => {
                 let preview = plan::disclosure(visit, id, draft, order, &search, &people).await?;
@@ -382,26 +382,26 @@ pub(super) async fn section(
     query: &str,
 ) -> Result<OrderSection, PageError> {
     let draft = arrival::load(visit, id).await?;
-    let stand = draft.stand();
-    let mut check = Box::pin(OrderCheck::new(visit, id, &draft, &stand, query)).await?;
+    let status = draft.status();
+    let mut check = Box::pin(OrderCheck::new(visit, id, &draft, &status, query)).await?;
     let entry = check.preview.entry.take();
     let would_fail = check.would_fail();
     let is_entered = draft
         .arrival
         .iter()
         .any(|arrival| arrival.entered_order.is_some());
-    let mut warnings = warnings(visit, &draft, &stand, query);
+    let mut warnings = warnings(visit, &draft, &status, query);
     let asked = [&check.search[..], &check.preview.with_records].concat();
-    warnings.extend(rules::victim_warning(visit, &draft, &stand, &asked).await);
+    warnings.extend(rules::victim_warning(visit, &draft, &status, &asked).await);
 
     let is_for_current_number = !is_entered
         && !draft.is_preservation()
-        && stand.whole().is_some_and(asks_for_current_number);
+        && status.whole().is_some_and(asks_for_current_number);
     Ok(OrderSection {
         head: OrderHead {
-            title: headline(visit, &draft, &stand),
+            title: headline(visit, &draft, &status),
             arrival: draft.arrival.clone(),
-            is_emergency: stand.is_emergency(),
+            is_emergency: status.is_emergency(),
             expires: check
                 .order
                 .zip(draft.arrival.as_ref())
@@ -410,7 +410,7 @@ pub(super) async fn section(
             has_original: !draft.files.is_empty(),
             is_changed: draft.replaces.is_some()
                 || draft.is_preservation()
-                || differs_from_entered(&draft, &stand)
+                || differs_from_entered(&draft, &status)
                 || draft.follows.is_some()
                 || !unsaved.is_empty()
                 || !query.is_empty(),
@@ -422,8 +422,8 @@ pub(super) async fn section(
         warnings,
         can_preserve: check.can_preserve,
         can_ask: !is_entered
-            && stand.authority().is_some()
-            && (stand.stated.is_some() || would_fail || is_for_current_number),
+            && status.authority().is_some()
+            && (status.stated.is_some() || would_fail || is_for_current_number),
         is_for_current_number,
         is_waiting: check.is_waiting && !is_entered,
         entry: if check.problems.is_empty() {
@@ -432,13 +432,13 @@ pub(super) async fn section(
             None
         },
         problems: check.problems,
-        facts: said::facts(visit, &draft, &stand),
-        readings: stand
+        facts: said::facts(visit, &draft, &status),
+        readings: status
             .targets
             .iter()
             .filter_map(|target| target.explanation(visit.language))
             .chain(
-                stand
+                status
                     .whole()
                     .and_then(|order| describe_extent(visit.language, order)),
             )
@@ -446,17 +446,17 @@ pub(super) async fn section(
         rules: check.rules,
         places: check.preview.lines,
         remarks: said::remarks(visit.language, &draft),
-        typing: TypingForm::new(visit, &draft, &stand, query, unsaved),
+        typing: TypingForm::new(visit, &draft, &status, query, unsaved),
         seen: merge::fingerprints(&draft.typed),
         may_widen: draft.replaces.iter().any(|earlier| earlier.is_partial),
-        is_to_sign: matches!(&stand.order, Some(Ok(_))) && check.evidence == Evidence::Missing,
+        is_to_sign: matches!(&status.order, Some(Ok(_))) && check.evidence == Evidence::Missing,
         shell: Shell::for_visit(visit, visit.say(desk::AN_ORDER)),
     })
 }
 
 /// Returns whether the order was changed after it was entered.
-fn differs_from_entered(draft: &OrderDraft, stand: &DraftStatus) -> bool {
-    let whole = stand.order.as_ref().and_then(|order| order.as_ref().ok());
+fn differs_from_entered(draft: &OrderDraft, status: &DraftStatus) -> bool {
+    let whole = status.order.as_ref().and_then(|order| order.as_ref().ok());
     draft
         .arrival
         .as_ref()
@@ -473,11 +473,11 @@ fn goes_on(draft: &OrderDraft) -> bool {
 fn warnings(
     visit: &Visit,
     draft: &OrderDraft,
-    stand: &DraftStatus,
+    status: &DraftStatus,
     query: &str,
 ) -> Vec<&'static str> {
     let arrival = draft.arrival.as_ref();
-    let whole = stand.order.as_ref().and_then(|order| order.as_ref().ok());
+    let whole = status.order.as_ref().and_then(|order| order.as_ref().ok());
     let is_early = arrival.zip(whole).is_some_and(|(arrival, (order, _))| {
         arrival.received_at.0.minute() < order.issued_at.minute()
     });
@@ -486,7 +486,7 @@ fn warnings(
         (query == TIME_IGNORED, team::TIME_NOT_SAVED),
         (query == ENTRY_IGNORED, team::ORDER_CHANGED),
         (
-            differs_from_entered(draft, stand) && !goes_on(draft),
+            differs_from_entered(draft, status) && !goes_on(draft),
             team::DIFFERS_FROM_ENTERED,
         ),
         (is_early, team::ARRIVED_BEFORE_ISSUE),
@@ -557,14 +557,14 @@ async fn people(
 async fn evidence(
     visit: &Visit,
     draft: &OrderDraft,
-    stand: &DraftStatus,
+    status: &DraftStatus,
 ) -> Result<(Evidence, Vec<Jurisdiction>), PageError> {
     let Some(package) = draft.package() else {
         return Ok((Evidence::Missing, Vec::new()));
     };
 
     let checked: Result<OrderSummary, PageError> = visit.post("/v1/orders/check", &package).await;
-    match (checked, &stand.order) {
+    match (checked, &status.order) {
         (Ok(summary), _) if summary.signed => Ok((Evidence::Signature, summary.search)),
         (Ok(summary), Some(Ok((order, _)))) => Ok((
             Evidence::without_signature(draft, order).await?,
@@ -583,15 +583,15 @@ async fn evidence(
 fn problems(
     visit: &Visit,
     draft: &OrderDraft,
-    stand: &DraftStatus,
+    status: &DraftStatus,
     evidence: &Evidence,
 ) -> Vec<Problem> {
     if let Evidence::Refused(reason) = evidence {
         return vec![refusal_banner(reason.clone())];
     }
 
-    let missing = draft.missing(stand);
-    match &stand.order {
+    let missing = draft.missing(status);
+    match &status.order {
         Some(Ok((order, _))) => problems_of(visit, draft, order, evidence),
         Some(Err(refusal)) => vec![refusal_banner(errors::explain_refusal(
             visit.language,
@@ -600,7 +600,7 @@ fn problems(
         None => {
             let is_typed = |field: &str| field != "documents";
             let open = missing.iter().filter(|gap| is_typed(gap.field)).count();
-            let open = open + stand.wrong.len();
+            let open = open + status.wrong.len();
             let lacks_paper = missing.iter().any(|gap| !is_typed(gap.field));
 
             let mut problems = Vec::new();
@@ -644,12 +644,12 @@ fn problems_of(
     .collect()
 }
 
-fn headline(visit: &Visit, draft: &OrderDraft, stand: &DraftStatus) -> String {
-    if let Some(Ok((order, _))) = &stand.order {
+fn headline(visit: &Visit, draft: &OrderDraft, status: &DraftStatus) -> String {
+    if let Some(Ok((order, _))) = &status.order {
         let authority = visit.console.authority(&order.authority);
         return format!("{authority} ({}), {}", order.forum, order.reference);
     }
-    let known = said::authority_and_reference(visit, draft, stand);
+    let known = said::authority_and_reference(visit, draft, status);
     match &draft.arrival {
         _ if !known.is_empty() => known.join(", "),
         Some(arrival) if !arrival.title.is_empty() => short_title(arrival),
@@ -698,7 +698,7 @@ pub(crate) async fn take(
     PathParameters(id): PathParameters<Digest>,
 ) -> Result<Response, PageError> {
     let draft = arrival::load(&visit, id).await?;
-    let Some(Ok((_, json))) = draft.stand().order else {
+    let Some(Ok((_, json))) = draft.status().order else {
         return Err(PageError::NotFound);
     };
     let headers = [

@@ -140,7 +140,7 @@ pub(super) async fn preservation(
     visit: &Visit,
     id: Digest,
     draft: &OrderDraft,
-    stand: &DraftStatus,
+    status: &DraftStatus,
     order: Option<&Order>,
     searchable: &[Jurisdiction],
     people: &[SearchResults],
@@ -149,9 +149,9 @@ pub(super) async fn preservation(
         office,
         lookup,
         plan,
-    } = Preservation::new(visit, id, draft, stand, searchable, people).await?;
+    } = Preservation::new(visit, id, draft, status, searchable, people).await?;
 
-    let targets = stand.filled.texts("scope.subjects");
+    let targets = status.filled.texts("scope.subjects");
     let mut lines = lookup.lines(visit.language, targets, !people.is_empty());
     lines.extend(found::lines(visit.language, people, true));
 

@@ -70,12 +70,12 @@ impl Preservation {
         visit: &Visit,
         id: Digest,
         draft: &OrderDraft,
-        stand: &DraftStatus,
+        status: &DraftStatus,
         searchable: &[Jurisdiction],
         people: &[SearchResults],
     ) -> Result<Self, PageError> {
         let office: OfficeDetail = visit.get("/v1/office?titles=false").await?;
-        let order = &stand.filled;
+        let order = &status.filled;
         let demand = Demand::preservation(order.texts("scope.subjects"));
         let ask = AskedHoldings {
             accounts: demand.accounts.clone(),
@@ -121,10 +121,12 @@ async fn plan_holds(
 /// Says what a plan leaves unprotected.
 pub(super) fn describe(language: Language, warning: &Warning) -> Option<String> {
     Some(match warning {
-        Warning::Unprotected(place, subject) => {
-            words::arrival::cannot_be_preserved(language, subject, place.as_str())
+        Warning::Unprotected(jurisdiction, subject) => {
+            words::arrival::cannot_be_preserved(language, subject, jurisdiction.as_str())
         }
-        Warning::NoHolds(place) => words::arrival::allows_no_holds(language, place.as_str()),
+        Warning::NoHolds(jurisdiction) => {
+            words::arrival::allows_no_holds(language, jurisdiction.as_str())
+        }
         Warning::Unsearched => language.of(words::arrival::SEARCH_TO_PRESERVE).to_owned(),
         _ => return None,
     })
@@ -192,27 +194,29 @@ pub(crate) async fn enter(
         return Ok(outdated);
     }
 
-    let stand = draft.stand();
-    let ask = hold(&stand.filled, stand.stated.as_ref(), id)?;
+    let status = draft.status();
+    let ask = hold(&status.filled, status.stated.as_ref(), id)?;
     let people = found::people(&visit, &draft).await?;
-    let mut searchable = Vec::new();
 
+    let mut searchable = Vec::new();
     let mut searches = BTreeMap::new();
-    if let Some(package) = draft.package().filter(|_| !people.is_empty()) {
+    if !people.is_empty()
+        && let Some(package) = draft.package()
+    {
         let summary: OrderSummary = visit.post("/v1/orders/check", &package).await?;
         searchable = summary.search;
-        for place in people.iter().map(|results| results.jurisdiction) {
+        for jurisdiction in people.iter().map(|results| results.jurisdiction) {
             let package = package.clone();
-            let found = draft.found_in(place);
-            searches.insert(place, AskedFound { package, found });
+            let found = draft.found_in(jurisdiction);
+            searches.insert(jurisdiction, AskedFound { package, found });
         }
     }
 
     let Preservation { mut plan, .. } =
-        Preservation::new(&visit, id, &draft, &stand, &searchable, &people).await?;
+        Preservation::new(&visit, id, &draft, &status, &searchable, &people).await?;
 
     // The desk accepts a hold on numbers alone only if they are account ids, which need no search.
-    let names = stand.filled.texts("scope.subjects");
+    let names = status.filled.texts("scope.subjects");
     if people.is_empty() && accounts_of(names).is_empty() {
         plan.warnings
             .retain(|warning| *warning != Warning::Unsearched);
@@ -222,8 +226,11 @@ pub(crate) async fn enter(
         *subject = account_id(subject);
     }
 
-    let (results, is_taken) = carry_out(&visit, &plan, ask, &searches).await;
-    let title = if is_taken && !plan.warnings.contains(&Warning::Unsearched) {
+    let Placement {
+        results,
+        is_accepted,
+    } = carry_out(&visit, &plan, ask, &searches).await;
+    let title = if is_accepted && !plan.warnings.contains(&Warning::Unsearched) {
         arrival::settle(&visit, id).await?;
         words::arrival::PRESERVED
     } else {
@@ -232,12 +239,18 @@ pub(crate) async fn enter(
     Ok(entered_page(&visit, visit.say(title), results))
 }
 
-/// Enters a hold on the provider's own initiative. Also returns whether all jurisdictions that
-/// allow holds, and at least one, accepted it.
+/// What has become of the holds of one plan.
+pub(super) struct Placement {
+    pub(super) results: Vec<EntryResult>,
+    /// Whether there is a hold, and every jurisdiction that was asked has accepted it.
+    pub(super) is_accepted: bool,
+}
+
+/// Enters a hold on the provider's own initiative, in each jurisdiction that allows holds.
 pub(super) async fn place_everywhere(
     visit: &Visit,
     ask: PlaceHold,
-) -> Result<(Vec<EntryResult>, bool), PageError> {
+) -> Result<Placement, PageError> {
     let office: OfficeDetail = visit.get("/v1/office?titles=false").await?;
     let demand = Demand {
         accounts: ask.subjects.clone(),
@@ -248,20 +261,19 @@ pub(super) async fn place_everywhere(
     Ok(carry_out(visit, &plan, ask, &BTreeMap::new()).await)
 }
 
-/// Places the holds of a plan on the terms of `ask`, and describes what stays unprotected. Also
-/// returns whether there is a hold, and all were accepted.
+/// Places the holds of a plan on the terms of `ask`, and describes what stays unprotected.
 async fn carry_out(
     visit: &Visit,
     plan: &Plan,
     mut ask: PlaceHold,
     searches: &BTreeMap<Jurisdiction, AskedFound>,
-) -> (Vec<EntryResult>, bool) {
+) -> Placement {
     let mut results = Vec::new();
-    let mut is_taken = !plan.steps.is_empty();
+    let mut is_accepted = !plan.steps.is_empty();
     for step in &plan.steps {
         let jurisdiction = step.jurisdiction;
         let Action::Hold { days } = step.action else {
-            is_taken = false;
+            is_accepted = false;
             let line = visit.say(words::arrival::NOT_SEARCHED_HERE).to_owned();
             results.push(EntryResult::problem(jurisdiction, vec![line]));
             continue;
@@ -269,7 +281,11 @@ async fn carry_out(
         ask.days = days;
         ask.subjects.clone_from(&step.subjects);
 
-        let searches = searches.get(&jurisdiction).filter(|_| step.uses_search);
+        let searches = if step.uses_search {
+            searches.get(&jurisdiction)
+        } else {
+            None
+        };
         let mut result = match place(visit, jurisdiction, ask.clone(), searches).await {
             Ok(hold) => {
                 // The desk has checked the subjects in all jurisdictions, and need not do so again.
@@ -284,7 +300,7 @@ async fn carry_out(
                 placed_earlier_result(visit, jurisdiction)
             }
             Err(page_error) => {
-                is_taken = false;
+                is_accepted = false;
                 not_done(visit, jurisdiction, page_error)
             }
         };
@@ -298,16 +314,21 @@ async fn carry_out(
     }
 
     for warning in &plan.warnings {
-        if let Warning::Unprotected(place, _) | Warning::NoHolds(place) = warning {
+        if let Warning::Unprotected(jurisdiction, _) | Warning::NoHolds(jurisdiction) = warning {
             let lines = Vec::from_iter(describe(visit.language, warning));
             match results.last_mut() {
-                Some(last) if last.jurisdiction == place.as_str() => last.lines.extend(lines),
-                _ => results.push(EntryResult::problem(*place, lines)),
+                Some(last) if last.jurisdiction == jurisdiction.as_str() => {
+                    last.lines.extend(lines)
+                }
+                _ => results.push(EntryResult::problem(*jurisdiction, lines)),
             }
         }
     }
 
-    (results, is_taken)
+    Placement {
+        results,
+        is_accepted,
+    }
 }
 
 /// Places a hold in one jurisdiction. The vaults accept an order's digest only once, so the

@@ -51,21 +51,21 @@ pub(super) struct RuleObjection {
 pub(super) fn try_rules(
     visit: &Visit,
     draft: &OrderDraft,
-    stand: &DraftStatus,
+    status: &DraftStatus,
     can_search: bool,
 ) -> Result<Option<RuleTrial>, Jurisdiction> {
     if draft.is_preservation() {
         return Ok(None);
     }
-    let Some(forum) = stand.forum() else {
+    let Some(forum) = status.forum() else {
         return Ok(None);
     };
 
     let policy = draft.lists.policy.as_ref().ok_or(forum)?;
-    let mut objections = match &stand.order {
+    let mut objections = match &status.order {
         Some(Ok((order, text))) => assess_order(order, text, policy, clock::now()),
         Some(Err(_)) => None,
-        None => assess(&stand.filled, policy, clock::now()),
+        None => assess(&status.filled, policy, clock::now()),
     };
 
     if can_search && let Some(objections) = objections.as_mut() {
@@ -93,7 +93,7 @@ pub(super) fn try_rules(
             .map(|objection| {
                 let is_default = objection.reason == Reason::OrderExpired
                     && draft.typed_text("valid_until").is_none()
-                    && stand
+                    && status
                         .stated
                         .as_ref()
                         .is_some_and(|file| file.stated("valid_until").is_none());
@@ -116,17 +116,17 @@ pub(super) fn try_rules(
 pub(super) async fn victim_warning(
     visit: &Visit,
     draft: &OrderDraft,
-    stand: &DraftStatus,
+    status: &DraftStatus,
     jurisdictions: &[Jurisdiction],
 ) -> Option<&'static str> {
-    let is_victim = stand.whole().is_some_and(Order::is_victim_emergency)
-        || stand.filled.value("subject_role") == Some(SubjectRole::Victim.as_str());
-    if !is_victim || !stand.is_emergency() || draft.is_preservation() {
+    let is_victim = status.whole().is_some_and(Order::is_victim_emergency)
+        || status.filled.value("subject_role") == Some(SubjectRole::Victim.as_str());
+    if !is_victim || !status.is_emergency() || draft.is_preservation() {
         return None;
     }
 
     let own = draft.lists.policy.as_ref()?;
-    let chosen = stand.instrument();
+    let chosen = status.instrument();
     let forum = own.jurisdiction();
     let allows = |name: &&Name| {
         chosen.as_ref().is_none_or(|chosen| chosen == *name)

@@ -20,11 +20,11 @@ use crate::words::{case, codes, desk, errors, remarks};
 const MAX_UNREAD_VALUES: usize = 20;
 
 /// Returns the facts of an order as far as they are known.
-pub(super) fn facts(visit: &Visit, draft: &OrderDraft, stand: &DraftStatus) -> Vec<Fact> {
-    match (&stand.order, &*draft.source) {
+pub(super) fn facts(visit: &Visit, draft: &OrderDraft, status: &DraftStatus) -> Vec<Fact> {
+    match (&status.order, &*draft.source) {
         (Some(Ok((order, _))), _) => order_facts(visit, order),
         (_, Source::Received(received)) => received_facts(visit.language, received),
-        _ if draft.is_preservation() => preservation_facts(visit, stand),
+        _ if draft.is_preservation() => preservation_facts(visit, status),
         _ => Vec::new(),
     }
 }
@@ -34,7 +34,7 @@ pub(super) fn facts(visit: &Visit, draft: &OrderDraft, stand: &DraftStatus) -> V
 pub(super) fn authority_and_reference(
     visit: &Visit,
     draft: &OrderDraft,
-    stand: &DraftStatus,
+    status: &DraftStatus,
 ) -> Vec<String> {
     match &*draft.source {
         Source::Received(received) => received
@@ -44,28 +44,28 @@ pub(super) fn authority_and_reference(
             .chain(&received.reference)
             .cloned()
             .collect(),
-        _ if draft.is_preservation() => typed_authority(visit, stand)
+        _ if draft.is_preservation() => typed_authority(visit, status)
             .into_iter()
-            .chain(stand.filled.texts("reference").iter().cloned())
+            .chain(status.filled.texts("reference").iter().cloned())
             .collect(),
         _ => Vec::new(),
     }
 }
 
 /// Returns the name of the registered authority that a clerk has chosen.
-fn typed_authority(visit: &Visit, stand: &DraftStatus) -> Option<String> {
-    if stand.is_unregistered() {
+fn typed_authority(visit: &Visit, status: &DraftStatus) -> Option<String> {
+    if status.is_unregistered() {
         return None;
     }
-    let id: Name = stand.filled.value("authority")?.parse().ok()?;
+    let id: Name = status.filled.value("authority")?.parse().ok()?;
     Some(visit.console.authority(&id))
 }
 
 /// Lists the fields that a clerk has typed in from a request to preserve records.
-fn preservation_facts(visit: &Visit, stand: &DraftStatus) -> Vec<Fact> {
-    let typed = |name, key: &str| texts(name, stand.filled.texts(key).to_vec());
+fn preservation_facts(visit: &Visit, status: &DraftStatus) -> Vec<Fact> {
+    let typed = |name, key: &str| texts(name, status.filled.texts(key).to_vec());
     [
-        texts(visit.say(case::AUTHORITY), typed_authority(visit, stand)),
+        texts(visit.say(case::AUTHORITY), typed_authority(visit, status)),
         typed(visit.say(case::REFERENCE), "reference"),
         typed(visit.say(case::LEGAL_BASIS), "legal_basis"),
         typed(visit.say(case::ACCOUNTS), "scope.subjects"),

@@ -219,12 +219,9 @@ pub(in crate::pages) async fn next_for_clerk(
 
             if is_ready && lister.is_mine(case, &step) {
                 let (urgency, due) = task.rank();
-                tasks.push((
-                    (urgency, is_other, !is_other && task.duty.is_reply(), due),
-                    case,
-                    task,
-                    request,
-                ));
+                let is_own_reply = !is_other && task.duty.is_reply();
+                let rank = (urgency, is_other, is_own_reply, due);
+                tasks.push((rank, case, task, request));
             }
         }
     }
@@ -250,10 +247,9 @@ async fn seats(visit: &Visit, list: &TodoList) -> Seats {
     let mut seats = BTreeMap::new();
     for jurisdiction in jurisdictions {
         let own = visit.optional(signer(visit, jurisdiction).await);
-        seats.extend(
-            own.and_then(|own| own.seat)
-                .map(|seat| (jurisdiction, seat)),
-        );
+        if let Some(seat) = own.and_then(|own| own.seat) {
+            seats.insert(jurisdiction, seat);
+        }
     }
 
     seats

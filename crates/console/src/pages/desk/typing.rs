@@ -100,14 +100,25 @@ pub(super) struct StepFields {
 }
 
 impl StepFields {
-    /// Returns the fields in groups, each with the title under which it is folded away, and whether
-    /// it is open.
-    pub(super) fn groups(&self) -> Vec<(Option<&'static str>, bool, &[Field])> {
+    /// Returns the fields in groups that are folded away together.
+    pub(super) fn groups(&self) -> Vec<FieldGroup<'_>> {
         self.fields
             .chunk_by(|one, next| one.fold == next.fold)
-            .map(|fields| (fields[0].fold, !fields.iter().all(Field::is_blank), fields))
+            .map(|fields| FieldGroup {
+                fold: fields[0].fold,
+                is_open: !fields.iter().all(Field::is_blank),
+                fields,
+            })
             .collect()
     }
+}
+
+/// Consecutive fields of a step.
+pub(super) struct FieldGroup<'a> {
+    /// The title under which they are folded away, if they are.
+    pub(super) fold: Option<&'static str>,
+    pub(super) is_open: bool,
+    pub(super) fields: &'a [Field],
 }
 
 /// A row on the page with the answers.
@@ -131,7 +142,7 @@ impl TypingForm {
     pub(super) fn new(
         visit: &Visit,
         draft: &OrderDraft,
-        stand: &DraftStatus,
+        status: &DraftStatus,
         query: &str,
         unsaved: &[(String, String)],
     ) -> Option<Self> {
@@ -139,7 +150,7 @@ impl TypingForm {
         let form = OrderForm {
             language,
             draft,
-            stand,
+            status,
         };
         let mut fields = form.fields();
         let id = draft.arrival.as_ref()?.arrival;
@@ -163,7 +174,7 @@ impl TypingForm {
         }
 
         // A preservation is complete without the fields for a search, but the clerk sees them once.
-        let unanswered = stand.filled.missing();
+        let unanswered = status.filled.missing();
         let has_new_step = fields
             .iter()
             .filter(|field| unanswered.iter().any(|gap| gap.field == field.name))
@@ -212,7 +223,7 @@ impl TypingForm {
             errors,
             sender: draft
                 .sender()
-                .filter(|sender| stand.authority() == Some(sender.as_str()))
+                .filter(|sender| status.authority() == Some(sender.as_str()))
                 .map(|sender| w::sender(language, &visit.console.authority(sender))),
             action,
         })
@@ -254,12 +265,12 @@ fn parameter<'a>(query: &'a str, name: &str) -> Option<&'a str> {
 /// Returns the names of the fields that are missing or wrong. A field that may yet follow from
 /// another one does not count.
 fn gaps(form: &OrderForm<'_>, fields: &[Field]) -> Vec<String> {
-    let missing = form.draft.missing(form.stand);
+    let missing = form.draft.missing(form.status);
     let is_missing = |name: &str| missing.iter().any(|gap| gap.field == name);
-    let extent = form.stand.filled.extent();
+    let extent = form.status.filled.extent();
     let is_gap = |name: &str| match name {
         "authority" if form.lacks_authority() => true,
-        "priority" => form.draft.awaits_urgency(form.stand),
+        "priority" => form.draft.awaits_urgency(form.status),
         ASKED => asked::FIELDS.into_iter().any(is_missing),
         "valid_until" if is_missing("issued_at") => false,
         "scope.purpose" | "scope.from" | "scope.to" if is_missing("scope.kinds") => false,
@@ -301,7 +312,7 @@ fn error_texts(
     }
 
     let questions: Vec<String> = form
-        .stand
+        .status
         .targets
         .iter()
         .filter_map(|target| target.question(language))
@@ -320,7 +331,7 @@ fn error_texts(
 
 /// Returns a field's value as it was typed or chosen, for comparison with the original.
 fn answer(form: &OrderForm<'_>, field: &Field) -> Option<Answer> {
-    if is_search(&field.name) && !(field.name == AUTHORITY_NAME && form.stand.is_unregistered()) {
+    if is_search(&field.name) && !(field.name == AUTHORITY_NAME && form.status.is_unregistered()) {
         return None;
     }
 
@@ -332,9 +343,13 @@ fn answer(form: &OrderForm<'_>, field: &Field) -> Option<Answer> {
     }
 
     // Later pages show the end of validity that the desk assumes, so the clerk must see it here.
-    let implied_end = Some(field.name.as_str())
-        .filter(|name| *name == "valid_until" && field.value.is_empty())
-        .and_then(|name| Timestamp::parse_rfc3339(form.stand.filled.value(name)?).ok());
+    let implied_end = match form.status.filled.value("valid_until") {
+        Some(end) if field.name == "valid_until" && field.value.is_empty() => {
+            Timestamp::parse_rfc3339(end).ok()
+        }
+        _ => None,
+    };
+
     let values = if let Some(end) = implied_end {
         vec![moments::at(form.language, end)]
     } else if !field.options.is_empty() {

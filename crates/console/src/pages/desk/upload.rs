@@ -57,8 +57,8 @@ async fn parts(mut form: Multipart) -> Result<UploadedForm, PageError> {
         StatusCode::PAYLOAD_TOO_LARGE => PageError::TooLarge,
         _ => PageError::Malformed,
     };
-    let mut sent = UploadedForm::default();
 
+    let mut sent = UploadedForm::default();
     let mut length = 0;
     while let Some(mut part) = form.next_field().await.map_err(broken)? {
         let name = part.name().unwrap_or_default().to_owned();

@@ -80,8 +80,8 @@ pub(super) async fn renew(
         is_voided: true,
         is_partial: !is_whole || has_sibling,
     });
-
     visit.session.keep_order(id, draft);
+
     let mut path = format!("/orders/{id}");
     if detail.purpose != Purpose::Search {
         let searched = case
@@ -89,13 +89,11 @@ pub(super) async fn renew(
             .iter()
             .rfind(|other| other.purpose == Purpose::Search && other.state.is_disclosed());
         if let Some(searched) = searched {
-            let jurisdiction = searched.jurisdiction;
-            let request = searched.id;
-            let searched = OfRequest {
-                jurisdiction,
-                request,
+            let search_ref = OfRequest {
+                jurisdiction: searched.jurisdiction,
+                request: searched.id,
             };
-            return Box::pin(search::run(visit, CasePath(searched))).await;
+            return Box::pin(search::run(visit, CasePath(search_ref))).await;
         }
 
         path.push_str("?only=accounts");

@@ -51,14 +51,15 @@ impl Answer {
             return None;
         }
 
-        let [mut summary, mut by_hand] = [(); 2].map(|()| Sheet::new(visit, case_page::ANSWER));
+        let mut summary = Sheet::new(visit, case_page::ANSWER);
+        let mut by_hand = Sheet::new(visit, case_page::ANSWER);
         let is_mixed =
             whole.is_some_and(|whole| order_case::mixes_orders(&whole.case, &whole.outline));
         if is_mixed {
             summary.note(visit.say(mail::SHARES_CASE));
         }
 
-        let whole = whole.filter(|_| !is_mixed);
+        let whole = if is_mixed { None } else { whole };
         let rows = || {
             whole
                 .iter()
@@ -68,7 +69,7 @@ impl Answer {
 
         // A letter about an unmentioned part alone would show that it exists.
         let is_due = rows().any(|row| !row.is_unmentioned);
-        let settled: Vec<RequestId> = rows().map(|row| row.of.request).collect();
+        let settled: Vec<RequestId> = rows().map(|row| row.request_ref.request).collect();
         let ready = if is_due { settled.clone() } else { Vec::new() };
         if kept.iter().any(|line| line.has_escapes == Some(true)) {
             summary.note(visit.say(desk::HAS_ESCAPES));
@@ -79,8 +80,8 @@ impl Answer {
         }
 
         add_packages(visit, &mut by_hand, &kept, requests.len() > 1);
-        if let Some(whole) =
-            whole.filter(|whole| is_due || (whole.has_sent() && !settled.is_empty()))
+        if let Some(whole) = whole
+            && (is_due || (whole.has_sent() && !settled.is_empty()))
         {
             by_hand.text(visit.say(desk::SENT_HINT));
             let action = format!("/orders/{}/sent", whole.id);
@@ -121,15 +122,17 @@ fn add_summary(visit: &Visit, sheet: &mut Sheet, whole: &WholeCase, ready: &[Req
         sheet.add(Part::Links(vec![enter]));
     }
 
-    let mut requests = whole.case.requests.iter();
-    if requests.any(|detail| order_case::needs_annex_iii(&whole.outline, detail)) {
+    if whole
+        .case
+        .requests
+        .iter()
+        .any(|detail| order_case::needs_annex_iii(&whole.outline, detail))
+    {
         sheet.text(visit.say(w::ANNEX_III));
     }
 
-    if let Some(mail) = whole
-        .mail
-        .as_ref()
-        .filter(|_| !ready.is_empty() || whole.has_sent())
+    if let Some(mail) = &whole.mail
+        && (!ready.is_empty() || whole.has_sent())
     {
         case_mail::add_form(visit, sheet, &whole.case, mail, &part_fields(ready));
     }
@@ -187,12 +190,19 @@ fn add_packages(visit: &Visit, sheet: &mut Sheet, kept: &[PackageLine], has_part
     }
 }
 
-/// Builds the form that opens the records of `of` and e-mails the answer. Returns `None` unless
+/// Builds the form that opens the records of one part and e-mails the answer. Returns `None` unless
 /// those records are all that the answer lacks, and it can be e-mailed.
-pub(super) fn sending_form(visit: &Visit, of: &OfRequest, whole: &WholeCase) -> Option<SheetParts> {
+pub(super) fn sending_form(
+    visit: &Visit,
+    request_ref: &OfRequest,
+    whole: &WholeCase,
+) -> Option<SheetParts> {
     let mut parts = whole.outline.parts.iter();
-    let mut others = whole.rows.iter().filter(|row| row.of != *of);
-    if parts.any(|part| part.status == Status::Open && part.request != of.request)
+    let mut others = whole
+        .rows
+        .iter()
+        .filter(|row| row.request_ref != *request_ref);
+    if parts.any(|part| part.status == Status::Open && part.request != request_ref.request)
         || others.any(|row| row.has_work())
         || has_outcome(&whole.outline, &Outcome::NotSearched)
         || order_case::mixes_orders(&whole.case, &whole.outline)
@@ -203,8 +213,8 @@ pub(super) fn sending_form(visit: &Visit, of: &OfRequest, whole: &WholeCase) -> 
     let settled: Vec<RequestId> = whole
         .rows
         .iter()
-        .filter(|row| row.is_ready || row.of == *of)
-        .map(|row| row.of.request)
+        .filter(|row| row.is_ready || row.request_ref == *request_ref)
+        .map(|row| row.request_ref.request)
         .collect();
 
     let mut sheet = Sheet::new(visit, case_page::ANSWER);
@@ -212,7 +222,10 @@ pub(super) fn sending_form(visit: &Visit, of: &OfRequest, whole: &WholeCase) -> 
     case_mail::add_form(visit, &mut sheet, &whole.case, mail, &part_fields(&settled));
 
     let form = sheet.last_form()?;
-    form.action = format!("{}/send", visit.case_link(of.jurisdiction, of.request));
+    form.action = format!(
+        "{}/send",
+        visit.case_link(request_ref.jurisdiction, request_ref.request)
+    );
     form.buttons[0].text = visit.say(case_page::OPEN_AND_SEND);
     Some(sheet.into_parts())
 }
@@ -222,14 +235,14 @@ pub(super) fn sending_form(visit: &Visit, of: &OfRequest, whole: &WholeCase) -> 
 /// case.
 pub(in crate::pages::desk) async fn open_and_send(
     visit: Visit,
-    CasePath(of): CasePath,
+    CasePath(request_ref): CasePath,
     form: Fields<Vec<(String, String)>>,
 ) -> Result<Response, PageError> {
-    let kept = kept_order(&visit, &of).await?;
+    let kept = kept_order(&visit, &request_ref).await?;
     let id = kept.ok_or(PageError::NotFound)?.arrival;
     let asked = ToOpen {
-        jurisdiction: of.jurisdiction,
-        request: of.request,
+        jurisdiction: request_ref.jurisdiction,
+        request: request_ref.request,
         order: None,
         accounts: None,
         certificate: None,
@@ -241,12 +254,14 @@ pub(in crate::pages::desk) async fn open_and_send(
     };
 
     let (_, outline) = order_case::read(&visit, id, None).await?;
-    let is_complete = outline.opened().any(|part| part.request == of.request)
+    let is_complete = outline
+        .opened()
+        .any(|part| part.request == request_ref.request)
         && Standing::of_outline(&outline, false).is_final()
         && !has_outcome(&outline, &Outcome::NotSearched);
     let needs_look = opened
         .iter()
-        .any(|line| line.request == of.request && line.has_escapes == Some(true));
+        .any(|line| line.request == request_ref.request && line.has_escapes == Some(true));
     if !is_complete || needs_look {
         return Ok(Redirect::to(&visit.console.address(&visit.path)).into_response());
     }

@@ -17,9 +17,11 @@ pub(super) fn section(language: Language, order: &Order, findings: Option<&str>)
         .unwrap_or_default();
     let dual = findings
         .dual_criminality
-        .map(|it| tables::dual(language, it.custody, it.establishment));
+        .map(|dual| tables::dual(language, dual.custody, dual.establishment));
+    let conflict = findings
+        .conflict
+        .map(|conflict| tables::conflict(language, conflict));
 
-    let conflict = findings.conflict.map(|it| tables::conflict(language, it));
     let groups = findings.protected.iter().flatten();
     let nobody = findings
         .protected
@@ -27,7 +29,7 @@ pub(super) fn section(language: Language, order: &Order, findings: Option<&str>)
         .filter(|groups| groups.is_empty())
         .map(|_| tables::unprotected(language));
     let protected = groups
-        .map(|it| tables::protected(language, *it))
+        .map(|group| tables::protected(language, *group))
         .chain(nobody);
 
     let points = findings.points.iter().map(|point| Connection {
@@ -43,18 +45,22 @@ pub(super) fn section(language: Language, order: &Order, findings: Option<&str>)
         desk_tables::OPTION_TERMS_VIOLATION_NO
     });
     let facts = [
-        (case::PORTS_AND_TIMES, values(uses.map(|it| it.to_string()))),
+        (
+            case::PORTS_AND_TIMES,
+            values(uses.map(|connection| connection.to_string())),
+        ),
         (desk_tables::FIELD_TERMS_VIOLATION, values([terms])),
         (desk::DUAL, values(dual)),
         (desk::CONFLICT, values(conflict)),
         (desk::PROTECTED, values(protected)),
     ];
 
-    let facts = facts.into_iter().filter(|(_, values)| !values.is_empty());
     Section {
         id: "answers-given",
         heading: language.of(case::ALSO_ENTERED),
         facts: facts
+            .into_iter()
+            .filter(|(_, values)| !values.is_empty())
             .map(|(name, values)| Fact {
                 name: language.of(name),
                 values,

@@ -147,7 +147,9 @@ impl CaseHead {
         if messages.is_withdrawn() {
             self.state = phase_badge(visit, Phase::Withdrawn, false);
             self.is_stopped = true;
-            (self.due, self.reason, self.correctable_time) = (None, None, None);
+            self.due = None;
+            self.reason = None;
+            self.correctable_time = None;
         }
     }
 
@@ -203,7 +205,8 @@ impl CaseHead {
         let duties = || status.steps.iter().map(|step| step.duty);
         let is_vouching = |duty| matches!(duty, Duty::Transcription | Duty::CallBack);
         if duties().next().is_some() && duties().all(is_vouching) {
-            (state.name, state.meaning) = (visit.say(cases::OPEN), visit.say(w::UNCONFIRMED));
+            state.name = visit.say(cases::OPEN);
+            state.meaning = visit.say(w::UNCONFIRMED);
         }
 
         Self {
@@ -216,7 +219,10 @@ impl CaseHead {
             state: several.map_or(state, |_| in_progress(visit)),
             is_state_of_request: several.is_none(),
             is_stopped: detail.state.is_end() && !detail.state.is_disclosed(),
-            reason: status.reason.clone().filter(|_| several.is_none()),
+            reason: match several {
+                Some(_) => None,
+                None => status.reason.clone(),
+            },
             emergency: status.is_emergency.then(|| visit.say(queue::EMERGENCY)),
             arrived: Some(instant(visit.language, arrived)),
             due: several.map_or_else(|| status.due.clone(), WholeCase::due),

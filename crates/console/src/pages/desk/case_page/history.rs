@@ -77,11 +77,11 @@ pub(super) async fn of_case(
             continue;
         }
 
-        let of = OfRequest {
+        let request_ref = OfRequest {
             jurisdiction,
             request,
         };
-        match visit.read::<RequestDetail>(&of).await {
+        match visit.read::<RequestDetail>(&request_ref).await {
             Ok(detail) => all.push(detail),
             Err(_) => entries.push(Entry {
                 part: Some(visit.say(w::EARLIER_VERSION).to_owned()),
@@ -129,11 +129,11 @@ pub(super) async fn of_case(
 }
 
 async fn of_request(visit: &Visit, detail: &RequestDetail, part: Option<String>) -> Vec<Entry> {
-    let of = OfRequest {
+    let request_ref = OfRequest {
         jurisdiction: detail.jurisdiction,
         request: detail.id,
     };
-    let events = timeline(visit, &of, &as_case(detail.clone())).await;
+    let events = timeline(visit, &request_ref, &as_case(detail.clone())).await;
     let entries = events.into_iter().rev().map(|event| {
         let at = Timestamp::parse_rfc3339(&event.at.instant).unwrap_or_else(|_| clock::now());
         Entry {

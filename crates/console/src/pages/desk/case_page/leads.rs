@@ -24,7 +24,7 @@ pub(super) fn links(visit: &Visit, case: &CaseTasks, part: Option<OfRequest>) ->
     };
 
     let link = |task: &CaseTask| {
-        let id = task.request.map(|of| of.request);
+        let id = task.request.map(|request_ref| request_ref.request);
         let request = case.requests.iter().find(|detail| Some(detail.id) == id);
         let step = NextStep::new(&reader, task, request);
         step.can_take.then(|| Link {

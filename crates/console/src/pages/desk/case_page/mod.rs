@@ -69,7 +69,7 @@ struct CasePage {
     /// Its `here` is the URL of the part whose forms are shown, or else of the order.
     shell: Shell,
     head: CaseHead,
-    entered: Option<Entered>,
+    entered: Option<EntryOutcome>,
     messages: Messages,
     /// The other reasons for which the case is held back, each with its remedy.
     alerts: SheetParts,
@@ -122,7 +122,7 @@ impl DeskFacts {
     /// to `alerts`.
     async fn read(
         visit: &Visit,
-        of: &OfRequest,
+        request_ref: &OfRequest,
         kept: Option<&KeptOrder>,
         alerts: &mut Sheet,
     ) -> Result<Self, PageError> {
@@ -140,7 +140,7 @@ impl DeskFacts {
         Ok(Self {
             id: Some(kept.arrival),
             messages: Messages::read(visit, kept.arrival).await?,
-            is_held_back: mailbox::add_obstacles(visit, alerts, of).await?,
+            is_held_back: mailbox::add_obstacles(visit, alerts, request_ref).await?,
             assignment: assignment::read(visit, kept.arrival).await?,
             tasks: None,
         })
@@ -175,7 +175,7 @@ fn comment_form(visit: &Visit, messages: &Messages) -> Option<CommentForm> {
 }
 
 /// What became of an order that the visitor has just entered.
-pub(super) struct Entered {
+pub(super) struct EntryOutcome {
     pub(super) title: &'static str,
     pub(super) results: Vec<EntryResult>,
     /// Whether the visitor has entered it in a colleague's place, and so has not seen its form.
@@ -203,22 +203,22 @@ pub(super) async fn show(
 /// `GET /requests/{jurisdiction}/{request}`: shows the case of a request.
 pub(super) async fn show_request(
     visit: Visit,
-    CasePath(of): CasePath,
+    CasePath(request_ref): CasePath,
 ) -> Result<Response, PageError> {
-    let detail = visit.read(&of).await?;
+    let detail = visit.read(&request_ref).await?;
     Ok(page(
-        &Box::pin(at_part(&visit, of, detail, None, None)).await?,
+        &Box::pin(at_part(&visit, request_ref, detail, None, None)).await?,
     ))
 }
 
 /// Shows the case again, with the input marked that a panel member has yet to give.
 pub(super) async fn incomplete(
     visit: &Visit,
-    of: OfRequest,
+    request_ref: OfRequest,
     detail: RequestDetail,
     open: &OpenInput,
 ) -> Result<Response, PageError> {
-    let shown = page(&Box::pin(at_part(visit, of, detail, None, Some(open))).await?);
+    let shown = page(&Box::pin(at_part(visit, request_ref, detail, None, Some(open))).await?);
     Ok((StatusCode::UNPROCESSABLE_ENTITY, shown).into_response())
 }
 
@@ -255,7 +255,7 @@ pub(super) async fn with_order(
 
 /// Shows the case after its order was entered. If the case cannot be read, it shows only the
 /// results.
-pub(super) async fn after_entry(visit: &Visit, id: Digest, entered: Entered) -> Response {
+pub(super) async fn after_entry(visit: &Visit, id: Digest, entered: EntryOutcome) -> Response {
     match Box::pin(after_check(visit, id)).await {
         Ok(shown) => page(&CasePage {
             entered: Some(entered),
@@ -271,8 +271,12 @@ async fn after_check(visit: &Visit, id: Digest) -> Result<CasePage, PageError> {
         let whole = WholeCase::read(visit, id)
             .await?
             .ok_or(PageError::NotFound)?;
-        let mut requests = whole.case.requests.iter();
-        if Instant::now() >= end || requests.all(|detail| detail.state != RequestState::Triage) {
+        let is_checked = whole
+            .case
+            .requests
+            .iter()
+            .all(|detail| detail.state != RequestState::Triage);
+        if is_checked || Instant::now() >= end {
             return at_next_part(visit, whole).await;
         }
         tokio::time::sleep(CHECK_INTERVAL).await;
@@ -349,22 +353,22 @@ async fn tasks_of(visit: &Visit, id: Digest, whole: Option<&WholeCase>) -> Optio
 }
 
 async fn at_next_part(visit: &Visit, whole: WholeCase) -> Result<CasePage, PageError> {
-    let of = whole.next_part()?;
-    let detail = visit.read(&of).await?;
-    Box::pin(at_part(visit, of, detail, Some(whole), None)).await
+    let request_ref = whole.next_part()?;
+    let detail = visit.read(&request_ref).await?;
+    Box::pin(at_part(visit, request_ref, detail, Some(whole), None)).await
 }
 
 /// Builds the page with the forms of one part. `whole` is its case, if that has been read already.
 async fn at_part(
     visit: &Visit,
-    of: OfRequest,
+    request_ref: OfRequest,
     detail: RequestDetail,
     mut whole: Option<WholeCase>,
     open: Option<&OpenInput>,
 ) -> Result<CasePage, PageError> {
-    let kept = kept_order(visit, &of).await?;
+    let kept = kept_order(visit, &request_ref).await?;
     let mut alerts = Sheet::new(visit, case::TITLE);
-    let mut facts = DeskFacts::read(visit, &of, kept.as_ref(), &mut alerts).await?;
+    let mut facts = DeskFacts::read(visit, &request_ref, kept.as_ref(), &mut alerts).await?;
     if let Some(id) = facts.id {
         if whole.is_none() {
             // Work on this part can go on while another part's vaults are away.
@@ -386,22 +390,23 @@ async fn at_part(
         .as_ref()
         .and_then(|taken| taken.assignee.as_ref());
     let tasks = facts.tasks.as_ref();
-    let request = ShownRequest::read(visit, of, detail, kept, tasks, assignee).await?;
+    let request = ShownRequest::read(visit, request_ref, detail, kept, tasks, assignee).await?;
     let requests = with_other_parts(request.detail(), whole.as_ref());
+
     let history = history::of_case(visit, &requests, &facts.messages).await;
     let mut head = CaseHead::of_part(visit, &request, whole.as_ref());
     if let Some(tasks) = tasks {
         head.note_phase(visit, tasks, whole.as_ref(), facts.is_held_back);
     }
-
     head.note_changes(visit, &facts.messages);
+
     let answerable = whole
         .as_ref()
         .filter(|whole| order_case::has_letter(&whole.case, &facts.messages));
     let mut answer = Answer::read(visit, &requests, answerable).await;
     let has_original = request.has_original();
     let mut part = PartView::new(visit, request, open).await;
-    part.add_answer(visit, &of, &mut answer);
+    part.add_answer(visit, &request_ref, &mut answer);
     if facts.is_held_back {
         part.steps.retain(|step| step.duty != Duty::Open);
     }
@@ -414,7 +419,7 @@ async fn at_part(
         if !part.leads_to_order {
             missing = whole.missing_step(visit);
         }
-        part.offer_sending(visit, &of, whole);
+        part.offer_sending(visit, &request_ref, whole);
     }
 
     let errands: Vec<Errand> = facts
@@ -422,9 +427,12 @@ async fn at_part(
         .into_iter()
         .chain(facts.takeover(visit, &requests))
         .collect();
-    let mut leads = tasks.map_or_else(Vec::new, |tasks| leads::links(visit, tasks, Some(of)));
+    let mut leads = tasks.map_or_else(Vec::new, |tasks| {
+        leads::links(visit, tasks, Some(request_ref))
+    });
     leads.extend(Box::pin(leads::correction(visit, &requests)).await);
-    let next = match tasks.and_then(|tasks| next::first_task(tasks, of, &part)) {
+
+    let next = match tasks.and_then(|tasks| next::first_task(tasks, request_ref, &part)) {
         _ if facts.has_obstacle() => Next::Obstacle,
         _ if missing.is_some() => Next::Entry,
         Some(next) => next,
@@ -436,7 +444,7 @@ async fn at_part(
 
     Ok(CasePage {
         shell: Shell {
-            here: visit.case_link(of.jurisdiction, of.request),
+            here: visit.case_link(request_ref.jurisdiction, request_ref.request),
             ..Shell::in_section(visit, visit.say(case::TITLE), "/cases")
         },
         head,
@@ -452,9 +460,10 @@ async fn at_part(
         next,
         errands,
         leads,
-        parts: whole
-            .filter(|_| requests.len() > 1)
-            .map_or_else(Vec::new, |whole| whole.rows),
+        parts: match whole {
+            Some(whole) if requests.len() > 1 => whole.rows,
+            _ => Vec::new(),
+        },
         answer,
         history,
         has_original,

@@ -40,11 +40,15 @@ pub(super) fn has_obstacle(case: &CaseTasks) -> bool {
     })
 }
 
-/// Returns the section of the first task that the visitor can do in the part `of`, or in the whole
+/// Returns the section of the first task that the visitor can do in the shown part, or in the whole
 /// case. The tasks of other parts do not count, because the visitor may have chosen this one.
-pub(super) fn first_task(case: &CaseTasks, of: OfRequest, part: &PartView) -> Option<Next> {
+pub(super) fn first_task(
+    case: &CaseTasks,
+    request_ref: OfRequest,
+    part: &PartView,
+) -> Option<Next> {
     let is_offered = |task: &CaseTask| {
-        task.request == Some(of) && part.steps.iter().any(|step| step.duty == task.duty)
+        task.request == Some(request_ref) && part.steps.iter().any(|step| step.duty == task.duty)
     };
 
     case.tasks.iter().find_map(|task| match task.duty {

@@ -36,7 +36,7 @@ use crate::words::desk;
 
 /// A request, with everything that the desk tells the visitor about it.
 pub(super) struct ShownRequest {
-    of: OfRequest,
+    request_ref: OfRequest,
     file: CaseFile,
     /// The arrival from which it was entered, unless that happened on the command line.
     pub(super) arrival: Option<Digest>,
@@ -50,13 +50,13 @@ pub(super) struct ShownRequest {
 impl ShownRequest {
     pub(super) async fn read(
         visit: &Visit,
-        of: OfRequest,
+        request_ref: OfRequest,
         detail: RequestDetail,
         kept: Option<KeptOrder>,
         case: Option<&CaseTasks>,
         assignee: Option<&Name>,
     ) -> Result<Self, PageError> {
-        let signer = signer(visit, of.jurisdiction).await?;
+        let signer = signer(visit, request_ref.jurisdiction).await?;
         let mut status = RequestStatus::in_case(&Reader::new(visit, signer.seat), &detail, case);
         assign_steps(&mut status, assignee);
 
@@ -72,10 +72,10 @@ impl ShownRequest {
         });
 
         Ok(Self {
-            objections: objections::read(visit, &of, &mut file).await?,
+            objections: objections::read(visit, &request_ref, &mut file).await?,
             arrival: kept.as_ref().map(|kept| kept.arrival),
             findings: kept.and_then(|kept| kept.findings),
-            of,
+            request_ref,
             file,
             status,
             signer,
@@ -144,14 +144,14 @@ impl PartView {
         request: ShownRequest,
         open: Option<&OpenInput>,
     ) -> Self {
-        let of = request.of;
+        let request_ref = request.request_ref;
         let file = &request.file;
         let detail = request.detail();
         let is_clerk = visit.is_clerk();
         let panel = panel_form(visit, detail, &request.signer, open);
         let context = StepContext {
             visit,
-            of,
+            request_ref,
             detail,
             signer: &request.signer,
             decides: panel.is_some(),
@@ -180,16 +180,18 @@ impl PartView {
         steps.sort_by_key(|step| step.duty != Duty::Panel);
         let replace = format!(
             "/orders?jurisdiction={}&request={}",
-            of.jurisdiction, of.request
+            request_ref.jurisdiction, request_ref.request
         );
 
         let instrument = detail.case.as_ref().map(|case| &case.instrument);
         let authority = visit.console.authority(&detail.authority);
-        let given = order(file)
-            .filter(|_| request.status.asks(Duty::Transcription))
-            .map(|order| {
+        let given = if request.status.asks(Duty::Transcription) {
+            order(file).map(|order| {
                 answers_given::section(visit.language, &order, request.findings.as_deref())
-            });
+            })
+        } else {
+            None
+        };
 
         Self {
             not_released: (detail.state == RequestState::Failed).then(|| {
@@ -207,13 +209,17 @@ impl PartView {
                 .filter(|section| section.id != "whom" || file.order.is_some())
                 .chain(given)
                 .collect(),
-            request: format!("{} · {}", case_number(of.request), of.jurisdiction),
+            request: format!(
+                "{} · {}",
+                case_number(request_ref.request),
+                request_ref.jurisdiction
+            ),
             signed_answers: signed_answers(visit, detail, &request.signer),
             replace: (is_clerk && detail.state.is_open()).then(|| visit.console.address(&replace)),
-            user_notice: request
-                .arrival
-                .filter(|_| is_clerk)
-                .map(|id| visit.console.address(&user_notice::path(id))),
+            user_notice: match request.arrival {
+                Some(id) if is_clerk => Some(visit.console.address(&user_notice::path(id))),
+                _ => None,
+            },
             has_spare_letter: context.has_letter && steps.iter().all(|step| !step.has_letter),
             is_european: instrument.is_some_and(|name| Certificate::of(name).is_some()),
             stating: state_form(visit, detail, &request.signer, &facts_in(detail)),
@@ -229,12 +235,12 @@ impl PartView {
     pub(super) fn add_answer(
         &mut self,
         visit: &Visit,
-        of: &OfRequest,
+        request_ref: &OfRequest,
         answer: &mut Option<Answer>,
     ) {
         let is_ready = answer
             .iter()
-            .any(|answer| answer.ready.contains(&of.request));
+            .any(|answer| answer.ready.contains(&request_ref.request));
         let sends = |step: &&mut Step| match step.duty {
             Duty::Send => true,
             Duty::Letter | Duty::Find => is_ready,
@@ -266,12 +272,17 @@ impl PartView {
     }
 
     /// Lets the step that opens the records also send the answer, if nothing else is left to do.
-    pub(super) fn offer_sending(&mut self, visit: &Visit, of: &OfRequest, whole: &WholeCase) {
+    pub(super) fn offer_sending(
+        &mut self,
+        visit: &Visit,
+        request_ref: &OfRequest,
+        whole: &WholeCase,
+    ) {
         if let [step] = &mut self.steps[..]
             && step.duty == Duty::Open
             && !step.needs_list
         {
-            step.sending = sending_form(visit, of, whole);
+            step.sending = sending_form(visit, request_ref, whole);
         }
     }
 

@@ -37,7 +37,7 @@ pub(super) struct WholeCase {
 
 /// One part of a case, with its state and its next step.
 pub(super) struct PartRow {
-    pub(super) of: OfRequest,
+    pub(super) request_ref: OfRequest,
     pub(super) link: String,
     pub(super) name: String,
     pub(super) state: State,
@@ -126,7 +126,9 @@ impl WholeCase {
     }
 
     pub(super) fn has(&self, request: RequestId) -> bool {
-        self.rows.iter().any(|row| row.of.request == request)
+        self.rows
+            .iter()
+            .any(|row| row.request_ref.request == request)
     }
 
     /// Returns whether the case has a further part, other than one that was withdrawn or replaced.
@@ -155,8 +157,8 @@ impl WholeCase {
     /// Returns the step that enters the missing requests, if there are any.
     pub(super) fn missing_step(&self, visit: &Visit) -> Option<MissingStep> {
         let missing = || self.outline.missing();
-        let mut places: Vec<&str> = missing().map(|part| part.jurisdiction.as_str()).collect();
-        places.dedup();
+        let mut codes: Vec<&str> = missing().map(|part| part.jurisdiction.as_str()).collect();
+        codes.dedup();
 
         // The people whom a search found are entered from that search's own step.
         let query = if missing().any(|part| part.is_search) {
@@ -166,13 +168,12 @@ impl WholeCase {
         };
 
         let order = visit.console.address(&format!("/orders/{}", self.id));
-        let leave_out =
-            |place: &&str| ((*place).to_owned(), desk::leave_out(visit.language, place));
+        let leave_out = |code: &&str| ((*code).to_owned(), desk::leave_out(visit.language, code));
         self.lacks_request().then(|| MissingStep {
             url: format!("{order}{query}"),
-            text: desk::enter_in(visit.language, &places.join(", ")),
+            text: desk::enter_in(visit.language, &codes.join(", ")),
             action: format!("{order}/missing"),
-            leave_out: places.iter().map(leave_out).collect(),
+            leave_out: codes.iter().map(leave_out).collect(),
         })
     }
 
@@ -191,14 +192,18 @@ impl WholeCase {
     /// Returns the part whose forms the page shows: that of the first task which the visitor can
     /// do, or else that of the first task, or else the latest.
     pub(super) fn next_part(&self) -> Result<OfRequest, PageError> {
-        let row_of = |task: &CaseTask| self.rows.iter().find(|row| task.request == Some(row.of));
+        let row_of = |task: &CaseTask| {
+            self.rows
+                .iter()
+                .find(|row| task.request == Some(row.request_ref))
+        };
         let tasks = || self.tasks.iter().flat_map(|case| &case.tasks);
         tasks()
             .find_map(|task| row_of(task).filter(|row| row.offers(task.duty)))
             .or_else(|| tasks().find_map(row_of))
             .or_else(|| self.rows.iter().find(|row| row.has_work()))
             .or(self.rows.last())
-            .map(|row| row.of)
+            .map(|row| row.request_ref)
             .ok_or(PageError::NotFound)
     }
 
@@ -208,7 +213,8 @@ impl WholeCase {
             return;
         };
         for row in &mut self.rows {
-            let opens = |task: &CaseTask| task.duty == Duty::Open && task.request == Some(row.of);
+            let opens =
+                |task: &CaseTask| task.duty == Duty::Open && task.request == Some(row.request_ref);
             if case.tasks.iter().any(opens) {
                 row.state = held_back_badge(visit);
                 row.task = "";
@@ -247,7 +253,7 @@ fn row(
     let step = comparison.or(own().next()).or(status.steps.first());
 
     PartRow {
-        of: OfRequest {
+        request_ref: OfRequest {
             jurisdiction: detail.jurisdiction,
             request: detail.id,
         },
@@ -275,7 +281,12 @@ fn row(
 fn names_nobody(outline: &Outline, detail: &RequestDetail) -> bool {
     outline.parts.iter().any(|part| {
         part.request == detail.id
-            && matches!(&part.status, Status::Searched(report) if !report.matches.values().any(|found| found.names_somebody()))
+            && match &part.status {
+                Status::Searched(report) => {
+                    !report.matches.values().any(|found| found.names_somebody())
+                }
+                _ => false,
+            }
     })
 }
 
@@ -299,7 +310,13 @@ pub(super) fn has_followed_searches(case: &OrderCase, outline: &Outline) -> bool
     let stands = |state: RequestState| {
         state.is_open() || state.is_disclosed() || state == RequestState::NoData
     };
-    let has_people = |status: &Status| matches!(status, Status::Searched(report) if !report.is_closed && report.matches.values().any(|found| found.accounts > 0));
+    let has_people = |status: &Status| match status {
+        Status::Searched(report) => {
+            !report.is_closed && report.matches.values().any(|found| found.accounts > 0)
+        }
+        _ => false,
+    };
+
     following().next().is_some()
         && following().all(|detail| stands(detail.state))
         && !outline.parts.iter().any(|part| has_people(&part.status))

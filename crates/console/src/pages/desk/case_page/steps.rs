@@ -88,8 +88,8 @@ impl Step {
     /// Says how to run an approved search on the command line, and then enter the order for the
     /// subjects found.
     fn find_by_command(&mut self, language: Language, detail: &RequestDetail) {
-        let of = format!("{} --jurisdiction {}", detail.id, detail.jurisdiction);
-        let command = format!("bailiwick disclose search {of} --out found.json");
+        let arguments = format!("{} --jurisdiction {}", detail.id, detail.jurisdiction);
+        let command = format!("bailiwick disclose search {arguments} --out found.json");
         // A search can be run only once.
         let is_made = is_used(detail);
         let hint = if is_made {
@@ -110,7 +110,7 @@ fn is_used(detail: &RequestDetail) -> bool {
 /// What decides the forms of a request's steps.
 pub(super) struct StepContext<'a> {
     pub(super) visit: &'a Visit,
-    pub(super) of: OfRequest,
+    pub(super) request_ref: OfRequest,
     pub(super) detail: &'a RequestDetail,
     pub(super) signer: &'a SignerDetail,
     /// Whether the page shows the rights panel's decision form.
@@ -148,7 +148,9 @@ impl StepContext<'_> {
         match next.duty {
             Duty::Panel => {
                 step.how = tables::panel_how(language, false).to_owned();
-                step.commands = self.commands(TaskKind::Panel).filter(|_| !self.decides);
+                if !self.decides {
+                    step.commands = self.commands(TaskKind::Panel);
+                }
                 step.shows_order = true;
             }
             Duty::Open => {
@@ -203,7 +205,7 @@ impl StepContext<'_> {
         if let Some(form) = &mut step.stating
             && let Some(contact) = form.contact.clone()
         {
-            step.call = call_back::notes(visit, &self.of).await;
+            step.call = call_back::notes(visit, &self.request_ref).await;
             let is_usual =
                 step.call.is_made || (next.duty == Duty::CallBack && !step.call.is_denied);
             form.is_offered = is_usual && !contact.is_empty();
@@ -211,7 +213,7 @@ impl StepContext<'_> {
             if form.is_offered {
                 step.signing = Some(statement::offer_here(
                     visit,
-                    self.of,
+                    self.request_ref,
                     detail,
                     Some(&contact),
                 ));
@@ -230,7 +232,11 @@ impl StepContext<'_> {
             kind,
             TaskKind::CallBack | TaskKind::Correction | TaskKind::Signature
         );
-        let contact = detail.contact.as_deref().filter(|_| calls);
+        let contact = if calls {
+            detail.contact.as_deref()
+        } else {
+            None
+        };
         let call = contact.map(|contact| desk::call(visit.language, contact));
 
         // A seal proves who sent an order, but only the clerk has typed that it is an emergency.
@@ -246,30 +252,34 @@ impl StepContext<'_> {
             .flatten()
             .collect();
         step.how = sentences.join(" ");
+
         step.stating = state_form(visit, detail, self.signer, facts_of(kind, awaited));
-        step.commands = self.commands(kind).filter(|_| step.stating.is_none());
+        step.commands = match step.stating {
+            Some(_) => None,
+            None => self.commands(kind),
+        };
         step.shows_order = calls || kind == TaskKind::Transcription;
         step.has_letter =
             self.has_letter && matches!(kind, TaskKind::Letter | TaskKind::Correction);
 
         if kind == TaskKind::Transcription && step.stating.is_some() {
-            step.signing = Some(statement::offer_here(visit, self.of, detail, None));
+            step.signing = Some(statement::offer_here(visit, self.request_ref, detail, None));
         }
     }
 
     /// Returns the commands with which a person signs the result of a task with a key file, after a
     /// sentence that says why they are needed.
     fn commands(&self, kind: TaskKind) -> Option<(&'static str, Vec<String>)> {
-        let of = format!(
+        let arguments = format!(
             "{} --jurisdiction {}",
-            self.of.request, self.of.jurisdiction
+            self.request_ref.request, self.request_ref.jurisdiction
         );
         let why = if self.signer.ready {
             desk::BY_FILE
         } else {
             desk::BY_FILE_YET
         };
-        let commands = tables::commands(kind, &of);
+        let commands = tables::commands(kind, &arguments);
         (!commands.is_empty()).then_some((self.visit.say(why), commands))
     }
 }

@@ -314,9 +314,12 @@ pub(super) async fn review(
     };
 
     let has_call = !typed.text("call").is_empty();
-    let call = (needs_call || has_call)
-        .then(|| typed.check("call", w::CALL_ERROR, short_text))
-        .flatten();
+    let call = if needs_call || has_call {
+        typed.check("call", w::CALL_ERROR, short_text)
+    } else {
+        None
+    };
+
     if entry.is_some() && entry.as_ref() == before && typed.is_valid() {
         typed.reject("status", w::UNCHANGED);
     }

@@ -26,21 +26,21 @@ pub(super) async fn show(
     PathParameters(id): PathParameters<Digest>,
 ) -> Result<Response, PageError> {
     let draft = arrival::load(&visit, id).await?;
-    let stand = draft.stand();
+    let status = draft.status();
     let order = visit.path.clone();
-    let is_typed = draft.is_preservation() && draft.missing(&stand).is_empty();
-    let authority = match stand.id("authority") {
+    let is_typed = draft.is_preservation() && draft.missing(&status).is_empty();
+    let authority = match status.id("authority") {
         Some(authority) if is_typed => authority,
         _ => return Ok(Redirect::to(&visit.console.address(&order)).into_response()),
     };
 
     // The letter's form is posted below the path of its page.
     visit.path = format!("{order}/confirmation");
-    let subjects = stand.filled.texts("scope.subjects");
+    let subjects = status.filled.texts("scope.subjects");
     let asked = AskedCoverage {
         authority: parse_field(authority)?,
         subjects: subjects.iter().map(|name| account_id(name)).collect(),
-        kinds: kinds(&stand.filled)?,
+        kinds: kinds(&status.filled)?,
     };
 
     let path = format!("/v1/arrivals/{id}/coverage");
@@ -64,7 +64,7 @@ pub(super) async fn show(
         sheet.note(w::unprotected(visit.language, &doubtful.join(", ")));
     }
 
-    let stationery: Stationery = visit.get(&letter_path(id, &stand)).await?;
+    let stationery: Stationery = visit.get(&letter_path(id, &status)).await?;
     if stationery.address.is_none() {
         sheet.note(visit.say(NO_ADDRESS));
     }
@@ -103,7 +103,7 @@ pub(super) async fn send(
         Ok(new) => new,
         Err(warning) => return Ok(warning),
     };
-    let path = letter_path(id, &arrival::load(&visit, id).await?.stand());
+    let path = letter_path(id, &arrival::load(&visit, id).await?.status());
     let _: Nothing = visit.post(&path, &new).await?;
     mark_sent(visit, PathParameters(id)).await
 }

@@ -140,8 +140,11 @@ impl Subject<'_> {
             (state == MessageState::Unsorted && !is_open, DISCARD),
             (state == MessageState::Discarded && !is_open, RESTORE),
         ];
-        let offered = buttons.into_iter().filter(|(is_offered, _)| *is_offered);
-        offered.map(|(_, button)| button).collect()
+        buttons
+            .into_iter()
+            .filter(|(is_offered, _)| *is_offered)
+            .map(|(_, button)| button)
+            .collect()
     }
 
     /// Returns the number that the form for a move suggests, if the message can be moved.

@@ -177,12 +177,12 @@ fn facts(visit: &Visit, case: &HoldCase, until: Timestamp) -> Vec<Fact> {
         let pseudonyms: BTreeSet<_> = order.scope.iter().map(|line| line.subject).collect();
         let keys = order.pseudonym_keys();
         let accounts = pseudonyms.len().div_ceil(usize::from(keys));
-        let kinds: BTreeSet<_> = order
+        let categories: BTreeSet<_> = order
             .scope
             .iter()
             .flat_map(|line| &line.categories)
             .collect();
-        let kinds: Vec<&str> = kinds
+        let kinds: Vec<&str> = categories
             .into_iter()
             .map(|kind| tables::kind(language, *kind))
             .collect();

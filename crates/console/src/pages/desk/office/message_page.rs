@@ -147,7 +147,8 @@ async fn build(
     mail: &Conversation,
     query: &CaseQuery,
 ) -> Result<MessagePage, PageError> {
-    let (id, from) = (mail.own.id, query.case);
+    let id = mail.own.id;
+    let from = query.case;
     let home = mail.own.case.filter(|case| Some(*case) != from);
     for case in from.into_iter().chain(home).filter(|case| *case != id) {
         let case = conversation(visit, case).await?;

@@ -72,15 +72,12 @@ pub(super) async fn enter(
         case,
         accounts_as_written: None,
     };
-    let (results, is_taken) = place_everywhere(&visit, hold).await?;
+    let placement = place_everywhere(&visit, hold).await?;
 
-    Ok(entered_page(
-        &visit,
-        if is_taken {
-            visit.say(arrival::PRESERVED)
-        } else {
-            visit.say(arrival::NOT_PRESERVED)
-        },
-        results,
-    ))
+    let title = if placement.is_accepted {
+        arrival::PRESERVED
+    } else {
+        arrival::NOT_PRESERVED
+    };
+    Ok(entered_page(&visit, visit.say(title), placement.results))
 }

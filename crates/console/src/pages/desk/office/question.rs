@@ -28,22 +28,22 @@ pub(in crate::pages::desk) fn asks_for_current_number(order: &Order) -> bool {
 fn questions(
     visit: &Visit,
     draft: &OrderDraft,
-    stand: &DraftStatus,
+    status: &DraftStatus,
     language: Language,
 ) -> Vec<&'static str> {
     // These stop the clerk before the later steps, whose fields are therefore still empty.
-    if stand.filled.extent() == Extent::Other {
+    if status.filled.extent() == Extent::Other {
         return vec![language.of(w::PERIOD)];
     }
-    if stand.targets.iter().any(|target| target.awaits_reading()) {
+    if status.targets.iter().any(|target| target.awaits_reading()) {
         return vec![language.of(w::DATE)];
     }
 
     let mut fields = Vec::new();
-    if stand.order.is_none() {
-        fields.extend(draft.missing(stand).iter().map(|gap| gap.field));
+    if status.order.is_none() {
+        fields.extend(draft.missing(status).iter().map(|gap| gap.field));
     }
-    if let Ok(Some(trial)) = rules::try_rules(visit, draft, stand, true) {
+    if let Ok(Some(trial)) = rules::try_rules(visit, draft, status, true) {
         fields.extend(trial.objections.iter().map(|objection| objection.field));
     }
 
@@ -63,7 +63,7 @@ fn questions(
         return questions;
     }
 
-    if stand.whole().is_some_and(asks_for_current_number) {
+    if status.whole().is_some_and(asks_for_current_number) {
         vec![language.of(w::EARLIER_NUMBERS)]
     } else {
         vec![BLANK]
@@ -76,15 +76,15 @@ pub(super) async fn show(
     PathParameters(id): PathParameters<Digest>,
 ) -> Result<Response, PageError> {
     let draft = arrival::load(&visit, id).await?;
-    let stand = draft.stand();
+    let status = draft.status();
     let order = visit.path.clone();
     // The letter's form is posted below the path of its page.
     visit.path = format!("{order}/question");
-    let stationery: Stationery = visit.get(&letter_path(id, &stand)).await?;
+    let stationery: Stationery = visit.get(&letter_path(id, &status)).await?;
     let mut sheet = Sheet::below(&visit, w::TITLE, &order);
     sheet.text(visit.say(w::INTRO));
     introduce_letter(&visit, &mut sheet, &stationery);
-    let body = |language| PlainBody::Questions(questions(&visit, &draft, &stand, language));
+    let body = |language| PlainBody::Questions(questions(&visit, &draft, &status, language));
     let editor = letter(&visit, id, &draft, &stationery, body);
     sheet.add(Part::Letter(editor.map_err(|_| PageError::NotFound)?));
     Ok(sheet.show())

@@ -221,7 +221,8 @@ fn add_secrecy(
         let texts = [w::EXTENSION, w::CANCEL_HINT];
         let field = typed.choice(visit, "extension", texts, of_colleagues);
         let mut form = Form::new(visit, &action, vec![field], w::CANCEL);
-        (form.buttons[0].colour, form.buttons[0].value) = ("no", "cancel");
+        form.buttons[0].colour = "no";
+        form.buttons[0].value = "cancel";
         sheet.add(Part::Form(form));
     }
 }

@@ -49,14 +49,14 @@ pub(in crate::pages::desk) enum Wait {
 impl Wait {
     pub(in crate::pages::desk) fn for_draft(
         draft: &OrderDraft,
-        stand: &DraftStatus,
+        status: &DraftStatus,
     ) -> Option<Self> {
         let lists = &draft.lists;
         if lists.authorities.is_empty() {
             return None;
         }
 
-        let id = stand.authority()?;
+        let id = status.authority()?;
         if let Some(card) = lists.authority(Some(id)) {
             return (!card.awaited_in.is_empty()).then(|| Self::Cluster {
                 forum: card.forum,
@@ -66,13 +66,13 @@ impl Wait {
 
         let would_be_admitted = |id: Name, kind: IssuerKind| {
             let reach = lists.policy.as_ref()?.reach();
-            Some(!reach.authorities.contains(&id) && reach.admits(&id, stand.forum()?, kind))
+            Some(!reach.authorities.contains(&id) && reach.admits(&id, status.forum()?, kind))
         };
-        let is_admitted = stand
+        let is_admitted = status
             .whole()
             .and_then(|order| would_be_admitted(order.authority.clone(), order.issuer));
         Some(Self::Desk {
-            is_obstacle: stand.is_unregistered() || is_admitted == Some(true),
+            is_obstacle: status.is_unregistered() || is_admitted == Some(true),
         })
     }
 
@@ -119,9 +119,9 @@ struct OwnCase {
 }
 
 impl OwnCase {
-    fn new(id: Digest, stand: &DraftStatus) -> Self {
-        let typed = stand.filled.texts("scope.subjects");
-        let subjects = stand
+    fn new(id: Digest, status: &DraftStatus) -> Self {
+        let typed = status.filled.texts("scope.subjects");
+        let subjects = status
             .whole()
             .map_or(typed, |order| &order.scope.subjects[..]);
         let (accounts, others): (Vec<String>, Vec<String>) = subjects
@@ -149,8 +149,8 @@ impl OwnCase {
     }
 }
 
-pub(super) fn letter_path(id: Digest, stand: &DraftStatus) -> String {
-    let authority = stand.authority().unwrap_or(NOT_LISTED);
+pub(super) fn letter_path(id: Digest, status: &DraftStatus) -> String {
+    let authority = status.authority().unwrap_or(NOT_LISTED);
     format!("/v1/arrivals/{id}/letter?authority={authority}")
 }
 
@@ -162,18 +162,18 @@ pub(super) fn letter<'a>(
     stationery: &Stationery,
     body: impl FnOnce(Language) -> PlainBody<'a>,
 ) -> Result<Editor, Obstacle> {
-    let stand = draft.stand();
+    let status = draft.status();
     let language = draft
         .lists
-        .authority(stand.authority())
+        .authority(status.authority())
         .and_then(|card| Language::spoken(card.language.as_deref()?))
-        .or(stand.forum().map(Language::of_state))
+        .or(status.forum().map(Language::of_state))
         .unwrap_or(Language::English);
 
-    let named = if stand.is_unregistered() {
+    let named = if status.is_unregistered() {
         None
     } else {
-        stand.authority()
+        status.authority()
     };
     let addressee = match named.and_then(|name| name.parse().ok()) {
         Some(name) => visit.console.addressee(&name),
@@ -183,13 +183,13 @@ pub(super) fn letter<'a>(
             .to_owned(),
     };
 
-    let reference = stand.whole().map(|order| order.reference.as_str());
+    let reference = status.whole().map(|order| order.reference.as_str());
     let case = id.short();
     let heading = PlainHeading {
         sender: &stationery.letterhead,
         signatory: &stationery.signatory,
         addressee: &addressee,
-        reference: reference.or(stand.filled.value("reference")),
+        reference: reference.or(status.filled.value("reference")),
         case: &case,
         written_at: clock::now(),
         language,
@@ -227,15 +227,15 @@ pub(super) async fn show(
     PathParameters(id): PathParameters<Digest>,
 ) -> Result<Response, PageError> {
     let draft = arrival::load(&visit, id).await?;
-    let stand = draft.stand();
+    let status = draft.status();
     let order = visit.path.clone();
-    if Wait::for_draft(&draft, &stand).is_none() {
+    if Wait::for_draft(&draft, &status).is_none() {
         return Ok(Redirect::to(&visit.console.address(&order)).into_response());
     }
 
     // The letter's form is posted below the path of its page.
     visit.path = format!("{order}/waiting");
-    let own = OwnCase::new(id, &stand);
+    let own = OwnCase::new(id, &status);
     let mut placed = own.holds(&visit).await?;
     let has_hold = !placed.is_empty();
 
@@ -246,7 +246,7 @@ pub(super) async fn show(
         placed.clear();
     }
 
-    let stationery: Stationery = visit.get(&letter_path(id, &stand)).await?;
+    let stationery: Stationery = visit.get(&letter_path(id, &status)).await?;
 
     let mut sheet = Sheet::below(&visit, w::TITLE, &order);
     sheet.text(visit.say(w::INTRO));
@@ -300,7 +300,7 @@ pub(super) async fn preserve(
     Fields(form): Fields<Vec<(String, String)>>,
 ) -> Result<Response, PageError> {
     let draft = arrival::load(&visit, id).await?;
-    let own = OwnCase::new(id, &draft.stand());
+    let own = OwnCase::new(id, &draft.status());
     let page = visit.console.address(&format!("{}/waiting", visit.path));
     let is_shown = form
         .iter()
@@ -321,10 +321,12 @@ pub(super) async fn preserve(
             .then_some(true),
     };
 
-    Ok(match place_everywhere(&visit, hold).await? {
-        (_, true) => Redirect::to(&page).into_response(),
-        (results, false) => entered_page(&visit, visit.say(words::arrival::NOT_PRESERVED), results),
-    })
+    let placement = place_everywhere(&visit, hold).await?;
+    if placement.is_accepted {
+        return Ok(Redirect::to(&page).into_response());
+    }
+    let title = visit.say(words::arrival::NOT_PRESERVED);
+    Ok(entered_page(&visit, title, placement.results))
 }
 
 /// `POST /orders/{order}/waiting/mail`: has the desk e-mail the edited letter.
@@ -347,7 +349,7 @@ pub(super) async fn send_from(
         Ok(new) => new,
         Err(warning) => return Ok(warning),
     };
-    let path = letter_path(id, &arrival::load(&visit, id).await?.stand());
+    let path = letter_path(id, &arrival::load(&visit, id).await?.status());
     let _: Nothing = visit.post(&path, &new).await?;
     let page = visit.console.address(&format!("{}/{page}", visit.path));
     Ok(Redirect::to(&page).into_response())

@@ -87,14 +87,14 @@ fn add_summary(visit: &Visit, wanted: WantedYear, report: &YearlyReport, sheet: 
 
     let if_any = |count: u32| (count > 0).then(|| count.to_string());
     let left_out = (!report.left_out.is_empty()).then(|| join_jurisdictions(&report.left_out));
-    let facts = [
+    let figures = [
         (w::ORDERS, Some(report.orders.to_string())),
         (w::WITHOUT_CASE_TYPE, if_any(report.without_case_type)),
         (w::WAITING, if_any(report.waiting)),
         (w::COMPLETE_SINCE, report.complete_since.clone()),
         (w::LEFT_OUT, left_out),
     ];
-    let facts = facts
+    let facts = figures
         .into_iter()
         .filter_map(|(label, value)| Some(fact(visit.say(label), value?)));
     sheet.add(Part::Facts(facts.collect()));

@@ -196,8 +196,9 @@ fn chosen_name(visit: &Visit, tables: &[Table]) -> String {
         let at = line.cells.iter().position(|cell| cell.is_chosen)?;
         Some(format!("{} · {}", line.name, visit.say(COLUMNS[at].1)))
     };
-    let mut lines = tables.iter().flat_map(|table| &table.lines);
-    lines
+    tables
+        .iter()
+        .flat_map(|table| &table.lines)
         .find_map(named)
         .unwrap_or_else(|| visit.say(overview::CHOSEN).to_owned())
 }

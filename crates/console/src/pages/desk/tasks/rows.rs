@@ -119,9 +119,12 @@ pub(super) fn title_of(visit: &Visit, case: &CaseTasks) -> String {
         }
         (_, subject) => subject.to_owned(),
     };
-    Some(title)
-        .filter(|title| !title.trim().is_empty())
-        .unwrap_or_else(|| moments::at(visit.language, case.received_at.0))
+
+    if title.trim().is_empty() {
+        moments::at(visit.language, case.received_at.0)
+    } else {
+        title
+    }
 }
 
 /// Returns the URL of the next e-mail for which a case waits, and a text with the number of those.
@@ -203,8 +206,11 @@ impl Lister<'_> {
             }
         };
 
-        let steps = case.tasks.iter().map(describe);
-        steps.filter(|(_, step)| is_listed(step)).collect()
+        case.tasks
+            .iter()
+            .map(describe)
+            .filter(|(_, step)| is_listed(step))
+            .collect()
     }
 
     /// Returns whether the visitor can take a step, and no colleague has taken its case.
@@ -224,8 +230,8 @@ impl Lister<'_> {
             .filter_map(|case| self.row(case, kept))
             .partition(|row| row.duties == [Duty::SortMail]);
         let title = format!("{} ({})", self.visit.say(mail::TITLE), strangers.len());
-        let searched: Vec<&str> = strangers.iter().map(|row| row.searched.as_str()).collect();
-        let searched = searched.join(" ");
+        let texts: Vec<&str> = strangers.iter().map(|row| row.searched.as_str()).collect();
+        let searched = texts.join(" ");
 
         let most_urgent = strangers.into_iter().min_by_key(|row| row.rank);
         rows.extend(most_urgent.map(|row| Row {

@@ -8,7 +8,7 @@ use bailiwick_casework::tasks::{CaseTasks, Duty, Phase, TodoList, Urgency};
 use bailiwick_daemon::clock;
 use bailiwick_types::{Name, Timestamp};
 
-use super::filter::TaskQuery;
+use super::filter::has_words;
 use super::rows::{authority_of, is_own_mail, searched_text, task_link, title_of};
 use crate::pages::cases::{case_number, query};
 use crate::pages::jurisdiction_sentence;
@@ -169,14 +169,10 @@ impl<'a> UnansweredOrder<'a> {
 
     /// Lists the orders that have all the `words`, the newest first.
     pub(in crate::pages) fn search(visit: &Visit, list: &'a TodoList, words: &str) -> Vec<Self> {
-        let asked = TaskQuery {
-            q: words.to_owned(),
-            ..TaskQuery::default()
-        };
         let mut orders = Self::all_of(list);
         orders.retain(|order| !order.is_unsorted());
         if !words.is_empty() {
-            orders.retain(|order| asked.finds(&order.searched(visit)));
+            orders.retain(|order| has_words(&order.searched(visit), words));
         }
         orders.sort_by_key(|order| Reverse(order.case.received_at));
         orders
