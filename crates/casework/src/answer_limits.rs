@@ -124,8 +124,9 @@ pub(crate) fn retention_of(
 
 /// Returns the start of the order's period, which is `now` if it asks for the current number.
 fn start(ordered: Option<&OrderScope>, now: Timestamp) -> Timestamp {
-    let with_period = ordered.filter(|scope| !scope.is_current);
-    with_period.map_or(now, |scope| scope.from)
+    ordered
+        .filter(|scope| !scope.is_current)
+        .map_or(now, |scope| scope.from)
 }
 
 /// Lists each kind of record that a request asks about, with the start of a period for it.
@@ -152,12 +153,15 @@ fn affecting(
     searched_at: Timestamp,
 ) -> Vec<RetentionLimit> {
     let terms = policy.statement().terms.retention;
-    let of_kind = |kind: Category| {
-        let of_kind = starts.iter().filter(|(asked, _)| *asked == kind);
-        let from = of_kind.map(|(_, from)| *from).min()?;
+    let limit_for = |kind: Category| {
+        let from = starts
+            .iter()
+            .filter(|(asked, _)| *asked == kind)
+            .map(|(_, from)| *from)
+            .min()?;
         RetentionLimit::affecting(terms.as_ref()?, kind, from, searched_at)
     };
-    Category::ALL.into_iter().filter_map(of_kind).collect()
+    Category::ALL.into_iter().filter_map(limit_for).collect()
 }
 
 #[cfg(test)]

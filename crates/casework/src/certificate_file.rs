@@ -8,10 +8,11 @@ use x509_parser::prelude::{FromDer, X509Certificate};
 /// and certificate authorities do not qualify.
 pub(crate) fn is_for_encryption(file: &[u8]) -> bool {
     // Skip large files. A certificate has a few kilobytes, while a scanned order has megabytes.
-    let der = (file.len() <= 64 << 10)
-        .then(|| first_certificate(file))
-        .flatten()
-        .unwrap_or_default();
+    if file.len() > 64 << 10 {
+        return false;
+    }
+
+    let der = first_certificate(file).unwrap_or_default();
     X509Certificate::from_der(&der).is_ok_and(|(_, certificate)| {
         let encrypts = |usage: &KeyUsage| {
             usage.key_encipherment() || usage.data_encipherment() || usage.key_agreement()
@@ -44,6 +45,7 @@ fn up_to_first(file: &[u8]) -> &[u8] {
         let has = |words: &[u8]| line.windows(words.len()).any(|part| part == words);
         has(b"-END ") && has(b"CERTIFICATE-")
     };
+
     let mut length = 0;
     for line in file.split_inclusive(|byte| *byte == b'\n') {
         length += line.len();

@@ -18,8 +18,9 @@ pub fn complete(scope: &mut OrderScope, findings: Option<&IntakeFindings>, files
     }
 
     let stated: Vec<Connection> = files.iter().flat_map(|file| stated_in(file)).collect();
-    let points = findings.iter().flat_map(|findings| &findings.points);
-    let checked = points
+    let checked = findings
+        .iter()
+        .flat_map(|findings| &findings.points)
         .map(|point| Connection {
             address: point.address.to_canonical(),
             port: point.port,

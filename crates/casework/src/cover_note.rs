@@ -183,10 +183,11 @@ impl CoverNote {
         note.links = LinkNotes::new(entered, key);
         for file in files {
             match Mail::parse(file) {
-                Some(mail) => mail
-                    .attachments
-                    .iter()
-                    .for_each(|attachment| note.read_file(&attachment.contents)),
+                Some(mail) => {
+                    for attachment in &mail.attachments {
+                        note.read_file(&attachment.contents);
+                    }
+                }
                 None => note.read_file(file),
             }
         }
@@ -243,9 +244,13 @@ impl CoverNote {
         }
 
         self.opens_matched_logins = scope.as_ref().is_some_and(OrderScope::opens_matched_logins);
-        let proofs = entered.found.iter().flat_map(|found| &found.records);
-        let mut addresses: BTreeSet<IpAddr> =
-            proofs.filter_map(|(text, _)| text.parse().ok()).collect();
+
+        let mut addresses: BTreeSet<IpAddr> = entered
+            .found
+            .iter()
+            .flat_map(|found| &found.records)
+            .filter_map(|(text, _)| text.parse().ok())
+            .collect();
         let counts = &entered.account_counts;
         addresses.extend(
             counts
@@ -315,10 +320,10 @@ impl CoverNote {
                 .iter()
                 .map(|subject| one_spelling(subject))
                 .collect();
-
             note.left_out.retain(|subject| !asked.contains(subject));
             note.left_out.sort();
             note.left_out.dedup();
+
             note.issued_at = Some(order.issued_at);
             note.order_date = Some(order_date(order.issued_at, order.issued_offset));
 
@@ -369,10 +374,13 @@ impl CoverNote {
     /// Returns whether the request opens records that the answer must leave out, or rests on a link
     /// or a period that it must qualify. A recipient of an earlier release then gets no shares.
     fn narrows_answer(&self) -> bool {
-        let mut uses = self.addresses.values().flat_map(|address| &address.uses);
         self.opens_matched_logins
             || self.is_for_last_address
-            || uses.any(|used| used.port.is_some() || used.is_whole_minute)
+            || self
+                .addresses
+                .values()
+                .flat_map(|address| &address.uses)
+                .any(|used| used.port.is_some() || used.is_whole_minute)
             || self.links.has_reservation(self.issued_at)
             || self.links.concerns_others()
             || self.limits.unsearched_before.is_some()

@@ -39,15 +39,15 @@ impl Custodies {
     /// there.
     pub fn all(self, can_act: impl Fn(Jurisdiction) -> bool) -> Vec<Jurisdiction> {
         let unknown = self.holdings.unwrap_or_default().unknown;
-        let mut codes = self.codes;
-        codes.extend(
+        let mut jurisdictions = self.codes;
+        jurisdictions.extend(
             unknown
                 .into_keys()
                 .filter(|jurisdiction| can_act(*jurisdiction)),
         );
-        codes.sort();
-        codes.dedup();
-        codes
+        jurisdictions.sort();
+        jurisdictions.dedup();
+        jurisdictions
     }
 }
 
@@ -55,9 +55,11 @@ impl Custodies {
 /// failed.
 fn jurisdictions_or_home(holdings: &Holdings, home: Option<Jurisdiction>) -> Vec<Jurisdiction> {
     let mut jurisdictions = holdings.found();
-    jurisdictions.extend(
-        home.filter(|home| jurisdictions.is_empty() || holdings.unknown.contains_key(home)),
-    );
+    if let Some(home) = home
+        && (jurisdictions.is_empty() || holdings.unknown.contains_key(&home))
+    {
+        jurisdictions.push(home);
+    }
     jurisdictions
 }
 
@@ -98,8 +100,8 @@ pub fn custodies<'a>(
         }
 
         let holdings = look(profile, cluster, asked).await?;
-        let looked = !holdings.looked.is_empty();
-        if looked && numbers.iter().any(|index| !holdings.has_records(*index)) {
+        let has_looked = !holdings.looked.is_empty();
+        if has_looked && numbers.iter().any(|index| !holdings.has_records(*index)) {
             let policies = policies(profile);
             let may_search = |policy: &Policy| policy.allows_search(Category::Phone);
             return Err(looks_like_a_number(

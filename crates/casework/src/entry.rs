@@ -202,12 +202,14 @@ pub fn validate_order(
         let refusal = refuse(RefusalCode::Authenticity, "ticket", reason);
         return Err(refusal.because(ErrorCause::Unsigned));
     };
+
     let named = order.validator.as_ref();
     if authority == order.authority || named.is_some_and(|named| named.authority != authority) {
         let reason = "another authority than the issuer, and the one that the order names";
         let code = RefusalCode::InvalidIssuingAuthority;
         return Err(refuse(code, "validator", reason));
     }
+
     let validation = OrderValidation::sign(authority, signed.ticket.order, now, key);
     package.validation = Some(hex::encode(validation.to_bytes()));
     Ok(package)
@@ -242,20 +244,21 @@ fn signed_parts(
     }
 
     let digest = order_digest(package.order.as_bytes(), &salt.0);
-    let said = (
+    let in_ticket = (
         ticket.forum,
         &ticket.instrument,
         &ticket.authority,
         &ticket.officer,
     );
-
-    let says = (
+    let in_order = (
         order.forum,
         &order.instrument,
         &order.authority,
         &order.officer,
     );
-    if ticket.order != digest || said != says || ticket.priority != ticket_priority(order.priority)
+    if ticket.order != digest
+        || in_ticket != in_order
+        || ticket.priority != ticket_priority(order.priority)
     {
         return forged("ticket", "of another order");
     }

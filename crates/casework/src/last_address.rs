@@ -78,8 +78,7 @@ impl LastAddresses {
         patience: Duration,
     ) -> Self {
         let ask_one = |jurisdiction: Jurisdiction| async move {
-            let key = lookup.keys.get(&jurisdiction);
-            let Some(&key) = key else {
+            let Some(&key) = lookup.keys.get(&jurisdiction) else {
                 return Ok(Err(
                     "this machine does not have its pseudonym key".to_owned()
                 ));
@@ -97,8 +96,12 @@ impl LastAddresses {
         let mut found = Self::default();
         for (jurisdiction, reply) in jurisdictions.into_iter().zip(replies) {
             match reply {
-                Ok(Ok(minutes)) => found.minutes.extend([(jurisdiction, minutes)]),
-                Ok(Err(why)) => found.unasked.extend([(jurisdiction, why)]),
+                Ok(Ok(minutes)) => {
+                    found.minutes.insert(jurisdiction, minutes);
+                }
+                Ok(Err(why)) => {
+                    found.unasked.insert(jurisdiction, why);
+                }
                 Err(_) => found.note_timeout(jurisdiction),
             }
         }
@@ -117,8 +120,11 @@ impl LastAddresses {
     }
 
     fn newest(&self, account: &str) -> Option<Minute> {
-        let minutes = self.minutes.values().filter_map(|reply| reply.get(account));
-        minutes.max().copied()
+        self.minutes
+            .values()
+            .filter_map(|reply| reply.get(account))
+            .max()
+            .copied()
     }
 
     /// Returns the indices of the `names` whose newest address is in `jurisdiction`, or `None` if
@@ -265,8 +271,8 @@ pub(crate) async fn fit_request(
     // The approvers refuse such an order even if it selects nothing, so it needs no minute. Without
     // a ticket they would not read it, and an empty selection would become a false denial.
     let is_refused = entered.out_of_reach.contains(&here) && digest.is_some();
-    let mut replies = LastAddresses::default();
 
+    let mut replies = LastAddresses::default();
     let mut unasked = Unasked::default();
     if !is_refused {
         let own = match ask(lookup, here, key, &accounts, end).await {
@@ -423,9 +429,9 @@ async fn ask(
     let layout = partitions::layout(cluster, jurisdiction)
         .await
         .map_err(SendError::Failed)?;
+
     let mut owners = Vec::new();
     let mut lines = Vec::new();
-
     let mut asked = BTreeSet::new();
     for (account, pseudonyms) in accounts {
         for subject in pseudonyms {

@@ -134,12 +134,16 @@ pub fn content<'a>(
         warnings.push("the request has not been refused yet: do not send the letter before it is");
     }
 
-    let later_users = request.later_users.iter();
     let mut sentences: Vec<String> = request
         .other_users
         .iter()
         .map(|(address, accounts)| nobody_named(language, *address, *accounts))
-        .chain(later_users.map(|(address, accounts)| none_fits(language, *address, *accounts)))
+        .chain(
+            request
+                .later_users
+                .iter()
+                .map(|(address, accounts)| none_fits(language, *address, *accounts)),
+        )
         .collect();
 
     let mut form = None;

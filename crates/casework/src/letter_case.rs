@@ -37,8 +37,11 @@ pub async fn cover_other_cases(
         .accounts_with_records_under((request.jurisdiction, key), &asked, case)
         .await;
     let with_records = found.ok().map(|indices| {
-        let found = indices.iter().filter_map(|index| asked.get(*index));
-        found.map(|line| line.subject).collect()
+        indices
+            .iter()
+            .filter_map(|index| asked.get(*index))
+            .map(|line| line.subject)
+            .collect()
     });
 
     let mut added = lower_case_lines(&entered.document.accounts, &lines, key);
@@ -93,8 +96,11 @@ fn lower_case_lines(
             _ => None,
         })
         .collect();
-    let lines = lines.iter().filter(|line| subjects.contains(&line.subject));
-    lines.cloned().collect()
+    lines
+        .iter()
+        .filter(|line| subjects.contains(&line.subject))
+        .cloned()
+        .collect()
 }
 
 /// Adds all lines of each subject that is in `with_records`, or of every subject if the lookup

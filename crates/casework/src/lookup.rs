@@ -143,14 +143,14 @@ impl Spellings {
             .filter_map(|index| self.ids.get(*index))
             .map(|(name, _)| name.clone())
             .collect();
-
         let mut seen = BTreeSet::new();
         names.retain(|name| seen.insert(name.clone()));
+
         let mut places = RecordPlaces::default();
-        if !names.is_empty() {
-            places.found.push(jurisdiction);
-        } else {
+        if names.is_empty() {
             places.empty.push(jurisdiction);
+        } else {
+            places.found.push(jurisdiction);
         }
 
         LookupReply {
@@ -215,16 +215,16 @@ impl Described for CaseReply {
         schema["properties"] =
             json!({ "records": records, "matches": matches, "may_be_lost": loss_schema(schemas) });
 
-        let places = schemas.of::<Vec<Jurisdiction>>();
+        let jurisdictions = schemas.of::<Vec<Jurisdiction>>();
         for (name, mut property, description) in [
             (
                 "earlier_missing",
-                places.clone(),
+                jurisdictions.clone(),
                 "The jurisdictions whose earlier requests could not be read.",
             ),
             (
                 "unasked",
-                places,
+                jurisdictions,
                 "The jurisdictions that could not be asked for the last address.",
             ),
             (

@@ -71,7 +71,11 @@ impl Inquiry {
             .iter()
             .filter_map(|target| number_or_address(target))
             .fold(self, |inquiry, (kind, _)| {
-                let from = ordered_from.filter(|_| kind == Category::Ip);
+                let from = if kind == Category::Ip {
+                    ordered_from
+                } else {
+                    None
+                };
                 inquiry.with_search(from.unwrap_or_default())
             })
     }
@@ -100,7 +104,7 @@ impl Inquiry {
         let asked: BTreeSet<u16> = match &self.subjects {
             Some(subjects) => subjects
                 .iter()
-                .flat_map(|it| layout.of_subject(it))
+                .flat_map(|subject| layout.of_subject(subject))
                 .collect(),
             None => (0..layout.count()).collect(),
         };
@@ -118,19 +122,19 @@ impl Inquiry {
         Ok(self.select(&losses, bailiwick_client::now()))
     }
 
-    /// Like [`Self::losses`], for those of `places` that the cluster has. A letter that must not
-    /// reveal where the records are uses this.
+    /// Like [`Self::losses`], for those of `jurisdictions` that the cluster has. A letter that must
+    /// not reveal where the records are uses this.
     ///
     /// # Errors
     /// [`CallFailure`] when a partition does not answer.
     pub async fn losses_anywhere(
         &self,
         cluster: &Cluster,
-        places: &[Jurisdiction],
+        jurisdictions: &[Jurisdiction],
     ) -> Result<Vec<Period>, CallFailure> {
         let mut losses = Vec::new();
         for jurisdiction in cluster.describe().await?.jurisdictions() {
-            if places.contains(&jurisdiction) {
+            if jurisdictions.contains(&jurisdiction) {
                 losses.extend(self.losses(cluster, jurisdiction).await?);
             }
         }
@@ -144,21 +148,21 @@ impl Inquiry {
         !matches!(losses, Ok(Ok(losses)) if losses.is_empty())
     }
 
-    /// Returns those of `places` for which [`Self::is_doubtful`] holds.
+    /// Returns those of `jurisdictions` for which [`Self::is_doubtful`] holds.
     pub async fn doubtful_places(
         &self,
         cluster: &Cluster,
-        places: Vec<Jurisdiction>,
+        jurisdictions: Vec<Jurisdiction>,
     ) -> Vec<Jurisdiction> {
         let mut checks = Vec::new();
-        for place in &places {
-            checks.push(self.is_doubtful(cluster, *place));
+        for jurisdiction in &jurisdictions {
+            checks.push(self.is_doubtful(cluster, *jurisdiction));
         }
         let doubts = join_all(checks).await;
-        places
+        jurisdictions
             .into_iter()
             .zip(doubts)
-            .filter_map(|(place, is_doubtful)| is_doubtful.then_some(place))
+            .filter_map(|(jurisdiction, is_doubtful)| is_doubtful.then_some(jurisdiction))
             .collect()
     }
 

@@ -129,7 +129,9 @@ async fn latest_search(
 ) -> Option<RequestSummary> {
     let mut subjects = Vec::new();
     for subject in &order.scope.subjects {
-        subjects.extend(Identifier::parse(subject).map(|identifier| identifier.pseudonym(key)));
+        if let Some(identifier) = Identifier::parse(subject) {
+            subjects.push(identifier.pseudonym(key));
+        }
     }
 
     let finding = find_requests(cluster, jurisdiction, subjects, None);

@@ -45,12 +45,12 @@ pub async fn leaves(
 pub fn open<'a>(
     cluster: &'a Cluster,
     trust: &'a TrustFile,
-    codes: &'a [Jurisdiction],
+    jurisdictions: &'a [Jurisdiction],
     period: Quarter,
 ) -> BoxFuture<'a, Result<Vec<Openings>, Failure>> {
     Box::pin(async move {
         let mut openings = Vec::new();
-        for jurisdiction in codes {
+        for jurisdiction in jurisdictions {
             let opened = opened_in(cluster, trust, *jurisdiction, period)
                 .await?
                 .or_refused(

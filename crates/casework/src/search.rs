@@ -45,6 +45,7 @@ pub fn needs_search<'a>(
     let Some(first) = kinds.first() else {
         return Ok(false);
     };
+
     let mut refused = kinds.clone();
     for policy in policies {
         if kinds.iter().all(|kind| policy.allows_search(*kind)) {
@@ -52,6 +53,7 @@ pub fn needs_search<'a>(
         }
         refused.retain(|kind| !policy.allows_search(*kind));
     }
+
     let reason = AccountError::of_identifier(*refused.first().unwrap_or(first));
     Err(no_account(&reason.to_string()))
 }
@@ -78,12 +80,13 @@ pub fn is_same_search(earlier: &Order, later: &Order) -> bool {
             Identifier::Ip(address) => (identifier, order.scope.address_minutes(address)),
             Identifier::Phone(_) => (identifier, None),
         };
-        let identifiers = order
+        order
             .scope
             .subjects
             .iter()
-            .filter_map(|subject| Identifier::parse(subject));
-        identifiers.map(with_window).collect()
+            .filter_map(|subject| Identifier::parse(subject))
+            .map(with_window)
+            .collect()
     };
     (&earlier.authority, &earlier.reference) == (&later.authority, &later.reference)
         && searched(earlier) == searched(later)
@@ -271,7 +274,7 @@ impl Entry<'_> {
     ) -> Result<ScopeLine, OrderRefusal> {
         let (from, to) = match identifier {
             Identifier::Ip(address) => self.address_window(order, ask, *address)?,
-            Identifier::Phone(_) => self.reach(ask)?,
+            Identifier::Phone(_) => self.number_window(ask)?,
         };
 
         let subject = identifier.pseudonym(self.pseudonyms);
@@ -359,7 +362,7 @@ impl Entry<'_> {
     /// Returns the search window for a phone number. By default it covers everything that was ever
     /// stored, because the number may have been confirmed long before the order's window, or
     /// imported after it.
-    fn reach(&self, ask: &EnterRequest) -> Result<(Timestamp, Timestamp), OrderRefusal> {
+    fn number_window(&self, ask: &EnterRequest) -> Result<(Timestamp, Timestamp), OrderRefusal> {
         let from = ask.from.map_or(Timestamp(0), |from| from.0);
         let to = ask.to.map_or(self.now, |to| to.0);
         if from < to {
@@ -425,18 +428,17 @@ impl Entry<'_> {
     /// Rejects a phone number or IP address that matches more subjects than the policy allows.
     /// Every approver would refuse it too.
     fn check_people(&self, people: u32) -> Result<(), OrderRefusal> {
-        let search = self
-            .custody
-            .search()
-            .filter(|search| people > search.max_people);
-        search.map_or(Ok(()), |search| {
+        if let Some(search) = self.custody.search()
+            && people > search.max_people
+        {
             let reason = format!(
                 "one number or address means {people} people, and the policy allows {}: ask the authority whom it means, or for one order for each time",
                 search.max_people
             );
             let code = RefusalCode::InsufficientInformation;
-            Err(refuse(code, "scope.subjects", &reason))
-        })
+            return Err(refuse(code, "scope.subjects", &reason));
+        }
+        Ok(())
     }
 
     /// Returns the pseudonyms behind one identifier in the order: the account's own, or those that

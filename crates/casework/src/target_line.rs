@@ -129,9 +129,10 @@ impl LineTime {
 
         if let Some(day) = self.day {
             let at = on(day).ok_or(TimeProblem::Zone)?;
-            return Some(at)
-                .filter(is_in_period)
-                .ok_or(TimeProblem::OutsidePeriod);
+            if !is_in_period(&at) {
+                return Err(TimeProblem::OutsidePeriod);
+            }
+            return Ok(at);
         }
 
         let (from, _) = period.ok_or(TimeProblem::Day)?;
@@ -142,7 +143,9 @@ impl LineTime {
         let mut matches = Vec::new();
         for day in first_day..first_day + 5 {
             let at = on(Timestamp::from_seconds(day * DAY_SECONDS)).ok_or(TimeProblem::Day)?;
-            matches.extend(Some(at).filter(is_in_period));
+            if is_in_period(&at) {
+                matches.push(at);
+            }
         }
 
         match matches[..] {
@@ -191,7 +194,6 @@ fn parse_with_time(text: &str, forum: Option<Jurisdiction>) -> Option<TargetLine
     let mut target = words.next()?.to_owned();
     let mut day = None;
     let mut clock = None;
-
     let mut zone = String::new();
     while let Some(mut word) = words.next() {
         if matches!(word.trim_end_matches(':'), "port" | "quellport") {

@@ -96,8 +96,11 @@ impl Confirmations {
     /// Returns the last minute before `start` in which the account confirmed a number here, or the
     /// earliest possible minute if there is none.
     pub(crate) fn last_here_before(&self, start: Minute) -> Minute {
-        let last = self.here.iter().rfind(|minute| **minute < start);
-        last.copied().unwrap_or(Minute(0))
+        self.here
+            .iter()
+            .rfind(|minute| **minute < start)
+            .copied()
+            .unwrap_or(Minute(0))
     }
 
     /// Returns whether no number that the account confirmed here can be in force during `period`.
@@ -192,13 +195,15 @@ impl<'a> ConfirmationLookup<'a> {
     /// trust file counts too, because one vault could leave a jurisdiction out.
     pub(crate) async fn others(self, here: Jurisdiction) -> Option<BTreeSet<Jurisdiction>> {
         let described = self.cluster.describe().await.ok()?.jurisdictions();
-        let all = self
+        let others = self
             .trust
             .jurisdictions
             .iter()
             .map(|trust| trust.jurisdiction)
-            .chain(described);
-        Some(all.filter(|other| *other != here).collect())
+            .chain(described)
+            .filter(|other| *other != here)
+            .collect();
+        Some(others)
     }
 
     /// Returns all jurisdictions that the cluster, the trust file or the keys know of.
@@ -208,13 +213,13 @@ impl<'a> ConfirmationLookup<'a> {
             .describe()
             .await
             .map(|cluster| cluster.jurisdictions());
-        let known = self
-            .trust
+        self.trust
             .jurisdictions
             .iter()
             .map(|trust| trust.jurisdiction)
-            .chain(self.keys.keys().copied());
-        known.chain(described.unwrap_or_default()).collect()
+            .chain(self.keys.keys().copied())
+            .chain(described.unwrap_or_default())
+            .collect()
     }
 
     /// Returns the confirmations and traces of each account id, for a request in the jurisdiction
@@ -317,8 +322,11 @@ impl<'a> ConfirmationLookup<'a> {
             account.keep_around(&period);
         }
 
-        let spellings = names.iter().map(|name| one_spelling(name));
-        spellings.zip(found).collect()
+        names
+            .iter()
+            .map(|name| one_spelling(name))
+            .zip(found)
+            .collect()
     }
 
     /// Returns those of the accounts `with_records` whose only record in a jurisdiction is a phone

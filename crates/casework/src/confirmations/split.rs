@@ -43,10 +43,10 @@ impl Split {
             .collect();
 
         let confirmed_in = |id: RecordId| {
-            let record = traces
+            traces
                 .iter()
-                .find(|trace| trace.kind == TraceKind::Record(id));
-            record.map(|record| record.minute)
+                .find(|trace| trace.kind == TraceKind::Record(id))
+                .map(|record| record.minute)
         };
 
         let last_confirmed_before = |minute: Minute| {

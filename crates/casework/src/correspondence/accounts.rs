@@ -175,6 +175,7 @@ pub fn seal(view: &RequestView, people: &People) -> Result<String, Failure> {
     let recipient = &view.request.recipient.key;
     let info = info(view.id);
     let sealed = hpke::seal(&mut bailiwick_random::rng(), recipient, &info, &plaintext);
+
     let file = AccountsFile {
         format: format.to_owned(),
         request: view.id,
@@ -190,24 +191,24 @@ pub fn seal(view: &RequestView, people: &People) -> Result<String, Failure> {
 /// Returns a usage [`Failure`] if the file belongs to another request, or is encrypted to another
 /// key.
 pub fn open(file: &Path, request: RequestId, key: &DecapsulationKey) -> Result<People, Failure> {
-    let read: AccountsFile = files::parse(file, |text| serde_json::from_str(text))?;
+    let stored: AccountsFile = files::parse(file, |text| serde_json::from_str(text))?;
     let wrong = |why: &str| {
         let what = format!("cannot read the accounts in {}", file.display());
         let remedy =
             "ask intake for this request's accounts file; `bailiwick request accounts` writes it";
         Failure::usage(what, why, remedy)
     };
-    if ![FORMAT, FOUND_FORMAT].contains(&read.format.as_str()) {
+    if ![FORMAT, FOUND_FORMAT].contains(&stored.format.as_str()) {
         return Err(wrong("another version of bailiwick wrote the file"));
     }
-    if read.request != request {
+    if stored.request != request {
         return Err(wrong("the file belongs to another request"));
     }
 
-    let sealed = hex::decode(&read.sealed).for_file(file)?;
+    let sealed = hex::decode(&stored.sealed).for_file(file)?;
     let opened = hpke::open(key, &info(request), &sealed)
         .map_err(|_| wrong("the file is sealed to another recipient's key"))?;
-    if read.format == FOUND_FORMAT {
+    if stored.format == FOUND_FORMAT {
         return serde_json::from_slice(&opened).for_file(file);
     }
 

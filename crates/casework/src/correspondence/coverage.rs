@@ -87,8 +87,9 @@ impl Coverage {
         key: Option<&PseudonymKey>,
         jurisdictions: &[Jurisdiction],
     ) -> Result<Self, CallFailure> {
-        let found = Self::find_with_others(cluster, view, order, key, jurisdictions).await?;
-        Ok(found.0)
+        let (coverage, _) =
+            Self::find_with_others(cluster, view, order, key, jurisdictions).await?;
+        Ok(coverage)
     }
 
     /// Works like [`Self::find`], and also returns the other requests that may be for the same
@@ -183,8 +184,11 @@ impl Coverage {
                         .any(|kind| scope.kinds.contains(kind))
             };
 
-            let mut lines = request.scope.iter().filter(is_ordered);
-            lines.any(|line| is_narrower(line, scope, is_search))
+            request
+                .scope
+                .iter()
+                .filter(is_ordered)
+                .any(|line| is_narrower(line, scope, is_search))
         });
 
         let Some(key) = key else {
@@ -340,7 +344,6 @@ pub(crate) fn classify(view: &RequestView, other: &RequestView) -> OtherParts {
     let is_search = |view: &RequestView| view.request.purpose == Purpose::Search;
     let has_other_subjects =
         is_search(view) == is_search(other) && !subjects(other).is_subset(&subjects(view));
-
     let is_elsewhere = other.request.jurisdiction != view.request.jurisdiction;
     if !is_void && (is_elsewhere || has_other_subjects) {
         OtherParts::Ended

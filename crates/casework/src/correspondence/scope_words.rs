@@ -20,7 +20,7 @@ pub(crate) fn name_targets(targets: &[String], language: Language) -> String {
 }
 
 /// Names the jurisdiction in which no records were found.
-pub(crate) fn name_place(jurisdiction: Jurisdiction, language: Language) -> String {
+pub(crate) fn name_jurisdiction(jurisdiction: Jurisdiction, language: Language) -> String {
     let introduction = language.of(text::COVERS_ONLY_RECORDS_KEEP);
     format!("{introduction} {jurisdiction}.")
 }

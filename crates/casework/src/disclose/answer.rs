@@ -198,8 +198,12 @@ impl Answer {
             return lines;
         }
 
-        let targets = self.people.values().flat_map(Person::targets);
-        let mut kinds: BTreeSet<Category> = targets.map(|target| target.kind()).collect();
+        let mut kinds: BTreeSet<Category> = self
+            .people
+            .values()
+            .flat_map(Person::targets)
+            .map(|target| target.kind())
+            .collect();
         if kinds.is_empty() {
             kinds.extend(Category::ALL);
         }
@@ -224,6 +228,7 @@ impl Answer {
         if !self.is_found {
             return inquiry;
         }
+
         let mut targets = self.people.values().flat_map(Person::targets).peekable();
         let is_by_address =
             targets.peek().is_some() && targets.all(|target| target.kind() == Category::Ip);
@@ -297,7 +302,6 @@ impl Answer {
             .language
             .and_then(|code| code.parse().ok())
             .or(order.language);
-
         order.issued_at = note.issued_at.or(order.issued_at);
 
         // A vault can withhold the cover note. The request's salt therefore also says whether the
@@ -324,11 +328,10 @@ impl Answer {
 
         let mut subjects = subjects(view);
         let mut aliases = note.aliases;
-        if let (true, 1, Some(first)) = (
-            aliases.is_empty(),
-            view.request.subject_count(),
-            subjects.first(),
-        ) {
+        if aliases.is_empty()
+            && view.request.subject_count() == 1
+            && let Some(first) = subjects.first()
+        {
             aliases.extend(subjects.iter().skip(1).map(|alias| (*alias, *first)));
         }
 
@@ -667,12 +670,13 @@ impl Answer {
 
         let opened_by = bailiwick_client::now();
         self.thefts.mark(&mut records, opened_by);
+
         let logins = records
             .iter()
-            .filter(|record| record.kind == Category::Ip.as_str());
-
+            .filter(|record| record.kind == Category::Ip.as_str())
+            .count();
         let unreadable_records = kept.unreadable_records()?;
-        let lacks_logins = logins.count() + unreadable_records < self.logins;
+        let lacks_logins = logins + unreadable_records < self.logins;
         if !kept.is_from_package() && !self.addresses.is_empty() && lacks_logins {
             return Err(Failure::usage(
                 format!("cannot write the answer from {}", kept.file.display()),

@@ -74,7 +74,7 @@ impl CheckedAccount<'_> {
                 let next =
                     self.next_after(first_here.map_or(confirmed, |first| first.max(confirmed)));
                 if let Some(next) = next.filter(|next| next.minute < self.period.end) {
-                    self.state(&mut record.elsewhere, confirmed, next);
+                    self.note_next(&mut record.elsewhere, confirmed, next);
                 }
             }
 
@@ -101,8 +101,8 @@ impl CheckedAccount<'_> {
     /// it has not confirmed `number` here since.
     fn left_number_at(&self, number: &str, opened: &[(Minute, String)]) -> Option<Minute> {
         let is_number = |value: &str| {
-            let forms = Identifier::parse(value).map(|value| value.forms());
-            forms
+            Identifier::parse(value)
+                .map(|value| value.forms())
                 .into_iter()
                 .flatten()
                 .any(|form| Some(form) == Identifier::parse(number))
@@ -142,7 +142,7 @@ impl CheckedAccount<'_> {
 
     /// Notes the next confirmation elsewhere, and whether only one from after the order would rule
     /// the account out.
-    fn state(&self, facts: &mut Elsewhere, confirmed: Minute, next: &Confirmation) {
+    fn note_next(&self, facts: &mut Elsewhere, confirmed: Minute, next: &Confirmation) {
         facts.confirmed_again = Some(next.minute.to_string());
         facts.confirmed_again_suspect = next.is_suspect;
         facts.confirmed_again_late = self.has_left_late(confirmed, next);
@@ -151,9 +151,13 @@ impl CheckedAccount<'_> {
     /// Returns whether only a confirmation from after the order, `next` or a later one, would rule
     /// the account out.
     fn has_left_late(&self, confirmed: Minute, next: &Confirmation) -> bool {
-        let mut elsewhere = self.confirmations.elsewhere.iter();
         let replacement = self.confirmations.replacement(confirmed, self.period.start);
-        replacement.is_none() && elsewhere.any(|other| other.is_late && next.minute <= other.minute)
+        replacement.is_none()
+            && self
+                .confirmations
+                .elsewhere
+                .iter()
+                .any(|other| other.is_late && next.minute <= other.minute)
     }
 
     /// Limits a number's span to the time that no ending under another pseudonym can have cut, and
@@ -196,7 +200,7 @@ impl CheckedAccount<'_> {
         let next = self.next_after(confirmed);
         let Some(span) = &mut record.in_force else {
             if let Some(next) = next {
-                self.state(&mut record.elsewhere, confirmed, next);
+                self.note_next(&mut record.elsewhere, confirmed, next);
             }
             return;
         };
@@ -230,7 +234,7 @@ impl CheckedAccount<'_> {
             .and_then(minute);
 
         if let Some(next) = next.filter(|next| end.is_none_or(|end| next.minute < end)) {
-            self.state(&mut record.elsewhere, confirmed, next);
+            self.note_next(&mut record.elsewhere, confirmed, next);
             let despite_doubt = record.doubt.as_ref().and_then(|end| end.ended_by.clone());
             record.elsewhere.at_most_until = span.until.take().or(despite_doubt);
             span.at_least_until = Some(confirmed.to_string());
@@ -256,7 +260,10 @@ fn doubtful_end(ending: &StrayEnding, ended_by: Option<String>) -> DoubtfulEnd {
 
 /// Returns the minute of a phone record, or `None` for an IP record.
 fn confirmed_in(record: &DisclosedRecord) -> Option<Minute> {
-    minute(&record.at).filter(|_| record.kind == Category::Phone.as_str())
+    if record.kind != Category::Phone.as_str() {
+        return None;
+    }
+    minute(&record.at)
 }
 
 pub(super) fn minute(text: &str) -> Option<Minute> {

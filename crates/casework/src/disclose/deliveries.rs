@@ -35,8 +35,11 @@ pub fn note(folder: &Path, request: RequestId, jurisdiction: Jurisdiction) -> Re
 
 /// Lists the paths in a folder. Yields nothing if the folder cannot be read.
 pub(super) fn paths(folder: &Path) -> impl Iterator<Item = PathBuf> {
-    let entries = std::fs::read_dir(folder).into_iter().flatten().flatten();
-    entries.map(|entry| entry.path())
+    std::fs::read_dir(folder)
+        .into_iter()
+        .flatten()
+        .flatten()
+        .map(|entry| entry.path())
 }
 
 /// Returns the deliveries that have both a marker file and a complete package.

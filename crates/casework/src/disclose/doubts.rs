@@ -24,12 +24,16 @@ pub fn add_doubts(
 ) {
     let mut latest_first = endings.to_vec();
     latest_first.sort_by_key(|ending| Reverse(ending.minute));
+
     for ending in &latest_first {
         let name = unnamed(&ending.subject);
         let doubt = DoubtfulEnd::from(ending);
-        let mut lines = scope.iter().filter(|line| line.subject == ending.subject);
         let concerns_logins = is_found_by_number(&name)
-            && lines.any(|line| ending.minute < line.to && line.categories == [Category::Ip]);
+            && scope
+                .iter()
+                .filter(|line| line.subject == ending.subject)
+                .any(|line| ending.minute < line.to && line.categories == [Category::Ip]);
+
         for record in records.iter_mut().filter(|record| record.account == name) {
             let is_concerned = record.in_force.as_ref().map_or(concerns_logins, |span| {
                 span.at_least_until.as_ref() == Some(&doubt.doubtful_end)

@@ -147,9 +147,10 @@ impl AuthorityCertificate {
     }
 
     fn from_der(der: &[u8], now: Option<Timestamp>) -> Result<Self, CertificateError> {
-        let (_, read) = X509Certificate::from_der(der).map_err(|_| CertificateError::Malformed)?;
+        let (_, certificate) =
+            X509Certificate::from_der(der).map_err(|_| CertificateError::Malformed)?;
         let instant = |seconds: i64| Timestamp::from_seconds(seconds.try_into().unwrap_or(0));
-        let validity = read.validity();
+        let validity = certificate.validity();
         let from = instant(validity.not_before.timestamp());
         let until = instant(validity.not_after.timestamp());
         if now.is_some_and(|now| now < from) {
@@ -159,20 +160,23 @@ impl AuthorityCertificate {
             return Err(CertificateError::Expired(until));
         }
 
-        let key = PublicKey::from_der(read.public_key().raw).ok_or(CertificateError::Key)?;
-        let usage = read.key_usage().map_err(|_| CertificateError::Malformed)?;
+        let key = PublicKey::from_der(certificate.public_key().raw).ok_or(CertificateError::Key)?;
+        let usage = certificate
+            .key_usage()
+            .map_err(|_| CertificateError::Malformed)?;
         if usage.is_some_and(|usage| !key.may_be_used(usage.value)) {
             return Err(CertificateError::Usage);
         }
 
-        let serial = TaggedDerValue::from_tag_and_bytes(TAG_INTEGER, read.raw_serial().to_vec());
+        let serial =
+            TaggedDerValue::from_tag_and_bytes(TAG_INTEGER, certificate.raw_serial().to_vec());
         let identifier = sequence(|identifier| {
-            identifier.next().write_der(read.issuer().as_raw());
+            identifier.next().write_der(certificate.issuer().as_raw());
             identifier.next().write_tagged_der(&serial);
         });
 
         Ok(Self {
-            subject: read.subject().to_string(),
+            subject: certificate.subject().to_string(),
             fingerprint: sha256(der),
             der: der.to_vec(),
             identifier,
@@ -327,12 +331,12 @@ impl PublicKey {
         if let Ok(key) = PublicEncryptingKey::from_der(info) {
             return Some(Self::Rsa(key));
         }
-        let is_of = |&curve: &&'static agreement::Algorithm| {
+        let is_on_curve = |&curve: &&'static agreement::Algorithm| {
             ParsedPublicKey::try_from(UnparsedPublicKey::new(curve, info)).is_ok()
         };
         let curve = [&ECDH_P256, &ECDH_P384, &ECDH_P521]
             .into_iter()
-            .find(is_of)?;
+            .find(is_on_curve)?;
         Some(Self::Ec(curve, info.to_vec()))
     }
 

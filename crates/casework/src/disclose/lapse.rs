@@ -18,11 +18,13 @@ const RECORDS_PER_SECOND: u32 = 1000;
 /// them, and not at all if the request has ended.
 pub fn patience(view: &RequestView, seconds: u64) -> Duration {
     let fetching = u64::from(view.selection.count / RECORDS_PER_SECOND);
-    Duration::from_secs(match view.state.is_end() {
-        true => 0,
-        false if has_lapsed(view) => seconds.min(LATE_SECONDS) + fetching,
-        false => seconds.saturating_add(fetching),
-    })
+    if view.state.is_end() {
+        Duration::ZERO
+    } else if has_lapsed(view) {
+        Duration::from_secs(seconds.min(LATE_SECONDS) + fetching)
+    } else {
+        Duration::from_secs(seconds.saturating_add(fetching))
+    }
 }
 
 /// Returns whether the request has expired by the local clock. The state does not show this,

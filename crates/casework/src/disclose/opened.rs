@@ -69,13 +69,13 @@ impl DisclosedRecord {
             None => Vec::from_iter(span.map(ToString::to_string)),
         };
         parts.extend(self.doubt.iter().map(|end| end.mark(Language::English)));
+
         if self.elsewhere.not_asked_elsewhere {
             parts.push("another jurisdiction could not be asked".to_owned());
         }
         if self.elsewhere.may_start_earlier {
             parts.push("may have begun earlier".to_owned());
         }
-
         if self.elsewhere.period_not_checked {
             parts.push("not all reports about the account could be checked".to_owned());
         }

@@ -87,10 +87,15 @@ impl Searched {
             |person: &FoundPerson| chosen.iter().any(|digits| person.has_digits(digits));
         let has_chosen = self.people.iter().any(is_chosen);
         let is_open = self.needs_choice();
-        let mut others = self.rivals.iter().chain(&self.comparison.people);
-        if is_open && !has_chosen && !others.any(is_chosen) {
+        let has_chosen_other = self
+            .rivals
+            .iter()
+            .chain(&self.comparison.people)
+            .any(is_chosen);
+        if is_open && !has_chosen && !has_chosen_other {
             return Err(FoundError::Choice(Box::new(self)));
         }
+
         Ok(self
             .people
             .into_iter()

@@ -58,12 +58,14 @@ impl SearchTotals {
             }
 
             for person in people {
-                late_ends.extend(person.late_end.map(|end| LateEnd {
-                    target: target.clone(),
-                    subject: person.subject,
-                    end,
-                    issued_at: order.issued_at,
-                }));
+                if let Some(end) = person.late_end {
+                    late_ends.push(LateEnd {
+                        target: target.clone(),
+                        subject: person.subject,
+                        end,
+                        issued_at: order.issued_at,
+                    });
+                }
             }
         }
 

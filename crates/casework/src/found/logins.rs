@@ -106,8 +106,11 @@ impl FoundPerson {
 
     /// Returns the best fit of the person's logins. A file of an earlier release lists no logins.
     fn fit(&self, used: &Connection) -> Fit {
-        let fits = self.logins.iter().map(|login| login.fit(used));
-        fits.min().unwrap_or(Fit::Possible)
+        self.logins
+            .iter()
+            .map(|login| login.fit(used))
+            .min()
+            .unwrap_or(Fit::Possible)
     }
 
     /// Returns the best fit of either the doubtful logins or the others, if it is a match.
@@ -214,8 +217,11 @@ impl Searched {
     }
 
     fn subjects(&self, is_wanted: impl Fn(&FoundPerson) -> bool) -> BTreeSet<SubjectPseudonym> {
-        let people = self.people.iter().filter(|person| is_wanted(person));
-        people.map(|person| person.subject).collect()
+        self.people
+            .iter()
+            .filter(|person| is_wanted(person))
+            .map(|person| person.subject)
+            .collect()
     }
 
     /// Keeps only the people whom the order can mean by `address`, and notes their rivals.

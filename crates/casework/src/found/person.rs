@@ -159,6 +159,7 @@ fn encode_proofs(records: &[&FoundRecord]) -> Vec<String> {
     let mut recent: Vec<usize> = (0..records.len()).rev().collect();
     recent.sort_by_key(|index| Reverse(records[*index].manifest.edge_time));
     recent.truncate(RECENT_PROOFS);
+
     let mut periods = BTreeSet::new();
     records
         .iter()

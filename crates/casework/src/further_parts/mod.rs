@@ -198,6 +198,7 @@ pub fn count_once<'a>(
         if is_own_hold {
             return Ok(());
         }
+
         let patience = match entered.ticket().map(|ticket| ticket.priority) {
             Some(TicketPriority::Emergency) => EMERGENCY_PATIENCE,
             _ => PATIENCE,

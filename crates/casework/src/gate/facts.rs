@@ -247,8 +247,12 @@ impl Facts {
                         && !(part.is_search && has_accounts(&self.targets))
                 })
         };
-        let mut left_out = self.notes.as_ref()?.left_out.iter().copied();
-        left_out.find(|jurisdiction| !has_part(jurisdiction))
+        self.notes
+            .as_ref()?
+            .left_out
+            .iter()
+            .copied()
+            .find(|jurisdiction| !has_part(jurisdiction))
     }
 
     /// Returns a request that a rights panel has refused, unless the same panel has since passed it
@@ -317,8 +321,12 @@ impl Facts {
         if self.outdated.contains(&view.id) {
             return Err(Obstacle::Retracted);
         }
+
         let notes = self.notes()?;
-        notes.contradiction.map_or(Ok(()), Err)?;
+        if let Some(obstacle) = notes.contradiction {
+            return Err(obstacle);
+        }
+
         Standing::new(parts, notes.missing.clone(), notes.has_unread_mail).check_denial(Some(own))
     }
 

@@ -100,13 +100,14 @@ impl PlainBody<'_> {
                 has_hold,
                 needs_search,
             } => {
-                let paragraphs = [
-                    Some(text::INTERIM_WAIT),
-                    has_hold.then_some(text::INTERIM_PRESERVED),
-                    needs_search.then_some(text::INTERIM_OTHERS),
-                    Some(text::INTERIM_NEXT),
-                ];
-                let body = paragraphs.into_iter().flatten().map(say).collect();
+                let mut body = vec![say(text::INTERIM_WAIT)];
+                if has_hold {
+                    body.push(say(text::INTERIM_PRESERVED));
+                }
+                if needs_search {
+                    body.push(say(text::INTERIM_OTHERS));
+                }
+                body.push(say(text::INTERIM_NEXT));
                 (text::INTERIM_SUBJECT, body)
             }
             Self::Confirmation {
@@ -154,8 +155,8 @@ impl PlainHeading<'_> {
         let theirs = self
             .reference
             .map(|number| labelled(text::YOUR_REFERENCE, number));
-
         let ours = labelled(text::OUR_CASE, self.case);
+
         let letter = PlainLetter {
             sender: self.sender,
             addressee: self.addressee,

@@ -113,17 +113,18 @@ pub enum Listing {
 /// Lists the holds of several jurisdictions, each converted with `convert`.
 pub async fn list(
     cluster: &Cluster,
-    codes: &[Jurisdiction],
+    jurisdictions: &[Jurisdiction],
     listing: Listing,
     convert: impl Fn(&HoldView) -> HoldCase,
 ) -> HoldCases {
-    let reads: Vec<_> = codes
+    let reads: Vec<_> = jurisdictions
         .iter()
         .map(|jurisdiction| list_in(cluster, *jurisdiction, listing))
         .collect();
     let read = join_all(reads).await;
+
     let mut cases = HoldCases::default();
-    for (jurisdiction, holds) in codes.iter().zip(read) {
+    for (jurisdiction, holds) in jurisdictions.iter().zip(read) {
         match holds {
             Ok(holds) => cases.holds.extend(holds.iter().map(&convert)),
             Err(_) => cases.missing.push(*jurisdiction),

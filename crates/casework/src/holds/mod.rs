@@ -228,7 +228,7 @@ pub fn statement(view: &HoldView, action: HoldAction, days: Option<u32>) -> Hold
 /// Otherwise the user would assume that the records there are protected, while they can still be
 /// deleted.
 pub fn placed(wanted: usize, missed: Vec<(Jurisdiction, Failure)>) -> Result<(), Failure> {
-    let codes: Vec<Jurisdiction> = missed
+    let jurisdictions: Vec<Jurisdiction> = missed
         .iter()
         .map(|(jurisdiction, _)| *jurisdiction)
         .collect();
@@ -243,7 +243,7 @@ pub fn placed(wanted: usize, missed: Vec<(Jurisdiction, Failure)>) -> Result<(),
         Some(_) => Err(Failure::refused(
             format!(
                 "no hold was placed in {}: the subject's records there can be deleted",
-                custody::list(&codes)
+                custody::list(&jurisdictions)
             ),
             why.join("; "),
             "run it again with --jurisdiction for each of them",

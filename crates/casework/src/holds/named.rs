@@ -73,11 +73,13 @@ fn matching_holds<'a>(name: &str, holds: &'a [HoldView]) -> Vec<&'a HoldView> {
     let is_beginning = beginning.len() >= ID_BEGINNING;
     let is_open = |view: &HoldView| view.phase == PreservationPhase::Received || view.phase.holds();
     let is_replaced = |view: &HoldView| {
-        let mut others = holds.iter().filter(|other| has_reference(other, name));
         !is_open(view)
-            && others.any(|other| {
-                is_open(other) && has_same_authority_and_subjects(&view.order, &other.order)
-            })
+            && holds
+                .iter()
+                .filter(|other| has_reference(other, name))
+                .any(|other| {
+                    is_open(other) && has_same_authority_and_subjects(&view.order, &other.order)
+                })
     };
 
     holds

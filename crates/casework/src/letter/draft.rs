@@ -72,7 +72,7 @@ impl<'a> Draft<'a> {
     }
 
     /// Returns the sentences that say where and for which time a denial's request has looked.
-    fn place(&self, view: &RequestView) -> Vec<String> {
+    fn where_looked(&self, view: &RequestView) -> Vec<String> {
         if !self.denies_records() {
             return Vec::new();
         }
@@ -84,7 +84,10 @@ impl<'a> Draft<'a> {
         let has_stated_period =
             scope.is_some_and(|scope| scope.is_current || scope.extent == Extent::Stated);
 
-        let mut sentences = vec![scope_words::name_place(request.jurisdiction, language)];
+        let mut sentences = vec![scope_words::name_jurisdiction(
+            request.jurisdiction,
+            language,
+        )];
         if self.coverage.is_narrowed || !has_stated_period {
             // The window of a search for a phone number is a time of storage, and not of use.
             let line = request
@@ -168,7 +171,7 @@ impl<'a> Draft<'a> {
     }
 
     /// Returns what the request has found.
-    fn cleared(&self) -> Clearance<'a> {
+    fn clearance(&self) -> Clearance<'a> {
         let nobody_found = self
             .view
             .and_then(|view| Reply::nobody_found(view, self.language));
@@ -185,15 +188,17 @@ impl<'a> Draft<'a> {
             } else {
                 &[]
             },
-            place: looked.map(|view| self.place(view)).unwrap_or_default(),
+            where_looked: looked
+                .map(|view| self.where_looked(view))
+                .unwrap_or_default(),
             reservations: self.reservations(),
         }
     }
 
     /// Returns the writer. It knows nothing about the records unless the order `is_cleared`.
     fn writer(self, is_cleared: bool) -> Writer<'a> {
-        let cleared = if is_cleared {
-            self.cleared()
+        let clearance = if is_cleared {
+            self.clearance()
         } else {
             Clearance::default()
         };
@@ -212,8 +217,8 @@ impl<'a> Draft<'a> {
                 was_answered: was_answered(view),
             }),
             is_part: self.view.is_some_and(was_answered)
-                || coverage.is_part(cleared.denies_records),
-            cleared,
+                || coverage.is_part(clearance.denies_records),
+            clearance,
             targets: &coverage.targets,
             has_other_targets: coverage.has_other_targets,
             has_unchecked_places: coverage.has_unchecked_places,

@@ -58,7 +58,7 @@ pub(super) struct Clearance<'a> {
     /// The records that a search which found nothing could not look at.
     pub(super) gaps: &'a [SearchGap],
     /// The sentences that name the jurisdiction and the period.
-    pub(super) place: Vec<String>,
+    pub(super) where_looked: Vec<String>,
     pub(super) reservations: Vec<String>,
 }
 
@@ -70,7 +70,7 @@ pub(super) struct Writer<'a> {
     pub(super) policies: &'a [&'a Policy],
     pub(super) blind: Option<Blind<'a>>,
     /// The default says nothing about the records.
-    pub(super) cleared: Clearance<'a>,
+    pub(super) clearance: Clearance<'a>,
     /// Whether the reply must not speak of the whole order.
     pub(super) is_part: bool,
     /// This field and the next three are those of the request's `Coverage`.
@@ -84,7 +84,7 @@ impl Writer<'_> {
     /// Returns the sentences that say what the reply is about. Those of a refusal depend neither on
     /// the records nor on the jurisdiction.
     fn scope_sentences(&self) -> Vec<String> {
-        let denies_records = self.cleared.denies_records;
+        let denies_records = self.clearance.denies_records;
 
         // If the request was answered, only the clerk knows which of its targets the reply is
         // about.
@@ -94,23 +94,18 @@ impl Writer<'_> {
 
         let language = self.language;
         let mut sentences = vec![scope_words::name_targets(self.targets, language)];
-        sentences.extend_from_slice(&self.cleared.place);
+        sentences.extend_from_slice(&self.clearance.where_looked);
 
         let is_refusal = !denies_records && self.reply.questions.is_empty();
-        let remarks = [
-            (is_refusal, scope_words::NO_INFERENCE),
-            (
-                self.is_part && !self.is_only_reply,
-                scope_words::SAME_TARGETS,
-            ),
-            (self.has_other_targets, scope_words::OTHER_TARGETS),
-        ];
-        sentences.extend(
-            remarks
-                .into_iter()
-                .filter(|(applies, _)| *applies)
-                .map(|(_, texts)| language.of(texts).to_owned()),
-        );
+        if is_refusal {
+            sentences.push(language.of(scope_words::NO_INFERENCE).to_owned());
+        }
+        if self.is_part && !self.is_only_reply {
+            sentences.push(language.of(scope_words::SAME_TARGETS).to_owned());
+        }
+        if self.has_other_targets {
+            sentences.push(language.of(scope_words::OTHER_TARGETS).to_owned());
+        }
 
         sentences
     }
@@ -140,7 +135,7 @@ impl Writer<'_> {
                 .and_then(Certificate::of),
             // Citing the law of the custody jurisdiction would reveal where the records are.
             custody: None,
-            searched_at: self.cleared.searched_at,
+            searched_at: self.clearance.searched_at,
             rules: rules.collect(),
             limits: applied
                 .as_ref()
@@ -168,14 +163,14 @@ impl Writer<'_> {
         let mut scope = self.scope_sentences();
         scope.extend_from_slice(sentences);
 
-        let cleared = self.cleared;
-        scope.extend(cleared.reservations);
-        let found_nothing = cleared.has_no_data || cleared.found_nobody;
-        let letter = if !cleared.gaps.is_empty() {
-            Letter::NotSearched(cleared.gaps.to_vec())
-        } else if found_nothing && cleared.denies_records && cleared.may_be_lost {
+        let clearance = self.clearance;
+        scope.extend(clearance.reservations);
+        let found_nothing = clearance.has_no_data || clearance.found_nobody;
+        let letter = if !clearance.gaps.is_empty() {
+            Letter::NotSearched(clearance.gaps.to_vec())
+        } else if found_nothing && clearance.denies_records && clearance.may_be_lost {
             Letter::PossiblyLost
-        } else if cleared.found_nobody && !self.is_part {
+        } else if clearance.found_nobody && !self.is_part {
             Letter::NobodyFound
         } else {
             self.reply.letter(found_nothing, self.is_part)
@@ -241,9 +236,9 @@ impl Writer<'_> {
             _ => None,
         };
 
-        if !self.cleared.gaps.is_empty() {
+        if !self.clearance.gaps.is_empty() {
             self.reply.code = RefusalCode::InsufficientInformation;
-            explanation.push(unsearched::paragraphs(self.cleared.gaps, language).join("\n"));
+            explanation.push(unsearched::paragraphs(self.clearance.gaps, language).join("\n"));
         }
 
         let grounds = self.grounds();
@@ -251,7 +246,7 @@ impl Writer<'_> {
             explanation.push(grounds.about_part(language));
         }
         explanation.extend(self.scope_sentences());
-        explanation.extend_from_slice(&self.cleared.reservations);
+        explanation.extend_from_slice(&self.clearance.reservations);
 
         let form = Impossibility {
             certificate: form.certificate,

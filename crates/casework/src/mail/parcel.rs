@@ -146,6 +146,7 @@ fn encrypt(file: &[u8], passphrase: &str) -> Result<Vec<u8>, Unspecified> {
     let algorithm = pbkdf2::PBKDF2_HMAC_SHA1;
     let secret = passphrase.as_bytes();
     pbkdf2::derive(algorithm, ITERATIONS, &salt, secret, keys.as_mut_slice());
+
     // The format's counter is little-endian, unlike that of the library's CTR mode.
     let mut stream: Vec<u8> = (1_u128..)
         .take(file.len().div_ceil(16))
@@ -153,6 +154,7 @@ fn encrypt(file: &[u8], passphrase: &str) -> Result<Vec<u8>, Unspecified> {
         .collect();
     EncryptingKey::ecb(UnboundCipherKey::new(&AES_256, &keys[..32])?)?.encrypt(&mut stream)?;
     let encrypted: Vec<u8> = file.iter().zip(stream).map(|(a, b)| a ^ b).collect();
+
     let key = hmac::Key::new(hmac::HMAC_SHA1_FOR_LEGACY_USE_ONLY, &keys[32..64]);
     let tag = hmac::sign(&key, &encrypted);
     Ok([&salt[..], &keys[64..], &encrypted, &tag.as_ref()[..10]].concat())

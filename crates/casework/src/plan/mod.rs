@@ -150,8 +150,11 @@ pub enum Warning {
 impl Plan {
     /// Returns the jurisdictions of the steps whose action is `action`.
     pub fn places(&self, action: Action) -> Vec<Jurisdiction> {
-        let steps = self.steps.iter().filter(|step| step.action == action);
-        steps.map(|step| step.jurisdiction).collect()
+        self.steps
+            .iter()
+            .filter(|step| step.action == action)
+            .map(|step| step.jurisdiction)
+            .collect()
     }
 }
 
@@ -206,9 +209,12 @@ impl Planner<'_> {
         jurisdiction: Jurisdiction,
         list: fn(&SearchFinding) -> &Vec<String>,
     ) -> Vec<String> {
-        let listed = self.lookups.searches.get(&jurisdiction).map(list);
         // A search names a number in its canonical form, however the authority wrote it.
-        let listed: Vec<_> = listed
+        let listed: Vec<_> = self
+            .lookups
+            .searches
+            .get(&jurisdiction)
+            .map(list)
             .into_iter()
             .flatten()
             .map(|name| number_or_address(name))
@@ -356,8 +362,11 @@ impl Planner<'_> {
             }
         }
 
-        let lead = self.lead().filter(|lead| !jurisdictions.contains(lead));
-        warnings.extend(lead.map(Warning::NoLead));
+        if let Some(lead) = self.lead()
+            && !jurisdictions.contains(&lead)
+        {
+            warnings.push(Warning::NoLead(lead));
+        }
         warnings
     }
 

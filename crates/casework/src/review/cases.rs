@@ -22,14 +22,14 @@ pub use crate::display_name::unaccented;
 const PAGE: u32 = 50;
 
 /// A request's position in the list.
-type Place = (Timestamp, RequestId);
+type Position = (Timestamp, RequestId);
 
 /// A search whose parameters have been checked.
 #[derive(Debug)]
 pub struct Search {
     words: Vec<String>,
     states: Vec<RequestState>,
-    from: Option<Place>,
+    from: Option<Position>,
     newer: bool,
     limit: u32,
 }
@@ -61,8 +61,8 @@ impl Search {
 
         let from = match (&asked.after, &asked.before) {
             (None, None) => None,
-            (Some(after), None) => Some(parse_place("after", after)?),
-            (None, Some(before)) => Some(parse_place("before", before)?),
+            (Some(after), None) => Some(parse_position("after", after)?),
+            (None, Some(before)) => Some(parse_position("before", before)?),
             (Some(_), Some(_)) => {
                 let reason = "give only one of them";
                 return Err(Problem::input("after, before", "malformed", reason));
@@ -192,12 +192,13 @@ impl Search {
         } else {
             (passed, beyond)
         };
+
         list.offset = earlier;
         if earlier > 0 {
-            list.previous = page.first().map(place_text);
+            list.previous = page.first().map(position_text);
         }
         if later > 0 {
-            list.next = page.last().map(place_text);
+            list.next = page.last().map(position_text);
         }
         list.requests = page.iter().map(views::unsignable).collect();
 
@@ -205,17 +206,17 @@ impl Search {
     }
 }
 
-fn place_text(view: &RequestView) -> String {
+fn position_text(view: &RequestView) -> String {
     format!("{}-{}", view.logged_at.0, view.id)
 }
 
-fn parse_place(field: &str, text: &str) -> Result<Place, Problem> {
-    let place = || -> Option<Place> {
+fn parse_position(field: &str, text: &str) -> Result<Position, Problem> {
+    let parse = || -> Option<Position> {
         let (time, id) = text.split_once('-')?;
         Some((Timestamp(time.parse().ok()?), id.parse().ok()?))
     };
     let reason = "expected the value of `next` or `previous` from another page";
-    place().ok_or_else(|| Problem::input(field, "malformed", reason))
+    parse().ok_or_else(|| Problem::input(field, "malformed", reason))
 }
 
 #[cfg(test)]

@@ -64,17 +64,21 @@ impl Doubts {
             let mark = end.mark(Language::English);
             format!("an account may have given up its phone number: {mark}")
         };
-        let unknown = self.unknown.then(|| "could not be checked".to_owned());
-        let replaced = self.has_replaced_number.then(|| {
-            "a number is left out, because intake says that its account confirmed one in another jurisdiction before the period".to_owned()
-        });
-        let texts = self
-            .ends
-            .iter()
-            .map(describe)
-            .chain(replaced)
-            .chain(unknown);
-        texts.map(|text| ("doubtful end", text)).collect()
+
+        let mut texts: Vec<String> = self.ends.iter().map(describe).collect();
+        if self.has_replaced_number {
+            let text = "a number is left out, because intake says that its account confirmed one \
+                        in another jurisdiction before the period";
+            texts.push(text.to_owned());
+        }
+        if self.unknown {
+            texts.push("could not be checked".to_owned());
+        }
+
+        texts
+            .into_iter()
+            .map(|text| ("doubtful end", text))
+            .collect()
     }
 }
 

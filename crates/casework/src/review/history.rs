@@ -86,7 +86,7 @@ fn events_from_leaves(
 
 fn event(view: &RequestView, leaf: &OpenedLeaf, signers: &Signers) -> Option<CaseEvent> {
     let at = leaf.logged_at;
-    let of_seat = |what: &str, by: Option<Name>, role: Role, slot: Slot| {
+    let seat_event = |what: &str, by: Option<Name>, role: Role, slot: Slot| {
         let mut event = CaseEvent::new(at, what, by);
         event.role = Some(role);
         event.slot = Some(slot);
@@ -100,7 +100,7 @@ fn event(view: &RequestView, leaf: &OpenedLeaf, signers: &Signers) -> Option<Cas
 
     Some(match &leaf.content {
         LeafContent::Assessment(said) => {
-            let mut event = of_seat("assessed", None, said.role, said.slot);
+            let mut event = seat_event("assessed", None, said.role, said.slot);
             event.rule = RuleId::behind(said.disposition).map(|rule| rule.to_string());
             with_outcome(event, said.disposition.as_str())
         }
@@ -115,7 +115,7 @@ fn event(view: &RequestView, leaf: &OpenedLeaf, signers: &Signers) -> Option<Cas
         }
         LeafContent::Decision(approval) => {
             let said = &approval.statement;
-            let event = of_seat(
+            let event = seat_event(
                 "decided",
                 signers.name(&approval.reviewer),
                 said.role,
@@ -130,11 +130,11 @@ fn event(view: &RequestView, leaf: &OpenedLeaf, signers: &Signers) -> Option<Cas
             } else {
                 "confirmed"
             };
-            of_seat(what, signers.name(&look.reviewer), said.role, said.slot)
+            seat_event(what, signers.name(&look.reviewer), said.role, said.slot)
         }
-        LeafContent::Release(intent) => of_seat("released", None, intent.role, intent.slot),
+        LeafContent::Release(intent) => seat_event("released", None, intent.role, intent.slot),
         LeafContent::MemberRefusal(refusal) => {
-            let mut event = of_seat("not-released", None, refusal.role, refusal.slot);
+            let mut event = seat_event("not-released", None, refusal.role, refusal.slot);
             event.note = Some(refusal.reason.clone());
             event
         }

@@ -70,6 +70,7 @@ pub(super) async fn choose(
     if words.is_empty() || jurisdictions.len() < 2 {
         return (jurisdictions.to_vec(), Vec::new());
     }
+
     let mut listing = Vec::new();
     for jurisdiction in jurisdictions {
         listing.push(list_matches(cluster, *jurisdiction, &words));

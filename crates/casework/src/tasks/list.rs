@@ -161,8 +161,12 @@ impl CaseTasks {
     pub fn set_tasks(&mut self, standing: &CaseStanding, now: Timestamp) {
         self.tasks = case_tasks(standing, now);
         self.due = standing.deadline(now).map(|(_, due)| due.into());
-        let urgencies = self.tasks.iter().map(|task| task.urgency);
-        self.urgency = urgencies.min().unwrap_or(Urgency::Routine);
+        self.urgency = self
+            .tasks
+            .iter()
+            .map(|task| task.urgency)
+            .min()
+            .unwrap_or(Urgency::Routine);
     }
 
     /// Returns the next task of `actor`.

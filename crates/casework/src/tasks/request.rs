@@ -174,6 +174,7 @@ pub fn request_tasks(request: &RequestStanding, now: Timestamp) -> Vec<CaseTask>
     if request.is_wrongly_entered && !request.state.is_end() {
         return vec![request.task(Duty::EnterAgain, None)];
     }
+
     let after_review = request.duty_after_review(now);
     let mut tasks = Vec::from_iter(after_review.map(|duty| request.task(duty, None)));
     for step in &request.steps {
@@ -183,6 +184,7 @@ pub fn request_tasks(request: &RequestStanding, now: Timestamp) -> Vec<CaseTask>
             tasks.push(task);
         }
     }
+
     tasks.sort_by_key(|task| task.duty.precedence());
     tasks
 }

@@ -47,9 +47,12 @@ impl Kept<'_> {
 
     /// Returns the number of the request's records that could not be read.
     pub(super) fn unreadable_records(&self) -> Result<usize, Failure> {
-        let marks = self.parse::<Mark>()?;
-        let counts = marks.iter().map(|mark| mark.unreadable_records);
-        Ok(counts.max().unwrap_or(0))
+        let count = self
+            .parse::<Mark>()?
+            .iter()
+            .map(|mark| mark.unreadable_records)
+            .max();
+        Ok(count.unwrap_or(0))
     }
 
     /// Returns whether this is a package's `records.json`, which is an array. The file of `disclose

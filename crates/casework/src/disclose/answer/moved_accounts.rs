@@ -65,13 +65,15 @@ impl Answer {
 
         self.renew_traces(profile, cluster, view, &outdated, &mut results)
             .await;
+
         let ordered = self.cover.ordered.map(|period| (period.from, period.to));
-        let for_numbers = view
+        let start = view
             .request
             .scope
             .iter()
-            .filter(|line| line.categories.contains(&Category::Phone));
-        let start = for_numbers.map(|line| line.from).min();
+            .filter(|line| line.categories.contains(&Category::Phone))
+            .map(|line| line.from)
+            .min();
 
         for name in &concerned {
             let mut confirmations = results.remove(name).unwrap_or_default();
@@ -202,8 +204,11 @@ impl Answer {
         let mut accounts = Vec::new();
         for name in names {
             let mut pseudonyms = results.entry(name.clone()).or_default().pseudonyms.clone();
-            let requested = subjects(view).into_iter();
-            pseudonyms.extend(requested.filter(|subject| self.account(&unnamed(subject)) == *name));
+            pseudonyms.extend(
+                subjects(view)
+                    .into_iter()
+                    .filter(|subject| self.account(&unnamed(subject)) == *name),
+            );
             accounts.push(pseudonyms);
         }
 
@@ -228,8 +233,8 @@ impl Answer {
     }
 
     fn has_id(&self, name: &str) -> bool {
-        let person = self.person(name);
-        person.is_some_and(|(_, person)| person.account.is_some())
+        self.person(name)
+            .is_some_and(|(_, person)| person.account.is_some())
     }
 
     /// Returns the order's phone numbers that led to the subject whose name or account is `called`.
@@ -299,8 +304,9 @@ impl Answer {
     ) -> Result<(), Failure> {
         let logins = records
             .iter()
-            .filter(|record| record.kind == Category::Ip.as_str());
-        let lacks_logins = logins.count() < self.logins;
+            .filter(|record| record.kind == Category::Ip.as_str())
+            .count();
+        let lacks_logins = logins < self.logins;
         let may_be_left_out = |lookup: &Lookup| {
             (lookup.kind == Category::Phone || lacks_logins)
                 && records

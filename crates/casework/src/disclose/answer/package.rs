@@ -65,6 +65,7 @@ impl Package<'_> {
     pub fn write(&self, folder: &Path) -> Result<(), Failure> {
         create_private_folder(folder).for_file(folder)?;
         sync_parent(folder).for_file(folder)?;
+
         let mut written = Vec::new();
         for file in &self.files {
             match self.write_file(folder, file) {
