@@ -46,7 +46,7 @@ pub fn evaluate_case(
         .follower
         .facts()
         .request(id)
-        .and_then(|history| history.logged().zip(Some(history)))
+        .and_then(|history| Some((history.logged()?, history)))
         .ok_or(PolicyRefusal::OtherRequest)?;
     let selection = history.selection(case.selection());
 
@@ -153,8 +153,7 @@ impl Judgement {
         Self { notice, ..self }
     }
 
-    /// Of the two jurisdictions' policies, the one with the stricter result applies, because one
-    /// state's law cannot allow what the other's forbids.
+    /// Sets the time until which the order is secret.
     pub fn with_secrecy(self, secret_until: Option<Timestamp>) -> Self {
         let notice = NoticeTerms {
             secret_until: secret_until.unwrap_or_default(),

@@ -35,11 +35,8 @@ fn telephone_number(contact: &str) -> Option<String> {
         let words = part.split_whitespace().filter(|word| !word.contains('@'));
         let text: String = words.collect();
         let number = &text[text.find(|letter: char| letter == '+' || letter.is_ascii_digit())?..];
-        (number
-            .matches(|letter: char| letter.is_ascii_digit())
-            .count()
-            >= NUMBER_DIGITS)
-            .then(|| number.to_owned())
+        let digits = number.chars().filter(char::is_ascii_digit).count();
+        (digits >= NUMBER_DIGITS).then(|| number.to_owned())
     })
 }
 

@@ -245,7 +245,7 @@ impl CosignedCheckpoint {
             time.is_some_and(|time| is_fresh(time, now))
         };
         let witnesses = trust.witnesses();
-        let needed = trust.witnesses().needed();
+        let needed = witnesses.needed();
         let counted = witnesses.count_cosigners(has_cosigned);
         if counted < needed {
             return Err(CheckpointRefusal::TooFewWitnesses { counted, needed });

@@ -73,21 +73,21 @@ impl ConfirmedClosing {
         leader: &Name,
         trust: &JurisdictionTrust,
     ) -> Result<Self, ClosingRefusal> {
-        let of_log = checkpoint.reference().jurisdiction == trust.jurisdiction();
+        let is_same_log = checkpoint.reference().jurisdiction == trust.jurisdiction();
         let (_, closed) = lifecycle
             .closing(kid)
-            .filter(|(index, _)| of_log && *index < checkpoint.size())
+            .filter(|(index, _)| is_same_log && *index < checkpoint.size())
             .ok_or(ClosingRefusal::NotLogged(kid))?;
 
         let announced = lifecycle.has_announced(kid);
-        let mut same = vec![leader];
+        let mut agreeing = vec![leader];
         for answer in answers {
             let voter = &answer.voter;
             let is_trusted = trust
                 .voters()
                 .iter()
                 .any(|trusted| trusted.name() == voter.as_str());
-            if !is_trusted || same.contains(&voter) {
+            if !is_trusted || agreeing.contains(&voter) {
                 continue;
             }
 
@@ -97,10 +97,10 @@ impl ConfirmedClosing {
                 return Err(ClosingRefusal::Contradicted { voter });
             }
 
-            same.push(voter);
+            agreeing.push(voter);
         }
 
-        let confirmed = same.len();
+        let confirmed = agreeing.len();
         let needed = VOTERS.min(trust.voters().len());
         if confirmed >= needed {
             Ok(Self(closed.clone()))

@@ -93,12 +93,18 @@ impl ConfirmedSelection {
         leader: &Name,
         trust: &JurisdictionTrust,
     ) -> Result<Self, ConfirmationRefusal> {
-        let trusted = |voter: &Name| trust.voters().iter().any(|v| v.name() == voter.as_str());
+        let is_trusted = |voter: &Name| {
+            trust
+                .voters()
+                .iter()
+                .any(|trusted| trusted.name() == voter.as_str())
+        };
         for (partition, selection) in labels.parts() {
             let partition = *partition;
-            let of_part =
-                |answer: &&VoterAnswer| answer.partition == partition && trusted(&answer.voter);
-            let answers = || answers.iter().filter(of_part);
+            let is_about_part =
+                |answer: &&VoterAnswer| answer.partition == partition && is_trusted(&answer.voter);
+            let answers = || answers.iter().filter(is_about_part);
+
             let is_omitted = |answer: &&VoterAnswer| {
                 let record = answer.omitted.as_ref();
                 record.is_some_and(|record| record.belongs_to(labels.request(), partition))
@@ -109,25 +115,27 @@ impl ConfirmedSelection {
             }
 
             let agrees = |answer: &&VoterAnswer| answer.selection == *selection;
-            let (same, other): (Vec<_>, Vec<_>) = answers().partition(agrees);
-            let mut same: BTreeSet<&Name> = same.iter().map(|answer| &answer.voter).collect();
-            if partition == 0 && trusted(leader) {
-                same.insert(leader);
+            let (agreeing, disagreeing): (Vec<_>, Vec<_>) = answers().partition(agrees);
+            let mut agreeing: BTreeSet<&Name> =
+                agreeing.iter().map(|answer| &answer.voter).collect();
+            if partition == 0 && is_trusted(leader) {
+                agreeing.insert(leader);
             }
 
             // Count only voters that answered, because the trust file may list some that have left
             // the group.
-            let other: BTreeSet<&Name> = other.iter().map(|answer| &answer.voter).collect();
-            if let Some(voter) = other.first()
-                && same.len() <= other.len()
+            let disagreeing: BTreeSet<&Name> =
+                disagreeing.iter().map(|answer| &answer.voter).collect();
+            if let Some(voter) = disagreeing.first()
+                && agreeing.len() <= disagreeing.len()
             {
                 let voter = (*voter).clone();
                 return Err(ConfirmationRefusal::Contradicted { voter, partition });
             }
 
             let needed = VOTERS.min(trust.voters().len());
-            if same.len() < needed {
-                let confirmed = same.len();
+            if agreeing.len() < needed {
+                let confirmed = agreeing.len();
                 return Err(ConfirmationRefusal::TooFew {
                     partition,
                     confirmed,

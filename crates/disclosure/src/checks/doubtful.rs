@@ -37,6 +37,7 @@ impl DoubtfulRecords {
         let rules = shown
             .map(RequestExtensions::carry_rules)
             .unwrap_or_default();
+
         let has_late_end = !rules.ended_late.is_empty();
         if has_late_end && subjects.issued_at().is_some_and(|at| at != rules.issued_at) {
             return Err(SubjectRefusal::OrderDate);
@@ -44,8 +45,11 @@ impl DoubtfulRecords {
         if !has_findings && (has_late_end || subjects.has_late_link()) {
             return Err(SubjectRefusal::FindingsNotStated);
         }
-        let thefts = Vec::new();
-        Ok(Self { thefts, rules })
+
+        Ok(Self {
+            thefts: Vec::new(),
+            rules,
+        })
     }
 
     /// Adds the thefts that the vaults have shown.

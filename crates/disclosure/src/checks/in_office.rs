@@ -36,7 +36,7 @@ pub fn approvers_in_office<'a>(
             let people: BTreeSet<&Name> = approver
                 .reviewers
                 .iter()
-                .filter(|person| later.admission(certificate, seat, &person.key).is_some())
+                .filter(|reviewer| later.admission(certificate, seat, &reviewer.key).is_some())
                 .map(|reviewer| &reviewer.person)
                 .collect();
             (&approver.name, people)

@@ -179,13 +179,11 @@ impl IndexVerifier {
 
     /// Iterates over the (index, subject) pairs that remain to be checked, each with its position
     /// among all pairs. Only subjects in the home group are included.
-    fn open(&self) -> impl Iterator<Item = (usize, PeriodIndex, SubjectPseudonym)> {
+    fn unchecked_pairs(&self) -> impl Iterator<Item = (usize, PeriodIndex, SubjectPseudonym)> {
         let subjects = self.subjects.len();
         (self.checked_pairs..self.indexes.len() * subjects).filter_map(move |position| {
-            let ((index, partitions), subject) = (
-                self.indexes[position / subjects],
-                self.subjects[position % subjects],
-            );
+            let (index, partitions) = self.indexes[position / subjects];
+            let subject = self.subjects[position % subjects];
             let is_asked_for = partition_of(&subject, partitions) == 0
                 && self.relevant_scope_lines(&index, subject).next().is_some();
             is_asked_for.then_some((position, index, subject))
@@ -194,7 +192,7 @@ impl IndexVerifier {
 
     /// Returns the subjects to ask the vault about next. The list is empty when all are checked.
     pub fn next_subjects(&self) -> Vec<IndexedSubject> {
-        self.open()
+        self.unchecked_pairs()
             .take(PAGE)
             .map(|(_, index, subject)| index.subject(subject))
             .collect()
@@ -206,11 +204,11 @@ impl IndexVerifier {
     /// # Errors
     /// [`IndexRefusal`] names the first key period that fails.
     pub fn verify_page(&mut self, page: &[ShownSubject]) -> Result<(), IndexRefusal> {
-        let open: Vec<_> = self.open().take(page.len().max(1)).collect();
-        if let (Some((_, index, _)), []) = (open.first(), page) {
+        let pairs: Vec<_> = self.unchecked_pairs().take(page.len().max(1)).collect();
+        if let (Some((_, index, _)), []) = (pairs.first(), page) {
             return Err(IndexRefusal::NotShown(index.kid));
         }
-        for ((position, index, subject), shown_subject) in open.into_iter().zip(page) {
+        for ((position, index, subject), shown_subject) in pairs.into_iter().zip(page) {
             self.compare(&index, subject, shown_subject)?;
             self.checked_pairs = position + 1;
         }
@@ -268,21 +266,24 @@ impl IndexVerifier {
         subject: SubjectPseudonym,
         record: &IndexedRecord,
     ) -> bool {
-        let mut lines = self.relevant_scope_lines(index, subject);
         let position = RecordPosition {
             partition: 0,
             sid: record.sid,
             block: record.block,
             index: record.index,
         };
-        lines.any(|line| line.from <= record.minute && record.minute < line.to)
+        self.relevant_scope_lines(index, subject)
+            .any(|line| line.from <= record.minute && record.minute < line.to)
             && !self.listed.contains(&position)
     }
 
     /// Returns the next missing records for which the vault must prove when they were stored.
     pub fn next_retracted(&self) -> Vec<IndexedRecord> {
-        let next = self.unproven.iter().take(PAGE);
-        next.map(|(.., record)| *record).collect()
+        self.unproven
+            .iter()
+            .take(PAGE)
+            .map(|(.., record)| *record)
+            .collect()
     }
 
     /// Excuses the missing records whose blocks, by their edges' signatures, were stored in a
@@ -344,8 +345,8 @@ impl IndexVerifier {
     /// [`IndexRefusal::Omitted`] if a missing record is not proven to be retracted.
     pub fn finish(self) -> Result<IndexedSelection, IndexRefusal> {
         self.check_all_proven()?;
-        let open = self.open().next();
-        match open {
+        let unchecked = self.unchecked_pairs().next();
+        match unchecked {
             Some((_, index, _)) => Err(IndexRefusal::NotShown(index.kid)),
             None => Ok(self.result),
         }

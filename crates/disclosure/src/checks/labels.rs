@@ -384,8 +384,9 @@ impl<'a> LabelVerifier<'a> {
 
     /// Returns the total number of records up to the end of the part at position `position`.
     fn records_through_part(&self, position: usize) -> usize {
-        let next = self.parts.get(position + 1);
-        next.map_or(self.records.len(), |next| next.begin)
+        self.parts
+            .get(position + 1)
+            .map_or(self.records.len(), |next| next.begin)
     }
 
     /// Verifies the next page of evidence from the home group.
@@ -416,14 +417,14 @@ impl<'a> LabelVerifier<'a> {
             .last()
             .is_some_and(|last| last.partition == partition);
         if !has_begun {
-            let refused = LabelRefusal::PartNotLogged { partition };
+            let refusal = LabelRefusal::PartNotLogged { partition };
             let LeafContent::Part(selection) = &part.leaf.content else {
-                return Err(refused);
+                return Err(refusal);
             };
             if selection.request != self.request.id()
                 || self.partitions.verify_inclusion(partition, part).is_err()
             {
-                return Err(refused);
+                return Err(refusal);
             }
 
             self.begin(partition, selection.clone())?;
@@ -436,10 +437,11 @@ impl<'a> LabelVerifier<'a> {
     /// previous part must be complete.
     fn begin(&mut self, partition: u16, selection: Selection) -> Result<(), LabelRefusal> {
         let expected = self.partitions.partitions().nth(self.parts.len());
-        let complete = |part: &Part| self.is_complete(part.partition);
-        if expected != Some(partition) || !self.parts.last().is_none_or(complete) {
+        let is_complete = |part: &Part| self.is_complete(part.partition);
+        if expected != Some(partition) || !self.parts.last().is_none_or(is_complete) {
             return Err(LabelRefusal::Partition(partition));
         }
+
         let begin = self.records.len();
         self.parts.push(Part {
             partition,
@@ -663,10 +665,11 @@ impl<'a> LabelVerifier<'a> {
                 got: index,
             });
         }
-        let part = self.parts.last().map_or(0, |part| part.selection.count);
+
+        let part_count = self.parts.last().map_or(0, |part| part.selection.count);
         let total_count = self.quorum.selection().count;
-        if index >= part || self.records.len() as u32 >= total_count {
-            return Err(LabelRefusal::TooMany(part.min(total_count)));
+        if index >= part_count || self.records.len() as u32 >= total_count {
+            return Err(LabelRefusal::TooMany(part_count.min(total_count)));
         }
         Ok(())
     }
@@ -709,12 +712,12 @@ impl<'a> LabelVerifier<'a> {
         let is_second_minute = label.category == Category::Ip
             && request.asks_for_last_address()
             && !request.last_address_lines().any(is_last);
-        let inside = label.jurisdiction == request.jurisdiction
+        let is_in_scope = label.jurisdiction == request.jurisdiction
             && !is_second_minute
             && self
                 .carried
                 .admits_with_doubt(&request.scope, label, is_doubtful);
-        if !inside || label.edge != session.header.body().edge {
+        if !is_in_scope || label.edge != session.header.body().edge {
             return Err(LabelRefusal::OutOfScope { index });
         }
 
@@ -729,6 +732,7 @@ impl<'a> LabelVerifier<'a> {
 
         let position = label.position(partition);
         self.check_order(position, index)?;
+
         let leaf = label.manifest_leaf(&record.alpha, &record.ciphertext_hash);
         let record_index = u64::from(label.index);
         let count = u64::from(manifest.count);

@@ -66,7 +66,9 @@ impl<'a> LaterReviewers<'a> {
                 .body()
                 .committee(role)
                 .member(slot)
-                .is_some_and(|now| now.identity == member.identity && now.reviewers.contains(key))
+                .is_some_and(|listed| {
+                    listed.identity == member.identity && listed.reviewers.contains(key)
+                })
         };
         self.newest.filter(names_key)?;
 

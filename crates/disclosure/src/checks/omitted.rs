@@ -95,8 +95,8 @@ pub struct ListedRecords {
     trust: JurisdictionTrust,
     lifecycle: KeyLifecycle,
     retention: Option<RetentionTerms>,
-    /// The partition's number, and the jurisdiction's layout.
-    partition: (u16, Layout),
+    partition: u16,
+    layout: Layout,
     frozen_at: Timestamp,
     /// The positions of the listed records, in ascending order.
     positions: Vec<RecordPosition>,
@@ -136,7 +136,8 @@ impl ListedRecords {
             trust: trust.clone(),
             lifecycle: follower.key_lifecycle().clone(),
             retention: policy.and_then(|policy| policy.statement().terms.retention),
-            partition: (partition, follower.partitions().layout()),
+            partition,
+            layout: follower.partitions().layout(),
             frozen_at: frozen.logged_at,
             positions: records.clone().map(|record| record.position).collect(),
             ids: records.map(|record| record.record).collect(),
@@ -190,7 +191,7 @@ impl ListedRecords {
             .records
             .iter()
             .filter(|record| {
-                let position = record.label.position(self.partition.0);
+                let position = record.label.position(self.partition);
                 self.positions.binary_search(&position).is_err()
             })
             .peekable();
@@ -218,15 +219,19 @@ impl ListedRecords {
     ) -> Option<OmittedRecord> {
         let label = &record.label;
         let body = &header.body;
-        let of_block = |manifest: &BatchManifest| {
+        let is_its_block = |manifest: &BatchManifest| {
             (manifest.sid, manifest.block) == (label.sid, label.block)
                 && manifest.block < body.max_block
         };
-        let block = page.blocks.iter().find(|block| of_block(&block.manifest))?;
+        let block = page
+            .blocks
+            .iter()
+            .find(|block| is_its_block(&block.manifest))?;
         let manifest = &block.manifest;
 
-        let (partition, layout) = self.partition;
-        let is_here = layout
+        let partition = self.partition;
+        let is_here = self
+            .layout
             .of_kinds(&label.subject, &[label.category])
             .any(|found| found == partition)
             && body.shard.partition == partition
@@ -260,7 +265,6 @@ impl ListedRecords {
         let was_due = self
             .retention
             .is_some_and(|terms| due(terms) <= self.frozen_at);
-
         let is_closed = self.lifecycle.closing(kid).is_some() || self.lifecycle.has_attested(kid);
         let is_retracted = self.retractions.iter().any(|retraction| {
             retraction.covers(
@@ -270,6 +274,7 @@ impl ListedRecords {
                 manifest.edge_time,
             )
         });
+
         came_later || came_twice || was_due || is_closed || is_retracted
     }
 }

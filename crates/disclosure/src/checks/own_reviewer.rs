@@ -27,7 +27,10 @@ impl OwnReviewerApproved {
     /// # Errors
     /// Returns [`OwnReviewerRefusal`] if they do not.
     pub fn verify(quorum: &QuorumCertificate, seat: Seat) -> Result<Self, OwnReviewerRefusal> {
-        let has_own_approval = quorum.decisions().iter().any(|d| d.seat == seat);
+        let has_own_approval = quorum
+            .decisions()
+            .iter()
+            .any(|decision| decision.seat == seat);
         if !has_own_approval {
             return Err(OwnReviewerRefusal(seat));
         }

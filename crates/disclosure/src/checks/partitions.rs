@@ -69,8 +69,8 @@ impl TouchedPartitions {
         request: &LoggedRequest,
     ) -> Result<Self, PartitionRefusal> {
         let reference = checkpoint.reference();
-        let of_log = follower.root_at(reference.size) == Some(reference.root);
-        if request.checkpoint() != reference || !of_log {
+        let is_same_log = follower.root_at(reference.size) == Some(reference.root);
+        if request.checkpoint() != reference || !is_same_log {
             return Err(PartitionRefusal::OtherRequest);
         }
 
@@ -159,10 +159,10 @@ impl TouchedPartitions {
         leaf: &ProvenLeaf,
     ) -> Result<(), VerifyError> {
         let index = leaf.index;
-        let size = 0;
         let Some(Anchor::Root(root)) = self.touched.get(&partition) else {
-            return Err(VerifyError::IndexOutOfRange { index, size });
+            return Err(VerifyError::IndexOutOfRange { index, size: 0 });
         };
+
         let proof: Vec<Hash> = leaf.proof.iter().map(|hash| hash.0).collect();
         let hash = leaf_hash(&leaf.leaf.data());
         verify_inclusion(&hash, index, root.size, &root.root.0, &proof)

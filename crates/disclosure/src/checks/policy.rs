@@ -190,6 +190,7 @@ impl PolicyPassed {
 
         let evaluations = evaluate_both(policies, &facts)?;
         evaluations.iter().try_for_each(check_permitted)?;
+
         let spending = BudgetInputs {
             seat: case.seat(),
             asker: case.asker(),
@@ -415,12 +416,20 @@ pub(crate) fn evaluate_both(
 ) -> Result<Vec<(Jurisdiction, Evaluation)>, PolicyRefusal> {
     let custody = facts.request.jurisdiction;
     let forum = facts.request.forum;
-    let copy = |state| policies.get(state).ok_or(PolicyRefusal::NoCopy(state));
-    let ours = copy(custody)?;
-    let theirs = copy(forum)?;
-    let mut evaluations = vec![(custody, evaluate_beside(ours, theirs, facts))];
+    let copy = |jurisdiction| {
+        policies
+            .get(jurisdiction)
+            .ok_or(PolicyRefusal::NoCopy(jurisdiction))
+    };
+    let custody_policy = copy(custody)?;
+    let forum_policy = copy(forum)?;
+
+    let mut evaluations = vec![(
+        custody,
+        evaluate_beside(custody_policy, forum_policy, facts),
+    )];
     if forum != custody {
-        evaluations.push((forum, evaluate_beside(theirs, ours, facts)));
+        evaluations.push((forum, evaluate_beside(forum_policy, custody_policy, facts)));
     }
     Ok(evaluations)
 }
@@ -518,6 +527,7 @@ pub(crate) fn check_budget_of_day(
 ) -> Result<(), PolicyRefusal> {
     let request = quorum.request();
     check_orders_of_day(trust, follower, request, spending, day)?;
+
     let budget = trust.budget();
     let count = spending.asker.budgeted_records(quorum.selection().count);
     let releases = follower.facts().daily_releases();
@@ -567,7 +577,7 @@ fn check_orders_of_day(
         .filter_map(|other| Some(order_history.case(other)?.order()?.0))
         .filter(|order| order.ticket.authority == asker.authority)
         .collect();
-    let of_officer: Vec<&LoggedOrder> = orders
+    let officers_orders: Vec<&LoggedOrder> = orders
         .iter()
         .copied()
         .filter(|order| Some(&order.ticket.officer) == officer)
@@ -590,43 +600,56 @@ fn check_orders_of_day(
 
     // A request without an order has no officer to charge.
     let by_officer = u32::from(officer.is_some());
-    let counts: [(&'static str, u64, u32, u32); 4] = [
-        (
-            "orders of the authority",
-            (orders.len() + others.len()) as u64,
-            1,
-            budget.requests_per_authority_day,
-        ),
-        (
-            "orders of the officer",
-            of_officer.len() as u64,
-            by_officer,
-            budget.requests_per_officer_day,
-        ),
-        (
-            "subjects of the authority",
-            subjects(&orders) + others.iter().sum::<u64>(),
-            named_subjects,
-            budget.subjects_per_authority_day,
-        ),
-        (
-            "subjects of the officer",
-            subjects(&of_officer),
-            by_officer * named_subjects,
-            budget.subjects_per_officer_day,
-        ),
+    let uses = [
+        BudgetUse {
+            name: "orders of the authority",
+            used: (orders.len() + others.len()) as u64,
+            more: 1,
+            budget: budget.requests_per_authority_day,
+        },
+        BudgetUse {
+            name: "orders of the officer",
+            used: officers_orders.len() as u64,
+            more: by_officer,
+            budget: budget.requests_per_officer_day,
+        },
+        BudgetUse {
+            name: "subjects of the authority",
+            used: subjects(&orders) + others.iter().sum::<u64>(),
+            more: named_subjects,
+            budget: budget.subjects_per_authority_day,
+        },
+        BudgetUse {
+            name: "subjects of the officer",
+            used: subjects(&officers_orders),
+            more: by_officer * named_subjects,
+            budget: budget.subjects_per_officer_day,
+        },
     ];
 
-    let exceeds_budget = |(_, used, more, budget): &&(&'static str, u64, u32, u32)| {
-        used.saturating_add(u64::from(*more)) > u64::from(*budget)
-    };
-    match counts.iter().find(exceeds_budget) {
-        None => Ok(()),
-        Some((budget_name, used, more, budget)) => Err(PolicyRefusal::OrderBudget {
-            what: budget_name,
-            used: *used,
-            more: *more,
-            budget: *budget,
-        }),
+    uses.iter().try_for_each(BudgetUse::check)
+}
+
+/// The use of one daily budget of an authority or an officer.
+struct BudgetUse {
+    name: &'static str,
+    /// The amount that other requests have used.
+    used: u64,
+    /// The amount that this request needs.
+    more: u32,
+    budget: u32,
+}
+
+impl BudgetUse {
+    fn check(&self) -> Result<(), PolicyRefusal> {
+        if self.used.saturating_add(u64::from(self.more)) > u64::from(self.budget) {
+            return Err(PolicyRefusal::OrderBudget {
+                what: self.name,
+                used: self.used,
+                more: self.more,
+                budget: self.budget,
+            });
+        }
+        Ok(())
     }
 }

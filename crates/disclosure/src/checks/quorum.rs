@@ -214,10 +214,14 @@ impl QuorumCertificate {
         };
 
         let looks = follower.second_looks().for_request(request.id());
-        let (decisions, objections, next) = ballot.count_decisions(history, looks)?;
+        let DecisionCount {
+            decisions,
+            objections,
+            next,
+        } = ballot.count_decisions(history, looks)?;
         let complete_at = ballot
             .size_at_quorum(&decisions)
-            .map_err(|refusal| next.map_or(refusal, |(_, waits)| waits))?;
+            .map_err(|refusal| next.map_or(refusal, |wait| wait.refusal))?;
 
         // If a reviewer takes a decision back in a second look, approvers must log their releases
         // again after that leaf.
@@ -338,12 +342,22 @@ struct Ballot<'a> {
     now: Timestamp,
 }
 
-/// The result of counting: the first valid approval of each slot, the slots that refused and so do
-/// not count, and the waiting approval that starts to count next.
-type DecisionCount = (Vec<CountedDecision>, BTreeSet<Seat>, Option<Wait>);
+/// The result of counting a request's decisions.
+struct DecisionCount {
+    /// The first valid approval of each slot.
+    decisions: Vec<CountedDecision>,
+    /// The slots that refused, and so do not count.
+    objections: BTreeSet<Seat>,
+    /// The waiting approval that starts to count next.
+    next: Option<Wait>,
+}
 
-/// The time at which an approval starts to count, and the refusal that says why it waits.
-type Wait = (Timestamp, QuorumRefusal);
+/// The wait before an approval counts.
+struct Wait {
+    until: Timestamp,
+    /// The refusal that says why the approval waits.
+    refusal: QuorumRefusal,
+}
 
 impl Ballot<'_> {
     fn count_decisions(
@@ -351,13 +365,13 @@ impl Ballot<'_> {
         history: &RequestHistory,
         looks: &[LoggedLook],
     ) -> Result<DecisionCount, QuorumRefusal> {
-        let reconsidered = SecondLookEffect::verify(history, looks, self.trust, |seat, key| {
+        let second_looks = SecondLookEffect::verify(history, looks, self.trust, |seat, key| {
             self.key_owner(seat, key)
         });
         let mut counted: BTreeMap<Seat, CountedDecision> = BTreeMap::new();
         let mut refused: BTreeSet<Seat> = BTreeSet::new();
-
         let mut next: Option<Wait> = None;
+
         for decision in history.decisions() {
             let Some(person) = self.deciding_person(decision) else {
                 continue;
@@ -369,7 +383,7 @@ impl Ballot<'_> {
                 slot: statement.slot,
             };
 
-            let Some(from) = reconsidered.counts_from(person, decision) else {
+            let Some(from) = second_looks.counts_from(person, decision) else {
                 continue;
             };
             if *person == self.request.request().entered_by {
@@ -382,17 +396,20 @@ impl Ballot<'_> {
             let is_asked = self.is_of_ballot(statement) && decision.place.index < self.size;
 
             let wait = match self.admitted_from(seat, &decision.approval.reviewer) {
-                Some(until) if from < until => (until, QuorumRefusal::LaterReviewer { until }),
-                _ => (from, QuorumRefusal::Waits { until: from }),
+                Some(until) if from < until => Wait {
+                    until,
+                    refusal: QuorumRefusal::LaterReviewer { until },
+                },
+                _ => Wait {
+                    until: from,
+                    refusal: QuorumRefusal::Waits { until: from },
+                },
             };
 
             if statement.decision != Decision::Approve {
                 refused.insert(seat);
-            } else if is_asked && self.now < wait.0 {
-                next = next
-                    .into_iter()
-                    .chain([wait])
-                    .min_by_key(|(until, _)| *until);
+            } else if is_asked && self.now < wait.until {
+                next = next.into_iter().chain([wait]).min_by_key(|wait| wait.until);
             } else if is_asked {
                 counted.entry(seat).or_insert_with(|| CountedDecision {
                     seat,
@@ -412,7 +429,11 @@ impl Ballot<'_> {
             }
         }
 
-        Ok((counted.into_values().collect(), refused, next))
+        Ok(DecisionCount {
+            decisions: counted.into_values().collect(),
+            objections: refused,
+            next,
+        })
     }
 
     /// Returns the person who made a decision on this request. The decision must be validly signed
@@ -423,20 +444,20 @@ impl Ballot<'_> {
         let role = statement.role;
         let slot = statement.slot;
         let person = self.key_owner(Seat { role, slot }, &approval.reviewer)?;
-        let same = statement.request == self.request.id();
+        let is_same_request = statement.request == self.request.id();
         let is_signed = || approval.verify_in(self.trust.origin()).is_ok();
-        (same && is_signed()).then_some(person)
+        (is_same_request && is_signed()).then_some(person)
     }
 
     /// Returns the owner of a key, if the key belongs to this slot in every certificate and in the
     /// member's trust file.
     fn key_owner(&self, seat: Seat, key: &IdentityKey) -> Option<&Name> {
         let person = self.trust.roster().reviewer(seat.role, seat.slot, key)?;
-        let of_slot = self
+        let is_admitted = self
             .certificates
             .values()
             .all(|certificate| self.later.admission(certificate, seat, key).is_some());
-        of_slot.then_some(person)
+        is_admitted.then_some(person)
     }
 
     /// Returns the time from which this member counts a later reviewer's approval, or `None` if no

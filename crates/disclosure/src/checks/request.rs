@@ -160,7 +160,7 @@ fn check_recipient(
     trust: &JurisdictionTrust,
 ) -> Result<(), RequestRefusal> {
     let requested = &request.recipient;
-    let same = |trusted: &&TrustedRecipient| {
+    let is_requested = |trusted: &&TrustedRecipient| {
         trusted.name == requested.name
             && trusted.key == requested.key
             && trusted.certificate == requested.certificate
@@ -168,7 +168,7 @@ fn check_recipient(
     let trusted = trust
         .recipients()
         .iter()
-        .find(same)
+        .find(is_requested)
         .ok_or(RequestRefusal::Recipient)?;
 
     if trusted.any_authority || trusted.authorities.contains(&request.authority) {

@@ -1,9 +1,8 @@
 //! Part of step 6 of a release: decides which records a selection may lack because they were
 //! retracted (docs/explanation/cryptography.md section 21).
 //!
-//! Nothing here is a vault's word. The approver's own trust file names the reviewers, its own copy
-//! of the log says when a retraction was in effect, and the edge has signed when a record was
-//! stored.
+//! This check trusts no vault. The approver's own trust file names the reviewers, its own copy of
+//! the log says when a retraction was in effect, and the edge has signed when a record was stored.
 
 use bailiwick_envelope::label::Label;
 use bailiwick_envelope::retraction::{
@@ -48,17 +47,17 @@ impl SignedRetractions {
         signed
     }
 
-    /// Iterates over the ids of the agreed ones.
+    /// Iterates over the ids of the agreed retractions.
     pub(crate) fn agreed_ids(&self) -> impl Iterator<Item = Digest> {
         self.agreed.iter().map(Retraction::id)
     }
 
-    /// Returns the ids of the undone ones.
+    /// Returns the ids of the undone retractions.
     pub(crate) fn undone_ids(&self) -> &[Digest] {
         &self.undone
     }
 
-    /// Returns those that the log had put into effect, and not undone, before the leaf `index`.
+    /// Returns the retractions that were in effect before the leaf `index`, according to the log.
     pub(crate) fn in_effect_at(&self, follower: &LogFollower, index: u64) -> Vec<Retraction> {
         let is_in_effect = |retraction: &&Retraction| {
             let id = retraction.id();
@@ -75,8 +74,8 @@ impl SignedRetractions {
         self.agreed.iter().filter(is_in_effect).cloned().collect()
     }
 
-    /// Returns whether any of them, in effect or not, covers a record whose block has the time
-    /// `stored_at`.
+    /// Returns whether any agreed retraction, in effect or not, covers a record whose block has the
+    /// time `stored_at`.
     pub(crate) fn cover(&self, label: &Label, stored_at: Timestamp) -> bool {
         self.agreed
             .iter()

@@ -82,9 +82,9 @@ impl AcceptedContinuation {
         let expected = trust.continuation();
 
         // A member that has followed nothing yet can only rely on its trust file.
-        let blank = before.size() == 0;
+        let is_blank = before.size() == 0;
         let continuation = expected
-            .filter(|expected| blank || expected.before.origin == before.origin())
+            .filter(|expected| is_blank || expected.before.origin == before.origin())
             .ok_or_else(|| ContinuationRefusal::NotTold {
                 followed: before.origin().to_owned(),
                 trusted: trust.origin().to_owned(),
@@ -105,11 +105,11 @@ impl AcceptedContinuation {
             });
         }
 
-        let other = |head: &&TreeHead| {
+        let is_forked = |head: &&TreeHead| {
             let own_root = before.root_at(head.leaves);
-            !blank && own_root.is_some_and(|own_root| own_root != head.root.0)
+            !is_blank && own_root.is_some_and(|own_root| own_root != head.root.0)
         };
-        if let Some(head) = [kept, cosigned].into_iter().find(other) {
+        if let Some(head) = [kept, cosigned].into_iter().find(is_forked) {
             return Err(ContinuationRefusal::Fork {
                 origin: origin(),
                 leaves: head.leaves,
@@ -152,12 +152,27 @@ impl MemberKeys {
 
 /// The way in which the followed log must begin, according to the member's trust file.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct ExpectedLogStart(Option<(Continuation, TrustRoster, Vec<FormerMember>)>);
+pub(crate) struct ExpectedLogStart(Option<ExpectedContinuation>);
+
+/// A continuation that the trust file states, with the members who may have signed it.
+#[derive(Clone, Debug, PartialEq, Eq)]
+struct ExpectedContinuation {
+    continuation: Continuation,
+    roster: TrustRoster,
+    former: Vec<FormerMember>,
+}
 
 impl ExpectedLogStart {
     pub(crate) fn from_trust(trust: &JurisdictionTrust) -> Self {
-        let expected = trust.continuation();
-        Self(expected.map(|expected| (expected, trust.roster().clone(), trust.former().to_vec())))
+        Self(
+            trust
+                .continuation()
+                .map(|continuation| ExpectedContinuation {
+                    continuation,
+                    roster: trust.roster().clone(),
+                    former: trust.former().to_vec(),
+                }),
+        )
     }
 
     /// Returns whether a leaf is allowed at `index`. If the trust file states a continuation, the
@@ -175,13 +190,13 @@ impl ExpectedLogStart {
         let expected = if index == 1 { self.0.as_ref() } else { None };
         match (expected, signed) {
             (None, None) => true,
-            (Some((expected, roster, former)), Some(signed)) => {
+            (Some(expected), Some(signed)) => {
                 let verified = if leaves_old_log {
-                    signed.verify_new(roster, former)
+                    signed.verify_new(&expected.roster, &expected.former)
                 } else {
-                    signed.verify_past(roster, former)
+                    signed.verify_past(&expected.roster, &expected.former)
                 };
-                signed.continuation == *expected && verified.is_ok()
+                signed.continuation == expected.continuation && verified.is_ok()
             }
             _ => false,
         }

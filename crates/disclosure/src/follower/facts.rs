@@ -91,14 +91,18 @@ impl RequestHistory {
 
     /// Returns whether the request's first selection is empty.
     pub(crate) fn has_selected_nothing(&self) -> bool {
-        let first = self.selections.first();
-        first.is_some_and(|(selection, _)| selection.count == 0)
+        self.selections
+            .first()
+            .is_some_and(|(selection, _)| selection.count == 0)
     }
 
     /// Returns the selection with this id, and the first leaf that logged it.
     pub fn selection(&self, id: SelectionId) -> Option<(&Selection, LeafPlace)> {
-        let entry = self.selections.iter().find(|(s, _)| s.id() == id)?;
-        Some((&entry.0, entry.1))
+        let (selection, place) = self
+            .selections
+            .iter()
+            .find(|(selection, _)| selection.id() == id)?;
+        Some((selection, *place))
     }
 
     /// Returns the decisions in log order.
@@ -134,6 +138,7 @@ impl RequestHistory {
         if cached.is_some_and(|(seat, key)| identity(*seat) == Some(*key)) {
             return true;
         }
+
         let signer = |release: &LoggedRelease| {
             let seat = release.seat();
             let key = identity(seat)?;
@@ -143,6 +148,7 @@ impl RequestHistory {
         let Some(signer_key) = self.releases.iter().find_map(signer) else {
             return false;
         };
+
         self.released_by.0.get_or_init(|| signer_key);
         true
     }

@@ -259,12 +259,14 @@ impl KeyLifecycle {
         if is_over && !has_capsules && !self.closed.contains_key(&closed.kid) {
             return;
         }
+
         if self.closed.len() >= PERIODS && !self.closed.contains_key(&closed.kid) {
             let oldest = self.closed.iter().min_by_key(|(_, (index, _))| *index);
             if let Some(oldest) = oldest.map(|(kid, _)| *kid) {
                 self.forget_period(oldest);
             }
         }
+
         Arc::make_mut(&mut self.capsules).close(closed);
         Arc::make_mut(&mut self.closed).insert(closed.kid, (index, closed.clone()));
     }
@@ -295,11 +297,11 @@ impl KeyLifecycle {
         if !is_known && self.attestations.len() >= PERIODS {
             return;
         }
-        let of_period = Arc::make_mut(&mut self.attestations)
+        let kept = Arc::make_mut(&mut self.attestations)
             .entry(attestation.kid)
             .or_default();
-        if of_period.len() < ATTESTATIONS && !of_period.contains(attestation) {
-            of_period.push(*attestation);
+        if kept.len() < ATTESTATIONS && !kept.contains(attestation) {
+            kept.push(*attestation);
         }
     }
 
@@ -335,8 +337,10 @@ impl KeyLifecycle {
     /// Iterates over the periods whose keys are due and whose erasure the member has not attested,
     /// with the holds and requests that need them.
     pub fn due_periods(&self) -> impl Iterator<Item = &PeriodClosed> {
-        let closed = self.closed.values().map(|(_, closed)| closed);
-        closed.filter(|closed| !self.attested.contains(&closed.kid))
+        self.closed
+            .values()
+            .map(|(_, closed)| closed)
+            .filter(|closed| !self.attested.contains(&closed.kid))
     }
 
     /// Returns the latest closing of a period whose keys are due, with the index of its leaf.
@@ -349,7 +353,7 @@ impl KeyLifecycle {
     /// periods whose keys the member keeps for an active hold or an open request and has not begun
     /// to erase, and those for which it keeps capsules for an active hold.
     pub fn kept_periods(&self, now: Timestamp) -> KeptPeriods {
-        let needed = |closed: &PeriodClosed| {
+        let is_needed = |closed: &PeriodClosed| {
             let mut active_holds = closed.holds.iter().filter(|held| {
                 // An id that belongs to no known hold is that of an open request that needs the
                 // period's keys. When that request ends, the vaults log a new list of what still
@@ -368,7 +372,7 @@ impl KeyLifecycle {
             .closed
             .values()
             .map(|(_, closed)| closed)
-            .filter(|closed| needed(closed))
+            .filter(|closed| is_needed(closed))
             .map(|closed| closed.kid)
             .collect();
         KeptPeriods(periods)
@@ -445,6 +449,7 @@ impl KeyLifecycle {
         let kid = closed.kid;
         let is_stated = !self.capsules.statements_for_period(kid).is_empty();
         let roster = is_stated.then(|| self.roster(certificate).0);
+
         let coverages = closed.holds.iter().map(|held| match &roster {
             Some(roster) if held.root != Digest::default() => {
                 let statements: Vec<_> = self
@@ -457,6 +462,7 @@ impl KeyLifecycle {
             }
             _ => kept_by_nobody(held.hold),
         });
+
         let unnamed = (closed.others > 0).then_some(HoldId([0; 32]));
         coverages.chain(unnamed.map(kept_by_nobody)).collect()
     }
@@ -529,13 +535,13 @@ impl KeyLifecycle {
 
     /// Iterates over the certificates in which an update names `identity` as a successor.
     pub fn successions(&self, identity: &IdentityKey) -> impl Iterator<Item = CertificateId> {
-        let names = move |signed: &SignedRosterUpdate| {
+        let names_identity = move |signed: &SignedRosterUpdate| {
             let successor = signed.update.successor.as_ref();
             successor.is_some_and(|successor| successor.identity == *identity)
         };
         self.updates
             .iter()
-            .filter(move |(_, updates)| updates.iter().any(|(update, _)| names(update)))
+            .filter(move |(_, updates)| updates.iter().any(|(update, _)| names_identity(update)))
             .map(|(certificate, _)| *certificate)
     }
 

@@ -34,11 +34,13 @@ impl LoggedIndexes {
         let LeafContent::PeriodIndex(index) = &leaf.content else {
             return;
         };
+
         let key = (index.kid, index.category);
         let is_early = leaf.logged_at < index.to.start();
         if is_early || self.0.contains_key(&key) {
             return;
         }
+
         let indexes = Arc::make_mut(&mut self.0);
         indexes.retain(|_, (index, _)| leaf.logged_at < index.until);
         if indexes.len() < INDEXES {

@@ -151,9 +151,11 @@ impl PartitionFacts {
         if !(1..self.count()).contains(&root.partition) {
             return Err(PartitionsError);
         }
+
         let roots = Arc::make_mut(self.roots.entry(root.partition).or_default());
         let before = roots.back().map(|before| (before.size, before.root));
         root.follows(before).map_err(|_| PartitionsError)?;
+
         roots.push_back(LoggedRoot {
             index,
             size: root.size,

@@ -106,18 +106,18 @@ pub(crate) fn open_until(case: &CaseHistory, wait: SecondLookWait) -> Option<Tim
         statement.is_by_passkey()
             && !matches!(&statement.what, Stated::Validated(validation) if called_contact(validation).is_none())
     };
-    let statement_places = case
+    let statement_times = case
         .statements()
         .iter()
         .filter(|(statement, _)| is_open(statement))
         .map(|(_, place)| place.logged_at);
-
-    let decided = case
+    let decision_times = case
         .panel()
         .iter()
         .filter(|(decision, _)| decision.is_by_passkey())
         .map(|(_, place)| place.logged_at);
-    let latest = statement_places.chain(decided).max()?;
+
+    let latest = statement_times.chain(decision_times).max()?;
     let wait = wait.duration();
     (!wait.is_zero()).then(|| latest.plus(wait))
 }
@@ -197,6 +197,7 @@ impl SecondLookEffect {
         if approval.is_by_passkey() && self.is_taken_back(person, approves) {
             return None;
         }
+
         let wait = self.wait.duration();
         let is_open = needs_waiting_period(approval)
             && !wait.is_zero()
