@@ -179,12 +179,11 @@ impl Retractions {
             (0, true) => view.logged_at.plus(SESSION_LIFETIME_CEILING),
             _ => request.kept_until(),
         };
-
         let read_until = read_until.min(answer.sent_at.unwrap_or(read_until));
+
         let outdated_at = |state: &RetractionState| {
             let retraction = &state.retraction;
             let is_abroad = retraction.jurisdiction != request.jurisdiction;
-
             if is_abroad && state.undone_at.is_none() {
                 return None;
             }

@@ -21,8 +21,11 @@ impl Confirmation {
         if self.ends.iter().all(|end| until < end.minute.0) {
             return Some(until);
         }
-        let early = self.ends.iter().filter(|end| !is_late(end, issued_at));
-        early.map(|end| end.minute.0.max(until)).min()
+        self.ends
+            .iter()
+            .filter(|end| !is_late(end, issued_at))
+            .map(|end| end.minute.0.max(until))
+            .min()
     }
 
     /// Returns whether the account had the number at some time between these minutes.
@@ -108,7 +111,6 @@ impl Searched {
                 .iter()
                 .all(|other| other.subject != person.subject)
         });
-
         for person in &mut doubtful {
             person.is_doubtful = true;
         }
@@ -119,8 +121,13 @@ impl Searched {
             holders.rivals = doubtful;
         }
 
-        let everybody = holders.people.iter().chain(&holders.rivals);
-        holders.users = everybody.map(|person| person.subject).collect();
+        holders.users = holders
+            .people
+            .iter()
+            .chain(&holders.rivals)
+            .map(|person| person.subject)
+            .collect();
+
         let is_period = !order.scope.is_current && end.0.saturating_sub(start.0) > 1;
         holders.is_successive =
             is_period && holders.people.len() > 1 && !holders.shares_a_minute(start, end);
@@ -159,11 +166,12 @@ impl Searched {
     fn shares_a_minute(&self, Minute(start): Minute, Minute(end): Minute) -> bool {
         let mut accounts = BTreeMap::<u32, usize>::new();
         for person in &self.people {
-            let minutes = person
+            let minutes: BTreeSet<_> = person
                 .confirmations()
                 .into_iter()
-                .map(|confirmed| confirmed.at);
-            for minute in minutes.collect::<BTreeSet<_>>() {
+                .map(|confirmed| confirmed.at)
+                .collect();
+            for minute in minutes {
                 *accounts.entry(minute).or_default() += 1;
             }
         }

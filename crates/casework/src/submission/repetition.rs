@@ -81,8 +81,12 @@ fn adapt_to(
     views.retain(|view| view.logged_at <= changed_at);
     let searched_minute = first_search_minute(entered, &views, key);
 
-    let own = entered.request.scope.iter().map(|line| line.subject);
-    let subjects: Vec<SubjectPseudonym> = own.collect();
+    let subjects: Vec<SubjectPseudonym> = entered
+        .request
+        .scope
+        .iter()
+        .map(|line| line.subject)
+        .collect();
     views.retain(|view| asks_about(view, &subjects));
     let repeated: Vec<RequestId> = views
         .iter()
@@ -161,14 +165,19 @@ fn searched_identifiers(entered: &Entered, key: &PseudonymKey) -> Vec<SubjectPse
         .ordered
         .as_ref()
         .is_some_and(|scope| scope.is_current);
-    let mut lines = entered.request.scope.iter();
-    let asks_for_number = lines.any(|line| line.categories == [Category::Phone]);
+    let asks_for_number = entered
+        .request
+        .scope
+        .iter()
+        .any(|line| line.categories == [Category::Phone]);
     if !is_current || !asks_for_number || entered.request.purpose == Purpose::Search {
         return Vec::new();
     }
 
-    let accounts = entered.document.accounts.iter();
-    accounts
+    entered
+        .document
+        .accounts
+        .iter()
         .filter_map(|account| Identifier::parse(account))
         .flat_map(|identifier| identifier.forms())
         .map(|form| form.pseudonym(key))
@@ -176,8 +185,10 @@ fn searched_identifiers(entered: &Entered, key: &PseudonymKey) -> Vec<SubjectPse
 }
 
 fn asks_about(view: &RequestView, subjects: &[SubjectPseudonym]) -> bool {
-    let mut lines = view.request.scope.iter();
-    lines.any(|line| subjects.contains(&line.subject))
+    view.request
+        .scope
+        .iter()
+        .any(|line| subjects.contains(&line.subject))
 }
 
 /// Returns whether an earlier request can fix the minute of `entered`. The approvers count the same

@@ -39,14 +39,19 @@ impl DoubtfulEvents {
             events.thefts = ask_partitions(cluster, view).await?;
         } else {
             // A phone record that was opened has its own doubtful end.
-            let without_numbers = request
+            let last_end = request
                 .scope
                 .iter()
-                .filter(|line| line.categories == [Category::Ip]);
-            if let Some(end) = without_numbers.map(|line| line.to).max() {
+                .filter(|line| line.categories == [Category::Ip])
+                .map(|line| line.to)
+                .max();
+            if let Some(end) = last_end {
                 let endings = doubtful_endings(cluster, request.jurisdiction, view.id).await?;
-                let earlier = endings.iter().filter(|ending| ending.minute < end);
-                events.ended = earlier.map(|ending| ending.subject).collect();
+                events.ended = endings
+                    .iter()
+                    .filter(|ending| ending.minute < end)
+                    .map(|ending| ending.subject)
+                    .collect();
             }
         }
 

@@ -58,8 +58,11 @@ impl<'a> OrderLetter<'a> {
     /// Returns [`Failure`] if the package does not fit the letter.
     pub fn enclose(&mut self, package: &Package<'_>, file: &Path) -> Result<(), Failure> {
         let contents = |name: &str| {
-            let found = package.files.iter().find(|entry| entry.name == name);
-            found.map_or(&[][..], |entry| entry.bytes.as_slice())
+            package
+                .files
+                .iter()
+                .find(|entry| entry.name == name)
+                .map_or(&[][..], |entry| entry.bytes.as_slice())
         };
         self.add(
             file,
@@ -81,8 +84,8 @@ impl<'a> OrderLetter<'a> {
             Err(Failure::refused(what, why, remedy))
         };
         let mut manifest: Manifest = serde_json::from_slice(manifest).for_file(source)?;
-        let is_its = |part: &&Part| part.request.to_string() == manifest.request;
-        let part = self.outline.opened().find(is_its);
+        let is_for_package = |part: &&Part| part.request.to_string() == manifest.request;
+        let part = self.outline.opened().find(is_for_package);
 
         let is_same_case = is_same_reference(&manifest.reference, &self.outline.heading.reference);
         let request = match part {

@@ -57,8 +57,12 @@ impl MissingRequests {
             let jurisdiction = part.jurisdiction;
             match &part.cause {
                 Cause::Search => missing.searches.push(jurisdiction),
-                Cause::FailedLookup(why) => missing.unchecked.extend([(jurisdiction, why.clone())]),
-                Cause::Records | Cause::Announced => missing.disclosures.extend([jurisdiction]),
+                Cause::FailedLookup(why) => {
+                    missing.unchecked.insert(jurisdiction, why.clone());
+                }
+                Cause::Records | Cause::Announced => {
+                    missing.disclosures.insert(jurisdiction);
+                }
             }
         }
         Ok(missing)
@@ -236,11 +240,12 @@ impl OrderPart {
             .into_iter()
             .filter_map(|account| {
                 let names = pseudonyms(key, &account);
-                let is_its = |line: &&ScopeLine| names.contains(&line.subject) && is_ordered(line);
+                let is_for_account =
+                    |line: &&ScopeLine| names.contains(&line.subject) && is_ordered(line);
                 view.request
                     .scope
                     .iter()
-                    .find(is_its)
+                    .find(is_for_account)
                     .map(|line| (account, line))
             })
             .unzip();

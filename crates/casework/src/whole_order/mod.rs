@@ -259,10 +259,10 @@ impl WholeOrder<'_> {
         };
         let results = || heard().filter(has_result);
         let may_lack_records = results().any(|request| request.may_lack_records);
-
         let losses = results()
             .flat_map(|request| request.losses.clone())
             .collect();
+
         Outline {
             heading,
             language: self.language,
@@ -353,12 +353,10 @@ impl WholeOrder<'_> {
         targets: &[Target],
         is_wanted: impl Fn(&String) -> bool,
     ) -> BTreeSet<usize> {
-        let wanted = self
-            .order
+        self.order
             .targets
             .iter()
-            .filter(|subject| is_wanted(subject));
-        wanted
+            .filter(|subject| is_wanted(subject))
             .filter_map(|subject| {
                 let named = target(subject, self.order);
                 targets.iter().position(|listed| *listed == named)
@@ -508,7 +506,7 @@ impl WholeOrder<'_> {
             .collect();
 
         Status::Searched(SearchReport {
-            scopes: search_scope::of_targets(request, self.order, targets, &matches),
+            scopes: search_scope::by_target(request, self.order, targets, &matches),
             matches,
             is_whole: summary.is_some_and(|summary| summary.is_whole),
             gaps: request.gaps.clone(),

@@ -18,7 +18,7 @@ use crate::correspondence::coverage::{Coverage, pseudonyms};
 
 /// Returns the scope of `search` by the position of each target, where the letter needs it. A
 /// recipient of an earlier release refuses an outline that has one.
-pub(super) fn of_targets(
+pub(super) fn by_target(
     search: &OrderRequest<'_>,
     order: &OrderSaid,
     targets: &[Target],
@@ -34,7 +34,7 @@ pub(super) fn of_targets(
             .scope
             .iter()
             .find(|line| subjects.contains(&line.subject))?;
-        let scope = of_target(line, order.scope.as_ref()?, target);
+        let scope = target_scope(line, order.scope.as_ref()?, target);
 
         // The package about an account that the search has singled out has the order's times.
         let has_package = matches
@@ -47,7 +47,7 @@ pub(super) fn of_targets(
     targets.iter().enumerate().filter_map(describe).collect()
 }
 
-fn of_target(line: &ScopeLine, order: &OrderScope, target: &Target) -> SearchScope {
+fn target_scope(line: &ScopeLine, order: &OrderScope, target: &Target) -> SearchScope {
     let (from, to) = order.minutes();
     let Ok(address) = target.name.parse() else {
         // A number can have been confirmed at any time before the period.
@@ -74,9 +74,10 @@ fn of_target(line: &ScopeLine, order: &OrderScope, target: &Target) -> SearchSco
     };
 
     let uses = order.uses(address);
-    let with_time = uses.iter().filter(|used| used.at.is_some());
     SearchScope {
-        uses: with_time
+        uses: uses
+            .iter()
+            .filter(|used| used.at.is_some())
             .map(|used| AddressUse {
                 port: used.port,
                 at: used.at,
