@@ -49,7 +49,7 @@ impl ClockJump {
             return Ok(None);
         }
         let known: Option<Self> = read(store, CLOCK_JUMP, &[])?;
-        let is_jump = last > Timestamp(0) && now.since(last) > JUMP;
+        let is_jump = last > Timestamp(0) && Self::is_jump(last, now);
         Ok(if is_jump {
             Some(Self {
                 before: known.map_or(last, |known| known.deletion_time(last)),

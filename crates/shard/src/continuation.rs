@@ -132,7 +132,9 @@ pub(crate) fn begin_anew(machine: &mut Machine<'_>, reason: String) -> Result<Ou
     let state = &mut machine.state;
     state.origin = next_origin(&state.origin);
     state.frozen.get_or_insert((reason, by));
-    (state.leaves, state.requests, state.open_requests) = (0, 0, 0);
+    state.leaves = 0;
+    state.requests = 0;
+    state.open_requests = 0;
     state.remembered = (0, 0);
     Ok(Outcome::Accepted)
 }
@@ -185,12 +187,12 @@ pub(crate) fn sign(
         .filter(|(known, _)| *known == cosigned)
         .map(|(_, signature)| *signature)
         .collect();
-    let enough = Role::ALL.into_iter().all(|role| {
-        let have = signatures.iter().filter(|known| known.role == role).count();
-        have >= usize::from(body.committee(role).threshold.needed())
+    let has_quorums = Role::ALL.into_iter().all(|role| {
+        let count = signatures.iter().filter(|known| known.role == role).count();
+        count >= usize::from(body.committee(role).threshold.needed())
     });
 
-    if enough {
+    if has_quorums {
         begin(
             machine,
             SignedContinuation {

@@ -67,6 +67,7 @@ pub fn is_due(store: &dyn ReadStore, now: Timestamp) -> Result<bool, StoreError>
     if !has_feature(store, Feature::CaseDeletion)? {
         return Ok(false);
     }
+
     let state: ShardState = read_required(store, STATE, &[])?;
     if now.since(state.last_stamp) >= QUIET {
         return Ok(true);
@@ -74,31 +75,37 @@ pub fn is_due(store: &dyn ReadStore, now: Timestamp) -> Result<bool, StoreError>
     if state.frozen.is_some() {
         return Ok(false);
     }
+
     let due = clock_jump::deletion_time(store, now)?;
     Ok(backlog_progress(store)? != Some(BacklogProgress::All)
         || !due_deletions(store, due, 1)?.is_empty())
 }
 
-/// A scheduled deletion: its row's key, the kind of data, and the id of the hold or request.
-type Entry = (Vec<u8>, DeletionKind, [u8; 32]);
+/// A row of the schedule of deletions.
+struct ScheduledDeletion {
+    key: Vec<u8>,
+    kind: DeletionKind,
+    /// The id of the hold or request.
+    id: [u8; 32],
+}
 
 /// Returns up to `limit` scheduled deletions that are due at `now`, earliest first.
 fn due_deletions(
     store: &dyn ReadStore,
     now: Timestamp,
     limit: usize,
-) -> Result<Vec<Entry>, StoreError> {
+) -> Result<Vec<ScheduledDeletion>, StoreError> {
     let end = now.0.saturating_add(1).to_be_bytes();
     let keys = (Bound::Unbounded, Bound::Excluded(&end[..]));
     let rows = store.scan(OUTDATED, keys, limit)?;
     let entry = |(key, _): (Vec<u8>, Vec<u8>)| {
-        let (what, id) = key
+        let (kind, id) = key
             .get(8..)
             .and_then(<[u8]>::split_first)
             .ok_or_else(|| corrupt(OUTDATED))?;
-        let what = DeletionKind::from_code(*what).ok_or_else(|| corrupt(OUTDATED))?;
+        let kind = DeletionKind::from_code(*kind).ok_or_else(|| corrupt(OUTDATED))?;
         let id = array(OUTDATED, id)?;
-        Ok((key, what, id))
+        Ok(ScheduledDeletion { key, kind, id })
     };
     rows.into_iter().map(entry).collect()
 }
@@ -126,8 +133,8 @@ pub(crate) fn forget(machine: &mut Machine<'_>) -> Result<Outcome, Stop> {
     }
 
     if let Some(last) = row.old_nonces {
-        let first = live_periods::all(machine.reader())?;
-        if first.first().is_none_or(|(first, _)| *first > last) {
+        let live = live_periods::all(machine.reader())?;
+        if live.first().is_none_or(|(first, _)| *first > last) {
             machine.store.drop_table(OLD_NONCES)?;
             row.old_nonces = None;
             write(machine.store, FORGETTING, &[], &row)?;
@@ -137,9 +144,9 @@ pub(crate) fn forget(machine: &mut Machine<'_>) -> Result<Outcome, Stop> {
     let due = due_deletions(machine.reader(), machine.deletion_time(), NOTED_PER_STEP)?;
     let mut deleted = 0;
     let mut more = due.len() == NOTED_PER_STEP;
-    for (key, what, id) in due {
+    for ScheduledDeletion { key, kind, id } in due {
         let room = ROWS_PER_STEP.saturating_sub(deleted);
-        let step = forget_one(machine, what, &id, room)?;
+        let step = forget_one(machine, kind, &id, room)?;
         deleted += step.deleted;
         if !step.is_done {
             more = true;
@@ -184,7 +191,7 @@ impl DeletionStep {
 /// Carries out one scheduled deletion within a budget of `room` rows.
 fn forget_one(
     machine: &mut Machine<'_>,
-    what: DeletionKind,
+    kind: DeletionKind,
     id: &[u8; 32],
     room: usize,
 ) -> Result<DeletionStep, StoreError> {
@@ -192,7 +199,7 @@ fn forget_one(
         return Ok(DeletionStep::unfinished(0));
     }
 
-    match what {
+    match kind {
         DeletionKind::Request => return forget_request(machine, &RequestId(*id)),
         DeletionKind::Hold => return forget_hold(machine, &HoldId(*id)),
         DeletionKind::Copies | DeletionKind::Part => {}
@@ -208,7 +215,7 @@ fn forget_one(
         machine.store.delete(PART_SEARCHES, id)?;
     }
 
-    if what == DeletionKind::Copies {
+    if kind == DeletionKind::Copies {
         forget_copies(machine, &RequestId(*id))?;
     } else {
         extensions::forget(machine, &RequestId(*id))?;
@@ -238,6 +245,7 @@ fn forget_copies(machine: &mut Machine<'_>, rd: &RequestId) -> Result<(), StoreE
     let Some(mut row) = request_rows::load(machine.reader(), rd)? else {
         return Ok(());
     };
+
     // A request without a ticket may still be stored as open after its time is over, so store its
     // final state now.
     let state = row.state_at(machine.deletion_time());
@@ -245,6 +253,7 @@ fn forget_copies(machine: &mut Machine<'_>, rd: &RequestId) -> Result<(), StoreE
         row.state = state;
         requests::save(machine, &row)?;
     }
+
     forget_indexes(machine, &row)?;
     let due = request_until(&row).plus(CASES_KEPT);
     schedule_deletion(machine, due, DeletionKind::Request, &rd.0)

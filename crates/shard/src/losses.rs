@@ -113,7 +113,8 @@ pub(crate) fn apply(store: &mut dyn WriteStore, from: Timestamp) -> Result<(), S
 fn begin(store: &mut dyn WriteStore, from: Timestamp) -> Result<(), StoreError> {
     residency::forget_waiting(store)?;
     let open: Option<Timestamp> = read(store, LOSSES, OPEN)?;
-    write(store, LOSSES, OPEN, &open.map_or(from, |it| it.min(from)))
+    let earliest = open.map_or(from, |open| open.min(from));
+    write(store, LOSSES, OPEN, &earliest)
 }
 
 /// Ends the open loss, if there is one. It stays open while a replica may run a release that would
@@ -125,6 +126,7 @@ pub(crate) fn close(store: &mut dyn WriteStore, stamp: Timestamp) -> Result<(), 
     if !has_feature(&*store, Feature::Losses)? {
         return Ok(());
     }
+
     let mut losses = closed(&*store)?;
     losses.push(Loss::new(from, Some(stamp.max(from))));
     if losses.len() > SEPARATE_LOSSES {
@@ -132,6 +134,7 @@ pub(crate) fn close(store: &mut dyn WriteStore, stamp: Timestamp) -> Result<(), 
         losses[0].from = losses[0].from.min(oldest.from);
         losses[0].until = losses[0].until.max(oldest.until);
     }
+
     write(store, LOSSES, CLOSED, &losses)?;
     store.delete(LOSSES, OPEN)
 }

@@ -230,12 +230,14 @@ fn decide(machine: &mut Machine<'_>, decision: SignedHoldDecision) -> Result<(),
 }
 
 fn take_effect(machine: &mut Machine<'_>, state: &mut RetractionState) -> Result<(), StoreError> {
-    (state.phase, state.effective_at) = (RetractionPhase::InEffect, Some(machine.stamp));
+    state.phase = RetractionPhase::InEffect;
+    state.effective_at = Some(machine.stamp);
     follow_phase(machine, state, CaseEvent::Approved)
 }
 
 fn undo(machine: &mut Machine<'_>, state: &mut RetractionState) -> Result<(), StoreError> {
-    (state.phase, state.undone_at) = (RetractionPhase::Undone, Some(machine.stamp));
+    state.phase = RetractionPhase::Undone;
+    state.undone_at = Some(machine.stamp);
     deletion::cancel(machine, state)?;
     follow_phase(machine, state, CaseEvent::Recalled)
 }
@@ -262,6 +264,7 @@ fn follow_phase(
     if machine.state.shard.partition > 0 {
         return Ok(());
     }
+
     // Approvers keep capsules of each hold's records, and those lists may have changed.
     for (key, _) in machine.reader().scan_prefix(HOLD_ENDS, &[], usize::MAX)? {
         let hold = HoldId(array(HOLD_ENDS, key.get(8..).unwrap_or_default())?);

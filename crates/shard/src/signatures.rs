@@ -22,16 +22,16 @@ impl Proof {
     /// Returns the signer's key.
     pub(crate) fn key(&self) -> IdentityKey {
         match self {
-            Self::Signature(it) => it.key,
-            Self::Consent(it) => it.key,
+            Self::Signature(signed) => signed.key,
+            Self::Consent(consent) => consent.key,
         }
     }
 
     /// Returns the time of signing, according to the signer.
     pub(crate) fn signed_at(&self) -> Timestamp {
         match self {
-            Self::Signature(it) => it.signed_at,
-            Self::Consent(it) => it.at,
+            Self::Signature(signed) => signed.signed_at,
+            Self::Consent(consent) => consent.at,
         }
     }
 
@@ -39,13 +39,15 @@ impl Proof {
     /// log's origin and its shard.
     pub(crate) fn is_for(&self, origin: &str, shard: ShardId, action: &Action) -> bool {
         match self {
-            Self::Signature(it) => it.verify((origin, shard), action).is_ok(),
-            Self::Consent(it) => {
-                let signed = match it.step {
-                    ChangeStep::Propose => Action::Propose(it.change),
-                    ChangeStep::Confirm => Action::Confirm(it.change),
+            Self::Signature(signed) => signed.verify((origin, shard), action).is_ok(),
+            Self::Consent(consent) => {
+                let signed_action = match consent.step {
+                    ChangeStep::Propose => Action::Propose(consent.change),
+                    ChangeStep::Confirm => Action::Confirm(consent.change),
                 };
-                signed == *action && it.jurisdiction == shard.jurisdiction && it.verify().is_ok()
+                signed_action == *action
+                    && consent.jurisdiction == shard.jurisdiction
+                    && consent.verify().is_ok()
             }
         }
     }

@@ -405,11 +405,11 @@ impl<'a> OpenedOrder<'a> {
             }
         }
 
-        let is_other = |line: &ScopeLine| {
+        let has_other_kind = |line: &ScopeLine| {
             let kind = named_subjects.get(&line.subject);
             kind.is_some_and(|kind| line.categories != [*kind])
         };
-        match self.request.scope.iter().position(is_other) {
+        match self.request.scope.iter().position(has_other_kind) {
             Some(line) => Err(SubjectRefusal::Kind { line }),
             None => Ok(named_subjects.into_keys().collect()),
         }
@@ -617,6 +617,7 @@ fn check_subjects(
     if let Some(line) = not_named {
         return Err(SubjectRefusal::NotNamed { line });
     }
+
     let requested_subjects: BTreeSet<SubjectPseudonym> =
         scope.iter().map(|line| line.subject).collect();
     match named_subjects.len() - requested_subjects.len() {

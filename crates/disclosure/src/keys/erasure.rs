@@ -75,9 +75,9 @@ impl MemberKeys {
     /// Returns the next step towards destroying a closed period's keys. The step depends only on
     /// the log and on which keys exist, so after an interruption the caller just asks again.
     ///
-    /// `when` is the grace period for capsules, and the log time. A follower's log time is capped
-    /// by its own clock, so neither a fast clock nor a lying leader can destroy a key early on its
-    /// own. A slow clock only delays the destruction.
+    /// `grace` is the grace period for capsules, and `now` the log time. A follower's log time is
+    /// capped by its own clock, so neither a fast clock nor a lying leader can destroy a key early
+    /// on its own. A slow clock only delays the destruction.
     ///
     /// # Errors
     /// Returns [`ErasureError`] if the certificate has no such period or the approver has no seat.
@@ -95,7 +95,7 @@ impl MemberKeys {
         (grace, now): (Duration, Timestamp),
     ) -> Result<ErasureAction, ErasureError> {
         let closed = confirmed.closed();
-        let kid = confirmed.closed().kid;
+        let kid = closed.kid;
         if lifecycle.has_announced(kid) {
             return if self.has_period_key(trust.jurisdiction(), kid) {
                 Ok(ErasureAction::Destroy)

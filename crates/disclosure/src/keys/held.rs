@@ -137,8 +137,8 @@ impl LoggedHold {
         (id, root): (HoldId, Digest),
         now: Timestamp,
     ) -> Result<Self, HeldRefusal> {
-        let of_log = checkpoint.reference().jurisdiction == trust.jurisdiction();
-        if !of_log || lifecycle.size() < checkpoint.size() {
+        let is_same_log = checkpoint.reference().jurisdiction == trust.jurisdiction();
+        if !is_same_log || lifecycle.size() < checkpoint.size() {
             return Err(HeldRefusal::Checkpoint);
         }
 
@@ -158,15 +158,16 @@ impl LoggedHold {
         let mut followed: Vec<HoldStatement> = Vec::new();
         for decision in &decisions {
             let statement = decision.statement;
-            let later = statement.action != HoldAction::Place;
-            if later && !followed.contains(&statement) {
-                // If too few reviewers have signed this statement, the hold stays unchanged.
-                if hold
-                    .follow_signed(&statement, &decisions, roster, quorum)
-                    .is_ok()
-                {
-                    followed.push(statement);
-                }
+            if statement.action == HoldAction::Place || followed.contains(&statement) {
+                continue;
+            }
+
+            // If too few reviewers have signed this statement, the hold stays unchanged.
+            if hold
+                .follow_signed(&statement, &decisions, roster, quorum)
+                .is_ok()
+            {
+                followed.push(statement);
             }
         }
 
@@ -315,7 +316,7 @@ impl HeldRecords {
         let mut kids: Vec<KeyId> = self
             .sessions
             .values()
-            .map(|s| s.header.body().kid)
+            .map(|session| session.header.body().kid)
             .collect();
         kids.sort_unstable();
         kids.dedup();
@@ -417,6 +418,7 @@ impl HeldRecordsVerifier<'_> {
         let manifest = self.blocks.get(&(label.sid, label.block)).ok_or(missing)?;
         let body = session.header.body();
         let order = self.hold.order();
+
         let is_suspect = self.thefts.iter().any(|theft| theft.may_mark_session(body))
             || self.retractions.cover(label, manifest.edge_time);
         let is_held = order.may_keep(label)
@@ -509,8 +511,8 @@ impl MemberKeys {
             let supplied = supplied.get(sid).and_then(Option::as_ref);
             let dealt = || session.header.header().part(seat.role, seat.slot);
             let part = supplied.or_else(dealt).ok_or(KeysError::OtherCertificate)?;
-            let header = &session.header;
 
+            let header = &session.header;
             let certificate = &session.certificate;
             let records = &session.records;
             let sealed = seal_capsules(

@@ -66,11 +66,15 @@ impl<'a> OldSession<'a> {
         trust: &JurisdictionTrust,
     ) -> Result<Self, OldSessionError> {
         let body = update.certificate().body();
-        let here = trust.jurisdiction();
-        let of_update = update.certificate().period_of(&header.body.kid).is_some();
-        if !of_update || body.jurisdiction != here || header.body.shard.jurisdiction != here {
+        let jurisdiction = trust.jurisdiction();
+        let has_period = update.certificate().period_of(&header.body.kid).is_some();
+        if !has_period
+            || body.jurisdiction != jurisdiction
+            || header.body.shard.jurisdiction != jurisdiction
+        {
             return Err(OldSessionError::OtherCertificate);
         }
+
         let edge = trust
             .edge(&header.body.edge)
             .copied()
@@ -140,6 +144,7 @@ impl MemberKeys {
         let key = self
             .period_key(trust.jurisdiction(), kid)
             .ok_or(KeysError::NoKey(kid))?;
+
         let mut supplied = ResuppliedKeys::new(&session.header, session.update)
             .ok_or(OldSessionError::OtherCertificate)?;
         let refused = messages

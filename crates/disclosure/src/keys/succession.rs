@@ -167,15 +167,14 @@ impl MemberKeys {
         }
 
         check_usable(role, successor)?;
-        let left = roster.occupants(role, slot).last().is_some_and(|before| {
+        let is_listed_as_departed = roster.occupants(role, slot).last().is_some_and(|before| {
             trust.former().iter().any(|former| {
                 (former.role, former.slot) == (role, slot)
                     && former.identity == before.identity
                     && former.departure == update.departure
             })
         });
-
-        if !left {
+        if !is_listed_as_departed {
             let departure = update.departure;
             return Err(SuccessionRefusal::Departure {
                 role,

@@ -135,6 +135,7 @@ impl Ledger {
         if !self.owns_entry(entry) || entry.seat != self.seat {
             return Err(LedgerError::Other(found));
         }
+
         let expected = self.issued.len() as u64 + 1;
         if found != expected || self.issued.contains_key(&entry.request) {
             return Err(LedgerError::Number { expected, found });
@@ -143,6 +144,7 @@ impl Ledger {
         if total != Some(entry.total) {
             return Err(LedgerError::Total(found));
         }
+
         self.issued.insert(entry.request, entry.parts);
         self.total = entry.total;
         Ok(())
@@ -441,19 +443,21 @@ pub fn reconcile(
                     continue;
                 };
 
-                let movements = requests.entry(intent.request).or_default();
+                let activity = requests.entry(intent.request).or_default();
 
                 // The same intent logged again is the same release.
-                let first = movements.releases.entry(member);
-                first.or_insert((*index, intent.count));
+                activity
+                    .releases
+                    .entry(member)
+                    .or_insert((*index, intent.count));
             }
             LeafContent::Decision(approval) => {
-                let movements = requests.entry(approval.statement.request);
-                movements.or_default().involved.take(&approval.statement);
+                let activity = requests.entry(approval.statement.request).or_default();
+                activity.involved.take(&approval.statement);
             }
             LeafContent::Delivery { request, count } => {
-                let movements = requests.entry(*request).or_default();
-                movements.delivery = Some((*index, *count));
+                let activity = requests.entry(*request).or_default();
+                activity.delivery = Some((*index, *count));
             }
             _ => {}
         }
@@ -461,13 +465,13 @@ pub fn reconcile(
 
     let searches = searches(leaves.iter().map(|(_, leaf)| &leaf.content));
     let mut imbalances: Vec<(u64, Imbalance)> = Vec::new();
-    for (request, movements) in &requests {
+    for (request, activity) in &requests {
         let is_search = searches.contains(request);
         imbalances.extend(delivery_imbalance(
-            *request, is_search, movements, trust, needed,
+            *request, is_search, activity, trust, needed,
         ));
         for ledger in ledgers {
-            imbalances.extend(ledger_imbalance(*request, movements, ledger));
+            imbalances.extend(ledger_imbalance(*request, activity, ledger));
         }
     }
 
@@ -545,17 +549,17 @@ fn intent_signer(intent: &ReleaseIntent, trust: &JurisdictionTrust) -> Option<Me
 fn delivery_imbalance(
     request: RequestId,
     is_search: bool,
-    movements: &RequestActivity,
+    activity: &RequestActivity,
     trust: &JurisdictionTrust,
     needed: &dyn Fn(CertificateId, Role) -> Option<u8>,
 ) -> Option<(u64, Imbalance)> {
-    let last = movements.releases.values().map(|(leaf, _)| *leaf).max();
-    let (leaf, delivered) = movements.delivery.or(last.map(|leaf| (leaf, 0)))?;
+    let last = activity.releases.values().map(|(leaf, _)| *leaf).max();
+    let (leaf, delivered) = activity.delivery.or(last.map(|leaf| (leaf, 0)))?;
     let by_role = Role::ALL.into_iter().map(|role| {
         // An approver and its successor in the same slot release the same shares, so each slot
         // counts once.
         let mut by_slot: BTreeMap<Slot, u32> = BTreeMap::new();
-        for ((seat, _), (_, parts)) in &movements.releases {
+        for ((seat, _), (_, parts)) in &activity.releases {
             if seat.role == role {
                 let largest = by_slot.entry(seat.slot).or_default();
                 *largest = (*largest).max(*parts);
@@ -564,7 +568,7 @@ fn delivery_imbalance(
 
         let mut parts: Vec<u32> = by_slot.into_values().collect();
         parts.sort_unstable_by(|a, b| b.cmp(a));
-        let by_certificates = movements.involved.needed(|id| needed(id, role));
+        let by_certificates = activity.involved.needed(|id| needed(id, role));
         let own_threshold = trust.roster().committee(role).needed;
         let needed = by_certificates.ok().flatten().unwrap_or(own_threshold);
 
@@ -592,11 +596,11 @@ fn delivery_imbalance(
 #[cfg(feature = "full")]
 fn ledger_imbalance(
     request: RequestId,
-    movements: &RequestActivity,
+    activity: &RequestActivity,
     HandedLedger { member, ledger }: &HandedLedger,
 ) -> Option<(u64, Imbalance)> {
     let seat = ledger.seat;
-    let (leaf, logged) = *movements.releases.get(&(seat, *member))?;
+    let (leaf, logged) = *activity.releases.get(&(seat, *member))?;
     let imbalance = match ledger.issued.get(&request) {
         None => Imbalance::NotIssued {
             seat,

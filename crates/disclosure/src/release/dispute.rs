@@ -443,6 +443,7 @@ impl Revelation {
         let opened = hpke::open(auditor, &verified.hpke_info(), &self.sealed_key)
             .map_err(|_| DisputeError::OtherAuditor)?;
         let key = <&[u8; 32]>::try_from(opened.as_slice()).map_err(|_| DisputeError::FalseKey)?;
+
         let findings = dispute
             .answers
             .each_ref()

@@ -447,8 +447,8 @@ impl<Fetched: Default> DueRelease<Fetched> {
             ReleaseEvent::Woken { .. } | ReleaseEvent::RefusedAhead => Some(ReleaseAction::Check),
             ReleaseEvent::Unanswered => Some(ReleaseAction::WakeSoon),
             ReleaseEvent::Unsupplied => {
-                let was_said = std::mem::replace(&mut self.reported_delays.is_unsupplied, true);
-                (!was_said).then_some(ReleaseAction::Say(ReleaseNews::Unsupplied))
+                let was_reported = std::mem::replace(&mut self.reported_delays.is_unsupplied, true);
+                (!was_reported).then_some(ReleaseAction::Say(ReleaseNews::Unsupplied))
             }
             _ => None,
         };
@@ -486,10 +486,11 @@ impl<Fetched: Default> DueRelease<Fetched> {
         let was_over_budget = self.reported_delays.is_over_budget;
         self.reported_delays.is_over_budget = refusal.is_over_budget();
         let awaits_reviewer = refusal.awaits_reviewer();
-        let awaited = std::mem::replace(&mut self.reported_delays.awaits_reviewer, awaits_reviewer);
+        let was_awaiting =
+            std::mem::replace(&mut self.reported_delays.awaits_reviewer, awaits_reviewer);
         if !is_final {
             let news = if awaits_reviewer {
-                (!awaited).then_some(ReleaseNews::LaterReviewer(refusal))
+                (!was_awaiting).then_some(ReleaseNews::LaterReviewer(refusal))
             } else {
                 let is_news = refusal.is_over_budget() && !was_over_budget;
                 is_news.then_some(ReleaseNews::OverBudget(refusal))
@@ -533,6 +534,7 @@ impl ProvisionalRefusal {
         if refusal.may_pass_later() {
             return false;
         }
+
         let first = match self
             .0
             .as_deref()
@@ -696,11 +698,13 @@ impl Outbox {
                 }
 
                 // Wait for the log to advance.
-                (self.refused_at, self.is_under_way) = (None, false);
+                self.refused_at = None;
+                self.is_under_way = false;
                 None
             }
             ReleaseEvent::Sent { taken, refused_at } => {
-                (self.taken, self.refused_at) = (taken, refused_at);
+                self.taken = taken;
+                self.refused_at = refused_at;
                 self.is_under_way = refused_at.is_none() && taken < self.sealed.partial_count();
                 if refused_at.is_none() && !self.is_under_way {
                     return (Some(ReleaseState::Delivered(self)), None);

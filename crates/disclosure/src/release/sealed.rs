@@ -39,11 +39,8 @@ pub struct SealedRelease {
 }
 
 impl SealedRelease {
-    pub(crate) fn new(under: ReleasePremises, partials: Vec<SealedPartial>) -> Self {
-        Self {
-            premises: under,
-            partials,
-        }
+    pub(crate) fn new(premises: ReleasePremises, partials: Vec<SealedPartial>) -> Self {
+        Self { premises, partials }
     }
 
     /// Returns the partials if they may be sent now. The request must be live, the jurisdiction
@@ -65,35 +62,35 @@ impl SealedRelease {
             return Err(ReleaseLoggedRefusal::Checkpoint);
         }
 
-        let under = &self.premises;
+        let premises = &self.premises;
         let facts = follower.facts();
         let lifecycle = follower.key_lifecycle();
         let history = facts
-            .request(under.intent.request)
+            .request(premises.intent.request)
             .filter(|history| {
                 history.releases().iter().any(|release| {
-                    (release.place.index, release.intent) == (under.leaf_index, under.intent)
+                    (release.place.index, release.intent) == (premises.leaf_index, premises.intent)
                 })
             })
             .ok_or(ReleaseLoggedRefusal::Outdated)?;
-        check_alive(&under.request, history, follower, now)?;
+        check_alive(&premises.request, history, follower, now)?;
 
         if let Some(freeze) = facts.freeze() {
             let index = freeze.place.index;
             return Err(FrozenRefusal::Frozen { index }.into());
         }
 
-        let is_destroyed = under
+        let is_destroyed = premises
             .opened
             .iter()
             .any(|kid| lifecycle.erased_at(*kid).is_some());
-        let has_ended = under
+        let has_ended = premises
             .capsules
             .iter()
             .map(|(hold, _)| *hold)
             .any(|hold| !lifecycle.is_hold_active(hold, now));
 
-        let is_current = !self.is_old(now) && under.policy.is_current(follower, now);
+        let is_current = !self.is_old(now) && premises.policy.is_current(follower, now);
         if is_destroyed || has_ended || !is_current {
             return Err(ReleaseLoggedRefusal::Outdated);
         }
@@ -101,7 +98,7 @@ impl SealedRelease {
         let kept_periods = lifecycle.kept_periods(now);
         let is_overdue =
             |(kid, end): (&KeyId, &Timestamp)| *end <= now && !kept_periods.contains(kid);
-        if under.ends.iter().any(is_overdue) {
+        if premises.ends.iter().any(is_overdue) {
             Err(ReleaseLoggedRefusal::EraseBy)
         } else {
             Ok(&self.partials)

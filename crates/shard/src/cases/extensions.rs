@@ -45,6 +45,7 @@ pub(crate) fn check(
             None => Ok(CarryRules::default()),
         };
     }
+
     if extensions.is_some() || machine.has(Feature::Extensions)? {
         RequestProperties::verify(request, extensions).map_err(|_| Rejection::Malformed)?;
     }

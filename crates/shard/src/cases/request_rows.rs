@@ -20,18 +20,18 @@ pub(crate) fn load(
     read(store, REQUESTS, &rd.0)
 }
 
-/// Returns whether `somebody` entered a request or hold, or is the service that submitted it for
+/// Returns whether `name` entered a request or hold, or is the service that submitted it for
 /// the person who did.
 pub(crate) fn has_entered(
     store: &dyn ReadStore,
     id: &[u8; 32],
     entered_by: &Name,
-    somebody: &Name,
+    name: &Name,
 ) -> Result<bool, StoreError> {
-    let handed_in = store
+    let is_service = store
         .get(ENTERED_FOR, id)?
-        .is_some_and(|service| service == somebody.as_str().as_bytes());
-    Ok(handed_in || entered_by == somebody)
+        .is_some_and(|service| service == name.as_str().as_bytes());
+    Ok(is_service || entered_by == name)
 }
 
 /// Computes `H("command", "order", forum, authority, reference)`, which identifies an order across
@@ -61,6 +61,7 @@ pub(crate) fn request_end(row: &RequestRow) -> Timestamp {
     }
 }
 
+/// Returns whether a request protects its records from deletion at `now`.
 pub(crate) fn request_holds(row: &RequestRow, now: Timestamp) -> bool {
     let state = row.state_at(now);
     let waits = state.is_open() || state == RequestState::Disclosed;

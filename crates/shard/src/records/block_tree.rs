@@ -198,6 +198,7 @@ pub fn blocks_root(
         return Ok(None);
     }
 
+    // Log times never decrease, so a binary search finds the first leaf after `until`.
     let mut end = 0;
     let mut later = size;
     while end < later {
@@ -248,13 +249,13 @@ pub fn prove_block(
     let index = read_array(store, block_leaves(place.period), &key)?.map(u64::from_be_bytes);
     let state: ShardState = read_required(store, STATE, &[])?;
     let is_home = state.shard.partition == 0;
-    let most = if is_home {
+    let tree_size = if is_home {
         Tree::load(store)?.size
     } else {
         state.leaves
     };
 
-    let Some(index) = index.filter(|index| *index < size && size <= most) else {
+    let Some(index) = index.filter(|index| *index < size && size <= tree_size) else {
         return Ok(None);
     };
     if !is_home {

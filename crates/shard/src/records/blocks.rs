@@ -232,7 +232,11 @@ fn check(
 
     check_edge_time(stamp, session, manifest.edge_time)?;
     let latest = stamp.plus(MINUTE_LEAD).minute();
-    if let Some(index) = block.records.iter().position(|r| r.minute > latest) {
+    if let Some(index) = block
+        .records
+        .iter()
+        .position(|record| record.minute > latest)
+    {
         // A block has at most 4,096 records.
         let index = index as u16;
         return Err(BlockRejection::FutureMinute { index }.into());
@@ -310,8 +314,8 @@ fn store_records(
     let mut new_records = 0;
     let mut new_phones = 0;
     let mut duplicates = Vec::new();
-
     let mut lookups = known.look_up(machine.reader(), &block.records)?;
+
     for (index, record) in (0_u16..).zip(&block.records) {
         // Check this first, because reporting a held record as a duplicate would reveal the hold.
         let is_erased = erased[usize::from(index)];

@@ -85,12 +85,14 @@ fn reports(
     // Each deletion remembers the time of the one before it.
     let mut time = Some(in_force);
     for deletion in deletions.into_iter().rev() {
-        reports.extend(time.map(|at| Report {
-            at,
-            edge: deletion.edge,
-            backend: deletion.backend,
-            stored_at: deletion.stored_at,
-        }));
+        if let Some(at) = time {
+            reports.push(Report {
+                at,
+                edge: deletion.edge,
+                backend: deletion.backend,
+                stored_at: deletion.stored_at,
+            });
+        }
         time = deletion.previous;
     }
 

@@ -55,12 +55,12 @@ pub(crate) struct Lookups {
 }
 
 /// The value stored under a record's id: its position, followed by its tag if it has one.
-pub(crate) struct Place {
+pub(crate) struct IdValue {
     bytes: [u8; POSITION_BYTES + CONTENT_BYTES],
     length: usize,
 }
 
-impl Place {
+impl IdValue {
     /// Returns the record's key in the table of records.
     pub(crate) fn position(&self) -> &[u8] {
         &self.bytes[..POSITION_BYTES]
@@ -169,16 +169,16 @@ impl<'a> KnownIds<'a> {
                 .iter()
                 .map(|index| &record(*index).record.0[..])
                 .collect();
-            let places = store.get_many(record_ids(period), &keys)?;
-            if places.iter().any(Option::is_some) {
+            let values = store.get_many(record_ids(period), &keys)?;
+            if values.iter().any(Option::is_some) {
                 lookups.retracted = Retracted::read(store)?;
             }
 
-            for (index, place) in asked.iter().zip(places) {
-                if let Some(place) = place
-                    && !lookups.retracted.has_id(store, period, &place)?
+            for (index, value) in asked.iter().zip(values) {
+                if let Some(value) = value
+                    && !lookups.retracted.has_id(store, period, &value)?
                 {
-                    lookups.stored.insert(*index, (period, place));
+                    lookups.stored.insert(*index, (period, value));
                 }
             }
         }
@@ -197,24 +197,24 @@ impl<'a> KnownIds<'a> {
     ) -> Result<Option<StoredId>, StoreError> {
         let mut stored = lookups.stored.remove(&index);
         if lookups.repeated.contains(&index)
-            && let Some(place) = store.get(record_ids(self.period), &record.record.0)?
-            && !lookups.retracted.has_id(store, self.period, &place)?
+            && let Some(value) = store.get(record_ids(self.period), &record.record.0)?
+            && !lookups.retracted.has_id(store, self.period, &value)?
         {
-            stored = Some((self.period, place));
+            stored = Some((self.period, value));
         }
         stored
-            .map(|(period, place)| self.compare(store, period, &place, index, record))
+            .map(|(period, value)| self.compare(store, period, &value, index, record))
             .transpose()
     }
 
     /// Builds the value stored under a new record's id.
-    pub(crate) fn encode_place(&self, position: Position) -> Place {
+    pub(crate) fn encode_place(&self, position: Position) -> IdValue {
         let tag = self.tag(position.index);
         let mut bytes = [0; POSITION_BYTES + CONTENT_BYTES];
         bytes[..POSITION_BYTES].copy_from_slice(&position.key());
         bytes[POSITION_BYTES..].copy_from_slice(&tag.unwrap_or_default());
         let length = POSITION_BYTES + tag.map_or(0, |tag| tag.len());
-        Place { bytes, length }
+        IdValue { bytes, length }
     }
 
     fn tag(&self, index: u16) -> Option<Tag> {
@@ -229,11 +229,11 @@ impl<'a> KnownIds<'a> {
         &self,
         store: &dyn ReadStore,
         period: u32,
-        place: &[u8],
+        value: &[u8],
         index: u16,
         record: &BorrowedRecord<'_>,
     ) -> Result<StoredId, StoreError> {
-        let same = |is_same| {
+        let meaning = |is_same| {
             if is_same {
                 StoredId::Same
             } else {
@@ -248,11 +248,11 @@ impl<'a> KnownIds<'a> {
         }
 
         let table = record_ids(period);
-        let (position, stored) = place
+        let (position, stored) = value
             .split_at_checked(POSITION_BYTES)
             .ok_or_else(|| corrupt(table))?;
         if let (Some(tag), Ok(stored)) = (self.tag(index), Tag::try_from(stored)) {
-            return Ok(same(tag == stored));
+            return Ok(meaning(tag == stored));
         }
 
         let table = records(period);
@@ -263,7 +263,7 @@ impl<'a> KnownIds<'a> {
 
         let stored = BorrowedRecord::from_row(&row).map_err(|_| corrupt(table))?;
         let label = |record: &BorrowedRecord<'_>| (record.subject, record.category, record.minute);
-        Ok(same(label(&stored) == label(record)))
+        Ok(meaning(label(&stored) == label(record)))
     }
 }
 

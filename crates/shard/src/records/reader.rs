@@ -20,11 +20,19 @@ const MANIFESTS_AHEAD: usize = 32;
 pub(crate) struct RecordReader<'a> {
     store: &'a dyn ReadStore,
     shard: ShardId,
-    last: Option<(u32, u32, ManifestRow, BlockPlace)>,
+    last: Option<CachedBlock>,
     /// The key period and position of the last record that was asked for.
     previous: Option<(u32, Position)>,
     records: RowCache<'a, 8>,
     manifests: RowCache<'a, 6>,
+}
+
+/// The block that a [`RecordReader`] has read last.
+struct CachedBlock {
+    period: u32,
+    session: u32,
+    row: ManifestRow,
+    place: BlockPlace,
 }
 
 impl<'a> RecordReader<'a> {
@@ -73,8 +81,8 @@ impl<'a> RecordReader<'a> {
     /// block when few records lie between them.
     fn may_follow(&self, previous: Position, next: Position) -> bool {
         let follows = if next.index == 0 {
-            let is_near_end = self.last.as_ref().is_some_and(|(_, _, row, _)| {
-                row.manifest.count.saturating_sub(previous.index) <= CHUNK
+            let is_near_end = self.last.as_ref().is_some_and(|last| {
+                last.row.manifest.count.saturating_sub(previous.index) <= CHUNK
             });
             is_near_end && previous.block.checked_add(1) == Some(next.block)
         } else {
@@ -141,16 +149,15 @@ impl<'a> RecordReader<'a> {
         period: u32,
         position: Position,
     ) -> Result<(&ManifestRow, &BlockPlace), StoreError> {
-        let same = |(p, session, row, _): &(u32, u32, ManifestRow, BlockPlace)| {
-            (*p, *session, row.manifest.block) == (period, position.session, position.block)
+        let is_cached = |last: &CachedBlock| {
+            (last.period, last.session, last.row.manifest.block)
+                == (period, position.session, position.block)
         };
-        if !self.last.as_ref().is_some_and(same) {
+        if !self.last.as_ref().is_some_and(is_cached) {
             let row = self.manifest(period, position)?;
             let (sid, edge) = match self.last.take() {
-                Some((known, session, _, place))
-                    if (known, session) == (period, position.session) =>
-                {
-                    (place.sid, place.edge)
+                Some(last) if (last.period, last.session) == (period, position.session) => {
+                    (last.place.sid, last.place.edge)
                 }
                 _ => {
                     let key = position.session.to_be_bytes();
@@ -166,23 +173,29 @@ impl<'a> RecordReader<'a> {
                 edge,
                 pseudonym_version: row.pseudonym_version,
             };
-            self.last = Some((period, position.session, row, place));
+            self.last = Some(CachedBlock {
+                period,
+                session: position.session,
+                row,
+                place,
+            });
         }
 
         let last = self.last.as_ref().expect("set above when it was not there");
-        Ok((&last.2, &last.3))
+        Ok((&last.row, &last.place))
     }
 
     fn manifest(&mut self, period: u32, position: Position) -> Result<ManifestRow, StoreError> {
-        let follows_small = self.last.as_ref().is_some_and(|(known, session, row, _)| {
-            (*known, *session) == (period, position.session)
-                && row.manifest.block.checked_add(1) == Some(position.block)
-                && row.manifest.count <= CHUNK
+        let follows_small = self.last.as_ref().is_some_and(|last| {
+            (last.period, last.session) == (period, position.session)
+                && last.row.manifest.block.checked_add(1) == Some(position.block)
+                && last.row.manifest.count <= CHUNK
         });
         let ahead = follows_small.then(|| ReadAhead {
             until: block_key(position.session, u16::MAX),
             rows: MANIFESTS_AHEAD,
         });
+
         let table = manifests(period);
         let key = block_key(position.session, position.block);
         let rows = self.manifests.rows(table, key..=key, ahead)?;

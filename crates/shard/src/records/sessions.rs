@@ -124,9 +124,9 @@ fn check_times(
     names_time: bool,
 ) -> Result<(), SessionRejection> {
     let skew = body.opened_at.since(stamp).max(stamp.since(body.opened_at));
-    let is_period = period.not_before <= stamp && stamp < period.not_after;
-    let is_told = names_time && skew > HEADER_CLOCK_SKEW;
-    if !(is_period || is_told) {
+    let is_in_period = period.not_before <= stamp && stamp < period.not_after;
+    let reports_skew = names_time && skew > HEADER_CLOCK_SKEW;
+    if !(is_in_period || reports_skew) {
         return Err(SessionRejection::PeriodNotNow(body.kid));
     }
     let ended = body.expires_at <= stamp || body.expires_at > period.not_after;
@@ -298,8 +298,8 @@ pub fn view(
     let answers = read_answers(store, period_number, number)?;
     let mut oks = Vec::new();
     let mut complaints = Vec::new();
-
     let mut contradictions = Vec::new();
+
     for role in Role::ALL {
         let (ok, complained) = &answers[usize::from(role.code()) - 1];
         for slot in period.threshold(role).slots() {
@@ -356,19 +356,23 @@ fn read_answers(
 /// each committee, or the whole committee, has accepted. It is degraded with only a quorum after 10
 /// s, and failed with fewer after 60 s.
 fn session_state(period: &PeriodRow, oks: &[(Role, Slot)], age: Duration) -> SessionState {
-    let count = |role: Role| oks.iter().filter(|(r, _)| *r == role).count() as u8;
-    let reach = |spare: u8| {
+    let count = |role: Role| {
+        oks.iter()
+            .filter(|(seat_role, _)| *seat_role == role)
+            .count() as u8
+    };
+    let has_quorums_with = |spare: u8| {
         Role::ALL.into_iter().all(|role| {
             let threshold = period.threshold(role);
             count(role) >= (threshold.needed() + spare).min(threshold.members())
         })
     };
 
-    if reach(1) {
+    if has_quorums_with(1) {
         SessionState::Confirmed
-    } else if reach(0) && age >= DEGRADED_AFTER {
+    } else if has_quorums_with(0) && age >= DEGRADED_AFTER {
         SessionState::Degraded
-    } else if !reach(0) && age >= FAILED_AFTER {
+    } else if !has_quorums_with(0) && age >= FAILED_AFTER {
         SessionState::Failed
     } else {
         SessionState::Pending

@@ -78,11 +78,11 @@ pub(crate) fn begin_anew(machine: &mut Machine<'_>) -> Result<(), StoreError> {
     if has_tree(machine)? {
         return block_tree::begin_anew(machine);
     }
-    let is_said = machine.has(Feature::BlockCountInNewLog)?;
+    let repeats_count = machine.has(Feature::BlockCountInNewLog)?;
     let Some(mut blocks) = load(machine.reader())? else {
         return Ok(());
     };
-    if !is_said {
+    if !repeats_count {
         return Ok(());
     }
 

@@ -125,7 +125,7 @@ pub(crate) fn erase(
     gone: &[PlacedRecord],
 ) -> Result<(), StoreError> {
     let mut opened = BTreeMap::<u32, Minute>::new();
-    let mut fewer = BTreeMap::<SessionKey, u32>::new();
+    let mut removed = BTreeMap::<SessionKey, u32>::new();
     for (position, record) in gone {
         let Some(token) = record.search_token() else {
             continue;
@@ -147,11 +147,11 @@ pub(crate) fn erase(
         let key = session_key(record.category.code(), opened, number);
         let late = late_key(record.category, record.minute, opened, number);
         for key in std::iter::once(key).chain(late) {
-            *fewer.entry(key).or_default() += 1;
+            *removed.entry(key).or_default() += 1;
         }
     }
 
-    for (key, fewer) in fewer {
+    for (key, removed) in removed {
         let before = count(machine.reader(), period, &key)?;
 
         // Earlier versions store no rows for late addresses. Write nothing in that case, to match
@@ -160,7 +160,7 @@ pub(crate) fn erase(
             continue;
         }
 
-        let left = before.saturating_sub(fewer);
+        let left = before.saturating_sub(removed);
         let table = token_sessions(period);
         match left {
             0 => machine.store.delete(table, &key)?,
