@@ -126,13 +126,13 @@ impl DirectoryState {
         Ok(groups)
     }
 
-    /// Returns the entry to change, after checking that it is in state `begins` and at the version
-    /// `expected`. Also advances the entry's version.
+    /// Returns the entry to change, after checking that it is in state `required` and at the
+    /// version `expected`. Also advances the entry's version.
     fn entry_to_change(
         &mut self,
         jurisdiction: Jurisdiction,
         expected: u64,
-        begins: JurisdictionState,
+        required: JurisdictionState,
     ) -> Result<&mut JurisdictionEntry, DirectoryRejection> {
         let entry = self
             .view
@@ -151,7 +151,7 @@ impl DirectoryState {
             });
         }
 
-        if state != begins {
+        if state != required {
             let rejection = DirectoryRejection::JurisdictionState {
                 jurisdiction,
                 state,

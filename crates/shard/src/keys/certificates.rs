@@ -151,11 +151,11 @@ fn check_members(plan: &CertificatePlan) -> Result<(), CertificateRejection> {
     for role in Role::ALL {
         let committee = plan.committee(role);
         let slots = committee.members.iter().map(|member| member.slot);
-        let once = committee
+        let are_distinct = committee
             .members
             .iter()
             .all(|member| names.insert(&member.name) && identities.insert(&member.identity));
-        if !once || !slots.eq(committee.threshold.slots()) {
+        if !are_distinct || !slots.eq(committee.threshold.slots()) {
             return Err(CertificateRejection::PlanMembers { role });
         }
     }
@@ -168,9 +168,10 @@ fn check_members(plan: &CertificatePlan) -> Result<(), CertificateRejection> {
             .collect()
     };
 
-    let shared = !organisations(&plan.workflow).is_disjoint(&organisations(&plan.legal_review));
+    let shares_organisation =
+        !organisations(&plan.workflow).is_disjoint(&organisations(&plan.legal_review));
     let role = Role::LegalReview;
-    if shared {
+    if shares_organisation {
         Err(CertificateRejection::PlanMembers { role })
     } else {
         Ok(())
@@ -217,8 +218,8 @@ pub(crate) fn offer_keys(machine: &mut Machine<'_>, offer: KeyOffer) -> Result<O
 
     let role = offer.role;
     let slot = offer.member.slot;
-    let place = |(r, s, _): &(Role, Slot, Member)| (*r, *s) == (role, slot);
-    let known = row.offers.iter().find(|entry| place(entry));
+    let is_same_seat = |(r, s, _): &(Role, Slot, Member)| (*r, *s) == (role, slot);
+    let known = row.offers.iter().find(|entry| is_same_seat(entry));
     if known.is_some_and(|(_, _, member)| *member == offer.member) {
         return Ok(Outcome::Accepted);
     }
@@ -231,15 +232,14 @@ pub(crate) fn offer_keys(machine: &mut Machine<'_>, offer: KeyOffer) -> Result<O
         return Err(CertificateRejection::OfferedBefore { role, slot }.into());
     }
 
-    row.offers.retain(|entry| !place(entry));
+    row.offers.retain(|entry| !is_same_seat(entry));
     row.offers.push((role, slot, offer.member));
     row.offers.sort_by_key(|(role, slot, _)| (*role, *slot));
 
     let mut outcome = Outcome::Accepted;
     if let Some(body) = assemble_body(&row, machine.state.shard.jurisdiction) {
-        let reason = |error: &dyn std::fmt::Display| error.to_string();
         body.check().map_err(|error| CertificateRejection::Body {
-            reason: reason(&error),
+            reason: error.to_string(),
         })?;
 
         let certificate = body.id();
@@ -290,8 +290,8 @@ pub(crate) fn assemble_body(row: &DraftRow, jurisdiction: Jurisdiction) -> Optio
             .filter(|(offered, _, _)| *offered == role)
             .map(|(_, _, member)| member.clone())
             .collect();
-        let whole = members.len() == usize::from(threshold.members());
-        whole.then_some(Committee { threshold, members })
+        let is_complete = members.len() == usize::from(threshold.members());
+        is_complete.then_some(Committee { threshold, members })
     };
 
     Some(CertificateBody {
@@ -402,15 +402,15 @@ fn check_signature(
 ) -> Result<(), CertificateRejection> {
     let role = signed.role;
     let slot = signed.slot;
-    let refused = CertificateRejection::Signature { role, slot };
-    let member = body.committee(role).member(slot).ok_or(refused.clone())?;
+    let rejection = CertificateRejection::Signature { role, slot };
+    let member = body.committee(role).member(slot).ok_or(rejection.clone())?;
     let fill = |e: &mut Encoder| {
         e.bytes(&id.0);
     };
     member
         .identity
         .verify(SignatureTag::Certificate, fill, &signed.signature)
-        .map_err(|_| refused)
+        .map_err(|_| rejection)
 }
 
 /// Makes a certificate valid: logs its leaf and gives its periods their numbers.

@@ -117,8 +117,8 @@ pub(crate) fn change(
         signed: signed.clone(),
         logged_at: machine.stamp,
     };
-    let place = key(number, signed.update.number);
-    write(machine.store, ROSTERS, &place, &row)?;
+    let row_key = key(number, signed.update.number);
+    write(machine.store, ROSTERS, &row_key, &row)?;
     machine.log(LeafContent::Roster(Box::new(signed)))?;
 
     let takes_effect_at = row.in_force_at();
@@ -213,8 +213,8 @@ pub(crate) fn copy(machine: &mut Machine<'_>, logged: LoggedUpdate) -> Result<Ou
             reason: error.to_string(),
         })?;
 
-    let place = key(number, logged.signed.update.number);
-    write(machine.store, COPIED_ROSTERS, &place, &logged)?;
+    let row_key = key(number, logged.signed.update.number);
+    write(machine.store, COPIED_ROSTERS, &row_key, &logged)?;
     Ok(Outcome::Accepted)
 }
 

@@ -56,7 +56,7 @@ impl CapsulesRow {
                 let keeps = occupants(store, period.certificate_number, role, slot)?
                     .last()
                     .map(|member| (role, slot, member.identity))
-                    .is_some_and(|sits| self.kept.contains(&(*held, sits)));
+                    .is_some_and(|approver| self.kept.contains(&(*held, approver)));
                 kept += u8::from(keeps);
             }
             if kept < threshold.needed() {
@@ -75,7 +75,7 @@ impl CapsulesRow {
     pub(crate) fn has(&self, hold: HoldId, by: &SeatedApprover) -> bool {
         self.kept
             .iter()
-            .any(|(held, sits)| held.hold == hold && sits == by)
+            .any(|(held, approver)| held.hold == hold && approver == by)
     }
 
     /// Returns whether the approver announced the destruction of its keys in an earlier log, before

@@ -137,7 +137,7 @@ fn scan_requests(
     looked: &mut u32,
 ) -> Result<bool, StoreError> {
     let store = machine.reader();
-    let partitioned = count(machine.reader())? > 1;
+    let is_partitioned = count(machine.reader())? > 1;
     let after = closing.requests.unwrap_or_default().to_be_bytes();
     let rows = rows_after(store, REQUEST_NUMBERS, &after, REQUESTS_PER_STEP)?;
     for (key, rd) in &rows {
@@ -145,23 +145,24 @@ fn scan_requests(
         let at = tail_u32(REQUEST_NUMBERS, key)?;
         let before = closing.requests.replace(at);
 
-        let there = if partitioned {
+        let may_have_records = if is_partitioned {
             starts_before(&row.request.scope, period.not_after)
         } else {
             row.periods.contains(&number)
         };
 
-        if there && request_holds(&row, machine.stamp) {
+        if may_have_records && request_holds(&row, machine.stamp) {
             let hold = HoldId(row.request.id().0);
-            closing.add(match partitioned {
-                true => holder_in_other_partition(hold),
+            closing.add(if is_partitioned {
+                holder_in_other_partition(hold)
+            } else {
                 // The root is zero because approvers keep no capsules for a request. They keep
                 // their keys until it ends.
-                false => HeldInPeriod {
+                HeldInPeriod {
                     hold,
                     count: row.selection.count,
                     root: Digest::default(),
-                },
+                }
             });
         } else if before == Some(*looked) {
             *looked = at;
@@ -266,13 +267,13 @@ pub(crate) fn find_need(
     })
 }
 
-/// Returns the next command that closes or deletes a key period. `whole` says that the jurisdiction
-/// has only one group.
+/// Returns the next command that closes or deletes a key period. `is_single_group` says that the
+/// jurisdiction has only one group.
 pub(crate) fn next_command(
     store: &dyn ReadStore,
     now: Timestamp,
     is_home: bool,
-    whole: bool,
+    is_single_group: bool,
 ) -> Result<Option<CommandBody>, StoreError> {
     let mut ending = None;
     let mut dropped = None;
@@ -287,15 +288,16 @@ pub(crate) fn next_command(
             return Ok(Some(CommandBody::ClosePeriod { kid }));
         }
 
-        let is_over = match is_home {
-            true => row.is_unreadable(&period),
+        let is_over = if is_home {
+            row.is_unreadable(&period)
+        } else {
             // Another partition only continues a deletion that the home group has started.
-            false => row.dropped.is_some(),
+            row.dropped.is_some()
         };
         if row.shredded.is_some() || now < row.again || !is_over {
             continue;
         }
-        if whole {
+        if is_single_group {
             return Ok(Some(CommandBody::ShredPeriod { kid }));
         }
 

@@ -222,9 +222,9 @@ fn is_empty_when_closed(store: &dyn ReadStore, number: u32) -> Result<bool, Stor
 /// Returns whether a hold may keep a phone number from before its windows in a period, in a
 /// partition that the home group cannot see.
 ///
-/// A wrong yes keeps the period's IP addresses readable too. So the answer is no if the keys were
-/// due before the hold was placed, or if numbers were already sealed under lasting periods when
-/// this period began.
+/// A false positive keeps the period's IP addresses readable too. The result is therefore false if
+/// the keys were due before the hold was placed, or if numbers were already sealed under lasting
+/// periods when this period began.
 fn may_carry(
     store: &dyn ReadStore,
     order: &HoldOrder,
@@ -273,8 +273,8 @@ pub(super) fn close(
     };
 
     // Requests that are older than the index must be indexed before a period can be closed.
-    let is_whole = deletions::is_backlog_scheduled(machine.reader())?;
-    if !is_whole || !must_close(machine.reader(), number, &live, now)? {
+    let are_requests_indexed = deletions::is_backlog_scheduled(machine.reader())?;
+    if !are_requests_indexed || !must_close(machine.reader(), number, &live, now)? {
         return Ok(step_outcome(0, false));
     }
     if live.stage == Stage::Open || live.again <= now {
@@ -377,8 +377,10 @@ fn find_holder(
         return Ok(None);
     };
 
-    let is_there = request_needs(store, &row, number, period.not_after)?;
-    is_there.then(|| holder_of_request(store, &row)).transpose()
+    let needs_period = request_needs(store, &row, number, period.not_after)?;
+    needs_period
+        .then(|| holder_of_request(store, &row))
+        .transpose()
 }
 
 fn holder_of_hold(
@@ -437,7 +439,8 @@ fn finish(
         machine.log(LeafContent::PeriodClosed(found.clone()))?;
     }
 
-    (row.closing, row.closed) = (None, Some((machine.stamp, found)));
+    row.closing = None;
+    row.closed = Some((machine.stamp, found));
     save(machine, number, &row)?;
     if row.shredded.is_some() {
         return live_periods::end(machine, number);

@@ -202,9 +202,9 @@ pub(crate) fn hold_begins(machine: &mut Machine<'_>, hold: &HoldId) -> Result<()
 
 /// Checks and logs an approver's signed statement about its keys of a closed period: an intent to
 /// destroy them, an attestation that it has, or that it keeps capsules.
-pub(crate) fn record(machine: &mut Machine<'_>, said: ErasureStep) -> Result<Outcome, Stop> {
-    let (number, period, mut row) = load_due_period(machine, said.kid())?;
-    let (role, slot) = said.seat();
+pub(crate) fn record(machine: &mut Machine<'_>, step: ErasureStep) -> Result<Outcome, Stop> {
+    let (number, period, mut row) = load_due_period(machine, step.kid())?;
+    let (role, slot) = step.seat();
     let no_member = ErasureRejection::NoSuchMember { role, slot };
     let occupants = occupants(machine.reader(), period.certificate_number, role, slot)?;
     if occupants.is_empty() {
@@ -215,12 +215,12 @@ pub(crate) fn record(machine: &mut Machine<'_>, said: ErasureStep) -> Result<Out
     let signer = occupants
         .iter()
         .map(|member| member.identity)
-        .find(|identity| said.verify(identity).is_ok())
+        .find(|identity| step.verify(identity).is_ok())
         .ok_or(ErasureRejection::Signature { role, slot })?;
-    let intended = row.intents.contains(&(role, slot, signer));
+    let has_intent = row.intents.contains(&(role, slot, signer));
 
-    match said {
-        ErasureStep::Intent(_) if intended => return Ok(Outcome::Accepted),
+    match step {
+        ErasureStep::Intent(_) if has_intent => return Ok(Outcome::Accepted),
         ErasureStep::Intent(intent) => {
             machine.check_not_frozen()?;
 
@@ -250,7 +250,7 @@ pub(crate) fn record(machine: &mut Machine<'_>, said: ErasureStep) -> Result<Out
             row.intents.push((role, slot, signer));
         }
         ErasureStep::Erased(_) if row.is_attested_by(&signer) => return Ok(Outcome::Accepted),
-        ErasureStep::Erased(_) if !intended => {
+        ErasureStep::Erased(_) if !has_intent => {
             return Err(ErasureRejection::NoIntent { role, slot }.into());
         }
         ErasureStep::Erased(attestation) => {
@@ -298,14 +298,14 @@ pub fn next_erasure(
     now: Timestamp,
 ) -> Result<Option<CommandBody>, StoreError> {
     let now = deletion_time(store, now)?;
-    let whole = count(store)? == 1;
+    let is_single_group = count(store)? == 1;
     let state: Option<ShardState> = read(store, STATE, &[])?;
     let is_home = state.is_none_or(|state| state.shard.partition == 0);
     if !has_feature(store, Feature::LivePeriods)? {
-        return compat::next_command(store, now, is_home, whole);
+        return compat::next_command(store, now, is_home, is_single_group);
     }
 
-    let is_whole = deletions::is_backlog_scheduled(store)?;
+    let are_requests_indexed = deletions::is_backlog_scheduled(store)?;
     let mut ending = None;
     let mut dropped = None;
     for (number, live) in live_periods::all(store)? {
@@ -313,7 +313,7 @@ pub fn next_erasure(
         if !is_due(store, number, live.erase_by, now)? || waits_for_partitions(store, &live)? {
             continue;
         }
-        if is_home && is_whole && holders::must_close(store, number, &live, now)? {
+        if is_home && are_requests_indexed && holders::must_close(store, number, &live, now)? {
             return Ok(Some(CommandBody::ClosePeriod { kid }));
         }
 
@@ -328,7 +328,7 @@ pub fn next_erasure(
             continue;
         }
 
-        next.get_or_insert(if whole {
+        next.get_or_insert(if is_single_group {
             CommandBody::ShredPeriod { kid }
         } else {
             CommandBody::EndPeriod { kid }
@@ -358,7 +358,7 @@ pub fn dropped_periods(store: &dyn ReadStore) -> Result<Vec<KeyId>, StoreError> 
 /// the old leaves, so periods that are due are closed again, and approvers repeat their
 /// attestations. Request numbers also restart at one.
 pub(crate) fn begin_anew(machine: &mut Machine<'_>) -> Result<(), StoreError> {
-    let remembers = machine.has(Feature::SpentPeriods)?;
+    let remembers_intents = machine.has(Feature::SpentPeriods)?;
     let has_live_periods = machine.has(Feature::LivePeriods)?;
     for (number, period) in read_numbered(machine.reader(), PERIODS)? {
         let mut row = load(machine.reader(), number)?;
@@ -366,18 +366,19 @@ pub(crate) fn begin_anew(machine: &mut Machine<'_>) -> Result<(), StoreError> {
             continue;
         }
 
-        (row.closing, row.looked) = (None, 0);
+        row.closing = None;
+        row.looked = 0;
         let capsules = capsules::load(machine.reader(), number)?;
 
         // Approvers that keep capsules wait for a leaf that says they are no longer needed. With
         // `Feature::SpentPeriods`, the row can also exist without any capsules.
         let is_awaited = capsules
             .as_ref()
-            .is_some_and(|known| !remembers || known.has_any());
+            .is_some_and(|known| !remembers_intents || known.has_any());
         if row.missing_attestations(&period) > 0 || is_awaited {
             // Remember the intents, because an approver that has destroyed its keys does not get
             // them back in the new log.
-            let capsules = if remembers && !row.intents.is_empty() {
+            let capsules = if remembers_intents && !row.intents.is_empty() {
                 Some(capsules.unwrap_or_default())
             } else {
                 capsules

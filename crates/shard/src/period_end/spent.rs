@@ -111,7 +111,7 @@ pub(crate) fn is_past_keeping(
     let row = load(store, number)?;
     let capsules = capsules::load(store, number)?.unwrap_or_default();
     let mut with_keys = seated_approvers(store, &period, now)?;
-    with_keys.retain(|sits| !row.intents.contains(sits) && !capsules.had_intent(sits));
+    with_keys.retain(|approver| !row.intents.contains(approver) && !capsules.had_intent(approver));
     Ok(row.dropped.is_some() || !are_enough(&period, &with_keys))
 }
 
@@ -134,10 +134,11 @@ fn still_openable(
     }
 
     let capsules = capsules::load(store, number)?.unwrap_or_default();
-    let is_gone = |sits: &SeatedApprover| row.intents.contains(sits) || capsules.had_intent(sits);
+    let is_gone =
+        |approver: &SeatedApprover| row.intents.contains(approver) || capsules.had_intent(approver);
     let mut opening = seated_approvers(store, period, now)?;
     let mut with_keys = opening.clone();
-    with_keys.retain(|sits| !is_gone(sits));
+    with_keys.retain(|approver| !is_gone(approver));
 
     // The period also stays readable if all holds and requests that the log lists for it have
     // ended. The next list will include this request, and no approver can announce the destruction
@@ -167,7 +168,7 @@ fn still_openable(
         kept.retain(|line| scope.iter().any(|asked| asked.subject == line.subject));
         let lines = intersection(scope, &with_carried(store, &kept)?);
         let mut able = opening.clone();
-        able.retain(|sits| !is_gone(sits) || capsules.has(held.hold, sits));
+        able.retain(|approver| !is_gone(approver) || capsules.has(held.hold, approver));
         if !lines.is_empty() && are_enough(period, &able) {
             left.extend(lines);
             opening = able;
@@ -186,11 +187,12 @@ fn seated_approvers(
     period: &PeriodRow,
     now: Timestamp,
 ) -> Result<Vec<SeatedApprover>, StoreError> {
-    let mut sitting = Vec::new();
+    let mut approvers = Vec::new();
     for role in Role::ALL {
         for slot in period.threshold(role).slots() {
-            let sits = member(store, period.certificate_number, role, slot, now)?;
-            sitting.extend(sits.map(|member| (role, slot, member.identity)));
+            if let Some(member) = member(store, period.certificate_number, role, slot, now)? {
+                approvers.push((role, slot, member.identity));
+            }
         }
     }
     Ok(sitting)

@@ -139,20 +139,20 @@ pub fn has_dropped(store: &dyn ReadStore, kid: &KeyId) -> Result<bool, StoreErro
 /// # Errors
 /// [`StoreError`] when the disk fails.
 pub fn overdue_keys(store: &dyn ReadStore, now: Timestamp) -> Result<OverdueKeys, StoreError> {
-    let mut debt = OverdueKeys::default();
+    let mut overdue = OverdueKeys::default();
     for (number, period) in periods(store)? {
         if now < period.erase_by {
             continue;
         }
         let row = load(store, number)?;
-        let owed = row.missing_attestations(&period);
-        if owed > 0 && !row.is_unreadable(&period) {
-            let since = debt.since.unwrap_or(period.erase_by);
-            debt.since = Some(since.min(period.erase_by));
-            debt.keys += owed;
+        let missing = row.missing_attestations(&period);
+        if missing > 0 && !row.is_unreadable(&period) {
+            let since = overdue.since.unwrap_or(period.erase_by);
+            overdue.since = Some(since.min(period.erase_by));
+            overdue.keys += missing;
         }
     }
-    Ok(debt)
+    Ok(overdue)
 }
 
 #[cfg(test)]

@@ -43,9 +43,10 @@ pub(super) fn is_returned(order: &CaseRow) -> bool {
 /// `logged_at`. One committee can refuse a request before both have agreed on its deadline.
 /// [`was_entered_overdue`] covers deadlines before the entry.
 pub(super) fn latest_stated_deadline(order: &CaseRow, logged_at: Timestamp) -> Option<Timestamp> {
-    let stated = order.assessments.iter().map(|said| said.assessment.terms);
-    let seconds = stated
-        .map(|terms| terms.decide_within_s.cast_signed())
+    let seconds = order
+        .assessments
+        .iter()
+        .map(|said| said.assessment.terms.decide_within_s.cast_signed())
         .max()?;
     (seconds > 0).then(|| logged_at.plus(Duration::from_secs(seconds.unsigned_abs().into())))
 }

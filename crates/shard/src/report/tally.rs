@@ -169,8 +169,8 @@ pub(super) fn period(machine: &mut Machine<'_>) -> Result<PeriodRow, StoreError>
     let digest = hash(HashTag::Salt, |e| {
         e.bytes(&machine.salt).text("users");
     });
-    let quarter = now;
 
+    let quarter = now;
     let key = digest.0;
     let row = if machine.has(Feature::AnonymousTotals)? {
         PeriodRow::Second { quarter, key }
@@ -324,7 +324,7 @@ fn subjects_with_records(
     empty: &BTreeSet<u16>,
 ) -> Result<Vec<SubjectPseudonym>, StoreError> {
     let layout = partitioning::layout(store)?;
-    let is_whole = layout.count() == 1;
+    let is_single_group = layout.count() == 1;
     let mut users = BTreeSet::new();
     for line in &with_carried_under(store, &row.request.scope, rules)? {
         // The lines of a search name numbers and addresses, not people.
@@ -335,11 +335,11 @@ fn subjects_with_records(
             continue;
         }
 
-        let mut found = !is_whole
+        let mut found = !is_single_group
             && layout
                 .of_kinds(&line.subject, &line.categories)
                 .any(|partition| !empty.contains(&partition));
-        if is_whole {
+        if is_single_group {
             for period in &row.periods {
                 found = found || has_record(store, *period, line)?;
             }
@@ -504,42 +504,45 @@ fn implied_events(
     let has_searched = is_search && (state.is_disclosed() || was(Event::NoData));
     let mut events = vec![Event::Received];
     let approved = state.may_release() || state.is_disclosed();
-    let believed = [State::HeldForAuthority, State::Escalated, State::InReview];
+    let authenticated_states = [State::HeldForAuthority, State::Escalated, State::InReview];
 
-    let mut if_so = |holds: bool, event: Event| {
+    let mut add_if = |holds: bool, event: Event| {
         if holds {
             events.push(event);
         }
     };
 
     let is_ordered = order.is_some_and(|order| order.ticket.is_some());
-    if_so(
-        is_ordered && (approved || believed.contains(&state)),
+    add_if(
+        is_ordered && (approved || authenticated_states.contains(&state)),
         Event::Authenticated,
     );
 
     let is_returned = state == State::Incomplete && order.is_none_or(delays::is_returned);
-    if_so(is_returned, Event::ReturnedIncomplete);
-    if_so(state == State::Escalated, Event::Escalated);
-    if_so(approved, Event::Approved);
-    if_so(approved && case.narrowed, Event::ApprovedNarrowed);
-    if_so(is_disclosed, Event::Disclosed);
-    if_so(is_disclosed && case.narrowed, Event::DisclosedPartial);
+    add_if(is_returned, Event::ReturnedIncomplete);
+    add_if(state == State::Escalated, Event::Escalated);
+    add_if(approved, Event::Approved);
+    add_if(approved && case.narrowed, Event::ApprovedNarrowed);
+    add_if(is_disclosed, Event::Disclosed);
+    add_if(is_disclosed && case.narrowed, Event::DisclosedPartial);
 
     let settled = order.is_some_and(case_row::CaseRow::is_notice_settled);
     let disclosed = is_disclosed || was(Event::Disclosed);
-    if_so(settled && disclosed, Event::NoticeSent);
-    if_so(state == State::NoData || has_searched, Event::NoData);
+    add_if(settled && disclosed, Event::NoticeSent);
+    add_if(state == State::NoData || has_searched, Event::NoData);
 
     let refused = state == State::Refused && row.refusal.is_some();
-    if_so(refused, Event::Refused);
-    if_so(refused && was(Event::Escalated), Event::EscalatedRefused);
+    add_if(refused, Event::Refused);
+    add_if(refused && was(Event::Escalated), Event::EscalatedRefused);
 
     let taken_back = state == State::Recalled;
-    if_so(taken_back && was(Event::Disclosed), Event::Recalled);
-    let before = taken_back && !was(Event::Disclosed) && !has_searched;
-    if_so(before || state == State::Withdrawn, Event::Withdrawn);
-    if_so(state == State::Lapsed, Event::Lapsed);
+    add_if(taken_back && was(Event::Disclosed), Event::Recalled);
+    let is_recalled_early = taken_back && !was(Event::Disclosed) && !has_searched;
+    add_if(
+        is_recalled_early || state == State::Withdrawn,
+        Event::Withdrawn,
+    );
+    add_if(state == State::Lapsed, Event::Lapsed);
     CaseEvents::of(&events)
 }
 
@@ -641,13 +644,15 @@ pub(crate) fn follow_hold(
     let Some(case) = load(machine.reader(), &id.0)? else {
         return Ok(());
     };
+
     let mut events = vec![CaseEvent::PreservationReceived];
-    let active = case.happened.contains(CaseEvent::PreservationActive);
-    match row.phase.holds() {
-        true => events.push(CaseEvent::PreservationActive),
-        false if active => events.push(CaseEvent::PreservationEnded),
-        false => {}
+    let was_active = case.happened.contains(CaseEvent::PreservationActive);
+    if row.phase.holds() {
+        events.push(CaseEvent::PreservationActive);
+    } else if was_active {
+        events.push(CaseEvent::PreservationEnded);
     }
+
     let step = Step {
         events: CaseEvents::of(&events),
         ..Step::default()
@@ -698,22 +703,22 @@ pub(super) fn log(
     machine: &mut Machine<'_>,
     period: &PeriodRow,
     case: &CountedCase,
-    said: &Step,
+    new_step: &Step,
 ) -> Result<(), StoreError> {
-    let new = said.events;
+    let new = new_step.events;
     let before = open_in_class(machine.reader(), &case.class)?;
     let open = before.after(new);
     save_open(machine, &case.class, open)?;
 
     let disclosed = new.contains(CaseEvent::Disclosed);
     let users = if disclosed { &case.users[..] } else { &[] };
-    let records = if disclosed { said.records } else { 0 };
+    let records = if disclosed { new_step.records } else { 0 };
     let refusal = if new.contains(CaseEvent::Refused) {
-        said.refusal
+        new_step.refusal
     } else {
         None
     };
-    let minutes = said.minutes;
+    let minutes = new_step.minutes;
     let forum = case.class.forum;
     let class = case.class.clone();
 

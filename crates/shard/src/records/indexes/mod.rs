@@ -216,11 +216,11 @@ pub(crate) fn build(machine: &mut Machine<'_>) -> Result<Outcome, Stop> {
 
 fn build_buckets(machine: &mut Machine<'_>, mut building: BuildProgress) -> Result<(), StoreError> {
     let period = building.period;
-    let whole = building.indexes.first().map_or(0, PeriodIndex::buckets);
+    let bucket_count = building.indexes.first().map_or(0, PeriodIndex::buckets);
     let mut sids = Sids::new();
-    let mut looked = 0;
-    while building.buckets < whole {
-        if looked >= RECORDS_PER_STEP {
+    let mut rows_read = 0;
+    while building.buckets < bucket_count {
+        if rows_read >= RECORDS_PER_STEP {
             return write(machine.store, INDEXING, &[], &building);
         }
 
@@ -229,13 +229,13 @@ fn build_buckets(machine: &mut Machine<'_>, mut building: BuildProgress) -> Resu
         let rows = rows_within(machine.reader(), period, &bounds, &mut sids)?;
         for index in &mut building.indexes {
             let own = rows_covered_by(index, &rows);
-            let told = if rows.len() < CROWDED_RECORDS {
+            let entries = if rows.len() < CROWDED_RECORDS {
                 bucket_entries(machine.reader(), period, index, at, &own)?
             } else {
                 None
             };
 
-            let (bucket, records) = told.unwrap_or_else(|| (vec![BucketEntry::CROWDED], 0));
+            let (bucket, records) = entries.unwrap_or_else(|| (vec![BucketEntry::CROWDED], 0));
             index.records += records;
             let nodes = index_nodes(period, index.category);
             append_hash(machine.store, nodes, at, bucket_leaf(&bucket))?;
@@ -245,13 +245,13 @@ fn build_buckets(machine: &mut Machine<'_>, mut building: BuildProgress) -> Resu
 
         // Add one so that index buckets without records also count towards the limit on one
         // command's work.
-        looked += rows.len() + 1;
+        rows_read += rows.len() + 1;
     }
 
     machine.store.delete(INDEXING, &[])?;
     for mut index in building.indexes {
         let nodes = TreeNodes(machine.store, index_nodes(period, index.category));
-        let root = bailiwick_tlog::root(&nodes, whole).map_err(store_error)?;
+        let root = bailiwick_tlog::root(&nodes, bucket_count).map_err(store_error)?;
         index.root = Digest(root);
         machine.log(LeafContent::PeriodIndex(index))?;
         let key = row_key(period, index.category);
@@ -349,13 +349,13 @@ pub(crate) fn capture_entries(
     period: u32,
     gone: &[PlacedRecord],
 ) -> Result<Vec<CapturedEntries>, StoreError> {
-    let mut known = Vec::new();
+    let mut captured = Vec::new();
     let mut sids = Sids::new();
     for index in period_indexes(store, period)? {
         let mut entries = Vec::new();
-        for (place, record) in gone.iter().filter(|placed| covers_record(&index, placed)) {
-            let sid = session_id(store, period, place.session, &mut sids)?;
-            entries.push(indexed_record(record.minute, sid, *place).entry());
+        for (position, record) in gone.iter().filter(|placed| covers_record(&index, placed)) {
+            let sid = session_id(store, period, position.session, &mut sids)?;
+            entries.push(indexed_record(record.minute, sid, *position).entry());
         }
 
         if entries.is_empty() {
@@ -379,7 +379,7 @@ pub(crate) fn capture_entries(
             }
         };
 
-        known.push(CapturedEntries {
+        captured.push(CapturedEntries {
             period,
             index,
             row,
@@ -387,7 +387,7 @@ pub(crate) fn capture_entries(
         });
     }
 
-    Ok(known)
+    Ok(captured)
 }
 
 /// Logs a leaf that commits to the erased records, and stores the subject's original index entries
@@ -395,18 +395,18 @@ pub(crate) fn capture_entries(
 pub(crate) fn log_tombstones(
     machine: &mut Machine<'_>,
     subject: &SubjectPseudonym,
-    known: Vec<CapturedEntries>,
+    captured: Vec<CapturedEntries>,
 ) -> Result<(), StoreError> {
-    if known.is_empty() {
+    if captured.is_empty() {
         return Ok(());
     }
 
     let salt = hash(HashTag::Salt, |e| {
         e.bytes(&machine.salt).text("tombstones");
     });
-    let leaves: Vec<_> = known
+    let leaves: Vec<_> = captured
         .iter()
-        .flat_map(|known| &known.gone)
+        .flat_map(|captured| &captured.gone)
         .map(|entry| Tombstones::leaf(&salt, entry))
         .collect();
     let leaf = machine.log(LeafContent::Tombstones(Tombstones {
@@ -421,7 +421,7 @@ pub(crate) fn log_tombstones(
         index,
         mut row,
         gone,
-    } in known
+    } in captured
     {
         let count = gone.len();
         let key = erased_key(&index, subject);
@@ -483,12 +483,12 @@ fn session_id(
     Ok(row.sid)
 }
 
-fn indexed_record(minute: Minute, sid: SessionId, place: Position) -> IndexedRecord {
+fn indexed_record(minute: Minute, sid: SessionId, position: Position) -> IndexedRecord {
     IndexedRecord {
         minute,
         sid,
-        block: place.block,
-        index: place.index,
+        block: position.block,
+        index: position.index,
     }
 }
 
@@ -505,12 +505,12 @@ fn rows_within(
     let rows = store.scan(table, (Bound::Included(&from[..]), to), CROWDED_RECORDS)?;
     let row = |(key, _): (Vec<u8>, Vec<u8>)| {
         let (minute, category) = subject_key_parts(&key).ok_or_else(|| corrupt(table))?;
-        let place = Position::from_key_tail(&key).ok_or_else(|| corrupt(table))?;
-        let sid = session_id(store, period, place.session, sids)?;
+        let position = Position::from_key_tail(&key).ok_or_else(|| corrupt(table))?;
+        let sid = session_id(store, period, position.session, sids)?;
         Ok(Row {
             subject: SubjectPseudonym(array(table, &key[..16])?),
             category,
-            record: indexed_record(minute, sid, place),
+            record: indexed_record(minute, sid, position),
         })
     };
     rows.into_iter().map(row).collect()
@@ -518,8 +518,8 @@ fn rows_within(
 
 /// Returns those of `rows` that an index covers.
 fn rows_covered_by<'a>(index: &PeriodIndex, rows: &'a [Row]) -> Vec<&'a Row> {
-    let has = |row: &&Row| row.category == index.category && index.has(row.record.minute);
-    rows.iter().filter(has).collect()
+    let is_covered = |row: &&Row| row.category == index.category && index.has(row.record.minute);
+    rows.iter().filter(is_covered).collect()
 }
 
 /// Returns a bucket's entries, one per subject, as its Merkle leaf commits to them, and its number
