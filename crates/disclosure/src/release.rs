@@ -145,11 +145,11 @@ impl ApprovableRelease {
         check_together(&checks)?;
         let seat = checks.own_reviewer.seat();
         let identity = keys.identity();
-        let of_seat = checks.quorum.certificates().values().all(|certificate| {
+        let holds_seat = checks.quorum.certificates().values().all(|certificate| {
             let member = certificate.body().committee(seat.role).member(seat.slot);
             member.is_some_and(|member| member.identity == identity)
         });
-        if !of_seat {
+        if !holds_seat {
             let check = "own reviewer";
             return Err(MismatchError { check }.into());
         }
@@ -409,10 +409,10 @@ impl ReleaseOrder {
         let labels = self.approvable.labels();
         let records: Vec<_> = (0u32..).zip(labels.records()).collect();
 
-        let of_block =
+        let block_of =
             |record: &(u32, &VerifiedRecord)| (record.1.position.sid, record.1.position.block);
-        for block in records.chunk_by(|a, b| of_block(a) == of_block(b)) {
-            let (sid, number) = of_block(&block[0]);
+        for block in records.chunk_by(|a, b| block_of(a) == block_of(b)) {
+            let (sid, number) = block_of(&block[0]);
             let (kid, source) = sources.get_mut(&sid).ok_or(ReleaseError::Part(sid))?;
             for piece in block.chunks(PARTIAL_CHUNK_RECORDS) {
                 let inputs: Vec<(u32, Digest)> = piece
@@ -563,8 +563,9 @@ impl Checks {
 
             let part = match material.parts.get(sid) {
                 Some(supplied) => {
-                    let is_own = (supplied.role, supplied.slot) == (seat.role, seat.slot);
-                    let supplied = is_own.then_some(supplied).ok_or(ReleaseError::Part(*sid))?;
+                    if (supplied.role, supplied.slot) != (seat.role, seat.slot) {
+                        return Err(ReleaseError::Part(*sid));
+                    }
                     open_sealed_part(header, certificate, supplied, key)
                 }
                 None => open_part(header, certificate, seat.role, seat.slot, key),

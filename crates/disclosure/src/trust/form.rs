@@ -297,11 +297,11 @@ fn check_slots(committee: &TrustedCommittee) -> Result<(), &'static str> {
 }
 
 fn check_organisations(jurisdiction: Jurisdiction, roster: &TrustRoster) -> Result<(), TrustError> {
-    let reviewers_in = |role: Role| -> BTreeSet<&Name> {
+    let organisations_in = |role: Role| -> BTreeSet<&Name> {
         let members = &roster.committee(role).members;
         members.iter().map(|member| &member.organisation).collect()
     };
-    if reviewers_in(Role::Workflow).is_disjoint(&reviewers_in(Role::LegalReview)) {
+    if organisations_in(Role::Workflow).is_disjoint(&organisations_in(Role::LegalReview)) {
         Ok(())
     } else {
         let reason = "an organisation is in both committees";

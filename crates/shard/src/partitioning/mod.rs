@@ -102,13 +102,13 @@ pub(crate) fn check_subjects(
         return Ok(());
     }
 
-    let stray = |record: &BorrowedRecord<'_>| {
+    let is_stray = |record: &BorrowedRecord<'_>| {
         !history
             .at_minute(record.minute)
             .of_kinds(&record.subject, &[record.category])
             .any(|partition| partition == here)
     };
-    match records.iter().position(stray) {
+    match records.iter().position(is_stray) {
         None => Ok(()),
         // A block has at most 4,096 records.
         Some(index) => Err(PartitionRejection::Subject {
