@@ -195,7 +195,7 @@ fn seated_approvers(
             }
         }
     }
-    Ok(sitting)
+    Ok(approvers)
 }
 
 /// Returns whether these approvers include a quorum of each committee.
