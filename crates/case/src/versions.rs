@@ -353,17 +353,6 @@ impl Case {
             return;
         }
         self.stop_requests(&change);
-
-        // A correction leaves an answered request standing, but the withdrawal must not.
-        if self.mail.versions.has_answered_request {
-            for entry in &self.entries {
-                if self.mail.versions.is_replaced(entry.request) {
-                    let request = (entry.jurisdiction, entry.request);
-                    self.mail.versions.to_stop.push((request, change.clone()));
-                }
-            }
-        }
-
         // A case with requests is closed once its users need no notice.
         if self.entries.is_empty() {
             self.closed_at = Some(change.at);

@@ -5,8 +5,8 @@
 //! This check only saves work, and is not a safeguard. Each approver detects duplicate requests by
 //! itself (R20).
 
-use bailiwick_api::request::RequestSummary;
-use bailiwick_client::intake::{Intake, find_requests, read_request};
+use bailiwick_api::request::{RequestList, RequestSummary};
+use bailiwick_client::intake::{Intake, find_requests, list_requests, read_request};
 use bailiwick_client::{CallFailure, Cluster};
 use bailiwick_envelope::Canonical;
 use bailiwick_envelope::case::{Awaited, RequestView};
@@ -14,10 +14,11 @@ use bailiwick_envelope::request::{DisclosureRequest, Purpose, ScopeLine};
 use bailiwick_policy::next_step::missing_finding;
 use bailiwick_policy::revision::{check_correction, contains};
 use bailiwick_policy::{IntakeFindings, is_same_reference};
-use bailiwick_types::{Category, Jurisdiction, RequestId, Timestamp};
+use bailiwick_types::{Category, Jurisdiction, RequestId, SubjectPseudonym, Timestamp};
 use futures::future::BoxFuture;
 
 use super::entry::Entered;
+use crate::same_case::{PAGE, read_pages};
 
 /// Earlier requests for the same case that have not ended.
 #[derive(Clone, Debug, Default)]
@@ -130,8 +131,50 @@ fn is_alive(summary: &RequestSummary, request: &DisclosureRequest) -> bool {
     !summary.state.is_end() && is_of_case(summary, request)
 }
 
+/// Finds the requests of the case of `request` in its jurisdiction, in any order. The result has all
+/// those about one of `subjects`, and may have the others.
+///
+/// # Errors
+/// Returns [`CallFailure`] if a call to the cluster fails.
+pub async fn requests_of_case(
+    cluster: &Cluster,
+    request: &DisclosureRequest,
+    subjects: Vec<SubjectPseudonym>,
+) -> Result<Vec<RequestSummary>, CallFailure> {
+    let is_wanted = |summary: &RequestSummary| is_of_case(summary, request);
+    all_requests_about(cluster, request.jurisdiction, subjects, is_wanted).await
+}
+
+/// Finds the requests that are wanted, among at least all those about one of `subjects`.
+pub(crate) async fn all_requests_about(
+    cluster: &Cluster,
+    jurisdiction: Jurisdiction,
+    subjects: Vec<SubjectPseudonym>,
+    is_wanted: impl Fn(&RequestSummary) -> bool,
+) -> Result<Vec<RequestSummary>, CallFailure> {
+    let latest = find_requests(cluster, jurisdiction, subjects, None).await?;
+    let read_page = |after| list_requests(cluster, jurisdiction, after, PAGE, false);
+    complete_list(latest, read_page, is_wanted).await
+}
+
+/// Returns the wanted requests among the `latest`. A vault finds only 16 by their subjects, so if
+/// there are more, this reads the list of all requests instead.
+async fn complete_list<'a>(
+    latest: RequestList,
+    read_page: impl Fn(Option<RequestId>) -> BoxFuture<'a, Result<RequestList, CallFailure>>,
+    is_wanted: impl Fn(&RequestSummary) -> bool,
+) -> Result<Vec<RequestSummary>, CallFailure> {
+    if latest.more {
+        return Ok(read_pages(read_page, is_wanted).await?.requests);
+    }
+
+    let mut wanted = latest.requests;
+    wanted.retain(is_wanted);
+    Ok(wanted)
+}
+
 /// Returns whether `summary` belongs to the same case as `request`.
-pub(crate) fn is_of_case(summary: &RequestSummary, request: &DisclosureRequest) -> bool {
+fn is_of_case(summary: &RequestSummary, request: &DisclosureRequest) -> bool {
     (summary.forum, &summary.authority) == (request.forum, &request.authority)
         && is_same_reference(&summary.reference, &request.reference)
 }
@@ -368,22 +411,57 @@ mod tests {
         assert!(!complete(&mut enter(Some(dual)), &earlier), "it lacks none");
     }
 
-    #[test]
-    fn only_open_requests_of_the_same_case_are_duplicates() {
+    fn summary(reference: &str, state: RequestState) -> RequestSummary {
         let order = request(1, 60);
-        let summary = |reference: &str, state| RequestSummary {
+        RequestSummary {
             id: order.id(),
             jurisdiction: order.jurisdiction,
             forum: order.forum,
-            authority: order.authority.clone(),
+            authority: order.authority,
             reference: reference.to_owned(),
             state,
             count: 1,
             not_after: order.not_after,
             workflow_approvals: Vec::new(),
             legal_approvals: Vec::new(),
+        }
+    }
+
+    #[test]
+    fn a_request_before_the_latest_sixteen_is_found_on_any_page() {
+        let all: Vec<RequestSummary> = (0..50)
+            .map(|number| RequestSummary {
+                id: RequestId([number; 32]),
+                ..summary(
+                    if number % 20 == 0 { "own" } else { "other" },
+                    RequestState::Closed,
+                )
+            })
+            .collect();
+        let read_page = |after: Option<RequestId>| -> BoxFuture<'static, _> {
+            let start = after.map_or(0, |id| usize::from(id.0[0]) + 1);
+            let requests = all.iter().skip(start).take(7).cloned().collect();
+            let more = start + 7 < all.len();
+            Box::pin(async move { Ok(RequestList { requests, more }) })
         };
 
+        for (more, expected) in [(false, vec![40]), (true, vec![0, 20, 40])] {
+            let requests = all[34..].to_vec();
+            let is_own = |summary: &RequestSummary| summary.reference == "own";
+            let listing = complete_list(RequestList { requests, more }, read_page, is_own);
+            let found = futures::FutureExt::now_or_never(listing).expect("no waiting");
+            let numbers: Vec<u8> = found
+                .expect("a list")
+                .iter()
+                .map(|own| own.id.0[0])
+                .collect();
+            assert_eq!(numbers, expected);
+        }
+    }
+
+    #[test]
+    fn only_open_requests_of_the_same_case_are_duplicates() {
+        let order = request(1, 60);
         for state in [RequestState::Triage, RequestState::Delivered] {
             assert!(is_alive(&summary("2026-4711", state), &order), "{state}");
         }

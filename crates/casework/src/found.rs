@@ -13,6 +13,7 @@ mod choice;
 mod comparison;
 mod counts;
 mod error;
+mod first_minute;
 mod holders;
 mod logins;
 mod matching;
@@ -36,6 +37,7 @@ pub use counts::{
     count_accounts, count_fits,
 };
 pub use error::FoundError;
+pub use first_minute::keep_to_first_search;
 use logins::Login;
 use person::people;
 use storage::Storage;

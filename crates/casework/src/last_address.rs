@@ -15,9 +15,10 @@ use std::time::Duration;
 
 use bailiwick_answer::last_address::Unasked;
 use bailiwick_api::request::LookUpAccounts;
+use bailiwick_api::request::RequestSummary;
 use bailiwick_client::case_hash::logged_case;
 use bailiwick_client::holdings::Holdings;
-use bailiwick_client::intake::{find_requests, read_request};
+use bailiwick_client::intake::read_request;
 use bailiwick_client::{CallFailure, SendError, calls, partitions, pseudonym_keys};
 use bailiwick_envelope::case::RequestView;
 use bailiwick_envelope::letter_case::canonical_spelling;
@@ -31,6 +32,7 @@ use bailiwick_types::{Category, Jurisdiction, Minute, ShardId, SubjectPseudonym}
 use futures::future::{BoxFuture, join_all};
 
 use crate::confirmations::ConfirmationLookup;
+use crate::entered_before::all_requests_about;
 use crate::entry::{Entered, whole_window};
 
 pub use bailiwick_policy::origin::Origin;
@@ -383,8 +385,8 @@ fn opened_minutes(
         .collect()
 }
 
-/// Finds the latest requests for the last address of one of `accounts` that have the order and the
-/// jurisdiction of `request`. The approvers check their whole log, so the list may be incomplete.
+/// Finds the requests for the last address of one of `accounts` that have the order and the
+/// jurisdiction of `request`.
 async fn earlier_entries(
     lookup: ConfirmationLookup<'_>,
     request: &DisclosureRequest,
@@ -392,24 +394,26 @@ async fn earlier_entries(
     accounts: &Accounts,
 ) -> Result<Vec<RequestView>, CallFailure> {
     let jurisdiction = request.jurisdiction;
-    let subjects = accounts.values().flatten().copied().collect();
-    let list = find_requests(lookup.cluster, jurisdiction, subjects, None).await?;
-    let mut entries = Vec::new();
-    for summary in list.requests {
-        if summary.authority != request.authority
-            || !is_one_case(&summary.reference, &request.reference)
-        {
-            continue;
-        }
+    let subjects: Vec<_> = accounts.values().flatten().copied().collect();
+    let is_of_case = |summary: &RequestSummary| {
+        summary.authority == request.authority
+            && is_one_case(&summary.reference, &request.reference)
+    };
+    let list = all_requests_about(lookup.cluster, jurisdiction, subjects.clone(), is_of_case);
 
+    let mut entries = Vec::new();
+    for summary in list.await? {
         let view = read_request(lookup.cluster, jurisdiction, summary.id).await?;
         let is_same_order =
             cutoff.issued_at() <= view.logged_at || view.request.generation < request.generation;
-        if is_same_order && view.request.last_address_lines().next().is_some() {
+        let mut lines = view.request.scope.iter();
+        let has_account = lines.any(|line| subjects.contains(&line.subject));
+        if is_same_order && has_account && view.request.last_address_lines().next().is_some() {
             entries.push(view);
         }
     }
 
+    entries.sort_by_key(|view| view.logged_at);
     Ok(entries)
 }
 

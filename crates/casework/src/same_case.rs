@@ -8,8 +8,9 @@ use bailiwick_client::intake::{list_requests, read_request};
 use bailiwick_client::{Cluster, SendError, calls};
 use bailiwick_envelope::approval::Decision;
 use bailiwick_envelope::case::RequestView;
+use bailiwick_envelope::statement::Stated;
 use bailiwick_policy::{Policy, is_same_reference};
-use bailiwick_types::{Jurisdiction, RequestState, ShardId};
+use bailiwick_types::{Jurisdiction, RequestId, RequestState, ShardId};
 use futures::future::join_all;
 use tokio::time::timeout;
 
@@ -17,7 +18,7 @@ use crate::last_address::Origin;
 use crate::losses::READ_TIMEOUT;
 
 /// The number of requests that another jurisdiction lists at a time.
-const PAGE: u32 = 1000;
+pub(crate) const PAGE: u32 = 1000;
 /// The number of pages after which the list counts as incomplete, so that a vault cannot keep the
 /// caller busy.
 const PAGES: usize = 1000;
@@ -51,19 +52,31 @@ pub async fn others_of_case(
         return Ok(list);
     }
 
+    let read_page = |after| async move {
+        let list = ListRequests {
+            shard,
+            after,
+            limit: PAGE,
+            open_only: false,
+        };
+        cluster.send(shard, calls::LIST_REQUESTS, &list).await
+    };
+    read_pages(read_page, is_other).await
+}
+
+/// Reads a list of requests to its end, and keeps the wanted ones.
+pub(crate) async fn read_pages<E, Page: Future<Output = Result<RequestList, E>>>(
+    read_page: impl Fn(Option<RequestId>) -> Page,
+    is_wanted: impl Fn(&RequestSummary) -> bool,
+) -> Result<RequestList, E> {
     let mut requests = Vec::new();
     let mut more = true;
-    let mut list = ListRequests {
-        shard,
-        after: None,
-        limit: PAGE,
-        open_only: false,
-    };
-
+    let mut after = None;
     for _ in 0..PAGES {
-        let page = cluster.send(shard, calls::LIST_REQUESTS, &list).await?;
-        list.after = page.requests.last().map(|summary| summary.id);
-        requests.extend(page.requests.into_iter().filter(is_other));
+        let mut page = read_page(after).await?;
+        after = page.requests.last().map(|summary| summary.id);
+        page.requests.retain(&is_wanted);
+        requests.append(&mut page.requests);
         more = page.more;
         if !more {
             break;
@@ -154,4 +167,10 @@ pub async fn silent_places(
         (!matches!(reply, Ok(Ok(_)))).then_some(jurisdiction)
     });
     join_all(probes).await.into_iter().flatten().collect()
+}
+
+/// Returns whether the log has a statement that a request's order was withdrawn.
+pub fn is_stated_withdrawn(view: &RequestView) -> bool {
+    let mut statements = view.case.iter().flat_map(|case| &case.statements);
+    statements.any(|statement| statement.what == Stated::Withdrawn)
 }

@@ -376,7 +376,7 @@ pub(super) fn submission_problem(error: SubmissionError) -> Problem {
             Problem::input("found", "retracted", reason)
         }
         SubmissionError::LaterHolder => {
-            let reason = "the order keeps the time of its first entry, and the search has found a later confirmation of its number: ask the authority for a new order";
+            let reason = "the order keeps the time of its first entry, and the search has found a later confirmation of its number: enter it again, which leaves that confirmation out if the vaults answer";
             Problem::input("found", "retracted", reason)
         }
         SubmissionError::TooManySpellings => {

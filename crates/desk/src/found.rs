@@ -9,7 +9,7 @@ use bailiwick_api::desk::{
 };
 use bailiwick_case::PartChange;
 use bailiwick_casework::found::{
-    FoundError, FoundFile, FoundPerson, SearchTotals, accounts_of, compare,
+    FoundError, FoundFile, FoundPerson, SearchTotals, accounts_of, compare, keep_to_first_search,
 };
 use bailiwick_casework::missing_searches::MissingSearches;
 use bailiwick_casework::search::search_places;
@@ -29,7 +29,7 @@ pub(super) async fn read_people(
     let (order, _) = read_order(&ask.package)?;
     let custody = desk.custody(asked.jurisdiction)?;
     let number = |count: usize| u32::try_from(count).unwrap_or(u32::MAX);
-    let files = desk.compared_files(&order, &ask.found)?;
+    let files = desk.compared_files(&order, &ask.found).await?;
     let missing = desk.missing_searches(&order, &files).await;
     let mut reply = MatchedPeople::default();
     (reply.pending, reply.failed) = (missing.pending, missing.failed);
@@ -84,7 +84,7 @@ pub(super) async fn enter_people(
     bailiwick_casework::connections::complete(&mut order.scope, findings.as_ref(), &files);
     let key = &desk.custody(jurisdiction)?.pseudonyms;
     let subjects = enter.subjects.as_deref();
-    let results = desk.compared_files(&order, &ask.found)?;
+    let results = desk.compared_files(&order, &ask.found).await?;
     let searches = own_files(&results, jurisdiction)?;
 
     let missing = desk.missing_searches(&order, &results).await;
@@ -203,12 +203,13 @@ impl Desk {
 
     /// Parses the result files of an order's searches, and compares those of different
     /// jurisdictions.
-    pub(super) fn compared_files(
+    pub(super) async fn compared_files(
         &self,
         order: &Order,
         texts: &[String],
     ) -> Result<Vec<FoundFile>, Problem> {
         let mut files = self.found_files(texts)?;
+        keep_to_first_search(&self.cluster, &mut files, order).await;
         compare(&mut files, order, &self.pseudonym_keys());
         Ok(files)
     }

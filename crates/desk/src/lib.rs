@@ -95,6 +95,7 @@ use bailiwick_daemon::health::{self, Health, ServiceKind};
 use bailiwick_daemon::reporting::{Reporting, TrustComparison};
 use bailiwick_daemon::trust_source::TrustSource;
 use bailiwick_daemon::{clock, disk_space, files, process, reporting, revocations, service};
+use bailiwick_envelope::SigningKey;
 use bailiwick_envelope::request::Recipient;
 use bailiwick_policy::Policy;
 use bailiwick_service::http;
@@ -135,6 +136,8 @@ struct PolicyFile {
 struct Desk {
     config: DeskConfig,
     cluster: Cluster,
+    /// The key that signs the desk's own statements.
+    statement_key: Arc<SigningKey>,
     /// The jurisdictions that the cluster had when it was last asked.
     served: ArcSwap<BTreeSet<Jurisdiction>>,
     policies: BTreeMap<Jurisdiction, PolicyFile>,
@@ -309,10 +312,13 @@ impl Desk {
             tls: tls.clone(),
             deadline: DEADLINE,
         });
+
+        // A jurisdiction that lists no signers goes by the desk's certificate, and accepts any key.
+        let mut statement_key = SigningKey::from_bytes(&bailiwick_random::bytes());
         if let Some(path) = &config.signing_key {
-            let key = bailiwick_daemon::files::read_signing_key(path)
+            statement_key = bailiwick_daemon::files::read_signing_key(path)
                 .with_context(|| format!("cannot read {}", path.display()))?;
-            cluster = cluster.with_signing_key(key);
+            cluster = cluster.with_signing_key(statement_key.clone());
         }
 
         let policies = policies(&config)?;
@@ -345,6 +351,7 @@ impl Desk {
             console: Arc::default(),
             config,
             cluster,
+            statement_key: Arc::new(statement_key),
             served: ArcSwap::default(),
             policies,
         })
@@ -355,6 +362,7 @@ impl Desk {
         let mut tasks = JoinSet::new();
         tasks.spawn(arrivals::tidy(self.clone()));
         tasks.spawn(mail::vaults::keep_informed(self.clone()));
+        tasks.spawn(mail::withdrawn_answers::keep_stating(self.clone()));
         tasks.spawn(entry_plan::keep_entering(self.clone()));
         tasks.spawn(order_book::keep_book(self.clone()));
         // Only the console needs to find requests that were entered elsewhere for this desk's

@@ -4,7 +4,7 @@
 use std::collections::BTreeSet;
 
 use bailiwick_answer::Language;
-use bailiwick_answer::order::Outline;
+use bailiwick_answer::order::{Outline, Status};
 use bailiwick_api::cases::{OfOrderCase, OrderCase, OrderPart, SearchToNote};
 use bailiwick_api::desk::{Nothing, OfArrival, OfRequest, RequestDetail};
 use bailiwick_case::{Case, Change, Seen, phase};
@@ -12,6 +12,7 @@ use bailiwick_casework::correspondence::OrderSaid;
 use bailiwick_casework::found::FoundFile;
 use bailiwick_casework::gate::Notes;
 use bailiwick_casework::review::views;
+use bailiwick_casework::same_case::is_stated_withdrawn;
 use bailiwick_casework::sources::Sources;
 use bailiwick_casework::whole_order::{SearchSummary, WholeOrder};
 use bailiwick_client::intake::read_request;
@@ -20,7 +21,7 @@ use bailiwick_daemon::clock;
 use bailiwick_envelope::case::RequestView;
 use bailiwick_policy::{Order, Policy};
 use bailiwick_service::http::{Call, Problem};
-use bailiwick_types::{Digest, RequestId};
+use bailiwick_types::{Digest, RequestId, RequestState};
 
 use super::Desk;
 use super::access::{Reach, out_of_reach};
@@ -123,7 +124,7 @@ pub(super) async fn note_search(
     let mut texts = sent.others.unwrap_or_default();
     texts.push(sent.found);
 
-    let files = desk.compared_files(&order, &texts)?;
+    let files = desk.compared_files(&order, &texts).await?;
     let is_own = |file: &FoundFile| {
         case.entries
             .iter()
@@ -241,6 +242,20 @@ pub(super) async fn outline(
     };
     let mut outline = whole.outline_for(&facts);
     outline.add_unasked(|part| desk.inbox.part((part.jurisdiction, part.request)).unasked);
+
+    // Records that were recalled because of a withdrawal have not been refused.
+    for view in &facts.requests {
+        let is_withdrawn = case.mail.versions.is_withdrawn() || is_stated_withdrawn(view);
+        if is_withdrawn
+            && view.state == RequestState::Recalled
+            && let Some(part) = outline
+                .parts
+                .iter_mut()
+                .find(|part| part.request == view.id)
+        {
+            part.status = Status::Open;
+        }
+    }
 
     Ok((facts.requests, outline))
 }

@@ -94,6 +94,7 @@ impl Desk {
             register: register(&config)?,
             leaders: LeaderWatch::start(self.cluster.clone(), policies.keys().copied().collect()),
             cluster: self.cluster.clone(),
+            statement_key: self.statement_key.clone(),
             served: self.served.load_full().into(),
             source: self.source.clone(),
             trust_comparison: self.trust_comparison.clone(),

@@ -494,6 +494,7 @@ impl CaseAssembly<'_> {
                 self.sources.follower,
                 self.place,
                 self.request,
+                order.issued_at,
                 law_and_terms.map(|(law, _)| law),
                 &|earlier| {
                     self.awaits_validation(&order) && self.is_unvalidated_emergency(&order, earlier)

@@ -21,14 +21,12 @@ pub mod partitions;
 pub mod second_looks;
 pub(crate) mod shared_map;
 
-use std::collections::{BTreeSet, VecDeque};
+use std::collections::VecDeque;
 
 use bailiwick_envelope::IdentityKey;
-use bailiwick_envelope::case::RecallReason;
 use bailiwick_envelope::leaf::{LeafContent, OpenedLeaf};
 use bailiwick_envelope::retraction::RetractionMarker;
 use bailiwick_envelope::theft::DeclaredTheft;
-use bailiwick_policy::AttributedText;
 use bailiwick_tlog::{
     Checkpoint, Hash, NoteSignature, SignError, SignedCheckpoint, cosign, empty_root, leaf_hash,
     node_hash,
@@ -100,25 +98,10 @@ pub struct LogFollower {
     /// Persisted separately: see [`LogFollower::with_retraction_markers`].
     #[serde(skip)]
     retraction_markers: Vec<(u64, RetractionMarker)>,
-    /// Persisted separately: see [`LogFollower::with_withdrawals`].
-    #[serde(skip)]
-    withdrawals: BTreeSet<RequestId>,
     /// Whether this member has followed the log that this one continues, and has yet to fold the
     /// continuation. It is not persisted, but derived from the old log's follower at each start.
     #[serde(skip)]
     leaves_old_log: bool,
-}
-
-/// Returns the request that a leaf recalls, if the reason is its order's withdrawal.
-fn withdrawn_request(content: &LeafContent) -> Option<RequestId> {
-    let LeafContent::Recall {
-        request, reason, ..
-    } = content
-    else {
-        return None;
-    };
-    let words = AttributedText::parse(reason).map_or(reason.as_str(), |reason| reason.text);
-    (words == RecallReason::WITHDRAWN).then_some(*request)
 }
 
 /// The size and root of a tree that both committees have cosigned.
@@ -249,7 +232,6 @@ impl LogFollower {
             ended: EndedRequests::default(),
             theft_markers: Vec::new(),
             retraction_markers: Vec::new(),
-            withdrawals: BTreeSet::new(),
             leaves_old_log: false,
         }
     }
@@ -377,18 +359,6 @@ impl LogFollower {
     /// Returns the logged steps of retractions, with the indices of their leaves.
     pub fn retraction_markers(&self) -> &[(u64, RetractionMarker)] {
         &self.retraction_markers
-    }
-
-    /// Restores the requests of withdrawn orders after loading.
-    #[must_use]
-    pub fn with_withdrawals(mut self, withdrawals: BTreeSet<RequestId>) -> Self {
-        self.withdrawals = withdrawals;
-        self
-    }
-
-    /// Returns the requests that were recalled because their authority had withdrawn its order.
-    pub fn withdrawals(&self) -> &BTreeSet<RequestId> {
-        &self.withdrawals
     }
 
     /// Sets the member's identity key, by which the follower recognises the member's own erasure
@@ -582,7 +552,6 @@ impl LogFollower {
             let place = LeafPlace { index, logged_at };
             self.order_history.fold_leaf(place, content);
             self.second_looks.fold_leaf(place, content);
-            self.withdrawals.extend(withdrawn_request(content));
         }
 
         match content {
@@ -627,7 +596,6 @@ impl LogFollower {
             self.order_history.forget_request(*request);
             self.second_looks.forget_request(*request);
             self.partitions.forget_request(*request);
-            self.withdrawals.remove(request);
         }
 
         self.ended.add(ended);

@@ -173,6 +173,8 @@ pub struct EarlierFact {
     /// Whether a retraction, or its undoing, lets the authority repeat the earlier request. It then
     /// does not count as `answered`.
     pub may_be_repeated: bool,
+    /// Whether the earlier request's order was withdrawn after the present order was issued.
+    pub is_withdrawn: bool,
 }
 
 /// When the rights panel refused an earlier request about one of a request's subjects.

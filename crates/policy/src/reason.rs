@@ -61,6 +61,7 @@ words! {
         ConductNotDescribed = "offence.label: the conduct is not described",
         EarlierNotLookedUp = "earlier: nobody looked",
         AnsweredBefore = "request: same authority, case and scope as an earlier one",
+        WithdrawnBefore = "earlier: the order was withdrawn; if that was a mistake, the authority must issue a new one",
         AskedElsewhere = "earlier: the same order or subject was asked elsewhere",
         LastAddressAskedBefore = "earlier: the last address of the same subject was asked for before",
         RepeatedAfterRetraction = "earlier: the same case and scope were entered before a retraction or its undoing",

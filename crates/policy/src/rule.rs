@@ -84,7 +84,8 @@ rules! {
     R18 = 18,
     /// No third country's law stands against it.
     R19 = 19,
-    /// Not answered before: same authority, case and scope.
+    /// Not answered before: same authority, case and scope. Not withdrawn either: if a withdrawal
+    /// was a mistake, ask the authority for a new order with a later date.
     R20 = 20,
     /// An emergency states a threat to life, was called back by another person, and is within the
     /// officer's cap.

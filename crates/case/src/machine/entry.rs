@@ -3,7 +3,6 @@
 
 use bailiwick_casework::entry_plan::Period;
 use bailiwick_casework::standing::{Finding, Whereabouts};
-use bailiwick_envelope::case::RecallReason;
 use bailiwick_envelope::sha256;
 use bailiwick_types::{Digest, Jurisdiction, Name, RequestId};
 
@@ -20,11 +19,7 @@ impl Work<'_> {
         let versions = &case.mail.versions;
         let mut effects = Vec::new();
         for (request, change) in &versions.to_stop {
-            // A trace can find another order's request, which must not count as withdrawn.
-            let is_own = case.request_keys().contains(request);
-            let reason = if is_own && versions.withdrawal.as_ref() == Some(change) {
-                RecallReason::WITHDRAWN
-            } else if versions.retyped.contains(&request.1) {
+            let reason = if versions.retyped.contains(&request.1) {
                 "the order was entered again with changes"
             } else if versions.taken_over.contains(&request.1) {
                 "a colleague has taken the order over"
@@ -34,6 +29,8 @@ impl Work<'_> {
                 .any(|correction| correction.change == *change)
             {
                 "the authority has corrected the order"
+            } else if versions.is_withdrawn() {
+                "the authority has withdrawn the order"
             } else {
                 "its entry was cancelled"
             };

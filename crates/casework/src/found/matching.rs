@@ -134,7 +134,7 @@ impl FoundFile {
     }
 
     /// Reduces the file to the minimum needed to enter `order`: the subjects who had an identifier
-    /// before the order's window ended, with one or two proofs each.
+    /// before the order's window ended, with up to three proofs each.
     #[must_use]
     pub fn brief(mut self, order: &Order) -> Self {
         let (_, end) = order.scope.minutes();
@@ -163,9 +163,19 @@ impl FoundFile {
                     person.proof(end, Some(order.issued_at)),
                     person.proof(end, None),
                 ) {
-                    person.proofs = [earlier, last]
+                    // A repetition can use only a confirmation from before its first minute.
+                    let mut kept = vec![earlier, last];
+                    if order.scope.is_current
+                        && let Some(first) = person.first_proof()
+                        && !kept.contains(&first)
+                    {
+                        kept.push(first);
+                    }
+
+                    person.proofs = kept
+                        .iter()
                         .map(|proof| hex::encode(proof.to_bytes()))
-                        .into();
+                        .collect();
                     person.proofs.dedup();
                 }
             }

@@ -131,6 +131,14 @@ impl FoundPerson {
         best.ok_or_else(|| FoundError::Damaged("a proof is missing".to_owned()))
     }
 
+    /// Returns the proof of the earliest confirmation.
+    pub(super) fn first_proof(&self) -> Option<FoundRecord> {
+        self.proofs
+            .iter()
+            .filter_map(|proof| self.read(proof).ok())
+            .min_by_key(|record| record.label.minute)
+    }
+
     fn is_suspect(&self, record: &FoundRecord) -> bool {
         let stored_at = record.manifest.edge_time.seconds();
         self.confirmations

@@ -330,6 +330,41 @@ fn a_reused_number_leads_to_its_holder_during_the_window() {
     }
 }
 
+#[test]
+fn a_repeated_order_means_the_holder_of_its_first_minute() {
+    let number = "+33612345678";
+    let key = PseudonymKey::new(1, [1; 32]);
+    let (head, _) = ORDER.split_once("\"scope\"").expect("a scope");
+    let scope =
+        format!(r#"{{"subjects": ["{number}"], "kinds": ["phone"], "purpose": "identify"}}"#);
+    let order = Order::parse(&format!("{head}\"scope\": {scope}}}")).expect("an order");
+    let first_minute = order.scope.minutes().0.0 + 60;
+
+    // The holder confirms the number again after the first search, and then somebody else gets it.
+    let held = record(first_minute, 1);
+    let again = record(first_minute + 1, 2);
+    let mut taken = record(first_minute + 9, 3);
+    taken.label.subject = SubjectPseudonym([2; 16]);
+
+    let named = Identifier::parse(number).expect("no account");
+    let found = file(vec![Searched::new(
+        named.pseudonym(&key),
+        Category::Phone,
+        people([&held, &again, &taken].into_iter(), &mut Vec::new()),
+    )]);
+    let uncut = found.proofs(&order, None, &key, &[]);
+    assert!(matches!(uncut, Err(FoundError::Choice(_))), "{uncut:?}");
+
+    for mut file in [found.clone().brief(&order), found] {
+        file.keep_until(Minute(first_minute));
+        let proofs = file.proofs(&order, None, &key, &[]);
+        assert_eq!(proofs, Ok(vec![(number.to_owned(), held.clone())]));
+
+        file.keep_until(Minute(first_minute - 1));
+        assert!(!file.has_people());
+    }
+}
+
 /// The clerks' console stores and sends only the reduced search results that `brief` returns,
 /// so they must still prove who had the number.
 #[test]

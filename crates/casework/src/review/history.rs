@@ -10,7 +10,7 @@ use bailiwick_envelope::case::{RecallReason, RequestView};
 use bailiwick_envelope::certificate::TrustRoster;
 use bailiwick_envelope::leaf::{LeafContent, OpenedLeaf};
 use bailiwick_envelope::people::PanelMember;
-use bailiwick_policy::{AttributedText, RuleId};
+use bailiwick_policy::RuleId;
 use bailiwick_types::{Name, RequestState, Role, Slot, Timestamp};
 
 /// The names of the people who sign decisions, by their keys.
@@ -57,15 +57,6 @@ pub async fn events(
     let leaves: Vec<OpenedLeaf> = cluster.send(ask.shard, calls::READ_HISTORY, &ask).await?;
     let view = read_request(cluster, request_key.jurisdiction, request_key.request).await?;
     Ok(events_from_leaves(&view, &leaves, signers))
-}
-
-/// Returns whether a request was recalled because its order was withdrawn after the answer.
-pub fn shows_withdrawal(events: &[CaseEvent]) -> bool {
-    events.iter().any(|event| {
-        let note = event.note.as_deref().unwrap_or_default();
-        let reason = AttributedText::parse(note).map_or(note, |reason| reason.text);
-        event.what == "stopped" && reason == RecallReason::WITHDRAWN
-    })
 }
 
 fn events_from_leaves(
@@ -188,27 +179,6 @@ mod tests {
     use bailiwick_testkit::requests::{in_review, request};
 
     use super::*;
-
-    #[test]
-    fn only_a_withdrawal_after_the_answer_counts_as_one() {
-        let view = in_review(request("DE"), Awaited::Recipient);
-        let by: Name = "mila".parse().expect("a name");
-        let shows = |reason: &str| {
-            shows_withdrawal(&[describe_early_end(&view, Timestamp(0), reason, &by)])
-        };
-        let text = RecallReason::WITHDRAWN;
-
-        assert!(shows(text));
-        assert!(shows(
-            &AttributedText {
-                text,
-                author: "ada"
-            }
-            .to_string()
-        ));
-        assert!(!shows(&format!("{text} before its answer was sent")));
-        assert!(!shows("annulled"));
-    }
 
     #[test]
     fn a_recall_cannot_hide_behind_an_earlier_statement() {

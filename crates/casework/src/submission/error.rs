@@ -98,7 +98,7 @@ impl From<SubmissionError> for Failure {
             SubmissionError::LaterHolder => Self::refused(
                 "nothing was entered",
                 "the order keeps the time of its first entry, and the search has found a later confirmation of its number",
-                "ask the authority for a new order",
+                "run the command again, which leaves that confirmation out if the vaults answer",
             ),
             SubmissionError::TooManySpellings => Self::refused(
                 "nothing was entered",

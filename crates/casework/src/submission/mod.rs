@@ -53,6 +53,7 @@ pub use arrival::add_arrival;
 pub use attachments::small_files;
 pub use error::{ClosingStep, SubmissionError};
 pub use lead::adapt_lead;
+pub(crate) use repetition::first_search_minute;
 pub use warning::{MissingFilesCause, Warning};
 
 /// The caller's keys and choices for one call of [`submit`].

@@ -1,15 +1,16 @@
 //! Adapts the request for an order that is entered again after a retraction or its undoing. The
 //! approvers decide for themselves whether they accept the repetition (R20).
 
-use bailiwick_client::intake::{find_requests, read_request};
+use bailiwick_client::intake::read_request;
 use bailiwick_client::{CallFailure, Cluster};
 use bailiwick_envelope::case::RequestView;
 use bailiwick_envelope::request::Purpose;
 use bailiwick_envelope::sha256;
+use bailiwick_policy::order::OrderScope;
 use bailiwick_threshold::{Identifier, PseudonymKey};
 use bailiwick_types::{Category, Minute, RequestId, RequestState, SubjectPseudonym, Timestamp};
 
-use crate::entered_before::is_of_case;
+use crate::entered_before::requests_of_case;
 use crate::entry::Entered;
 use crate::losses::has_result;
 use crate::retractions::Retractions;
@@ -26,15 +27,12 @@ pub(super) async fn adapt(
     let request = &entered.request;
     let jurisdiction = request.jurisdiction;
     let subjects = request.scope.iter().map(|line| line.subject).collect();
-    let mut found = find_requests(cluster, jurisdiction, subjects, None).await?;
+    let mut found = requests_of_case(cluster, request, subjects).await?;
     let identifiers = searched_identifiers(entered, key);
     if !identifiers.is_empty() {
-        let searches = find_requests(cluster, jurisdiction, identifiers, None).await?;
-        found.requests.extend(searches.requests);
+        found.extend(requests_of_case(cluster, request, identifiers).await?);
     }
-
-    found.requests.retain(|other| is_of_case(other, request));
-    if found.requests.is_empty() {
+    if found.is_empty() {
         return Ok(Vec::new());
     }
 
@@ -42,7 +40,7 @@ pub(super) async fn adapt(
         return Ok(Vec::new());
     };
     let mut views = Vec::new();
-    for summary in found.requests {
+    for summary in found {
         views.push(read_request(cluster, jurisdiction, summary.id).await?);
     }
 
@@ -51,6 +49,8 @@ pub(super) async fn adapt(
 
 /// Returns whether an adapted request for the current number asks for a minute before one of the
 /// people whom its search has found got the order's number. They had another one then.
+///
+/// [`crate::found::keep_to_first_search`] has left such people out, unless its look-up failed.
 pub(super) fn has_later_holder(entered: &Entered, now: Timestamp) -> bool {
     let (Some(ordered), Some(found)) = (&entered.ordered, &entered.found) else {
         return false;
@@ -79,7 +79,12 @@ fn adapt_to(
     key: &PseudonymKey,
 ) -> Vec<RequestId> {
     views.retain(|view| view.logged_at <= changed_at);
-    let searched_minute = first_search_minute(entered, &views, key);
+    let identifiers = searched_identifiers(entered, key);
+    let generation = entered.request.generation;
+    let searched_minute = entered
+        .ordered
+        .as_ref()
+        .and_then(|ordered| first_search_minute(ordered, &identifiers, generation, &views));
 
     let subjects: Vec<SubjectPseudonym> = entered
         .request
@@ -135,24 +140,24 @@ fn first_minute(entered: &Entered, earlier: &[RequestView]) -> Option<Minute> {
     let ordered = entered.ordered.as_ref()?;
     earlier
         .iter()
-        .filter(|view| is_answered(view, entered))
+        .filter(|view| is_answered(view, entered.request.generation))
         .filter_map(|view| ordered.current_minute(&view.request.scope, view.logged_at))
         .min()
 }
 
 /// Returns the minute of the first search of an order without a period, among the `earlier`
-/// requests. It applies to people whom only the repeated search has found.
-fn first_search_minute(
-    entered: &Entered,
+/// requests for one of its `identifiers`. It applies to people whom only the repeated search has
+/// found. `generation` is the repetition's.
+pub(crate) fn first_search_minute(
+    ordered: &OrderScope,
+    identifiers: &[SubjectPseudonym],
+    generation: u32,
     earlier: &[RequestView],
-    key: &PseudonymKey,
 ) -> Option<Minute> {
-    let ordered = entered.ordered.as_ref()?;
-    let identifiers = searched_identifiers(entered, key);
     earlier
         .iter()
-        .filter(|view| view.request.purpose == Purpose::Search && is_answered(view, entered))
-        .filter(|view| asks_about(view, &identifiers))
+        .filter(|view| view.request.purpose == Purpose::Search && is_answered(view, generation))
+        .filter(|view| asks_about(view, identifiers))
         .filter(|view| (ordered.from..ordered.to).contains(&view.logged_at))
         .map(|view| view.logged_at.minute())
         .min()
@@ -191,12 +196,12 @@ fn asks_about(view: &RequestView, subjects: &[SubjectPseudonym]) -> bool {
         .any(|line| subjects.contains(&line.subject))
 }
 
-/// Returns whether an earlier request can fix the minute of `entered`. The approvers count the same
-/// requests. A later generation recalls an open one.
-fn is_answered(view: &RequestView, entered: &Entered) -> bool {
+/// Returns whether an earlier request can fix the minute of a repetition with this `generation`.
+/// The approvers count the same requests. A later generation recalls an open one.
+fn is_answered(view: &RequestView, generation: u32) -> bool {
     let is_ended = view.refusal.is_some()
         || matches!(view.state, RequestState::Recalled | RequestState::Withdrawn)
-        || (view.state.is_open() && view.request.generation < entered.request.generation);
+        || (view.state.is_open() && view.request.generation < generation);
     !view.releases.is_empty() || (view.selection.count == 0 && !is_ended)
 }
 

@@ -5,6 +5,8 @@ pub(crate) mod case;
 use bailiwick_casework::custody::{self, Custodies};
 use bailiwick_casework::losses::Inquiry;
 use bailiwick_casework::review::views;
+use bailiwick_casework::same_case::is_stated_withdrawn;
+use bailiwick_casework::standing::Stage;
 use bailiwick_casework::tasks::{Duty, RequestStanding, request_tasks};
 use bailiwick_client::JurisdictionTrust;
 use bailiwick_client::holdings::AskedAccounts;
@@ -192,13 +194,26 @@ fn after_the_end(view: &RequestView) -> String {
     }
 
     // No letter is suggested for a search, which may still find a subject in another jurisdiction.
-    if has(Duty::Letter) && view.request.purpose != Purpose::Search {
-        return format!(
-            "write to the authority, unless that was done: bailiwick request letter {request}"
-        );
+    let needs_letter = has(Duty::Letter) && view.request.purpose != Purpose::Search;
+    if !needs_letter {
+        return format!("nothing: the request is {state}");
+    }
+    if is_stated_withdrawn(view) {
+        return "nothing: the authority has withdrawn the order".to_owned();
     }
 
-    format!("nothing: the request is {state}")
+    let letter = format!("bailiwick request letter {request}");
+    let other_parts = "with --whole-order if the order has other parts";
+    match Stage::of(view, &[], false, bailiwick_client::now()) {
+        Some(Stage::Unchecked) => format!(
+            "the clerk must enter the order again with --generation {}: it has not had all its checks",
+            view.request.generation.saturating_add(1)
+        ),
+        Some(Stage::Uncompared) => format!(
+            "a colleague must compare the order's targets with its original, before any letter: bailiwick request state {request} transcribed"
+        ),
+        _ => format!("write to the authority, unless that was done ({other_parts}): {letter}"),
+    }
 }
 
 /// Returns display fields for a request and its history. `trust` supplies the names of reviewers
@@ -363,7 +378,10 @@ pub(crate) async fn show_entered(
 #[cfg(test)]
 mod tests {
     use bailiwick_envelope::approval::RefusalCode;
+    use bailiwick_envelope::case::CaseView;
     use bailiwick_envelope::selection::Selection;
+    use bailiwick_envelope::statement::{CaseStatement, Stated};
+    use bailiwick_envelope::ticket::OrderTicket;
     use bailiwick_testkit::views::view_about;
     use bailiwick_types::{Category, Digest, SubjectPseudonym};
 
@@ -385,6 +403,43 @@ mod tests {
             describe_next_step(&view),
             "nothing: the request is recalled"
         );
+    }
+
+    #[test]
+    fn a_denial_is_not_suggested_before_it_can_be_written_or_after_a_withdrawal() {
+        let mut view = view_about(&[SubjectPseudonym([1; 16])]);
+        view.state = RequestState::NoData;
+        view.decisions.clear();
+        view.case = Some(CaseView {
+            ticket: OrderTicket {
+                forum: view.request.forum,
+                instrument: "order".parse().expect("a name"),
+                authority: view.request.authority.clone(),
+                officer: "martin".parse().expect("a name"),
+                order: Digest([1; 32]),
+                priority: TicketPriority::Routine,
+                signature: None,
+            },
+            terms: None,
+            assessments: Vec::new(),
+            statements: Vec::new(),
+            panel: Vec::new(),
+            decide_by: None,
+        });
+        let id = view.id.to_string();
+        let compare = format!("bailiwick request state {} transcribed", &id[..8]);
+        assert!(after_the_end(&view).ends_with(&compare));
+
+        let mut advice_after = |what| {
+            let by = "colleague".parse().expect("a name");
+            let statement = CaseStatement::unsigned(view.id, what, by, Timestamp(0));
+            let case = view.case.as_mut().expect("an order");
+            case.statements.push(statement);
+            after_the_end(&view)
+        };
+        let letter = format!("bailiwick request letter {}", &id[..8]);
+        assert!(advice_after(Stated::Transcribed).ends_with(&letter));
+        assert!(advice_after(Stated::Withdrawn).starts_with("nothing"));
     }
 
     #[test]

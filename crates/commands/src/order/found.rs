@@ -8,7 +8,9 @@ use std::path::{Path, PathBuf};
 
 use bailiwick_casework::correspondence::found::{load as load_found, not_entered};
 use bailiwick_casework::entry::demand;
-use bailiwick_casework::found::{FoundFile, SearchTotals, accounts_of, compare};
+use bailiwick_casework::found::{
+    FoundFile, SearchTotals, accounts_of, compare, keep_to_first_search,
+};
 use bailiwick_casework::missing_searches::MissingSearches;
 use bailiwick_casework::order_file::{order_failure, read_order};
 use bailiwick_casework::plan::Lookups;
@@ -162,11 +164,12 @@ pub(super) fn check_recipient(trust: &JurisdictionTrust, recipient: &Name) -> Re
 }
 
 /// Reads the result files of an order's searches, and compares those of different jurisdictions.
-pub(crate) fn load_compared(
-    profile: &Profile,
+pub(crate) async fn load_compared(
+    caller: &Caller,
     paths: &[PathBuf],
     order: &Order,
 ) -> Result<Vec<FoundFile>, Failure> {
+    let profile = &caller.profile;
     let mut files = Vec::new();
     let mut keys = BTreeMap::new();
     for path in paths {
@@ -175,6 +178,8 @@ pub(crate) fn load_compared(
         keys.insert(place, pseudonym_key(profile, place)?);
         files.push(file.under(profile.policy(place, None).ok().as_ref()));
     }
+
+    keep_to_first_search(&caller.cluster, &mut files, order).await;
     let keys = keys.iter().map(|(place, key)| (*place, key)).collect();
     compare(&mut files, order, &keys);
     Ok(files)
@@ -195,7 +200,7 @@ pub(crate) async fn missing_searches(
     let profile = &caller.profile;
     let cluster = &caller.cluster;
     let order = read_order(&options.file)?;
-    let files = load_compared(profile, &options.found, &order)?;
+    let files = load_compared(caller, &options.found, &order).await?;
     let served = served(caller).await?;
     let mut searchable = search_places(&order, &policies(profile));
     searchable.retain(|place| served.contains(place));
@@ -226,8 +231,8 @@ pub(crate) async fn missing_searches(
 
 /// Reads the `--found` files, and returns the subjects that they identify in one jurisdiction, with
 /// the proofs that the approvers will check. Also returns how many accounts were found and fitted.
-pub(super) fn found_accounts(
-    profile: &Profile,
+pub(super) async fn found_accounts(
+    caller: &Caller,
     jurisdiction: Jurisdiction,
     options: &EnterOptions,
 ) -> Result<(FoundAccounts, SearchTotals, Vec<FoundFile>), Failure> {
@@ -245,12 +250,12 @@ pub(super) fn found_accounts(
         .collect::<Result<Vec<_>, _>>()?;
     connections::complete(&mut order.scope, findings.as_ref(), &attachments);
 
-    let key = pseudonym_key(profile, jurisdiction)?;
+    let key = pseudonym_key(&caller.profile, jurisdiction)?;
     let asked = (!options.subjects.is_empty()).then_some(options.subjects.as_slice());
     let mut records = Vec::new();
     let mut searches = Vec::new();
 
-    let results = load_compared(profile, &options.found, &order)?;
+    let results = load_compared(caller, &options.found, &order).await?;
     for (file, found) in options.found.iter().zip(results) {
         if found.jurisdiction == jurisdiction {
             let proofs = found.proofs(&order, asked, &key, &options.people);
@@ -305,7 +310,7 @@ async fn look_up(
         subjects: accounts.to_vec(),
         ..options.clone()
     };
-    let entered = prepare(&caller.profile, jurisdiction, &only_accounts)?;
+    let entered = prepare(caller, jurisdiction, &only_accounts).await?;
     let request = &entered.request;
     let asked = AskedAccounts {
         accounts,
@@ -337,7 +342,6 @@ async fn look_up(
 /// Enters an order wherever a search found a subject for its phone numbers or IP addresses, and
 /// wherever its accounts have records.
 pub(super) async fn enter(caller: &Caller, options: &EnterOptions) -> Result<(), Failure> {
-    let profile = &caller.profile;
     let named = &options.jurisdictions;
     let is_allowed = |place: &Jurisdiction| named.is_empty() || named.contains(place);
     let (ask, _) = request_from_options(options)?;
@@ -355,7 +359,7 @@ pub(super) async fn enter(caller: &Caller, options: &EnterOptions) -> Result<(),
     for place in &with_users {
         // The clerk need not choose among the people in a jurisdiction that is left out.
         lookups.searches.entry(*place).or_default().matched = if is_allowed(place) {
-            let (people, totals, _) = found_accounts(profile, *place, options)?;
+            let (people, totals, _) = found_accounts(caller, *place, options).await?;
             for target in totals.outranked {
                 note(&format!(
                     "{target}: the accounts found in {place} are left out, because another jurisdiction has a better match"
@@ -380,17 +384,16 @@ pub(super) async fn enter(caller: &Caller, options: &EnterOptions) -> Result<(),
     if plan.steps.is_empty() {
         // If the order's port or period rules out the users, preparing its request says so.
         if let Some(place) = with_users.into_iter().find(is_allowed) {
-            prepare(profile, place, options)?;
+            prepare(caller, place, options).await?;
         }
         return Err(nobody_found(&lookups, named, &options.file));
     }
 
     // Prepare all requests first, so that an invalid one is refused before any is entered.
-    let prepared: Vec<_> = plan
-        .steps
-        .iter()
-        .map(|step| prepare(profile, step.jurisdiction, options))
-        .collect::<Result<_, _>>()?;
+    let mut prepared = Vec::new();
+    for step in &plan.steps {
+        prepared.push(prepare(caller, step.jurisdiction, options).await?);
+    }
     for entered in prepared {
         let files = &options.attachments;
         let again = options.again;

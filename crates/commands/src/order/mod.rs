@@ -314,7 +314,7 @@ pub fn enter<'a>(
         found::check_named(&caller.profile, options)?;
         let named = &options.jurisdictions;
         let home = caller.profile.jurisdiction_or(named.first().copied())?;
-        let first = prepare(&caller.profile, home, options)?;
+        let first = prepare(caller, home, options).await?;
         let line = first.request.scope.first();
         let asked = AskedAccounts {
             accounts: &first.document.accounts,
@@ -353,7 +353,7 @@ pub fn enter<'a>(
         print_warnings(&plan);
 
         for step in &plan.steps {
-            let entered = prepare(&caller.profile, step.jurisdiction, options)?;
+            let entered = prepare(caller, step.jurisdiction, options).await?;
             let files = &options.attachments;
             let view = enter_once(caller, entered, files, options.again).await?;
             show_entered(caller, &custodies, asked, &view).await;
@@ -441,11 +441,11 @@ fn print_warnings(plan: &Plan) {
     }
 }
 
-/// Builds the request for an order from the command line options, without sending anything. If the
+/// Builds the request for an order from the command line options, without entering it. If the
 /// `--found` files have no subject in this jurisdiction, the request covers only the accounts that
 /// the order names.
-pub(super) fn prepare(
-    profile: &Profile,
+pub(super) async fn prepare(
+    caller: &Caller,
     jurisdiction: Jurisdiction,
     options: &EnterOptions,
 ) -> Result<Entered, Failure> {
@@ -454,7 +454,8 @@ pub(super) fn prepare(
     let mut searches = Vec::new();
     if !options.found.is_empty() {
         let file = &options.file;
-        let (people, totals, files) = found::found_accounts(profile, jurisdiction, options)?;
+        let (people, totals, files) =
+            Box::pin(found::found_accounts(caller, jurisdiction, options)).await?;
         let accounts =
             accounts_without_search(&ask).map_err(|error| order_failure(file, &error))?;
         if people.records.is_empty() && !accounts.is_empty() {
@@ -478,7 +479,7 @@ pub(super) fn prepare(
     }
 
     let mut entered = build_request(
-        profile,
+        &caller.profile,
         jurisdiction,
         &ask,
         &options.file,

@@ -120,7 +120,7 @@ pub(super) async fn notes(
     let view = &letter.view;
     let mut searches = Vec::new();
     if let Some(file) = &options.order {
-        searches = options.searches(profile, file)?;
+        searches = options.searches(caller, file).await?;
         check_addressee(caller, sources.order, view)?;
     }
 

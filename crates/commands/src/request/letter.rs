@@ -15,7 +15,7 @@ use bailiwick_casework::found::FoundFile;
 use bailiwick_casework::gate::{Ask, say};
 use bailiwick_casework::letter::{LetterRequest, content};
 use bailiwick_casework::order_file::read_order;
-use bailiwick_casework::profile::{Profile, policies_for, pseudonym_key};
+use bailiwick_casework::profile::{policies_for, pseudonym_key};
 use bailiwick_casework::sources::{LetterFacts, Sources};
 use bailiwick_casework::standing::Obstacle;
 use bailiwick_casework::whole_order::SearchSummary;
@@ -101,18 +101,18 @@ impl LetterOptions {
     }
 
     /// Summarises the results of `--found` for the order in `file`.
-    pub(super) fn searches(
+    pub(super) async fn searches(
         &self,
-        profile: &Profile,
+        caller: &Caller,
         file: &Path,
     ) -> Result<Vec<SearchSummary>, Failure> {
         if self.found.is_empty() {
             return Ok(Vec::new());
         }
         let order = read_order(file)?;
-        let results = load_compared(profile, &self.found, &order)?;
+        let results = load_compared(caller, &self.found, &order).await?;
         let summarise = |(path, result): (&PathBuf, FoundFile)| {
-            let key = pseudonym_key(profile, result.jurisdiction)?;
+            let key = pseudonym_key(&caller.profile, result.jurisdiction)?;
             SearchSummary::new(&result, &order, &key).map_err(|error| not_entered(path, error))
         };
         self.found.iter().zip(results).map(summarise).collect()

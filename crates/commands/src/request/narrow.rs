@@ -56,7 +56,9 @@ pub(super) async fn run(
             // The request's jurisdiction is given, so another one's search is no reason to wait.
             options.jurisdictions = vec![jurisdiction];
             let missing = missing_searches(caller, &options).await?;
-            prepare(&caller.profile, jurisdiction, &options)?.with_missing(&missing)
+            prepare(caller, jurisdiction, &options)
+                .await?
+                .with_missing(&missing)
         }
     };
 

@@ -4,13 +4,11 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
-use bailiwick_api::desk::OfRequest;
 use bailiwick_casework::correspondence::OrderSaid;
 use bailiwick_casework::files::write_new;
 use bailiwick_casework::gate::{Ask, say, waits_for_mail};
 use bailiwick_casework::profile::{policies_for, pseudonym_key};
-use bailiwick_casework::review::history::{Signers, events, shows_withdrawal};
-use bailiwick_casework::same_case::{refusing_places, silent_places};
+use bailiwick_casework::same_case::{is_stated_withdrawn, refusing_places, silent_places};
 use bailiwick_casework::sources::{Omissions, Sources};
 use bailiwick_casework::standing::{Cause, Standing};
 use bailiwick_casework::whole_order::WholeOrder;
@@ -71,7 +69,7 @@ pub(super) async fn run(
     let silent = silent_places(&caller.cluster, view, places).await;
     let views = requests_of(caller, view, &silent).await?;
     for view in &views {
-        Box::pin(check_not_withdrawn(caller, view)).await?;
+        check_not_withdrawn(view)?;
     }
 
     let mut keys = BTreeMap::new();
@@ -79,7 +77,7 @@ pub(super) async fn run(
         keys.insert(jurisdiction, pseudonym_key(profile, jurisdiction)?);
     }
 
-    let searches = options.searches(profile, file)?;
+    let searches = options.searches(caller, file).await?;
     let policies: Vec<&Policy> = policies.iter().collect();
     let sources = Sources {
         cluster: &caller.cluster,
@@ -163,20 +161,9 @@ pub(super) async fn run(
     Ok(())
 }
 
-/// Refuses an order that was withdrawn after its answer, which the letter would call refused.
-async fn check_not_withdrawn(caller: &Caller, view: &RequestView) -> Result<(), Failure> {
-    if view.state != RequestState::Recalled || !was_answered(view) {
-        return Ok(());
-    }
-
-    let request = OfRequest {
-        jurisdiction: view.request.jurisdiction,
-        request: view.id,
-    };
-    let history = events(&caller.cluster, request, &Signers::default())
-        .await
-        .or_fail("could not find out why the request was recalled")?;
-    if shows_withdrawal(&history) {
+/// Refuses a withdrawn order whose released records were recalled. The letter would call it refused.
+fn check_not_withdrawn(view: &RequestView) -> Result<(), Failure> {
+    if is_stated_withdrawn(view) && view.state == RequestState::Recalled && was_answered(view) {
         return Err(Failure::refused(
             "no letter was written",
             "the authority has withdrawn the order after its records were released",

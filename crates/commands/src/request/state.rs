@@ -224,7 +224,9 @@ fn describe_statement(what: &Stated, has_ended: bool) -> String {
             "the subject was informed, by you or by the responsible authority; the request is \
              closed"
         }
-        Stated::Withdrawn => "the authority withdrew the order; the request ends",
+        Stated::Withdrawn => {
+            "the authority withdrew the order; an open request ends, and the order cannot be entered again"
+        }
         Stated::Transcribed => "the order that was entered says what its original says",
     };
 

@@ -8,7 +8,6 @@ use axum::http::StatusCode;
 use axum::response::{IntoResponse, Response};
 use axum::routing::{get, post};
 use axum::{Json, Router};
-use bailiwick_api::cases::CaseHistory;
 use bailiwick_api::desk::{
     AskedFound, AskedHoldings, AssessmentDetail, EnterFound, EnterRequest, FoundBy, FoundPeople,
     HoldDetail, LetterPart, LetterText, Nothing, OfJurisdiction, OfRequest, OfficeDetail,
@@ -85,8 +84,6 @@ pub(crate) struct Desk {
     pub(crate) inbox: Arc<Inbox>,
     /// A request that takes the place of the fixed one with its id.
     pub(crate) changed: Mutex<Option<RequestDetail>>,
-    /// A history that takes the place of the usual one.
-    pub(crate) history: Mutex<Option<CaseHistory>>,
     /// Every hold that was placed.
     pub(crate) holds: Mutex<Vec<PlaceHold>>,
     /// The code with which holds are refused, if any.
@@ -135,7 +132,7 @@ impl Desk {
             .route("/v1/arrivals/{arrival}/entry", post(enter_plan))
             .route("/v1/found/{jurisdiction}", post(found))
             .route(of, get(read))
-            .route(&format!("{of}/history"), get(read_history))
+            .route(&format!("{of}/history"), get(|| async { Json(history()) }))
             .route(&format!("{of}/call"), get(call))
             .route(&format!("{of}/withdrawal"), post(withdraw))
             .route(&format!("{of}/objections"), get(objections))
@@ -393,11 +390,6 @@ async fn found(Json(asked): Json<AskedFound>) -> Json<FoundPeople> {
         people: people.collect(),
     }];
     Json(FoundPeople { searched })
-}
-
-async fn read_history(State(desk): State<Arc<Desk>>) -> Json<CaseHistory> {
-    let changed = desk.history.lock().expect("unpoisoned").clone();
-    Json(changed.unwrap_or_else(history))
 }
 
 async fn read(State(desk): State<Arc<Desk>>, Path(of): Path<OfRequest>) -> Json<RequestDetail> {

@@ -88,6 +88,7 @@ fn texts_of(reason: Reason) -> Text {
         Reason::ConductNotDescribed => CONDUCT_NOT_DESCRIBED,
         Reason::EarlierNotLookedUp => EARLIER_NOT_LOOKED_UP,
         Reason::AnsweredBefore => ANSWERED_BEFORE,
+        Reason::WithdrawnBefore => WITHDRAWN_BEFORE,
         Reason::AskedElsewhere => ASKED_ELSEWHERE,
         Reason::LastAddressAskedBefore => LAST_ADDRESS_ASKED_BEFORE,
         Reason::RepeatedAfterRetraction => REPEATED_AFTER_RETRACTION,

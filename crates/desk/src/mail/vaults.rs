@@ -12,20 +12,16 @@ use bailiwick_casework::mail::note::MailNote;
 use bailiwick_client::CallFailure;
 use bailiwick_client::intake::{Intake, find_request};
 use bailiwick_daemon::clock;
-use bailiwick_envelope::case::RecallReason;
 use bailiwick_service::http::Problem;
-use bailiwick_types::{Digest, Name, RequestState};
+use bailiwick_types::{Digest, RequestState};
 
 use crate::Desk;
 use crate::access::attributed;
 use crate::arrivals::no_such_arrival;
 
 /// The pause between two passes, and the longer one after a pass in which the vaults have failed.
-const PAUSE: Duration = Duration::from_secs(1);
-const PAUSE_AFTER_FAILURE: Duration = Duration::from_secs(10);
-/// The reason for recalling records that are opened but not sent. With the usual one, approvers
-/// would refuse them for good, although the withdrawal may turn out to be false.
-const WITHDRAWN_UNSENT: &str = "the authority has withdrawn the order before its answer was sent";
+pub(super) const PAUSE: Duration = Duration::from_secs(1);
+pub(super) const PAUSE_AFTER_FAILURE: Duration = Duration::from_secs(10);
 
 impl Desk {
     /// Stops the requests that a change of the case `id` has left without an order.
@@ -35,42 +31,29 @@ impl Desk {
         let mut outcome = Ok(());
         for effect in effects.await? {
             if let Effect::Stop(request, reason, change) = effect {
-                let stopping = self.stop_request(id, request, reason, &change.by);
+                let reason = attributed(reason, &change.by);
+                let stopping = self.stop_request(id, request, &reason);
                 outcome = outcome.and(Box::pin(stopping).await);
             }
         }
         outcome
     }
 
-    async fn stop_request(
-        &self,
-        id: Digest,
-        key: RequestKey,
-        reason: &str,
-        by: &Name,
-    ) -> Result<(), Problem> {
+    async fn stop_request(&self, id: Digest, key: RequestKey, reason: &str) -> Result<(), Problem> {
         let (jurisdiction, request) = key;
 
         // Another call may stop and settle the request meanwhile, which must not look like an
         // answer.
         let was_due = self.inbox.is_due(key);
         let view = find_request(&self.cluster, jurisdiction, request).await?;
-        let state = view
-            .as_ref()
-            .map(|view| view.state)
-            .filter(|state| !state.is_end());
+        let state = view.map(|view| view.state).filter(|state| !state.is_end());
 
+        // Records that the authority already has cannot be taken back.
         let is_opened = matches!(state, Some(RequestState::Delivered | RequestState::Closed));
         let is_answered = is_opened && !was_due;
-        let is_withdrawn = reason == RecallReason::WITHDRAWN;
-
-        // Records that the authority already has cannot be taken back. But the approvers must learn
-        // of a withdrawal, or they would accept the order again after a retraction.
-        if state.is_some() && (!is_answered || is_withdrawn) {
-            let is_unsent = is_withdrawn && is_opened && was_due;
-            let reason = attributed(if is_unsent { WITHDRAWN_UNSENT } else { reason }, by);
+        if state.is_some() && !is_answered {
             let intake = Intake::new(self.cluster.clone());
-            if let Err(failure) = intake.recall(jurisdiction, request, &reason).await {
+            if let Err(failure) = intake.recall(jurisdiction, request, reason).await {
                 // The background task and a clerk's call can both try, and the vaults refuse the
                 // second.
                 let view = find_request(&self.cluster, jurisdiction, request).await?;
@@ -78,10 +61,6 @@ impl Desk {
                     return Err(failure.into());
                 }
             }
-        }
-
-        if is_withdrawn && let Some(view) = view.filter(|view| view.state.is_end()) {
-            self.recall_repeated(&view, by).await?;
         }
 
         self.change(id, Change::Stopped(key, is_answered)).await
@@ -142,7 +121,6 @@ pub(crate) async fn keep_informed(desk: Arc<Desk>) {
         );
     }
 
-    let mut has_recalled_answers = false;
     loop {
         let notes = desk.inbox.look(Cases::mail_notes);
         sent.retain(|key, _| notes.contains_key(key));
@@ -163,11 +141,6 @@ pub(crate) async fn keep_informed(desk: Arc<Desk>) {
             .collect(|id, case| (!case.mail.versions.to_stop.is_empty()).then_some(id));
         for id in changed {
             has_failed |= desk.stop_requests(id).await.is_err();
-        }
-
-        if !has_recalled_answers && !has_failed {
-            has_recalled_answers = desk.recall_withdrawn_answers().await.is_ok();
-            has_failed |= !has_recalled_answers;
         }
 
         tokio::time::sleep(if has_failed {

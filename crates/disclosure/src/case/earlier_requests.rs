@@ -463,13 +463,16 @@ impl EarlierRequests {
     /// Two kinds of request are left out because they are really the same matter. One is an earlier
     /// generation of this case, or the same order before its officer signed it, if it was neither
     /// answered nor refused. The other is the search that found this request's subjects.
-    /// `law` is the issuing state's, if the approver has it. `lacks_validation` says whether
-    /// `request` would repeat an earlier case although neither has the validation that it needs.
+    ///
+    /// `issued_at` is the date of the order of `request`. `law` is the issuing state's, if the
+    /// approver has it. `lacks_validation` says whether `request` would repeat an earlier case
+    /// although neither has the validation that it needs.
     pub(crate) fn related_earlier_requests(
         &self,
         follower: &LogFollower,
         place: LeafPlace,
         request: &DisclosureRequest,
+        issued_at: Timestamp,
         law: Option<&Law>,
         lacks_validation: &dyn Fn(&CaseHistory) -> bool,
     ) -> Option<Vec<EarlierFact>> {
@@ -490,7 +493,12 @@ impl EarlierRequests {
             }
 
             let refused = history.is_some_and(|history| history.refusal().is_some());
-            if !released && !refused && replaces_earlier(follower, request, id, earlier) {
+            let is_withdrawn = is_withdrawn_since(follower, id, issued_at);
+            if !released
+                && !refused
+                && !is_withdrawn
+                && replaces_earlier(follower, request, id, earlier)
+            {
                 continue;
             }
 
@@ -512,7 +520,7 @@ impl EarlierRequests {
                 // request stays in this list, so reviewers must still judge the repetition.
                 let may_ask_again = !released || may_be_corrected(follower, id, request.id(), law);
                 let may_be_repeated =
-                    self.may_be_repeated(follower, id, place, request, lacks_validation);
+                    self.may_be_repeated(follower, id, place, request, issued_at, lacks_validation);
                 related.push(EarlierFact {
                     authority: earlier.authority.clone(),
                     reference: earlier.reference.clone(),
@@ -521,6 +529,7 @@ impl EarlierRequests {
                     answered: !(may_be_repeated || (is_over && may_ask_again)),
                     is_for_last_address: earlier.last_address_end.is_some(),
                     may_be_repeated,
+                    is_withdrawn,
                 });
             }
         }
@@ -553,8 +562,8 @@ fn has_order(follower: &LogFollower, request: RequestId) -> bool {
 }
 
 /// Returns whether a correction can explain the recall of the released request `earlier`. It cannot
-/// if `later` has the very same order, if the order was annulled, objected to or withdrawn after its
-/// delivery, or if an emergency was recalled so late that its validation may have been missed.
+/// if `later` has the very same order, if the order was annulled or objected to, or if an emergency
+/// was recalled so late that its validation may have been missed.
 fn may_be_corrected(
     follower: &LogFollower,
     earlier: RequestId,
@@ -563,11 +572,6 @@ fn may_be_corrected(
 ) -> bool {
     let orders = follower.order_history();
     let history = follower.facts().request(earlier);
-    let is_delivered = history.and_then(RequestHistory::delivery).is_some();
-    if is_delivered && follower.withdrawals().contains(&earlier) {
-        return false;
-    }
-
     let recall = history.and_then(RequestHistory::recall);
     let (Some(recall), Some(case)) = (recall, orders.case(earlier)) else {
         return false;
@@ -581,6 +585,21 @@ fn may_be_corrected(
     order.ticket.order != later_order.ticket.order
         && !is_overruled(case)
         && !may_lack_validation(case, recall, law)
+}
+
+/// Returns whether the withdrawal of a request's order was stated at or after `issued_at`. An order
+/// that was issued later is a new one, which the withdrawal cannot mean.
+///
+/// # Security
+/// The vaults have checked the statement's signer, but the approver does not. A withdrawal can only
+/// make it refuse, and must still count after its signer has left the trust file.
+fn is_withdrawn_since(follower: &LogFollower, request: RequestId, issued_at: Timestamp) -> bool {
+    let case = follower.order_history().case(request);
+    case.into_iter()
+        .flat_map(CaseHistory::statements)
+        .any(|(statement, place)| {
+            statement.what == Stated::Withdrawn && issued_at <= statement.at.min(place.logged_at)
+        })
 }
 
 /// Returns whether an order was annulled or objected to.

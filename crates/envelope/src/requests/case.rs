@@ -200,6 +200,4 @@ pub enum RecallReason {
     NotValidated,
     /// A request of this later generation has replaced the request.
     Superseded(u32),
-    /// The authority has withdrawn its order, which approvers then never accept as a repetition.
-    Withdrawn,
 }

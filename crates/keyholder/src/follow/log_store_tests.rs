@@ -9,7 +9,6 @@ use bailiwick_disclosure::{
     CaseHistory, ForkEvidence, KeyLifecycle, LeafPlace, LogFacts, LogFollower, LoggedCapsules,
     OrderHistory, PartitionFacts,
 };
-use bailiwick_envelope::case::RecallReason;
 use bailiwick_envelope::closing::PeriodClosed;
 use bailiwick_envelope::erasure::EraseIntent;
 use bailiwick_envelope::hold::CapsuleStatement;
@@ -538,16 +537,6 @@ fn a_state_that_forgot_nothing_opens_as_one_that_did() {
     let form = codec::encode_file(&(state, follower.agreed())).expect("encoded");
     let form = [&b"bailiwick log 2\n"[..], &form].concat();
     write(&member.state_path(), &form);
-    assert_eq!(member.load_follower().expect("whole"), follower);
-}
-
-#[test]
-fn the_whole_state_has_the_withdrawn_orders() {
-    let member = Member::new();
-    let log = leaves(4, RecallReason::WITHDRAWN);
-    let follower = fold_and_store_step(&member.start(), &LogFollower::new(ORIGIN), &log, 4);
-    assert_eq!(follower.withdrawals().len(), 3);
-    assert!(read(&member.state_path()).starts_with(b"bailiwick log 7\n"));
     assert_eq!(member.load_follower().expect("whole"), follower);
 }
 

@@ -4,8 +4,8 @@
 use std::time::Duration;
 
 use bailiwick_envelope::approval::RefusalCode as Code;
-use bailiwick_envelope::request::ScopeLine;
-use bailiwick_types::Minute;
+use bailiwick_envelope::request::{Purpose, ScopeLine};
+use bailiwick_types::{Category, Minute};
 
 use super::order::{is_sealed, is_transcribed};
 use super::{Context, Ruling, failed, needs_human, not_applicable, passed, unknown};
@@ -18,9 +18,10 @@ use crate::reason::Reason;
 use crate::vocabulary::Party;
 
 /// Checks R20: the same authority has not already had an answer for this case and scope, whether in
-/// one window or in several. Other requests with the same documents or subjects may indicate order
-/// shopping, and are flagged for the reviewers. So are repeated orders for the last address, which
-/// could add up to a history, and orders that are repeated after a retraction.
+/// one window or in several, and has not withdrawn the order. Other requests with the same
+/// documents or subjects may indicate order shopping, and are flagged for the reviewers. So are
+/// repeated orders for the last address, which could add up to a history, and orders that are
+/// repeated after a retraction.
 pub(super) fn not_answered_before(context: &Context<'_>) -> Ruling {
     let case = context.case()?;
     let request = context.facts.request;
@@ -29,8 +30,8 @@ pub(super) fn not_answered_before(context: &Context<'_>) -> Ruling {
     };
 
     let evidence = format!("{} earlier requests", earlier.len());
-    let repeats = |counts: fn(&EarlierFact) -> bool| {
-        let known: Vec<&ScopeLine> = earlier
+    let lines_of = |counts: fn(&EarlierFact) -> bool| -> Vec<&ScopeLine> {
+        earlier
             .iter()
             .filter(|previous| {
                 counts(previous)
@@ -38,7 +39,27 @@ pub(super) fn not_answered_before(context: &Context<'_>) -> Ruling {
                     && is_same_reference(&previous.reference, &request.reference)
             })
             .flat_map(|previous| &previous.scope)
-            .collect();
+            .collect()
+    };
+
+    // A search for a number and a request for the current one get a later window with each entry.
+    let follows_entry = case.order.scope.is_current || request.purpose == Purpose::Search;
+    let withdrawn = lines_of(|previous| previous.is_withdrawn);
+    let is_withdrawn = |line: &ScopeLine| {
+        if follows_entry && line.categories == [Category::Phone] {
+            withdrawn
+                .iter()
+                .any(|old| old.subject == line.subject && old.categories == line.categories)
+        } else {
+            is_covered(line, &withdrawn)
+        }
+    };
+    if !withdrawn.is_empty() && request.scope.iter().all(is_withdrawn) {
+        return failed(Code::Duplicate, Reason::WithdrawnBefore, evidence);
+    }
+
+    let repeats = |counts: fn(&EarlierFact) -> bool| {
+        let known = lines_of(counts);
         !known.is_empty() && request.scope.iter().all(|line| is_covered(line, &known))
     };
     if repeats(|previous| previous.answered) {

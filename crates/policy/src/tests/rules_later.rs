@@ -145,6 +145,7 @@ fn r20_not_answered_before() {
                 answered: true,
                 is_for_last_address: false,
                 may_be_repeated: false,
+                is_withdrawn: false,
             };
             change(&mut fact);
             w.case.earlier = Some(vec![fact]);
@@ -186,6 +187,7 @@ fn r20_finds_an_order_that_is_entered_in_another_way() {
                 answered: true,
                 is_for_last_address: false,
                 may_be_repeated: false,
+                is_withdrawn: false,
             }]);
             world.request.reference = "epoc-2026-0471".to_owned();
             change(world);

@@ -340,4 +340,7 @@ features! {
     LateUndoing = 22,
     /// Operators can declare that the records of an earlier cluster are lost.
     DeclaredLosses = 22,
+    /// A caseworker or an intake service can state an order's withdrawal once its request is no
+    /// longer open.
+    LateWithdrawals = 22,
 }

@@ -59,8 +59,16 @@ pub(crate) fn record_statement(
     service: Option<Name>,
     rules: StatementRules,
 ) -> Result<Outcome, Stop> {
-    // Subjects must also be informed of disclosures without a ticket, so this is the only statement
-    // allowed for such a request.
+    if statement.what == Stated::Withdrawn && machine.has(Feature::LateWithdrawals)? {
+        let (row, case) = load_any(machine, &statement.request)?;
+        if !row.state.is_open() {
+            check_speaker(machine, &case, &statement, service.as_ref())?;
+            return record_late_withdrawal(machine, row, case, statement);
+        }
+    }
+
+    // Subjects must also be informed of disclosures without a ticket, so this is the only other
+    // statement allowed for such a request.
     let (mut row, mut case) = match statement.what {
         Stated::NoticeSettled => load_any(machine, &statement.request)?,
         _ => load(machine, &statement.request)?,
@@ -140,6 +148,39 @@ pub(crate) fn record_statement(
         }
     }
 
+    requests::save_with(machine, &row, case)?;
+    Ok(case_outcome(leaf_index, &row))
+}
+
+/// Logs the withdrawal of an order whose request is no longer open, so that approvers refuse that
+/// order from now on. Only the first such statement is logged.
+///
+/// A request keeps its state, whether or not it had records. The exception is one whose released
+/// records have yet to be opened, which is recalled. An intake service may state this too, because
+/// it can recall any request.
+fn record_late_withdrawal(
+    machine: &mut Machine<'_>,
+    mut row: RequestRow,
+    mut case: CaseRow,
+    statement: CaseStatement,
+) -> Result<Outcome, Stop> {
+    let as_service = Grant::new(Right::Intake, statement.by.clone(), statement.key);
+    if !root(machine.reader())?.is_some_and(|root| root.signers.grants.contains(&as_service)) {
+        check_allowed(machine.reader(), &case, &statement)?;
+    }
+
+    let is_withdrawal = |(known, _): &&(CaseStatement, u64)| known.what == Stated::Withdrawn;
+    if let Some((_, leaf)) = case.statements.iter().find(is_withdrawal) {
+        return Ok(case_outcome(*leaf, &row));
+    }
+
+    let leaf_index = machine.log(LeafContent::Statement(Box::new(statement.clone())))?;
+    if row.state == RequestState::Disclosed {
+        recall::log(machine, statement.request, statement.what.as_str())?;
+        row.apply_event(Event::Recalled);
+    }
+
+    case.statements.push((statement, leaf_index));
     requests::save_with(machine, &row, case)?;
     Ok(case_outcome(leaf_index, &row))
 }

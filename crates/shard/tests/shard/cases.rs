@@ -13,9 +13,12 @@ use bailiwick_policy::emergency::paper_validation;
 use bailiwick_policy::register::contact_digest;
 use bailiwick_policy::vocabulary::IssuerKind;
 use bailiwick_shard::rejection::{CaseRejection, DecisionRejection, RequestRejection};
-use bailiwick_shard::{CommandBody, Entry, Outcome, Rejection, RequestState as State, query};
+use bailiwick_shard::{
+    CommandBody, Entry, Feature, Outcome, Rejection, RequestState as State, query,
+};
 use bailiwick_types::{Digest, RequestId, Role};
 
+use crate::compat::version_before;
 use crate::orders::*;
 use crate::world::*;
 
@@ -672,6 +675,49 @@ fn notice_closes_annulment_recalls_and_withdrawal_ends_before_disclosure() {
     assert_eq!(state, State::Closed);
     let state = world.stated(id, "intake-3", Stated::Annulled);
     assert_eq!(state, State::Recalled);
+}
+
+#[test]
+fn a_late_withdrawal_is_logged_alike_with_and_without_records() {
+    let (mut disclosed, with_records) = triaged(TicketPriority::Routine);
+    disclosed.assess_all(with_records, Says::Review);
+    disclosed.approve(with_records);
+    disclosed.disclose(with_records);
+
+    let mut delivered = disclosed.clone();
+    let delivery = CommandBody::RecordDelivery {
+        request: with_records,
+        count: 1,
+    };
+    delivered.by("desk", delivery);
+
+    let mut denied = stocked();
+    let empty = denied.enter(9, Some(ticket(TicketPriority::Routine)), |_| {});
+
+    for (mut world, id, before, after) in [
+        (delivered, with_records, State::Delivered, State::Delivered),
+        (denied, empty, State::NoData, State::NoData),
+        (disclosed, with_records, State::Disclosed, State::Recalled),
+    ] {
+        // Replicas of 1.6.0 reject the statement, so all must until they are upgraded.
+        world.adopt_version(version_before(Feature::LateWithdrawals));
+        illegal(world.say(id, "intake-2", Stated::Withdrawn), before);
+        world.adopt();
+
+        let stranger = rejected(world.say(id, "stranger", Stated::Withdrawn));
+        assert_eq!(stranger, CaseRejection::Person(name("stranger")).into());
+
+        let earlier_leaves = kinds(&world).len();
+        for by in ["intake-2", "intake-3"] {
+            assert_eq!(world.stated(id, by, Stated::Withdrawn), after);
+        }
+
+        let mut expected = vec![LeafKind::Statement];
+        if after == State::Recalled {
+            expected.push(LeafKind::Recall);
+        }
+        assert_eq!(kinds(&world)[earlier_leaves..], expected, "{before}");
+    }
 }
 
 #[test]

@@ -695,6 +695,26 @@ fn an_unknown_version_or_command_stops_no_replica() {
 }
 
 #[test]
+fn a_listed_intake_service_states_a_withdrawal_once_the_request_is_no_longer_open() {
+    let (mut world, id) = triaged(TicketPriority::Routine);
+    world.adopt();
+    let mut grants = staff();
+    grants.insert(grant(Right::States("withdrawn"), "intake-3"));
+    trust(&mut world, grants);
+
+    let is_refused = |world: &mut World, by: &str| {
+        let what = "withdrawn".to_owned();
+        let unlisted = Why::Statement { by: name(by), what };
+        world.say(id, by, Stated::Withdrawn) == Outcome::Rejected(unlisted.into())
+    };
+    assert!(is_refused(&mut world, "intake-1"), "it is open");
+
+    world.stated(id, "intake-3", Stated::Withdrawn);
+    assert!(is_refused(&mut world, "intake-2"));
+    world.stated(id, "intake-1", Stated::Withdrawn);
+}
+
+#[test]
 fn only_a_listed_caseworker_ends_a_case() {
     let (mut world, id) = triaged(TicketPriority::Routine);
     world.seat_panel();

@@ -10,12 +10,13 @@ use std::collections::BTreeSet;
 
 use bailiwick_envelope::request::{DisclosureRequest, Purpose};
 use bailiwick_envelope::retraction::RetractionPhase;
-use bailiwick_envelope::statement::Stated;
 use bailiwick_policy::is_same_reference;
 use bailiwick_policy::order::OrderScope;
-use bailiwick_types::{Minute, RequestId, SubjectPseudonym};
+use bailiwick_types::{Minute, RequestId, SubjectPseudonym, Timestamp};
 
-use super::{EarlierRequest, EarlierRequests, is_overruled, requests_logged_before};
+use super::{
+    EarlierRequest, EarlierRequests, is_overruled, is_withdrawn_since, requests_logged_before,
+};
 use crate::checks::SignedRetractions;
 use crate::facts::{LeafPlace, RequestHistory};
 use crate::follower::LogFollower;
@@ -47,7 +48,7 @@ struct Entry {
 
 impl Entry {
     /// Returns whether the request was recalled, and neither a mistake in a repetition nor a later
-    /// generation among `entries` explains that. A person may have worded a withdrawal freely.
+    /// generation among `entries` explains that. A person may have recalled it for a withdrawal.
     /// `retraction` is the index of the leaf that allows the repetition.
     fn may_be_withdrawn(&self, entries: &[Self], retraction: u64) -> bool {
         let Some(recall) = self.recall else {
@@ -88,6 +89,7 @@ impl EarlierRequests {
         earlier: RequestId,
         place: LeafPlace,
         request: &DisclosureRequest,
+        issued_at: Timestamp,
         lacks_validation: &dyn Fn(&CaseHistory) -> bool,
     ) -> bool {
         let Some(retraction) = self.retraction_between(follower, earlier, place) else {
@@ -102,7 +104,7 @@ impl EarlierRequests {
         let Some(first) = history.and_then(RequestHistory::logged) else {
             return false;
         };
-        let mut entries = self.entries_before(follower, place, request);
+        let mut entries = self.entries_before(follower, place, request, issued_at);
         entries.retain(|entry| first.index <= entry.logged.index);
         entries.push(Entry {
             generation: request.generation,
@@ -124,6 +126,7 @@ impl EarlierRequests {
         follower: &LogFollower,
         place: LeafPlace,
         request: &DisclosureRequest,
+        issued_at: Timestamp,
     ) -> Vec<Entry> {
         let mut entries = Vec::new();
         for (id, history) in requests_logged_before(follower, place) {
@@ -138,7 +141,7 @@ impl EarlierRequests {
                     recall: history.recall(),
                     refusal: refused_at(history),
                     is_released: !history.releases().is_empty(),
-                    is_stopped: is_stopped(follower, id),
+                    is_stopped: is_stopped(follower, id, issued_at),
                 });
             }
         }
@@ -247,12 +250,9 @@ fn has_result(history: &RequestHistory, place: LeafPlace) -> bool {
     is_released || (history.has_selected_nothing() && !is_ended)
 }
 
-/// Returns whether the log says that a request's order was annulled, objected to or withdrawn.
-fn is_stopped(follower: &LogFollower, request: RequestId) -> bool {
-    let has_statement = |case: &CaseHistory| {
-        let mut statements = case.statements().iter();
-        is_overruled(case) || statements.any(|(statement, _)| statement.what == Stated::Withdrawn)
-    };
+/// Returns whether the log says that a request's order was annulled or objected to, or was
+/// withdrawn since `issued_at`.
+fn is_stopped(follower: &LogFollower, request: RequestId, issued_at: Timestamp) -> bool {
     let case = follower.order_history().case(request);
-    follower.withdrawals().contains(&request) || case.is_some_and(has_statement)
+    case.is_some_and(is_overruled) || is_withdrawn_since(follower, request, issued_at)
 }

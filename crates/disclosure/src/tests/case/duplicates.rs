@@ -122,8 +122,14 @@ fn a_forgotten_request_stops_no_later_order() {
 
     let mut earlier = EarlierRequests::default();
     let before = |earlier: &EarlierRequests, world: &World| {
-        let related =
-            earlier.related_earlier_requests(&world.follower, place, &again, None, &|_| false)?;
+        let related = earlier.related_earlier_requests(
+            &world.follower,
+            place,
+            &again,
+            place.logged_at,
+            None,
+            &|_| false,
+        )?;
         Some(related.len())
     };
     assert!(!earlier.note_missing(&story.world.follower, id), "withheld");
@@ -177,7 +183,7 @@ fn later_generation_of_a_refused_request_is_a_second_attempt() {
         let mut earlier = EarlierRequests::default();
         earlier.add(&first.request);
         let answered: Vec<bool> = earlier
-            .related_earlier_requests(follower, place, &again, None, &|_| false)
+            .related_earlier_requests(follower, place, &again, place.logged_at, None, &|_| false)
             .unwrap()
             .iter()
             .map(|earlier| earlier.answered)

@@ -3,7 +3,6 @@
 
 use bailiwick_envelope::approval::RefusalCode;
 use bailiwick_envelope::assessment::AssessedDisposition;
-use bailiwick_envelope::case::RecallReason;
 use bailiwick_envelope::hold::HoldDecision;
 use bailiwick_envelope::leaf::LeafContent;
 use bailiwick_envelope::retraction::RetractionAction;
@@ -12,8 +11,8 @@ use bailiwick_envelope::retraction::RetractionPhase::{
 };
 use bailiwick_envelope::statement::Stated;
 use bailiwick_envelope::ticket::OrderValidation;
-use bailiwick_policy::{AttributedText, Outcome, Reason, Register, RuleId};
-use bailiwick_types::{Category, Digest, Minute, Role, Timestamp};
+use bailiwick_policy::{Outcome, Reason, Register, RuleId};
+use bailiwick_types::{Category, Digest, Minute, RequestState, Role, Timestamp};
 
 use super::super::retractions::agreed;
 use super::super::world::{Case, NOON, name, seat, signing_key};
@@ -71,17 +70,8 @@ fn enter_and_release(story: &mut Story, salt: u8) -> Case {
     case
 }
 
-/// Recalls a request as a desk does when the authority has withdrawn its order.
 fn log_withdrawal(story: &mut Story, case: &Case) {
-    let reason = AttributedText {
-        text: RecallReason::WITHDRAWN,
-        author: "mila",
-    };
-    story.world.log_leaf(LeafContent::Recall {
-        request: case.request.id(),
-        reason: reason.to_string(),
-        by: name("desk-1"),
-    });
+    story.log_statement(case, "desk-1", Stated::Withdrawn);
 }
 
 /// Enters the order as this generation. Its digest changes, as it does whenever a clerk types it.
@@ -182,23 +172,116 @@ fn an_undoing_allows_a_repetition_only_with_both_signatures() {
     }
 }
 
-#[test]
-fn an_order_that_was_withdrawn_after_its_answer_stays_refused_however_it_is_typed() {
-    for (is_retracted, generation) in [(false, 1), (false, 2), (true, 1), (true, 2)] {
-        let mut story = Story::new();
-        let first = enter_and_release(&mut story, 1);
-        story.world.log_leaf(LeafContent::Delivery {
-            request: first.request.id(),
-            count: first.selection.count,
-        });
-        log_withdrawal(&mut story, &first);
-        if is_retracted {
-            log_steps(&mut story, 1, &[InEffect]);
-        }
-
-        let again = type_again(&mut story, 2, generation);
-        assert!(!is_repetition(&mut story, &again));
+/// Enters an order that is answered, or that ends without records.
+fn enter_with_result(story: &mut Story, filing: Filing, has_records: bool) -> Case {
+    let (request, ticket) = story.seal(filing);
+    let mut first = story.world.find(&request);
+    if !has_records {
+        first.selection.count = 0;
     }
+    story.submit_selection(&first, ticket);
+
+    if has_records {
+        log_release(story, &first);
+    } else {
+        let earlier = &mut story.world.earlier;
+        earlier.note_state(request.id(), RequestState::NoData);
+    }
+    first
+}
+
+/// Returns the reason for which R20 refuses a request, if it does.
+fn refusal(story: &mut Story, case: &Case) -> Option<Reason> {
+    findings(story, case)
+        .into_iter()
+        .find_map(|finding| match finding {
+            (RuleId::R20, Outcome::Fail { reason, .. }) => Some(reason),
+            _ => None,
+        })
+}
+
+#[test]
+fn a_withdrawn_order_stays_refused_however_it_is_typed_and_whether_or_not_it_had_records() {
+    for has_records in [true, false] {
+        for (is_retracted, generation) in [(false, 1), (false, 2), (true, 1), (true, 2)] {
+            let mut story = Story::new();
+            let filing = story.filing(1);
+            let first = enter_with_result(&mut story, filing, has_records);
+            log_withdrawal(&mut story, &first);
+            if is_retracted {
+                log_steps(&mut story, 1, &[InEffect]);
+            }
+
+            let again = type_again(&mut story, 2, generation);
+            let row = format!("{has_records} {is_retracted} {generation}");
+            let reason = refusal(&mut story, &again);
+            assert_eq!(reason, Some(Reason::WithdrawnBefore), "{row}");
+        }
+    }
+}
+
+#[test]
+fn a_withdrawn_order_for_the_current_number_opens_no_later_minute() {
+    for has_records in [true, false] {
+        let mut story = Story::new();
+        let filing = for_current_number(&mut story, 1, NOON, NOON);
+        let first = enter_with_result(&mut story, filing, has_records);
+        log_withdrawal(&mut story, &first);
+
+        let late = NOON.plus(5 * HOUR);
+        story.world.now = late;
+        let again = enter_for_current_number(&mut story, 2, late, late);
+        assert_eq!(refusal(&mut story, &again), Some(Reason::WithdrawnBefore));
+    }
+}
+
+#[test]
+fn after_a_false_withdrawal_a_new_order_with_a_later_date_is_answered() {
+    for has_records in [true, false] {
+        let mut story = Story::new();
+        let filing = story.filing(1);
+        let first = enter_with_result(&mut story, filing, has_records);
+        log_withdrawal(&mut story, &first);
+        log_steps(&mut story, 1, &[InEffect]);
+
+        story.world.now = NOON.plus(2 * HOUR);
+        let same = enter(&mut story, 2);
+        let reason = refusal(&mut story, &same).expect("a refusal");
+        assert_eq!(reason, Reason::WithdrawnBefore);
+        assert!(
+            RuleId::R20
+                .demand()
+                .contains("a new order with a later date")
+        );
+        story.world.log_leaf(LeafContent::Refusal {
+            request: same.request.id(),
+            code: RefusalCode::Duplicate,
+        });
+
+        let mut filing = story.filing(3);
+        filing.order = filing.order.replace("11-24T08:00", "11-24T13:00");
+        filing.signed_at = story.world.now;
+        let new = story.submit_filing(filing);
+        assert!(is_repetition(&mut story, &new));
+        story.approve(&new);
+        story.run_release_checks(&new).unwrap();
+    }
+}
+
+#[test]
+fn the_words_of_a_recall_are_no_withdrawal() {
+    let mut story = Story::new();
+    enter_and_release(&mut story, 1);
+    log_steps(&mut story, 1, &[InEffect]);
+    let mistyped = type_again(&mut story, 2, 1);
+    story.world.log_leaf(LeafContent::Recall {
+        request: mistyped.request.id(),
+        reason: "the authority has withdrawn the order".to_owned(),
+        by: name("desk-1"),
+    });
+
+    let corrected = type_again(&mut story, 3, 2);
+    assert!(is_repetition(&mut story, &corrected));
 }
 
 #[test]
@@ -220,10 +303,9 @@ fn a_mistyped_repetition_can_be_corrected_but_a_withdrawn_one_cannot() {
         if is_released {
             log_release(&mut story, &second);
         }
+        log_recall(&mut story, &second);
         if is_withdrawn {
             log_withdrawal(&mut story, &second);
-        } else {
-            log_recall(&mut story, &second);
         }
 
         let third = type_again(&mut story, 3, generation);

@@ -141,15 +141,12 @@ impl fmt::Display for Correction {
 impl RecallReason {
     /// The text of [`Self::NotValidated`].
     pub const NOT_VALIDATED: &'static str = "not validated in time";
-    /// The text of [`Self::Withdrawn`].
-    pub const WITHDRAWN: &'static str = "the authority has withdrawn the order";
     const SUPERSEDED: &'static str = "superseded by generation ";
 
     /// Parses the reason of a recall. Returns `None` for any other text.
     pub fn from_words(words: &str) -> Option<Self> {
         match words.strip_prefix(Self::SUPERSEDED) {
             Some(generation) => generation.parse().ok().map(Self::Superseded),
-            None if words == Self::WITHDRAWN => Some(Self::Withdrawn),
             None => (words == Self::NOT_VALIDATED).then_some(Self::NotValidated),
         }
     }
@@ -159,7 +156,6 @@ impl fmt::Display for RecallReason {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::NotValidated => formatter.write_str(Self::NOT_VALIDATED),
-            Self::Withdrawn => formatter.write_str(Self::WITHDRAWN),
             Self::Superseded(generation) => write!(formatter, "{}{generation}", Self::SUPERSEDED),
         }
     }

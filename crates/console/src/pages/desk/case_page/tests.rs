@@ -390,33 +390,6 @@ async fn two_orders_of_one_arrival_get_no_common_letter() {
 }
 
 #[tokio::test]
-async fn an_order_that_was_withdrawn_after_its_answer_gets_no_refusal() {
-    use bailiwick_api::cases::{CaseEvent, CaseHistory};
-    use bailiwick_envelope::case::RecallReason;
-
-    for (reason, is_written) in [(RecallReason::WITHDRAWN, false), ("annulled", true)] {
-        let desk = Arc::new(Desk::default());
-        let world = World::at(&desk);
-        let ada = world.cookie();
-        let id = changed_case(&world, &ada, Status::Refused(Vec::new()), |case, _| {
-            case.requests[1].state = RequestState::Recalled;
-            case.requests[1].unsent = Some(false);
-        })
-        .await;
-
-        let mut recall = CaseEvent::new(clock::now(), "stopped", None);
-        recall.note = Some(reason.to_owned());
-        let mut history = CaseHistory::default();
-        history.events.push(recall);
-        *desk.history.lock().expect("unpoisoned") = Some(history);
-
-        let reply = world.get(&format!("/orders/{id}/answer"), &ada).await;
-        assert_eq!(reply.status.is_success(), is_written);
-        assert_eq!(reply.text.contains("has withdrawn this order"), !is_written);
-    }
-}
-
-#[tokio::test]
 async fn a_case_leads_to_the_letter_about_its_wrong_answer() {
     use bailiwick_api::desk::Pending;
 

@@ -1,16 +1,14 @@
 //! Reads the requests of an order, and provides the one letter that answers them all.
 
 use axum::extract::Query;
-use axum::http::StatusCode;
 use axum::response::{IntoResponse, Redirect, Response};
 use bailiwick_answer::Language;
 use bailiwick_answer::impossibility::Certificate;
 use bailiwick_answer::order::{Outline, Status};
-use bailiwick_api::cases::{CaseHistory, OrderCase};
+use bailiwick_api::cases::OrderCase;
 use bailiwick_api::desk::{Nothing, RequestDetail};
 use bailiwick_api::packages::{AskedAnswer, OrderAnswer};
 use bailiwick_casework::gate::{Statement, waits_for_mail};
-use bailiwick_casework::review::history::shows_withdrawal;
 use bailiwick_casework::standing::MissingChoice;
 use bailiwick_policy::is_same_reference;
 use bailiwick_types::{Digest, RequestState};
@@ -18,11 +16,10 @@ use base64::prelude::{BASE64_STANDARD, Engine};
 use serde::Deserialize;
 
 use super::messages::Messages;
-use super::sheet::{Sheet, attachment};
+use super::sheet::attachment;
 use super::{case_mail, mailbox};
 use crate::page_error::PageError;
 use crate::visit::{Fields, PathParameters, Visit, parse_field};
-use crate::words::office::mail;
 
 /// The form field that names a request which the letter has answered.
 pub(in crate::pages::desk) const PART: &str = "part";
@@ -86,21 +83,6 @@ pub(in crate::pages::desk) fn has_letter(case: &OrderCase, messages: &Messages) 
             .any(|detail| detail.unsent == Some(false))
 }
 
-/// Returns whether a request was recalled because its order was withdrawn after the answer. The
-/// letter would call it refused, although the authority has its records.
-async fn is_withdrawn_after_answer(visit: &Visit, case: &OrderCase) -> Result<bool, PageError> {
-    for detail in &case.requests {
-        if detail.state == RequestState::Recalled {
-            let path = format!("/v1/requests/{}/{}/history", detail.jurisdiction, detail.id);
-            let history: CaseHistory = visit.get(&path).await?;
-            if shows_withdrawal(&history.events) {
-                return Ok(true);
-            }
-        }
-    }
-    Ok(false)
-}
-
 /// `GET /orders/{order}/answer`: downloads the letter.
 pub(super) async fn download(
     visit: Visit,
@@ -126,12 +108,6 @@ pub(super) async fn download(
 
     if !has_letter(&case, &Messages::read(&visit, id).await?) {
         return Err(PageError::NotFound);
-    }
-
-    if is_withdrawn_after_answer(&visit, &case).await? {
-        let mut sheet = Sheet::below(&visit, mail::STATE_WITHDRAWN, &format!("/orders/{id}/case"));
-        sheet.note(visit.say(mail::WITHDRAWN));
-        return Ok((StatusCode::CONFLICT, sheet.show()).into_response());
     }
 
     let (name, kind, file) = letter(&visit, case, outline).await?;
