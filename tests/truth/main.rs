@@ -467,8 +467,6 @@ fn answer_first(clerk: &Clerk<'_>) -> Tally {
 }
 
 fn test_order(clerk: &Clerk<'_>) -> Tally {
-    const NEW_ORDER: &str = "ask the authority for a new order";
-
     let Clerk { world, order, .. } = *clerk;
     let mut judge = Judge {
         world,
@@ -482,19 +480,12 @@ fn test_order(clerk: &Clerk<'_>) -> Tally {
         (true, false) => clerk
             .refusal_of_search()
             .map(|text| check_refusal(&mut judge, text)),
-        (false, _) => match answer(clerk) {
-            // The order keeps its first time, so it does not mean that person.
-            Err(error)
-                if order.has_later_holder(world) && error.to_string().contains(NEW_ORDER) =>
-            {
-                judge.meet(Case::LaterHolder, "");
-                judge.tally.orders.push(SentOrder::only_searched(order));
-                Ok(())
-            }
-            answered => answered.and_then(|answer| check_answer(&mut judge, &answer)),
-        },
+        (false, _) => answer(clerk).and_then(|answer| check_answer(&mut judge, &answer)),
     };
 
+    if order.has_later_holder(world) {
+        judge.meet(Case::LaterHolder, "");
+    }
     if let Err(error) = result {
         let text = format!("{error:#}\n  about {:?}", order.targets);
         judge.require(false, Class::Unanswered, &[], &text);

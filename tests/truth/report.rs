@@ -39,16 +39,6 @@ impl SentOrder {
         }
     }
 
-    /// Returns an order whose released search has led to no request.
-    pub(crate) fn only_searched(order: &Order) -> Self {
-        Self {
-            forum: order.forum,
-            is_refused: false,
-            has_open_search: true,
-            disclosing: Vec::new(),
-        }
-    }
-
     /// Returns an order that was entered with `--again`, and refused as a duplicate.
     pub(crate) fn duplicate(order: &Order) -> Self {
         Self {

@@ -106,7 +106,7 @@ pub(crate) enum Case {
     FirstTimeKept,
     /// A repeated order is entered once more, and refused.
     RefusedDuplicate,
-    /// A repetition is refused, because its number got its holder only after the first answer.
+    /// A repetition names a number that somebody has got since the first answer.
     LaterHolder,
     /// A record is disclosed whose retraction was undone within seven days.
     UndoneEarly,

@@ -12,6 +12,7 @@ from checks import Checks
 from generator import USUAL_SEEDS, Generator
 from office import Office
 from services import Services
+from withdrawals import check_withdrawn_cases, withdraw_as_earlier_desks_did
 
 from model import Model
 
@@ -31,6 +32,7 @@ def play(seed: int, office: Office) -> tuple[Model, int]:
             if name not in ("write", "deliver_again"):
                 checks.check_all()
         model.check_end()
+        check_withdrawn_cases(model, office)
     except Exception:
         history.append(f"The last of these steps has failed. Repeat them with BAILIWICK_COURTS_SEED={seed}.")
         print(*history, sep="\n", file=sys.stderr)
@@ -49,6 +51,7 @@ def main(program: str, folder: str, origin: str) -> None:
             model, steps = play(seed, office)
             figures = f"{len(model.mails)} e-mails, {len(model.cases)} cases, {len(model.answers)} answers"
             print(f"seed {seed}: {steps} steps, {figures}", flush=True)
+        withdraw_as_earlier_desks_did(model, office)
     finally:
         services.kill_desk()
 

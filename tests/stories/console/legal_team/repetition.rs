@@ -4,6 +4,7 @@
 use anyhow::{Context, ensure};
 use bailiwick_devcluster::layout::{BACKEND, INTAKE};
 use bailiwick_tests::development::Development;
+use bailiwick_tests::{PATIENCE, eventually};
 use serde_json::json;
 
 use super::super::{Story, said};
@@ -53,8 +54,13 @@ impl Story<'_> {
 
         let id = request.rsplit('/').next().context("an id")?;
         let profile = layout.profile(INTAKE).display().to_string();
-        let shown = said(["--profile", &profile, "request", "show", id]).await?;
-        ensure!(shown["state"] == "recalled", "{shown}");
+        let shown = eventually("the statement of the withdrawal", PATIENCE, || async {
+            let shown = said(["--profile", &profile, "request", "show", id]).await?;
+            let is_stated = shown.to_string().contains("withdrawn by");
+            Ok(is_stated.then_some(shown))
+        })
+        .await?;
+        ensure!(shown["state"] == "delivered", "{shown}");
 
         // The clerk has chosen German in the step before.
         self.browser.open(&request).await?;
