@@ -167,6 +167,8 @@ fn includes(filter: &str, state: RequestState) -> bool {
         "open" => state.is_open(),
         "granted" => state.is_disclosed(),
         "ended" => state.is_end(),
+        // The withdrawal of an order recalls those of its requests that were already released.
+        "withdrawn" => matches!(state, RequestState::Withdrawn | RequestState::Recalled),
         name => state.as_str() == name,
     }
 }
@@ -288,15 +290,34 @@ fn filters(visit: &Visit, asked: &SearchQuery, list: &CaseList) -> [Vec<Filter>;
     let state_name = |state: RequestState| match state {
         RequestState::Disclosed => language.of(cases::RELEASED),
         RequestState::Delivered => language.of(cases::USED),
+        RequestState::Withdrawn => language.of(cases::WITHDRAWN_OR_RECALLED),
         _ => codes::state(language, state).name,
+    };
+
+    let is_offered = |state: &RequestState| {
+        let is_useful = *state != RequestState::Recalled && count(state.as_str()) != Some(0);
+        is_useful || asked.state == state.as_str()
     };
 
     let groups = GROUPS.map(|(value, name)| filter(value, language.of(name)));
     let states = RequestState::ALL
         .into_iter()
-        .filter(|state| count(state.as_str()) != Some(0) || asked.state == state.as_str())
+        .filter(is_offered)
         .map(|state| filter(state.as_str(), state_name(state)));
     [groups.into(), states.collect()]
+}
+
+/// Says how many rows the table has. The vaults count requests, and a desk shows all requests of a
+/// case in one row, so it cannot say how many rows the other pages have.
+fn caption(visit: &Visit, list: &CaseList, rows: u32) -> String {
+    let language = visit.language;
+    if !is_desk(visit) {
+        cases::page_range(language, list.offset, rows, list.total)
+    } else if list.previous.is_none() && list.next.is_none() {
+        cases::page_range(language, 0, rows, rows)
+    } else {
+        cases::on_this_page(language, &cases::number(language, rows))
+    }
 }
 
 fn cases_page(visit: &Visit, asked: &SearchQuery, list: &CaseList) -> CasesPage {
@@ -331,12 +352,6 @@ fn cases_page(visit: &Visit, asked: &SearchQuery, list: &CaseList) -> CasesPage 
     let closed = list.closed_arrivals.iter().map(|arrival| (arrival, false));
     let [groups, states] = filters(visit, asked, list);
 
-    let range = if is_desk(visit) {
-        cases::request_range
-    } else {
-        cases::page_range
-    };
-
     CasesPage {
         shell: Shell::for_visit(visit, language.of(cases::TITLE)),
         words: text.to_owned(),
@@ -349,12 +364,7 @@ fn cases_page(visit: &Visit, asked: &SearchQuery, list: &CaseList) -> CasesPage 
             &list.missing,
             queue::missing,
         )),
-        counts: range(
-            language,
-            list.offset,
-            list.requests.len() as u32,
-            list.total,
-        ),
+        counts: caption(visit, list, rows.len() as u32),
         cases: rows,
         orders: Vec::new(),
         holds: format!(
@@ -390,13 +400,69 @@ fn arrival_row(visit: &Visit, arrival: &ArrivalDetail, is_waiting: bool) -> Arri
 mod tests {
     use std::sync::Arc;
 
-    use crate::testing::World;
+    use bailiwick_api::cases::StateTotal;
+    use serde_json::json;
+
+    use super::*;
+    use crate::testing::{World, request};
+
+    #[tokio::test]
+    async fn the_filter_for_withdrawals_finds_and_counts_recalled_requests() {
+        for (world, count) in [(World::new(), " (3)"), (World::at(&Arc::default()), "")] {
+            let mut list = CaseList::default();
+            list.totals = vec![
+                StateTotal::new(RequestState::Withdrawn, 1),
+                StateTotal::new(RequestState::Recalled, 2),
+            ];
+            *world.approver.found.lock().expect("unpoisoned") = Some(list);
+
+            let page = world.get("/cases?state=withdrawn", &world.cookie()).await;
+            let asked = world.approver.searches.lock().expect("unpoisoned").pop();
+            let states = asked.and_then(|asked| asked.states).expect("states");
+            let mut states: Vec<&str> = states.split(',').collect();
+            states.sort_unstable();
+            assert_eq!(states, ["recalled", "withdrawn"]);
+
+            let option = format!("selected>Withdrawn or recalled{count}</option>");
+            assert!(page.text.contains(&option), "{}", page.text);
+            assert!(!page.text.contains(">Recalled"), "{}", page.text);
+        }
+    }
+
+    #[tokio::test]
+    async fn a_desk_counts_the_rows_of_its_list_and_not_their_requests() {
+        let mut list = CaseList::default();
+        let mut parts = Vec::new();
+        for (part, case) in [(1, 7), (2, 7), (3, 8)] {
+            let id = RequestId([part; 32]);
+            list.requests.push(RequestDetail { id, ..request() });
+            parts.push(json!({"request": id, "arrival": Digest([case; 32])}));
+        }
+        list.arrivals = serde_json::from_str(&json!(parts).to_string()).expect("parts");
+        list.total = 3;
+
+        let world = World::at(&Arc::default());
+        *world.approver.found.lock().expect("unpoisoned") = Some(list);
+        let page = world.get("/cases", &world.cookie()).await.text;
+        assert_eq!(page.matches(r#"<th scope="row">"#).count(), 2, "{page}");
+        assert!(page.contains("<caption>Cases 1 to 2 of 2<"), "{page}");
+    }
 
     #[tokio::test]
     async fn both_consoles_search_closed_cases_and_keep_the_search_while_paging() {
         for (world, folder, count, range) in [
-            (World::new(), "cases", " (20,000)", "Cases"),
-            (World::at(&Arc::default()), "requests", "", "Requests"),
+            (
+                World::new(),
+                "cases",
+                " (20,000)",
+                "Cases 51 to 51 of 20,000",
+            ),
+            (
+                World::at(&Arc::default()),
+                "requests",
+                "",
+                "Cases on this page: 1",
+            ),
         ] {
             let path = "/cases?q=+412+Js+3345%2F26%26x%3D&state=granted";
             let page = world.get(path, &world.cookie()).await.text;
@@ -411,7 +477,7 @@ mod tests {
                 "Answer sent",
                 format!("Opened or searched{count}</option>").as_str(),
                 "clerk-1",
-                format!("{range} 51 to 51 of 20,000").as_str(),
+                range,
                 "q=412%20Js%203345%2F26%26x%3D&#38;state=granted&#38;after=7-ab",
                 "state=granted&#38;before=9-cd",
             ] {

@@ -26,12 +26,6 @@ pub(crate) fn page_range(language: Language, offset: u32, count: u32, total: u32
     range_of_cases(language, &first, &last, &number(language, total))
 }
 
-/// Says which of `total` requests a page shows.
-pub(crate) fn request_range(language: Language, offset: u32, count: u32, total: u32) -> String {
-    let [first, last] = [1, count].map(|at| number(language, offset.saturating_add(at)));
-    range_of_requests(language, &first, &last, &number(language, total))
-}
-
 /// Formats the reason for a refusal as a sentence.
 pub(crate) fn refusal_reason(language: Language, reason: &str) -> String {
     let label = language.of(REASON);

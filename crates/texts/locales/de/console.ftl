@@ -591,7 +591,7 @@ case_page-unconfirmed = Die Anordnung geht an die Ausschüsse, sobald sie bestä
 
 cases-one-case = 1 Vorgang
 cases-range-of-cases = Vorgänge { $first } bis { $last } von { $all }
-cases-range-of-requests = Ersuchen { $first } bis { $last } von { $all }
+cases-on-this-page = Vorgänge auf dieser Seite: { $count }
 cases-and-more = { $named } und { $more } weitere
 cases-demand-with-search = { $authority } fragt, wer hinter { $subjects } steht, und verlangt { $data } der gefundenen Konten.
 cases-demand-for-accounts = { $authority } verlangt { $data } zu { $subjects }.
@@ -608,6 +608,7 @@ cases-ended = Abgelehnt oder beendet
 cases-one-state = Einzelner Stand
 cases-released = Freigegeben
 cases-used = Geöffnet oder gesucht
+cases-withdrawn-or-recalled = Zurückgezogen oder widerrufen
 cases-none-found = Kein Ersuchen passt. Prüfen Sie die Schreibweise, verwenden Sie weniger Wörter, oder wählen Sie einen anderen Stand.
 cases-pages = Seiten
 cases-newer = Neuere Vorgänge

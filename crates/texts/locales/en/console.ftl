@@ -763,8 +763,8 @@ cases-one-case = 1 case
 # Values: $first, $last, $all
 cases-range-of-cases = Cases { $first } to { $last } of { $all }
 
-# Values: $first, $last, $all
-cases-range-of-requests = Requests { $first } to { $last } of { $all }
+# Values: $count
+cases-on-this-page = Cases on this page: { $count }
 
 # Values: $named, $more (number)
 cases-and-more = { $named } and { $more } more
@@ -788,6 +788,7 @@ cases-ended = Refused or ended
 cases-one-state = One state
 cases-released = Released
 cases-used = Opened or searched
+cases-withdrawn-or-recalled = Withdrawn or recalled
 cases-none-found = No request matches. Check the spelling, use fewer words, or choose another state.
 cases-pages = Pages
 cases-newer = Newer cases

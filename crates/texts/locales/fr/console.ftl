@@ -587,7 +587,7 @@ case_page-unconfirmed = L'injonction sera transmise aux comités une fois confir
 
 cases-one-case = 1 dossier
 cases-range-of-cases = Dossiers { $first } à { $last } sur { $all }
-cases-range-of-requests = Demandes { $first } à { $last } sur { $all }
+cases-on-this-page = Dossiers sur cette page : { $count }
 cases-and-more = { $named } et { $more } de plus
 cases-demand-with-search = { $authority } demande qui se trouve derrière { $subjects }, ainsi que { $data } des comptes trouvés.
 cases-demand-for-accounts = { $authority } demande { $data } concernant { $subjects }.
@@ -604,6 +604,7 @@ cases-ended = Refusés ou terminés
 cases-one-state = Un seul état
 cases-released = Accès autorisé
 cases-used = Ouvert ou recherché
+cases-withdrawn-or-recalled = Retiré ou révoqué
 cases-none-found = Aucune demande ne correspond. Vérifiez l'orthographe, utilisez moins de mots ou choisissez un autre état.
 cases-pages = Pagination
 cases-newer = Dossiers plus récents
