@@ -121,7 +121,13 @@ pub(super) async fn show(
 /// Returns whether an arrival is a message that is not known to be an order, and so has no case's
 /// page.
 fn replaces_case(mail: &Conversation) -> bool {
-    mail.own.state == MessageState::Unsorted
+    let is_filed = mail.own.case.is_some();
+    // An order that was closed without a request has this state too.
+    let is_discarded = mail.own.state == MessageState::Discarded && !mail.own.is_order;
+
+    is_filed
+        || is_discarded
+        || mail.own.state == MessageState::Unsorted
         || (changes::is_unread(mail) && !mail.is_entered)
         || (changes::is_open_change(mail) && !changes::is_order(mail))
 }

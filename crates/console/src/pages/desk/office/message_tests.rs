@@ -529,3 +529,34 @@ async fn a_message_offers_only_the_decisions_that_fit_it() {
     let posted: Vec<Filing> = world.office.posted(&filing);
     assert!(matches!(&posted[..], [filing] if filing.action == FilingAction::Correct));
 }
+
+#[tokio::test]
+async fn the_number_of_a_sorted_message_leads_to_the_message_and_to_no_form() {
+    let world = World::at(&Arc::default());
+    let ada = world.cookie();
+    serve(&world, MessageState::Read, |_| {});
+
+    for (state, case, is_order) in [
+        (MessageState::Read, Some(CASE), false),
+        (MessageState::Unread, Some(CASE), false),
+        (MessageState::Discarded, None, false),
+        (MessageState::Discarded, None, true),
+    ] {
+        serve_mail(&world, ChangeAnswer::No, |mail| {
+            mail.own.state = state;
+            mail.own.case = case;
+            mail.own.is_order = is_order;
+        });
+
+        for path in [
+            format!("/orders/{MESSAGE}"),
+            format!("/orders/{MESSAGE}/case"),
+        ] {
+            let page = world.get(&path, &ada).await.text;
+            let is_message = page.contains(r#"<h1 class="subject">"#);
+            assert_eq!(is_message, !is_order, "{state:?}: {page}");
+            let leads_to_case = page.contains(&format!("/orders/{CASE}/case"));
+            assert_eq!(leads_to_case, case.is_some(), "{state:?}: {page}");
+        }
+    }
+}
