@@ -12,6 +12,7 @@ use bailiwick_daemon::config::LogSection;
 use bailiwick_envelope::passkey::{Assertion, Credential};
 use bailiwick_envelope::{Canonical, Decoder};
 use bailiwick_service::access::{AccessRole, ROLES_PATH, forbidden};
+use bailiwick_service::http::local;
 use bailiwick_types::{Digest, Name};
 use base64::prelude::{BASE64_URL_SAFE_NO_PAD, Engine as _};
 use http_body_util::BodyExt;
@@ -140,6 +141,8 @@ pub(crate) struct World {
     pub(crate) office: Arc<office::Office>,
     /// The roles that the mock services report for every user. At first, they are all roles.
     roles: Arc<Mutex<Vec<AccessRole>>>,
+    /// The user whom the mock recipient does not let have records.
+    pub(crate) barred: Arc<Mutex<&'static str>>,
     folder: tempfile::TempDir,
 }
 
@@ -162,8 +165,14 @@ impl World {
         let roles = Arc::new(Mutex::new(AccessRole::ALL.to_vec()));
         let reported = roles.clone();
 
-        let report = move || {
-            let roles = reported.lock().expect("unpoisoned").clone();
+        let barred = Arc::new(Mutex::new(""));
+        let refused = barred.clone();
+        let report = move |headers: HeaderMap| {
+            let mut roles = reported.lock().expect("unpoisoned").clone();
+            if headers[local::PERSON] == *refused.lock().expect("unpoisoned") {
+                roles.retain(|role| *role != AccessRole::AnswerClerk);
+            }
+
             let is_known = !roles.is_empty();
             std::future::ready(
                 is_known
@@ -200,6 +209,7 @@ impl World {
             approver,
             office,
             roles,
+            barred,
             folder,
         }
     }

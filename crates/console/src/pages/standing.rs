@@ -158,6 +158,12 @@ impl NextStep {
     }
 }
 
+/// Returns whether a duty needs the records. It then needs the recipient, and must wait while they
+/// are held back.
+pub(crate) fn uses_records(duty: Duty) -> bool {
+    matches!(duty, Duty::Find | Duty::Open | Duty::Send)
+}
+
 pub(crate) fn duty_name(language: Language, duty: Duty) -> &'static str {
     language.of(match duty {
         Duty::ReadMessage => todo::READ_MESSAGE,

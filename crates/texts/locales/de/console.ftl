@@ -2205,6 +2205,7 @@ team-taken-by = { $clerk } ist für diesen Vorgang zuständig.
 team-take = Vorgang übernehmen
 team-hand-over = Übergeben
 team-hand-over-to = Vorgang übergeben an
+team-any-answer-clerk = Jemand, der Datensätze öffnen darf
 team-correct-time = Zeitpunkt des Eingangs berichtigen
 team-correct-time-hint = Ab diesem Zeitpunkt läuft die Frist. Nach dem Eintragen der Anordnung können Sie ihn nicht mehr ändern.
 team-save-time = Zeitpunkt speichern

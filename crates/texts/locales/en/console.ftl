@@ -2607,6 +2607,7 @@ team-taken-by = { $clerk } is in charge of this case.
 team-take = Take this case
 team-hand-over = Hand over
 team-hand-over-to = Hand this case over to
+team-any-answer-clerk = A clerk who may open records
 team-correct-time = Correct the time of arrival
 team-correct-time-hint = The deadline counts from this time. You cannot change it after the order is entered.
 team-save-time = Save the time

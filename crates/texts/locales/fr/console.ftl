@@ -2201,6 +2201,7 @@ team-taken-by = { $clerk } est responsable de ce dossier.
 team-take = Prendre ce dossier
 team-hand-over = Transmettre
 team-hand-over-to = Transmettre ce dossier à
+team-any-answer-clerk = Une personne autorisée à ouvrir les données
 team-correct-time = Corriger la date de réception
 team-correct-time-hint = Le délai court à partir de cette date. Vous ne pourrez plus la modifier après la saisie de l'injonction.
 team-save-time = Enregistrer la date

@@ -22,6 +22,7 @@ use bailiwick_types::{Jurisdiction, RequestId};
 pub(super) use filter::has_words;
 pub(super) use rows::task_link;
 
+use super::assignment::BarredClerks;
 use super::office::reminders::reminders;
 use super::packages;
 use super::signer::signer;
@@ -90,6 +91,7 @@ pub(crate) async fn show(
     let lister = Lister {
         visit: &visit,
         seats: seats(&visit, &list).await,
+        barred: BarredClerks::for_list(&visit, &list).await,
         is_panel,
     };
     let mut rows = lister.rows(&list, &kept);
@@ -174,6 +176,7 @@ pub(in crate::pages) async fn next_for_panel(
     let lister = Lister {
         visit,
         seats: seats(visit, &list).await,
+        barred: BarredClerks::default(),
         is_panel: true,
     };
     Ok(list
@@ -201,6 +204,7 @@ pub(in crate::pages) async fn next_for_clerk(
     let lister = Lister {
         visit,
         seats: Seats::new(),
+        barred: BarredClerks::for_list(visit, &list).await,
         is_panel: false,
     };
 

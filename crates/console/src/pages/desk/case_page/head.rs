@@ -12,7 +12,7 @@ use crate::pages::cases::case_number;
 use crate::pages::desk::fields::local;
 use crate::pages::desk::office::messages::Messages;
 use crate::pages::sign::confirmation_texts;
-use crate::pages::standing::Deadline;
+use crate::pages::standing::{Deadline, uses_records};
 use crate::session::PreviousCase;
 use crate::visit::Visit;
 use crate::words::Text;
@@ -93,11 +93,6 @@ pub(super) fn phase_badge(visit: &Visit, phase: Phase, has_sent: bool) -> State 
 
 pub(super) fn held_back_badge(visit: &Visit) -> State {
     badge(visit, w::HELD_BACK, None, "open")
-}
-
-/// Returns whether a duty must wait while the records are held back.
-pub(super) fn uses_records(duty: Duty) -> bool {
-    matches!(duty, Duty::Find | Duty::Open | Duty::Send)
 }
 
 /// This is also true of a case whose phase the desk cannot tell at the moment.

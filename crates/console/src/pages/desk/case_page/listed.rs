@@ -4,9 +4,9 @@
 use bailiwick_casework::tasks::Phase;
 use bailiwick_types::Digest;
 
-use super::head::{held_back_badge, phase_badge, uses_records};
+use super::head::{held_back_badge, phase_badge};
 use super::next::{has_obstacle, read_tasks};
-use crate::pages::standing::{NextStep, Reader, RequestStatus};
+use crate::pages::standing::{NextStep, Reader, RequestStatus, uses_records};
 use crate::visit::Visit;
 
 /// Replaces a request's state and steps if its case `id` is withdrawn or held back. To keep the

@@ -58,7 +58,7 @@ impl ShownRequest {
     ) -> Result<Self, PageError> {
         let signer = signer(visit, request_ref.jurisdiction).await?;
         let mut status = RequestStatus::in_case(&Reader::new(visit, signer.seat), &detail, case);
-        assign_steps(&mut status, assignee);
+        assign_steps(visit, &mut status, assignee).await;
 
         let mut file = as_case(detail);
         file.order = kept.as_ref().and_then(|kept| {

@@ -111,7 +111,7 @@ impl WholeCase {
         let mut rows = Vec::new();
         for detail in &case.requests {
             let mut status = RequestStatus::in_case(&reader, detail, tasks.as_ref());
-            assignment::assign_steps(&mut status, assignee.as_ref());
+            assignment::assign_steps(visit, &mut status, assignee.as_ref()).await;
             rows.push(row(visit, &outline, detail, &status));
         }
 

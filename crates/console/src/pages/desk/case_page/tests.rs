@@ -762,3 +762,22 @@ async fn a_search_is_followed_once_the_request_about_its_people_is_entered() {
     })
     .await;
 }
+
+#[tokio::test]
+async fn a_clerk_who_may_not_open_records_is_told_who_can() {
+    let world = World::at(&Arc::default());
+    let ada = world.cookie();
+    two_parts(&world, &ada, Status::Refused(Vec::new())).await;
+
+    for (barred, can_open) in [("noah", true), ("ada", false)] {
+        *world.barred.lock().expect("unpoisoned") = barred;
+        let page = world.get(&path(APPROVED), &ada).await.text;
+        let form = format!("{}/answer\"", path(APPROVED));
+        assert_eq!(page.contains(&form), can_open, "{page}");
+        assert_eq!(
+            page.contains("A clerk who may open records"),
+            !can_open,
+            "{page}"
+        );
+    }
+}

@@ -195,3 +195,35 @@ async fn both_pages_say_when_steps_are_uncertain() {
         }
     }
 }
+
+#[tokio::test]
+async fn records_fall_to_the_colleagues_of_a_clerk_who_may_not_open_them() {
+    for duty in [Duty::Open, Duty::Find, Duty::Send, Duty::Letter] {
+        for (assignee, barred) in [("noah", ""), ("noah", "noah"), ("ada", ""), ("ada", "ada")] {
+            let mut case = order(1, &[duty], 24);
+            case.assignee = Some(name(assignee));
+            let world = world_with(TodoList::new(vec![case]));
+            *world.barred.lock().expect("unpoisoned") = barred;
+
+            let is_passed_on = assignee == barred && duty != Duty::Letter;
+            let all = world.get("/", &world.cookie()).await.text;
+            assert_eq!(
+                all.contains("A clerk who may open records"),
+                is_passed_on,
+                "{all}"
+            );
+
+            let rows = usize::from((assignee == "ada") != is_passed_on);
+            let mine = world.get("/?filter=mine", &world.cookie()).await.text;
+            assert_eq!(
+                mine.matches(r#"<th scope="row">"#).count(),
+                rows,
+                "{duty:?}, {assignee}, {barred}"
+            );
+            assert!(
+                all.contains(&format!("Tasks for me <b>{rows}</b>")),
+                "{all}"
+            );
+        }
+    }
+}

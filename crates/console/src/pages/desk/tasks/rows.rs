@@ -10,6 +10,7 @@ use bailiwick_casework::tasks::{
 use bailiwick_daemon::clock;
 use bailiwick_types::{Jurisdiction, Name, Slot, Timestamp};
 
+use crate::pages::desk::assignment::BarredClerks;
 use crate::pages::desk::office::reminders::Reminder;
 use crate::pages::desk::office::user_notice;
 use crate::pages::desk::packages;
@@ -60,6 +61,7 @@ impl Row {
 pub(super) struct Lister<'a> {
     pub(super) visit: &'a Visit,
     pub(super) seats: Seats,
+    pub(super) barred: BarredClerks,
     /// Whether the list is the rights panel's.
     pub(super) is_panel: bool,
 }
@@ -190,7 +192,8 @@ impl Lister<'_> {
                 .and_then(|request_ref| self.seats.get(&request_ref.jurisdiction));
             let reader = Reader::new(self.visit, seat.copied());
             let mut step = NextStep::new(&reader, task, request_of(case, task));
-            step.assign(case.assignee.as_ref());
+            self.barred
+                .assign(self.visit, &mut step, case.assignee.as_ref());
             if is_own_mail(case, task) {
                 step.name = self.visit.say(own_mail_task(case));
             }
@@ -213,13 +216,15 @@ impl Lister<'_> {
             .collect()
     }
 
-    /// Returns whether the visitor can take a step, and no colleague has taken its case.
+    /// Returns whether the visitor can take a step, and no colleague who can has taken its case.
     pub(super) fn is_mine(&self, case: &CaseTasks, step: &NextStep) -> bool {
+        let person = &self.visit.person;
+        let is_able = |clerk: &Name| !self.barred.bars(clerk, step.duty);
         let is_taken = case
             .assignee
-            .iter()
-            .any(|clerk| *clerk != self.visit.person);
-        step.can_take && !(is_taken && step.duty.can_be_assigned())
+            .as_ref()
+            .is_some_and(|clerk| clerk != person && is_able(clerk));
+        step.can_take && is_able(person) && !(is_taken && step.duty.can_be_assigned())
     }
 
     /// Builds a row for each case with a task on this list. All strangers' e-mails share one row.
