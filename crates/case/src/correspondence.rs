@@ -198,6 +198,17 @@ impl MailRecord {
 }
 
 impl Case {
+    /// Returns whether the reply to `request` is on its way. An e-mail that has expired does not
+    /// count, because only the mail service's next report makes it fail, and that may never come.
+    pub(crate) fn is_sending(&self, request: RequestId, now: Timestamp) -> bool {
+        self.mail
+            .dispatches
+            .iter()
+            .filter(|dispatch| dispatch.is_waiting() && now < dispatch.expires_at())
+            .flat_map(|dispatch| &dispatch.completes)
+            .any(|((_, completed), _)| *completed == request)
+    }
+
     /// Returns whether the arrival came from the mail service, which gives it a case number.
     pub fn is_mailed(&self) -> bool {
         self.mail.fingerprint.is_some()

@@ -123,6 +123,11 @@ pub fn phase(cases: &Cases, id: Digest, seen: &Seen<'_>, now: Timestamp) -> Opti
         tasks.retain(|task| !matches!(task.duty, Duty::Enter | Duty::Preserve));
     }
 
+    // A program keeps these tasks, because it would otherwise take the order for answered.
+    if seen.reader == Reader::Person {
+        tasks.retain(|task| !is_being_sent(case, task, now));
+    }
+
     Some(CaseState {
         phase,
         tasks,
@@ -130,6 +135,14 @@ pub fn phase(cases: &Cases, id: Digest, seen: &Seen<'_>, now: Timestamp) -> Opti
         missing,
         is_held_back: cases.is_held_by_mail(id),
     })
+}
+
+/// Returns whether a waiting e-mail will complete a task.
+fn is_being_sent(case: &Case, task: &CaseTask, now: Timestamp) -> bool {
+    (task.duty.is_reply() || task.duty == Duty::Find)
+        && task
+            .request
+            .is_some_and(|request_ref| case.is_sending(request_ref.request, now))
 }
 
 /// Returns whether every request that the present order needs has been entered, whatever became of

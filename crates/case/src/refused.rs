@@ -48,6 +48,7 @@ conflicts! {
     NOTE_LENGTH: "note", "length", "it is empty or too long";
     UNEXPLAINED: "note", "unexplained", "the e-mail has changed no order, so it needs an explanation";
     REPEATED: "id", "mailed_before", "this form has been sent before: see the case's page";
+    BEING_SENT: "requests", "being_sent", "an e-mail that answers this request is being sent: see the case's page";
     ORDER_CHANGED: "file", "order_changed", "the authority has corrected or withdrawn the order: see the case's page";
     UNREAD: "file", "conflict", "an e-mail about this case is unread: see the case's page";
     UNCHECKED: "arrival", "restored", "the case was restored from a backup: a clerk must check it on the case's page";

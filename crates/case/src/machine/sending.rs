@@ -36,6 +36,15 @@ impl Work<'_> {
             return Err(Refused::UNREAD);
         }
 
+        // A second answer would have another passphrase.
+        if dispatch
+            .completes
+            .iter()
+            .any(|((_, request), _)| case.is_sending(*request, self.now))
+        {
+            return Err(Refused::BEING_SENT);
+        }
+
         dispatch.needs_call = dispatch.mail.kind == MailKind::AnswerWithPassphrase;
         self.update(id, |case| case.mail.dispatches.push(dispatch))
     }

@@ -6,13 +6,15 @@ use bailiwick_casework::entry_plan::Period;
 use bailiwick_casework::mail::Delivery;
 use bailiwick_casework::mail::changes::Content;
 use bailiwick_casework::mail::messages::FilingAction;
-use bailiwick_casework::tasks::{Duty, Phase};
-use bailiwick_types::{Digest, RequestId, Timestamp};
+use bailiwick_casework::tasks::{Duty, Phase, RequestStanding};
+use bailiwick_envelope::request::Purpose;
+use bailiwick_types::{Digest, RequestId, RequestState, Timestamp};
 
 use super::desk::{Desk, HOUR, Paper, START, answer, filed, name, place};
+use crate::correspondence::CLERKS_PATIENCE;
 use crate::findings::{Disclosure, Findings};
 use crate::plan::Step;
-use crate::{Case, Change, Effect, Event, PartChange, Reader, Seen, phase};
+use crate::{Case, Change, Effect, Event, PartChange, Reader, Refused, Seen, apply, phase};
 
 /// Plans a request about eight hours, and returns the first and the last hour of each period that
 /// is sent.
@@ -322,4 +324,56 @@ fn a_case_is_not_ready_to_send_while_one_of_its_parts_is_in_review() {
         let state = phase(&desk.cases, id, &seen, desk.now).expect("the case");
         assert_eq!(state.phase, expected);
     }
+}
+
+#[test]
+fn an_answer_is_no_task_and_is_not_sent_twice_while_its_e_mail_waits() {
+    let mut desk = Desk::new();
+    let id = desk.receive();
+    desk.read(id, Content::NewOrder);
+    let (jurisdiction, request) = desk.enter(id, &Paper::new("suspect", START));
+    let opened = [RequestStanding {
+        of: OfRequest {
+            jurisdiction,
+            request,
+        },
+        state: RequestState::Delivered,
+        purpose: Purpose::History,
+        deadline: START.plus(HOUR * 240),
+        lapses: START.plus(HOUR * 240),
+        is_emergency: false,
+        steps: Vec::new(),
+        unsent: Some(true),
+        is_wrongly_entered: false,
+        lacks_findings: false,
+    }];
+
+    let posted_at = desk.now;
+    let mail = desk.new_id();
+    let post = |mail, at| answer(mail, &[(jurisdiction, request)], name("ada"), at);
+    desk.change(id, post(mail, posted_at));
+
+    let check = |desk: &Desk, now: Timestamp, is_open: bool| {
+        for reader in [Reader::Person, Reader::Program] {
+            let seen = Seen {
+                requests: &opened,
+                reader,
+                ..Seen::default()
+            };
+            let state = phase(&desk.cases, id, &seen, now).expect("the case");
+            let has_task = state.tasks.iter().any(|task| task.duty == Duty::Send);
+            assert_eq!(has_task, is_open || reader == Reader::Program);
+            assert_eq!(state.phase, Phase::ToSend);
+            assert!(state.due.is_some());
+        }
+
+        let second = Event::Case(id, post(Digest([2; 32]), now));
+        let refusal = apply(&desk.cases, second, now).err();
+        assert_eq!(refusal, (!is_open).then_some(Refused::BEING_SENT));
+    };
+
+    check(&desk, posted_at, false);
+    check(&desk, posted_at.plus(CLERKS_PATIENCE), true);
+    desk.change(id, Change::Delivered(mail, Delivery::Failed));
+    check(&desk, posted_at, true);
 }

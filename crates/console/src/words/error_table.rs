@@ -33,6 +33,7 @@ pub(super) fn for_code(code: &str, field: &str) -> Option<Text> {
     let last_part = field.rsplit('.').next().unwrap_or(field);
     Some(match (code, last_part) {
         ("mailed_before", _) => CODE_MAILED_BEFORE,
+        ("being_sent", _) => crate::texts::case_mail::BEING_SENT,
         ("other_address", _) => CODE_OTHER_ADDRESS,
         ("not_logged", _) => crate::texts::case_mail::NOT_LOGGED,
         ("no_case", _) => crate::texts::case_mail::NO_CASE,

@@ -511,6 +511,7 @@ case_mail-to-case = Vorgang öffnen
 case_mail-send-answer = Antwort an { $address } senden
 case_mail-send = Per E-Mail senden
 case_mail-send-again = Erneut per E-Mail senden
+case_mail-being-sent = Eine E-Mail an die Behörde wird gerade gesendet. Wenn das fehlschlägt, steht der Vorgang wieder auf der Aufgabenliste.
 case_mail-letter-goes-to = Per E-Mail geht das Schreiben unverschlüsselt an { $address }, die Adresse im Register. Nehmen Sie keine Daten auf.
 case_mail-no-address = Die Antwort kann nicht per E-Mail gehen, weil das Register keine Adresse dieser Behörde hat oder sie nicht aktiv ist.
 case_mail-not-logged = An diese Behörde kann keine E-Mail gehen, weil ihr Eintrag im protokollierten Register fehlt oder dort anders lautet. Bitten Sie das Grundrechtsgremium, beide zu vergleichen und den richtigen Eintrag zu protokollieren. Das dauert einen Tag. Verwenden Sie bis dahin nur Adresse und Rufnummer aus einem amtlichen Verzeichnis.

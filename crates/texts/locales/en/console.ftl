@@ -664,6 +664,7 @@ case_mail-send-answer = Send the answer to { $address }
 
 case_mail-send = Send by e-mail
 case_mail-send-again = Send again by e-mail
+case_mail-being-sent = An e-mail to the authority is being sent. If that fails, the case returns to the to-do list.
 
 # Values: $address
 case_mail-letter-goes-to = By e-mail, the letter goes unencrypted to { $address }, the address in the register. Do not put records into it.

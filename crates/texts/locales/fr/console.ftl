@@ -507,6 +507,7 @@ case_mail-to-case = Ouvrir le dossier
 case_mail-send-answer = Envoyer la réponse à { $address }
 case_mail-send = Envoyer par courriel
 case_mail-send-again = Renvoyer par courriel
+case_mail-being-sent = Un courriel est en cours d'envoi à l'autorité. En cas d'échec, le dossier revient dans la liste des tâches.
 case_mail-letter-goes-to = Par courriel, la lettre part sans chiffrement à { $address }, l'adresse du registre. N'y mettez pas de données.
 case_mail-no-address = La réponse ne peut pas être envoyée par courriel, car le registre n'a pas d'adresse pour cette autorité, ou elle n'est pas active.
 case_mail-not-logged = Aucun courriel ne peut être envoyé à cette autorité, car son inscription manque au registre journalisé ou y est différente. Demandez au collège des droits fondamentaux de comparer les deux et de journaliser la bonne inscription, ce qui prend un jour. D'ici là, n'utilisez qu'une adresse et un numéro tirés d'un annuaire officiel.

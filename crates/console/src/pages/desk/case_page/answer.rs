@@ -133,6 +133,7 @@ fn add_summary(visit: &Visit, sheet: &mut Sheet, whole: &WholeCase, ready: &[Req
 
     if let Some(mail) = &whole.mail
         && (!ready.is_empty() || whole.has_sent())
+        && !whole.is_sending()
     {
         case_mail::add_form(visit, sheet, &whole.case, mail, &part_fields(ready));
     }
@@ -204,6 +205,7 @@ pub(super) fn sending_form(
         .filter(|row| row.request_ref != *request_ref);
     if parts.any(|part| part.status == Status::Open && part.request != request_ref.request)
         || others.any(|row| row.has_work())
+        || whole.is_sending()
         || has_outcome(&whole.outline, &Outcome::NotSearched)
         || order_case::mixes_orders(&whole.case, &whole.outline)
     {

@@ -5,12 +5,13 @@ use bailiwick_casework::tasks::Phase;
 use bailiwick_types::Digest;
 
 use super::head::{held_back_badge, phase_badge};
-use super::next::{has_obstacle, read_tasks};
+use super::next::{has_obstacle, has_reply, read_tasks};
 use crate::pages::standing::{NextStep, Reader, RequestStatus, uses_records};
 use crate::visit::Visit;
 
-/// Replaces a request's state and steps if its case `id` is withdrawn or held back. To keep the
-/// list fast, it asks the desk only if the request has ended or promises records.
+/// Replaces a request's state and steps if its case `id` is withdrawn or held back, and its steps
+/// if its reply is being sent. To keep the list fast, it asks the desk only if the request has
+/// ended or promises records.
 pub(in crate::pages) async fn note_mail(
     visit: &Visit,
     id: Digest,
@@ -30,7 +31,7 @@ pub(in crate::pages) async fn note_mail(
         status.due = None;
     } else if has_obstacle(&case) && case.tasks.iter().any(|task| uses_records(task.duty)) {
         status.state = held_back_badge(visit);
-    } else {
+    } else if has_reply(&case) || status.steps.iter().all(|step| !step.duty.is_reply()) {
         return;
     }
 

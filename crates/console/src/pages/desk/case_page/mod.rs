@@ -384,6 +384,9 @@ async fn at_part(
     {
         whole.note_held_back(visit);
     }
+    if whole.as_ref().is_some_and(WholeCase::is_sending) {
+        alerts.note(visit.say(words::office::mail::BEING_SENT));
+    }
 
     let assignee = facts
         .assignment

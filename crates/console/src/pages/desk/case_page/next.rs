@@ -40,6 +40,11 @@ pub(super) fn has_obstacle(case: &CaseTasks) -> bool {
     })
 }
 
+/// Returns whether a clerk has an answer or a letter to send.
+pub(super) fn has_reply(case: &CaseTasks) -> bool {
+    case.tasks.iter().any(|task| task.duty.is_reply())
+}
+
 /// Returns the section of the first task that the visitor can do in the shown part, or in the whole
 /// case. The tasks of other parts do not count, because the visitor may have chosen this one.
 pub(super) fn first_task(

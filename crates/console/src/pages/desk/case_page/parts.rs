@@ -4,7 +4,7 @@ use axum::http::StatusCode;
 use bailiwick_answer::order::{Outcome, Outline, Status, outcomes};
 use bailiwick_api::cases::OrderCase;
 use bailiwick_api::desk::{OfRequest, RequestDetail};
-use bailiwick_casework::mail::CaseMail;
+use bailiwick_casework::mail::{CaseMail, Delivery, MailKind, SentMail};
 use bailiwick_casework::standing::{PartStanding, Stage, Standing};
 use bailiwick_casework::tasks::{CaseTask, CaseTasks, Duty};
 use bailiwick_envelope::request::Purpose;
@@ -19,7 +19,7 @@ use crate::pages::desk::voided::is_voided;
 use crate::pages::standing::{Deadline, Reader, RequestStatus};
 use crate::visit::Visit;
 use crate::words::codes::State;
-use crate::words::office::order_case as w;
+use crate::words::office::{mail, order_case as w};
 use crate::words::{arrival, desk};
 
 /// All requests of an order that the desk keeps.
@@ -115,14 +115,32 @@ impl WholeCase {
             rows.push(row(visit, &outline, detail, &status));
         }
 
-        Ok(Some(Self {
+        let mut whole = Self {
             id,
             tasks,
             rows,
             mail: case_mail::read(visit, &case).await?,
             case,
             outline,
-        }))
+        };
+        if whole.is_sending() {
+            for row in whole.rows.iter_mut().filter(|row| row.is_ready) {
+                row.is_ready = false;
+                row.task = visit.say(mail::DELIVERY_WAITING);
+            }
+        }
+        Ok(Some(whole))
+    }
+
+    /// Returns whether a clerk's e-mail is on its way, and the desk lists no other reply.
+    pub(super) fn is_sending(&self) -> bool {
+        let is_waiting = |sent: &SentMail| {
+            sent.delivery == Delivery::Waiting && sent.kind != MailKind::Acknowledgement
+        };
+        self.mail
+            .as_ref()
+            .is_some_and(|mail| mail.sent.iter().any(is_waiting))
+            && !self.tasks.as_ref().is_some_and(next::has_reply)
     }
 
     pub(super) fn has(&self, request: RequestId) -> bool {

@@ -259,6 +259,7 @@ async fn list_with(world: &World, cookie: &str, id: Digest, state: RequestState)
         state,
         waits_for: Vec::new(),
         lapses: clock::now().plus(Duration::from_secs(3600)).into(),
+        unsent: Some(true),
         ..request()
     });
     let parts = json!([{"request": APPROVED, "arrival": id}]);
@@ -779,5 +780,64 @@ async fn a_clerk_who_may_not_open_records_is_told_who_can() {
             !can_open,
             "{page}"
         );
+    }
+}
+
+#[tokio::test]
+async fn an_answer_that_is_being_sent_is_not_offered_again() {
+    use bailiwick_casework::mail::{Delivery, MailKind, SentMail};
+
+    let desk = Arc::new(Desk::default());
+    let world = World::at(&desk);
+    let ada = world.cookie();
+    let id = changed_case(&world, &ada, Status::Refused(Vec::new()), |case, _| {
+        case.requests[0].state = RequestState::Delivered;
+        *desk.changed.lock().expect("unpoisoned") = Some(case.requests[0].clone());
+    })
+    .await;
+    let mut send = CaseTask::new(Duty::Send, Urgency::Routine, None);
+    send.request = Some(OfRequest {
+        jurisdiction: request().jurisdiction,
+        request: APPROVED,
+    });
+
+    // The desk lists the task again once the e-mail has failed or expired.
+    for (delivery, is_listed) in [
+        (Delivery::Waiting, false),
+        (Delivery::Waiting, true),
+        (Delivery::Failed, true),
+    ] {
+        let tasks = Vec::from_iter(is_listed.then(|| send.clone()));
+        serve_tasks(&world, id, Phase::ToSend, tasks);
+        let mail = CaseMail {
+            arrival: id,
+            address: Some("post@ag.example".to_owned()),
+            sent: vec![SentMail {
+                id,
+                kind: MailKind::AnswerForCertificate,
+                to: String::new(),
+                by: Some(name("ada")),
+                at: clock::now(),
+                delivery,
+                changed_at: clock::now(),
+            }],
+            ..CaseMail::default()
+        };
+        world
+            .office
+            .answer(&format!("/v1{}/mail", path(APPROVED)), &mail);
+
+        let page = world.get(&path(APPROVED), &ada).await.text;
+        for offer in [
+            &format!("/orders/{id}/mail\""),
+            &format!("/orders/{id}/sent\""),
+            "Send the answer",
+        ] {
+            assert_eq!(page.contains(offer), is_listed, "{offer}: {page}");
+        }
+        assert_eq!(page.contains("is being sent"), !is_listed, "{page}");
+
+        let list = list_with(&world, &ada, id, RequestState::Delivered).await;
+        assert_eq!(list.contains("Send the answer"), is_listed, "{list}");
     }
 }

@@ -227,3 +227,14 @@ async fn records_fall_to_the_colleagues_of_a_clerk_who_may_not_open_them() {
         }
     }
 }
+
+#[tokio::test]
+async fn an_order_whose_answer_is_being_sent_does_not_wait_for_the_vaults() {
+    let mut case = order(1, &[], 24);
+    case.phase = Some(Phase::ToSend);
+    let world = world_with(TodoList::new(vec![case]));
+    for path in ["/", "/overview", "/cases?state=open"] {
+        let page = world.get(path, &world.cookie()).await.text;
+        assert!(page.contains("Being sent"), "{path}: {page}");
+    }
+}

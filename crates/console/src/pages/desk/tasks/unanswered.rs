@@ -4,7 +4,7 @@
 use std::cmp::Reverse;
 
 use bailiwick_api::moment::Moment;
-use bailiwick_casework::tasks::{CaseTasks, Duty, Phase, TodoList, Urgency};
+use bailiwick_casework::tasks::{Actor, CaseTasks, Duty, Phase, TodoList, Urgency};
 use bailiwick_daemon::clock;
 use bailiwick_types::{Name, Timestamp};
 
@@ -14,6 +14,7 @@ use crate::pages::cases::{case_number, query};
 use crate::pages::jurisdiction_sentence;
 use crate::pages::standing::{Deadline, duty_name};
 use crate::visit::Visit;
+use crate::words::office::mail;
 use crate::words::{cases, overview, todo};
 
 /// An unanswered order, or an open e-mail that may be one.
@@ -31,6 +32,8 @@ pub(super) enum Step {
     Task(Duty),
     /// The case is an e-mail whose changes are unfinished.
     Change,
+    /// The answer is on its way.
+    Sending,
     Vaults,
 }
 
@@ -62,6 +65,9 @@ impl Step {
         if case.is_open_change == Some(true) && next.is_some_and(|task| is_own_mail(case, task)) {
             return Self::Change;
         }
+        if case.phase == Some(Phase::ToSend) && case.next_for(Actor::Clerk).is_none() {
+            return Self::Sending;
+        }
 
         match next.map(|task| task.duty) {
             // The two committees decide side by side, and their tasks have one name.
@@ -76,6 +82,7 @@ impl Step {
         let duty = match self {
             Self::Task(duty) => duty,
             Self::Change => return "finish-change".to_owned(),
+            Self::Sending => return "sending".to_owned(),
             Self::Vaults => return "vaults".to_owned(),
         };
         let word = serde_json::json!(duty);
@@ -87,6 +94,7 @@ impl Step {
             Self::Task(Duty::ReadMessage) => visit.say(todo::READ_MAIL),
             Self::Task(duty) => duty_name(visit.language, duty),
             Self::Change => visit.say(todo::FINISH_CHANGE),
+            Self::Sending => visit.say(mail::DELIVERY_WAITING),
             Self::Vaults => visit.say(overview::AT_THE_VAULTS),
         }
     }
