@@ -17,6 +17,7 @@ use crate::output::Output;
 
 /// Certificates and revocation lists that expire within this many days are reported as a problem.
 const EXPIRY_WARNING_DAYS: u64 = 7;
+const LOST_QUORUM: &str = "docs/operators/lost-quorum.md";
 
 /// The part of `bailiwick status` that covers the services' reports.
 #[derive(Debug, Default, Serialize)]
@@ -121,6 +122,13 @@ impl Overview {
         };
         self.problems
             .splice(place..place, health.problems.iter().cloned());
+        if !health.has_quorums() && !self.problems.iter().any(|line| line.contains(LOST_QUORUM)) {
+            self.problems.push(format!(
+                "if a committee's quorum cannot return, because its keys are gone, see \
+                 {LOST_QUORUM}"
+            ));
+        }
+
         self.warnings.extend(health.warnings.iter().cloned());
         self.same_policy &= !health.members.iter().any(|member| member.lacks_policy);
         self.note_empty_registers(health.jurisdiction, connected);
@@ -449,6 +457,8 @@ mod tests {
         });
         assert_eq!(committee.jurisdictions[0].health.legal_review.ready, 1);
         assert_eq!(verdict(&committee), (false, false));
+        assert!(committee.problems[0].ends_with("has no quorum"));
+        assert!(committee.problems.concat().contains(LOST_QUORUM));
     }
 
     #[test]
