@@ -657,7 +657,12 @@ async fn a_task_is_the_next_step_on_its_requests_page() {
     ];
 
     for (role, is_clerk) in [(AccessRole::Clerk, true), (AccessRole::Panel, false)] {
-        world.give_roles(&[role]);
+        let mut roles = vec![role];
+        if is_clerk {
+            roles.push(AccessRole::AnswerClerk);
+        }
+        world.give_roles(&roles);
+
         let list = world.get("/", &mila).await.text;
         for (id, duty) in duties {
             let request = format!("/requests/DE/{}", id.repeat(32));
