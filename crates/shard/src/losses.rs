@@ -51,6 +51,7 @@ pub fn declared(store: &dyn ReadStore) -> Result<DeclaredLoss, StoreError> {
 /// Logs an operator's declaration. A new or longer loss takes effect at once, because a letter
 /// without its reservation would mislead a court. For the same reason, it takes two operators in a
 /// row to shorten or withdraw a loss. Repeating the time that is in effect cancels the first step.
+/// So does a restore or a recovery, because it may have lost such a cancellation.
 pub(crate) fn declare(
     machine: &mut Machine<'_>,
     since: Option<Timestamp>,
@@ -67,9 +68,12 @@ pub(crate) fn declare(
     }
 
     let is_longer = since.is_some_and(|new| state.since().is_none_or(|old| new < old));
-    let is_seconded = last.is_some_and(|first| {
-        first.since == since && first.by != machine.by && now < first.at.plus(CONFIRM_WITHIN)
-    });
+    let is_seconded = match last {
+        Some(first) if first.since == since && first.by != machine.by => {
+            now < first.at.plus(CONFIRM_WITHIN) && !has_loss_after(machine.reader(), first.at)?
+        }
+        _ => false,
+    };
     if is_longer || is_seconded {
         // A correction keeps the end, so that it casts no doubt on this cluster's own records.
         let until = state.in_effect.and_then(|loss| loss.until).unwrap_or(now);
@@ -85,6 +89,12 @@ pub(crate) fn declare(
 
     write(machine.store, LOSSES, DECLARED, &state)?;
     Ok(Outcome::Accepted)
+}
+
+/// Returns whether the group itself may have lost writes that came after `time`.
+fn has_loss_after(store: &dyn ReadStore, time: Timestamp) -> Result<bool, StoreError> {
+    let is_open = read::<Timestamp>(store, LOSSES, OPEN)?.is_some();
+    Ok(is_open || closed(store)?.iter().any(|loss| loss.until > Some(time)))
 }
 
 fn closed(store: &dyn ReadStore) -> Result<Vec<Loss>, StoreError> {

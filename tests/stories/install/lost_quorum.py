@@ -125,6 +125,18 @@ def check_corrections(hosts: dict[str, Host]) -> None:
     wait_for(lambda: entry in said(hosts["olga"], "bailiwick log tail FR"), "the log lacks the correction")
 
 
+def check_withdrawal(hosts: dict[str, Host]) -> None:
+    """Withdraws the declaration. Letters keep their sentence until both operators have done so."""
+    command = "bailiwick operator lost --withdraw"
+    for operator, state, reference in [("olga", "waiting", "2027/4"), ("omar", "withdrawn", "2027/5")]:
+        require(f"state {state}" in said(hosts[operator], command), f"the withdrawal by {operator} is not {state}")
+        letter = letter_without_records(hosts["mila"], "nobody", reference)
+        require("Dear" in letter, f"this is no letter: {letter}")
+        require(bool(re.search(SENTENCE, letter)) == (state == "waiting"), f"the withdrawal is {state}, but: {letter}")
+
+    require("may have lost" not in said(hosts["olga"], "bailiwick status"), "status still shows the loss")
+
+
 def main(hosts: dict[str, Host]) -> None:
     set_up, whole_path = section("install.md", "Set up"), section("install.md", "Check the whole path")
     follow.create_hosts(hosts)
@@ -148,11 +160,13 @@ def main(hosts: dict[str, Host]) -> None:
     letters = [letter_without_records(hosts["mila"], *order) for order in [(ALICE[0], "2027/2"), ("nobody", "2027/3")]]
     sentences = [re.findall(SENTENCE, letter) for letter in letters]
     require(sentences[0] and sentences[0] == sentences[1], f"the letters say {sentences}")
+    require("between 2026-12-02 08:00" in sentences[0][0], f"the letters lack the corrected time: {sentences}")
 
     # The backend sends the number again, and the open order is answered under its old reference.
     follow_steps(reader, whole_path[2:])
     run(reader, "olga", "bailiwick status --check")
     print("== the new cluster has answered the open order")
+    check_withdrawal(hosts)
 
 
 if __name__ == "__main__":

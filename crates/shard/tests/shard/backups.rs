@@ -13,7 +13,7 @@ use bailiwick_types::{ClusterId, Digest, GroupId, NodeId};
 use bailiwick_vault::backup::{SnapshotHeader, VerifyError, verify};
 use tempfile::NamedTempFile;
 
-use crate::replay::dump;
+use crate::replay::{dump, restore};
 use crate::world::*;
 use crate::{continuation, late_records};
 
@@ -72,9 +72,15 @@ fn save(store: &dyn ReadStore, header: &SnapshotHeader) -> Result<SnapshotReader
 #[track_caller]
 pub fn check_backup(store: &MemoryStore) {
     // A vault writes no snapshot of a shard that has not begun.
-    let Some(header) = header(store) else {
-        return;
-    };
+    if header(store).is_some() {
+        assert!(dump(&restored(store)) == dump(store), "the rows differ");
+    }
+}
+
+/// Backs a shard up, and returns the rows that a vault restores from that file.
+#[track_caller]
+pub fn restored(store: &MemoryStore) -> MemoryStore {
+    let header = header(store).unwrap();
     let snapshot = match save(store, &header) {
         Ok(snapshot) => snapshot,
         Err(error) => panic!("the snapshot is refused: {error}"),
@@ -83,7 +89,7 @@ pub fn check_backup(store: &MemoryStore) {
     let disk = SimulatedDisk::new(0).shared();
     let restored = RecordStore::open(&disk, "records", &RecordStoreOptions::default()).unwrap();
     snapshot.load_into(&restored).unwrap();
-    assert!(dump(&restored.read()) == dump(store), "the rows differ");
+    restore(&dump(&restored.read()))
 }
 
 #[test]

@@ -7,7 +7,7 @@ use bailiwick_shard::{CONFIRM_WITHIN, CommandBody, Outcome, Rejection, query, re
 use bailiwick_types::{Role, Timestamp};
 
 use crate::world::*;
-use crate::{continuation, signed};
+use crate::{backups, continuation, signed};
 
 fn losses(world: &World) -> Vec<Loss> {
     query::losses(&world.store).unwrap()
@@ -150,6 +150,57 @@ fn repeating_the_time_in_effect_cancels_a_waiting_shortening_or_withdrawal() {
         declare(&mut world, "omar", waiting);
         assert_eq!(losses(&world), declared);
 
+        declare(&mut world, "olga", waiting);
+        assert_eq!(query::declared_loss(&world.store).unwrap().since(), waiting);
+    }
+}
+
+/// Puts the shard through a backup and a restore, and returns the loss that this adds.
+fn restore(world: &mut World) -> Loss {
+    let from = world.now;
+    world.store = backups::restored(&world.store);
+    record_loss(&mut world.store, from).unwrap();
+    Loss::new(from, Some(resume(world)))
+}
+
+#[test]
+fn a_corrected_or_withdrawn_loss_stays_so_after_a_restore() {
+    let [typed, late] = [1, 2].map(|day| Some(Timestamp::from_seconds(day * 86_400)));
+    for agreed in [late, None] {
+        let mut world = signed::rooted();
+        world.adopt();
+        declare(&mut world, "olga", typed);
+        let until = Some(world.now);
+        declare(&mut world, "olga", agreed);
+        declare(&mut world, "omar", agreed);
+        let declared = query::declared_loss(&world.store).unwrap();
+
+        let own = restore(&mut world);
+        let mut expected = Vec::from_iter(agreed.map(|since| Loss::new(since, until)));
+        expected.push(own);
+        assert_eq!(losses(&world), expected);
+        assert_eq!(query::declared_loss(&world.store).unwrap(), declared);
+    }
+}
+
+/// The first operator may have cancelled her step after the backup was taken.
+#[test]
+fn a_restore_cancels_a_waiting_shortening_or_withdrawal() {
+    let [typed, late] = [1, 2].map(|day| Some(Timestamp::from_seconds(day * 86_400)));
+    for (waiting, has_resumed) in [(late, true), (late, false), (None, true), (None, false)] {
+        let mut world = signed::rooted();
+        world.adopt();
+        declare(&mut world, "olga", typed);
+        declare(&mut world, "olga", waiting);
+
+        world.store = backups::restored(&world.store);
+        record_loss(&mut world.store, world.now).unwrap();
+        if has_resumed {
+            resume(&mut world);
+        }
+
+        declare(&mut world, "omar", waiting);
+        assert_eq!(query::declared_loss(&world.store).unwrap().since(), typed);
         declare(&mut world, "olga", waiting);
         assert_eq!(query::declared_loss(&world.store).unwrap().since(), waiting);
     }
