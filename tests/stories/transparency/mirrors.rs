@@ -798,6 +798,15 @@ fn the_monitor_tells_states_apart_by_code_and_metric() -> anyhow::Result<()> {
 
     publish(&folder.path().join("log"), &honest, now - 90_000)?;
     look(12, "stale")?;
+    for (seconds, code) in [("100000", 0), ("80000", 12)] {
+        let ended = Command::new(env!("CARGO_BIN_EXE_bailiwick-process"))
+            .current_dir(folder.path())
+            .args(["log", "monitor", "log", "copy", "--policy", "policy"])
+            .args(["--stale-after", seconds])
+            .output()?;
+        ensure!(ended.status.code() == Some(code), "{seconds}: {ended:?}");
+    }
+
     let mut tree = TreeEdge::default();
     for leaf in &honest {
         tree.push(leaf_hash(leaf));

@@ -274,6 +274,7 @@ async fn the_public_sees_the_log_and_a_release_waits_for_its_witness() -> anyhow
 
     recipient.acknowledge(&opened).await?;
     the_books_balance(&cluster).await?;
+    useless_ledgers_are_left_out(&cluster)?;
 
     let auditor = cluster.stage.cluster(AUDITOR).map_err(failed)?;
     let believed = cluster
@@ -357,6 +358,35 @@ async fn the_report_is_of_the_published_log(
         Output::new(OutputForm::Json),
     )
     .map_err(failed)
+}
+
+/// Follows the audit's advice about a ledger that does not exist, and about one of another log.
+/// Nothing has been released in DE.
+fn useless_ledgers_are_left_out(cluster: &Running) -> anyhow::Result<()> {
+    let audit = |more: &[&str]| {
+        Command::new(BINARY)
+            .current_dir(cluster.root())
+            .args(["log", "audit", "DE", "--output", "json", "--profile"])
+            .arg(cluster.stage.layout.profile(AUDITOR))
+            .args(more)
+            .output()
+    };
+
+    for (ledger, advice) in [
+        ("workflow-1/data/DE/issued", "so leave it out"),
+        ("workflow-1/data/FR/issued", "leave this ledger out"),
+    ] {
+        let refused = audit(&["--issued", ledger])?;
+        let said = String::from_utf8(refused.stderr)?;
+        ensure!(!refused.status.success() && said.contains(advice), "{said}");
+    }
+
+    let audited = audit(&[])?;
+    ensure!(audited.status.success(), "{audited:?}");
+    let books: serde_json::Value = serde_json::from_slice(&audited.stdout)?;
+    ensure!(books["delivered"] == 0, "{books}");
+    ensure!(books["differences"] == serde_json::json!([]), "{books}");
+    Ok(())
 }
 
 /// Checks that the approvers' ledgers, their logged releases and the delivered records all match. A

@@ -1,6 +1,7 @@
 //! Runs `bailiwick org` and `bailiwick node` on folders, and loads the files that they write.
 #![allow(clippy::unwrap_used, reason = "a test that cannot set up has failed")]
 
+mod options;
 mod publishing;
 mod recipients;
 mod settings;

@@ -179,6 +179,55 @@ fn end_wait(folder: &Path) {
 }
 
 #[test]
+fn a_provider_that_has_lost_its_folder_and_its_edges_makes_a_new_record_key() {
+    let folder = tempfile::tempdir().unwrap();
+    let root = folder.path();
+    set_up(root);
+
+    let run = |line: &str| command(root, line).unwrap();
+    let edge = card(root, "edge", "e1", " --address localhost");
+    run(&format!("org admit {edge} --yes --dir @p"));
+    run("org trust @p/p.roster --yes --dir @c");
+    for name in ["p1", "p2"] {
+        run(&format!("node join @p/p.bundle --yes --dir @{name}"));
+    }
+
+    let before = signed_bundle(root, "p").own;
+    for lost in ["p", "e1"] {
+        std::fs::remove_dir_all(root.join(lost)).unwrap();
+    }
+
+    run("org succeed @p1/organisation.bundle --dir @p");
+    run("org consent @p/p.succession --yes --dir @c");
+    for name in ["p1", "p2"] {
+        let consent =
+            format!("node consent @p/p.succession --yes --dir @{name} --out @{name}.consent");
+        run(&consent);
+        end_wait(&root.join(name));
+        run(&consent);
+    }
+
+    let take_over = "org succeed @p1.consent @p2.consent @c/c.consent --dir @p";
+    let refusal = command(root, take_over).unwrap_err();
+    assert!(refusal.why.contains("--new-record-key"), "{refusal}");
+    run(&format!("{take_over} --new-record-key"));
+
+    // A new edge gets the new key, and the old records keep their pseudonyms.
+    let edge = card(root, "edge", "e2", " --address localhost");
+    run(&format!(
+        "org admit {edge} --replaces e1 --departure lost --yes --dir @p"
+    ));
+    run("org trust @p/p.roster --yes --dir @c");
+    run("org trust @c/c.roster --yes --dir @p");
+    run("node join @p/p.bundle --yes --dir @e2");
+    assert!(root.join("e2/bundle/keys/record.key").exists());
+
+    let after = signed_bundle(root, "p").own;
+    assert_ne!(after.record_key.unwrap(), before.record_key.unwrap());
+    assert_eq!(after.pseudonym_keys, before.pseudonym_keys);
+}
+
+#[test]
 fn each_machine_follows_a_recovery_after_its_own_wait_whatever_a_thief_has_signed() {
     let folder = tempfile::tempdir().unwrap();
     let root = folder.path();
