@@ -14,6 +14,11 @@ use super::faces::{Font, Weight, split_by_font};
 /// The first combining mark. The characters before it are Latin, and need no shaping.
 const FIRST_SHAPED: char = '\u{300}';
 
+/// The signs that must not end a line, because they belong to the text after them.
+const LEADING_SIGNS: [char; 3] = ['§', '«', '‹'];
+/// The signs that must not begin a line, although French puts a space before them.
+const TRAILING_SIGNS: [char; 6] = [':', ';', '?', '!', '»', '›'];
+
 /// The glyph and width of each character before [`FIRST_SHAPED`]. They are cached because the long
 /// tables of records in an answer consist mostly of these characters.
 static LATIN: LazyLock<[Vec<(u16, f32)>; 2]> = LazyLock::new(|| {
@@ -122,9 +127,10 @@ pub(super) fn break_lines(text: &str, weight: Weight, room: f32) -> Vec<Line> {
     lines
 }
 
-/// Splits a text after each space, except after a section sign, and before the signs that French
-/// sets off with a space. A count such as `: 2.` stays with its label, because it would look like
-/// the number of a list's item at the start of a line.
+/// Splits a text at the spaces where a line may end. Each word keeps the space after it.
+///
+/// A line may not end after one of the [`LEADING_SIGNS`], or before one of the [`TRAILING_SIGNS`].
+/// Nor may it end inside `Records: 2.`, because the next line would look like an item of a list.
 fn split_words(text: &str) -> Vec<&str> {
     let mut words = Vec::new();
     let mut start = 0;
@@ -134,7 +140,7 @@ fn split_words(text: &str) -> Vec<&str> {
         let after_digits = after.trim_start_matches(|character: char| character.is_ascii_digit());
         let is_count =
             before.ends_with(':') && (after_digits == "." || after_digits.starts_with(". "));
-        if !after.starts_with([':', ';', '?', '!', '»']) && !before.ends_with('§') && !is_count {
+        if !after.starts_with(TRAILING_SIGNS) && !before.ends_with(LEADING_SIGNS) && !is_count {
             words.push(&text[start..=at]);
             start = at + 1;
         }
@@ -143,12 +149,17 @@ fn split_words(text: &str) -> Vec<&str> {
     words
 }
 
-/// Splits a word into letters, each with the marks that belong to it.
+/// Splits a word into letters, each with the marks that belong to it. A leading sign stays
+/// with the letter after it.
 fn split_letters(word: &str) -> Vec<&str> {
     let mut letters = Vec::new();
     let mut start = 0;
     for (at, character) in word.char_indices().skip(1) {
-        if bidi_class(character) != BidiClass::NSM {
+        let follows_sign = word[start..at]
+            .trim_end_matches(' ')
+            .strip_prefix(LEADING_SIGNS)
+            == Some("");
+        if bidi_class(character) != BidiClass::NSM && !follows_sign {
             letters.push(&word[start..at]);
             start = at;
         }
@@ -286,5 +297,20 @@ mod tests {
         let broken = lines(&word, 20.0);
         assert!(broken.iter().all(|line| line.width() <= 20.0));
         assert_eq!(broken.iter().map(visible_text).collect::<String>(), word);
+    }
+
+    #[test]
+    fn no_line_ends_in_an_opening_quote() {
+        let text = "Le champ « compte » cite ‹ anticonstitutionnellement › et le § 12 du code.";
+        for tenths in 30..400_u16 {
+            for line in lines(text, f32::from(tenths) / 10.0) {
+                let line = visible_text(&line);
+                assert!(!line.ends_with(['«', '‹', '§']), "{tenths}: {line}");
+            }
+        }
+        assert_eq!(
+            split_words("le « compte » ici"),
+            ["le ", "« compte » ", "ici"]
+        );
     }
 }
