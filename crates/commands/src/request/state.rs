@@ -154,7 +154,7 @@ fn statement_from_options(options: &StateOptions) -> Result<Stated, Failure> {
                 .ok_or_else(|| missing_option("--contact"))?;
 
             Stated::CalledBack {
-                contact: typed_contact_digest(contact),
+                contact: parse_contact(contact)?,
                 confirmed: !options.denied,
             }
         }
@@ -165,7 +165,7 @@ fn statement_from_options(options: &StateOptions) -> Result<Stated, Failure> {
             if let Some((validator, contact)) =
                 options.validator.clone().zip(options.contact.as_deref())
             {
-                let contact = typed_contact_digest(contact);
+                let contact = parse_contact(contact)?;
                 let validation = paper_validation(validator, Digest([0; 32]), contact);
                 return Ok(Stated::Validated(Box::new(validation)));
             }
@@ -182,6 +182,18 @@ fn statement_from_options(options: &StateOptions) -> Result<Stated, Failure> {
         StatedWord::Withdrawn => Stated::Withdrawn,
         StatedWord::Transcribed => Stated::Transcribed,
     })
+}
+
+/// Returns the digest of the contact that was called, which must not be blank.
+fn parse_contact(typed: &str) -> Result<Digest, Failure> {
+    if typed.trim().is_empty() {
+        return Err(Failure::usage(
+            "nothing was signed",
+            "--contact is blank",
+            "give the contact that you called, as in the register",
+        ));
+    }
+    Ok(typed_contact_digest(typed))
 }
 
 fn missing_option(option: &str) -> Failure {
@@ -243,5 +255,25 @@ mod tests {
             .iter()
             .filter_map(|word| Some(word.to_possible_value()?.get_name().to_owned()));
         assert!(words.eq(Stated::KNOWN_WORDS.iter().copied()));
+    }
+
+    #[test]
+    fn a_blank_contact_is_rejected() {
+        #[derive(clap::Parser)]
+        struct CommandLine {
+            #[command(flatten)]
+            options: StateOptions,
+        }
+
+        for statement in ["called-back", "validated --validator landgericht-berlin"] {
+            for (contact, is_valid) in [("+49 30 1234567", true), ("", false), (" ", false)] {
+                let words = ["state", "--contact", contact, "01010101"]
+                    .into_iter()
+                    .chain(statement.split(' '));
+                let line = <CommandLine as clap::Parser>::try_parse_from(words).expect("options");
+                let stated = statement_from_options(&line.options);
+                assert_eq!(stated.is_ok(), is_valid, "{statement}: {contact:?}");
+            }
+        }
     }
 }

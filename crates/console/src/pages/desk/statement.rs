@@ -199,17 +199,16 @@ fn parse_statement(
     sent: &UploadedForm,
     detail: &RequestDetail,
 ) -> Result<Stated, PageError> {
-    let called = |confirmed| match contact {
+    let contact_digest = || match contact {
         "" => Err(PageError::Malformed),
-        _ => Ok(Stated::CalledBack {
-            contact: typed_contact_digest(contact),
-            confirmed,
-        }),
+        _ => Ok(typed_contact_digest(contact)),
     };
 
     Ok(match fact {
-        Fact::Confirmed => called(true)?,
-        Fact::Denied => called(false)?,
+        Fact::Confirmed | Fact::Denied => Stated::CalledBack {
+            contact: contact_digest()?,
+            confirmed: fact == Fact::Confirmed,
+        },
         Fact::Notified => Stated::Notified,
         Fact::Cleared => Stated::EnforcingCleared,
         Fact::Objected => Stated::EnforcingObjected,
@@ -224,7 +223,7 @@ fn parse_statement(
                 .and_then(|typed| typed.trim().parse().ok())
                 .zip(detail.case.as_ref())
                 .ok_or(PageError::NoValidator)?;
-            let contact = typed_contact_digest(contact);
+            let contact = contact_digest()?;
             Stated::Validated(Box::new(paper_validation(validator, case.order, contact)))
         }
         Fact::Annulled => Stated::Annulled,
@@ -445,11 +444,17 @@ mod tests {
         let form = format!("{REQUEST}/state");
         for (button, status) in [
             ("confirmed", 400),
+            ("denied", 400),
+            ("validated-on-paper", 400),
             ("approve", 400),
             ("", 400),
             ("validated", 422),
         ] {
-            let fields = [("contact", " "), ("what", button)];
+            let fields = [
+                ("contact", " "),
+                ("validator", "landgericht-berlin"),
+                ("what", button),
+            ];
             let page = world.upload(&form, &fields, &[b"a scan"], &ada).await;
             assert_eq!(page.status, status, "{button}: {}", page.text);
         }
