@@ -172,7 +172,7 @@ pub fn keep_policies(data: &Path, pinned: &[(PathBuf, Digest)]) -> anyhow::Resul
         std::fs::read_dir(&folder).with_context(|| format!("cannot read {}", folder.display()))?;
     for entry in left {
         let path = entry?.path();
-        if !copies.contains(&path) && !path.ends_with("trust.toml") {
+        if !copies.contains(&path) && !path.ends_with("trust.toml") && !path.is_dir() {
             std::fs::remove_file(&path)
                 .with_context(|| format!("cannot remove {}", path.display()))?;
         }
@@ -246,7 +246,8 @@ mod tests {
         let before = Policy::parse(first)?.digest();
         let after = Policy::parse(&second)?.digest();
         std::fs::write(&path, first)?;
-        std::fs::create_dir_all(super::copy_folder(&data))?;
+        // A stray folder among the copies is no obstacle.
+        std::fs::create_dir_all(super::copy_folder(&data).join("stray"))?;
         keep_policies(&data, &[(path.clone(), before)])?;
 
         std::fs::write(&path, &second)?;

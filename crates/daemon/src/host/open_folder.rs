@@ -52,6 +52,11 @@ impl OpenFolder {
         if self.has_content(name, content).unwrap_or(false) {
             return Ok(());
         }
+        self.write_and_rename(name, content)
+            .map_err(|error| name_entry(name, &error))
+    }
+
+    fn write_and_rename(&self, name: &str, content: &[u8]) -> io::Result<()> {
         let next = format!("{name}.next");
         optional(unlinkat(&self.0, next.as_str(), AtFlags::empty()).map_err(io::Error::from))?;
         // An existing file could be a hard link to another one, so the file must be new.
@@ -63,13 +68,27 @@ impl OpenFolder {
         self.0.sync_all()
     }
 
-    /// Deletes all files except those in `names`.
+    /// Deletes all files except those in `names`. Subfolders stay, because no bundle has put them
+    /// there.
     pub(crate) fn delete_all_except(&self, names: &[&str]) -> io::Result<()> {
         for entry in Dir::read_from(&self.0)?.collect::<Result<Vec<_>, _>>()? {
             let entry_name = entry.file_name();
-            let is_found = |name: &&str| name.as_bytes() == entry_name.to_bytes();
-            if ![".", ".."].iter().chain(names).any(is_found) {
-                unlinkat(&self.0, entry_name, AtFlags::empty())?;
+            if names
+                .iter()
+                .any(|name| name.as_bytes() == entry_name.to_bytes())
+            {
+                continue;
+            }
+
+            match unlinkat(&self.0, entry_name, AtFlags::empty()) {
+                // The folders include `.` and `..`.
+                Ok(()) | Err(Errno::ISDIR) => {}
+                Err(error) => {
+                    return Err(name_entry(
+                        &entry_name.to_string_lossy(),
+                        &io::Error::from(error),
+                    ));
+                }
             }
         }
         Ok(())
@@ -98,6 +117,11 @@ impl OpenFolder {
         }
         fchown(entry, Some(folder.uid()), Some(folder.gid()))
     }
+}
+
+/// Adds an entry's name to an error, because the system's errors have none.
+fn name_entry(name: &str, error: &io::Error) -> io::Error {
+    io::Error::new(error.kind(), format!("`{}`: {error}", name.escape_debug()))
 }
 
 #[cfg(test)]
@@ -143,6 +167,25 @@ mod tests {
             assert_eq!(fs::read_to_string(path("state/file"))?, content);
         }
         assert_eq!(fs::read(path("other"))?, b"kept");
+        Ok(())
+    }
+
+    #[test]
+    fn a_stray_folder_is_left_alone_or_named() -> io::Result<()> {
+        let root = tempfile::tempdir()?;
+        let path = |name: &str| root.path().join(name);
+        let keys = OpenFolder::create(&path("keys"))?;
+        fs::create_dir(path("keys/stray"))?;
+        for file in ["keys/stray/note", "keys/old", "keys/new"] {
+            fs::write(path(file), "text")?;
+        }
+
+        keys.delete_all_except(&["new"])?;
+        assert!(path("keys/stray/note").exists() && path("keys/new").exists());
+        assert!(!path("keys/old").exists());
+
+        let error = keys.replace_file("stray", b"key").expect_err("a folder");
+        assert!(error.to_string().starts_with("`stray`: "), "{error}");
         Ok(())
     }
 }
