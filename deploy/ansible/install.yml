@@ -155,16 +155,22 @@
         mode: "0644"
       delegate_to: localhost
 
+    # The playbook cannot see whether a roster was sent, so it says since when that is due.
+    - name: Look up when the roster has changed
+      ansible.builtin.command:
+        cmd: date --utc --reference {{ roster_change }} '+%F %R UTC'
+        chdir: "{{ organisation_folder }}"
+      become: true
+      register: changed_at
+      changed_when: false
+      failed_when: false
+
     - name: Next step
-      vars:
-        # The provider's first acceptance puts the pseudonym keys into its roster.
-        must_send: >-
-          {{ (admission is changed and pending.stdout is search('(?m)^incoming/(?!register$|.*[.]roster$)'))
-             or removal | default({}) is changed or (is_provider and answer is not skipped) }}
       ansible.builtin.debug:
         msg: >-
-          {{ 'Send ' ~ exchange ~ '/out/' ~ bailiwick_organisation ~ '.roster to the other organisation.' if must_send else '' }}
-          {{ 'Send drill.public from that folder too.' if is_provider and drill_keys and not has_bundle else '' }}
+          {{ 'Send ' ~ exchange ~ '/out/' ~ bailiwick_organisation ~ '.roster to the other organisation,'
+             ~ ' unless you have done so since ' ~ changed_at.stdout ~ '.' if changed_at.rc == 0 else '' -}}
+          {{ ' Send drill.public from that folder too.' if is_provider and drill_keys and not has_bundle else '' }}
           {{ 'Give ' ~ exchange ~ '/out/' ~ bailiwick_organisation ~ '.bundle, and the code ' ~ organisation_code ~ ', to everybody who sent you a card.'
              ~ ' They also need the digest ' ~ organisation_digest ~ '.'
              if has_bundle else 'Put their next roster into ' ~ exchange ~ '/in, and run this playbook again.' }}

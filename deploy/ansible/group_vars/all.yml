@@ -5,6 +5,8 @@ exchange: "{{ inventory_dir }}/{{ bailiwick_organisation }}-exchange"
 administrator: "{{ groups.administrator | first }}"
 is_provider: "{{ groups.vault | default([]) | length > 0 }}"
 organisation_folder: /var/lib/bailiwick-org
+# This file in that folder has the time of the roster's last change that the other organisation may lack.
+roster_change: applied/roster-change
 # For each region with backups, the name of its key's files without their ending.
 backup_keys: >-
   {{ dict(bailiwick_settings | default('') | regex_findall('(?ms)^.backup[.]([^]]+)].*?^key *= *"([^"]+)[.]writer"')) }}

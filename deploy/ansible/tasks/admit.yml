@@ -43,6 +43,13 @@
         chdir: "{{ organisation_folder }}"
       changed_when: true
 
+    - name: Note that the other organisation needs the new roster
+      ansible.builtin.command:
+        cmd: touch {{ roster_change }}
+        chdir: "{{ organisation_folder }}"
+      changed_when: true
+      when: cards + policies + lists != ['incoming/register']
+
     - name: Remember the admitted files
       ansible.builtin.command:
         argv: "{{ ['cp', 'settings.toml'] + cards + policies + lists + ['applied'] }}"

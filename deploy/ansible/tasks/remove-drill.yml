@@ -1,10 +1,9 @@
 - name: Remove the drill's members from the roster
   ansible.builtin.shell:
-    cmd: bailiwick org remove {{ item }} --yes && rm applied/{{ item }}.card
+    cmd: bailiwick org remove {{ item }} --yes && touch {{ roster_change }} && rm applied/{{ item }}.card
     chdir: "{{ organisation_folder }}"
     removes: applied/{{ item }}.card
   loop: "{{ drill_members | map(attribute='name') | list }}"
-  register: removal
 
 - name: Delete their cards
   ansible.builtin.file:

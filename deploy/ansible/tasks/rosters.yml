@@ -32,6 +32,15 @@
         chdir: "{{ organisation_folder }}"
       changed_when: true
 
+    # The same digest shows that the other organisation has this roster. But the provider's acceptance can put the
+    # pseudonym keys into its roster, which the digest does not cover.
+    - name: Note whether the other organisation needs the new roster
+      ansible.builtin.command:
+        cmd: "{{ 'touch' if is_provider else 'rm -f' }} {{ roster_change }}"
+        chdir: "{{ organisation_folder }}"
+      changed_when: true
+      when: answer is not skipped
+
 - name: Read the organisation's code
   ansible.builtin.shell:
     cmd: bailiwick org show --output json && sha256sum <settings.toml >&2 && ls {{ bailiwick_organisation | quote }}.bundle >&2

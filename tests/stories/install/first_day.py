@@ -105,6 +105,7 @@ class FirstDay:
             for name in CARD_OWNERS[administrator.name]:
                 shutil.copy(self.hosts[name].path(f"/home/{name}/{name}.card"), administrator.exchange / "cards")
             require("Send " in administrator.run("install.yml"), f"{administrator.name} is not told to send its roster")
+        require("Send " in self.counsel.run("install.yml", is_counted=False), "a second run forgets the roster")
         self.type("console.pem")
 
     def swap_rosters(self) -> None:

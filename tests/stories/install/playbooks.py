@@ -53,7 +53,9 @@ def servers(*kinds: str) -> list[str]:
 
 def repeat(day: FirstDay) -> None:
     for administrator in day.both:
-        check_unchanged(administrator.run("install.yml"))
+        output = administrator.run("install.yml")
+        check_unchanged(output)
+        require(administrator is day.provider or "Send " not in output, "counsel is told to send an accepted roster")
 
 
 def change_setting(day: FirstDay) -> None:
