@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use bailiwick_api::desk::OrderPackage;
-use bailiwick_daemon::failure::{Failure, ForFile};
+use bailiwick_daemon::failure::{Failure, FailureKind, ForFile};
 use bailiwick_envelope::{Canonical, sha256};
 use bailiwick_intake::ReadError;
 use bailiwick_policy::{Order, OrderRefusal};
@@ -59,6 +59,12 @@ pub fn signed_part<T: Canonical>(
 /// Converts an order's refusal into a `Failure` that tells the clerk how to write the refusal
 /// letter.
 pub fn order_failure(file: &Path, refusal: &OrderRefusal) -> Failure {
+    if refusal.field == "json"
+        && let Some(failure) = other_format(file)
+    {
+        return failure;
+    }
+
     let code = refusal.code.as_str();
     let file = file.display();
     let typo = match refusal.field {
@@ -73,6 +79,34 @@ pub fn order_failure(file: &Path, refusal: &OrderRefusal) -> Failure {
              {code}` writes the answer to the authority"
         ),
     )
+}
+
+/// Returns the refusal of a file that is not in Bailiwick's own format at all. That is no reason to
+/// refuse the order in it.
+fn other_format(file: &Path) -> Option<Failure> {
+    let name = file.display();
+    let failure = match bailiwick_intake::read(&std::fs::read(file).ok()?) {
+        Err(ReadError::Own) => return None,
+        Ok(_) => Failure::refused(
+            format!("cannot use {name} as it is"),
+            "it is an authority's message or a typed form",
+            format!("convert it first: `bailiwick order convert '{name}' --out order.json`"),
+        ),
+        Err(error @ (ReadError::Unreadable(_) | ReadError::OtherKind { .. })) => {
+            let mut failure = not_read(file, &error);
+            failure.remedy = format!(
+                "if you typed this file, correct it; if not, {}",
+                failure.remedy
+            );
+            failure
+        }
+        Err(error) => not_read(file, &error),
+    };
+
+    Some(Failure {
+        kind: FailureKind::Refused,
+        ..failure
+    })
 }
 
 /// Reads an order in Bailiwick's own format.
@@ -140,4 +174,35 @@ pub fn not_read(file: &Path, error: &ReadError) -> Failure {
 pub fn attachment(path: &Path) -> Result<Digest, Failure> {
     let file = std::fs::read(path).for_file(path)?;
     Ok(sha256(&file))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// A court must not be told of a manifest error because a clerk gave the wrong file.
+    #[test]
+    fn only_an_order_in_our_own_format_is_refused_for_its_json() -> std::io::Result<()> {
+        let form = r#"form = "epoc"
+authority = { state = "BE", issuing = "Tribunal de Liège", issuing_file = "2026/4711" }
+identifiers = { users = ["zoe"], from = 2026-12-01, to = 2026-12-02 }
+data = { subscriber = true }
+"#;
+        let misspelt = include_str!("../../../config/order.json").replace("case_type", "casetype");
+        let file = tempfile::NamedTempFile::new()?;
+
+        for (text, advice) in [
+            (form, "`bailiwick order convert"),
+            ("%PDF-1.7", "`bailiwick order template epoc`"),
+            ("{\"forum", "correct it; if not, ask whoever sent it"),
+            (&misspelt, "--code manifest_errors`"),
+        ] {
+            std::fs::write(file.path(), text)?;
+            let failure = read_order(file.path()).expect_err(text);
+            assert_eq!(failure.kind, FailureKind::Refused, "{failure}");
+            assert!(failure.remedy.contains(advice), "{failure}");
+            assert_eq!(failure.remedy.contains("refuse"), text == misspelt);
+        }
+        Ok(())
+    }
 }

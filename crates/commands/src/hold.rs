@@ -155,10 +155,12 @@ pub fn run(verb: &HoldVerb, global: &GlobalOptions) -> Result<(), Failure> {
             confirm_step(caller, hold.confirm, jurisdiction, step, &why).await
         }
         HoldVerb::Cancel(hold) => {
-            let (jurisdiction, id) = find(caller, hold).await?;
-            let step = HoldStep::Cancel { hold: id };
+            let view = read(caller, hold).await?;
+            check_not_started(&view)?;
+
+            let step = HoldStep::Cancel { hold: view.id };
             let why = "it never preserves anything";
-            confirm_step(caller, hold.confirm, jurisdiction, step, why).await
+            confirm_step(caller, hold.confirm, view.order.jurisdiction, step, why).await
         }
         HoldVerb::List { jurisdiction } => {
             let jurisdiction = caller.profile.jurisdiction_or(*jurisdiction)?;
@@ -362,6 +364,24 @@ async fn confirm_step(
     Ok(())
 }
 
+/// Checks that it is not too late to cancel or refuse a hold.
+fn check_not_started(view: &HoldView) -> Result<(), Failure> {
+    if !view.phase.holds() {
+        return Ok(());
+    }
+
+    Err(Failure::refused(
+        "the hold already preserves records",
+        format!("it is {}", view.phase.as_str()),
+        format!(
+            "to end it, {} sign `bailiwick hold release {} --jurisdiction {}`",
+            persons(view.terms.quorum, HoldAction::Release),
+            view.id,
+            view.order.jurisdiction
+        ),
+    ))
+}
+
 /// Signs a decision on a hold with the reviewer's own key, and submits it.
 async fn sign(
     caller: &Caller,
@@ -371,6 +391,10 @@ async fn sign(
 ) -> Result<(), Failure> {
     let (section, key) = caller.profile.reviewer()?;
     let view = read(caller, options).await?;
+    if action == HoldAction::Refuse {
+        check_not_started(&view)?;
+    }
+
     let statement = holds::statement(&view, action, days);
     let consequences = match action {
         HoldAction::Place => format!("its records are kept until {}", statement.until),

@@ -273,6 +273,8 @@ async fn decide(
 ) -> Result<(), Failure> {
     let (section, key) = caller.profile.reviewer()?;
     let state = find(caller, &options.name).await?;
+    check_way_to_stop(&state, action)?;
+
     let consequences = match action {
         RetractionAction::Agree => {
             "Once a reviewer of each committee has agreed, answers leave these records out, and they are \
@@ -311,6 +313,29 @@ async fn decide(
     caller.output.fields(&fields(&state, review));
 
     Ok(())
+}
+
+/// Checks that a reviewer who wants to stop a retraction has chosen the command that does so in its
+/// present state.
+fn check_way_to_stop(state: &RetractionState, action: RetractionAction) -> Result<(), Failure> {
+    let phase = state.phase_at(now());
+    let (who, verb) = match action {
+        RetractionAction::Refuse if phase.hides_records() => {
+            ("a reviewer of each committee", "undo")
+        }
+        RetractionAction::Undo if phase == RetractionPhase::Waiting => ("one reviewer", "refuse"),
+        _ => return Ok(()),
+    };
+
+    Err(Failure::refused(
+        "nothing was signed",
+        format!("the retraction's state is {}", phase.as_str()),
+        format!(
+            "to stop it, {who} signs `bailiwick retraction {verb} {} --jurisdiction {}`",
+            state.retraction.id().short(),
+            state.retraction.jurisdiction
+        ),
+    ))
 }
 
 async fn read(caller: &Caller, named: Option<Jurisdiction>) -> Result<Retractions, Failure> {

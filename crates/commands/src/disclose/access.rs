@@ -6,10 +6,12 @@ use std::path::PathBuf;
 use bailiwick_casework::profile::Profile;
 use bailiwick_client::Cluster;
 use bailiwick_client::compat::{FreezeState, read_freeze};
+use bailiwick_client::recipient::DiscloseError;
 use bailiwick_daemon::access::{ACCESS_LOG, Access, AccessLog};
 use bailiwick_daemon::failure::{Failure, WithRemedy};
 use bailiwick_envelope::case::RequestView;
 use bailiwick_service::failure::OrFail;
+use bailiwick_types::RequestState;
 
 use crate::output;
 
@@ -31,11 +33,26 @@ pub(super) async fn check_not_stopped(
     check_not_frozen(cluster, view, what).await
 }
 
-/// Refuses to go on with a request whose jurisdiction is frozen. `what` names the consequence.
+/// Names a freeze if that is why the approvers' shares are missing. They release nothing during one,
+/// and the vaults withhold their earlier shares, so waiting for the reviewers would not help.
 ///
 /// # Errors
 /// Returns the refusal, or the failure to ask the vaults.
-pub(super) async fn check_not_frozen(
+pub(super) async fn blame_freeze(
+    cluster: &Cluster,
+    view: &RequestView,
+    error: &DiscloseError,
+    what: &str,
+) -> Result<(), Failure> {
+    let may_still_open = view.state.is_open() || view.state == RequestState::Disclosed;
+    if may_still_open && matches!(error, DiscloseError::NotReleased { .. }) {
+        check_not_frozen(cluster, view, what).await?;
+    }
+    Ok(())
+}
+
+/// Refuses to go on with a request whose jurisdiction is frozen. `what` names the consequence.
+async fn check_not_frozen(
     cluster: &Cluster,
     view: &RequestView,
     what: &str,

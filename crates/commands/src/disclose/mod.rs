@@ -28,7 +28,6 @@ use bailiwick_casework::profile::pseudonym_key;
 use bailiwick_client::intake::read_request;
 use bailiwick_client::named::RequestName;
 use bailiwick_client::numbers::doubtful_endings;
-use bailiwick_client::recipient::DiscloseError;
 use bailiwick_daemon::config::LogSection;
 use bailiwick_daemon::failure::{Failure, ForFile};
 use bailiwick_daemon::runtime::shutdown_token;
@@ -228,10 +227,9 @@ async fn open(
         )
         .await;
 
-    // Approvers release nothing during a freeze, so waiting for them would not help.
     let what = "nothing was opened";
-    if matches!(opening, Err(DiscloseError::NotReleased { .. })) && view.state.is_open() {
-        access::check_not_frozen(&caller.cluster, &view, what).await?;
+    if let Err(error) = &opening {
+        access::blame_freeze(&caller.cluster, &view, error, what).await?;
     }
 
     let (disclosure, inputs) = opening.map_err(|error| {

@@ -27,6 +27,7 @@ use bailiwick_service::failure::calls::search_failure;
 use bailiwick_types::{Category, Jurisdiction};
 use clap::Args;
 
+use super::access::blame_freeze;
 use crate::caller::Caller;
 use crate::lookup::read_named;
 use crate::output;
@@ -67,14 +68,18 @@ pub(super) async fn search(
     view: &RequestView,
     wait: u64,
 ) -> Result<(SearchResult, FoundFile), Failure> {
-    let result = recipient
+    let what = "nobody was searched for";
+    let outcome = recipient
         .search(view.request.jurisdiction, view.id, patience(view, wait))
-        .await
-        .map_err(|error| {
-            let remedy = "enter the search again: `bailiwick request search --again`";
-            too_late(view, &error, ["nobody was searched for", remedy])
-                .unwrap_or_else(|| search_failure(&error))
-        })?;
+        .await;
+    if let Err(error) = &outcome {
+        blame_freeze(cluster, view, error, what).await?;
+    }
+
+    let result = outcome.map_err(|error| {
+        let remedy = "enter the search again: `bailiwick request search --again`";
+        too_late(view, &error, [what, remedy]).unwrap_or_else(|| search_failure(&error))
+    })?;
     let labels = result
         .findings
         .iter()

@@ -3,8 +3,9 @@
 
 use std::path::{Path, PathBuf};
 
-use bailiwick_answer::order::Outline;
-use bailiwick_casework::disclose::answer::{Answer, Kept};
+use bailiwick_answer::Language;
+use bailiwick_answer::order::{Outline, Status};
+use bailiwick_casework::disclose::answer::{Answer, AnswerOptions, Kept};
 use bailiwick_casework::disclose::handout::Handout;
 use bailiwick_casework::files::{parse, write_new};
 use bailiwick_casework::whole_order::enclosures::OrderLetter;
@@ -24,12 +25,44 @@ pub(super) fn parse_part(text: &str) -> Result<(RequestName, PathBuf), String> {
     Ok((request, file.into()))
 }
 
+/// Changes the letter's language. An outline has the reasons for its refusals only as finished
+/// text, so one with a refusal keeps its language.
+fn set_language(outline: &mut Outline, language: Language) -> Result<(), Failure> {
+    let has_refusal = outline
+        .parts
+        .iter()
+        .any(|part| matches!(part.status, Status::Refused(_)));
+    if has_refusal && language != outline.language {
+        return Err(Failure::usage(
+            "no answer was written",
+            format!(
+                "the outline has the reasons for a refusal only in the language {}",
+                outline.language
+            ),
+            format!(
+                "leave out --language, or have intake write the outline again with `--language {language}`"
+            ),
+        ));
+    }
+
+    outline.language = language;
+    Ok(())
+}
+
 pub(super) async fn run(
     caller: &Caller,
     options: &PackageOptions,
     outline: &Path,
 ) -> Result<(), Failure> {
-    let outline: Outline = parse(outline, |text| serde_json::from_str(text))?;
+    let mut outline: Outline = parse(outline, |text| serde_json::from_str(text))?;
+    if let Some(language) = options.answer.language {
+        set_language(&mut outline, language)?;
+    }
+    let wanted = AnswerOptions {
+        language: Some(outline.language),
+        ..options.answer.clone()
+    };
+
     let mut letter = OrderLetter::new(&outline);
     let mut beside = Vec::new();
     let mut authority = None;
@@ -43,8 +76,7 @@ pub(super) async fn run(
         unread_mail::check(&caller.profile, &view).await?;
         access::record(&caller.profile, "write-answer", &view)?;
 
-        let mut answer =
-            Answer::load(&caller.profile, &caller.cluster, &view, &options.answer).await?;
+        let mut answer = Answer::load(&caller.profile, &caller.cluster, &view, &wanted).await?;
         let kept = Kept { file, text: &text };
         answer.add_kept_accounts(&kept)?;
 

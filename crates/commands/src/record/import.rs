@@ -290,7 +290,7 @@ pub(super) async fn run(
     let mut progress = Progress::new(survey.rows);
     let pace = Pace {
         in_flight: usize::from(options.in_flight),
-        first_patience: FIRST_PATIENCE,
+        first_patience: FIRST_PATIENCE.min(Duration::from_secs(options.patience)),
         patience: Duration::from_secs(options.patience),
     };
 

@@ -26,7 +26,7 @@ use clap::Args;
 use serde::Serialize;
 
 use super::found;
-use crate::output::{Output, print};
+use crate::output::{Output, listed, print};
 use words::{assumed_in_words, objection_in_words, parts_in_words, read_in_words, said_in_words};
 
 /// The order's field that lists its subjects.
@@ -413,9 +413,12 @@ pub fn print_template(options: &TemplateOptions) -> Result<(), Failure> {
     };
 
     let form = kind.and_then(template).ok_or_else(|| {
-        let known = policy.as_ref().and_then(Policy::law).map(|law| {
-            let names: Vec<_> = law.instruments.keys().map(|name| name.as_str()).collect();
-            format!("the policy has {}", names.join(", "))
+        let known = policy.as_ref().map(|policy| {
+            let names = policy
+                .law()
+                .into_iter()
+                .flat_map(|law| law.instruments.keys());
+            format!("the policy has {}", listed(names, "no instruments"))
         });
 
         Failure::usage(
