@@ -61,3 +61,4 @@ mod transparency;
 mod vectors;
 #[cfg(feature = "tools")]
 mod walk_through;
+mod without_a_cluster;
