@@ -169,7 +169,48 @@ async fn a_split_jurisdiction_is_named_at_the_first_start_and_mended() -> anyhow
     let (code, said) = run(&cluster, "replicas-check", folder)?;
     ensure!(code == Some(0), "{said}");
 
-    wrong_leader_makes_nothing_final(&mut cluster).await
+    wrong_leader_makes_nothing_final(&mut cluster).await?;
+    an_operator_settles_a_dispute(&mut cluster, folder).await
+}
+
+/// All three replicas differ, so none has a majority. The one that the operator chooses has every
+/// record, and the others get its content.
+async fn an_operator_settles_a_dispute(cluster: &mut Running, folder: &Path) -> anyhow::Result<()> {
+    // vault-2 still lacks a row of its subject index.
+    for vault in VAULTS {
+        cluster.stage.stop(vault).map_err(failed)?;
+    }
+    for vault in VAULTS {
+        as_earlier(cluster, vault, vault == "vault-1")?;
+        cluster.stage.start_one(vault).map_err(failed)?;
+    }
+
+    let cluster = &*cluster;
+    eventually("a dispute", PATIENCE, || async {
+        let (_, said) = run(cluster, "replicas-check", folder)?;
+        ensure!(said.contains("FR/0 on vault-3: disputed"), "{said}");
+        Ok(Some(()))
+    })
+    .await?;
+
+    for line in [
+        "operator replicas choose vault-3",
+        "operator replicas rebuild vault-1",
+        "operator replicas rebuild vault-2",
+    ] {
+        let line = format!("{line} --jurisdiction FR --yes");
+        operated(cluster, binary(), &Vec::from_iter(line.split(' '))).await?;
+    }
+
+    for vault in VAULTS {
+        cluster.ready(vault).await?;
+    }
+    let (code, said) = run(cluster, "replicas-check", folder)?;
+    ensure!(code == Some(0), "{said}");
+
+    let request = cluster.request("hidden", "hidden-2").await?;
+    ensure!(request.selection.count == 1, "it is {:?}", request.state);
+    Ok(())
 }
 
 /// The leader lacks an account's row in its subject index, which no comparison has found yet.

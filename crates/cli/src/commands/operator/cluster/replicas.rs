@@ -198,8 +198,9 @@ impl Admin<'_> {
             let (state, entry) = match agreement {
                 Some(Agreement::Differs { index }) => ("differs", Some(index)),
                 Some(Agreement::Disputed { index }) => ("disputed", Some(index)),
+                // A chosen replica learns a moment later that the last of the others was rebuilt.
+                Some(Agreement::Agrees | Agreement::Chosen) if are_same => ("same", index),
                 Some(Agreement::Chosen) => ("chosen", index),
-                Some(Agreement::Agrees) if are_same => ("same", index),
                 // The comparison has not finished, or this replica was not compared.
                 Some(Agreement::Agrees) | None => ("unknown", index),
             };
