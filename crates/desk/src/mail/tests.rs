@@ -463,6 +463,10 @@ fn a_follow_up_holds_back_a_denial_but_no_other_letter() -> io::Result<()> {
         };
         deliver(&room, &follow_up);
         assert_eq!(delivery(&room, 1) == Delivery::Failed, is_denial);
+
+        // No second letter about a request is taken while the first one waits.
+        send_all(&room);
+        assert_eq!(delivery(&room, 1) == Delivery::Sent, !is_denial);
         assert_eq!(post(2).is_err(), is_denial);
     }
 
