@@ -65,7 +65,7 @@ impl Story<'_> {
         // The clerk has chosen German in the step before.
         self.browser.open(&request).await?;
         let page = self.browser.find("main").await?.text().await?;
-        let is_final = page.contains("die Behörde hat die Anordnung zurückgenommen")
+        let is_final = page.contains("Die Behörde hat diese Anordnung zurückgenommen")
             && !page.contains("bevor die Antwort versandt wurde");
         ensure!(is_final, "{page}");
         Ok(())
