@@ -41,8 +41,8 @@ impl LinkDoubts {
     pub(crate) fn without_stated(mut self, cover: &Cover, link: (&str, &str)) -> Self {
         for record in &cover.links.records {
             if (record.target.as_str(), record.account.as_str()) == link {
-                let is_late = cover.issued_at.is_some_and(|at| record.origin.is_after(at));
-                self.late_links = self.late_links.saturating_sub(is_late.into());
+                let is_after_order = cover.issued_at.is_some_and(|at| record.origin.is_after(at));
+                self.late_links = self.late_links.saturating_sub(is_after_order.into());
                 self.suspect_links = self.suspect_links.saturating_sub(record.is_suspect.into());
             }
         }

@@ -156,7 +156,10 @@ pub fn common_refusal(view: &RequestView) -> Option<RefusalCode> {
     let refusals = |role: Role| {
         let assessments = view.case.iter().flat_map(|case| &case.assessments);
         assessments.filter_map(move |said| match said.disposition {
-            AssessedDisposition::Refuse { rule: 0, code } if said.role == role => Some(code),
+            AssessedDisposition::Refuse {
+                rule: AssessedDisposition::NO_RULE,
+                code,
+            } if said.role == role => Some(code),
             _ => None,
         })
     };

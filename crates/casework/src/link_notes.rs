@@ -85,10 +85,14 @@ impl LinkNotes {
 
     /// Works like [`Self::has_reservation`], without other jurisdictions' searches.
     fn has_own_reservation(&self, issued_at: Option<Timestamp>) -> bool {
-        let is_late = |origin: &RecordOrigin| issued_at.is_some_and(|at| origin.is_after(at));
+        let is_after_order =
+            |origin: &RecordOrigin| issued_at.is_some_and(|at| origin.is_after(at));
         !self.fits.is_empty()
             || !self.late_ends.is_empty()
-            || self.records.iter().any(|(.., origin)| is_late(origin))
+            || self
+                .records
+                .iter()
+                .any(|(.., origin)| is_after_order(origin))
     }
 
     /// Returns whether reviewers must answer for a link. The provider can have seen the order from

@@ -43,7 +43,10 @@ pub(crate) fn awaits_reading(view: &RequestView, now: Timestamp) -> bool {
     let counts = |said: &Assessment| {
         !matches!(
             said.disposition,
-            AssessedDisposition::Refuse { rule: 0, .. }
+            AssessedDisposition::Refuse {
+                rule: AssessedDisposition::NO_RULE,
+                ..
+            }
         ) || said.at.plus(READING_TIME) <= now
     };
     let has_read = |role: Role| {

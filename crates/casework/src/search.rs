@@ -64,10 +64,10 @@ pub fn search_places<'a>(
     order: &Order,
     policies: impl IntoIterator<Item = &'a Policy>,
 ) -> Vec<Jurisdiction> {
-    let is_named = !kinds(&order.scope.subjects).is_empty();
+    let has_identifiers = !kinds(&order.scope.subjects).is_empty();
     policies
         .into_iter()
-        .filter(|policy| is_named && order.check_subjects(policy).is_ok())
+        .filter(|policy| has_identifiers && order.check_subjects(policy).is_ok())
         .filter(|policy| policy.reach().forums.contains(&order.forum))
         .map(Policy::jurisdiction)
         .collect()

@@ -204,14 +204,14 @@ pub(crate) fn check_lists(lists: &str, authorities: &str) -> Result<(), Ceremony
     for block in parse_pem_blocks(lists, "X509 CRL", LISTS_BYTES)? {
         let (_, list) =
             CertificateRevocationList::from_der(&block.contents).map_err(certificate_error)?;
-        let is_own = authorities.iter().any(|block| {
+        let is_signed_by_authority = authorities.iter().any(|block| {
             block.parse_x509().is_ok_and(|authority| {
                 authority.subject().as_raw() == list.issuer().as_raw()
                     && list.verify_signature(authority.public_key()).is_ok()
             })
         });
         require!(
-            is_own,
+            is_signed_by_authority,
             "a revocation list is not signed by the organisation's certificate authority"
         );
     }

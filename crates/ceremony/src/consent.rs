@@ -86,11 +86,15 @@ fn admissions(text: &str) -> Vec<String> {
     let Ok(policy) = Policy::parse(text) else {
         return Vec::new();
     };
-    policy.reach().registered.iter()
+    policy
+        .reach()
+        .registered
+        .iter()
         .map(|(forum, kinds)| {
             let kinds: Vec<&str> = kinds.iter().map(|kind| kind.as_str()).collect();
             format!(
-                "The policy of {} admits every authority of {forum} ({}) that is in both organisations' registers.",
+                "The policy of {} admits every authority of {forum} ({}) that is in \
+                 both organisations' registers.",
                 policy.jurisdiction(),
                 kinds.join(", ")
             )
@@ -111,8 +115,14 @@ fn unsigned_emergencies(text: &str) -> Vec<String> {
         .flat_map(|law| &law.instruments)
         .flat_map(|(name, instrument)| {
             [
-                (instrument.emergency_by_seal, "it has the authority's registered seal"),
-                (instrument.emergency_by_call_back, "the rights panel clears it"),
+                (
+                    instrument.emergency_by_seal,
+                    "it has the authority's registered seal",
+                ),
+                (
+                    instrument.emergency_by_call_back,
+                    "the rights panel clears it",
+                ),
             ]
             .into_iter()
             .filter(|(is_set, _)| *is_set)
@@ -120,8 +130,9 @@ fn unsigned_emergencies(text: &str) -> Vec<String> {
         })
         .map(|(name, condition)| {
             format!(
-                "The policy of {} accepts an emergency order ({name}) that no officer signed, if the authority \
-                 confirms it in a call-back and {condition}. Two caseworkers can state that it was validated on paper.",
+                "The policy of {} accepts an emergency order ({name}) that no officer signed, if \
+                 the authority confirms it in a call-back and {condition}. Two caseworkers can \
+                 state that it was validated on paper.",
                 policy.jurisdiction()
             )
         })
@@ -133,13 +144,15 @@ fn victim_emergencies(text: &str) -> Vec<String> {
     let Ok(policy) = Policy::parse(text) else {
         return Vec::new();
     };
-    policy.law().into_iter()
+    policy
+        .law()
+        .into_iter()
         .flat_map(|law| &law.instruments)
         .filter(|(_, instrument)| instrument.emergency_for_victims)
         .map(|(name, _)| {
             format!(
-                "The policy of {} accepts an emergency order ({name}) about a victim without an offence or a \
-                 breach of the terms of service, if the rights panel clears it.",
+                "The policy of {} accepts an emergency order ({name}) about a victim without an \
+                 offence or a breach of the terms of service, if the rights panel clears it.",
                 policy.jurisdiction()
             )
         })

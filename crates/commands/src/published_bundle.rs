@@ -36,9 +36,16 @@ pub(crate) fn load_profile(path: &Path) -> Result<Profile, Failure> {
 /// The state of a command that keeps running, and fetches bundles meanwhile.
 #[derive(Default)]
 pub(crate) struct Subscription {
-    /// The accepted bundle with its profile, and the modification time of its file.
-    loaded: Option<(SystemTime, Bundle, Profile)>,
+    loaded: Option<LoadedBundle>,
     due: Option<Instant>,
+}
+
+/// The accepted bundle with its profile.
+struct LoadedBundle {
+    /// The modification time of the bundle's file when it was read.
+    modified_at: SystemTime,
+    accepted: Bundle,
+    profile: Profile,
 }
 
 impl Subscription {
@@ -48,23 +55,23 @@ impl Subscription {
             return;
         }
 
-        let stamp = std::fs::metadata(member.accepted_path())
-            .and_then(|it| it.modified())
+        let modified_at = std::fs::metadata(member.accepted_path())
+            .and_then(|metadata| metadata.modified())
             .ok();
-        if self.loaded.as_ref().map(|(loaded_at, ..)| *loaded_at) != stamp {
+        if self.loaded.as_ref().map(|loaded| loaded.modified_at) != modified_at {
             // The command itself reports a bundle or a profile that is invalid.
-            self.loaded = stamp.and_then(|stamp| {
-                Some((
-                    stamp,
-                    member.accepted().ok()?,
-                    Profile::load(profile_path).ok()?,
-                ))
+            self.loaded = modified_at.and_then(|modified_at| {
+                Some(LoadedBundle {
+                    modified_at,
+                    accepted: member.accepted().ok()?,
+                    profile: Profile::load(profile_path).ok()?,
+                })
             });
         }
 
         let mut pause = FETCH_PERIOD;
-        if let Some((_, accepted, profile)) = &self.loaded
-            && let Err(reason) = fetch(member, accepted, profile)
+        if let Some(loaded) = &self.loaded
+            && let Err(reason) = fetch(member, &loaded.accepted, &loaded.profile)
         {
             note(&format!("warning: {reason}"));
             pause = RETRY_PAUSE;

@@ -231,8 +231,9 @@ fn page_of(path: &str) -> String {
 /// form fields, so they must not lead to another site.
 pub(crate) fn own_path(path: &str) -> &str {
     let is_plain = |byte: u8| byte.is_ascii_alphanumeric() || matches!(byte, b'/' | b'-');
-    let is_own = path.starts_with('/') && !path.starts_with("//") && path.bytes().all(is_plain);
-    if is_own { path } else { "/" }
+    let is_local_path =
+        path.starts_with('/') && !path.starts_with("//") && path.bytes().all(is_plain);
+    if is_local_path { path } else { "/" }
 }
 
 impl Console {

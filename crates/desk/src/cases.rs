@@ -50,7 +50,7 @@ impl Desk {
     /// Returns the newest arrivals without a request whose number, title, or typed reference or
     /// authority matches a search.
     fn arrivals_found(&self, search: &Search, words: &str, is_waiting: bool) -> Vec<ArrivalDetail> {
-        let is_found = |id: Digest, case: &Case| {
+        let matches_search = |id: Digest, case: &Case| {
             let typed = case
                 .notes
                 .typed
@@ -64,7 +64,7 @@ impl Desk {
             let is_wanted = case.entries.is_empty()
                 && !case.is_unsorted()
                 && case.is_waiting() == is_waiting
-                && is_found(id, case);
+                && matches_search(id, case);
             is_wanted.then(|| (id, case.clone()))
         });
         found.sort_by_key(|(_, case)| std::cmp::Reverse(case.received_at));

@@ -419,14 +419,14 @@ impl Desk {
                 // The desk knows the order of each request that another of its calls has entered.
                 let facts = self.inbox.part((jurisdiction, listed.id)).facts;
                 let is_unknown = facts.is_none_or(|facts| facts.case_type.is_none());
-                let is_own = is_unknown
+                let is_from_this_step = is_unknown
                     && view.is_some_and(|view| {
                         let by = &view.request.entered_by;
                         (*by == step.by.id || Some(by) == step.clerk.as_ref())
                             && view.logged_at.plus(SLACK) >= step.at
                             && view.logged_at <= until
                     });
-                if is_own {
+                if is_from_this_step {
                     found.push(listed.id);
                 }
             }

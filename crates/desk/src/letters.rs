@@ -149,7 +149,7 @@ async fn write(
 
         let form = match part.kind {
             LetterKind::Letter => None,
-            LetterKind::AnnexIii => Some(form(desk, &sources, view).await?),
+            LetterKind::AnnexIii => Some(prepare_form(desk, &sources, view).await?),
         };
 
         let search = OfRequest {
@@ -263,7 +263,11 @@ fn notes_without_case(desk: &Desk, sources: &Sources<'_>, letter: &LetterFacts) 
     }
 }
 
-async fn form(desk: &Desk, sources: &Sources<'_>, view: &RequestView) -> Result<Form, Problem> {
+async fn prepare_form(
+    desk: &Desk,
+    sources: &Sources<'_>,
+    view: &RequestView,
+) -> Result<Form, Problem> {
     let certificate = view
         .case
         .as_ref()

@@ -206,9 +206,9 @@ impl Desk {
         let now = clock::now();
         let mut keys = self.pseudonym_keys();
         keys.retain(|jurisdiction, _| {
-            let is_told =
+            let is_involved =
                 lookups.involved.contains(jurisdiction) || known.found.contains(jurisdiction);
-            (is_told || !lookups.whereabouts.refusing.contains(jurisdiction))
+            (is_involved || !lookups.whereabouts.refusing.contains(jurisdiction))
                 && !lookups.silent.contains(jurisdiction)
         });
 

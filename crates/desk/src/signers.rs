@@ -74,10 +74,10 @@ impl Desk {
         statement: &CaseStatement,
     ) -> Result<(), Problem> {
         let signer = (&statement.by, &statement.key);
-        let is_named = self.caseworkers(jurisdiction).any(|caseworker| {
+        let is_allowed_caseworker = self.caseworkers(jurisdiction).any(|caseworker| {
             (&caseworker.person, &caseworker.key) == signer && caseworker.may_state(&statement.what)
         });
-        check_named(is_named || !statement.is_by_passkey())
+        check_named(is_allowed_caseworker || !statement.is_by_passkey())
     }
 
     /// Refuses a rights panel decision whose passkey the trust file does not list for that seat.
@@ -86,10 +86,10 @@ impl Desk {
         jurisdiction: Jurisdiction,
         decision: &PanelDecision,
     ) -> Result<(), Problem> {
-        let is_named = self
+        let is_panel_member = self
             .panel(jurisdiction)
             .any(|member| (member.seat, member.key) == (decision.seat, decision.key));
-        check_named(is_named || !decision.is_by_passkey())
+        check_named(is_panel_member || !decision.is_by_passkey())
     }
 }
 

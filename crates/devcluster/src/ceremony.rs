@@ -3,6 +3,9 @@
 //!
 //! Every step first checks whether it was already done, so an interrupted setup continues where it
 //! stopped.
+//!
+//! Some steps return a [`LocalBoxFuture`], so that they are compiled once, here, and not again in
+//! each crate that awaits them. They are polled where they are made, and need not be `Send`.
 
 use std::time::Duration;
 

@@ -103,8 +103,11 @@ fn separate_collisions(key: &RecordKey, mut records: Vec<&mut ValidRecord>) {
     records.sort_by_key(|valid| stored_as(valid));
 
     for same_id in records.chunk_by_mut(|a, b| stored_as(a) == stored_as(b)) {
-        let first = value(same_id[0]);
-        if same_id.iter().all(|valid| value(valid) == first) {
+        let first = number_or_address(same_id[0]);
+        if same_id
+            .iter()
+            .all(|valid| number_or_address(valid) == first)
+        {
             continue;
         }
 
@@ -112,7 +115,7 @@ fn separate_collisions(key: &RecordKey, mut records: Vec<&mut ValidRecord>) {
         let mut numbers = Vec::new();
         for valid in &*same_id {
             let next = known.len();
-            numbers.push(*known.entry(value(valid)).or_insert(next));
+            numbers.push(*known.entry(number_or_address(valid)).or_insert(next));
         }
 
         for (valid, number) in same_id.iter_mut().zip(numbers) {
@@ -123,7 +126,7 @@ fn separate_collisions(key: &RecordKey, mut records: Vec<&mut ValidRecord>) {
 }
 
 /// Borrows a record's number or address, in a form that can be sorted.
-fn value(valid: &ValidRecord) -> (Option<&str>, Option<&IpAddr>) {
+fn number_or_address(valid: &ValidRecord) -> (Option<&str>, Option<&IpAddr>) {
     match &valid.record.plaintext {
         Plaintext::Phone(phone) => (Some(&phone.digits), None),
         Plaintext::Ip(ip) => (None, Some(&ip.address)),

@@ -329,12 +329,12 @@ impl Edge {
         let waiting = self.note_records(&known).await?;
         let mut is_postponed = false;
         let mut may_copy = |confirmation: &Confirmation| {
-            let is_late = thefts
+            let must_wait_for_theft = thefts
                 .get(&confirmation.other)
                 .zip(thefts.get(&confirmation.stored_in))
                 .is_some_and(|(source, destination)| lacks_theft(source, destination));
-            is_postponed |= is_late;
-            !is_late
+            is_postponed |= must_wait_for_theft;
+            !must_wait_for_theft
         };
 
         let mut copies = Vec::new();

@@ -129,7 +129,7 @@ fn list_under_request(
     content: &LeafContent,
     index: u64,
 ) -> Result<(), StoreError> {
-    let is_listed = matches!(
+    let belongs_in_history = matches!(
         content,
         LeafContent::Decision(_)
             | LeafContent::SecondLook(_)
@@ -140,7 +140,7 @@ fn list_under_request(
     );
 
     match content.request() {
-        Some(request) if is_listed && has_feature(&*store, Feature::RequestHistory)? => {
+        Some(request) if belongs_in_history && has_feature(&*store, Feature::RequestHistory)? => {
             let index = index.to_be_bytes();
             store.put(CASE_LEAVES, &[&request.0[..], &index].concat(), &index)
         }

@@ -40,8 +40,8 @@ pub fn padded(store: &dyn ReadStore) -> Result<Option<PaddedLog>, StoreError> {
 /// leader proposes it again.
 pub(crate) fn pad(machine: &mut Machine<'_>, end: Timestamp, step: u16) -> Result<Outcome, Stop> {
     let is_padded = padded(machine.reader())?.is_some_and(|last| last.end >= end);
-    let is_over = end <= machine.stamp.plus(STAMP_LEAD);
-    if is_padded || !is_over {
+    let has_ended = end <= machine.stamp.plus(STAMP_LEAD);
+    if is_padded || !has_ended {
         return Ok(Outcome::Accepted);
     }
     let step = u64::from(step.clamp(1, PADDING_STEP));

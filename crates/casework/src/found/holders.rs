@@ -94,13 +94,13 @@ impl Searched {
             |confirmation: &Confirmation| !confirmation.stored.is_doubtful(order.issued_at);
         let mut sound = self.clone();
         sound.people.retain_mut(|person| {
-            let is_listed = !person.confirmations.is_empty();
+            let had_confirmations = !person.confirmations.is_empty();
             person.late_end = person.find_late_end(order);
             person.confirmations.retain(is_sound);
             for confirmation in &mut person.confirmations {
                 confirmation.until = confirmation.end_as_of(order.issued_at);
             }
-            !is_listed || !person.confirmations.is_empty()
+            !had_confirmations || !person.confirmations.is_empty()
         });
 
         let mut holders = sound.within_window(start, end);

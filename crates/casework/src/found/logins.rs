@@ -133,10 +133,10 @@ impl FoundPerson {
 
     /// Keeps only the logins in the order's window. Returns whether the person may have any.
     pub(super) fn keep_logins_within(&mut self, (start, end): (Minute, Minute)) -> bool {
-        let is_listed = !self.logins.is_empty();
+        let had_logins = !self.logins.is_empty();
         self.logins
             .retain(|login| (start.0..end.0).contains(&login.minute));
-        !is_listed || !self.logins.is_empty()
+        !had_logins || !self.logins.is_empty()
     }
 
     /// Drops the proofs that an order for these ports cannot need. The first and the last stay,

@@ -17,7 +17,7 @@ use bailiwick_policy::Policy;
 use bailiwick_policy::vocabulary::Extent;
 use bailiwick_types::{Category, RequestState};
 
-use super::writer::{Blind, Clearance, Form, Writer};
+use super::writer::{Clearance, Form, RequestFacts, Writer};
 use crate::answer_limits::retention_of;
 use crate::correspondence::coverage::Coverage;
 use crate::correspondence::{OrderSaid, scope_words};
@@ -210,7 +210,7 @@ impl<'a> Draft<'a> {
             reply: self.reply,
             order: self.order,
             policies: self.policies,
-            blind: self.view.map(|view| Blind {
+            facts: self.view.map(|view| RequestFacts {
                 request: &view.request,
                 state: view.state,
                 case: view.case.as_ref(),

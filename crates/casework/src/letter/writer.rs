@@ -37,9 +37,9 @@ pub struct Form {
     pub holds: Preserved,
 }
 
-/// A request without its selection.
+/// What a writer may know of a request. It lacks the selection, which shows the number of records.
 #[derive(Clone, Copy)]
-pub(super) struct Blind<'a> {
+pub(super) struct RequestFacts<'a> {
     pub(super) request: &'a DisclosureRequest,
     pub(super) state: RequestState,
     pub(super) case: Option<&'a CaseView>,
@@ -49,11 +49,15 @@ pub(super) struct Blind<'a> {
 /// What a denial may say about the records.
 #[derive(Default)]
 pub(super) struct Clearance<'a> {
+    /// Whether the reply says that records do not exist, or that none were found.
     pub(super) denies_records: bool,
     /// When the request looked for records, if it did so without opening any.
     pub(super) searched_at: Option<Timestamp>,
+    /// Whether the request looked for records and selected none. The reply may still be a refusal.
     pub(super) has_no_data: bool,
+    /// Whether the request is a search that was run, and the reply says that it found nobody.
     pub(super) found_nobody: bool,
+    /// Whether a restore or a recovery may have lost records that the order asks for.
     pub(super) may_be_lost: bool,
     /// The records that a search which found nothing could not look at.
     pub(super) gaps: &'a [SearchGap],
@@ -68,7 +72,7 @@ pub(super) struct Writer<'a> {
     pub(super) reply: Reply,
     pub(super) order: &'a OrderSaid,
     pub(super) policies: &'a [&'a Policy],
-    pub(super) blind: Option<Blind<'a>>,
+    pub(super) facts: Option<RequestFacts<'a>>,
     /// The default says nothing about the records.
     pub(super) clearance: Clearance<'a>,
     /// Whether the reply must not speak of the whole order.
@@ -88,7 +92,7 @@ impl Writer<'_> {
 
         // If the request was answered, only the clerk knows which of its targets the reply is
         // about.
-        if self.blind.is_none_or(|blind| blind.was_answered) || !(self.is_part || denies_records) {
+        if self.facts.is_none_or(|facts| facts.was_answered) || !(self.is_part || denies_records) {
             return Vec::new();
         }
 
@@ -112,7 +116,7 @@ impl Writer<'_> {
 
     /// Collects the facts from which the reasons and the legal basis of a refusal are written.
     pub(super) fn grounds(&self) -> Grounds {
-        let case = self.blind.and_then(|blind| blind.case);
+        let case = self.facts.and_then(|facts| facts.case);
         let entered = case.map(|case| &case.ticket.instrument);
         let assessments = || case.into_iter().flat_map(|case| &case.assessments);
         let rules = assessments().filter_map(|said| match said.disposition {
@@ -120,7 +124,7 @@ impl Writer<'_> {
             _ => None,
         });
 
-        let request = self.blind.map(|blind| blind.request);
+        let request = self.facts.map(|facts| facts.request);
         let applied = request
             .and_then(|request| Some((RequestPolicies::find(request, self.policies)?, request)));
         let was_incomplete = assessments()
@@ -145,9 +149,11 @@ impl Writer<'_> {
                 request.purpose == Purpose::Identify
                     && applied.category(request) != DataCategory::Traffic
             }),
-            is_unfinished: self.blind.is_some_and(|blind| {
-                blind.state == RequestState::Lapsed
-                    && (was_incomplete || self.heading.written_at < blind.request.not_after)
+            // A request also lapses if its order is not corrected or validated in time. It has then
+            // been found incomplete, or has ended before its own expiry.
+            is_unfinished: self.facts.is_some_and(|facts| {
+                facts.state == RequestState::Lapsed
+                    && (was_incomplete || self.heading.written_at < facts.request.not_after)
             }),
             is_only_reply: self.is_only_reply,
         }
@@ -165,12 +171,19 @@ impl Writer<'_> {
 
         let clearance = self.clearance;
         scope.extend(clearance.reservations);
+
+        // A letter must not claim more than is known. Records that were not searched, and then
+        // records that may be lost, therefore take precedence over a plain denial.
         let found_nothing = clearance.has_no_data || clearance.found_nobody;
         let letter = if !clearance.gaps.is_empty() {
             Letter::NotSearched(clearance.gaps.to_vec())
         } else if found_nothing && clearance.denies_records && clearance.may_be_lost {
+            // Only this branch needs `denies_records`. A request without records may get a refusal,
+            // which must not show that nothing was found. Gaps and `found_nobody` imply a denial,
+            // and `Reply::letter` checks the reply's code itself.
             Letter::PossiblyLost
         } else if clearance.found_nobody && !self.is_part {
+            // This letter speaks of the whole order.
             Letter::NobodyFound
         } else {
             self.reply.letter(found_nothing, self.is_part)
@@ -208,7 +221,7 @@ impl Writer<'_> {
     /// protects its records, and data that the provider does not have cannot be preserved. In other
     /// cases a hold may protect them, which the request does not show.
     fn is_preserved(&self) -> Option<bool> {
-        match self.blind.map(|blind| blind.state) {
+        match self.facts.map(|facts| facts.state) {
             Some(state) if state.is_open() => Some(true),
             // A refused request may have records, whichever code its reviewers chose.
             Some(RequestState::Refused) => None,
@@ -222,8 +235,8 @@ impl Writer<'_> {
     pub(super) fn form(mut self, form: Form, sentences: &[String]) -> LetterText {
         let language = self.language;
         let mut explanation = sentences.to_vec();
-        let is_refused = self.blind.is_some_and(|blind| {
-            blind.state == RequestState::Refused && blind.request.purpose != Purpose::Search
+        let is_refused = self.facts.is_some_and(|facts| {
+            facts.state == RequestState::Refused && facts.request.purpose != Purpose::Search
         });
         let is_preserved = match form.holds {
             _ if form.is_preserved => Some(true),

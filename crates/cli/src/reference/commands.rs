@@ -119,7 +119,7 @@ fn shared_rows(commands: &[&Command]) -> Vec<String> {
 fn section(command: &Command, parent: &str, level: &str, shared: &[String]) -> String {
     let path = format!("{parent} {}", command.get_name());
     let about = command.get_long_about().or(command.get_about());
-    let about = sentence(&about.map(ToString::to_string).unwrap_or_default());
+    let about = with_full_stop(&about.map(ToString::to_string).unwrap_or_default());
     let mut text = format!("\n{level} {path}\n{about}\n");
     let (named, own): (Vec<&Arg>, Vec<&Arg>) =
         arguments(command).partition(|argument| shared.contains(&row(argument)));
@@ -172,7 +172,7 @@ fn table(rows: impl Iterator<Item = String>) -> String {
 
 fn row(argument: &Arg) -> String {
     let help = argument.get_long_help().or(argument.get_help());
-    let mut text = sentence(&help.map(ToString::to_string).unwrap_or_default());
+    let mut text = with_full_stop(&help.map(ToString::to_string).unwrap_or_default());
     if argument.get_action().takes_values() {
         let values: Vec<String> = argument
             .get_possible_values()
@@ -196,6 +196,6 @@ fn row(argument: &Arg) -> String {
 }
 
 /// Restores the full stop that clap removes from a short help text.
-fn sentence(text: &str) -> String {
+fn with_full_stop(text: &str) -> String {
     format!("{}.", text.trim_end().trim_end_matches('.'))
 }

@@ -619,7 +619,7 @@ async fn download(
 }
 
 /// Decodes a form that the console adds to an answer. Its name must not pass for that of records.
-fn form(file: &AnswerFile) -> Result<NamedFile, Problem> {
+fn decode_form(file: &AnswerFile) -> Result<NamedFile, Problem> {
     let number = file
         .name
         .strip_prefix("annex-iii-")
@@ -645,7 +645,7 @@ async fn answer_order(
         .forms
         .iter()
         .flatten()
-        .map(form)
+        .map(decode_form)
         .collect::<Result<_, _>>()?;
 
     // The letter and the forms are signed on the console's word, so the log names the clerk.

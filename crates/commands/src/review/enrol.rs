@@ -57,7 +57,7 @@ pub(super) fn run(options: &EnrolOptions, output: Output) -> Result<(), Failure>
         ("compare", passkey.digits_to_compare()),
         ("identity", passkey.identity().to_string()),
         ("passkey", format_passkey(&passkey)),
-        ("reviewer", entry(&options.person, &passkey)),
+        ("reviewer", format_trust_entry(&options.person, &passkey)),
     ]);
     output.say(
         "Compare the digits and letters after `compare` by phone with those on the person's page. If they are the same, add \
@@ -93,7 +93,7 @@ fn passkey(options: &EnrolOptions) -> Result<Credential, CredentialError> {
 }
 
 /// Formats an entry for the `reviewers` list of a trust file.
-fn entry(person: &Name, passkey: &Credential) -> String {
+fn format_trust_entry(person: &Name, passkey: &Credential) -> String {
     format!(
         "{{ person = \"{person}\", passkey = {} }}",
         format_passkey(passkey)
@@ -144,7 +144,10 @@ mod tests {
         let options = options("https://decide.example.org:8443", KEY);
         let passkey = passkey(&options).expect("a passkey");
         assert_eq!(passkey.rp_id(), "decide.example.org");
-        let text = format!("reviewers = [{}]", entry(&options.person, &passkey));
+        let text = format!(
+            "reviewers = [{}]",
+            format_trust_entry(&options.person, &passkey)
+        );
         let member: Member = toml::from_str(&text).expect("a part of a trust file");
         let reviewer = &member.reviewers[0];
         assert_eq!(

@@ -332,11 +332,15 @@ impl State {
     fn after_choice(&self, own: NodeId, voters: &[NodeId], before: Agreement) -> Option<Agreement> {
         let says = |node: &NodeId| Some(self.others.get(node)?.report.agreement);
         if before == Agreement::Chosen {
-            let is_over = voters
+            let all_others_agree = voters
                 .iter()
                 .filter(|voter| **voter != own)
                 .all(|voter| says(voter) == Some(Agreement::Agrees));
-            return Some(if is_over { Agreement::Agrees } else { before });
+            return Some(if all_others_agree {
+                Agreement::Agrees
+            } else {
+                before
+            });
         }
 
         let chosen = self

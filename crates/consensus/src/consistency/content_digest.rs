@@ -54,7 +54,7 @@ impl ContentReader {
     }
 
     /// Hashes the next page of rows. Returns `false` when no table is left.
-    fn page(&mut self) -> Result<bool, StoreError> {
+    fn hash_next_page(&mut self) -> Result<bool, StoreError> {
         let Some(table) = self.tables.last().copied() else {
             return Ok(false);
         };
@@ -102,7 +102,7 @@ pub(crate) async fn digest_contents(
         let begun = Instant::now();
         let writes_before = writes();
         let (returned, is_more) = run_blocking(move || {
-            let is_more = reading.page();
+            let is_more = reading.hash_next_page();
             Ok((reading, is_more))
         })
         .await?;

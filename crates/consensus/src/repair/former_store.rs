@@ -66,11 +66,13 @@ impl Doubt {
     /// that have the same content, each with whether it is sure of it. `others` is the number of
     /// all other voters.
     fn is_resolved(self, witnesses: &[(NodeId, bool)], others: usize, now: Instant) -> bool {
-        let is_late = now >= self.since + LONGEST_DOUBT;
-        let mut sure = witnesses.iter().filter(|(_, is_sure)| *is_sure || is_late);
+        let has_doubt_expired = now >= self.since + LONGEST_DOUBT;
+        let mut sure = witnesses
+            .iter()
+            .filter(|(_, is_sure)| *is_sure || has_doubt_expired);
         match self.sender {
             // The group may have no third voter any more.
-            _ if is_late && witnesses.len() == others => true,
+            _ if has_doubt_expired && witnesses.len() == others => true,
             Some(sender) => sure.any(|(node, _)| *node != sender),
             None => sure.count() >= 2,
         }

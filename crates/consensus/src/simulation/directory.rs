@@ -9,6 +9,7 @@ use bailiwick_types::NodeId;
 use tokio::time::{sleep, timeout};
 
 use super::network::ended;
+use super::node::Node;
 use super::{Cluster, Group};
 use crate::error::HostError;
 use crate::host::Host;
@@ -49,10 +50,10 @@ impl Judge for PatientJudge {
     }
 
     fn keeps_up(&self, member: &MemberReport) -> bool {
-        let trailing = member
+        let is_caught_up = member
             .trailing
             .is_some_and(|trailing| trailing < MAX_LEARNER_LAG);
-        self.answers(member) && trailing
+        self.answers(member) && is_caught_up
     }
 }
 
@@ -90,62 +91,79 @@ pub(super) fn is_settled(cluster: &Cluster, group: &Group) -> bool {
 pub(super) async fn steer(cluster: Arc<Cluster>, group: Group) {
     loop {
         sleep(CHECK_INTERVAL).await;
-        if let Some((leader, report)) = report(&cluster, &group) {
-            if report.settled && report.changing_to.is_empty() {
-                let members = report.members.iter().map(|member| member.node).collect();
-                cluster.enter(&group, |entry| {
-                    entry.members = members;
-                    entry.has_begun = true;
-                });
-            }
-
-            let voters = cluster.entry(&group).voters;
-            let wanted = Wanted {
-                voters: &voters,
-                learners: &[],
-            };
-            if let Some(step) = next_step(&report, wanted, &PatientJudge) {
-                cluster.note(|| format!("{}: {step:?}", group.shard));
-                // A failed step is noticed at the next check.
-                let _ = timeout(
-                    STEP_TIMEOUT,
-                    leader.take_step(group.id, report.membership, step),
-                )
-                .await;
-            }
-        }
+        advance_membership(&cluster, &group).await;
 
         let entry = cluster.entry(&group);
         for node in cluster.nodes.values() {
-            let Some(process) = node.process() else {
-                continue;
-            };
+            open_or_delete_replica(&cluster, &group, &entry, node).await;
+        }
+    }
+}
 
-            let host = &process.host;
-            host.set_members(cluster.listed());
-            let has_it = host.watch_applied(group.id).is_some();
+/// Notes the members that the group's leader reports, and has it take the next membership step.
+async fn advance_membership(cluster: &Cluster, group: &Group) {
+    let Some((leader, report)) = report(cluster, group) else {
+        return;
+    };
 
-            // A vault also deletes a replica that has left while it was down, and that it never
-            // opens.
-            let is_stored = || {
-                host.stored_groups()
-                    .is_ok_and(|ids| ids.contains(&group.id))
-            };
-            match (entry.belongs_on(node.id), has_it) {
-                (true, false) => {
-                    // This fails while the log lacks entries, and is then tried again.
-                    tokio::select! {
-                        biased;
-                        () = ended(process.alive.subscribe()) => {}
-                        _ = open(host, &group, &entry) => {}
-                    }
-                }
-                (false, _) if entry.has_begun && (has_it || cluster.is_over() && is_stored()) => {
-                    cluster.note(|| format!("{} leaves node {}", group.shard, node.id));
-                    let _ = host.remove_group(group.id).await;
-                }
-                _ => {}
+    if report.settled && report.changing_to.is_empty() {
+        let members = report.members.iter().map(|member| member.node).collect();
+        cluster.enter(group, |entry| {
+            entry.members = members;
+            entry.has_begun = true;
+        });
+    }
+
+    let voters = cluster.entry(group).voters;
+    let wanted = Wanted {
+        voters: &voters,
+        learners: &[],
+    };
+    if let Some(step) = next_step(&report, wanted, &PatientJudge) {
+        cluster.note(|| format!("{}: {step:?}", group.shard));
+        // A failed step is noticed at the next check.
+        let _ = timeout(
+            STEP_TIMEOUT,
+            leader.take_step(group.id, report.membership, step),
+        )
+        .await;
+    }
+}
+
+/// Makes a running node open or delete its replica of a group, as the directory's entry says.
+async fn open_or_delete_replica(cluster: &Cluster, group: &Group, entry: &Entry, node: &Node) {
+    let Some(process) = node.process() else {
+        return;
+    };
+
+    let host = &process.host;
+    host.set_members(cluster.listed());
+    let is_open = host.watch_applied(group.id).is_some();
+
+    if entry.belongs_on(node.id) {
+        if !is_open {
+            // This fails while the log lacks entries, and is then tried again.
+            tokio::select! {
+                biased;
+                () = ended(process.alive.subscribe()) => {}
+                _ = open(host, group, entry) => {}
             }
         }
+        return;
+    }
+
+    // A vault also deletes a replica that has left while it was down, and that it never opens.
+    // The simulation does so at its end, or that replica's doubt about its log would remain.
+    let is_left_over = || {
+        cluster.is_over()
+            && host
+                .stored_groups()
+                .is_ok_and(|ids| ids.contains(&group.id))
+    };
+
+    // Until a leader has reported the members, the group may need a replica that the entry lacks.
+    if entry.has_begun && (is_open || is_left_over()) {
+        cluster.note(|| format!("{} leaves node {}", group.shard, node.id));
+        let _ = host.remove_group(group.id).await;
     }
 }

@@ -104,12 +104,12 @@ fn a_seed_holds() {
     }
 
     let seed = seed.unwrap_or(0);
-    let is_told = std::env::var_os(PRINT_EVENTS_VARIABLE).is_some();
-    if is_told {
+    let prints_events = std::env::var_os(PRINT_EVENTS_VARIABLE).is_some();
+    if prints_events {
         trace::print_log_messages();
     }
 
-    let report = simulate(seed, async move || live(seed, is_told).await);
+    let report = simulate(seed, async move || live(seed, prints_events).await);
     let Counts {
         acknowledged,
         records,
@@ -293,15 +293,15 @@ const ENOUGH_SEEDS: u64 = 500;
 fn find(fault: Fault) -> Option<u64> {
     let found = Mutex::new(None);
     run_seeds(0..ENOUGH_SEEDS, Some(fault), |seed, output| {
-        let is_found = !output.status.success();
-        if is_found {
+        let has_failed = !output.status.success();
+        if has_failed {
             let mut found = lock(&found);
             *found = Some(found.map_or(seed, |found: u64| found.min(seed)));
             let errors = String::from_utf8_lossy(&output.stderr);
             let first = errors.lines().find(|line| line.starts_with("seed "));
             println!("{fault:?}: {}", first.unwrap_or("the process failed"));
         }
-        is_found
+        has_failed
     });
     *lock(&found)
 }

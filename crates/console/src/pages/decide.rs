@@ -50,7 +50,7 @@ pub(crate) async fn review(
     let file = reply.file;
     let shown = SigningPrompt {
         title: visit.say(decide::TITLE),
-        sentence: sentence(&visit, &file, decision),
+        sentence: describe_in_sentence(&visit, &file, decision),
         consequences: consequences(visit.language, &file, decision),
         answers: text,
     };
@@ -134,7 +134,7 @@ fn other_statement() -> PageError {
     PageError::Away
 }
 
-fn sentence(visit: &Visit, file: &CaseFile, decision: Decision) -> String {
+fn describe_in_sentence(visit: &Visit, file: &CaseFile, decision: Decision) -> String {
     let request = &file.request;
     let records = describe_selection(visit.language, request);
     let authority = visit.console.authority(&request.authority);

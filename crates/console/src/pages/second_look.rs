@@ -211,7 +211,7 @@ fn row(language: Language, decided: &LoggedDecision, now: Timestamp) -> Row {
     let request = statement.request.to_string();
     Row {
         id: decided.id(),
-        sentence: sentence(language, statement.decision, view),
+        sentence: describe_in_sentence(language, statement.decision, view),
         logged_at: instant(language, decided.logged_at),
         standing,
         can_take_back: allowed.can_take_back,
@@ -243,7 +243,11 @@ fn allowed_actions(standing: DecisionStatus, state: Option<RequestState>) -> All
 }
 
 /// Describes a decision in the same sentence that an honest console shows before signing.
-fn sentence(language: Language, decision: Decision, view: Option<&RequestView>) -> String {
+fn describe_in_sentence(
+    language: Language,
+    decision: Decision,
+    view: Option<&RequestView>,
+) -> String {
     let Some(RequestView {
         request, selection, ..
     }) = view

@@ -11,7 +11,7 @@ use crate::texts::remarks::*;
 /// Translates a remark, and adds the field that it concerns.
 pub(crate) fn doubt(language: Language, doubt: &Doubt) -> LocalisedReason {
     let mut sentence = match translation(language, &doubt.remark) {
-        Some(text) => sentence(language, &text),
+        Some(text) => capitalised_reason(language, &text),
         None => in_english(&capitalised(&doubt.reason)),
     };
     sentence.text = format!("{} ({})", sentence.text, doubt.field);
@@ -48,7 +48,7 @@ fn translation(language: Language, remark: &Remark) -> Option<String> {
     })
 }
 
-fn sentence(language: Language, text: &str) -> LocalisedReason {
+fn capitalised_reason(language: Language, text: &str) -> LocalisedReason {
     LocalisedReason {
         text: capitalised(text),
         language: language.as_str(),
@@ -67,13 +67,13 @@ pub(crate) fn in_english(text: &str) -> LocalisedReason {
 pub(crate) fn unread(language: Language, said: &Said) -> LocalisedReason {
     let Said { field, value } = said;
     let text = not_understood(language, field, value);
-    sentence(language, &text)
+    capitalised_reason(language, &text)
 }
 
 /// Says that the file has `count` parts, of which the page shows only the first.
 pub(crate) fn parts(language: Language, count: usize) -> LocalisedReason {
     let text = several_parts(language, count);
-    sentence(language, &text)
+    capitalised_reason(language, &text)
 }
 
 /// Returns the name of a category of data.

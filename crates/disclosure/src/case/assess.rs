@@ -139,7 +139,10 @@ impl Judgement {
     pub fn refused(request: RequestId, code: RefusalCode) -> Self {
         Self {
             request,
-            disposition: AssessedDisposition::Refuse { rule: 0, code },
+            disposition: AssessedDisposition::Refuse {
+                rule: AssessedDisposition::NO_RULE,
+                code,
+            },
             findings: findings_digest(&[]),
             terms: CaseTerms::default(),
             quorum: ReviewQuorum::default(),
@@ -231,7 +234,7 @@ fn to_assessed_disposition(disposition: Disposition) -> AssessedDisposition {
         },
         // The policy permits no request at all.
         Disposition::Deny => AssessedDisposition::Refuse {
-            rule: 0,
+            rule: AssessedDisposition::NO_RULE,
             code: RefusalCode::DeFactoImpossibility,
         },
     }

@@ -274,7 +274,7 @@ impl CosignedCheckpoint {
         follower: &LogFollower,
         now: Timestamp,
     ) -> bool {
-        let is_named = |key: &NoteVerifier| {
+        let has_fresh_signature = |key: &NoteVerifier| {
             let time = signed.signature_of(key).ok().and_then(claimed_time);
             time.is_some_and(|time| is_fresh(Timestamp::from_seconds(time), now))
         };
@@ -282,7 +282,9 @@ impl CosignedCheckpoint {
             let cosigners = trust
                 .cosigners()
                 .iter()
-                .filter(|cosigner| cosigner.seat.role == role && is_named(&cosigner.verifier))
+                .filter(|cosigner| {
+                    cosigner.seat.role == role && has_fresh_signature(&cosigner.verifier)
+                })
                 .count();
             cosigners
                 >= cosignatures_needed(trust, role).max(trust.cosignatures().required_from(role))
@@ -290,7 +292,7 @@ impl CosignedCheckpoint {
 
         check_recomputed_root(signed, trust, follower).is_ok()
             && Role::ALL.into_iter().all(has_quorum)
-            && trust.witnesses().count_cosigners(is_named) >= trust.witnesses().needed()
+            && trust.witnesses().count_cosigners(has_fresh_signature) >= trust.witnesses().needed()
     }
 
     /// Returns the checkpoint's tree.

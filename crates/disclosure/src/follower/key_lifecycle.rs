@@ -254,9 +254,9 @@ impl KeyLifecycle {
     /// If too many closed periods are tracked, the one that was closed first is dropped. Either the
     /// approver has no keys for it, or the log will close it again when its holds end.
     fn close(&mut self, index: u64, closed: &PeriodClosed) {
-        let is_over = self.attested.contains(&closed.kid);
+        let is_attested = self.attested.contains(&closed.kid);
         let has_capsules = self.capsules.has_own_capsules_in_period(closed.kid);
-        if is_over && !has_capsules && !self.closed.contains_key(&closed.kid) {
+        if is_attested && !has_capsules && !self.closed.contains_key(&closed.kid) {
             return;
         }
 
@@ -451,7 +451,7 @@ impl KeyLifecycle {
         let roster = is_stated.then(|| self.roster(certificate).0);
 
         let coverages = closed.holds.iter().map(|held| match &roster {
-            Some(roster) if held.root != Digest::default() => {
+            Some(roster) if held.lists_records() => {
                 let statements: Vec<_> = self
                     .capsules
                     .statements_about(kid, *held)

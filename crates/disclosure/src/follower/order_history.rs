@@ -51,8 +51,9 @@ impl CaseHistory {
         let (order, place) = self.order()?;
         let signature = order.ticket.signature.as_ref()?;
         let verify = || order.ticket.verify().is_ok();
-        let is_theirs = signature.key == *officer && *self.is_signed.0.get_or_init(verify);
-        is_theirs.then_some((order, place))
+        let is_signed_by_officer =
+            signature.key == *officer && *self.is_signed.0.get_or_init(verify);
+        is_signed_by_officer.then_some((order, place))
     }
 }
 

@@ -38,11 +38,11 @@ pub(super) fn check(
         return Err(AssertionError::Origin);
     }
 
-    let is_own = matches!(
+    let is_same_origin = matches!(
         fields.get("crossOrigin"),
         None | Some(Value::False | Value::Null)
     ) && matches!(fields.get("topOrigin"), None | Some(Value::Null));
-    if is_own {
+    if is_same_origin {
         Ok(())
     } else {
         Err(AssertionError::CrossOrigin)

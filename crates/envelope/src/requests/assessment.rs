@@ -52,6 +52,9 @@ pub enum AssessedDisposition {
 }
 
 impl AssessedDisposition {
+    /// The `rule` of a refusal that comes from no rule. Real rules are numbered from 1.
+    pub const NO_RULE: u8 = 0;
+
     /// Returns the disposition's name, such as `review`.
     pub fn as_str(self) -> &'static str {
         match self {

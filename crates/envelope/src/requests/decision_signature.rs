@@ -37,8 +37,8 @@ impl DecisionSignature {
         match self {
             Self::Key(signature) => signer.verify(tag, fill, signature),
             Self::Passkey(assertion) => {
-                let is_named = assertion.credential().identity() == *signer;
-                if is_named && assertion.verify(&passkey::challenge(tag, fill)).is_ok() {
+                let is_signers_passkey = assertion.credential().identity() == *signer;
+                if is_signers_passkey && assertion.verify(&passkey::challenge(tag, fill)).is_ok() {
                     Ok(())
                 } else {
                     Err(SignatureError { tag })

@@ -34,6 +34,13 @@ pub struct HeldInPeriod {
     pub root: Digest,
 }
 
+impl HeldInPeriod {
+    /// Returns whether the records were listed, so that approvers can keep capsules of them.
+    pub fn lists_records(&self) -> bool {
+        self.root != Digest::default()
+    }
+}
+
 canonical_fields!(HeldInPeriod as "held": hold, count, root);
 
 /// The logged statement that a period's keys are due, with the active holds and open requests that

@@ -151,9 +151,9 @@ pub(super) fn read_approval(approval: &Element, order: &mut Received) {
         name: owned(details.and_then(|details| details.text_of("common:ApproverName"))),
         kind: details
             .and_then(|details| details.child("common:ApproverRole"))
-            .and_then(role),
+            .and_then(parse_role),
         reference: owned(approval.text_of("common:ApprovalReference")),
-        signed_at: signed_at(approval, order),
+        signed_at: read_signing_time(approval, order),
         signed_offset: offset_of(approval.child("common:ApprovalTimestamp")),
         contacts: listed.flat_map(contacts).collect(),
     };
@@ -170,7 +170,7 @@ const COUNTRY: &str = "common:CountryCode";
 
 /// Reads the time of an approval. A date alone is accepted, because the forms have only a date here
 /// and some senders copy it.
-fn signed_at(approval: &Element, order: &mut Received) -> Option<Timestamp> {
+fn read_signing_time(approval: &Element, order: &mut Received) -> Option<Timestamp> {
     let at = approval
         .child("common:ApprovalTimestamp")
         .filter(|at| !at.read().is_empty())?;
@@ -183,7 +183,7 @@ fn signed_at(approval: &Element, order: &mut Received) -> Option<Timestamp> {
     }
 }
 
-fn role(element: &Element) -> Option<IssuerKind> {
+fn parse_role(element: &Element) -> Option<IssuerKind> {
     match element.read() {
         "JudgeCourtOrInvestigatingJudge" => Some(IssuerKind::Court),
         "PublicProsecutor" => Some(IssuerKind::Prosecutor),

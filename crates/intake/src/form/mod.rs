@@ -94,11 +94,12 @@ pub(crate) fn parse_toml(text: &str) -> Result<Element, ReadError> {
         ))
     })?;
     let mut elements = Vec::new();
-    grow("", Value::Table(table), &Count::default(), &mut elements)?;
+    append_elements("", Value::Table(table), &Count::default(), &mut elements)?;
     Ok(elements.swap_remove(0))
 }
 
-fn grow(
+/// Converts a TOML value and appends it to `elements`. An array gives one element for each item.
+fn append_elements(
     name: &str,
     value: Value,
     count: &Count,
@@ -112,13 +113,13 @@ fn grow(
         Value::Array(list) => {
             return list
                 .into_iter()
-                .try_for_each(|value| grow(name, value, count, elements));
+                .try_for_each(|value| append_elements(name, value, count, elements));
         }
         Value::Table(table) => {
             let mut element = Element::new(name, "");
             for (key, value) in table {
                 let mut children = Vec::new();
-                grow(&key, value, count, &mut children)?;
+                append_elements(&key, value, count, &mut children)?;
                 children.into_iter().for_each(|child| element.push(child));
             }
 

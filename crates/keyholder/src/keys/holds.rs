@@ -64,6 +64,14 @@ struct HeldEvidence<'a> {
     retractions: &'a SignedRetractions,
 }
 
+/// Returns whether the leader would refuse the same call again.
+fn is_lasting_refusal(error: &LinkError) -> bool {
+    match error {
+        LinkError::Refused(refusal) => !refusal.is_transient(),
+        error => matches!(error, LinkError::NotServed),
+    }
+}
+
 impl Erasures {
     /// Makes the missing capsules for every hold that the log lists for a due key period. This
     /// needs a checkpoint that would be good enough for a release. A second voter must also confirm
@@ -89,16 +97,7 @@ impl Erasures {
         let kid = closed.kid;
         let mut is_confirmed = false;
         for held in &closed.holds {
-            let lifecycle = connection.log().key_lifecycle();
-            let place = (held.hold, kid);
-
-            // No capsules are made for an open request, or for records that the home group cannot
-            // list.
-            let is_listed = lifecycle.hold(held.hold).is_some() && held.root != Digest::default();
-            if !is_listed
-                || self.progress.has_tried(place)
-                || self.has_capsules(connection.log(), kid, held)
-            {
+            if !self.should_make_capsules(connection.log(), kid, held) {
                 continue;
             }
 
@@ -110,53 +109,81 @@ impl Erasures {
                 is_confirmed = true;
             }
 
-            // Record the attempt first, so that unreadable records do not end every new stream
-            // again.
-            self.progress.note_try(place);
+            self.keep_capsules_of_hold(connection, &checkpoint, certificate, kid, held)
+                .await?;
+        }
 
-            let Some(pages) = self.held_evidence(&connection.link, kid, held).await? else {
-                continue;
-            };
+        Ok(())
+    }
 
-            let thefts = match connection
-                .link
-                .call(calls::READ_THEFTS, &self.member.shard)
-                .await
-            {
-                // A vault of an earlier release knows no thefts, and lists no numbers because of
-                // one.
-                Err(LinkError::Refused(_) | LinkError::NotServed) => Vec::new(),
-                thefts => thefts?,
-            };
+    /// Returns whether a hold's capsules are missing, and can be attempted now. None are made
+    /// for an open request, or for records that the home group cannot list.
+    fn should_make_capsules(
+        &self,
+        follower: &LogFollower,
+        kid: KeyId,
+        held: &HeldInPeriod,
+    ) -> bool {
+        let is_hold = follower.key_lifecycle().hold(held.hold).is_some();
+        is_hold
+            && held.lists_records()
+            && !self.progress.has_tried((held.hold, kid))
+            && !self.has_capsules(follower, kid, held)
+    }
 
-            let retractions = connection.read_retractions().await?;
-            let result = self
-                .make_and_store_capsules(
-                    connection.log(),
-                    &checkpoint,
-                    certificate,
-                    kid,
-                    *held,
-                    HeldEvidence {
-                        pages: &pages,
-                        thefts: &thefts,
-                        retractions: &retractions,
-                    },
-                )
-                .await;
+    /// Fetches one hold's records, makes their capsules, and logs that this approver keeps them.
+    async fn keep_capsules_of_hold(
+        &mut self,
+        connection: &LeaderConnection<'_>,
+        checkpoint: &CosignedCheckpoint,
+        certificate: &VerifiedCertificate,
+        kid: KeyId,
+        held: &HeldInPeriod,
+    ) -> Result<(), FollowerError> {
+        // Record the attempt first, so that unreadable records do not end every new stream again.
+        self.progress.note_try((held.hold, kid));
 
-            match result {
-                Ok(statement) => {
-                    self.post_erasure_step(&connection.link, ErasureStep::Kept(statement))
-                        .await?
-                }
-                Err(error) => {
-                    tracing::warn!(shard = %self.member.shard, hold = %held.hold, period = %kid, %error, "cannot keep capsules of held records");
-                }
+        let Some(pages) = self.held_evidence(&connection.link, kid, held).await? else {
+            return Ok(());
+        };
+        let thefts = self.read_thefts(&connection.link).await?;
+        let retractions = connection.read_retractions().await?;
+        let evidence = HeldEvidence {
+            pages: &pages,
+            thefts: &thefts,
+            retractions: &retractions,
+        };
+
+        let result = self
+            .make_and_store_capsules(
+                connection.log(),
+                checkpoint,
+                certificate,
+                kid,
+                *held,
+                evidence,
+            )
+            .await;
+        match result {
+            Ok(statement) => {
+                self.post_erasure_step(&connection.link, ErasureStep::Kept(statement))
+                    .await?;
+            }
+            Err(error) => {
+                tracing::warn!(shard = %self.member.shard, hold = %held.hold, period = %kid, %error, "cannot keep capsules of held records");
             }
         }
 
         Ok(())
+    }
+
+    /// Fetches the declared thefts from the leader.
+    async fn read_thefts(&self, link: &Link) -> Result<Vec<DeclaredTheft>, LinkError> {
+        match link.call(calls::READ_THEFTS, &self.member.shard).await {
+            // A vault of an earlier release knows no thefts, and lists no numbers because of one.
+            Err(LinkError::Refused(_) | LinkError::NotServed) => Ok(Vec::new()),
+            thefts => thefts,
+        }
     }
 
     /// Returns whether the log has this approver's statement that it keeps these capsules, and the
@@ -196,7 +223,7 @@ impl Erasures {
     /// recently tried to make them.
     pub(super) fn could_keep(&self, follower: &LogFollower, closed: &PeriodClosed) -> bool {
         self.active_holds(follower, closed)
-            .filter(|held| held.root != Digest::default())
+            .filter(|held| held.lists_records())
             .any(|held| {
                 let place = (held.hold, closed.kid);
                 !self.has_capsules(follower, closed.kid, held) && !self.progress.has_tried(place)
@@ -221,16 +248,9 @@ impl Erasures {
                 from,
                 limit: PAGE_RECORDS,
             };
-            let page: Result<Evidence, LinkError> = link.call(calls::READ_HELD, &read).await;
 
-            let refused = match &page {
-                Err(LinkError::Refused(refusal)) => !refusal.is_transient(),
-                Err(error) => matches!(error, LinkError::NotServed),
-                Ok(_) => false,
-            };
-
-            let page = match page {
-                Err(error) if refused => {
+            let page: Evidence = match link.call(calls::READ_HELD, &read).await {
+                Err(error) if is_lasting_refusal(&error) => {
                     tracing::warn!(shard = %self.member.shard, hold = %held.hold, %error, "the leader refuses to show held records");
                     return Ok(None);
                 }

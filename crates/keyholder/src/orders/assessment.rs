@@ -248,9 +248,10 @@ impl Orders {
         let judgement = match judgement.disposition() {
             // The order was refused before any rule was evaluated. The assessment must still say
             // how long the order has to be kept secret from its subject.
-            AssessedDisposition::Refuse { rule: 0, .. } => {
-                judgement.with_secrecy(self.secret_until(order_copy).await)
-            }
+            AssessedDisposition::Refuse {
+                rule: AssessedDisposition::NO_RULE,
+                ..
+            } => judgement.with_secrecy(self.secret_until(order_copy).await),
             _ => judgement,
         };
 

@@ -46,12 +46,11 @@ pub(crate) struct CaseRow {
     /// Whether the shard had [`Feature::DeadlinesFromArrival`] when this row was read.
     #[serde(skip)]
     pub(crate) counts_from_arrival: bool,
-    /// The statements about the case, each with the index of its leaf. There are at most
+    /// The statements about the case. There are at most
     /// [`crate::requests::triage_people::STATEMENTS`].
-    pub(crate) statements: Vec<(CaseStatement, u64)>,
-    /// The rights panel's decisions, at most one per seat, each with its sender and the index of
-    /// its leaf.
-    pub(crate) panel: Vec<(PanelDecision, Name, u64)>,
+    pub(crate) statements: Vec<LoggedStatement>,
+    /// The rights panel's decisions, at most one per seat.
+    pub(crate) panel: Vec<LoggedPanelDecision>,
     /// Whether the rights panel's quorum has let this generation of the request go on.
     pub(crate) panel_cleared: bool,
     /// The log time at which the enforcing authority was notified.
@@ -62,9 +61,8 @@ pub(crate) struct CaseRow {
     pub(crate) validated: bool,
     /// The log time at which the request was found incomplete and returned to the authority.
     pub(crate) incomplete_since: Option<Timestamp>,
-    /// The approvers that have a row for this request in `TRIAGE`, each with the round that it was
-    /// asked for.
-    pub(crate) asked: Vec<(Role, Slot, u32)>,
+    /// The approvers that have a row for this request in `TRIAGE`.
+    pub(crate) asked: Vec<AskedApprover>,
     /// The time in the key of this request's row in `TIMERS`.
     pub(crate) timer: Option<Timestamp>,
 }
@@ -76,6 +74,32 @@ pub(crate) struct LoggedAssessment {
     pub(crate) turn: u32,
     pub(crate) leaf_index: u64,
 }
+
+/// A statement about a case, with the index of its leaf.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub(crate) struct LoggedStatement {
+    pub(crate) statement: CaseStatement,
+    pub(crate) leaf_index: u64,
+}
+
+/// A decision of one seat of the rights panel, with its sender and the index of its leaf.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub(crate) struct LoggedPanelDecision {
+    pub(crate) vote: PanelDecision,
+    pub(crate) by: Name,
+    pub(crate) leaf_index: u64,
+}
+
+/// An approver that is asked to assess a request in the round `turn`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct AskedApprover {
+    pub(crate) role: Role,
+    pub(crate) slot: Slot,
+    pub(crate) turn: u32,
+}
+
+/// The `secret_until` of an assessment that says nothing about the order's secrecy.
+const SECRECY_NOT_STATED: Timestamp = Timestamp(0);
 
 /// The round number that marks an assessment which no longer counts, except for its statement of
 /// when the order's secrecy ends. Real rounds start at 1.
@@ -94,9 +118,12 @@ impl LoggedAssessment {
         let said = &self.assessment;
         let by_no_rule = matches!(
             said.disposition,
-            AssessedDisposition::Refuse { rule: 0, .. }
+            AssessedDisposition::Refuse {
+                rule: AssessedDisposition::NO_RULE,
+                ..
+            }
         );
-        let says_nothing = said.notice.secret_until == Timestamp::default();
+        let says_nothing = said.notice.secret_until == SECRECY_NOT_STATED;
         state != RequestState::NoData || !(by_no_rule && says_nothing)
     }
 }
@@ -116,8 +143,9 @@ pub(crate) fn reading_state(row: &RequestRow) -> RequestState {
 /// object has ended.
 const WINDOW_GRACE: Duration = Duration::from_secs(3600);
 
-fn seconds(count: u32) -> Option<Duration> {
-    (count > 0).then(|| Duration::from_secs(count.into()))
+/// Reads a time limit of [`CaseTerms`], in which zero seconds mean that there is no such limit.
+fn time_limit(seconds: u32) -> Option<Duration> {
+    (seconds > 0).then(|| Duration::from_secs(seconds.into()))
 }
 
 impl CaseRow {
@@ -140,7 +168,7 @@ impl CaseRow {
     pub(crate) fn is_notice_settled(&self) -> bool {
         self.statements
             .iter()
-            .any(|(statement, _)| statement.what == Stated::NoticeSettled)
+            .any(|known| known.statement.what == Stated::NoticeSettled)
     }
 
     /// Returns the end of the order's secrecy, as agreed by a quorum of each committee. Without an
@@ -229,6 +257,8 @@ impl CaseRow {
         store: &dyn ReadStore,
         state: RequestState,
     ) -> Result<bool, StoreError> {
+        // An approver that is asked stays in `asked` until it has assessed. If that list is empty
+        // although some have not assessed, they were therefore not asked after the request's end.
         let was_asked =
             !self.asked.is_empty() || self.pending_assessors(RequestState::Triage).is_empty();
         let has_readers = self.assessments.iter().any(|said| said.has_read(state));
@@ -243,6 +273,8 @@ impl CaseRow {
 
     /// Returns whether this authority has validated the order, with its signature or on paper.
     pub(crate) fn is_validated_by(&self, authority: &Name) -> bool {
+        // Counting statements counts people, because `record_paper_validation` rejects a person's
+        // second one. A validation without a called contact is signed, and is enough by itself.
         let stated: Vec<_> = self.validations_by(authority).collect();
         stated.len() >= PAPER_VALIDATION_PEOPLE
             || stated
@@ -257,9 +289,9 @@ impl CaseRow {
     ) -> impl Iterator<Item = (&Name, &OrderValidation)> {
         self.statements
             .iter()
-            .filter_map(move |(statement, _)| match &statement.what {
+            .filter_map(move |known| match &known.statement.what {
                 Stated::Validated(validation) if validation.authority == *authority => {
-                    Some((&statement.by, &**validation))
+                    Some((&known.statement.by, &**validation))
                 }
                 _ => None,
             })
@@ -268,7 +300,7 @@ impl CaseRow {
     /// Returns the time at which an emergency request ends unless its order is validated, or `None`
     /// if no validation is outstanding.
     pub(crate) fn validate_by(&self, row: &RequestRow) -> Option<Timestamp> {
-        let within = seconds(self.terms?.validate_within_s)?;
+        let within = time_limit(self.terms?.validate_within_s)?;
         (!self.validated).then(|| row.logged_at.plus(within))
     }
 
@@ -280,19 +312,19 @@ impl CaseRow {
         {
             return Some(row.logged_at.minus(overdue));
         }
-        Some(row.logged_at.plus(seconds(terms.decide_within_s)?))
+        Some(row.logged_at.plus(time_limit(terms.decide_within_s)?))
     }
 
     /// Returns the time at which an incomplete request lapses unless the authority corrects it.
     pub(crate) fn correct_by(&self) -> Option<Timestamp> {
-        let within = seconds(self.terms?.correct_within_s)?;
+        let within = time_limit(self.terms?.correct_within_s)?;
         Some(self.incomplete_since?.plus(within))
     }
 
     /// Returns the time at which the wait for the enforcing authority ends. It includes a margin,
     /// so that the wait is over on every approver's clock.
     pub(crate) fn window_until(&self) -> Option<Timestamp> {
-        let window = seconds(self.terms?.window_s)?;
+        let window = time_limit(self.terms?.window_s)?;
         Some(self.notified_at?.plus(window).plus(STAMP_LEAD))
     }
 
@@ -300,7 +332,7 @@ impl CaseRow {
     /// for it or, for an emergency, of the time to object after its notification.
     pub(crate) fn objection_until(&self) -> Option<Timestamp> {
         let terms = self.terms?;
-        let within = seconds(terms.objection_s.max(terms.window_s))?;
+        let within = time_limit(terms.objection_s.max(terms.window_s))?;
         Some(self.notified_at?.plus(within))
     }
 
@@ -382,8 +414,9 @@ impl CaseRow {
         &self,
         store: &dyn ReadStore,
         state: RequestState,
-    ) -> Result<Vec<(Role, Slot, u32)>, StoreError> {
+    ) -> Result<Vec<AskedApprover>, StoreError> {
         Ok(if self.lacks_readers(store, state)? {
+            // An ended request has no pending assessors, so ask those that it would have in triage.
             self.pending_assessors(RequestState::Triage)
         } else {
             self.pending_assessors(state)
@@ -391,7 +424,7 @@ impl CaseRow {
     }
 
     /// Returns the approvers that have not assessed a pending request in the current round.
-    pub(crate) fn pending_assessors(&self, state: RequestState) -> Vec<(Role, Slot, u32)> {
+    pub(crate) fn pending_assessors(&self, state: RequestState) -> Vec<AskedApprover> {
         if self.ticket.is_none() || !state.is_pending() {
             return Vec::new();
         }
@@ -404,7 +437,11 @@ impl CaseRow {
         self.members
             .iter()
             .filter(|(role, slot)| !has_assessed(*role, *slot))
-            .map(|(role, slot)| (*role, *slot, self.turn))
+            .map(|&(role, slot)| AskedApprover {
+                role,
+                slot,
+                turn: self.turn,
+            })
             .collect()
     }
 }

@@ -30,7 +30,7 @@ use bailiwick_types::store::StoreError;
 use bailiwick_types::{HoldId, RequestId, Role, Timestamp};
 
 use crate::administration::changes::policy_terms;
-use crate::administration::enrolment::check_sender;
+use crate::administration::enrolment::{check_sender, check_service};
 use crate::administration::{authorities, pseudonym_keys};
 use crate::cases::hold_rows::{
     HOLDS_LIMIT, HoldRow, LoggedHoldDecision, ends_key, expired_holds, is_open, load,
@@ -322,11 +322,11 @@ fn check_officer(
     let officer = entry
         .officer(&ticket.officer)
         .ok_or_else(|| wrong("the officer is not enrolled"))?;
-    let speaks = officer.key == signature.key
+    let is_key_valid = officer.key == signature.key
         && officer.status == AuthorityStatus::Active
         && officer.covers(signature.signed_at)
         && officer.covers(machine.stamp);
-    if !speaks || signature.signed_at > machine.stamp.plus(HEADER_CLOCK_SKEW) {
+    if !is_key_valid || signature.signed_at > machine.stamp.plus(HEADER_CLOCK_SKEW) {
         return Err(wrong("the officer's key is not pinned, or not valid").into());
     }
 
@@ -372,11 +372,11 @@ pub(crate) fn decide(
 
     if row.is_agreed(&statement) {
         // The records that existed when the hold was entered may have been lost since.
-        let is_late = statement.action == HoldAction::Place
+        let are_records_lost = statement.action == HoldAction::Place
             && machine.has(Feature::SpentPeriods)?
             && !is_available(machine, &row.order.scope, &row.origin)?;
         row.phase = match statement.action {
-            HoldAction::Place if is_late => Phase::NotAvailable,
+            HoldAction::Place if are_records_lost => Phase::NotAvailable,
             HoldAction::Place => Phase::Active,
             HoldAction::Extend if row.phase == Phase::Linked => Phase::Linked,
             HoldAction::Extend => Phase::Extended,
@@ -387,7 +387,7 @@ pub(crate) fn decide(
         row.extensions += u32::from(statement.action == HoldAction::Extend);
         row.until = match statement.action {
             HoldAction::Release | HoldAction::Refuse => machine.stamp,
-            HoldAction::Place if is_late => machine.stamp,
+            HoldAction::Place if are_records_lost => machine.stamp,
             _ => statement.until,
         };
         log_phase(machine, id, &row)?;
@@ -405,10 +405,10 @@ pub(crate) fn decide(
 /// current phase, and stays within the policy's limits.
 fn check_step(
     row: &HoldRow,
-    stamp: Timestamp,
+    deletion_time: Timestamp,
     statement: &HoldStatement,
 ) -> Result<(), HoldRejection> {
-    let phase = row.phase_at(stamp);
+    let phase = row.phase_at(deletion_time);
     let is_possible = match statement.action {
         HoldAction::Place | HoldAction::Refuse => phase == Phase::Received,
         HoldAction::Extend | HoldAction::Release => phase.holds(),
@@ -449,7 +449,7 @@ pub(crate) fn link(
         return Ok(hold_outcome(&before));
     }
 
-    check_sender(machine, &machine.by)?;
+    check_service(machine)?;
     let phase = before.phase_at(machine.deletion_time());
     if !matches!(phase, Phase::Active | Phase::Extended) {
         return Err(HoldRejection::Phase { phase }.into());

@@ -90,11 +90,11 @@ fn newest_among(
         bytes += length;
         let fits = bytes <= PAGE_BYTES;
         let body = &row.certificate.body;
-        let is_over = body.not_after <= now;
-        let is_current = body.not_before <= now && !is_over;
+        let has_expired = body.not_after <= now;
+        let is_current = body.not_before <= now && !has_expired;
 
         // Certificates that are older than an expired one cannot cover `now`.
-        if !fits && (has_current || is_over) {
+        if !fits && (has_current || has_expired) {
             break;
         }
         if fits || is_current {

@@ -11,7 +11,7 @@ use bailiwick_envelope::closing::{HeldInPeriod, PeriodClosed};
 use bailiwick_envelope::hold::CapsuleStatement;
 use bailiwick_envelope::leaf::LeafContent;
 use bailiwick_types::store::{ReadStore, StoreError};
-use bailiwick_types::{Digest, HoldId, Role, Slot};
+use bailiwick_types::{HoldId, Role, Slot};
 use serde::{Deserialize, Serialize};
 
 use crate::keys::certificates::occupants;
@@ -100,12 +100,8 @@ pub(crate) fn record_capsules(
         root: statement.root,
     };
 
-    // An all-zero root is a placeholder for records that were never listed, so no capsules can
-    // match it.
-    let named = closed.filter(|closed| {
-        let is_listed = held.root != Digest::default();
-        is_listed && closed.holds.contains(&held)
-    });
+    // No capsules can match records that were never listed.
+    let named = closed.filter(|closed| held.lists_records() && closed.holds.contains(&held));
     let Some(closed) = named else {
         return Err(ErasureRejection::OtherRecords(held.hold).into());
     };

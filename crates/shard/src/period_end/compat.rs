@@ -288,13 +288,13 @@ pub(crate) fn next_command(
             return Ok(Some(CommandBody::ClosePeriod { kid }));
         }
 
-        let is_over = if is_home {
+        let may_shred = if is_home {
             row.is_unreadable(&period)
         } else {
             // Another partition only continues a deletion that the home group has started.
             row.dropped.is_some()
         };
-        if row.shredded.is_some() || now < row.again || !is_over {
+        if row.shredded.is_some() || now < row.again || !may_shred {
             continue;
         }
         if is_single_group {

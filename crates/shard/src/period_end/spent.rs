@@ -144,10 +144,10 @@ fn still_openable(
     // ended. The next list will include this request, and no approver can announce the destruction
     // of its keys before then.
     let closed = row.closed.as_ref().map(|(_, closed)| closed);
-    let is_named = row.closing.is_some()
+    let may_be_needed = row.closing.is_some()
         || is_behind(store, number)?
         || closed.is_none_or(|closed| closed.others > 0 || !closed.holds.is_empty());
-    if is_named && are_enough(period, &with_keys) {
+    if may_be_needed && are_enough(period, &with_keys) {
         return Ok(None);
     }
 

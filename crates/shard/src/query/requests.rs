@@ -182,7 +182,7 @@ fn awaited_after_statement(case: &CaseRow, awaited: Vec<Awaited>) -> Vec<Awaited
     }
     members
         .into_iter()
-        .map(|(role, slot, _)| Awaited::Assessment(role, slot))
+        .map(|asked| Awaited::Assessment(asked.role, asked.slot))
         .chain(awaited)
         .filter(|party| !matches!(party, Awaited::Correction(_)))
         .collect()
@@ -201,13 +201,9 @@ fn case_view(row: &RequestRow, case: CaseRow) -> Option<CaseView> {
         statements: case
             .statements
             .into_iter()
-            .map(|(statement, _)| statement)
+            .map(|known| known.statement)
             .collect(),
-        panel: case
-            .panel
-            .into_iter()
-            .map(|(decision, _, _)| decision)
-            .collect(),
+        panel: case.panel.into_iter().map(|known| known.vote).collect(),
     })
 }
 

@@ -22,7 +22,7 @@ pub(super) fn is_returned(order: &CaseRow) -> bool {
     let is_called_back = order
         .statements
         .iter()
-        .any(|(statement, _)| matches!(statement.what, Stated::CalledBack { .. }));
+        .any(|known| matches!(known.statement.what, Stated::CalledBack { .. }));
 
     order
         .assessments

@@ -30,13 +30,11 @@ pub(crate) fn awaited_parties(
 
     let is_search = row.request.purpose == Purpose::Search;
     let mut awaited = match (row.state, case) {
-        (State::Triage, Some(case)) => {
-            let member = |(role, slot, _)| Awaited::Assessment(role, slot);
-            case.pending_assessors(row.state)
-                .into_iter()
-                .map(member)
-                .collect()
-        }
+        (State::Triage, Some(case)) => case
+            .pending_assessors(row.state)
+            .into_iter()
+            .map(|asked| Awaited::Assessment(asked.role, asked.slot))
+            .collect(),
         (State::Incomplete, Some(case)) => {
             vec![Awaited::Correction(
                 case.correct_by().unwrap_or(row.request.not_after),

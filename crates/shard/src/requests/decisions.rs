@@ -62,7 +62,7 @@ pub(crate) fn decide(machine: &mut Machine<'_>, approval: Approval) -> Result<Ou
         .map_err(|_| DecisionRejection::Signature)?;
     check_person(machine, &row)?;
 
-    let is_on_panel = |case: &CaseRow| case.panel.iter().any(|(_, by, _)| *by == machine.by);
+    let is_on_panel = |case: &CaseRow| case.panel.iter().any(|known| known.by == machine.by);
     if case.as_ref().is_some_and(is_on_panel) {
         return Err(DecisionRejection::PanelPerson(machine.by.clone()).into());
     }

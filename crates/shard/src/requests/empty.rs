@@ -87,7 +87,7 @@ pub(super) fn check_approval(
     let mut earlier = row.decisions.iter().map(|known| &known.approval);
     if *by == row.request.entered_by {
         Err(DecisionRejection::OwnRequest(by.clone()).into())
-    } else if votes.any(|(vote, ..)| root.signers.owner(Right::Panel, &vote.key) == Some(by)) {
+    } else if votes.any(|known| root.signers.owner(Right::Panel, &known.vote.key) == Some(by)) {
         Err(DecisionRejection::PanelPerson(by.clone()).into())
     } else if let Some(known) = earlier.find(|known| reviewer(known) == Some(by)) {
         let by = by.clone();

@@ -34,8 +34,8 @@ pub fn history(
     indexes.extend(row.releases.iter().map(|(_, _, index)| *index));
     if let Some(case) = triage_row::load(store, &id)? {
         indexes.extend(case.assessments.iter().map(|logged| logged.leaf_index));
-        indexes.extend(case.statements.iter().map(|(_, index)| *index));
-        indexes.extend(case.panel.iter().map(|(_, _, index)| *index));
+        indexes.extend(case.statements.iter().map(|logged| logged.leaf_index));
+        indexes.extend(case.panel.iter().map(|logged| logged.leaf_index));
     }
 
     for (_, index) in store.scan_prefix(CASE_LEAVES, &id.0, PAGE)? {

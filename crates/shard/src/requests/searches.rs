@@ -289,7 +289,7 @@ fn label_entries(
 }
 
 /// Builds the labelled entries for a page of a search's selection that starts at index `from`.
-fn page(
+fn build_page(
     store: &dyn ReadStore,
     shard: ShardId,
     rd: &RequestId,
@@ -325,7 +325,7 @@ pub(super) fn evidence(
     let mut records = Vec::new();
     let mut last = None;
     let mut bytes = 0;
-    for entry in page(store, shard, rd, from, entries)? {
+    for entry in build_page(store, shard, rd, from, entries)? {
         if last.replace(entry.session) != Some(entry.session) {
             let header = load_header(store, entry.period, entry.session)?;
             bytes += header.to_bytes().len();
@@ -364,7 +364,7 @@ pub(super) fn ciphertexts(
     periods: &mut BTreeMap<SessionId, u32>,
 ) -> Result<Vec<CiphertextRecord>, StoreError> {
     let mut records = Vec::new();
-    for entry in page(store, shard, rd, from, entries)? {
+    for entry in build_page(store, shard, rd, from, entries)? {
         periods.insert(entry.label.sid, entry.period);
         records.push(CiphertextRecord {
             index: entry.index,

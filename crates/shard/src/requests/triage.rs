@@ -19,7 +19,7 @@ use super::decisions::{
     highest_threshold, involved_certificates, is_blocked, is_out_of_reach, is_quorum, slots_that,
 };
 use super::{empty, triage_row, unanswered};
-use crate::cases::case_row::{CaseRow, LoggedAssessment};
+use crate::cases::case_row::{AskedApprover, CaseRow, LoggedAssessment, LoggedStatement};
 use crate::compat::Feature;
 use crate::keys::certificates::member;
 use crate::machine::{Machine, Stop};
@@ -224,8 +224,8 @@ fn wait_on(
     if case.notice.notified_with_order || !any_role_is_blocked(case, certificates, &waits) {
         return Ok(());
     }
-    let is_over = |until: Timestamp| until <= machine.stamp;
-    while case.window_until().is_some_and(is_over) {
+    let has_passed = |until: Timestamp| until <= machine.stamp;
+    while case.window_until().is_some_and(has_passed) {
         case.notified_at = next_notification(machine, case)?;
     }
     case.authority_cleared = false;
@@ -238,7 +238,11 @@ fn next_notification(
     machine: &Machine<'_>,
     case: &CaseRow,
 ) -> Result<Option<Timestamp>, StoreError> {
-    for (statement, leaf_index) in &case.statements {
+    for LoggedStatement {
+        statement,
+        leaf_index,
+    } in &case.statements
+    {
         if statement.what == Stated::Notified
             && let Some(leaf) = log::leaf(machine.reader(), *leaf_index)?
             && Some(leaf.logged_at) > case.notified_at
@@ -369,8 +373,13 @@ fn review_event(
     let agrees = |a: &Assessment| {
         let is_met =
             |role| usize::from(a.quorum.of(role)) <= approvals_asked(case, certificates, role);
+        let approver = AskedApprover {
+            role: a.role,
+            slot: a.slot,
+            turn: case.turn,
+        };
         (a.disposition, a.terms, a.notice) == (Says::Review, terms, case.notice)
-            && !pending_assessors.contains(&(a.role, a.slot, case.turn))
+            && !pending_assessors.contains(&approver)
             && Role::ALL.into_iter().all(is_met)
     };
 

@@ -26,7 +26,7 @@ use super::{intake_notes, recall, triage_row, unanswered};
 use crate::administration::authorities;
 use crate::administration::enrolment::{Kind, find, panel_seat, panel_seats};
 use crate::administration::root::root;
-use crate::cases::case_row::CaseRow;
+use crate::cases::case_row::{CaseRow, LoggedPanelDecision, LoggedStatement};
 use crate::cases::request_rows::has_entered;
 use crate::compat::{Feature, StatementRules, has_feature};
 use crate::keys::certificates::member;
@@ -74,9 +74,9 @@ pub(crate) fn record_statement(
         _ => load(machine, &statement.request)?,
     };
 
-    let is_known = |(known, _): &&(CaseStatement, u64)| statement.repeats(known);
-    if let Some((_, leaf)) = case.statements.iter().find(is_known) {
-        return Ok(case_outcome(*leaf, &row));
+    let is_known = |known: &&LoggedStatement| statement.repeats(&known.statement);
+    if let Some(known) = case.statements.iter().find(is_known) {
+        return Ok(case_outcome(known.leaf_index, &row));
     }
 
     check_speaker(machine, &case, &statement, service.as_ref())?;
@@ -131,7 +131,10 @@ pub(crate) fn record_statement(
     let effect = apply_statement(&row, &mut case, &statement, rules, machine.stamp)?;
     let what = statement.what.as_str();
     let leaf_index = machine.log(LeafContent::Statement(Box::new(statement.clone())))?;
-    case.statements.push((statement, leaf_index));
+    case.statements.push(LoggedStatement {
+        statement,
+        leaf_index,
+    });
 
     let request = row.request.id();
     match effect {
@@ -169,9 +172,9 @@ fn record_late_withdrawal(
         check_allowed(machine.reader(), &case, &statement)?;
     }
 
-    let is_withdrawal = |(known, _): &&(CaseStatement, u64)| known.what == Stated::Withdrawn;
-    if let Some((_, leaf)) = case.statements.iter().find(is_withdrawal) {
-        return Ok(case_outcome(*leaf, &row));
+    let is_withdrawal = |known: &&LoggedStatement| known.statement.what == Stated::Withdrawn;
+    if let Some(known) = case.statements.iter().find(is_withdrawal) {
+        return Ok(case_outcome(known.leaf_index, &row));
     }
 
     let leaf_index = machine.log(LeafContent::Statement(Box::new(statement.clone())))?;
@@ -180,7 +183,10 @@ fn record_late_withdrawal(
         row.apply_event(Event::Recalled);
     }
 
-    case.statements.push((statement, leaf_index));
+    case.statements.push(LoggedStatement {
+        statement,
+        leaf_index,
+    });
     requests::save_with(machine, &row, case)?;
     Ok(case_outcome(leaf_index, &row))
 }
@@ -207,7 +213,10 @@ fn record_comparison(
 ) -> Result<Outcome, Stop> {
     check_other(machine.reader(), row, &statement.by)?;
     let leaf_index = machine.log(LeafContent::Statement(Box::new(statement.clone())))?;
-    case.statements.push((statement, leaf_index));
+    case.statements.push(LoggedStatement {
+        statement,
+        leaf_index,
+    });
     requests::save_with(machine, row, case)?;
     Ok(case_outcome(leaf_index, row))
 }
@@ -257,7 +266,10 @@ fn record_paper_validation(
     }
 
     let leaf_index = machine.log(LeafContent::Statement(Box::new(statement.clone())))?;
-    case.statements.push((statement, leaf_index));
+    case.statements.push(LoggedStatement {
+        statement,
+        leaf_index,
+    });
     advance(machine, &mut row, &mut case)?;
     requests::save_with(machine, &row, case)?;
     Ok(case_outcome(leaf_index, &row))
@@ -327,7 +339,7 @@ fn check_allowed(
     let counted: Vec<&CaseStatement> = case
         .statements
         .iter()
-        .map(|(known, _)| known)
+        .map(|known| &known.statement)
         .filter(|known| is_allowed(known))
         .collect();
 
@@ -393,7 +405,7 @@ fn check_clearer(
 fn has_notified(case: &CaseRow, by: &Name) -> bool {
     case.statements
         .iter()
-        .any(|(known, _)| known.what == Stated::Notified && known.by == *by)
+        .any(|known| known.statement.what == Stated::Notified && known.statement.by == *by)
 }
 
 /// Rejects a clearance by the enforcing authority if that authority has not been notified yet.
@@ -441,7 +453,7 @@ pub fn refused_clearance(
     let is_known = case
         .statements
         .iter()
-        .any(|(known, _)| statement.repeats(known));
+        .any(|known| statement.repeats(&known.statement));
     if statement.what != Stated::EnforcingCleared || case.ticket.is_none() || is_known {
         return Ok(None);
     }
@@ -459,11 +471,11 @@ pub fn refused_clearance(
 /// Returns whether as many people as the approvers' policies require have stated the enforcing
 /// authority's clearance since its notification, counting `by`.
 fn is_confirmed(case: &CaseRow, by: &Name) -> bool {
-    let notified = |(known, _): &(CaseStatement, u64)| known.what == Stated::Notified;
+    let notified = |known: &LoggedStatement| known.statement.what == Stated::Notified;
     let since = case.statements.iter().position(notified).unwrap_or(0);
     let people: BTreeSet<&Name> = case.statements[since..]
         .iter()
-        .map(|(known, _)| known)
+        .map(|known| &known.statement)
         .filter(|known| known.what == Stated::EnforcingCleared)
         .map(|known| &known.by)
         .chain([by])
@@ -635,7 +647,7 @@ fn apply_objection(
     now: Timestamp,
 ) -> Result<Effect, CaseRejection> {
     let state = row.state;
-    let notified = |(known, _): &(CaseStatement, u64)| known.what == Stated::Notified;
+    let notified = |known: &LoggedStatement| known.statement.what == Stated::Notified;
     let was_notified = case.notified_at.is_some() || case.statements.iter().any(notified);
     let next = match next_state(state, Event::AuthorityObjected) {
         Some(next) if was_notified => next,
@@ -657,9 +669,9 @@ fn apply_objection(
 pub(crate) fn decide(machine: &mut Machine<'_>, decision: PanelDecision) -> Result<Outcome, Stop> {
     let (mut row, mut case) = load(machine, &decision.request)?;
     let seat = decision.seat;
-    if let Some((known, _, leaf)) = case.panel.iter().find(|known| known.0.seat == seat) {
-        return if *known == decision {
-            Ok(case_outcome(*leaf, &row))
+    if let Some(known) = case.panel.iter().find(|known| known.vote.seat == seat) {
+        return if known.vote == decision {
+            Ok(case_outcome(known.leaf_index, &row))
         } else {
             Err(CaseRejection::SeatDecided { seat }.into())
         };
@@ -672,10 +684,18 @@ pub(crate) fn decide(machine: &mut Machine<'_>, decision: PanelDecision) -> Resu
     check_panel_person(machine, &row, &decision)?;
     let leaf_index = machine.log(LeafContent::Panel(Box::new(decision.clone())))?;
     let verdict = decision.decision;
-    case.panel.push((decision, machine.by.clone(), leaf_index));
+    case.panel.push(LoggedPanelDecision {
+        vote: decision,
+        by: machine.by.clone(),
+        leaf_index,
+    });
 
     let refused = |vote: &PanelDecision| matches!(vote.decision, Decision::Refuse(_));
-    let against = case.panel.iter().filter(|known| refused(&known.0)).count();
+    let against = case
+        .panel
+        .iter()
+        .filter(|known| refused(&known.vote))
+        .count();
     let needed = usize::from(case.terms.map_or(u8::MAX, |terms| terms.panel).max(2));
     let seats = panel_seats(machine.reader())?.max(needed);
     match verdict {
@@ -726,7 +746,11 @@ fn check_panel_person(
 /// Returns how many more members of the rights panel must agree before a request can go on.
 pub(crate) fn panel_missing(case: &CaseRow) -> u8 {
     let approves = |vote: &PanelDecision| vote.decision == Decision::Approve;
-    let agreed = case.panel.iter().filter(|known| approves(&known.0)).count();
+    let agreed = case
+        .panel
+        .iter()
+        .filter(|known| approves(&known.vote))
+        .count();
     let needed = case.terms.map_or(2, |terms| terms.panel.max(2));
     // There are at most 7 seats.
     needed.saturating_sub(agreed as u8)

@@ -7,7 +7,7 @@ use bailiwick_policy::lifecycle::Event;
 use bailiwick_types::store::{ReadStore, StoreError};
 use bailiwick_types::{RequestId, Role, Slot, Timestamp};
 
-use crate::cases::case_row::{CaseRow, LoggedAssessment, reading_state};
+use crate::cases::case_row::{AskedApprover, CaseRow, LoggedAssessment, reading_state};
 use crate::compat::{Feature, has_feature};
 use crate::machine::Machine;
 use crate::state::rows::{RequestRow, array, read, write};
@@ -108,12 +108,16 @@ pub(crate) fn save(
 
     let number = row.number.to_be_bytes();
     let wanted = case.wanted_assessors(machine.reader(), reading_state(row))?;
-    for (role, slot, _) in case.asked.iter().filter(|asked| !wanted.contains(asked)) {
+    for AskedApprover { role, slot, .. } in
+        case.asked.iter().filter(|asked| !wanted.contains(asked))
+    {
         let key = member_key(&[], *role, *slot, &number);
         machine.store.delete(TRIAGE, &key)?;
     }
 
-    for (role, slot, turn) in wanted.iter().filter(|asked| !case.asked.contains(asked)) {
+    for AskedApprover { role, slot, turn } in
+        wanted.iter().filter(|asked| !case.asked.contains(asked))
+    {
         let key = member_key(&[], *role, *slot, &number);
         let value = [&rd.0[..], &turn.to_be_bytes()].concat();
         machine.store.put(TRIAGE, &key, &value)?;
@@ -158,7 +162,7 @@ pub(crate) fn forget(
 /// Stops asking approvers to assess a request, because the copies of its order have been deleted.
 pub(crate) fn ask_nobody(machine: &mut Machine<'_>, row: &RequestRow) -> Result<(), StoreError> {
     let case = load(machine.reader(), &row.request.id())?;
-    for (role, slot, _) in case.iter().flat_map(|case| &case.asked) {
+    for AskedApprover { role, slot, .. } in case.iter().flat_map(|case| &case.asked) {
         let key = member_key(&[], *role, *slot, &row.number.to_be_bytes());
         machine.store.delete(TRIAGE, &key)?;
     }

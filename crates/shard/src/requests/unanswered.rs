@@ -15,7 +15,7 @@ use bailiwick_types::store::StoreError;
 use super::submission::CASE_REQUESTS;
 use super::triage::{case_outcome, illegal_event};
 use super::{load_now, save_with, triage_row};
-use crate::cases::case_row::{CaseRow, reading_state};
+use crate::cases::case_row::{CaseRow, LoggedStatement, reading_state};
 use crate::cases::request_rows::order_digest;
 use crate::compat::{Feature, has_feature};
 use crate::machine::{Machine, Stop};
@@ -31,11 +31,11 @@ use crate::view::RequestState;
 pub(crate) fn is_unanswered(machine: &Machine<'_>, row: &RequestRow) -> Result<bool, StoreError> {
     let state = row.state_at(machine.stamp);
     let was_released = row.state == RequestState::Recalled && !row.releases.is_empty();
-    let is_over = match row.request.purpose {
+    let has_ended_unanswered = match row.request.purpose {
         Purpose::Search => state.is_end() || state.is_disclosed(),
         Purpose::Identify | Purpose::History => state.is_end() && !was_released,
     };
-    Ok(is_over && machine.has(Feature::NoticeWithoutDisclosure)?)
+    Ok(has_ended_unanswered && machine.has(Feature::NoticeWithoutDisclosure)?)
 }
 
 /// Returns whether members may still assess a request that has ended, to state when its order's
@@ -78,7 +78,10 @@ pub(crate) fn settle(
 
     check_case(machine, &row)?;
     let leaf_index = machine.log(LeafContent::Statement(Box::new(statement.clone())))?;
-    case.statements.push((statement, leaf_index));
+    case.statements.push(LoggedStatement {
+        statement,
+        leaf_index,
+    });
     save_with(machine, &row, case)?;
     Ok(case_outcome(leaf_index, &row))
 }

@@ -245,10 +245,10 @@ impl<'a> Reader<'a> {
             [b'\r' | b'\n', ..] => 1,
             _ => 0,
         };
-        let is_over = self.remaining_bytes().starts_with(b"endstream")
+        let has_end_keywords = self.remaining_bytes().starts_with(b"endstream")
             && self.consume_word(b"endstream")
             && self.consume_word(b"endobj");
-        is_over.then_some(bytes)
+        has_end_keywords.then_some(bytes)
     }
 
     /// Consumes the delimiter `mark` if it comes next, and returns whether it did.

@@ -88,7 +88,7 @@ struct ReadOnlyFile {
 
 impl ReadOnlyFile {
     /// Reads a page from the real file, padded with zeros after the file's end.
-    fn page(&self, number: u64, original: u64) -> io::Result<Vec<u8>> {
+    fn read_page(&self, number: u64, original: u64) -> io::Result<Vec<u8>> {
         let mut page = vec![0; PAGE_BYTES as usize];
         let start = number * PAGE_BYTES;
         let there = original.saturating_sub(start).min(PAGE_BYTES) as usize;
@@ -119,7 +119,7 @@ impl DiskFile for ReadOnlyFile {
         let mut written = self.written.lock().unwrap_or_else(PoisonError::into_inner);
         for (number, inner, from, count) in Self::parts(offset, bytes.len()) {
             if !written.pages.contains_key(&number) {
-                let page = self.page(number, written.original)?;
+                let page = self.read_page(number, written.original)?;
                 written.pages.insert(number, page);
             }
             if let Some(page) = written.pages.get_mut(&number) {
@@ -170,7 +170,7 @@ impl DiskFile for ReadOnlyFile {
 
             let mut page = match written.pages.remove(&kept) {
                 Some(page) => page,
-                None => self.page(kept, written.original)?,
+                None => self.read_page(kept, written.original)?,
             };
             page[inner..].fill(0);
             written.pages.retain(|number, _| *number < kept);

@@ -159,8 +159,8 @@ impl Vault {
         let place = (call.role, call.slot);
         self.check_leads(shard)?;
 
-        let is_own = peer.role.committee() == Some(call.role);
-        refuse_unless(is_own, RejectionCode::OtherRole, || {
+        let has_certified_role = peer.role.committee() == Some(call.role);
+        refuse_unless(has_certified_role, RejectionCode::OtherRole, || {
             "resupply.role: does not match the role in the certificate".to_owned()
         })?;
         self.check_seat(peer, shard, call.role, call.slot).await?;

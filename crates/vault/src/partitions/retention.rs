@@ -125,8 +125,8 @@ impl Vault {
 
             // A hold that the partition has not heard of may have been approved in the meantime.
             let is_whole = waiting.contains(&partition) && !self.keep_lists().has_missed(shard);
-            let is_told = is_whole && self.try_notify(shard, what).await;
-            self.keep_lists().end(shard, policy, is_told);
+            let was_notified = is_whole && self.try_notify(shard, what).await;
+            self.keep_lists().end(shard, policy, was_notified);
         }
 
         Ok(())

@@ -46,7 +46,7 @@ pub(super) fn index(
     let about = "<p>When an authority asks for data about users, each step of its request is recorded in a public log \
                  before it takes effect. There is one log for each jurisdiction. Anybody can copy a log, and prove it if \
                  something in it is changed or removed later.</p>\n";
-    page("Disclosure logs", place, &format!("{about}{logs}"))
+    render_page("Disclosure logs", place, &format!("{about}{logs}"))
 }
 
 /// Returns the configured base URL of the logs, so that links in a saved page lead back there. If
@@ -117,7 +117,7 @@ pub(crate) fn log(
          ",
         escape_html(place)
     );
-    page(&format!("Disclosure log {jurisdiction}"), place, &body)
+    render_page(&format!("Disclosure log {jurisdiction}"), place, &body)
 }
 
 fn signer(line: &NoteSignature, origin: &str) -> String {
@@ -132,7 +132,7 @@ fn signer(line: &NoteSignature, origin: &str) -> String {
     format!("<tr><td>{name}</td><td>{time}</td></tr>\n")
 }
 
-fn page(title: &str, place: &str, body: &str) -> String {
+fn render_page(title: &str, place: &str, body: &str) -> String {
     let home = escape_html(place);
     format!(
         "<!doctype html>\n<html lang=\"en\">\n<head>\n<meta charset=\"utf-8\">\n\

@@ -403,8 +403,8 @@ impl Vault {
             Some(found) => Some(found),
             None => self.linearizable_request(shard, id).await?,
         };
-        let is_theirs = |found: &RequestView| found.request.recipient.name == *recipient;
-        found.filter(is_theirs).ok_or(missing)
+        let is_for_recipient = |found: &RequestView| found.request.recipient.name == *recipient;
+        found.filter(is_for_recipient).ok_or(missing)
     }
 
     /// Returns whether a request may be released now. It must not have ended or been recalled, must

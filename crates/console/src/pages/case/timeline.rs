@@ -75,11 +75,11 @@ fn entries(
     events
         .chunk_by(is_repeated)
         .rev()
-        .filter_map(|run| entry(language, purpose, reason, run.last()?, run.len()))
+        .filter_map(|run| describe_event(language, purpose, reason, run.last()?, run.len()))
         .collect()
 }
 
-fn entry(
+fn describe_event(
     language: Language,
     purpose: Purpose,
     reason: Option<&str>,
@@ -193,8 +193,8 @@ mod tests {
     #[test]
     fn a_replacement_names_its_sender() {
         let event = CaseEvent::new(clock::now(), "replaced", "operator-1".parse().ok());
-        let shown =
-            entry(Language::English, Purpose::History, None, &event, 1).expect("a known event");
+        let shown = describe_event(Language::English, Purpose::History, None, &event, 1)
+            .expect("a known event");
         assert!(shown.who.is_empty() && shown.what.ends_with(" (operator-1)"));
     }
 
@@ -209,7 +209,7 @@ mod tests {
         ] {
             let mut event = CaseEvent::new(clock::now(), "stopped", "intake-1".parse().ok());
             event.note = Some(format!("{reason} [by mila]"));
-            let entry = entry(Language::German, Purpose::History, None, &event, 1);
+            let entry = describe_event(Language::German, Purpose::History, None, &event, 1);
             assert_eq!(entry.and_then(|entry| entry.note).as_deref(), Some(shown));
         }
     }

@@ -107,7 +107,7 @@ pub(crate) async fn review(
 
     let shown = SigningPrompt {
         title: visit.say(decide::TITLE),
-        sentence: sentence(&visit, &detail, decision),
+        sentence: describe_in_sentence(&visit, &detail, decision),
         consequences: consequences(&visit, decision),
         answers: text,
     };
@@ -131,7 +131,7 @@ fn selection(request_ref: &OfRequest, detail: &RequestDetail) -> Result<Selectio
     }
 }
 
-fn sentence(visit: &Visit, detail: &RequestDetail, decision: Decision) -> String {
+fn describe_in_sentence(visit: &Visit, detail: &RequestDetail, decision: Decision) -> String {
     let language = visit.language;
     let authority = visit.console.authority(&detail.authority);
     let reference = &detail.reference;

@@ -47,6 +47,9 @@ pub(super) const FIELDS: [&str; 7] = [
 /// The instrument under which the transparency report lists an order to preserve records, if the
 /// order names none.
 const INSTRUMENT: &str = "preservation-request";
+/// Stands for a hold's duration until [`carry_out`] sets the one that the plan gives for each
+/// jurisdiction.
+pub(super) const DAYS_FROM_PLAN: u32 = 0;
 /// The states of a hold that had records to protect, and has ended.
 pub(super) const ENDED: [&str; 4] = ["cancelled", "rejected", "released", "expired"];
 
@@ -175,7 +178,7 @@ fn hold(order: &Draft, stated: Option<&Draft>, arrival: Digest) -> Result<PlaceH
         subjects: names.iter().map(|name| account_id(name)).collect(),
         kinds: Some(kinds(order)?),
         basis: format!("{} ({})", value("legal_basis")?, value("reference")?),
-        days: 0,
+        days: DAYS_FROM_PLAN,
         ticket: Some(hex::encode(ticket.to_bytes())),
         case: None,
         accounts_as_written: are_accounts.then_some(true),

@@ -30,11 +30,16 @@ pub(super) struct StateForm {
     pub(super) is_offered: bool,
     /// Whether the form needs a file upload with another authority's validation.
     pub(super) has_file: bool,
-    /// The value and the label of the button for a validation on paper, which has a form of its
-    /// own.
-    pub(super) on_paper: Option<(&'static str, &'static str)>,
-    /// The value and the label of each button.
-    pub(super) buttons: Vec<(&'static str, &'static str)>,
+    /// The button for a validation on paper, which has a form of its own.
+    pub(super) on_paper: Option<FactButton>,
+    pub(super) buttons: Vec<FactButton>,
+}
+
+/// The button with which the visitor states one fact.
+pub(super) struct FactButton {
+    /// What the form sends if this button is pressed.
+    pub(super) value: &'static str,
+    pub(super) label: &'static str,
 }
 
 /// Builds the form for those of `facts` that the visitor may sign. Returns `None` if there are
@@ -47,20 +52,23 @@ pub(super) fn state_form(
 ) -> Option<StateForm> {
     // The person who entered a request must not state the authority's answer, or they could confirm
     // an order that they forged.
-    let is_own = detail.entered_by == visit.person;
+    let has_entered_request = detail.entered_by == visit.person;
     let can_state = |fact: &&Fact| {
-        let is_named = signer.states.iter().any(|word| word == fact.word());
-        let is_theirs = match fact {
-            Fact::Transcribed => is_own,
-            _ => !(is_own && fact.is_answer()),
+        let has_right = signer.states.iter().any(|word| word == fact.word());
+        let is_right_person = match fact {
+            Fact::Transcribed => has_entered_request,
+            _ => !(has_entered_request && fact.is_answer()),
         };
-        signer.ready && is_named && is_theirs
+        signer.ready && has_right && is_right_person
     };
 
     let facts: Vec<Fact> = facts.iter().filter(can_state).copied().collect();
     let is_call = facts.contains(&Fact::Confirmed);
     let has_file = facts.contains(&Fact::Validated);
-    let button = |fact: &Fact| (fact.value(), fact.text(visit.language));
+    let button = |fact: &Fact| FactButton {
+        value: fact.value(),
+        label: fact.text(visit.language),
+    };
 
     (!facts.is_empty()).then(|| StateForm {
         contact: is_call.then(|| detail.contact.clone().unwrap_or_default()),
@@ -106,7 +114,7 @@ pub(super) fn facts_in(detail: &RequestDetail) -> Vec<Fact> {
         _ => &[Fact::NoticeSettled],
     };
 
-    let is_told = detail
+    let is_notice_settled = detail
         .case
         .iter()
         .flat_map(|case| &case.statements)
@@ -116,10 +124,10 @@ pub(super) fn facts_in(detail: &RequestDetail) -> Vec<Fact> {
 
     // A search discloses nothing to the authority, so there is no user to notify.
     let is_search = detail.purpose == Purpose::Search;
-    let is_over = is_search || is_told || steps.iter().any(is_secret);
+    let hides_notice_button = is_search || is_notice_settled || steps.iter().any(is_secret);
     facts
         .iter()
-        .filter(|fact| !(is_over && **fact == Fact::NoticeSettled))
+        .filter(|fact| !(hides_notice_button && **fact == Fact::NoticeSettled))
         .copied()
         .collect()
 }
@@ -180,7 +188,7 @@ fn describe(
 ) -> (SigningPrompt, Statement) {
     let shown = SigningPrompt {
         title: visit.say(desk::SIGN_STATEMENT),
-        sentence: sentence(visit, detail, &what, fact, contact),
+        sentence: describe_in_sentence(visit, detail, &what, fact, contact),
         consequences: consequences(visit.language, fact, detail),
         answers: String::new(),
     };
@@ -213,7 +221,7 @@ fn parse_statement(
         Fact::Cleared => Stated::EnforcingCleared,
         Fact::Objected => Stated::EnforcingObjected,
         Fact::Validated => {
-            let validation = sent.files.first().and_then(|file| validation(file));
+            let validation = sent.files.first().and_then(|file| parse_validation(file));
             Stated::Validated(Box::new(validation.ok_or(PageError::NoValidation)?))
         }
         Fact::ValidatedOnPaper => {
@@ -235,7 +243,7 @@ fn parse_statement(
 
 /// Parses another authority's validation, given either within the order's file or alone in
 /// hexadecimal.
-fn validation(file: &[u8]) -> Option<OrderValidation> {
+fn parse_validation(file: &[u8]) -> Option<OrderValidation> {
     let text = std::str::from_utf8(file).ok()?;
     let signed = match serde_json::from_str::<OrderPackage>(text) {
         Ok(package) => package.validation?,
@@ -246,7 +254,7 @@ fn validation(file: &[u8]) -> Option<OrderValidation> {
 
 /// Describes the statement to be signed, including the contact that was called or the authority
 /// that validated the order.
-fn sentence(
+fn describe_in_sentence(
     visit: &Visit,
     detail: &RequestDetail,
     what: &Stated,

@@ -43,10 +43,10 @@ pub(super) fn note(
     known.extend(unconfirmed::read(machine.reader(), subject, LAST_MINUTE)?);
 
     let is_later_ending = |row: &Report| row.is_backends_ending() && at.minute <= row.at.minute;
-    let is_late = next.is_some() || known.iter().any(is_later_ending);
+    let has_later_event = next.is_some() || known.iter().any(is_later_ending);
 
     // A repeated note keeps its sender and its time of arrival.
-    if is_late
+    if has_later_event
         && known.iter().all(|other| other.cause != note.cause)
         && free_rows::admit(machine, subject, &note)?
     {

@@ -45,8 +45,8 @@ impl Vault {
         receiver: StreamReceiver,
     ) -> Result<(), Refusal> {
         let attend: Attend = decode_message(header)?;
-        let is_own = peer.role.committee() == Some(attend.role);
-        refuse_unless(is_own, RejectionCode::OtherRole, || {
+        let has_certified_role = peer.role.committee() == Some(attend.role);
+        refuse_unless(has_certified_role, RejectionCode::OtherRole, || {
             "attend.role: does not match the role in the certificate".to_owned()
         })?;
         self.check_leads(attend.shard)?;

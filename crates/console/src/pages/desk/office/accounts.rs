@@ -21,7 +21,7 @@ use crate::words::desk;
 use crate::words::office::accounts as w;
 
 /// Builds the page. `line` is the line at which the last list could not be read.
-fn form(visit: &Visit, typed: &FormInput, line: Option<u64>) -> Response {
+fn show_form(visit: &Visit, typed: &FormInput, line: Option<u64>) -> Response {
     let mut sheet = Sheet::below(visit, w::TITLE, &visit.path);
     sheet.text(visit.say(w::INTRO));
     if let Some(line) = line {
@@ -53,7 +53,7 @@ fn form(visit: &Visit, typed: &FormInput, line: Option<u64>) -> Response {
 
 /// `GET /requests/{jurisdiction}/{request}/accounts`: shows the form.
 pub(super) async fn show(visit: Visit, _: CasePath) -> Response {
-    form(&visit, &FormInput::default(), None)
+    show_form(&visit, &FormInput::default(), None)
 }
 
 /// `POST /requests/{jurisdiction}/{request}/accounts`: finds the accounts, and opens the records.
@@ -68,7 +68,7 @@ pub(super) async fn open(
     let may_lack = typed.text("anyway") == "yes";
     let mut refuse = |error: Text, line: Option<u64>| {
         typed.reject("list", error);
-        Ok(form(&visit, &typed, line))
+        Ok(show_form(&visit, &typed, line))
     };
 
     let accounts = match sent.other_files.remove("list") {

@@ -65,7 +65,7 @@ fn input_from_entry(entry: &AuthorityEntry) -> FormInput {
     typed
 }
 
-fn form(visit: &Visit, before: Option<&AuthorityEntry>, typed: &FormInput) -> Response {
+fn show_form(visit: &Visit, before: Option<&AuthorityEntry>, typed: &FormInput) -> Response {
     let mut sheet = Sheet::below(
         visit,
         if before.is_some() { w::CHANGE } else { w::ADD },
@@ -157,13 +157,14 @@ pub(super) async fn show(
         let mut typed = FormInput::default();
         typed.set("forum", jurisdiction);
         typed.set("status", AuthorityStatus::Active.as_str());
-        return Ok(form(&visit, None, &typed));
+        return Ok(show_form(&visit, None, &typed));
     };
     let before = register.entry(&name).ok_or(PageError::NotFound)?;
-    Ok(form(&visit, Some(before), &input_from_entry(before)))
+    Ok(show_form(&visit, Some(before), &input_from_entry(before)))
 }
 
-fn value<T: FromStr>(typed: &mut FormInput, name: &str, error: Text) -> Option<T> {
+/// Parses a field, and notes `error` in `typed` if it is invalid.
+fn parse_value<T: FromStr>(typed: &mut FormInput, name: &str, error: Text) -> Option<T> {
     typed.check(name, error, |text| text.parse().ok())
 }
 
@@ -198,7 +199,7 @@ fn short_text(text: String) -> Option<String> {
 
 /// Returns the officers with their chosen status, and the new officer if there is one. Invalid
 /// fields are noted in `typed`.
-fn officers(
+fn parse_officers(
     typed: &mut FormInput,
     before: Option<&AuthorityEntry>,
     now: Timestamp,
@@ -217,8 +218,8 @@ fn officers(
         return officers;
     }
 
-    let name: Option<Name> = value(typed, "officer", w::NAME_ERROR);
-    let key = value(typed, "officer_key", w::OFFICER_KEY_ERROR);
+    let name: Option<Name> = parse_value(typed, "officer", w::NAME_ERROR);
+    let key = parse_value(typed, "officer_key", w::OFFICER_KEY_ERROR);
     let until = typed.check("officer_until", w::OFFICER_UNTIL_ERROR, |day| {
         Timestamp::parse_rfc3339(&format!("{day}T00:00:00Z"))
             .ok()
@@ -246,12 +247,12 @@ fn officers(
 }
 
 /// Builds the entry from the form. Returns `None` if a field is invalid, after noting every error.
-fn entry(
+fn parse_entry(
     typed: &mut FormInput,
     register: &Register,
     before: Option<&AuthorityEntry>,
 ) -> Option<AuthorityEntry> {
-    let name: Option<Name> = value(typed, "name", w::NAME_ERROR);
+    let name: Option<Name> = parse_value(typed, "name", w::NAME_ERROR);
     if before.is_none()
         && name
             .as_ref()
@@ -269,7 +270,7 @@ fn entry(
     let keys = hex_lines(typed, "keys", w::KEYS_ERROR);
     let seals = hex_lines(typed, "seals", w::SEALS_ERROR);
 
-    let officers = officers(typed, before, clock::now());
+    let officers = parse_officers(typed, before, clock::now());
     Some(AuthorityEntry {
         name: name?,
         forum: forum?,
@@ -307,7 +308,7 @@ pub(super) async fn review(
         ),
     };
 
-    let entry = entry(&mut typed, &register, before);
+    let entry = parse_entry(&mut typed, &register, before);
     let needs_call = match (&entry, before) {
         (Some(entry), Some(before)) => !entry.restricts(before),
         _ => before.is_none(),
@@ -325,7 +326,7 @@ pub(super) async fn review(
     }
     let entry = match entry {
         Some(entry) if typed.is_valid() => entry,
-        _ => return Ok(form(&visit, before, &typed)),
+        _ => return Ok(show_form(&visit, before, &typed)),
     };
 
     let mut sheet = Sheet::below(&visit, w::PROPOSE, "/authorities");

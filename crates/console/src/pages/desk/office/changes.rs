@@ -63,13 +63,18 @@ impl OpenChange {
             case: case.clone(),
         };
 
-        let is_found = |case: &&EarlierCase| {
+        let matches_search = |case: &&EarlierCase| {
             let text = format!("{} {} {}", case.id.short(), case.name, case.subjects);
             has_words(&text, search)
         };
 
         is_open_change(mail).then(|| Self {
-            orders: mail.earlier.iter().filter(is_found).map(line).collect(),
+            orders: mail
+                .earlier
+                .iter()
+                .filter(matches_search)
+                .map(line)
+                .collect(),
             total: mail.earlier.len(),
             search: search.trim().to_owned(),
             listed: Vec::from_iter(uncompared(mail)).join(" "),

@@ -35,7 +35,7 @@ pub(super) fn languages() -> [(&'static str, &'static str); 3] {
     [("en", "English"), ("fr", "Français"), ("de", "Deutsch")]
 }
 
-fn form(visit: &Visit, typed: &FormInput) -> Response {
+fn show_form(visit: &Visit, typed: &FormInput) -> Response {
     let mut sheet = Sheet::new(visit, w::TITLE);
     sheet.text(visit.say(w::INTRO));
     let fields = vec![
@@ -70,7 +70,7 @@ fn form(visit: &Visit, typed: &FormInput) -> Response {
 pub(super) async fn show(visit: Visit) -> Response {
     let mut typed = FormInput::default();
     typed.set("letter_language", visit.language);
-    form(&visit, &typed)
+    show_form(&visit, &typed)
 }
 
 /// `POST /erasure`: shows where the account has records, and asks for the clerk's signature.
@@ -88,7 +88,7 @@ pub(super) async fn review(
 
     let id = match id {
         Some(id) if typed.is_valid() => id,
-        _ => return Ok(form(&visit, &typed)),
+        _ => return Ok(show_form(&visit, &typed)),
     };
 
     let office: OfficeDetail = visit.get("/v1/office?titles=false").await?;
@@ -107,7 +107,7 @@ pub(super) async fn review(
     // Erasing a phone number as if it were an account would erase nothing, and yet yield a letter.
     if looked.found.is_empty() && account::number_or_address(&id).is_some() {
         typed.reject("account", w::IS_NUMBER);
-        return Ok(form(&visit, &typed));
+        return Ok(show_form(&visit, &typed));
     }
 
     let mut sheet = Sheet::below(&visit, w::TITLE, "/erasure");
@@ -224,7 +224,7 @@ pub(super) async fn erase(
     if failed.is_empty() {
         sheet.banner = Some([visit.say(w::DONE), visit.say(w::DONE_HINT)]);
         sheet.subheading(visit.say(w::LETTER));
-        sheet.add(Part::Letter(letter(
+        sheet.add(Part::Letter(draft_letter(
             &erasure,
             &first.letterhead,
             &first.signatory,
@@ -245,7 +245,7 @@ pub(super) async fn erase(
     deprecated,
     reason = "the gate is for authorities, and this goes to a user"
 )]
-fn letter(erasure: &Erasure, sender: &[String], signatory: &[String]) -> Editor {
+fn draft_letter(erasure: &Erasure, sender: &[String], signatory: &[String]) -> Editor {
     let language = erasure.language;
     let text = PlainLetter {
         sender,
@@ -279,7 +279,7 @@ mod tests {
         for language in Language::ALL {
             let mut request = SignedErasure::default();
             request.account = "zoë".to_owned();
-            let text = letter(&Erasure { request, language }, &sender, &[]).text;
+            let text = draft_letter(&Erasure { request, language }, &sender, &[]).text;
             assert!(text.contains(language.of(said)), "{text}");
 
             let printed = print_letter(&text);

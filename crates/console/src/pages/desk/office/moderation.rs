@@ -7,7 +7,7 @@ use bailiwick_types::account;
 use super::sheet::{Form, FormInput, Part, Sheet};
 use crate::page_error::PageError;
 use crate::pages::desk::entered::entered_page;
-use crate::pages::desk::preservation::place_everywhere;
+use crate::pages::desk::preservation::{DAYS_FROM_PLAN, place_everywhere};
 use crate::visit::{Fields, Visit};
 use crate::words::arrival;
 use crate::words::office::{forms, holds as w};
@@ -15,7 +15,7 @@ use crate::words::office::{forms, holds as w};
 /// The maximum number of accounts in a hold.
 const ACCOUNTS: usize = 256;
 
-fn form(visit: &Visit, typed: &FormInput) -> Response {
+fn show_form(visit: &Visit, typed: &FormInput) -> Response {
     let mut sheet = Sheet::below(visit, w::FOR_MODERATION, "/holds");
     let fields = vec![
         typed.list(visit, "accounts", [w::ACCOUNTS, w::ACCOUNTS_HINT]),
@@ -33,7 +33,7 @@ fn form(visit: &Visit, typed: &FormInput) -> Response {
 
 /// `GET /moderation`: shows the form.
 pub(super) async fn show(visit: Visit) -> Response {
-    form(&visit, &FormInput::default())
+    show_form(&visit, &FormInput::default())
 }
 
 /// `POST /moderation`: enters the hold in each jurisdiction whose policy allows holds.
@@ -60,14 +60,14 @@ pub(super) async fn enter(
     let basis = typed.check("basis", w::BASIS_ERROR, given);
     let basis = match basis {
         Some(basis) if typed.is_valid() => basis,
-        _ => return Ok(form(&visit, &typed)),
+        _ => return Ok(show_form(&visit, &typed)),
     };
 
     let hold = PlaceHold {
         subjects,
         kinds: None,
         basis,
-        days: 0,
+        days: DAYS_FROM_PLAN,
         ticket: None,
         case,
         accounts_as_written: None,

@@ -59,7 +59,7 @@ impl Register {
         jurisdiction: Jurisdiction,
         authority: Option<&Name>,
     ) -> Result<Self, PageError> {
-        Self::page(visit, jurisdiction, authority, 1).await
+        Self::read_page(visit, jurisdiction, authority, 1).await
     }
 
     /// Reads the part that has the entry which a change replaces.
@@ -69,7 +69,7 @@ impl Register {
         Self::read(visit, change_ref.jurisdiction, Some(&name)).await
     }
 
-    async fn page(
+    async fn read_page(
         visit: &Visit,
         jurisdiction: Jurisdiction,
         from: Option<&Name>,
@@ -274,7 +274,7 @@ pub(super) async fn list(
 
     let mut registers = Vec::new();
     for jurisdiction in pending.jurisdictions {
-        let register = Register::page(&visit, jurisdiction, from.as_ref(), ROWS).await;
+        let register = Register::read_page(&visit, jurisdiction, from.as_ref(), ROWS).await;
         registers.push((jurisdiction, register));
     }
 

@@ -227,7 +227,7 @@ fn add_secrecy(
     }
 }
 
-async fn page(visit: &Visit, id: Digest, typed: &FormInput) -> Result<Response, PageError> {
+async fn show_page(visit: &Visit, id: Digest, typed: &FormInput) -> Result<Response, PageError> {
     let notice: NoticeCase = visit.get(&format!("/v1/arrivals/{id}/notice")).await?;
     let mut sheet = Sheet::below(visit, cases::NOTICE_TASK, &format!("/orders/{id}/case"));
     let (colour, [name, meaning]) = w::stage(notice.stage);
@@ -264,7 +264,7 @@ pub(super) async fn show(
     visit: Visit,
     PathParameters(id): PathParameters<Digest>,
 ) -> Result<Response, PageError> {
-    page(&visit, id, &FormInput::default()).await
+    show_page(&visit, id, &FormInput::default()).await
 }
 
 /// `POST /orders/{order}/notice`: confirms the notice, or settles that of a lost request. The form
@@ -294,7 +294,7 @@ pub(super) async fn confirm(
 
     if typed.text(check_box) != "yes" {
         typed.reject(check_box, error);
-        return page(&visit, id, &typed).await;
+        return show_page(&visit, id, &typed).await;
     }
 
     let mut asked = ConfirmNotice::default();
@@ -312,7 +312,7 @@ pub(super) async fn confirm(
         Err(page_error) => return Err(page_error),
     }
 
-    page(&visit, id, &typed).await
+    show_page(&visit, id, &typed).await
 }
 
 /// `POST /orders/{order}/secrecy`: extends the order's secrecy, or cancels an extension.
@@ -326,7 +326,7 @@ pub(super) async fn change_secrecy(
     let sent = if typed.text("action") == "cancel" {
         let parse_index = |text: String| parse_field::<u32>(&text).ok();
         let Some(index) = typed.check("extension", w::EXTENSION_ERROR, parse_index) else {
-            return page(&visit, id, &typed).await;
+            return show_page(&visit, id, &typed).await;
         };
 
         let mut asked = CancelExtension::default();
@@ -339,7 +339,7 @@ pub(super) async fn change_secrecy(
             (!text.is_empty()).then_some(text)
         });
         let Some((until, basis)) = until.zip(basis) else {
-            return page(&visit, id, &typed).await;
+            return show_page(&visit, id, &typed).await;
         };
 
         let asked = ExtendSecrecy::new(until.into(), basis);
@@ -357,7 +357,7 @@ pub(super) async fn change_secrecy(
         Err(page_error) => return Err(page_error),
     }
 
-    page(&visit, id, &typed).await
+    show_page(&visit, id, &typed).await
 }
 
 #[cfg(test)]

@@ -26,7 +26,7 @@ use crate::pages::desk::authority_search::AUTHORITY_NAME;
 use crate::pages::desk::draft::{DraftStatus, OrderDraft};
 use crate::pages::desk::entered::entered_page;
 use crate::pages::desk::letter::{Editor, EditorFields, as_mail};
-use crate::pages::desk::preservation::{ENDED, account_id, place_everywhere};
+use crate::pages::desk::preservation::{DAYS_FROM_PLAN, ENDED, account_id, place_everywhere};
 use crate::visit::{Fields, PathParameters, Visit};
 use crate::words;
 use crate::words::office::holds::SEE_HOLD;
@@ -221,35 +221,14 @@ pub(super) fn introduce_letter(visit: &Visit, sheet: &mut Sheet, stationery: &St
     }
 }
 
-/// `GET /orders/{order}/waiting`: offers the hold, and shows the draft of the letter.
-pub(super) async fn show(
-    mut visit: Visit,
-    PathParameters(id): PathParameters<Digest>,
-) -> Result<Response, PageError> {
-    let draft = arrival::load(&visit, id).await?;
-    let status = draft.status();
-    let order = visit.path.clone();
-    if Wait::for_draft(&draft, &status).is_none() {
-        return Ok(Redirect::to(&visit.console.address(&order)).into_response());
-    }
-
-    // The letter's form is posted below the path of its page.
-    visit.path = format!("{order}/waiting");
-    let own = OwnCase::new(id, &status);
-    let mut placed = own.holds(&visit).await?;
-    let has_hold = !placed.is_empty();
-
-    if placed
+/// Lists the accounts, and then links to their holds or offers to place them.
+fn add_hold_section(visit: &Visit, sheet: &mut Sheet, own: &OwnCase, entered: &[HoldDetail]) {
+    // If the hold has ended in any jurisdiction, the clerk must be able to place it again.
+    let has_ended = entered
         .iter()
-        .any(|hold| ENDED.contains(&hold.state.as_str()))
-    {
-        placed.clear();
-    }
+        .any(|hold| ENDED.contains(&hold.state.as_str()));
+    let placed: &[HoldDetail] = if has_ended { &[] } else { entered };
 
-    let stationery: Stationery = visit.get(&letter_path(id, &status)).await?;
-
-    let mut sheet = Sheet::below(&visit, w::TITLE, &order);
-    sheet.text(visit.say(w::INTRO));
     sheet.subheading(visit.say(w::PRESERVE));
     if own.has_others {
         sheet.note(visit.say(w::ONLY_ACCOUNTS));
@@ -271,19 +250,45 @@ pub(super) async fn show(
 
     let see = |hold: &HoldDetail| {
         let text = format!("{} ({})", visit.say(SEE_HOLD), hold.jurisdiction);
-        link(&visit, &holds::path(hold), text)
+        link(visit, &holds::path(hold), text)
     };
     if !placed.is_empty() {
         sheet.add(Part::Links(placed.iter().map(see).collect()));
     } else if !own.accounts.is_empty() {
-        let mut form = Form::new(&visit, &visit.path, Vec::new(), w::PRESERVE);
+        let mut form = Form::new(visit, &visit.path, Vec::new(), w::PRESERVE);
         form.hidden = vec![("case", own.reference.clone())];
         sheet.add(Part::Form(form));
     }
+}
 
+/// `GET /orders/{order}/waiting`: offers the hold, and shows the draft of the letter.
+pub(super) async fn show(
+    mut visit: Visit,
+    PathParameters(id): PathParameters<Digest>,
+) -> Result<Response, PageError> {
+    let draft = arrival::load(&visit, id).await?;
+    let status = draft.status();
+    let order = visit.path.clone();
+    if Wait::for_draft(&draft, &status).is_none() {
+        return Ok(Redirect::to(&visit.console.address(&order)).into_response());
+    }
+
+    // The letter's form is posted below the path of its page.
+    visit.path = format!("{order}/waiting");
+    let own = OwnCase::new(id, &status);
+    let entered = own.holds(&visit).await?;
+    let stationery: Stationery = visit.get(&letter_path(id, &status)).await?;
+
+    let mut sheet = Sheet::below(&visit, w::TITLE, &order);
+    sheet.text(visit.say(w::INTRO));
+    add_hold_section(&visit, &mut sheet, &own, &entered);
+
+    // The letter says only that a hold was entered, so one that has ended counts too. What became
+    // of it could show the authority whether there are records.
+    let was_hold_entered = !entered.is_empty();
     introduce_letter(&visit, &mut sheet, &stationery);
     let body = |_| PlainBody::Interim {
-        has_hold,
+        has_hold: was_hold_entered,
         needs_search: own.has_others,
     };
     let editor = letter(&visit, id, &draft, &stationery, body);
@@ -302,10 +307,10 @@ pub(super) async fn preserve(
     let draft = arrival::load(&visit, id).await?;
     let own = OwnCase::new(id, &draft.status());
     let page = visit.console.address(&format!("{}/waiting", visit.path));
-    let is_shown = form
+    let has_same_accounts = form
         .iter()
         .any(|(key, value)| key == "case" && *value == own.reference);
-    if !is_shown || own.accounts.is_empty() {
+    if !has_same_accounts || own.accounts.is_empty() {
         return Ok(Redirect::to(&page).into_response());
     }
 
@@ -314,7 +319,7 @@ pub(super) async fn preserve(
         subjects: own.accounts.iter().map(|name| account_id(name)).collect(),
         kinds: None,
         basis: visit.say(w::BASIS).to_owned(),
-        days: 0,
+        days: DAYS_FROM_PLAN,
         ticket: None,
         case: Some(own.reference),
         accounts_as_written: (are_marked && draft.typed_text("scope.subjects").is_some())
