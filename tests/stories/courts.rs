@@ -70,14 +70,16 @@ async fn the_desk_follows_every_conversation_as_the_model_does() -> anyhow::Resu
         .await?;
     }
 
-    let played = ending("python3")
-        .arg("-B")
-        .arg(repository().join("tests/stories/courts/play.py"))
-        .arg(BINARY)
-        .arg(root)
-        .arg(&cluster.address)
-        .status()
-        .context("run python3 (apt-get install python3)")?;
-    ensure!(played.success(), "the desk differs from the model");
+    for script in ["play.py", "rare_steps.py"] {
+        let played = ending("python3")
+            .arg("-B")
+            .arg(repository().join("tests/stories/courts").join(script))
+            .arg(BINARY)
+            .arg(root)
+            .arg(&cluster.address)
+            .status()
+            .context("run python3 (apt-get install python3)")?;
+        ensure!(played.success(), "{script} has failed");
+    }
     Ok(())
 }

@@ -7,6 +7,7 @@ use bailiwick_tests::pages;
 
 mod arrivals;
 mod day;
+mod detours;
 mod evidence;
 mod lead;
 mod numbers;
@@ -27,7 +28,9 @@ async fn an_order_goes_the_way_that_the_script_shows() -> anyhow::Result<()> {
     day::of_a_team(&cluster).await?;
     evidence::holds_for_outsiders(&cluster).await?;
     Box::pin(silence::of_the_us(&cluster, binary)).await?;
+    Box::pin(detours::of_a_team(&cluster)).await?;
 
-    // This comes last, because later answers would mention the retraction.
-    Box::pin(retraction::ends_with_the_true_answer(&cluster)).await
+    // These come last, because later answers would mention the retractions.
+    Box::pin(retraction::ends_with_the_true_answer(&cluster)).await?;
+    Box::pin(detours::of_a_retraction(&cluster)).await
 }

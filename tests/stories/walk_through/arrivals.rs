@@ -113,6 +113,29 @@ pub(crate) fn certificate(file_number: &str, whom: &[SubjectIdentifier], secret:
     )
 }
 
+/// Makes an order certificate ask for an answer that is encrypted to an X.509 certificate, which is
+/// given in base64.
+pub(crate) fn encrypted(message: &str, x509: &str) -> String {
+    const ID: usize = 99;
+    let delivery = format!(
+        "</task:RequestDetails><task:DeliveryDetails><task:LDDeliveryDestination>\
+         <task:EncryptionReference>0c7ac5c6-58e4-4b0b-a3b0-{ID:012}</task:EncryptionReference>\
+         </task:LDDeliveryDestination></task:DeliveryDetails>"
+    );
+    let scheme = entry("e:EncryptionScheme", "EncryptionScheme", "X509");
+    let details = format!(
+        "{scheme}<e:X509EncryptionDetails><e:X509Certificates><e:X509CertificateDER>{x509}\
+         </e:X509CertificateDER></e:X509Certificates></e:X509EncryptionDetails>"
+    );
+    let action = object("e:EncryptionObject", ID, &details) + "</ActionRequests>";
+    let namespace = r#"xmlns:e="http://uri.etsi.org/03120/common/2026/01/Encryption" xmlns:xsi"#;
+
+    message
+        .replace("xmlns:xsi", namespace)
+        .replace("</task:RequestDetails>", &delivery)
+        .replace("</ActionRequests>", &action)
+}
+
 /// Returns a clerk's form for a paper order: the kind of form and the authority, the extra `lines`,
 /// and the fields that Bailiwick needs in addition.
 fn typed_form(

@@ -39,7 +39,7 @@ pub(crate) const OFFENCE: &str = "--set offence.code=fraud --set offence.maximum
 pub(crate) const ENTER: &str = "--recipient desk-1.card.toml --findings findings.json --attachment";
 
 /// How many cases the team works on at once. With more, their commands would starve the cluster.
-const CASES_AT_ONCE: usize = 4;
+pub(super) const CASES_AT_ONCE: usize = 4;
 
 /// The account, residence and phone number of each subject.
 const PEOPLE: [(&str, &str, &str); 7] = [

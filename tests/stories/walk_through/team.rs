@@ -4,10 +4,10 @@
 use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::path::Path;
-use std::process::{Command, Stdio};
+use std::process::{Command, Output, Stdio};
 use std::time::Duration;
 
-use anyhow::{Context, ensure};
+use anyhow::{Context, bail, ensure};
 use bailiwick_api::request::Decide;
 use bailiwick_client::intake::read_request;
 use bailiwick_client::named::{RequestName, find_request};
@@ -36,6 +36,8 @@ pub(crate) struct Case<'a> {
     number: &'static str,
     /// How many commands each person has typed.
     typed: RefCell<BTreeMap<String, usize>>,
+    /// How many each person may type.
+    limit: usize,
 }
 
 impl<'a> Case<'a> {
@@ -66,6 +68,20 @@ impl<'a> Case<'a> {
             folder,
             number,
             typed: RefCell::default(),
+            limit: MAX_COMMANDS_PER_PERSON,
+        })
+    }
+
+    /// Works like [`Self::open`], for a case in which people make mistakes and try several ways, so
+    /// that their commands are not limited.
+    pub(crate) fn with_detours(
+        cluster: &'a Running,
+        number: &'static str,
+        files: &[(&str, String)],
+    ) -> anyhow::Result<Self> {
+        Ok(Self {
+            limit: usize::MAX,
+            ..Self::open(cluster, number, files)?
         })
     }
 
@@ -77,10 +93,7 @@ impl<'a> Case<'a> {
             *count += 1;
             *count
         };
-        ensure!(
-            count <= MAX_COMMANDS_PER_PERSON,
-            "{who} types command {count}: {line}"
-        );
+        ensure!(count <= self.limit, "{who} types command {count}: {line}");
         Ok(())
     }
 
@@ -112,7 +125,16 @@ impl<'a> Case<'a> {
         .await
     }
 
-    async fn run(&self, who: &str, line: &str) -> anyhow::Result<Result<Value, String>> {
+    /// Runs a command line that must fail, and returns its error output.
+    pub(crate) async fn fails(&self, who: &str, line: &str) -> anyhow::Result<String> {
+        match self.tries(who, line).await? {
+            Ok(shown) => bail!("{}, {who}: {line} has succeeded: {shown}", self.number),
+            Err(said) => Ok(said),
+        }
+    }
+
+    /// Runs a command line, and returns all that it has printed.
+    pub(crate) async fn output(&self, who: &str, line: &str) -> anyhow::Result<Output> {
         let mut command = Command::new(env!("CARGO_BIN_EXE_bailiwick-process"));
         let profile = self.cluster.stage.layout.profile(who);
 
@@ -127,7 +149,11 @@ impl<'a> Case<'a> {
             .current_dir(self.folder.path())
             .stdin(Stdio::null());
 
-        let done = tokio::task::spawn_blocking(move || command.output()).await??;
+        Ok(tokio::task::spawn_blocking(move || command.output()).await??)
+    }
+
+    async fn run(&self, who: &str, line: &str) -> anyhow::Result<Result<Value, String>> {
+        let done = self.output(who, line).await?;
         if !done.status.success() {
             return Ok(Err(String::from_utf8(done.stderr)?));
         }
@@ -192,8 +218,14 @@ impl<'a> Case<'a> {
 
     /// Approves the case's request like `is_approved`, but the first reviewer signs with a passkey.
     pub(crate) async fn is_approved_by_passkey(&self, jurisdiction: &str) -> anyhow::Result<()> {
+        self.approve_by_passkey(jurisdiction).await?;
+        self.approve(jurisdiction, &REVIEWERS[1..]).await
+    }
+
+    /// Has only the first reviewer approve the case's request, with a passkey.
+    pub(crate) async fn approve_by_passkey(&self, jurisdiction: &str) -> anyhow::Result<()> {
         self.reaches(jurisdiction, RequestState::InReview).await?;
-        let [first, others @ ..] = REVIEWERS;
+        let [first, ..] = REVIEWERS;
         let reach = self.cluster.stage.cluster(first).map_err(failed)?;
         let name: RequestName = self.number.parse()?;
         let code_of: Jurisdiction = jurisdiction.parse()?;
@@ -212,11 +244,11 @@ impl<'a> Case<'a> {
         let approval = Approval::by_passkey(statement, assertion);
         let message = Decide { shard, approval };
         let _: RequestView = reach.call(Some(shard), Operation::Decide, &message).await?;
-
-        self.approve(jurisdiction, &others).await
+        Ok(())
     }
 
-    async fn approve(&self, jurisdiction: &str, people: &[&str]) -> anyhow::Result<()> {
+    /// Has each of `people` approve the case's request in a jurisdiction.
+    pub(crate) async fn approve(&self, jurisdiction: &str, people: &[&str]) -> anyhow::Result<()> {
         let number = self.number;
         let approve = format!(
             "review approve {number} --jurisdiction {jurisdiction} --checklist answers.txt --yes"

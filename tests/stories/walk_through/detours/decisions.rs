@@ -1,0 +1,175 @@
+//! Tests the rarer decisions and statements about a request, and the reviewers' queue.
+
+use anyhow::{Context, ensure};
+use bailiwick_devcluster::layout::INTAKE;
+use bailiwick_devcluster::people::CALLBACK_CONTACT;
+use bailiwick_tests::{Running, inside, phone, window};
+use bailiwick_types::RequestState;
+use serde_json::json;
+
+use super::super::arrivals::emergency;
+use super::{
+    Case, ENTERING, advised_command, enter, entered, field, order_for_logins, signed, store_logins,
+};
+
+/// An objection takes the request to the rights panel, which can read its reason.
+pub(super) async fn an_objection(cluster: &Running) -> anyhow::Result<()> {
+    let case = entered(cluster, "2026/401", "objected").await?;
+    case.reaches("DE", RequestState::InReview).await?;
+
+    let escalate =
+        "review escalate 2026/401 --code press_or_expression --reason 'a journalist' --yes";
+    let after = case.types("anna", escalate).await?;
+    ensure!(after["state"] == "escalated", "{after}");
+
+    let key = cluster.stage.layout.key("rights-panel");
+    let read = format!("panel objections 2026/401 --key {}", key.display());
+    let shown = case.types("gina", &read).await?;
+    let objection = &shown["objections"][0];
+    ensure!(objection["code"] == "press_or_expression", "{shown}");
+    ensure!(
+        field(objection, "answers")?.contains("a journalist"),
+        "{shown}"
+    );
+
+    for member in ["gina", "hugo"] {
+        let clear = "panel clear 2026/401 --checklist answers.txt --yes";
+        case.types(member, clear).await?;
+    }
+    case.reaches("DE", RequestState::InReview).await?;
+
+    // A request goes to the panel only once, so the next reviewer has to decide.
+    let said = case.fails("ben", escalate).await?;
+    ensure!(said.contains("`review refuse`"), "{said}");
+    let refuse = "review refuse 2026/401 --code overbroad --yes";
+    let after = case.types("ben", refuse).await?;
+    ensure!(after["state"] == "refused", "{after}");
+    Ok(())
+}
+
+/// A reviewer who has approved by mistake is told to take that back. It then no longer counts.
+pub(super) async fn an_approval_is_taken_back(cluster: &Running) -> anyhow::Result<()> {
+    let case = entered(cluster, "2026/402", "taken-back").await?;
+    case.approve_by_passkey("DE").await?;
+
+    let refuse = "review refuse 2026/402 --code overbroad --yes";
+    let said = case.fails("anna", refuse).await?;
+    let take_back = advised_command(&said)?.replace("REQUEST", "2026/402 --yes");
+    ensure!(take_back == "review take-back 2026/402 --yes", "{said}");
+    case.types("anna", &take_back).await?;
+
+    case.approve("DE", &["ben", "dora", "emil"]).await?;
+    let shown = case.types(INTAKE, "request show 2026/402").await?;
+    ensure!(shown["state"] == "in-review", "{shown}");
+    ensure!(shown["approved by"] == "workflow 2; legal-review 1, 2");
+
+    let after = case.types("anna", refuse).await?;
+    ensure!(after["state"] == "escalated", "{after}");
+    Ok(())
+}
+
+/// The approvers refuse an emergency that its authority denies on the telephone.
+pub(super) async fn a_denied_emergency(cluster: &Running) -> anyhow::Result<()> {
+    store_logins(cluster, "denied", "DE").await?;
+    let mut order = order_for_logins("2026/403", &["denied"])?;
+    order["priority"] = json!("emergency");
+    order["threat"] = json!({"victim": "child", "statement": "taken an hour ago"});
+    let case = signed(cluster, "2026/403", &order).await?;
+    enter(&case, "").await?;
+    case.reaches("DE", RequestState::Incomplete).await?;
+
+    let call =
+        format!("request state 2026/403 called-back --contact '{CALLBACK_CONTACT}' --denied --yes");
+    case.types("anna", &call).await?;
+    case.sees(INTAKE, "request show 2026/403", "refused", "authenticity")
+        .await
+}
+
+/// Two people state that a court has validated the police's unsigned emergency on paper.
+pub(super) async fn a_validation_on_paper(cluster: &Running) -> anyhow::Result<()> {
+    let number = phone("on-paper", "DE", "+33612345641", &inside(window(), 5));
+    cluster.put(vec![number]).await?;
+
+    let files = [
+        ("epoc.toml", emergency("2026/404", "on-paper")),
+        ("epoc.pdf", "%PDF-1.7".to_owned()),
+    ];
+    let case = Case::with_detours(cluster, "2026/404", &files)?;
+    let convert = "order convert epoc.toml --attachment epoc.pdf --out order.json";
+    case.types(INTAKE, convert).await?;
+    let enter = format!("order enter order.json {ENTERING} --attachment epoc.pdf");
+    case.types(INTAKE, &enter).await?;
+    case.reaches("DE", RequestState::Incomplete).await?;
+
+    let state = |validator: &str, contact: &str| {
+        format!(
+            "request state 2026/404 validated --validator {validator} --contact '{contact}' --yes"
+        )
+    };
+    for wrong in [
+        state("amtsgericht-berlin", "+49 30 1234567"),
+        state("tribunal-paris", CALLBACK_CONTACT),
+    ] {
+        let said = case.fails("anna", &wrong).await?;
+        ensure!(said.contains("needs the registered contact"), "{said}");
+    }
+
+    let right = state("amtsgericht-berlin", CALLBACK_CONTACT);
+    case.types("anna", &right).await?;
+    let stated = field(&case.types("dora", &right).await?, "stated")?;
+    ensure!(stated.matches("validated").count() == 2, "{stated}");
+
+    // The order now counts as validated, so the vaults take no third statement.
+    let said = case.fails("emil", &right).await?;
+    ensure!(said.contains("could not submit the statement"), "{said}");
+    Ok(())
+}
+
+/// Reads a reviewer's French queue one request at a time, and returns the requests of this test.
+async fn queue(case: &Case<'_>, options: &str) -> anyhow::Result<Vec<String>> {
+    let first = format!("review queue --jurisdiction FR --limit 1 {options}");
+    let mut line = first.clone();
+    let mut references = Vec::new();
+    loop {
+        let page = case.types("anna", &line).await?;
+        let requests = page["requests"].as_array().context("requests")?;
+        ensure!(requests.len() <= 1, "{page}");
+        for request in requests {
+            let reference = field(request, "reference")?;
+            if reference.starts_with("queued-") {
+                references.push(reference);
+            }
+        }
+
+        let Some(next) = page["next"].as_str() else {
+            return Ok(references);
+        };
+        let further = format!("{first} --after {next}");
+        ensure!(further != line, "the queue repeats a page: {page}");
+        line = further;
+    }
+}
+
+/// The pages of the queue have each request once. A reviewer can hide those that she has decided,
+/// and a clerk those that have ended.
+pub(super) async fn the_queue_in_pages(cluster: &Running) -> anyhow::Result<()> {
+    store_logins(cluster, "queued", "FR").await?;
+    let decided = cluster.request("queued", "queued-1").await?.id;
+    cluster.request("queued", "queued-2").await?;
+    cluster.request("has-no-records", "queued-3").await?;
+    cluster.approve(decided, &["anna"]).await?;
+
+    let case = Case::with_detours(cluster, "the queue", &[])?;
+    let all = queue(&case, "").await?;
+    ensure!(all == ["queued-1", "queued-2"], "{all:?}");
+    let own = queue(&case, "--mine").await?;
+    ensure!(own == ["queued-2"], "{own:?}");
+
+    for (options, has_ended) in [("", true), ("--open", false)] {
+        let list = format!("request list --jurisdiction FR {options}");
+        let listed = case.types(INTAKE, &list).await?.to_string();
+        ensure!(listed.contains("queued-2"), "{listed}");
+        ensure!(listed.contains("queued-3") == has_ended, "{listed}");
+    }
+    Ok(())
+}
