@@ -155,9 +155,6 @@ impl Story<'_> {
         let expected = "trust file does not name your passkey";
         ensure!(told.contains(expected), "{told}");
 
-        std::fs::write(&trust, before)?;
-        authenticator.remove().await?;
-
         // A thread of its own writes the log.
         let log = eventually("the refusal in the log", PATIENCE, || async {
             let log = std::fs::read_to_string(&console.log)?;
@@ -176,6 +173,25 @@ impl Story<'_> {
             ensure!(!log.contains(name), "{name}: {log}");
         }
 
+        self.remove_reviewer(&console, &case).await?;
+        std::fs::write(&trust, before)?;
+        authenticator.remove().await
+    }
+
+    /// Removes the reviewer while she is signed in, and while the trust file still names her.
+    async fn remove_reviewer(&mut self, console: &MemberConsole, case: &str) -> anyhow::Result<()> {
+        let config = console.config.to_str().context("a path")?;
+        let removed = said(["console", "remove", PERSON, "--config", config]).await?;
+        ensure!(removed["passkeys"] == "2", "{removed}");
+
+        self.browser.open(case).await?;
+        let told = self.browser.find("h1").await?.text().await?;
+        ensure!(told == "Sign in", "{told}");
+
+        self.use_by_keys(SIGN).await?;
+        self.browser.find(SIGNED_IN).await?;
+        let told = self.browser.find("main").await?.text().await?;
+        ensure!(told.contains("This passkey is not enrolled"), "{told}");
         Ok(())
     }
 
