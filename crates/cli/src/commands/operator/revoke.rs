@@ -16,7 +16,7 @@ pub enum RevokeVerb {
     Edge(Revoked),
     /// Revoke an intake service: it can no longer enter, read or recall requests.
     Intake(Revoked),
-    /// Revoke a recipient: new requests can no longer name it.
+    /// Revoke a recipient: it can no longer open records, and new requests cannot name it.
     Recipient(Revoked),
     /// Revoke a member of the rights panel: their decisions no longer count.
     Panel(Revoked),
@@ -75,8 +75,8 @@ pub(super) fn run(verb: &RevokeVerb, global: &GlobalOptions) -> Result<(), Failu
             EnrolmentKind::Recipient => (
                 "recipient",
                 format!(
-                    "new requests in {jurisdiction} can no longer name {name}; requests that name it \
-                     continue until they are recalled"
+                    "new requests in {jurisdiction} can no longer name {name}, and it can no longer \
+                     open the requests that already do; they open again only if it is enrolled again"
                 ),
             ),
             EnrolmentKind::Panel => (
