@@ -1,10 +1,9 @@
-"""Checks the desk's routes and the console's forms that no usual conversation needs.
+"""Checks the desk's routes and the console's forms that no usual conversation needs, and then the rare options.
 
 Usage: rare_steps.py PROGRAM CLUSTER_FOLDER CONSOLE_URL
 """
 
 import base64
-import datetime
 import http.client
 import json
 import pathlib
@@ -14,37 +13,17 @@ import sys
 
 from browser import Browser
 from office import REVIEWERS, Office
+from rare_options import SAMPLES, check_options, days_ago, sign, store_number
 from services import Json, Services, wait_for
 
-SAMPLES = pathlib.Path(__file__).parents[3] / "config"
-OFFICER = "officer-amtsgericht-berlin"
 
-
-def days_ago(days: int) -> str:
-    return f"{datetime.datetime.now(datetime.UTC) - datetime.timedelta(days=days):%Y-%m-%dT%H:%M:00Z}"
-
-
-def store_number(services: Services, account: str, number: str) -> None:
-    record = ["--account", account, "--residence", "DE", "--phone", number, "--at", days_ago(1)]
-    services.run("backend-1", "record", "put", *record)
-
-
-def sign(services: Services, reference: str, subject: str) -> Json:
-    """Returns a court's signed order for a subject's number."""
-    order = json.loads((SAMPLES / "order.json").read_text())
-    order |= {"reference": reference, "issued_at": days_ago(0), "valid_from": days_ago(1), "valid_until": days_ago(-9)}
-    period = {"from": days_ago(2), "to": days_ago(0)}
-    order["scope"] = {"subjects": [subject], "kinds": ["phone"], "purpose": "identify", **period}
-
-    plain, signed = (services.folder / f"{subject}.{ending}" for ending in ("json", "signed.json"))
-    plain.write_text(json.dumps(order))
-    services.run("intake-1", "order", "sign", plain, "--key", services.folder / f"keys/{OFFICER}.key", "--out", signed)
-    return json.loads(signed.read_text())
+def signed_order(services: Services, reference: str, subject: str) -> Json:
+    return json.loads(sign(services, reference, subject).read_text())
 
 
 def arrive(services: Services, reference: str, subject: str) -> tuple[str, Json]:
     """Gives the desk such an order. Returns its case, and the body that enters it."""
-    package = sign(services, reference, subject)
+    package = signed_order(services, reference, subject)
     file = base64.b64encode(json.dumps(package).encode()).decode()
     case = services.ask("/v1/arrivals", {"title": reference, "files": [file]})["arrival"]
     return case, {"package": package, "recipient": "desk-1", "findings": (SAMPLES / "findings.json").read_text()}
@@ -90,7 +69,7 @@ def check_preparation(office: Office) -> tuple[str, str]:
     earlier = services.ask(f"/v1/requests/DE?arrival={case}", mistyped)["id"]
     wait_for("the review", lambda: office.read_request(earlier)["state"] == "in-review")
 
-    body = mistyped | {"package": sign(services, "rare-1", "prepared")}
+    body = mistyped | {"package": signed_order(services, "rare-1", "prepared")}
     path = f"/v1/preparations/DE?arrival={case}"
     assert "overbroad" in refusal(services, path, body | {"subjects": ["somebody-else"]})
     services.ask(path, body)
@@ -221,6 +200,7 @@ def main(program: str, folder: str, origin: str) -> None:
         check_nobody_found(office)
         check_deletion(office)
         check_restored_case(office, case, request)
+        check_options(services)
     finally:
         services.kill_desk()
 
