@@ -134,6 +134,23 @@ impl Joiner {
         })
     }
 
+    /// Moves the stopped vault to the ports of vault 11, as if its disk were in another machine.
+    ///
+    /// # Errors
+    /// Fails if its configuration cannot be rewritten.
+    pub fn move_away(&mut self, cluster: &Running) -> anyhow::Result<()> {
+        let port = cluster.stage.layout.ports().base() + FIRST_PORT + 8;
+        let address = format!("127.0.0.1:{port}");
+        let config = std::fs::read_to_string(&self.config)?
+            .replace(&self.address, &address)
+            .replace(&format!(":{}\"", self.health), &format!(":{}\"", port + 1));
+        std::fs::write(&self.config, config)?;
+
+        self.address = address;
+        self.health = port + 1;
+        Ok(())
+    }
+
     /// Returns the port of the vault's health checks and metrics.
     pub fn health(&self) -> u16 {
         self.health

@@ -9,6 +9,7 @@ use bailiwick_commands::setup::NodesFile;
 use bailiwick_consensus::OfflineNode;
 use bailiwick_shard::directory::relocate;
 use bailiwick_storage::{BackupEncoder, BackupFile, OsDisk, RecordStore, RecordStoreOptions};
+use bailiwick_tests::joiner::Joiner;
 use bailiwick_tests::{
     Running, cluster, eventually, failed, inside, ip, partitioned_cluster, window,
 };
@@ -16,11 +17,12 @@ use bailiwick_types::store::{Row, StoreError, WriteStore};
 use bailiwick_types::{GroupId, Role};
 use bailiwick_vault::backup::verify;
 
-use super::binary;
 use super::desk::{
     Desk, RETURN, at_rest, block, config, cosigned, destroy, disclose, file_of, files_of, labels,
     new_note_keys, put, renumber, restore_all, stored, vault,
 };
+use super::members::votes;
+use super::{binary, done};
 
 /// Checks restoring single groups to a vault that still has its directory. It accepts missing
 /// groups, but refuses a group that it already has, that belongs in another region, or that comes
@@ -374,6 +376,16 @@ async fn the_last_voter_is_recovered() -> anyhow::Result<()> {
     desk.shell("bailiwick operator recover --config $CONFIG --lost 1 --lost 2 --yes")?
         .refused("no cosigned checkpoint")?;
     desk.set("LOST", "--lost 1 --lost 2");
+
+    // A jurisdiction that is not named is left as it is.
+    desk.set("LOST", "--lost 1 --lost 2 --jurisdiction DE");
+    desk.run("recover")?.done()?;
+    desk.set("LOST", "--lost 1 --lost 2");
+    let rest = desk.run("recover-plan")?;
+    let is_left = |line: &&str| line.contains("becomes its only voter");
+    let left: Vec<&str> = rest.done()?.lines().filter(is_left).collect();
+    ensure!(left.len() == 1 && left[0].contains("FR/0"), "{left:?}");
+
     desk.run("recover")?.done()?;
 
     // Running the recovery a second time changes nothing.
@@ -416,6 +428,56 @@ async fn the_last_voter_is_recovered() -> anyhow::Result<()> {
     }
 
     ensure!(!disclose(&running, "after", "case-2").await?.is_empty());
+    two_survivors_are_compared(&mut running, &mut desk).await
+}
+
+/// The directory loses the third of its five voters. Each survivor asks for the other's plan, and
+/// only one of them takes over.
+async fn two_survivors_are_compared(running: &mut Running, desk: &mut Desk) -> anyhow::Result<()> {
+    for number in [3, 4, 5] {
+        running.stage.kill(&vault(number)).map_err(failed)?;
+    }
+    std::fs::remove_dir_all(running.root().join("vault-4/data"))?;
+
+    let recover = "bailiwick operator recover --config $CONFIG --lost 1 --lost 2 --lost 4";
+    for (own, other) in [(3, 5), (5, 3)] {
+        desk.set("CONFIG", config(running, own).display());
+        desk.shell(&format!("{recover} --yes"))?.refused(&format!(
+            "on node {other}: stop it, run this with --dry-run"
+        ))?;
+        desk.shell(&format!(
+            "{recover} --dry-run --output json > node-{own}.json"
+        ))?
+        .done()?;
+    }
+
+    let mut takeovers = 0;
+    for (own, other) in [(3, 5), (5, 3)] {
+        desk.set("CONFIG", config(running, own).display());
+        let said = desk.shell(&format!("{recover} --compare node-{other}.json --yes"))?;
+        takeovers += said.done()?.matches("becomes its only voter").count();
+    }
+    ensure!(takeovers == 1, "{takeovers} survivors took over");
+
+    for number in [3, 5] {
+        running.stage.start_one(&vault(number)).map_err(failed)?;
+    }
+    running.ready("vault-3").await?;
+
+    // The command has said how the groups get their voters back.
+    let mut new_vaults = Vec::new();
+    for (lost, id, region) in [(1, 7, "eu"), (2, 8, "eu"), (4, 9, "us")] {
+        let mut new = Joiner::new(running, binary(), id, region)?;
+        new.start()?;
+        let address = &new.address;
+        let replace = format!("operator replace vault-{lost} vault-{id} --address {address} --yes");
+        done(running, &format!("{replace} --wait-seconds 60")).await?;
+        new_vaults.push(new);
+    }
+
+    running.ready("vault-5").await?;
+    votes(running, "FR", &[3, 7, 8]).await?;
+    ensure!(labels(running, "early").await? == 40);
     Ok(())
 }
 

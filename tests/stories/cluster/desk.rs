@@ -171,7 +171,7 @@ pub(crate) fn destroy(running: &mut Running) -> anyhow::Result<()> {
 /// Gives all vaults unused node ids, and writes the new list of nodes. Returns that file's path.
 pub(crate) fn renumber(running: &Running, shift: i64) -> anyhow::Result<PathBuf> {
     let mut nodes = toml::value::Array::new();
-    for (number, _) in VAULTS {
+    for number in running.stage.layout.vaults() {
         let path = config(running, number);
         let mut file: toml::Table = toml::from_str(&std::fs::read_to_string(&path)?)?;
         let seeds = file

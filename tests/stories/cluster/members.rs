@@ -23,7 +23,7 @@ use bailiwick_tests::{
 use serde_json::Value;
 use tokio::sync::Mutex;
 
-use super::binary;
+use super::{binary, done, fails};
 
 /// The timeout for a membership change, which may wait for a Raft learner, an election and a
 /// removal.
@@ -257,6 +257,61 @@ pub(crate) async fn hurry(cluster: &Running) -> anyhow::Result<()> {
     Ok(())
 }
 
+/// Takes back the drain of vault-1, which can then replace vault-7 as a voter of DE.
+async fn undo_the_drain(cluster: &Running) -> anyhow::Result<()> {
+    let demote = "operator raft demote vault-7 --jurisdiction DE --yes";
+    fails(cluster, demote, "no other node may take its place").await?;
+
+    done(cluster, "operator drain vault-1 --undo").await?;
+    let abroad = format!("{demote} --in-favour-of vault-4");
+    fails(cluster, &abroad, "the jurisdiction does not allow").await?;
+
+    done(cluster, demote).await?;
+    votes(cluster, "DE", &[1, 2, 3]).await?;
+    votes(cluster, "FR", &[2, 3, 7]).await
+}
+
+/// Drains vault-1 again. That cannot end until the others know the new address of vault-7.
+async fn drain_onto_a_moved_vault(cluster: &Running, seventh: &mut Joiner) -> anyhow::Result<()> {
+    seventh.kill();
+    let drain = "operator drain vault-1 --yes";
+    let briefly = format!("{drain} --wait-seconds 1");
+    fails(cluster, &briefly, "vault-1 is not empty yet").await?;
+
+    seventh.move_away(cluster)?;
+    let address = &seventh.address;
+    let update = format!("operator update vault-7 --address {address} --yes");
+    done(cluster, &update).await?;
+
+    seventh.start()?;
+    seventh.ready().await?;
+    done(cluster, drain).await?;
+    votes(cluster, "DE", &[2, 3, 7]).await
+}
+
+/// Waits until the autopilot shows vault-3 in this state, and as healthy or not.
+async fn third_vault_is(cluster: &Running, state: &str, is_healthy: bool) -> anyhow::Result<()> {
+    eventually("the state of vault-3", PATIENCE, || async {
+        let nodes = done(cluster, "operator autopilot state").await?;
+        let third = &nodes[2];
+        ensure!(third["name"] == "vault-3", "{nodes}");
+        ensure!(third["state"] == state, "{nodes}");
+        ensure!(third["healthy"] == is_healthy, "{nodes}");
+        Ok(Some(()))
+    })
+    .await
+}
+
+/// The killed vault-3 misses each change of the settings, so it trails by a few entries.
+async fn a_trailing_vault_is_unhealthy(cluster: &Running) -> anyhow::Result<()> {
+    let config = "operator autopilot config --last-contact-threshold 200 --yes";
+    for (entries, is_healthy) in [(0, false), (1000, true)] {
+        done(cluster, &format!("{config} --max-trailing-logs {entries}")).await?;
+        third_vault_is(cluster, "active", is_healthy).await?;
+    }
+    Ok(())
+}
+
 #[tokio::test(flavor = "multi_thread")]
 async fn nodes_join_drain_are_replaced_and_leave_while_records_come_in() -> anyhow::Result<()> {
     let mut cluster = cluster(binary(), &[]).await?;
@@ -304,6 +359,9 @@ async fn nodes_join_drain_are_replaced_and_leave_while_records_come_in() -> anyh
 
     votes(&cluster, "FR", &[2, 3, 7]).await?;
     votes(&cluster, "DE", &[2, 3, 7]).await?;
+
+    undo_the_drain(&cluster).await?;
+    drain_onto_a_moved_vault(&cluster, &mut seventh).await?;
 
     // "Drained" must mean that no jurisdiction's data is left on the disk, not just that the
     // directory places none there.
@@ -386,8 +444,11 @@ async fn a_lost_node_is_replaced_after_the_grace() -> anyhow::Result<()> {
     let inflow = Inflow::begin(&cluster)?;
     inflow.goes_on("at first").await?;
 
-    // Nothing moves during the grace period.
+    // Nothing moves during the grace period. The directory's leader must have heard from the vault.
+    done(&cluster, "operator transfer --to vault-1").await?;
+    third_vault_is(&cluster, "active", true).await?;
     cluster.stage.kill("vault-3").map_err(failed)?;
+    a_trailing_vault_is_unhealthy(&cluster).await?;
     tokio::time::sleep(Duration::from_secs(3)).await;
     ensure!(
         voters(&cluster, "FR").await? == [1, 2, 3],
@@ -406,12 +467,21 @@ async fn a_lost_node_is_replaced_after_the_grace() -> anyhow::Result<()> {
     let said = tried["dry_run"].as_str().unwrap_or_default();
     ensure!(said.contains("silent for 2.0 s"), "{tried}");
 
+    let cleanup = "operator autopilot config --yes --cleanup-dead-servers";
+    done(&cluster, &format!("{cleanup} false")).await?;
     let set = operated(&cluster, binary(), &[&grace[..], &["--yes"]].concat()).await?;
     ensure!(
         set["dead_server_last_contact_threshold"] == "2.0 s",
         "{set}"
     );
 
+    // The replicas of a lost vault stay where they are while the clean-up is off.
+    third_vault_is(&cluster, "lost", false).await?;
+    tokio::time::sleep(Duration::from_secs(3)).await;
+    let kept = voters(&cluster, "FR").await?;
+    ensure!(kept == [1, 2, 3], "moved to {kept:?} without the clean-up");
+
+    done(&cluster, &format!("{cleanup} true")).await?;
     votes(&cluster, "FR", &[1, 2, 7]).await?;
     votes(&cluster, "DE", &[1, 2, 7]).await?;
     inflow.goes_on("after a node was lost").await?;
