@@ -18,7 +18,7 @@ use bailiwick_types::{Category, Jurisdiction, RequestId, SubjectPseudonym, Times
 use futures::future::BoxFuture;
 
 use super::entry::Entered;
-use crate::same_case::{PAGE, read_pages};
+use crate::request_pages::{PAGE, read_pages};
 
 /// Earlier requests for the same case that have not ended.
 #[derive(Clone, Debug, Default)]

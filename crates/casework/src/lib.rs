@@ -86,6 +86,7 @@ pub mod profile;
 pub mod reading;
 pub mod register;
 pub mod report;
+mod request_pages;
 pub mod retractions;
 pub mod review;
 pub mod same_case;

@@ -10,18 +10,14 @@ use bailiwick_envelope::approval::Decision;
 use bailiwick_envelope::case::RequestView;
 use bailiwick_envelope::statement::Stated;
 use bailiwick_policy::{Policy, is_same_reference};
-use bailiwick_types::{Jurisdiction, RequestId, RequestState, ShardId};
+use bailiwick_types::{Jurisdiction, RequestState, ShardId};
 use futures::future::join_all;
 use tokio::time::timeout;
 
 use crate::last_address::Origin;
 use crate::losses::READ_TIMEOUT;
+use crate::request_pages::{PAGE, read_pages};
 
-/// The number of requests that another jurisdiction lists at a time.
-pub(crate) const PAGE: u32 = 1000;
-/// The number of pages after which the list counts as incomplete, so that a vault cannot keep the
-/// caller busy.
-const PAGES: usize = 1000;
 /// How long an entry waits for a jurisdiction that can only add a warning.
 const WARNING_TIMEOUT: Duration = Duration::from_secs(2);
 
@@ -62,28 +58,6 @@ pub async fn others_of_case(
         cluster.send(shard, calls::LIST_REQUESTS, &list).await
     };
     read_pages(read_page, is_other).await
-}
-
-/// Reads a list of requests to its end, and keeps the wanted ones.
-pub(crate) async fn read_pages<E, Page: Future<Output = Result<RequestList, E>>>(
-    read_page: impl Fn(Option<RequestId>) -> Page,
-    is_wanted: impl Fn(&RequestSummary) -> bool,
-) -> Result<RequestList, E> {
-    let mut requests = Vec::new();
-    let mut more = true;
-    let mut after = None;
-    for _ in 0..PAGES {
-        let mut page = read_page(after).await?;
-        after = page.requests.last().map(|summary| summary.id);
-        page.requests.retain(&is_wanted);
-        requests.append(&mut page.requests);
-        more = page.more;
-        if !more {
-            break;
-        }
-    }
-
-    Ok(RequestList { requests, more })
 }
 
 /// Returns whether two requests of one case may be for the same order. A court can use one file
