@@ -12,6 +12,7 @@ mod layers;
 mod owners;
 mod purity;
 mod reexports;
+mod unrun;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
