@@ -37,7 +37,6 @@ pub use counts::{
     count_accounts, count_fits,
 };
 pub use error::FoundError;
-pub use first_minute::keep_to_first_search;
 use logins::Login;
 use person::people;
 use storage::Storage;

@@ -9,10 +9,11 @@ use bailiwick_api::desk::{
 };
 use bailiwick_case::PartChange;
 use bailiwick_casework::found::{
-    FoundError, FoundFile, FoundPerson, SearchTotals, accounts_of, compare, keep_to_first_search,
+    FoundError, FoundFile, FoundPerson, SearchTotals, accounts_of, compare,
 };
 use bailiwick_casework::missing_searches::MissingSearches;
 use bailiwick_casework::search::search_places;
+use bailiwick_casework::submission::keep_to_first_search;
 use bailiwick_policy::{IntakeFindings, Order};
 use bailiwick_service::http::{Call, Problem};
 use bailiwick_types::{Identity, Jurisdiction, Timestamp};
@@ -209,7 +210,7 @@ impl Desk {
         texts: &[String],
     ) -> Result<Vec<FoundFile>, Problem> {
         let mut files = self.found_files(texts)?;
-        keep_to_first_search(&self.cluster, &mut files, order).await;
+        keep_to_first_search(&self.cluster, &mut files, order).await?;
         compare(&mut files, order, &self.pseudonym_keys());
         Ok(files)
     }

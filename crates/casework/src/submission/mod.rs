@@ -13,6 +13,7 @@
 mod arrival;
 mod attachments;
 mod error;
+mod first_search;
 mod lead;
 mod repetition;
 mod restore;
@@ -52,8 +53,8 @@ use attachments::{SealedAttachments, missing_files_warning};
 pub use arrival::add_arrival;
 pub use attachments::small_files;
 pub use error::{ClosingStep, SubmissionError};
+pub use first_search::keep_to_first_search;
 pub use lead::adapt_lead;
-pub(crate) use repetition::first_search_minute;
 pub use warning::{MissingFilesCause, Warning};
 
 /// The caller's keys and choices for one call of [`submit`].

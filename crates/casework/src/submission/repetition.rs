@@ -50,7 +50,8 @@ pub(super) async fn adapt(
 /// Returns whether an adapted request for the current number asks for a minute before one of the
 /// people whom its search has found got the order's number. They had another one then.
 ///
-/// [`crate::found::keep_to_first_search`] has left such people out, unless its look-up failed.
+/// [`super::keep_to_first_search`] has left such people out, unless the first minute is
+/// that of the person's own request.
 pub(super) fn has_later_holder(entered: &Entered, now: Timestamp) -> bool {
     let (Some(ordered), Some(found)) = (&entered.ordered, &entered.found) else {
         return false;
@@ -148,7 +149,7 @@ fn first_minute(entered: &Entered, earlier: &[RequestView]) -> Option<Minute> {
 /// Returns the minute of the first search of an order without a period, among the `earlier`
 /// requests for one of its `identifiers`. It applies to people whom only the repeated search has
 /// found. `generation` is the repetition's.
-pub(crate) fn first_search_minute(
+pub(super) fn first_search_minute(
     ordered: &OrderScope,
     identifiers: &[SubjectPseudonym],
     generation: u32,

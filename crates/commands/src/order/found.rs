@@ -8,14 +8,13 @@ use std::path::{Path, PathBuf};
 
 use bailiwick_casework::correspondence::found::{load as load_found, not_entered};
 use bailiwick_casework::entry::demand;
-use bailiwick_casework::found::{
-    FoundFile, SearchTotals, accounts_of, compare, keep_to_first_search,
-};
+use bailiwick_casework::found::{FoundFile, SearchTotals, accounts_of, compare};
 use bailiwick_casework::missing_searches::MissingSearches;
 use bailiwick_casework::order_file::{order_failure, read_order};
 use bailiwick_casework::plan::Lookups;
 use bailiwick_casework::profile::{Profile, policies, pseudonym_key};
 use bailiwick_casework::search::{needs_search, search_places};
+use bailiwick_casework::submission::keep_to_first_search;
 use bailiwick_casework::{connections, custody, files};
 use bailiwick_client::JurisdictionTrust;
 use bailiwick_client::holdings::{AskedAccounts, Holdings};
@@ -23,6 +22,7 @@ use bailiwick_daemon::failure::{Failure, ForFile};
 use bailiwick_daemon::terminal::note;
 use bailiwick_envelope::found::FoundAccounts;
 use bailiwick_policy::{IntakeFindings, Order, Policy};
+use bailiwick_service::failure::OrFail;
 use bailiwick_threshold::Identifier;
 use bailiwick_types::{Jurisdiction, Name};
 
@@ -179,7 +179,9 @@ pub(crate) async fn load_compared(
         files.push(file.under(profile.policy(place, None).ok().as_ref()));
     }
 
-    keep_to_first_search(&caller.cluster, &mut files, order).await;
+    keep_to_first_search(&caller.cluster, &mut files, order)
+        .await
+        .or_fail("could not find out whether this order was searched before")?;
     let keys = keys.iter().map(|(place, key)| (*place, key)).collect();
     compare(&mut files, order, &keys);
     Ok(files)
