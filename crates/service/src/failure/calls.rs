@@ -13,6 +13,8 @@ use bailiwick_daemon::failure::{Failure, FailureKind, chain};
 use bailiwick_transport::{Operation, allowed};
 use bailiwick_types::PeerRole;
 
+const LOST_QUORUM: &str = "If a committee's keys are gone, see docs/operators/lost-quorum.md";
+
 use crate::failure::ToFailure;
 
 /// Converts the error of a call to an edge into a command failure.
@@ -146,7 +148,10 @@ impl ToFailure for CheckpointError {
             CheckpointError::Missing | CheckpointError::TooFew { .. } => Failure::refused(
                 what,
                 format!("{self}: too few approvers are running"),
-                "make sure that enough approvers of both committees are running, then try again",
+                format!(
+                    "make sure that enough approvers of both committees are running, then try \
+                     again. {LOST_QUORUM}"
+                ),
             ),
             other => verification_failure(what, other),
         }
@@ -246,6 +251,18 @@ pub fn disclosure_failure(error: &DiscloseError) -> Failure {
             "do not wait for records. `bailiwick request show` says why it ended, and what the \
              authority is told",
         ),
+        DiscloseError::NotReleased {
+            state: "approved" | "disclosed",
+            ..
+        } => Failure::refused(
+            what,
+            error.to_string(),
+            format!(
+                "a release counts here only once both committees have cosigned the log. \
+                 `bailiwick request show` says who has released, and `bailiwick status` who is \
+                 running; run it again after that. {LOST_QUORUM}"
+            ),
+        ),
         DiscloseError::NotReleased { .. } => Failure::refused(
             what,
             error.to_string(),
@@ -279,6 +296,20 @@ mod tests {
             let remedy = disclosure_failure(&error).remedy;
             let may_be_released = state.is_open() || state.as_str() == "disclosed";
             assert_eq!(remedy.contains("run it again"), may_be_released, "{state}");
+        }
+    }
+
+    #[test]
+    fn a_failure_that_a_lost_quorum_can_cause_names_its_page() {
+        let unreleased = DiscloseError::NotReleased {
+            workflow: 0,
+            legal_review: 0,
+            state: "approved",
+        };
+        let unsigned = CheckpointError::Missing.to_failure("no report");
+
+        for failure in [disclosure_failure(&unreleased), unsigned] {
+            assert!(failure.remedy.contains("lost-quorum.md"), "{failure}");
         }
     }
 
