@@ -8,7 +8,7 @@ use bailiwick_answer::cover::Period;
 use bailiwick_answer::order::{Matches, Outline, SearchReport, Status};
 use bailiwick_api::cases::{CaseList, OrderCase};
 use bailiwick_api::desk::{KeptOrder, OfRequest, RequestDetail, SignerDetail};
-use bailiwick_casework::mail::messages::{Conversation, EnteredHold};
+use bailiwick_casework::mail::messages::{Conversation, EnteredHold, OrderChange};
 use bailiwick_casework::mail::{CaseMail, NewMail};
 use bailiwick_casework::tasks::{CaseTask, CaseTasks, Duty, Phase, Urgency};
 use bailiwick_daemon::clock;
@@ -366,6 +366,36 @@ async fn every_address_of_a_case_shows_its_state_its_next_step_and_its_history()
             .text
             .contains(&format!("{}/answer\"", path(APPROVED)))
     );
+}
+
+#[tokio::test]
+async fn a_withdrawn_order_keeps_its_sent_letter_unless_a_request_was_recalled() {
+    for (state, has_letter) in [
+        (RequestState::Refused, true),
+        (RequestState::Recalled, false),
+    ] {
+        let world = World::at(&Arc::default());
+        let ada = world.cookie();
+        let id = changed_case(&world, &ada, Status::Refused(Vec::new()), |case, _| {
+            case.requests[1].state = state;
+            case.requests[1].unsent = Some(false);
+        })
+        .await;
+
+        let conversation = Conversation {
+            withdrawal: Some(OrderChange {
+                message: id,
+                by: name("noah"),
+                at: clock::now(),
+            }),
+            ..Conversation::default()
+        };
+        let messages = format!("/v1/arrivals/{id}/messages");
+        world.office.answer(&messages, &conversation);
+
+        let download = world.get(&format!("/orders/{id}/answer"), &ada).await;
+        assert_eq!(download.status.is_success(), has_letter, "{state:?}");
+    }
 }
 
 #[tokio::test]

@@ -73,14 +73,14 @@ pub(super) struct LetterQuery {
     language: String,
 }
 
-/// Returns whether the order has a letter. A withdrawn one has none unless that has been sent,
-/// because the letter would call the stopped requests a refusal.
+/// Returns whether the order has a letter. A withdrawn one has a letter only if that has been sent
+/// and no request was recalled, because the letter would misdescribe a stopped request.
 pub(in crate::pages::desk) fn has_letter(case: &OrderCase, messages: &Messages) -> bool {
+    let is_sent = |detail: &RequestDetail| detail.unsent == Some(false);
+    let is_recalled = |detail: &RequestDetail| detail.state == RequestState::Recalled;
+
     !messages.is_withdrawn()
-        || case
-            .requests
-            .iter()
-            .any(|detail| detail.unsent == Some(false))
+        || (case.requests.iter().any(is_sent) && !case.requests.iter().any(is_recalled))
 }
 
 /// `GET /orders/{order}/answer`: downloads the letter.
