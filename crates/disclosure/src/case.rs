@@ -47,7 +47,7 @@ use bailiwick_types::{Category, Minute, Name, RequestId, SelectionId, Timestamp}
 
 use crate::case::received_files::ReceivedFiles;
 pub use crate::case::received_files::SealFinder;
-use crate::earlier_requests::{Asker, EarlierRequests};
+use crate::earlier_requests::{Asker, EarlierRequests, PresentOrder};
 use crate::facts::{LeafPlace, utc_day};
 use crate::follower::LogFollower;
 use crate::follower::ended_requests::OFFICER_KNOWN;
@@ -494,7 +494,10 @@ impl CaseAssembly<'_> {
                 self.sources.follower,
                 self.place,
                 self.request,
-                order.issued_at,
+                &PresentOrder {
+                    issued_at: order.issued_at,
+                    identifiers: subjects.identifiers().clone(),
+                },
                 law_and_terms.map(|(law, _)| law),
                 &|earlier| {
                     self.awaits_validation(&order) && self.is_unvalidated_emergency(&order, earlier)

@@ -175,6 +175,8 @@ pub struct EarlierFact {
     pub may_be_repeated: bool,
     /// Whether the earlier request's order was withdrawn after the present order was issued.
     pub is_withdrawn: bool,
+    /// Whether that withdrawn order is known to be the present one, whatever each request's scope.
+    pub withdraws_this_order: bool,
 }
 
 /// When the rights panel refused an earlier request about one of a request's subjects.

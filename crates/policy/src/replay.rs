@@ -481,6 +481,7 @@ fn earlier(word: EarlierWord, request: &DisclosureRequest) -> Vec<EarlierFact> {
         is_for_last_address: false,
         may_be_repeated: false,
         is_withdrawn: false,
+        withdraws_this_order: false,
     };
     match word {
         EarlierWord::None => Vec::new(),

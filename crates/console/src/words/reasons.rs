@@ -89,6 +89,7 @@ fn texts_of(reason: Reason) -> Text {
         Reason::EarlierNotLookedUp => EARLIER_NOT_LOOKED_UP,
         Reason::AnsweredBefore => ANSWERED_BEFORE,
         Reason::WithdrawnBefore => WITHDRAWN_BEFORE,
+        Reason::OtherOrderWithdrawn => OTHER_ORDER_WITHDRAWN,
         Reason::AskedElsewhere => ASKED_ELSEWHERE,
         Reason::LastAddressAskedBefore => LAST_ADDRESS_ASKED_BEFORE,
         Reason::RepeatedAfterRetraction => REPEATED_AFTER_RETRACTION,

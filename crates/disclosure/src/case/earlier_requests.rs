@@ -462,20 +462,23 @@ impl EarlierRequests {
     ///
     /// Two kinds of request are left out because they are really the same matter. One is an earlier
     /// generation of this case, or the same order before its officer signed it, if it was neither
-    /// answered nor refused. The other is the search that found this request's subjects.
+    /// answered nor refused. The other is the search that found this request's subjects. Both count
+    /// once their order is withdrawn.
     ///
-    /// `issued_at` is the date of the order of `request`. `law` is the issuing state's, if the
-    /// approver has it. `lacks_validation` says whether `request` would repeat an earlier case
-    /// although neither has the validation that it needs.
+    /// `order` is that of `request`. `law` is the issuing state's, if the approver has it.
+    /// `lacks_validation` says whether `request` would repeat an earlier case although neither has
+    /// the validation that it needs.
     pub(crate) fn related_earlier_requests(
         &self,
         follower: &LogFollower,
         place: LeafPlace,
         request: &DisclosureRequest,
-        issued_at: Timestamp,
+        order: &PresentOrder,
         law: Option<&Law>,
         lacks_validation: &dyn Fn(&CaseHistory) -> bool,
     ) -> Option<Vec<EarlierFact>> {
+        let issued_at = order.issued_at;
+        let followed = self.followed_search(follower, place, request, &order.identifiers);
         let subjects: BTreeSet<SubjectPseudonym> =
             request.scope.iter().map(|line| line.subject).collect();
         let mut related = Vec::new();
@@ -488,12 +491,18 @@ impl EarlierRequests {
             let released = history.is_none_or(|history| !history.releases().is_empty());
             let same_case =
                 earlier.authority == request.authority && earlier.reference == request.reference;
-            if same_case && self.is_search(id) && request.purpose != Purpose::Search {
+            let is_withdrawn = is_withdrawn_since(follower, id, issued_at);
+            let withdraws_this_order = is_withdrawn
+                && (followed == Some(id) || has_same_order(follower, id, request.id()));
+            if same_case
+                && self.is_search(id)
+                && request.purpose != Purpose::Search
+                && !withdraws_this_order
+            {
                 continue;
             }
 
             let refused = history.is_some_and(|history| history.refusal().is_some());
-            let is_withdrawn = is_withdrawn_since(follower, id, issued_at);
             if !released
                 && !refused
                 && !is_withdrawn
@@ -506,7 +515,8 @@ impl EarlierRequests {
                 .scope
                 .iter()
                 .any(|line| subjects.contains(&line.subject));
-            if same_case || same_subject || earlier.documents == request.documents {
+            let same_documents = earlier.documents == request.documents;
+            if same_case || same_subject || same_documents || withdraws_this_order {
                 let recalled = history.is_some_and(|history| history.recall().is_some());
 
                 // While a request is open, a refusal of its repetition must not show whether it has
@@ -530,12 +540,51 @@ impl EarlierRequests {
                     is_for_last_address: earlier.last_address_end.is_some(),
                     may_be_repeated,
                     is_withdrawn,
+                    withdraws_this_order,
                 });
             }
         }
 
         Some(related)
     }
+
+    /// Returns the case's latest search for one of an order's `identifiers`, unless `request` is a
+    /// search itself. An order's digest cannot tie the two together, because it changes when a
+    /// clerk types the order again.
+    fn followed_search(
+        &self,
+        follower: &LogFollower,
+        place: LeafPlace,
+        request: &DisclosureRequest,
+        identifiers: &BTreeSet<SubjectPseudonym>,
+    ) -> Option<RequestId> {
+        if request.purpose == Purpose::Search {
+            return None;
+        }
+
+        let is_for_order = |earlier: &EarlierRequest| {
+            let mut subjects = earlier.scope.iter().map(|line| line.subject);
+            earlier.is_of_case(request) && subjects.any(|subject| identifiers.contains(&subject))
+        };
+        requests_logged_before(follower, place)
+            .filter(|(id, _)| self.is_search(*id))
+            .filter(|(id, _)| {
+                self.requests
+                    .get(id)
+                    .is_some_and(|earlier| is_for_order(earlier))
+            })
+            .filter_map(|(id, history)| Some((history?.logged()?.index, id)))
+            .max()
+            .map(|(_, id)| id)
+    }
+}
+
+/// What an approver has read in the order whose request it compares with earlier ones.
+#[derive(Default)]
+pub(crate) struct PresentOrder {
+    pub(crate) issued_at: Timestamp,
+    /// The pseudonyms of its phone numbers and IP addresses.
+    pub(crate) identifiers: BTreeSet<SubjectPseudonym>,
 }
 
 /// Returns the first day whose budget can apply to a request. This is the current day in log time,
@@ -559,6 +608,15 @@ fn count_subjects(request: &DisclosureRequest) -> u32 {
 fn has_order(follower: &LogFollower, request: RequestId) -> bool {
     let case = follower.order_history().case(request);
     case.is_some_and(|case| case.order().is_some())
+}
+
+/// Returns whether the tickets of two requests have the same order.
+fn has_same_order(follower: &LogFollower, first: RequestId, second: RequestId) -> bool {
+    let digest = |request| {
+        let (order, _) = follower.order_history().case(request)?.order()?;
+        Some(order.ticket.order)
+    };
+    digest(first).is_some() && digest(first) == digest(second)
 }
 
 /// Returns whether a correction can explain the recall of the released request `earlier`. It cannot
@@ -594,12 +652,18 @@ fn may_be_corrected(
 /// The vaults have checked the statement's signer, but the approver does not. A withdrawal can only
 /// make it refuse, and must still count after its signer has left the trust file.
 fn is_withdrawn_since(follower: &LogFollower, request: RequestId, issued_at: Timestamp) -> bool {
+    let logged = follower
+        .facts()
+        .request(request)
+        .and_then(RequestHistory::logged);
+    let entered_at = logged.map_or(Timestamp(0), |logged| logged.logged_at);
+
+    // Only the first statement is logged, so a wrong clock must not date it before the entry.
     let case = follower.order_history().case(request);
     case.into_iter()
         .flat_map(CaseHistory::statements)
-        .any(|(statement, place)| {
-            statement.what == Stated::Withdrawn && issued_at <= statement.at.min(place.logged_at)
-        })
+        .filter(|(statement, _)| statement.what == Stated::Withdrawn)
+        .any(|(statement, place)| issued_at <= statement.at.min(place.logged_at).max(entered_at))
 }
 
 /// Returns whether an order was annulled or objected to.

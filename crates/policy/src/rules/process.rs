@@ -54,7 +54,9 @@ pub(super) fn not_answered_before(context: &Context<'_>) -> Ruling {
             is_covered(line, &withdrawn)
         }
     };
-    if !withdrawn.is_empty() && request.scope.iter().all(is_withdrawn) {
+    if earlier.iter().any(|previous| previous.withdraws_this_order)
+        || (!withdrawn.is_empty() && request.scope.iter().all(is_withdrawn))
+    {
         return failed(Code::Duplicate, Reason::WithdrawnBefore, evidence);
     }
 
@@ -65,15 +67,18 @@ pub(super) fn not_answered_before(context: &Context<'_>) -> Ruling {
     if repeats(|previous| previous.answered) {
         return failed(Code::Duplicate, Reason::AnsweredBefore, evidence);
     }
+
+    // Only a person can tell a withdrawn order that was typed with a wider scope from one that
+    // replaces it.
+    let is_asked = |line: &ScopeLine| request.scope.iter().any(|own| own.subject == line.subject);
+    if withdrawn.iter().any(|line| is_asked(line)) {
+        return context.reviewed(Reason::OtherOrderWithdrawn, evidence);
+    }
     if repeats(|previous| previous.may_be_repeated) {
         return context.reviewed(Reason::RepeatedAfterRetraction, evidence);
     }
 
-    let shares_subject = |previous: &EarlierFact| {
-        let is_asked =
-            |line: &ScopeLine| request.scope.iter().any(|own| own.subject == line.subject);
-        previous.scope.iter().any(is_asked)
-    };
+    let shares_subject = |previous: &EarlierFact| previous.scope.iter().any(is_asked);
     let last_addresses = earlier
         .iter()
         .filter(|previous| previous.is_for_last_address && shares_subject(previous))

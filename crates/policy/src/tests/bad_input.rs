@@ -130,6 +130,7 @@ fn identity() -> Vec<(&'static str, String)> {
                     is_for_last_address: false,
                     may_be_repeated: false,
                     is_withdrawn: false,
+                    withdraws_this_order: false,
                     documents: w.request.documents,
                 };
                 w.case.earlier = Some(vec![earlier]);

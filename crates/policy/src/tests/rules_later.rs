@@ -146,6 +146,7 @@ fn r20_not_answered_before() {
                 is_for_last_address: false,
                 may_be_repeated: false,
                 is_withdrawn: false,
+                withdraws_this_order: false,
             };
             change(&mut fact);
             w.case.earlier = Some(vec![fact]);
@@ -188,6 +189,7 @@ fn r20_finds_an_order_that_is_entered_in_another_way() {
                 is_for_last_address: false,
                 may_be_repeated: false,
                 is_withdrawn: false,
+                withdraws_this_order: false,
             }]);
             world.request.reference = "epoc-2026-0471".to_owned();
             change(world);

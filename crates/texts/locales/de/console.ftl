@@ -1699,6 +1699,7 @@ reasons-conduct-not-described = Die Tat ist nicht beschrieben.
 reasons-earlier-not-looked-up = Niemand hat nach früheren Ersuchen gesucht.
 reasons-answered-before = Dieselbe Behörde hat im selben Verfahren schon dasselbe Ersuchen gestellt. Es ist noch offen, oder seine Daten wurden freigegeben.
 reasons-withdrawn-before = Die Rücknahme dieser Anordnung ist protokolliert. War das ein Irrtum, bitten Sie die Behörde um eine neue Anordnung mit späterem Datum.
+reasons-other-order-withdrawn = Seit dem Erlass dieser Anordnung hat die Behörde in derselben Sache eine Anordnung zu derselben Person zurückgenommen. Prüfen Sie, ob dies eine andere Anordnung ist und nicht die zurückgenommene.
 reasons-asked-elsewhere = Dieselbe Anordnung oder dieselbe Person war Gegenstand eines anderen Ersuchens.
 reasons-last-address-asked-before = Schon ein früheres Ersuchen verlangte die letzte IP-Adresse dieser Person. Mehrere solche Anordnungen ergeben einen Verlauf.
 reasons-repeated-after-retraction = Dies wiederholt ein früheres Ersuchen in derselben Sache. Seitdem wurden Datensätze zurückgenommen oder wiederhergestellt, daher kann die Antwort darauf falsch gewesen sein.

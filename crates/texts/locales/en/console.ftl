@@ -2073,6 +2073,7 @@ reasons-conduct-not-described = The alleged conduct is not described.
 reasons-earlier-not-looked-up = Nobody has checked for earlier requests.
 reasons-answered-before = This authority has made the same request in the same case before. That request is still open, or its records were released.
 reasons-withdrawn-before = The withdrawal of this order has been logged. If that was a mistake, ask the authority for a new order with a later date.
+reasons-other-order-withdrawn = Since this order was issued, the authority has withdrawn one about the same person in the same case. Check that this is another order, and not the withdrawn one.
 reasons-asked-elsewhere = Another request concerned the same order or the same person.
 reasons-last-address-asked-before = An earlier request also asked for this person's last IP address. Several such orders add up to a history.
 reasons-repeated-after-retraction = This repeats an earlier request in the same case. Records have been retracted or restored since then, so its answer may have been wrong.

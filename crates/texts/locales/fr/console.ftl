@@ -1695,6 +1695,7 @@ reasons-conduct-not-described = Les faits ne sont pas décrits.
 reasons-earlier-not-looked-up = Personne n'a recherché de demandes antérieures.
 reasons-answered-before = La même autorité a déjà fait la même demande dans la même affaire. Cette demande est encore en cours, ou ses données ont été remises au destinataire.
 reasons-withdrawn-before = Le retrait de cette injonction a été consigné. S'il s'agit d'une erreur, demandez à l'autorité une nouvelle injonction portant une date postérieure.
+reasons-other-order-withdrawn = Depuis l'émission de cette injonction, l'autorité en a retiré une qui visait la même personne dans la même affaire. Vérifiez qu'il s'agit d'une autre injonction, et non de celle qui a été retirée.
 reasons-asked-elsewhere = La même injonction, ou la même personne, a fait l'objet d'une autre demande.
 reasons-last-address-asked-before = Une demande antérieure visait déjà la dernière adresse IP de cette personne. Plusieurs injonctions de ce type forment un historique.
 reasons-repeated-after-retraction = Cette demande en répète une autre dans la même affaire. Des données ont été retirées ou rétablies depuis, et sa réponse a donc pu être erronée.

@@ -12,7 +12,7 @@ use bailiwick_types::{Digest, RequestState, Role};
 use super::super::world::{Case, NOON, World, name, seat, signing_key};
 use super::refusing_disposition;
 use super::story::{HOUR, POLICY, Story};
-use crate::earlier_requests::EarlierRequests;
+use crate::earlier_requests::{EarlierRequests, PresentOrder};
 
 /// Rule R20 does not pass while an earlier request is unread. An approver notices a substituted
 /// request, and sees when another authority has asked about the same person.
@@ -126,7 +126,7 @@ fn a_forgotten_request_stops_no_later_order() {
             &world.follower,
             place,
             &again,
-            place.logged_at,
+            &PresentOrder::default(),
             None,
             &|_| false,
         )?;
@@ -183,7 +183,14 @@ fn later_generation_of_a_refused_request_is_a_second_attempt() {
         let mut earlier = EarlierRequests::default();
         earlier.add(&first.request);
         let answered: Vec<bool> = earlier
-            .related_earlier_requests(follower, place, &again, place.logged_at, None, &|_| false)
+            .related_earlier_requests(
+                follower,
+                place,
+                &again,
+                &PresentOrder::default(),
+                None,
+                &|_| false,
+            )
             .unwrap()
             .iter()
             .map(|earlier| earlier.answered)

@@ -9,7 +9,7 @@ use bailiwick_envelope::retraction::RetractionAction;
 use bailiwick_envelope::retraction::RetractionPhase::{
     self, Final, InEffect, Refused, Undone, Waiting,
 };
-use bailiwick_envelope::statement::Stated;
+use bailiwick_envelope::statement::{CaseStatement, Stated};
 use bailiwick_envelope::ticket::OrderValidation;
 use bailiwick_policy::{Outcome, Reason, Register, RuleId};
 use bailiwick_types::{Category, Digest, Minute, RequestState, Role, Timestamp};
@@ -218,6 +218,74 @@ fn a_withdrawn_order_stays_refused_however_it_is_typed_and_whether_or_not_it_had
             assert_eq!(reason, Some(Reason::WithdrawnBefore), "{row}");
         }
     }
+}
+
+#[test]
+fn a_withdrawn_order_that_was_entered_in_part_is_refused_or_shown_to_the_reviewers() {
+    for is_typed_again in [false, true] {
+        let mut story = Story::new();
+        let mut filing = story.filing(1);
+        filing.request.scope[0].from.0 += 1;
+        let first = enter_with_result(&mut story, filing, true);
+        log_withdrawal(&mut story, &first);
+
+        if is_typed_again {
+            let whole = type_again(&mut story, 2, 1);
+            let reason = Reason::OtherOrderWithdrawn;
+            let question = (RuleId::R20, Outcome::NeedsHuman { reason });
+            assert!(findings(&mut story, &whole).contains(&question));
+        } else {
+            let whole = enter(&mut story, 2);
+            assert_eq!(refusal(&mut story, &whole), Some(Reason::WithdrawnBefore));
+        }
+    }
+}
+
+#[test]
+fn no_request_follows_a_withdrawn_search() {
+    for is_withdrawn in [false, true] {
+        let mut story = search::story();
+        let filing = for_current_number(&mut story, 1, NOON, NOON);
+        let searched = search::enter_search(&mut story, filing);
+        story.approve(&searched);
+        let tokens = story.world.search_tokens(&searched);
+        let found = story.world.proof_for_token(&tokens[0]);
+        log_release(&mut story, &searched);
+        if is_withdrawn {
+            log_withdrawal(&mut story, &searched);
+        }
+
+        // This gives the order another digest than it had in the search.
+        let mut filing = for_current_number(&mut story, 2, NOON, NOON);
+        filing.attachments = vec![Digest([2; 32])];
+        let (request, ticket) = search::seal(&mut story, filing);
+        story
+            .world
+            .store_search_results(&request, &[(NUMBER, &found)]);
+        let case = story.submit(request, ticket);
+
+        let expected = is_withdrawn.then_some(Reason::WithdrawnBefore);
+        assert_eq!(refusal(&mut story, &case), expected);
+    }
+}
+
+#[test]
+fn a_withdrawal_counts_although_its_author_dates_it_before_the_order() {
+    let mut story = Story::new();
+    let first = enter_and_release(&mut story, 1);
+    let backdated = CaseStatement::sign(
+        first.request.id(),
+        Stated::Withdrawn,
+        name("desk-1"),
+        NOON.minus(48 * HOUR),
+        &signing_key("desk-1"),
+    );
+    story
+        .world
+        .log_leaf(LeafContent::Statement(Box::new(backdated)));
+
+    let again = enter(&mut story, 2);
+    assert_eq!(refusal(&mut story, &again), Some(Reason::WithdrawnBefore));
 }
 
 #[test]
