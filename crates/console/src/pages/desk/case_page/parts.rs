@@ -137,10 +137,13 @@ impl WholeCase {
         let is_waiting = |sent: &SentMail| {
             sent.delivery == Delivery::Waiting && sent.kind != MailKind::Acknowledgement
         };
-        self.mail
-            .as_ref()
-            .is_some_and(|mail| mail.sent.iter().any(is_waiting))
-            && !self.tasks.as_ref().is_some_and(next::has_reply)
+
+        // The letter that a search has found nobody belongs to the task of finding.
+        let mut tasks = self.tasks.iter().flat_map(|case| &case.tasks);
+        let has_reply = tasks.any(|task| task.duty.is_reply() || task.duty == Duty::Find);
+
+        let mut sent = self.mail.iter().flat_map(|mail| &mail.sent);
+        sent.any(is_waiting) && !has_reply
     }
 
     pub(super) fn has(&self, request: RequestId) -> bool {

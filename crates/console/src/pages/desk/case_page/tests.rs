@@ -832,12 +832,18 @@ async fn an_answer_that_is_being_sent_is_not_offered_again() {
     });
 
     // The desk lists the task again once the e-mail has failed or expired.
-    for (delivery, is_listed) in [
-        (Delivery::Waiting, false),
-        (Delivery::Waiting, true),
-        (Delivery::Failed, true),
+    for (delivery, duty) in [
+        (Delivery::Waiting, None),
+        (Delivery::Waiting, Some(Duty::Send)),
+        (Delivery::Waiting, Some(Duty::Find)),
+        (Delivery::Failed, Some(Duty::Send)),
     ] {
-        let tasks = Vec::from_iter(is_listed.then(|| send.clone()));
+        let is_listed = duty.is_some();
+        let tasks = Vec::from_iter(duty.map(|duty| {
+            let mut task = send.clone();
+            task.duty = duty;
+            task
+        }));
         serve_tasks(&world, id, Phase::ToSend, tasks);
         let mail = CaseMail {
             arrival: id,
@@ -858,6 +864,11 @@ async fn an_answer_that_is_being_sent_is_not_offered_again() {
             .answer(&format!("/v1{}/mail", path(APPROVED)), &mail);
 
         let page = world.get(&path(APPROVED), &ada).await.text;
+        assert_eq!(page.contains("is being sent"), !is_listed, "{page}");
+        if duty == Some(Duty::Find) {
+            continue;
+        }
+
         for offer in [
             &format!("/orders/{id}/mail\""),
             &format!("/orders/{id}/sent\""),
@@ -865,7 +876,6 @@ async fn an_answer_that_is_being_sent_is_not_offered_again() {
         ] {
             assert_eq!(page.contains(offer), is_listed, "{offer}: {page}");
         }
-        assert_eq!(page.contains("is being sent"), !is_listed, "{page}");
 
         let list = list_with(&world, &ada, id, RequestState::Delivered).await;
         assert_eq!(list.contains("Send the answer"), is_listed, "{list}");
