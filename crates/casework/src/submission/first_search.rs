@@ -6,7 +6,7 @@
 //! are left out here, before anything decides whom the order means. The approvers work out the same
 //! minute from their log, and open nothing for a later confirmation.
 
-use bailiwick_client::intake::read_request;
+use bailiwick_client::intake::{find_request, read_request};
 use bailiwick_client::{CallFailure, Cluster};
 use bailiwick_envelope::case::RequestView;
 use bailiwick_policy::Order;
@@ -71,10 +71,11 @@ async fn read_first_minute(
     };
 
     // A restore can have lost the search, and the approvers then know no first minute either.
-    let search = match read_request(cluster, jurisdiction, file.request).await {
-        Err(CallFailure::Refused(_)) => return Ok(None),
-        view => view?.request,
+    let Some(view) = find_request(cluster, jurisdiction, file.request).await? else {
+        return Ok(None);
     };
+
+    let search = view.request;
     let identifiers: Vec<SubjectPseudonym> = search.scope.iter().map(|line| line.subject).collect();
     let mut earlier: Vec<RequestView> = Vec::new();
     for summary in requests_of_case(cluster, &search, identifiers.clone()).await? {
