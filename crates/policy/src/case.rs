@@ -173,10 +173,20 @@ pub struct EarlierFact {
     /// Whether a retraction, or its undoing, lets the authority repeat the earlier request. It then
     /// does not count as `answered`.
     pub may_be_repeated: bool,
-    /// Whether the earlier request's order was withdrawn after the present order was issued.
-    pub is_withdrawn: bool,
-    /// Whether that withdrawn order is known to be the present one, whatever each request's scope.
-    pub withdraws_this_order: bool,
+    /// The withdrawal of the earlier request's order, if it came after the present one was issued.
+    pub withdrawal: Option<WithdrawnOrder>,
+}
+
+/// How a withdrawn order relates to the present one.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum WithdrawnOrder {
+    /// It is the present order, whatever each request's scope.
+    Same,
+    /// It has the same case, and shares a subject, a phone number or an IP address.
+    Similar,
+    /// Nothing suggests that it is the present order.
+    Other,
 }
 
 /// When the rights panel refused an earlier request about one of a request's subjects.

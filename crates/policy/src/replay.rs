@@ -480,8 +480,7 @@ fn earlier(word: EarlierWord, request: &DisclosureRequest) -> Vec<EarlierFact> {
         answered: true,
         is_for_last_address: false,
         may_be_repeated: false,
-        is_withdrawn: false,
-        withdraws_this_order: false,
+        withdrawal: None,
     };
     match word {
         EarlierWord::None => Vec::new(),

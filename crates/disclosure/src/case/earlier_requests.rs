@@ -14,7 +14,7 @@ use std::time::Duration;
 use bailiwick_envelope::request::{DisclosureRequest, Purpose, ScopeLine};
 use bailiwick_envelope::statement::Stated;
 use bailiwick_envelope::ticket::TicketPriority;
-use bailiwick_policy::case::EarlierFact;
+use bailiwick_policy::case::{EarlierFact, WithdrawnOrder};
 use bailiwick_policy::law::Law;
 use bailiwick_policy::{is_same_reference, searchable};
 use bailiwick_types::limits::CASES_KEPT;
@@ -429,12 +429,9 @@ impl EarlierRequests {
             let entered_at = logged.map(|logged| logged.logged_at);
             let recall = history.and_then(RequestHistory::recall);
 
-            // A clerk can also leave out a separator, as in "1JS 47-26" for "1 Js 47/26".
-            let is_same_case = is_same_reference(&earlier.reference, &request.reference)
-                || searchable(&earlier.reference) == searchable(&request.reference);
-            let is_repeated = is_same_case && issued_at <= entered_at.unwrap_or(end);
-            let is_corrected = is_same_case && earlier.generation < request.generation;
-            if earlier.authority != request.authority || !(is_repeated || is_corrected) {
+            let is_repeated = issued_at <= entered_at.unwrap_or(end);
+            let is_corrected = earlier.generation < request.generation;
+            if !earlier.may_be_of_case(request) || !(is_repeated || is_corrected) {
                 continue;
             }
 
@@ -478,7 +475,11 @@ impl EarlierRequests {
         lacks_validation: &dyn Fn(&CaseHistory) -> bool,
     ) -> Option<Vec<EarlierFact>> {
         let issued_at = order.issued_at;
-        let followed = self.followed_search(follower, place, request, &order.identifiers);
+        let searches = self.searches_for(follower, place, request, order);
+        let are_all_searches_withdrawn = searches
+            .iter()
+            .all(|search| is_withdrawn_since(follower, *search, issued_at));
+
         let subjects: BTreeSet<SubjectPseudonym> =
             request.scope.iter().map(|line| line.subject).collect();
         let mut related = Vec::new();
@@ -491,13 +492,29 @@ impl EarlierRequests {
             let released = history.is_none_or(|history| !history.releases().is_empty());
             let same_case =
                 earlier.authority == request.authority && earlier.reference == request.reference;
-            let is_withdrawn = is_withdrawn_since(follower, id, issued_at);
-            let withdraws_this_order = is_withdrawn
-                && (followed == Some(id) || has_same_order(follower, id, request.id()));
+            let same_subject = earlier
+                .scope
+                .iter()
+                .any(|line| subjects.contains(&line.subject));
+
+            let is_its_search = searches.contains(&id);
+            let withdrawal = if !is_withdrawn_since(follower, id, issued_at) {
+                None
+            } else if has_same_order(follower, id, request.id())
+                || (is_its_search && are_all_searches_withdrawn)
+            {
+                Some(WithdrawnOrder::Same)
+            } else if is_its_search || (same_subject && earlier.may_be_of_case(request)) {
+                Some(WithdrawnOrder::Similar)
+            } else {
+                Some(WithdrawnOrder::Other)
+            };
+
+            let may_be_withdrawn = withdrawal.is_some_and(|order| order != WithdrawnOrder::Other);
             if same_case
                 && self.is_search(id)
                 && request.purpose != Purpose::Search
-                && !withdraws_this_order
+                && !may_be_withdrawn
             {
                 continue;
             }
@@ -505,18 +522,14 @@ impl EarlierRequests {
             let refused = history.is_some_and(|history| history.refusal().is_some());
             if !released
                 && !refused
-                && !is_withdrawn
+                && withdrawal.is_none()
                 && replaces_earlier(follower, request, id, earlier)
             {
                 continue;
             }
 
-            let same_subject = earlier
-                .scope
-                .iter()
-                .any(|line| subjects.contains(&line.subject));
             let same_documents = earlier.documents == request.documents;
-            if same_case || same_subject || same_documents || withdraws_this_order {
+            if same_case || same_subject || same_documents || may_be_withdrawn {
                 let recalled = history.is_some_and(|history| history.recall().is_some());
 
                 // While a request is open, a refusal of its repetition must not show whether it has
@@ -539,8 +552,7 @@ impl EarlierRequests {
                     answered: !(may_be_repeated || (is_over && may_ask_again)),
                     is_for_last_address: earlier.last_address_end.is_some(),
                     may_be_repeated,
-                    is_withdrawn,
-                    withdraws_this_order,
+                    withdrawal,
                 });
             }
         }
@@ -548,34 +560,51 @@ impl EarlierRequests {
         Some(related)
     }
 
-    /// Returns the case's latest search for one of an order's `identifiers`, unless `request` is a
-    /// search itself. An order's digest cannot tie the two together, because it changes when a
-    /// clerk types the order again.
-    fn followed_search(
+    /// Returns the case's searches for one of an order's identifiers, unless `request` is a search
+    /// itself. A refused one counts only if it is withdrawn, because no request can follow it.
+    ///
+    /// An order's digest cannot tie a request to its search, because it changes when a clerk types
+    /// the order again.
+    fn searches_for(
         &self,
         follower: &LogFollower,
         place: LeafPlace,
         request: &DisclosureRequest,
-        identifiers: &BTreeSet<SubjectPseudonym>,
-    ) -> Option<RequestId> {
+        order: &PresentOrder,
+    ) -> Vec<RequestId> {
+        let mut searches = Vec::new();
         if request.purpose == Purpose::Search {
-            return None;
+            return searches;
         }
 
-        let is_for_order = |earlier: &EarlierRequest| {
-            let mut subjects = earlier.scope.iter().map(|line| line.subject);
-            earlier.is_of_case(request) && subjects.any(|subject| identifiers.contains(&subject))
-        };
-        requests_logged_before(follower, place)
-            .filter(|(id, _)| self.is_search(*id))
-            .filter(|(id, _)| {
-                self.requests
-                    .get(id)
-                    .is_some_and(|earlier| is_for_order(earlier))
-            })
-            .filter_map(|(id, history)| Some((history?.logged()?.index, id)))
-            .max()
-            .map(|(_, id)| id)
+        for (id, history) in requests_logged_before(follower, place) {
+            let Some(earlier) = self.requests.get(&id) else {
+                continue;
+            };
+
+            let is_for_order = self.is_search(id)
+                && earlier.may_be_of_case(request)
+                && earlier
+                    .scope
+                    .iter()
+                    .any(|line| order.identifiers.contains(&line.subject));
+            let is_refused = history.is_some_and(|history| history.refusal().is_some());
+            if is_for_order && (!is_refused || is_withdrawn_since(follower, id, order.issued_at)) {
+                searches.push(id);
+            }
+        }
+
+        searches
+    }
+}
+
+impl EarlierRequest {
+    /// Returns whether `request` has the same authority and case. A clerk can also leave out a
+    /// separator, as in "1JS 47-26" for "1 Js 47/26".
+    fn may_be_of_case(&self, request: &DisclosureRequest) -> bool {
+        self.authority == request.authority
+            && (is_same_reference(&self.reference, &request.reference)
+                || searchable(&self.reference) == searchable(&request.reference))
     }
 }
 

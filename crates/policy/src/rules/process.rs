@@ -10,7 +10,7 @@ use bailiwick_types::{Category, Minute};
 use super::order::{is_sealed, is_transcribed};
 use super::{Context, Ruling, failed, needs_human, not_applicable, passed, unknown};
 use crate::arrival::EntryDelay;
-use crate::case::{CaseFacts, EarlierFact, EnforcingAnswer, NoticeFact};
+use crate::case::{CaseFacts, EarlierFact, EnforcingAnswer, NoticeFact, WithdrawnOrder};
 use crate::deadline::hours;
 use crate::facts::Stage;
 use crate::measurement::Measurement;
@@ -44,7 +44,7 @@ pub(super) fn not_answered_before(context: &Context<'_>) -> Ruling {
 
     // A search for a number and a request for the current one get a later window with each entry.
     let follows_entry = case.order.scope.is_current || request.purpose == Purpose::Search;
-    let withdrawn = lines_of(|previous| previous.is_withdrawn);
+    let withdrawn = lines_of(|previous| previous.withdrawal.is_some());
     let is_withdrawn = |line: &ScopeLine| {
         if follows_entry && line.categories == [Category::Phone] {
             withdrawn
@@ -54,7 +54,12 @@ pub(super) fn not_answered_before(context: &Context<'_>) -> Ruling {
             is_covered(line, &withdrawn)
         }
     };
-    if earlier.iter().any(|previous| previous.withdraws_this_order)
+    let has_withdrawn = |order| {
+        earlier
+            .iter()
+            .any(|previous| previous.withdrawal == Some(order))
+    };
+    if has_withdrawn(WithdrawnOrder::Same)
         || (!withdrawn.is_empty() && request.scope.iter().all(is_withdrawn))
     {
         return failed(Code::Duplicate, Reason::WithdrawnBefore, evidence);
@@ -70,14 +75,14 @@ pub(super) fn not_answered_before(context: &Context<'_>) -> Ruling {
 
     // Only a person can tell a withdrawn order that was typed with a wider scope from one that
     // replaces it.
-    let is_asked = |line: &ScopeLine| request.scope.iter().any(|own| own.subject == line.subject);
-    if withdrawn.iter().any(|line| is_asked(line)) {
+    if has_withdrawn(WithdrawnOrder::Similar) {
         return context.reviewed(Reason::OtherOrderWithdrawn, evidence);
     }
     if repeats(|previous| previous.may_be_repeated) {
         return context.reviewed(Reason::RepeatedAfterRetraction, evidence);
     }
 
+    let is_asked = |line: &ScopeLine| request.scope.iter().any(|own| own.subject == line.subject);
     let shares_subject = |previous: &EarlierFact| previous.scope.iter().any(is_asked);
     let last_addresses = earlier
         .iter()

@@ -145,8 +145,7 @@ fn r20_not_answered_before() {
                 answered: true,
                 is_for_last_address: false,
                 may_be_repeated: false,
-                is_withdrawn: false,
-                withdraws_this_order: false,
+                withdrawal: None,
             };
             change(&mut fact);
             w.case.earlier = Some(vec![fact]);
@@ -188,8 +187,7 @@ fn r20_finds_an_order_that_is_entered_in_another_way() {
                 answered: true,
                 is_for_last_address: false,
                 may_be_repeated: false,
-                is_withdrawn: false,
-                withdraws_this_order: false,
+                withdrawal: None,
             }]);
             world.request.reference = "epoc-2026-0471".to_owned();
             change(world);

@@ -29,7 +29,7 @@ impl EarlierRequest {
         self.is_of_case(request) && self.scope.iter().any(|line| is_asked(line.subject))
     }
 
-    pub(super) fn is_of_case(&self, request: &DisclosureRequest) -> bool {
+    fn is_of_case(&self, request: &DisclosureRequest) -> bool {
         self.authority == request.authority
             && is_same_reference(&self.reference, &request.reference)
     }

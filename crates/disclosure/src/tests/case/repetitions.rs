@@ -241,9 +241,15 @@ fn a_withdrawn_order_that_was_entered_in_part_is_refused_or_shown_to_the_reviewe
     }
 }
 
+/// A further search for the number may be the same order typed again, or another one in its file.
 #[test]
-fn no_request_follows_a_withdrawn_search() {
-    for is_withdrawn in [false, true] {
+fn no_request_follows_a_withdrawn_search_unnoticed() {
+    for (is_withdrawn, further_search, expected) in [
+        (false, "none", None),
+        (true, "none", Some(Reason::WithdrawnBefore)),
+        (true, "refused", Some(Reason::WithdrawnBefore)),
+        (true, "open", Some(Reason::OtherOrderWithdrawn)),
+    ] {
         let mut story = search::story();
         let filing = for_current_number(&mut story, 1, NOON, NOON);
         let searched = search::enter_search(&mut story, filing);
@@ -255,6 +261,20 @@ fn no_request_follows_a_withdrawn_search() {
             log_withdrawal(&mut story, &searched);
         }
 
+        let mut further = searched.request.clone();
+        further.salt = [9; 32];
+        if further_search != "none" {
+            let case = story.world.select_sessions(&further);
+            story.world.submit_case(&case);
+            story.world.earlier.add(&further);
+        }
+        if further_search == "refused" {
+            story.world.log_leaf(LeafContent::Refusal {
+                request: further.id(),
+                code: RefusalCode::Duplicate,
+            });
+        }
+
         // This gives the order another digest than it had in the search.
         let mut filing = for_current_number(&mut story, 2, NOON, NOON);
         filing.attachments = vec![Digest([2; 32])];
@@ -264,9 +284,33 @@ fn no_request_follows_a_withdrawn_search() {
             .store_search_results(&request, &[(NUMBER, &found)]);
         let case = story.submit(request, ticket);
 
-        let expected = is_withdrawn.then_some(Reason::WithdrawnBefore);
-        assert_eq!(refusal(&mut story, &case), expected);
+        let reason = findings(&mut story, &case)
+            .into_iter()
+            .find_map(|finding| match finding {
+                (RuleId::R20, Outcome::Fail { reason, .. } | Outcome::NeedsHuman { reason }) => {
+                    Some(reason)
+                }
+                _ => None,
+            });
+        assert_eq!(reason, expected, "{is_withdrawn} {further_search}");
     }
+}
+
+#[test]
+fn a_withdrawn_order_is_noticed_although_its_reference_has_lost_a_separator() {
+    let mut story = Story::new();
+    let first = enter_and_release(&mut story, 1);
+    log_withdrawal(&mut story, &first);
+
+    let mut filing = story.filing(2);
+    let mistyped = filing.request.reference.replace('/', "");
+    filing.order = filing.order.replace(&filing.request.reference, &mistyped);
+    filing.request.reference = mistyped;
+    let again = story.submit_filing(filing);
+
+    let reason = Reason::OtherOrderWithdrawn;
+    let question = (RuleId::R20, Outcome::NeedsHuman { reason });
+    assert!(findings(&mut story, &again).contains(&question));
 }
 
 #[test]
