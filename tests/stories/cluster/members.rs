@@ -1,7 +1,7 @@
 //! Tests that no acknowledged record is lost when vaults are added, replaced and removed while
 //! records arrive.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
@@ -30,11 +30,17 @@ use super::{binary, done, fails};
 const PATIENCE: Duration = Duration::from_secs(60);
 /// The number of records in one call.
 const BATCH: usize = 40;
+/// The number of batches that share an account. A fast machine stores more batches than intake may
+/// look up accounts in a day.
+const BATCHES_PER_ACCOUNT: usize = 20;
 /// The pause after a call that was not completely stored. Without it, calls that are refused at
 /// once would keep the processors busy.
 const PAUSE: Duration = Duration::from_millis(50);
 /// The number of recent errors from the cluster's logs to show when records stop being accepted.
 const ALARMS: usize = 10;
+
+/// The ids of the acknowledged records of each account.
+type AcknowledgedIds = BTreeMap<String, Vec<String>>;
 
 /// A background task that keeps storing records. Every acknowledged record must exist at the end.
 struct Inflow {
@@ -45,17 +51,17 @@ struct Inflow {
     /// The edge's health port.
     health: u16,
     logs: PathBuf,
-    task: tokio::task::JoinHandle<anyhow::Result<Vec<usize>>>,
+    task: tokio::task::JoinHandle<AcknowledgedIds>,
 }
 
 /// Returns the account to which a batch's records belong.
 fn account(batch: usize) -> String {
-    format!("inflow-{batch}")
+    format!("inflow-{}", batch / BATCHES_PER_ACCOUNT)
 }
 
 /// Returns a batch's records, which differ only in their addresses.
 fn logins(batch: usize) -> Vec<RecordInput> {
-    let at = inside(window(), 5);
+    let at = inside(window(), (batch % BATCHES_PER_ACCOUNT) as u64);
     let login = |n| ip(&account(batch), "FR", &format!("192.0.2.{n}"), 1024, &at);
     (1..=BATCH).map(login).collect()
 }
@@ -92,18 +98,16 @@ fn use_colliding_key(root: &Path) -> anyhow::Result<()> {
     bail!("no key makes two ids collide")
 }
 
-/// Returns why a call was not completely stored, or `None` if it was.
-fn shortfall(put: Result<PutRecordsReply, EdgeFailure>) -> Option<String> {
-    let results = match put {
-        Ok(reply) => reply.results,
-        Err(error) => return Some(error.to_string()),
-    };
-    let other = results
-        .into_iter()
-        .find(|result| result.status != RecordStatus::Stored)?;
-    let status = other.status;
-    let why = other.error.map(|error| format!(": {error}"));
-    Some(format!("{status:?}{}", why.unwrap_or_default()))
+/// Returns the ids of a call's records without their hyphens, or why not all were stored.
+fn stored_ids(put: Result<PutRecordsReply, EdgeFailure>) -> Result<Vec<String>, String> {
+    let mut ids = Vec::new();
+    for result in put.map_err(|error| error.to_string())?.results {
+        match (result.status, result.id) {
+            (RecordStatus::Stored, Some(id)) => ids.push(id.replace('-', "")),
+            (status, _) => return Err(format!("{status:?}: {:?}", result.error)),
+        }
+    }
+    Ok(ids)
 }
 
 /// Returns the last errors and panics in the logs of a cluster's processes.
@@ -133,7 +137,7 @@ impl Inflow {
         let count = acknowledged.clone();
         let noted = last.clone();
         let task = tokio::spawn(async move {
-            let mut whole = Vec::new();
+            let mut stored = AcknowledgedIds::new();
             for batch in 0.. {
                 if over.load(Ordering::Relaxed) {
                     break;
@@ -144,18 +148,20 @@ impl Inflow {
                 let put = client.put(&PutRecords { records }).await;
 
                 // Records that are not acknowledged may or may not be stored.
-                if let Some(why) = shortfall(put) {
-                    let took = begun.elapsed();
-                    *noted.lock().await = format!("batch {batch} took {took:.1?}: {why}");
-                    tokio::time::sleep(PAUSE).await;
-                    continue;
+                match stored_ids(put) {
+                    Ok(ids) => {
+                        stored.entry(account(batch)).or_default().extend(ids);
+                        count.fetch_add(1, Ordering::Relaxed);
+                    }
+                    Err(why) => {
+                        let took = begun.elapsed();
+                        *noted.lock().await = format!("batch {batch} took {took:.1?}: {why}");
+                        tokio::time::sleep(PAUSE).await;
+                    }
                 }
-
-                whole.push(batch);
-                count.fetch_add(1, Ordering::Relaxed);
             }
 
-            Ok(whole)
+            stored
         });
 
         let layout = &cluster.stage.layout;
@@ -188,25 +194,27 @@ impl Inflow {
     /// the number of batches.
     async fn end(self, cluster: &Running) -> anyhow::Result<usize> {
         self.ends.store(true, Ordering::Relaxed);
-        let whole = self.task.await??;
+        let acknowledged = self.task.await?;
         let intake = Intake::new(cluster.stage.cluster(INTAKE).map_err(failed)?);
         let from = window().from.minute();
-
         let to = window().to.minute();
-        for batch in &whole {
-            let subject = cluster.subject(&account(*batch))?;
-            let there = intake
+
+        for (account, ids) in &acknowledged {
+            let subject = cluster.subject(account)?;
+            let list = intake
                 .look_up(home(), subject, (from, to), 1000, None)
-                .await?
-                .labels
-                .len();
-            ensure!(
-                there == BATCH,
-                "batch {batch}: {there} of {BATCH} acknowledged records"
-            );
+                .await?;
+
+            let mut listed = BTreeSet::new();
+            for (_, _, id) in &list.labels {
+                ensure!(listed.insert(id.to_string()), "{account} has {id} twice");
+            }
+            for id in ids {
+                ensure!(listed.remove(id), "{account} lacks the acknowledged {id}");
+            }
         }
 
-        Ok(whole.len())
+        Ok(self.acknowledged.load(Ordering::Relaxed))
     }
 }
 
