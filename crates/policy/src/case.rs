@@ -183,7 +183,7 @@ pub struct EarlierFact {
 pub enum WithdrawnOrder {
     /// It is the present order, whatever each request's scope.
     Same,
-    /// It has the same case, and shares a subject, a phone number or an IP address.
+    /// It has the same case, so it may be the present order with another scope.
     Similar,
     /// Nothing suggests that it is the present order.
     Other,

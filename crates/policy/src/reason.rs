@@ -62,7 +62,7 @@ words! {
         EarlierNotLookedUp = "earlier: nobody looked",
         AnsweredBefore = "request: same authority, case and scope as an earlier one",
         WithdrawnBefore = "earlier: the order was withdrawn; if that was a mistake, the authority must issue a new one",
-        OtherOrderWithdrawn = "earlier: an order about the same subject in this case was withdrawn; is this another one?",
+        OtherOrderWithdrawn = "earlier: an order in this case was withdrawn; is this another one?",
         AskedElsewhere = "earlier: the same order or subject was asked elsewhere",
         LastAddressAskedBefore = "earlier: the last address of the same subject was asked for before",
         RepeatedAfterRetraction = "earlier: the same case and scope were entered before a retraction or its undoing",

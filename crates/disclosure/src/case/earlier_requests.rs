@@ -460,7 +460,8 @@ impl EarlierRequests {
     /// Two kinds of request are left out because they are really the same matter. One is an earlier
     /// generation of this case, or the same order before its officer signed it, if it was neither
     /// answered nor refused. The other is the search that found this request's subjects. Both count
-    /// once their order is withdrawn.
+    /// once their order is withdrawn. A later request counts only if it has the very same order,
+    /// and is withdrawn.
     ///
     /// `order` is that of `request`. `law` is the issuing state's, if the approver has it.
     /// `lacks_validation` says whether `request` would repeat an earlier case although neither has
@@ -504,7 +505,7 @@ impl EarlierRequests {
                 || (is_its_search && are_all_searches_withdrawn)
             {
                 Some(WithdrawnOrder::Same)
-            } else if is_its_search || (same_subject && earlier.may_be_of_case(request)) {
+            } else if earlier.may_be_of_case(request) {
                 Some(WithdrawnOrder::Similar)
             } else {
                 Some(WithdrawnOrder::Other)
@@ -557,11 +558,25 @@ impl EarlierRequests {
             }
         }
 
+        if is_withdrawn_with_later_request(follower, place, request.id(), issued_at) {
+            related.push(EarlierFact {
+                authority: request.authority.clone(),
+                reference: request.reference.clone(),
+                scope: request.scope.clone(),
+                documents: request.documents,
+                answered: false,
+                is_for_last_address: false,
+                may_be_repeated: false,
+                withdrawal: Some(WithdrawnOrder::Same),
+            });
+        }
+
         Some(related)
     }
 
     /// Returns the case's searches for one of an order's identifiers, unless `request` is a search
-    /// itself. A refused one counts only if it is withdrawn, because no request can follow it.
+    /// itself. One that was refused or recalled, or is older than the order, counts only if it is
+    /// withdrawn, because the order cannot rely on it.
     ///
     /// An order's digest cannot tie a request to its search, because it changes when a clerk types
     /// the order again.
@@ -571,8 +586,8 @@ impl EarlierRequests {
         place: LeafPlace,
         request: &DisclosureRequest,
         order: &PresentOrder,
-    ) -> Vec<RequestId> {
-        let mut searches = Vec::new();
+    ) -> BTreeSet<RequestId> {
+        let mut searches = BTreeSet::new();
         if request.purpose == Purpose::Search {
             return searches;
         }
@@ -588,9 +603,14 @@ impl EarlierRequests {
                     .scope
                     .iter()
                     .any(|line| order.identifiers.contains(&line.subject));
-            let is_refused = history.is_some_and(|history| history.refusal().is_some());
-            if is_for_order && (!is_refused || is_withdrawn_since(follower, id, order.issued_at)) {
-                searches.push(id);
+            let is_usable = history.is_some_and(|history| {
+                let logged = history.logged();
+                history.refusal().is_none()
+                    && history.recall().is_none()
+                    && logged.is_some_and(|logged| order.issued_at <= logged.logged_at)
+            });
+            if is_for_order && (is_usable || is_withdrawn_since(follower, id, order.issued_at)) {
+                searches.insert(id);
             }
         }
 
@@ -693,6 +713,22 @@ fn is_withdrawn_since(follower: &LogFollower, request: RequestId, issued_at: Tim
         .flat_map(CaseHistory::statements)
         .filter(|(statement, _)| statement.what == Stated::Withdrawn)
         .any(|(statement, place)| issued_at <= statement.at.min(place.logged_at).max(entered_at))
+}
+
+/// Returns whether a request that was logged after `place` has the very same order as `request`,
+/// and that order's withdrawal was stated about it.
+fn is_withdrawn_with_later_request(
+    follower: &LogFollower,
+    place: LeafPlace,
+    request: RequestId,
+    issued_at: Timestamp,
+) -> bool {
+    follower.facts().requests().any(|(id, history)| {
+        let logged = history.logged();
+        logged.is_some_and(|logged| place.index < logged.index)
+            && has_same_order(follower, *id, request)
+            && is_withdrawn_since(follower, *id, issued_at)
+    })
 }
 
 /// Returns whether an order was annulled or objected to.

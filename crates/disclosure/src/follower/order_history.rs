@@ -11,7 +11,7 @@ use bailiwick_envelope::IdentityKey;
 use bailiwick_envelope::change::LoggedOrder;
 use bailiwick_envelope::leaf::LeafContent;
 use bailiwick_envelope::panel::PanelDecision;
-use bailiwick_envelope::statement::CaseStatement;
+use bailiwick_envelope::statement::{CaseStatement, Stated};
 use bailiwick_types::{Digest, Name, RequestId, Timestamp};
 use serde::{Deserialize, Serialize};
 
@@ -73,6 +73,9 @@ pub struct CaseBasis {
     authorities: Arc<BTreeMap<Name, Digest>>,
     /// The number of logged second looks at the request's decisions.
     second_looks: usize,
+    /// The leaf index of the latest withdrawal of any order, because a withdrawal that is stated
+    /// about one request also stops others.
+    last_withdrawal: Option<u64>,
     /// The case's next deadline, if it has one.
     pub(crate) until: Option<Timestamp>,
 }
@@ -125,8 +128,18 @@ impl OrderHistory {
             case: self.cases.get(&request).cloned(),
             authorities: self.authorities.clone(),
             second_looks: looks,
+            last_withdrawal: self.last_withdrawal(),
             until,
         }
+    }
+
+    fn last_withdrawal(&self) -> Option<u64> {
+        self.cases
+            .iter()
+            .flat_map(|(_, case)| case.statements())
+            .filter(|(statement, _)| statement.what == Stated::Withdrawn)
+            .map(|(_, place)| place.index)
+            .max()
     }
 
     /// Returns whether the log has no entries about orders or authorities.

@@ -21,8 +21,9 @@ use super::last_address::findings;
 use super::search::{self, NUMBER};
 use super::story::{Filing, HOUR, ORDER, Story, register};
 use crate::case::CaseRefusal;
-use crate::checks::SignedRetractions;
+use crate::checks::{ReleaseLoggedRefusal, SignedRetractions};
 use crate::earlier_requests::EarlierRequests;
+use crate::refusal::ReleaseRefusal;
 
 /// Logs steps of a retraction that both committees have signed. `number` tells retractions apart.
 pub(super) fn log_steps(story: &mut Story, number: u8, phases: &[RetractionPhase]) {
@@ -248,6 +249,7 @@ fn no_request_follows_a_withdrawn_search_unnoticed() {
         (false, "none", None),
         (true, "none", Some(Reason::WithdrawnBefore)),
         (true, "refused", Some(Reason::WithdrawnBefore)),
+        (true, "recalled", Some(Reason::WithdrawnBefore)),
         (true, "open", Some(Reason::OtherOrderWithdrawn)),
     ] {
         let mut story = search::story();
@@ -267,6 +269,9 @@ fn no_request_follows_a_withdrawn_search_unnoticed() {
             let case = story.world.select_sessions(&further);
             story.world.submit_case(&case);
             story.world.earlier.add(&further);
+            if further_search == "recalled" {
+                log_recall(&mut story, &case);
+            }
         }
         if further_search == "refused" {
             story.world.log_leaf(LeafContent::Refusal {
@@ -294,6 +299,60 @@ fn no_request_follows_a_withdrawn_search_unnoticed() {
             });
         assert_eq!(reason, expected, "{is_withdrawn} {further_search}");
     }
+}
+
+#[test]
+fn a_withdrawal_about_a_later_request_stops_only_the_same_order() {
+    for is_same_order in [true, false] {
+        let mut story = Story::new();
+        let first = enter(&mut story, 1);
+        let later = match is_same_order {
+            true => story.filing(2),
+            false => story.other_case(2),
+        };
+        let later = story.submit_filing(later);
+        assert_eq!(refusal(&mut story, &first), None);
+
+        log_withdrawal(&mut story, &later);
+        let expected = is_same_order.then_some(Reason::WithdrawnBefore);
+        assert_eq!(refusal(&mut story, &first), expected);
+    }
+}
+
+#[test]
+fn a_withdrawal_about_another_request_outdates_a_finished_check() {
+    let mut story = Story::new();
+    let first = enter(&mut story, 1);
+    let later = enter(&mut story, 2);
+    story.approve(&first);
+
+    let seat = seat(Role::Workflow, 1);
+    let approvable = story.world.approvable(&first, seat).unwrap();
+    let release = LeafContent::Release(*approvable.intent());
+    story.world.log_leaf(release);
+    story.log_statement(&later, "desk-1", Stated::Notified);
+    story.world.release_logged(&approvable).unwrap();
+
+    log_withdrawal(&mut story, &later);
+    let outdated = ReleaseRefusal::Logged(ReleaseLoggedRefusal::Outdated);
+    assert_eq!(
+        story.world.release_logged(&approvable).unwrap_err(),
+        outdated
+    );
+}
+
+#[test]
+fn a_withdrawn_order_is_noticed_although_it_is_typed_again_for_another_account() {
+    let mut story = Story::new();
+    let mut filing = story.filing(1);
+    filing.request.scope[0].subject.0[0] ^= 1;
+    let first = enter_with_result(&mut story, filing, false);
+    log_withdrawal(&mut story, &first);
+
+    let again = type_again(&mut story, 2, 1);
+    let reason = Reason::OtherOrderWithdrawn;
+    let question = (RuleId::R20, Outcome::NeedsHuman { reason });
+    assert!(findings(&mut story, &again).contains(&question));
 }
 
 #[test]
