@@ -1,6 +1,8 @@
 //! Compares the verdict "orders can be answered" with what the approvers' own checks do, in every
 //! accepted size of committee and with every number of stopped approvers.
 
+mod key_history;
+
 use bailiwick_api::services::{ConnectedService, JurisdictionNeeds};
 use bailiwick_envelope::leaf::LeafContent;
 use bailiwick_health::{Committee, Observation, assess};

@@ -3,6 +3,8 @@
 
 mod margins;
 mod members;
+mod needs;
 mod periods;
+mod reports;
 mod samples;
 mod survey;

@@ -1,18 +1,20 @@
 //! Tests the states of members, and what follows from them.
 
+use std::time::Duration;
+
 use bailiwick_envelope::key_check::{CertificateKeys, Holding, KeyCheck};
 use bailiwick_health::{Assessment, MemberState, Observation, Sighting, assess};
-use bailiwick_types::{RequestId, Role, Timestamp};
+use bailiwick_types::{PeerRole, RequestId, Role, Threshold, Timestamp};
 
-use crate::samples::{CERTIFICATE, NOW, approver, france, key_of, sound};
+use crate::samples::{CERTIFICATE, NOW, approver, committee, france, key_of, service, sound};
 
-fn judge(change: impl FnOnce(&mut Observation)) -> Assessment {
+pub(crate) fn judge(change: impl FnOnce(&mut Observation)) -> Assessment {
     let mut observation = sound();
     change(&mut observation);
     assess(&observation, NOW)
 }
 
-fn seen<'a>(observation: &'a mut Observation, name: &str) -> &'a mut Sighting {
+pub(crate) fn seen<'a>(observation: &'a mut Observation, name: &str) -> &'a mut Sighting {
     observation
         .sightings
         .iter_mut()
@@ -25,7 +27,7 @@ fn hold(observation: &mut Observation, name: &str, holding: Holding) {
     *seen(observation, name) = approver(Role::LegalReview, name, vec![keys]);
 }
 
-fn unready(health: &Assessment) -> Vec<(&str, MemberState)> {
+pub(crate) fn unready(health: &Assessment) -> Vec<(&str, MemberState)> {
     health
         .members
         .iter()
@@ -79,6 +81,21 @@ fn a_successor_without_older_keys_is_a_warning_until_another_approver_is_away() 
     });
     assert!(away.stores_records && !away.answers_orders);
     assert_eq!(legal_margin(&away), (-1, 0));
+}
+
+#[test]
+fn an_approver_in_an_added_slot_is_not_expected_to_have_older_keys() {
+    let health = judge(|all| {
+        all.committees[1] = committee(Role::LegalReview, 2, &["l1", "l2", "l3", "l4"]);
+        all.sightings
+            .push(approver(Role::LegalReview, "l4", Vec::new()));
+    });
+
+    assert_eq!((unready(&health), legal_margin(&health)), (vec![], (1, 1)));
+    assert_eq!(
+        health.key_margins[1].describe(france()),
+        "FR: the margin of legal-review keys is 1"
+    );
 }
 
 #[test]
@@ -137,6 +154,30 @@ fn a_check_counts_only_as_its_approver_signed_it_for_this_jurisdiction() {
 }
 
 #[test]
+fn a_check_counts_for_five_minutes() {
+    for (age, expected, margin) in [
+        (Duration::from_secs(300), vec![], (1, 1)),
+        (
+            Duration::from_micros(300_000_001),
+            vec![("l1", MemberState::Unknown)],
+            (0, 1),
+        ),
+    ] {
+        let health = judge(|all| {
+            let check = seen(all, "l1").key_check.as_mut().unwrap();
+            check.signed_at = NOW.minus(age);
+            check.sign(&[], &key_of("l1"));
+        });
+
+        assert_eq!(
+            (unready(&health), legal_margin(&health)),
+            (expected, margin),
+            "{age:?}"
+        );
+    }
+}
+
+#[test]
 fn wrong_clocks_are_named_even_if_the_leader_has_one() {
     let approvers = judge(|all| {
         seen(all, "l1").clock_offset_ms = Some(900_000);
@@ -157,4 +198,123 @@ fn wrong_clocks_are_named_even_if_the_leader_has_one() {
     });
     assert_eq!(unready(&leader), [("vault", MemberState::WrongClock)]);
     assert!(leader.answers_orders);
+}
+
+#[test]
+fn a_clock_may_differ_by_one_minute() {
+    for (offset_ms, side) in [
+        (60_000, None),
+        (60_001, Some("ahead of")),
+        (-60_000, None),
+        (-60_001, Some("behind")),
+    ] {
+        let health = judge(|all| seen(all, "edge").clock_offset_ms = Some(offset_ms));
+
+        let expected = side.map(|side| {
+            format!(
+                "edge: its clock is about 1 min {side} those of the other members: see \
+                 docs/operators/wrong-clock.md"
+            )
+        });
+        assert_eq!(health.problems, expected.as_slice(), "{offset_ms}");
+    }
+}
+
+#[test]
+fn the_metrics_give_each_clocks_offset_from_the_median_in_seconds() {
+    let health = judge(|all| {
+        for (seen, step) in all.sightings.iter_mut().zip(0..) {
+            seen.clock_offset_ms = Some(step * 500);
+        }
+    });
+
+    let offsets: Vec<f64> = health
+        .samples()
+        .iter()
+        .filter(|sample| sample.metric == "bailiwick_member_clock_offset_seconds")
+        .map(|sample| sample.value)
+        .collect();
+    assert_eq!(offsets, [-2.0, -1.5, -1.0, -0.5, 0.0, 0.5, 1.0, 1.5, 2.0]);
+}
+
+#[test]
+fn approvers_whose_clocks_differ_by_ten_minutes_cannot_cosign() {
+    for (offset_ms, answers) in [(-599_999, true), (-600_000, false)] {
+        let health = judge(|all| {
+            seen(all, "l1").clock_offset_ms = Some(offset_ms);
+            seen(all, "l2").clock_offset_ms = Some(offset_ms);
+        });
+
+        assert_eq!(health.answers_orders, answers, "{offset_ms}");
+    }
+}
+
+#[test]
+fn a_missing_vault_is_described_differently_from_a_missing_service() {
+    for (name, line) in [
+        ("desk", "desk is down, or cannot reach any vault"),
+        ("vault", "vault is down, or a leader cannot reach it"),
+    ] {
+        let health = judge(|all| {
+            all.sightings
+                .retain(|seen| seen.service.name.as_str() != name)
+        });
+
+        assert_eq!(unready(&health), [(name, MemberState::Down)]);
+        assert_eq!(health.problems, [line]);
+    }
+}
+
+#[test]
+fn without_a_roster_the_connected_approvers_of_the_jurisdiction_are_counted() {
+    let health = judge(|all| {
+        all.committees.clear();
+        seen(all, "l1").service.report = None;
+
+        let mut foreign = service(PeerRole::ApproverLegalReview, "l4");
+        let report = foreign.service.report.as_mut().unwrap();
+        report.jurisdictions[0].jurisdiction = "DE".parse().unwrap();
+        all.sightings.push(foreign);
+    });
+
+    let names: Vec<&str> = health
+        .members
+        .iter()
+        .map(|member| member.name.as_str())
+        .collect();
+    assert_eq!(
+        names,
+        ["w1", "w2", "w3", "l1", "l2", "l3", "edge", "desk", "vault"]
+    );
+
+    let count = health.legal_review;
+    assert_eq!((count.ready, count.all, count.needed), (3, 3, 2));
+    assert!(health.stores_records && health.answers_orders && health.problems.is_empty());
+}
+
+#[test]
+fn without_a_roster_the_current_keys_give_each_committees_size_and_quorum() {
+    let too_few = "FR: only 3 of 5 legal-review members are ready";
+    let no_quorum = "FR: the legal-review committee has no quorum";
+    for (needed, size, problems, answers) in [
+        (2, 3, &[][..], true),
+        (3, 5, &[too_few], true),
+        (4, 5, &[no_quorum, too_few], false),
+    ] {
+        let health = judge(|all| {
+            all.committees.clear();
+            all.needs.thresholds = vec![
+                (Role::Workflow, Threshold::new(2, 3).unwrap()),
+                (Role::LegalReview, Threshold::new(needed, size).unwrap()),
+            ];
+        });
+
+        let count = health.legal_review;
+        assert_eq!(
+            (count.ready, count.all, count.needed),
+            (3, size.into(), needed.into())
+        );
+        assert_eq!(health.problems, problems);
+        assert_eq!(health.answers_orders, answers, "{needed} of {size}");
+    }
 }

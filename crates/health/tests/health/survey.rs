@@ -4,7 +4,10 @@ use std::collections::BTreeSet;
 
 use bailiwick_api::compat::{EMPTY_REGISTER, WARNING};
 use bailiwick_envelope::key_check::{CertificateKeys, Holding};
-use bailiwick_health::{Assessment, Observation, Reviewers, Staffing, Survey, assess_with};
+use bailiwick_envelope::theft::{DeclaredTheft, Sender, Theft};
+use bailiwick_health::{
+    Assessment, Observation, Reviewers, Staffing, Survey, assess_with, is_declared,
+};
 use bailiwick_types::{CertificateId, Role, Timestamp};
 
 use crate::samples::{CERTIFICATE, NOW, approver, committee, sound};
@@ -139,6 +142,25 @@ fn the_state_of_the_vaults_can_stop_orders() {
     let unclosed = judge(|_, survey| survey.unclosed_since = Some(NOW));
     assert_eq!(verdict(&unclosed), (true, false));
     assert!(unclosed.problems[0].contains("have not begun to destroy"));
+}
+
+#[test]
+fn a_theft_is_declared_only_for_the_same_edge_and_from_no_later_time() {
+    let theft =
+        |sender, name: &str, since| Theft::new(sender, name.parse().unwrap(), Timestamp(since));
+    let listed = theft(Sender::Edge, "edge", 100);
+    assert!(!is_declared(&listed, &[]));
+
+    for (declared, counts) in [
+        (theft(Sender::Edge, "edge", 99), true),
+        (theft(Sender::Edge, "edge", 100), true),
+        (theft(Sender::Edge, "edge", 101), false),
+        (theft(Sender::Edge, "other", 100), false),
+        (theft(Sender::Backend, "edge", 100), false),
+    ] {
+        let declared = [DeclaredTheft::new(declared, NOW)];
+        assert_eq!(is_declared(&listed, &declared), counts, "{declared:?}");
+    }
 }
 
 #[test]
