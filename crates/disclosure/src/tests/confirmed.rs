@@ -6,14 +6,18 @@ use std::time::Duration;
 use bailiwick_envelope::SigningKey;
 use bailiwick_envelope::block::block_root;
 use bailiwick_envelope::closing::PeriodClosed;
-use bailiwick_envelope::header::SessionHeader;
+use bailiwick_envelope::header::{HeaderBody, SessionHeader};
 use bailiwick_envelope::leaf::LeafContent;
 use bailiwick_envelope::selection::Selection;
 use bailiwick_tlog::NoteVerifier;
 use bailiwick_types::{KeyId, Role};
 
+use super::evidence::{EarlierChecks, approve_all};
 use super::world::{Case, NOON, SecondVoter, World, france, name, seat};
-use crate::checks::{ConfirmationRefusal, ListComparison};
+use crate::checks::{
+    ConfirmationRefusal, ConfirmedSelection, ListComparison, SelectionRefusal, VerifiedSelection,
+    VoterAnswer,
+};
 use crate::evidence::EvidencePage;
 use crate::refusal::ReleaseRefusal;
 
@@ -207,6 +211,21 @@ fn a_voter_has_a_minute_to_show_its_list() {
     assert_eq!(listed.compare(Some(&end), late), ListComparison::Complete);
 }
 
+/// Has the edge sign a changed header, and its blocks with labels that name `label_edge`.
+fn sign_again(world: &mut World, change: fn(&mut HeaderBody), label_edge: &str) {
+    let mut body = world.header.body.clone();
+    let parts = world.header.parts.clone();
+    change(&mut body);
+    world.header = SessionHeader::sign(body, parts, &world.edge);
+
+    for block in &mut world.blocks {
+        block.manifest.sid = world.header.id();
+        let place = block.place(france(), &name(label_edge));
+        block.manifest.root = block_root(&place, &block.records);
+        block.signature = block.manifest.sign(&world.edge);
+    }
+}
+
 /// Attack: one vault tries to block a release by showing a record that an honest list lacks for a
 /// valid reason. It is outvoted.
 #[test]
@@ -255,17 +274,7 @@ fn legitimately_missing_record_does_not_block_the_release() {
 
     let request = world.request(1);
     let logged = world.find(&request);
-    let mut body = world.header.body.clone();
-    let parts = world.header.parts.clone();
-    body.kid = KeyId([7; 32]);
-    world.header = SessionHeader::sign(body, parts, &world.edge);
-
-    for block in &mut world.blocks {
-        block.manifest.sid = world.header.id();
-        let place = block.place(france(), &name("edge-1"));
-        block.manifest.root = block_root(&place, &block.records);
-        block.signature = block.manifest.sign(&world.edge);
-    }
+    sign_again(&mut world, |body| body.kid = KeyId([7; 32]), "edge-1");
 
     let again = world.find(&request);
     assert_ne!(logged.selection.id(), again.selection.id());
@@ -292,4 +301,167 @@ fn the_leader_alone_confirms_nothing() {
     };
     assert_eq!(refused, ReleaseRefusal::Confirmation(few));
     assert!(refused.may_pass_later());
+}
+
+fn agreement(voter: &str, partition: u16, case: &Case) -> VoterAnswer {
+    VoterAnswer {
+        voter: name(voter),
+        partition,
+        selection: case.selection.id(),
+        omitted: None,
+    }
+}
+
+#[test]
+fn only_trusted_voters_confirm_and_only_for_the_partition_that_was_asked() {
+    let mut world = World::new();
+    let case = world.approved_case();
+    let labels = EarlierChecks::new(&mut world, &case).labels(&world, &case);
+    let too_few = Some(ConfirmationRefusal::TooFew {
+        partition: 0,
+        confirmed: 1,
+        needed: 2,
+    });
+
+    for (leader, voter, partition, expected) in [
+        ("vault-1", "vault-2", 0, None),
+        ("vault-1", "vault-2", 1, too_few.clone()),
+        ("vault-1", "stranger", 0, too_few.clone()),
+        ("stranger", "vault-2", 0, too_few),
+    ] {
+        let answers = [agreement(voter, partition, &case)];
+        let confirmed = ConfirmedSelection::verify(&labels, &answers, &name(leader), &world.trust);
+        assert_eq!(confirmed.err(), expected, "{leader}, {voter}, {partition}");
+    }
+}
+
+#[test]
+fn comparisons_of_another_list_do_not_count_for_the_same_request() {
+    let compare = |world: &mut World| {
+        let case = world.approved_case();
+        let checks = EarlierChecks::new(world, &case);
+        let labels = checks.labels(world, &case);
+        let answers = [agreement("vault-2", 0, &case)];
+        let leader = name("vault-1");
+        let confirmed = ConfirmedSelection::verify(&labels, &answers, &leader, &world.trust);
+        let indexed = checks.index_verifier(world, &case).finish();
+        (checks, labels, confirmed.unwrap(), indexed.unwrap())
+    };
+
+    let mut world = World::new();
+    let (checks, labels, confirmed, indexed) = compare(&mut world);
+
+    let mut longer = World::new();
+    longer.write(&[(1, 1, NOON.minute().0 - 30)]);
+    let (_, other_labels, other_confirmed, other_indexed) = compare(&mut longer);
+    assert_eq!(other_labels.request(), labels.request());
+
+    let EarlierChecks {
+        checkpoint,
+        request,
+        ..
+    } = checks;
+    for (compared, expected) in [
+        ((&confirmed, &indexed), None),
+        (
+            (&other_confirmed, &indexed),
+            Some(SelectionRefusal::OtherRequest),
+        ),
+        (
+            (&confirmed, &other_indexed),
+            Some(SelectionRefusal::OtherRequest),
+        ),
+    ] {
+        let verified =
+            VerifiedSelection::verify(&checkpoint, &world.follower, &request, &labels, compared);
+        assert_eq!(verified.err(), expected);
+    }
+}
+
+#[test]
+fn a_record_omitted_from_one_request_does_not_block_another() {
+    let (mut world, logged) = two_that_lie(Duration::from_secs(120));
+    let page = world.second_vault_page.clone();
+    let comparison = world
+        .listed_records(&logged)
+        .compare(page.as_ref(), Duration::ZERO);
+    let ListComparison::Omitted(record) = comparison else {
+        panic!("{comparison:?}");
+    };
+
+    let complete = world.submit(&world.request(2));
+    world.approve_by_quorums(&complete);
+    let labels = EarlierChecks::new(&mut world, &complete).labels(&world, &complete);
+    let answers = [VoterAnswer {
+        omitted: Some(record),
+        ..agreement("vault-2", 0, &complete)
+    }];
+    ConfirmedSelection::verify(&labels, &answers, &name("vault-1"), &world.trust).unwrap();
+}
+
+#[test]
+fn a_record_may_take_less_than_ninety_seconds_to_reach_the_vaults() {
+    let limit = Duration::from_secs(90);
+    let omitted = ReleaseRefusal::Confirmation(ConfirmationRefusal::Omitted {
+        voter: name("vault-2"),
+        partition: 0,
+    });
+
+    for (after, expected) in [
+        (limit - Duration::from_micros(1), None),
+        (limit, Some(omitted)),
+    ] {
+        let (mut world, logged) = two_that_lie(after);
+        let checked = world.run_checks(&logged, seat(Role::Workflow, 1));
+        assert_eq!(checked.err(), expected, "{after:?}");
+    }
+}
+
+/// Attack: a vault tries to block a release with a record that an edge has signed, but that an
+/// honest vault would have refused to store.
+#[test]
+fn a_record_that_does_not_belong_in_the_partition_is_not_omitted() {
+    let is_omitted = |change: fn(&mut HeaderBody), label_edge: &str| {
+        let (mut world, logged) = two_that_lie(Duration::from_secs(120));
+        let mut listed = world.listed_records(&logged);
+        sign_again(&mut world, change, label_edge);
+
+        // The fixture takes the labels' edge from the header.
+        let signed = world.header.clone();
+        world.header.body.edge = name(label_edge);
+        let mut page = world.find(&logged.request).pages.remove(0);
+        page.sessions = vec![signed];
+
+        let comparison = listed.compare(Some(&page), Duration::ZERO);
+        matches!(comparison, ListComparison::Omitted(_))
+    };
+
+    // The missing record is in block 0.
+    assert!(is_omitted(|body| body.max_block = 1, "edge-1"));
+    assert!(!is_omitted(|body| body.max_block = 0, "edge-1"));
+
+    assert!(!is_omitted(|body| body.shard.partition = 1, "edge-1"));
+    assert!(!is_omitted(
+        |body| body.shard.jurisdiction = "DE".parse().unwrap(),
+        "edge-1"
+    ));
+    assert!(!is_omitted(|_| (), "edge-2"));
+}
+
+#[test]
+fn a_voter_has_a_further_minute_to_show_ten_thousand_records() {
+    let mut world = World::without_records();
+    for _ in 0..10 {
+        world.write(&[(1, 1, NOON.minute().0 - 60); 1000]);
+    }
+
+    let case = world.find(&world.request(1));
+    assert_eq!(case.selection.count, 10_000);
+    approve_all(&mut world, &case);
+
+    let mut listed = world.listed_records(&case);
+    let last = Duration::from_secs(119);
+    let late = Duration::from_secs(120);
+    assert_eq!(listed.compare(None, last), ListComparison::Unfinished);
+    assert_eq!(listed.compare(None, late), ListComparison::TimedOut);
 }

@@ -1,13 +1,71 @@
 //! Tests attacks by a vault that sends an approver records which are out of scope, were never
 //! written, or were altered.
 
+use std::collections::{BTreeMap, BTreeSet};
+
 use bailiwick_envelope::label::Label;
 use bailiwick_types::{Category, Digest, Role};
 
 use super::world::{Case, NOON, World, seat, subject};
-use crate::checks::LabelRefusal;
-use crate::evidence::EvidencePage;
+use crate::checks::{
+    FoldedCheckpoint, IndexVerifier, LabelRefusal, LabelVerifier, LoggedRequest, QuorumCertificate,
+    SignedRetractions, TouchedPartitions, VerifiedLabels,
+};
+use crate::evidence::{EvidencePage, PAGE_RECORDS};
 use crate::refusal::ReleaseRefusal;
+
+/// The checks that precede those of the evidence, for tests that send the pages themselves.
+pub(super) struct EarlierChecks {
+    pub(super) checkpoint: FoldedCheckpoint,
+    pub(super) request: LoggedRequest,
+    quorum: QuorumCertificate,
+    pub(super) touched: TouchedPartitions,
+}
+
+impl EarlierChecks {
+    pub(super) fn new(world: &mut World, case: &Case) -> Self {
+        let checkpoint = world.folded_checkpoint();
+        let request = world.logged_request(checkpoint, &case.request).unwrap();
+        Self {
+            checkpoint,
+            quorum: world.verify_quorum(checkpoint, case).unwrap(),
+            touched: TouchedPartitions::verify(&checkpoint, &world.follower, &request).unwrap(),
+            request,
+        }
+    }
+
+    pub(super) fn label_verifier<'a>(&'a self, world: &'a World) -> LabelVerifier<'a> {
+        let dated = (
+            world.now,
+            world.follower.key_lifecycle().kept_periods(world.now),
+        );
+        LabelVerifier::new(
+            &self.request,
+            &self.quorum,
+            &self.touched,
+            &world.trust,
+            dated,
+        )
+        .unwrap()
+    }
+
+    pub(super) fn labels(&self, world: &World, case: &Case) -> VerifiedLabels {
+        let mut verifier = self.label_verifier(world);
+        for page in &case.pages {
+            verifier.verify_page(page).unwrap();
+        }
+
+        let retractions = SignedRetractions::verify(world.retractions.clone(), &world.trust);
+        verifier.finish().unwrap().with_retractions(retractions)
+    }
+
+    pub(super) fn index_verifier(&self, world: &World, case: &Case) -> IndexVerifier {
+        let log = (&self.checkpoint, &world.follower);
+        let labels = self.labels(world, case);
+        let own_sources = (&world.trust, &world.policies);
+        IndexVerifier::new(log, &self.request, &labels, own_sources, world.now).unwrap()
+    }
+}
 
 /// Returns an approver's refusal of the evidence for an approved request.
 fn evidence_refusal(world: &mut World, case: &Case) -> LabelRefusal {
@@ -17,7 +75,7 @@ fn evidence_refusal(world: &mut World, case: &Case) -> LabelRefusal {
     }
 }
 
-fn approve_all(world: &mut World, case: &Case) {
+pub(super) fn approve_all(world: &mut World, case: &Case) {
     world.submit_case(case);
     world.approve_by_quorums(case);
 }
@@ -258,4 +316,55 @@ fn another_list_than_the_frozen_one_refused() {
     other.selection = case.selection;
     let refusal = world.release_refusal(&other, seat(Role::Workflow, 1));
     assert!(matches!(refusal, ReleaseRefusal::Selection(_)), "{refusal}");
+}
+
+#[test]
+fn a_page_has_no_more_sessions_or_blocks_than_it_may_have_records() {
+    let mut world = World::new();
+    let case = world.approved_case();
+    let checks = EarlierChecks::new(&mut world, &case);
+    let too_long = Err(LabelRefusal::Page(PAGE_RECORDS + 1));
+
+    for (sessions, blocks, expected) in [
+        (PAGE_RECORDS, PAGE_RECORDS, Ok(())),
+        (PAGE_RECORDS + 1, 2, too_long.clone()),
+        (1, PAGE_RECORDS + 1, too_long),
+    ] {
+        let mut page = case.pages[0].clone();
+        page.sessions.resize(sessions, page.sessions[0].clone());
+        page.blocks.resize(blocks, page.blocks[0].clone());
+
+        let verified = checks.label_verifier(&world).verify_page(&page);
+        assert_eq!(verified, expected, "{sessions} sessions, {blocks} blocks");
+    }
+}
+
+/// Holds keep the keys of these periods, and shares are not sent after these times. A session that
+/// a vault shows without a selected record must not count.
+#[test]
+fn verified_labels_name_only_the_keys_of_the_selected_records() {
+    let mut world = World::new();
+    let kid = world.header.body.kid;
+    let erase_by = world.certificate.body().periods[0].erase_by;
+
+    let case = world.approved_case();
+    let labels = EarlierChecks::new(&mut world, &case).labels(&world, &case);
+    assert!(!labels.is_empty());
+    assert_eq!(
+        Vec::from_iter(labels.certificates()),
+        [world.certificate.id()]
+    );
+    assert_eq!(labels.periods(), BTreeSet::from([kid]));
+    assert_eq!(
+        labels.period_erasure_times(),
+        BTreeMap::from([(kid, erase_by)])
+    );
+
+    let nothing = world.case_selecting(&world.request(2), |_| false);
+    approve_all(&mut world, &nothing);
+    let labels = EarlierChecks::new(&mut world, &nothing).labels(&world, &nothing);
+    assert!(labels.is_empty());
+    assert_eq!(labels.certificates().count(), 0);
+    assert_eq!(labels.periods(), BTreeSet::new());
+    assert_eq!(labels.period_erasure_times(), BTreeMap::new());
 }

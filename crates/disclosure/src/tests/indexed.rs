@@ -9,9 +9,11 @@ use bailiwick_envelope::index::{
 };
 use bailiwick_envelope::label::Label;
 use bailiwick_envelope::leaf::LeafContent;
+use bailiwick_envelope::request::ScopeLine;
 use bailiwick_tlog::{MerkleTree, leaf_hash};
 use bailiwick_types::{Category, Digest, Minute, Role};
 
+use super::evidence::{EarlierChecks, approve_all};
 use super::world::{Case, NOON, World, name, seat, subject};
 use crate::checks::IndexRefusal;
 use crate::refusal::ReleaseRefusal;
@@ -215,5 +217,58 @@ fn only_a_logged_erasure_excuses_a_missing_record() {
             refusal_for_erased_address(change),
             Some(IndexRefusal::Gone(kid))
         );
+    }
+}
+
+#[test]
+fn every_index_is_checked_for_every_subject() {
+    let mut world = World::new();
+    let (addresses, _) = honest_index(&world);
+    let numbers = PeriodIndex {
+        category: Category::Phone,
+        ..addresses
+    };
+    world.log_leaf(LeafContent::PeriodIndex(addresses));
+    world.log_leaf(LeafContent::PeriodIndex(numbers));
+
+    let mut request = world.request(1);
+    request.scope.push(ScopeLine {
+        subject: subject(2),
+        ..request.scope[0].clone()
+    });
+    let case = world.submit(&world.with_document(request));
+    world.approve_by_quorums(&case);
+
+    let mut expected = [
+        addresses.subject(subject(1)),
+        addresses.subject(subject(2)),
+        numbers.subject(subject(1)),
+        numbers.subject(subject(2)),
+    ];
+    expected.sort();
+
+    let verifier = EarlierChecks::new(&mut world, &case).index_verifier(&world, &case);
+    assert_eq!(verifier.next_subjects(), expected);
+}
+
+#[test]
+fn an_indexed_record_is_needed_only_if_it_is_before_the_end_of_the_window() {
+    for is_in_window in [false, true] {
+        let mut world = World::new();
+        let (index, shown_subject) = honest_index(&world);
+        let minute = last_record(&shown_subject).minute;
+        world.log_leaf(LeafContent::PeriodIndex(index));
+        world.indexed = vec![shown_subject];
+
+        let mut request = world.request(1);
+        request.scope[0].to = Minute(minute.0 + u32::from(is_in_window));
+        let case = world.case_selecting(&request, |label| {
+            request.covers(label) && label.minute != minute
+        });
+        approve_all(&mut world, &case);
+
+        let kid = index.kid;
+        let expected = is_in_window.then_some(IndexRefusal::Omitted { kid, minute });
+        assert_eq!(index_refusal(&mut world, &case), expected);
     }
 }

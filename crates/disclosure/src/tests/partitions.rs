@@ -2,6 +2,8 @@
 //! partition's evidence only if it is proven against a root in the home group's log, which the
 //! approver has read itself.
 
+mod parts;
+
 use bailiwick_envelope::leaf::{LeafContent, OpenedLeaf};
 use bailiwick_envelope::partition::{PartitionRoot, partition_of};
 use bailiwick_envelope::selection::Selection;
@@ -9,7 +11,7 @@ use bailiwick_tlog::{MerkleTree, leaf_hash};
 use bailiwick_types::{Digest, RequestId, Role, ShardId, Timestamp, codec};
 
 use super::world::{Case, NOON, World, france, persist, seat, subject};
-use crate::checks::{LabelRefusal, PartitionRefusal};
+use crate::checks::{LabelRefusal, PartitionRefusal, TouchedPartitions};
 use crate::evidence::ProvenLeaf;
 use crate::follower::{FollowError, LogFollower};
 use crate::partitions::PartitionFacts;
@@ -509,4 +511,33 @@ fn a_request_after_a_growth_needs_the_added_partition_too() {
         later.label_refusal(&case),
         LabelRefusal::PartNotLogged { partition }
     );
+}
+
+#[test]
+fn partitions_are_found_only_under_the_requests_checkpoint_and_log() {
+    let mut world = World::new();
+    let case = world.approved_case();
+    let checkpoint = world.folded_checkpoint();
+    let request = world.logged_request(checkpoint, &case.request).unwrap();
+
+    world.submit(&world.request(2));
+    let later = world.folded_checkpoint();
+
+    let mut fork = World::new();
+    let other_case = fork.submit(&fork.request(3));
+    fork.approve_by_quorums(&other_case);
+    assert_eq!(fork.folded_checkpoint().size(), checkpoint.size());
+
+    for (checkpoint, follower, expected) in [
+        (checkpoint, &world.follower, None),
+        (later, &world.follower, Some(PartitionRefusal::OtherRequest)),
+        (
+            checkpoint,
+            &fork.follower,
+            Some(PartitionRefusal::OtherRequest),
+        ),
+    ] {
+        let touched = TouchedPartitions::verify(&checkpoint, follower, &request);
+        assert_eq!(touched.err(), expected);
+    }
 }

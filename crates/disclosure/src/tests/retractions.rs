@@ -10,9 +10,10 @@ use bailiwick_envelope::retraction::{
     AccountHash, RecordFilter, RetractedCount, Retraction, RetractionAction, RetractionPhase,
     RetractionState,
 };
-use bailiwick_types::{Category, Role, Timestamp};
+use bailiwick_types::{Category, Minute, Role, Timestamp};
 
 use super::confirmed::trust_also;
+use super::evidence::{EarlierChecks, approve_all};
 use super::indexed::{honest_index, index_refusal, without_an_address};
 use super::world::{NOON, SecondVoter, World, france, name, seat, subject};
 use crate::checks::{ConfirmationRefusal, IndexRefusal};
@@ -193,4 +194,66 @@ fn the_time_of_storing_is_the_edges() {
             block.manifest.edge_time = Timestamp(1);
         }
     }));
+}
+
+/// The approver does not ask when a record was stored if no time could excuse it.
+#[test]
+fn a_retraction_of_other_records_is_refused_without_further_evidence() {
+    let changes: [fn(&mut Retraction); 2] = [
+        |retraction| retraction.filter.kinds = [Category::Phone].into(),
+        |retraction| retraction.accounts = [AccountHash::of(&subject(2))].into(),
+    ];
+
+    for signed in changes {
+        let mut world = Story { signed, ..HONEST }.begin();
+        let (index, shown_subject) = honest_index(&world);
+        world.log_leaf(LeafContent::PeriodIndex(index));
+        let lacking = without_an_address(&mut world);
+
+        let mut verifier =
+            EarlierChecks::new(&mut world, &lacking).index_verifier(&world, &lacking);
+        let omitted = IndexRefusal::Omitted {
+            kid: index.kid,
+            minute: Minute(NOON.minute().0 - 55),
+        };
+        assert_eq!(verifier.verify_page(&[shown_subject]), Err(omitted));
+    }
+}
+
+#[test]
+fn retracted_records_may_be_proven_in_several_pages_if_each_proves_one() {
+    let mut world = HONEST.begin();
+    let (index, shown_subject) = honest_index(&world);
+    world.log_leaf(LeafContent::PeriodIndex(index));
+
+    let request = world.request(1);
+    let case = world.case_selecting(&request, |label| {
+        request.covers(label) && label.category == Category::Phone
+    });
+    approve_all(&mut world, &case);
+
+    let mut verifier = EarlierChecks::new(&mut world, &case).index_verifier(&world, &case);
+    verifier.verify_page(&[shown_subject]).unwrap();
+    let missing = verifier.next_retracted();
+    assert_eq!(missing.len(), 2);
+
+    let [first, second] = [0, 1].map(|block| {
+        let mut page = case.pages[0].clone();
+        page.blocks.retain(|shown| shown.manifest.block == block);
+        page
+    });
+    assert_eq!(verifier.verify_retracted(&first, &world.trust), Ok(()));
+    assert_eq!(verifier.next_retracted(), missing[1..]);
+
+    let omitted = IndexRefusal::Omitted {
+        kid: index.kid,
+        minute: missing[1].minute,
+    };
+    assert_eq!(
+        verifier.verify_retracted(&first, &world.trust),
+        Err(omitted)
+    );
+
+    assert_eq!(verifier.verify_retracted(&second, &world.trust), Ok(()));
+    verifier.finish().unwrap();
 }

@@ -2,7 +2,7 @@
 //! that a search selects.
 
 use bailiwick_envelope::request::Purpose;
-use bailiwick_envelope::search::SEARCH_BLOCK;
+use bailiwick_envelope::search::{SEARCH_BLOCK, SearchEntry};
 use bailiwick_envelope::selection::Selection;
 use bailiwick_threshold::FoundToken;
 use bailiwick_types::limits::DELIVERY_TIME;
@@ -10,7 +10,7 @@ use bailiwick_types::{Category, Digest, Role, SubjectPseudonym};
 
 use super::world::{Case, NOON, SecondVoter, World, name, seat, subject};
 use crate::checks::{ConfirmationRefusal, LabelRefusal, PolicyRefusal};
-use crate::evidence::EvidenceRecord;
+use crate::evidence::{EvidencePage, EvidenceRecord};
 use crate::refusal::ReleaseRefusal;
 use crate::subjects::SubjectRefusal;
 use crate::trust::Seat;
@@ -75,6 +75,33 @@ fn a_search_finds_the_records_of_a_number_or_an_address() {
     let tokens = world.search_tokens(&case);
     assert_eq!(tokens.len(), 1);
     assert!(subjects_with_token(&world, &tokens[0]).is_empty());
+}
+
+#[test]
+fn each_session_of_a_search_has_its_own_key_input() {
+    let mut world = world();
+    let request = world.search_request(&[NUMBER]);
+    let first = world.select_sessions(&request).pages.remove(0);
+    world.open_searchable();
+    let mut case = world.select_sessions(&request);
+
+    case.pages.push(first);
+    case.pages.sort_by_key(|page| page.sessions[0].id());
+    case.pages[1].records[0].index = 1;
+
+    let input = |page: &EvidencePage| {
+        let header = &page.sessions[0];
+        let lasted = (header.body.opened_at, header.body.expires_at);
+        let entries = SearchEntry::of_session(&request.scope, &header.id(), lasted);
+        (entries[0].input, Category::Phone)
+    };
+    let inputs: Vec<_> = case.pages.iter().map(input).collect();
+    assert_ne!(inputs[0], inputs[1]);
+    case.selection = Selection::of(request.id(), inputs.clone());
+
+    let case = submit_and_approve(&mut world, case);
+    let approvable = world.approvable(&case, first_workflow_seat()).unwrap();
+    assert_eq!(Vec::from_iter(approvable.labels().inputs()), inputs);
 }
 
 /// Returns the subjects whose records have this token.
