@@ -113,3 +113,24 @@ fn has_signers_in_office(certificate: &VerifiedCertificate, trust: &TrustRoster)
         in_office.count() >= usize::from(signers.threshold.needed())
     })
 }
+
+#[cfg(test)]
+mod tests {
+    use bailiwick_envelope::leaf::{LeafContent, OpenedLeaf};
+
+    use super::*;
+
+    #[test]
+    fn the_newest_certificate_is_the_last_one_before_the_leaf() {
+        let [old, new] = [2, 1].map(|number| CertificateId([number; 32]));
+        let mut facts = LogFacts::default();
+        for (index, certificate) in [(1, old), (2, new)] {
+            let content = LeafContent::Certificate { certificate };
+            let leaf = OpenedLeaf::new(Timestamp::default(), content, &[0; 32], 0);
+            facts.fold_leaf(index, &leaf);
+        }
+
+        let newest = [1, 2, 3].map(|index| newest_certificate(&facts, index));
+        assert_eq!(newest, [None, Some(old), Some(new)]);
+    }
+}

@@ -538,6 +538,33 @@ fn an_officers_day_is_counted_by_each_member() {
 }
 
 #[test]
+fn every_subject_of_an_order_counts_against_its_officer() {
+    let mut story = Story::new();
+    let mut filing = story.filing(1);
+    filing.order = ORDER.replace("\"account-1\"", "\"account-1\", \"account-2\"");
+    filing.accounts = vec![1, 2];
+    let mut line = filing.request.scope[0].clone();
+    line.subject = subject(2);
+    filing.request.scope.push(line);
+    filing.request.scope.sort();
+
+    let case = story.submit_filing(filing);
+    story.approve(&case);
+
+    story.world.trust.budget.orders.subjects_per_officer_day = 1;
+    let expected = PolicyRefusal::OrderBudget {
+        what: "subjects of the officer",
+        used: 0,
+        more: 2,
+        budget: 1,
+    };
+    assert_eq!(story.run_release_checks(&case), Err(expected.into()));
+
+    story.world.trust.budget.orders.subjects_per_officer_day = 2;
+    assert_eq!(story.run_release_checks(&case), Ok(()));
+}
+
+#[test]
 fn an_approvers_clock_alone_does_not_refuse_an_order_as_expired() {
     let mut story = Story::new();
     let filing = story.filing(1);

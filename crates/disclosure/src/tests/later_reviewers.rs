@@ -15,7 +15,8 @@ use bailiwick_envelope::{IdentityKey, SigningKey};
 use bailiwick_types::{CertificateId, Digest, Role};
 
 use super::lasting::make_lasting;
-use super::world::{Case, World, certify_as, name, offered_body, seat, signing_key};
+use super::signer::{self, passkey};
+use super::world::{Case, NOON, World, certify_as, name, offered_body, seat, signing_key};
 use crate::checks::{
     FoldedCheckpoint, LaterReviewers, QuorumCertificate, QuorumRefusal, approvers_in_office,
 };
@@ -201,6 +202,70 @@ fn a_backdated_certificate_does_not_shorten_the_delay() {
 
     office.wait(SECOND);
     assert_eq!(office.quorum(&case).err(), None);
+}
+
+/// A later reviewer who signs with a passkey has two waits, and the approver names the longer one.
+#[test]
+fn a_later_reviewers_passkey_also_waits_for_the_second_look() {
+    let second_look = Duration::from_secs(600);
+    let until = NOON.plus(DAY + second_look);
+    let later = until.plus(SECOND);
+
+    for (seen_after, expected) in [
+        (second_look - SECOND, QuorumRefusal::Waits { until }),
+        (second_look, QuorumRefusal::Waits { until }),
+        (
+            second_look + SECOND,
+            QuorumRefusal::LaterReviewer { until: later },
+        ),
+    ] {
+        let mut office = Office::with_gus(World::new());
+        office.world.trust.roster.workflow.members[0].reviewers[1].key = passkey().identity();
+        office.log_certificate();
+        office.wait(seen_after);
+        office.see_log();
+
+        office.world.now = NOON.plus(DAY);
+        let case = office.ask(1);
+        let approval = signer::decide(&office.world.statement(&case, seat(Role::Workflow, 1)));
+        office
+            .world
+            .log_leaf(LeafContent::Decision(Box::new(approval)));
+        assert_eq!(office.quorum(&case).err(), Some(expected));
+    }
+}
+
+/// Attack: a certificate that names Gus but was never logged is passed off as the logged one.
+#[test]
+fn a_certificate_under_another_id_admits_no_reviewer() {
+    let mut office = Office::with_gus(World::new());
+    let world = &mut office.world;
+    let unlogged = certify_as(&mut world.rng, &mut world.members, &world.trust, |_| {});
+    office.certificates.insert(world.certificate.id(), unlogged);
+
+    office.see_log();
+    office.wait(DAY);
+    assert_eq!(office.refusal(1), Some(WITHOUT_GUS));
+}
+
+/// Attack: the same approvers serve another jurisdiction, where they have accepted Gus. A leader
+/// logs that jurisdiction's certificate here.
+#[test]
+fn another_jurisdictions_certificate_admits_no_reviewer() {
+    let mut office = Office::with_gus(World::new());
+    let world = &mut office.world;
+    let mut trust = world.trust.clone();
+    trust.jurisdiction = "DE".parse().unwrap();
+    let foreign = certify_as(&mut world.rng, &mut world.members, &trust, |body| {
+        body.jurisdiction = trust.jurisdiction;
+    });
+
+    let certificate = foreign.id();
+    world.log_leaf(LeafContent::Certificate { certificate });
+    office.certificates.insert(certificate, foreign);
+    office.see_log();
+    office.wait(DAY);
+    assert_eq!(office.refusal(1), Some(WITHOUT_GUS));
 }
 
 #[test]

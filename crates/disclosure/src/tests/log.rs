@@ -115,7 +115,36 @@ fn a_wrong_clock_is_told_from_missing_cosignatures() {
     assert!(is_misdated(&seats, late));
     assert!(is_misdated(&seats, NOON.minus(Duration::from_secs(11))));
     assert!(!is_misdated(&seats[..4], NOON));
+    assert!(!is_misdated(&seats[1..5], NOON));
     assert!(!is_misdated(&seats[2..4], late));
+
+    // Each committee is measured against the number that the trust file asks of it.
+    let section = "cosignatures = { legal-review = 3 }\nbudget";
+    let file = crate::TrustFile::parse(&world.trust_text.replacen("budget", section, 1)).unwrap();
+    let asking = file.jurisdiction(world.trust.jurisdiction()).unwrap();
+    for (seats, expected) in [
+        (&seats[..2], true),
+        (&seats[4..], false),
+        (&seats[3..], true),
+    ] {
+        let signed = world.checkpoint_cosigned_by(seats, NOON);
+        let is_misdated = CommitteesCheckpoint::is_misdated(&signed, asking, late);
+        assert_eq!(is_misdated, expected, "{seats:?}");
+    }
+}
+
+#[test]
+fn a_checkpoint_is_as_old_as_its_oldest_counted_cosignature() {
+    let mut world = World::new();
+    let seats = all_seats(&world);
+    let mut signed = world.checkpoint_cosigned_by(&seats[1..4], NOON);
+    let earlier = NOON.minus(Duration::from_secs(60));
+    let keys = &world.member(seats[4]).keys;
+    let line = persist(world.follower.clone()).cosign(keys, earlier);
+    signed.add_signature(line.unwrap()).unwrap();
+
+    let verified = CosignedCheckpoint::verify(&signed, &world.trust, &world.follower, NOON);
+    assert_eq!(verified.unwrap().cosigned_at(), earlier);
 }
 
 /// An approver verifies only as many cosignatures as it needs. Its own cosignature is cached when

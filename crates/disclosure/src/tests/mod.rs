@@ -7,6 +7,7 @@
 )]
 
 mod accounting;
+mod budgets;
 mod case;
 mod closing;
 mod confirmed;
@@ -24,6 +25,7 @@ mod lasting;
 mod later_reviewers;
 mod links;
 mod log;
+mod mismatches;
 mod model;
 mod numbers;
 mod partitions;

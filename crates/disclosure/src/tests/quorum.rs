@@ -5,11 +5,13 @@ use bailiwick_envelope::certificate::TrustedReviewer;
 use bailiwick_envelope::leaf::LeafContent;
 use bailiwick_envelope::second_look::SecondLookWait;
 use bailiwick_envelope::{IdentityKey, SigningKey};
+use bailiwick_policy::Policy;
+use bailiwick_types::limits::{LASTING_CERTIFICATES, LIVE_CERTIFICATES};
 use bailiwick_types::{Digest, Role};
 
 use super::signer::{self, passkey, wrong_decisions};
-use super::world::{Case, World, name, seat, signing_key};
-use crate::checks::{PolicyRefusal, QuorumRefusal};
+use super::world::{Case, POLICY, World, france, name, seat, signing_key};
+use crate::checks::{PolicyRefusal, QuorumCertificate, QuorumRefusal};
 use crate::refusal::ReleaseRefusal;
 
 pub(super) fn check_quorum(world: &mut World, case: &Case) -> Result<(), QuorumRefusal> {
@@ -414,6 +416,78 @@ fn unlogged_selection_or_certificate_refused() {
     ));
 }
 
+/// Returns an approved request whose log has the leaf `index` moved to its end. The leaves are the
+/// genesis, the certificate, the request, its selection and four approvals.
+fn approved_with_last_leaf(index: usize) -> (World, Case) {
+    let mut world = World::new();
+    let case = world.approved_case();
+    world.leaves[index..].rotate_left(1);
+    (world, case)
+}
+
+#[test]
+fn the_first_leaf_beyond_the_checkpoint_does_not_count_for_a_quorum() {
+    let certificate = World::without_records().certificate.id();
+    for (index, expected) in [
+        (1, QuorumRefusal::CertificateNotLogged(certificate)),
+        (3, QuorumRefusal::SelectionNotLogged { size: 7 }),
+        (4, too_few(Role::Workflow, 1).unwrap_err()),
+    ] {
+        let (mut world, case) = approved_with_last_leaf(index);
+        let last = world.leaves.pop().unwrap();
+        let before = world.folded_checkpoint();
+        world.leaves.push(last);
+        assert_eq!(check_quorum(&mut world, &case), Ok(()));
+
+        let refusal = world.verify_quorum(before, &case).unwrap_err();
+        assert_eq!(refusal, ReleaseRefusal::Quorum(expected));
+    }
+}
+
+/// A release leaf counts only after the quorum is complete, in whatever order a leader logs its
+/// parts.
+#[test]
+fn a_quorum_is_complete_after_the_last_of_its_leaves() {
+    for (last, index) in [("request", 2), ("selection", 3), ("approval", 4)] {
+        let (mut world, case) = approved_with_last_leaf(index);
+        world.approve(&case, seat(Role::Workflow, 3));
+
+        let checkpoint = world.folded_checkpoint();
+        let quorum = world.verify_quorum(checkpoint, &case).unwrap();
+        assert_eq!(quorum.complete_at(), 8, "{last}");
+    }
+}
+
+#[test]
+fn a_quorum_needs_a_certificate_and_no_more_than_a_shard_can_have() {
+    // The certificate is not logged, so a list of an accepted length fails at its first entry.
+    let mut world = World::new();
+    world.leaves.truncate(1);
+    let case = world.approved_case();
+    let checkpoint = world.folded_checkpoint();
+    let request = world.logged_request(checkpoint, &case.request).unwrap();
+
+    let most = LIVE_CERTIFICATES + LASTING_CERTIFICATES;
+    let certificates = vec![world.certificate.clone(); most + 1];
+    let not_logged = QuorumRefusal::CertificateNotLogged(world.certificate.id());
+    for (count, expected) in [
+        (0, QuorumRefusal::Certificates(0)),
+        (most, not_logged),
+        (most + 1, QuorumRefusal::Certificates(most + 1)),
+    ] {
+        let verified = QuorumCertificate::verify(
+            &checkpoint,
+            &world.follower,
+            &request,
+            case.selection.id(),
+            &certificates[..count],
+            &world.trust,
+            world.now,
+        );
+        assert_eq!(verified.err(), Some(expected));
+    }
+}
+
 /// Attack: "no rule applies" is treated as "all rules passed" (openbao control_group.go). A policy
 /// with no rules, or without a mandatory rule, must deny even a fully approved request.
 #[test]
@@ -512,6 +586,53 @@ fn another_policy_version_refused() {
     world.use_policy(|policy| policy.replace("version = 1", "version = 2"));
     let refusal = world.release_refusal(&case, seat(Role::Workflow, 1));
     assert!(refusal.to_string().contains("R28"), "{refusal}");
+}
+
+/// Attack: a foreign authority asks for records that the law of their custody allows it to have,
+/// but its own law does not.
+#[test]
+fn a_foreign_request_must_also_pass_its_forums_policy() {
+    let germany = "DE".parse().unwrap();
+    let french = POLICY.replace(r#"forums = ["FR"]"#, r#"forums = ["DE", "FR"]"#);
+    let german = french
+        .replace(r#"jurisdiction = "FR""#, r#"jurisdiction = "DE""#)
+        .replace(r#"["phone", "ip"]"#, r#"["phone"]"#);
+
+    let mut world = World::new();
+    world.use_policy(|_| french.clone());
+    let [french, german] = [french, german].map(|text| Policy::parse(&text).unwrap());
+    let mut pin = world.trust.policies[0].clone();
+    (pin.jurisdiction, pin.digest) = (germany, german.digest());
+    world.trust.policies.push(pin);
+
+    let mut request = world.request(2);
+    (request.forum, request.forum_policy) = (germany, german.digest());
+    world.policies = crate::PolicyCopies::new(&world.trust, vec![french, german]).unwrap();
+    let foreign = world.submit(&request);
+    world.approve_by_quorums(&foreign);
+
+    let seat = seat(Role::Workflow, 1);
+    let refusal = world.release_refusal(&foreign, seat);
+    let ReleaseRefusal::Policy(PolicyRefusal::Rule {
+        jurisdiction,
+        reason,
+        ..
+    }) = refusal
+    else {
+        panic!("another refusal: {refusal}");
+    };
+    assert_eq!(jurisdiction, germany);
+    assert!(reason.starts_with("R17"), "{reason}");
+
+    // A domestic request is evaluated once, under its own policy.
+    let domestic = world.approved_case();
+    let policy = world.run_checks(&domestic, seat).unwrap().policy;
+    let evaluated: Vec<_> = policy
+        .evaluations()
+        .iter()
+        .map(|(jurisdiction, _)| *jurisdiction)
+        .collect();
+    assert_eq!(evaluated, [france()]);
 }
 
 /// Returns the refusal of an otherwise lawful, approved request that was entered under a changed

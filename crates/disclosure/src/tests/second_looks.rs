@@ -224,6 +224,18 @@ fn a_refusal_is_taken_back() {
     assert_eq!(check_quorum(&mut world, &case), Ok(()));
 }
 
+#[test]
+fn a_quorum_is_complete_only_after_the_leaf_that_takes_a_decision_back() {
+    let (mut world, case, approval) = approved_case();
+    world.approve(&case, seat(Role::Workflow, 3));
+    let take_back = signer::look_again(&approval, LookAction::TakeBack);
+    log_look(&mut world, take_back);
+
+    let checkpoint = world.folded_checkpoint();
+    let quorum = world.verify_quorum(checkpoint, &case).unwrap();
+    assert_eq!(quorum.complete_at(), checkpoint.size());
+}
+
 /// An approver checks again between logging its intent and computing its shares. If a decision was
 /// taken back, the earlier intent does not count for approvals that come later.
 #[test]

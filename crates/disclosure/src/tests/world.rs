@@ -54,7 +54,7 @@ pub(crate) use parties::{certify_as, offered_body};
 pub(crate) const NOON: Timestamp = Timestamp(1_795_521_600_000_000);
 pub(crate) const ORIGIN: &str = "bailiwick.example/FR";
 
-const POLICY: &str = r#"
+pub(crate) const POLICY: &str = r#"
 jurisdiction = "FR"
 version = 1
 in_force = "2026-01-01T00:00:00Z"

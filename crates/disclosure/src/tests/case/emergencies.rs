@@ -242,3 +242,26 @@ fn a_police_emergency_is_validated_in_time_or_not_released() {
     story.world.register = Register::parse(&register.replace(home, &abroad)).unwrap();
     assert_eq!(story.assess(&case), refusing_disposition(22, invalid));
 }
+
+/// A judge's emergency order needs no validation, so the end of the time to validate it must not
+/// make the approver's checks outdated.
+#[test]
+fn a_judges_emergency_is_released_at_the_moment_when_validation_would_be_due() {
+    let mut story = Story::new();
+    let mut filing = story.emergency_filing();
+    filing.request.not_after = NOON.plus(5 * 24 * HOUR);
+    let case = story.submit_filing(filing);
+
+    let contact = contact_digest(CONTACT);
+    let confirmed = true;
+    story.log_statement(&case, "otto", Stated::CalledBack { contact, confirmed });
+    story.log_panel_decision(&case, "rita", 1, Decision::Approve);
+    story.log_panel_decision(&case, "rosa", 2, Decision::Approve);
+    story.approve(&case);
+
+    let world = &mut story.world;
+    world.sync();
+    let (_, known_case) = world.assemble_case(&case, seat(Role::Workflow, 1)).unwrap();
+    world.now = known_case.facts().unwrap().validate_by.unwrap();
+    assert_eq!(story.run_release_checks(&case), Ok(()));
+}

@@ -56,7 +56,7 @@ impl World {
     }
 
     /// Verifies every label of the case's selection.
-    fn verify_labels(
+    pub(crate) fn verify_labels(
         &self,
         case: &Case,
         checkpoint: &FoldedCheckpoint,
@@ -173,7 +173,7 @@ impl World {
 
     /// Returns each vault's answer about its frozen selection, with any omitted record that the
     /// second vault shows.
-    fn voter_answers(
+    pub(crate) fn voter_answers(
         &self,
         labels: &VerifiedLabels,
         omitted: Option<OmittedRecord>,
