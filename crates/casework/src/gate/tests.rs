@@ -3,7 +3,9 @@
 
 #![allow(clippy::unwrap_used, reason = "a test that cannot set up has failed")]
 
+mod clearance;
 mod two_worlds;
+mod wording;
 
 use std::collections::BTreeSet;
 
