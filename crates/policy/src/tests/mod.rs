@@ -7,6 +7,7 @@
 mod admission;
 mod arrival;
 mod bad_input;
+mod boundaries;
 mod deadline;
 mod emergency;
 mod findings;
