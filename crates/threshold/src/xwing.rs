@@ -287,6 +287,8 @@ mod tests {
         for _ in 0..20 {
             let (their_key, their_public) = Library::gen_keypair_with_rng(&mut rng);
             let key = PrivateKey::from_bytes(&their_key.to_bytes()).expect("a seed");
+            assert_eq!(key.to_bytes(), their_key.to_bytes());
+
             let public = XWing::sk_to_pk(&key);
             assert_eq!(public.to_bytes(), their_public.to_bytes());
             assert_eq!(

@@ -260,3 +260,13 @@ fn refused_blocks_consume_nothing() {
     world.seal(&mut sealer, &some_records());
     assert_eq!(sealer.next_block(), 1);
 }
+
+#[test]
+fn a_sealer_knows_the_period_of_its_session() {
+    let mut world = World::new();
+    for period in [0, 1] {
+        let (_, sealer) = world.session();
+        assert_eq!(sealer.period(), period);
+        world.now = world.now.plus(world::DAY);
+    }
+}

@@ -15,5 +15,6 @@ mod mixing;
 mod people;
 mod relabelling;
 mod round_trip;
+mod search;
 mod time_vectors;
 mod vectors;

@@ -170,4 +170,9 @@ fn debug_output_is_redacted() {
     }
     let value = partials[0].body().records[0].values[0].1;
     assert!(!text.contains(&hex::encode(value)) && !text.contains(&format!("{value:?}")));
+
+    assert_eq!(
+        format!("{:?}", partials[0].signed()),
+        "SignedPartial(workflow slot 1, chunk 0, 3 records, redacted)"
+    );
 }
