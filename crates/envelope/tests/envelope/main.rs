@@ -1,4 +1,9 @@
-//! Tests of the legal process's signed objects, and of decisions that are signed with passkeys.
+//! Tests of the signed objects of committees, edges, holds and the legal process, and of decisions
+//! that are signed with passkeys.
 
+mod committees;
+mod holds;
 mod legal_process;
+mod parties;
 mod passkeys;
+mod sessions;
