@@ -1,9 +1,11 @@
-//! Tests both sides of the limits that rules R01, R15 and R20 draw.
+//! Tests both sides of the limits that rules R01, R07, R15, R16 and R20 draw.
 
 use bailiwick_envelope::approval::RefusalCode as Code;
+use bailiwick_envelope::extensions::RequestProperties;
 use bailiwick_envelope::request::Purpose::{History, Identify, Search};
 use bailiwick_envelope::request::ScopeLine;
 use bailiwick_types::Category::{Ip, Phone};
+use bailiwick_types::{Digest, Timestamp};
 
 use super::world::{NOON, World, european, line, name};
 use crate::case::{AttributionPoint, EarlierFact, WithdrawnOrder};
@@ -34,6 +36,18 @@ fn a_name_with_up_to_two_more_characters_looks_like_a_listed_one() {
 }
 
 #[test]
+fn a_name_with_up_to_two_fewer_characters_looks_like_a_listed_one() {
+    assert_eq!(
+        unregistered("polizei-berl").outcome(RuleId::R01),
+        fail(Code::Authenticity, Reason::LookAlikeAuthority)
+    );
+    assert_eq!(
+        unregistered("polizei-ber").outcome(RuleId::R01),
+        fail(Code::InvalidIssuingAuthority, Reason::AuthorityNotListed)
+    );
+}
+
+#[test]
 fn a_refusal_points_to_the_register_only_if_an_entry_could_admit_the_authority() {
     for (setting, reason) in [
         (
@@ -51,6 +65,17 @@ fn a_refusal_points_to_the_register_only_if_an_entry_could_admit_the_authority()
             world.outcome(RuleId::R01),
             fail(Code::InvalidIssuingAuthority, reason)
         );
+    }
+}
+
+#[test]
+fn an_order_may_arrive_at_the_moment_that_it_becomes_valid() {
+    let early = fail(Code::ManifestErrors, Reason::OrderNotValidYet);
+    for (valid_from, expected) in [(NOON, Outcome::Pass), (Timestamp(NOON.0 + 1), early)] {
+        let mut world = World::new();
+        world.received_at = Some(NOON);
+        world.case.order.valid_from = valid_from;
+        assert_eq!(world.outcome(RuleId::R07), expected, "{valid_from}");
     }
 }
 
@@ -108,6 +133,40 @@ fn the_neighbours_of_the_range_for_protocol_assignments_are_public() {
 }
 
 #[test]
+fn a_missing_port_is_flagged_only_for_an_ipv4_address_that_may_be_shared() {
+    let flagged = Outcome::NeedsHuman {
+        reason: Reason::PortMayBeMissing,
+    };
+    for (address, shared, port, expected) in [
+        ("193.0.0.8", None, None, flagged),
+        ("193.0.0.8", None, Some(443), Outcome::Pass),
+        ("193.0.0.8", Some(false), None, Outcome::Pass),
+        ("2a00::8", None, None, Outcome::Pass),
+    ] {
+        let mut world = World::new();
+        world.stage = Stage::Intake;
+        world.case.points = vec![AttributionPoint {
+            address: address.parse().unwrap(),
+            port,
+            at: Some(NOON),
+            shared,
+        }];
+
+        let row = format!("{address} {shared:?} {port:?}");
+        assert_eq!(world.outcome(RuleId::R15), expected, "{row}");
+    }
+}
+
+#[test]
+fn three_selected_records_need_a_cap_of_at_least_three() {
+    let too_many = fail(Code::Overbroad, Reason::MoreThanCap);
+    for (cap, expected) in [(3, Outcome::Pass), (2, too_many)] {
+        let world = World::changed(|world| world.request.cap = cap);
+        assert_eq!(world.outcome(RuleId::R16), expected, "{cap}");
+    }
+}
+
+#[test]
 fn a_later_window_revives_no_withdrawn_search_or_order_for_a_current_number() {
     for (is_current, purpose, old_kind, new_kind, is_withdrawn) in [
         (true, Identify, Phone, Phone, true),
@@ -144,6 +203,41 @@ fn a_later_window_revives_no_withdrawn_search_or_order_for_a_current_number() {
             Outcome::Pass
         };
         let row = format!("{is_current} {purpose:?} {old_kind:?} {new_kind:?}");
+        assert_eq!(world.outcome(RuleId::R20), expected, "{row}");
+    }
+}
+
+#[test]
+fn an_earlier_request_flags_one_for_the_last_address_only_if_it_shares_a_subject_or_documents() {
+    let flagged = |reason| Outcome::NeedsHuman { reason };
+    let repeated = flagged(Reason::LastAddressAskedBefore);
+    let shopped = flagged(Reason::AskedElsewhere);
+
+    let mut properties = RequestProperties::under_keys(1);
+    properties.is_for_last_address = true;
+
+    // The new request has subject 1 and documents 5.
+    for (subject, documents, is_for_last_address, expected) in [
+        (1, 6, true, repeated),
+        (1, 6, false, shopped.clone()),
+        (2, 5, true, shopped),
+        (2, 6, true, Outcome::Pass),
+    ] {
+        let mut world = World::new();
+        world.stage = Stage::Intake;
+        properties.bind(&mut world.request, [0; 32]);
+        world.case.earlier = Some(vec![EarlierFact {
+            authority: name("polizei-berlin"),
+            reference: "2026/2".to_owned(),
+            scope: vec![line(subject, 30)],
+            documents: Digest([documents; 32]),
+            answered: true,
+            is_for_last_address,
+            may_be_repeated: false,
+            withdrawal: None,
+        }]);
+
+        let row = format!("{subject} {documents} {is_for_last_address}");
         assert_eq!(world.outcome(RuleId::R20), expected, "{row}");
     }
 }
