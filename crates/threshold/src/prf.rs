@@ -148,6 +148,9 @@ mod tests {
         for tag in MacTag::ALL {
             let mut macs = [[0; 32]; 11];
             Prf::new(&key).mac_into(*tag, &inputs, &mut macs);
+            let first_two = Prf::new(&key).mac_each(*tag, &[inputs[0], inputs[1]]);
+            assert_eq!(first_two, macs[..2]);
+
             for (input, value) in inputs.iter().zip(macs) {
                 assert_eq!(value, mac(&key, *tag, input));
                 assert_eq!(value, Prf::new(&key).mac(*tag, input));

@@ -262,6 +262,14 @@ fn refused_blocks_consume_nothing() {
 }
 
 #[test]
+fn a_block_may_have_4096_records() {
+    let mut world = World::new();
+    let (_, mut sealer) = world.session();
+    let records: Vec<RecordToSeal> = (0..4096).map(|_| world::phone(1, "1")).collect();
+    assert_eq!(world.seal(&mut sealer, &records).records.len(), 4096);
+}
+
+#[test]
 fn a_sealer_knows_the_period_of_its_session() {
     let mut world = World::new();
     for period in [0, 1] {

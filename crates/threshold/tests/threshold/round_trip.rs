@@ -50,6 +50,19 @@ fn any_two_quorums_open_and_fewer_members_do_not() {
     assert_eq!(refused, expected);
 }
 
+#[test]
+fn records_open_if_legal_review_is_the_larger_committee() {
+    let mut world = World::with_thresholds((2, 3), (2, 4));
+    let (header, mut sealer) = world.session();
+    let sealed = some_records();
+    let block = world.seal(&mut sealer, &sealed);
+    let records = selected_records(&header, &block, 0);
+
+    let partials = world.partials(&header, &records, [&[1, 2], &[3, 4]]);
+    let opening = world.open(&records, &partials);
+    assert!(opens_all(&opening, &sealed), "{opening:?}");
+}
+
 /// Records from two key periods of one committee, and from a larger committee that succeeded it,
 /// open together. Any record that does not open is reported.
 ///

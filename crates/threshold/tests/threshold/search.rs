@@ -7,7 +7,7 @@ use bailiwick_envelope::release::PartialBody;
 use bailiwick_envelope::search::{SEARCH_BLOCK, search_input};
 use bailiwick_envelope::selection::Selection;
 use bailiwick_threshold::{OpeningError, SearchedSession, find_tokens, open_searchable_session};
-use bailiwick_types::{Category, KeyId, Role, SessionId, SubjectPseudonym};
+use bailiwick_types::{Category, KeyId, RequestId, Role, SessionId, SubjectPseudonym};
 
 use crate::world::{FixedRng, World, phone, slot};
 
@@ -63,4 +63,34 @@ fn a_session_without_answers_fails_a_search_only_if_no_other_gives_a_token() {
     let found = find(&partials).unwrap();
     let tokens = Vec::from_iter(found.iter().map(|found| (found.index, found.token)));
     assert_eq!(tokens, [(1, block.records[0].search_token().unwrap())]);
+}
+
+#[test]
+fn a_search_refuses_sessions_or_a_request_that_its_selection_does_not_name() {
+    let entry = |session| SearchedSession {
+        sid: SessionId([session; 32]),
+        kid: KeyId([1; 32]),
+        category: Category::Phone,
+        identifier: SubjectPseudonym([7; 16]),
+    };
+    let selected = entry(1);
+    let input = search_input(&selected.sid, selected.category, &selected.identifier);
+    let selection = Selection::of(RequestId([1; 32]), [(input, selected.category)]);
+
+    // The matching search passes this check, and fails only for lack of a certificate.
+    for (request, session, expected) in [
+        (1, 1, OpeningError::UnknownPeriod { index: 0 }),
+        (1, 2, OpeningError::NotTheSelection),
+        (2, 1, OpeningError::NotTheSelection),
+    ] {
+        let request = RequestId([request; 32]);
+        let found = find_tokens(
+            &BTreeMap::new(),
+            request,
+            &selection,
+            &[entry(session)],
+            &[],
+        );
+        assert_eq!(found, Err(expected), "{request:?} {session}");
+    }
 }
