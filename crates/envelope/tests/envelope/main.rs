@@ -7,3 +7,4 @@ mod legal_process;
 mod parties;
 mod passkeys;
 mod sessions;
+mod signatures;
