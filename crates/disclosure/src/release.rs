@@ -26,6 +26,7 @@ use bailiwick_envelope::hold::CapsulePlace;
 use bailiwick_envelope::release::{
     PartialBody, PartialPlace, RecordValues, ReleaseIntent, SealedPartial,
 };
+use bailiwick_envelope::selection::Selection;
 use bailiwick_threshold::{
     MemberPart, PreparedPartial, SealToError, open_capsule, open_part, open_sealed_part,
 };
@@ -320,6 +321,7 @@ fn check_together(checks: &Checks) -> Result<(), MismatchError> {
         (
             "labels",
             checks.labels.request() == request
+                && Selection::of(request, checks.labels.inputs()).id() == selection
                 && checks
                     .labels
                     .certificates()

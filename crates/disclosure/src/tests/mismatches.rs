@@ -345,6 +345,7 @@ fn a_release_is_refused_if_any_one_check_was_made_for_something_else() {
         ("subjects", "seat", &of_seat),
         ("selection", "checkpoint", &of_checkpoint),
         ("labels", "request", &of_request),
+        ("labels", "selection", &of_selection),
         ("labels", "certificate", &of_certificate),
     ] {
         let mixed = with_check_of(&own, check, other);
