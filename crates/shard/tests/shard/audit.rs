@@ -1,10 +1,12 @@
 //! Tests the one-pass audit of a snapshot: it reports the shard's facts correctly, and detects
 //! missing rows.
 
-use bailiwick_shard::audit::{AuditError, ShardAudit, ShardFacts};
+use bailiwick_shard::audit::{AuditError, RowId, ShardAudit, ShardFacts, row_id};
 use bailiwick_shard::query;
+use bailiwick_types::Digest;
 use bailiwick_types::store::{ALL_KEYS, ReadStore, Table};
 
+use crate::holds::{order, place};
 use crate::world::World;
 
 type Rows = Vec<(Table, Vec<u8>, Vec<u8>)>;
@@ -80,4 +82,30 @@ fn a_missing_leaf_and_a_missing_state_show() {
     assert_eq!(gaps, leaves, "every leaf's absence shows");
     let stateless: Rows = whole.into_iter().filter(|row| row.0.kind != 1).collect();
     assert_eq!(audit(&stateless, 0), Err(AuditError::NoState));
+}
+
+#[test]
+fn each_record_request_and_hold_has_exactly_one_row_with_its_id() {
+    let mut world = World::governed();
+    world.adopt();
+    let mut session = world.open("edge-1", 1);
+    let records = world.records_of(1, 2);
+    world.append(&mut session, records.clone());
+
+    let request = world.submitted(1, 1);
+    let hold = order(&world, 1, 2);
+    place(&mut world, &hold);
+
+    let ids: Vec<_> = rows(&world)
+        .iter()
+        .filter_map(|(table, key, _)| row_id(*table, key))
+        .collect();
+    let expected = [
+        RowId::Record(records[0].record),
+        RowId::Record(records[1].record),
+        RowId::Request(Digest(request.0)),
+        RowId::Hold(Digest(hold.id().0)),
+    ];
+    assert_eq!(ids.len(), expected.len(), "{ids:?}");
+    assert!(expected.iter().all(|id| ids.contains(id)), "{ids:?}");
 }

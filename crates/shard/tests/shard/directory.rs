@@ -637,6 +637,12 @@ fn a_version_is_in_force_when_the_last_node_applies_it() {
     };
 
     let in_force = |directory: &Directory| command_versions(&directory.store).unwrap().in_force;
+    let behind = |directory: &Directory| {
+        let versions = command_versions(&directory.store).unwrap();
+        let view = directory.view();
+        Vec::from_iter(versions.behind(&view, second).iter().map(|node| node.id))
+    };
+
     for node in 1..=4 {
         directory.by(says(node, second));
         assert_eq!(in_force(&directory), first, "node 5 has said nothing");
@@ -644,8 +650,10 @@ fn a_version_is_in_force_when_the_last_node_applies_it() {
 
     // The new version is not in force yet, so a node may still go back to its earlier build.
     directory.by(says(4, first));
+    assert_eq!(behind(&directory), [NodeId(4), NodeId(5)]);
     directory.by(says(5, second));
     assert_eq!(in_force(&directory), first);
+    assert_eq!(behind(&directory), [NodeId(4)]);
 
     directory.by(says(4, second));
     assert_eq!(in_force(&directory), second);

@@ -3,7 +3,7 @@
 //! directly to the store.
 
 use bailiwick_shard::rejection::{ChangeRejection, HoldRejection, RequestRejection};
-use bailiwick_shard::{AuthorityRow, Feature, Outcome, Rejection};
+use bailiwick_shard::{AuthorityRow, CommandBody, Feature, Outcome, Rejection};
 use bailiwick_types::store::{ReadStore, Table, WriteStore};
 use bailiwick_types::{ClusterId, Digest, Name, ShardId, Timestamp, codec};
 use serde::{Deserialize, Serialize};
@@ -205,4 +205,22 @@ fn at_most_256_small_changes_wait() {
             assert_eq!(outcome == full, number == limit, "{number}: {outcome:?}");
         }
     }
+}
+
+#[test]
+fn a_reason_has_1_to_1024_bytes() {
+    let mut world = World::ready();
+    let mut freeze = |bytes| {
+        let reason = "x".repeat(bytes);
+        world.by("operator", CommandBody::Freeze { reason })
+    };
+
+    for bytes in [0, 1025] {
+        let Outcome::Rejected(rejection) = freeze(bytes) else {
+            panic!("{bytes} bytes were accepted");
+        };
+        assert_eq!(rejection.to_string(), "reason: must have 1 to 1024 bytes");
+    }
+
+    assert_eq!(freeze(1024), Outcome::Accepted);
 }

@@ -1,10 +1,15 @@
 //! Tests the audit log: every step is a leaf, and its proofs verify.
 
 use bailiwick_envelope::leaf::LeafKind;
+use bailiwick_shard::tiles::log_tile;
 use bailiwick_shard::{CommandBody, Outcome, query};
-use bailiwick_tlog::{leaf_hash, verify_consistency, verify_inclusion};
+use bailiwick_tlog::tiles::{TILE_WIDTH, bundle_entries};
+use bailiwick_tlog::{Tile, TileKind, leaf_hash, verify_consistency, verify_inclusion};
+use bailiwick_types::store::{Table, WriteStore};
 
 use crate::world::*;
+
+const LEAVES: Table = Table::new(40);
 
 #[test]
 fn every_leaf_is_proven_and_every_size_extends_the_smaller_ones() {
@@ -108,4 +113,52 @@ fn replicas_that_differ_in_a_block_have_different_logs() {
         .collect();
     let [stored, request, selection] = [LeafKind::Stored, LeafKind::Request, LeafKind::Selection];
     assert_eq!(kinds, [stored, request, selection, request, selection]);
+}
+
+#[test]
+fn tiles_have_the_leaves_and_hashes_of_the_log_and_end_with_it() {
+    let mut world = World::ready();
+    let size = TILE_WIDTH + 3;
+    while query::log_size(&world.store).unwrap() < size {
+        let reason = "a drill".to_owned();
+        world.by("operator", CommandBody::Freeze { reason });
+        if query::log_size(&world.store).unwrap() < size {
+            world.by("operator", CommandBody::Unfreeze);
+        }
+    }
+
+    let read = |tile| log_tile(&world.store, tile).unwrap();
+    for (index, width) in [(0, TILE_WIDTH), (0, 5), (1, 3)] {
+        let leaves = query::leaves(&world.store, index * TILE_WIDTH, width as usize).unwrap();
+        let data = Vec::from_iter(leaves.iter().map(|leaf| leaf.data()));
+        let entries = Tile::new(TileKind::Entries, index, width).unwrap();
+        let bundle = read(entries).unwrap();
+        assert_eq!(bundle_entries(entries, &bundle).unwrap(), data);
+
+        let hashes = Tile::new(TileKind::Hashes { level: 0 }, index, width).unwrap();
+        let expected = data.iter().flat_map(|data| leaf_hash(data));
+        assert_eq!(read(hashes), Some(expected.collect()));
+    }
+
+    let top = |width| Tile::new(TileKind::Hashes { level: 1 }, 0, width).unwrap();
+    let root = query::log_root(&world.store, TILE_WIDTH).unwrap().unwrap();
+    assert_eq!(read(top(1)), Some(root.to_vec()));
+    assert_eq!(read(top(2)), None);
+    assert_eq!(read(Tile::new(TileKind::Entries, 1, 4).unwrap()), None);
+}
+
+#[test]
+fn a_tile_with_a_damaged_or_missing_leaf_is_an_error() {
+    let mut store = World::ready().store;
+    let size = query::log_size(&store).unwrap();
+    let tile = Tile::new(TileKind::Entries, 0, size).unwrap();
+    let key = 2u64.to_be_bytes();
+
+    store.put(LEAVES, &key, b"no leaf").unwrap();
+    let damaged = format!("table {LEAVES}: a row is missing or does not decode");
+    assert_eq!(log_tile(&store, tile).unwrap_err().0, damaged);
+
+    store.delete(LEAVES, &key).unwrap();
+    let missing = format!("log: leaves of {tile} are missing");
+    assert_eq!(log_tile(&store, tile).unwrap_err().0, missing);
 }

@@ -36,6 +36,23 @@ fn a_certificate_becomes_valid_without_a_meeting_when_all_have_signed() {
 }
 
 #[test]
+fn a_draft_counts_as_forgotten_once_the_next_call_would_remove_it() {
+    for (late_seconds, is_forgotten) in [(0, false), (1, true)] {
+        let mut world = World::ready();
+        world.by("operator", CommandBody::CallForKeys(plan(world.now)));
+        let draft = query::drafts(&world.store).unwrap().remove(0);
+
+        world.now = START.plus(DAY * 7);
+        world.wait(late_seconds);
+        assert_eq!(draft.is_forgotten(world.now), is_forgotten);
+
+        world.by("operator", CommandBody::CallForKeys(plan(world.now)));
+        let drafts = query::drafts(&world.store).unwrap();
+        assert_eq!(drafts.contains(&draft), !is_forgotten);
+    }
+}
+
+#[test]
 fn an_offer_by_another_identity_or_with_too_few_keys_is_refused() {
     let mut world = World::ready();
     let body = CommandBody::CallForKeys(plan(world.now));
