@@ -8,6 +8,7 @@ use bailiwick_types::Digest;
 
 use super::desk::{Desk, HOUR, Paper, START, answer, filed, mail, name};
 use crate::correspondence::MailRecord;
+use crate::reading::ReadingState;
 use crate::{CaseLink, Change, Event, Refused, Seen, apply, phase};
 
 impl Desk {
@@ -432,4 +433,63 @@ fn putting_a_finished_change_back_on_the_list_frees_no_order() {
         assert_eq!(desk.conversation(change).answer, Some(ChangeAnswer::Open));
         assert_eq!(desk.later(case), [change]);
     }
+}
+
+#[test]
+fn discarding_frees_no_order_that_was_corrected_from_the_same_unregistered_address() {
+    const OFFICER: &str = "officer@north.example";
+    let mut desk = Desk::new();
+    let case = desk.order(&Paper::new("first", START));
+    let correction = desk.receive_from(OFFICER, None);
+    desk.read(correction, Content::Change);
+    desk.change(
+        correction,
+        filed(FilingAction::Correct, Some(case), name("ada")),
+    );
+    desk.enter(case, &Paper::new("second", desk.now));
+    desk.finish(correction);
+    assert!(!desk.cases.is_held_by_mail(case));
+
+    for (address, state) in [
+        ("sales@shop.example", ReadingState::Closed),
+        (OFFICER, ReadingState::Unread),
+    ] {
+        let letter = desk.receive_from(address, None);
+        desk.change(letter, filed(FilingAction::Discard, None, name("ada")));
+        let stored = desk.cases.get(letter).expect("the e-mail");
+        assert_eq!(stored.reading_state(), Some(state));
+        assert_eq!(desk.cases.is_held_by_mail(case), address == OFFICER);
+    }
+}
+
+#[test]
+fn the_arrival_of_a_version_can_be_dated_until_it_is_entered() {
+    let mut desk = Desk::new();
+    let case = desk.receive();
+    desk.read(case, Content::NewOrder);
+
+    let refusal = |desk: &Desk, at| {
+        let dated = apply(&desk.cases, Event::Case(case, Change::Dated(at)), desk.now);
+        dated.err().map(|refused| refused.code)
+    };
+    let arrival_and_deadline = |desk: &Desk| {
+        let stored = desk.cases.get(case).expect("the case");
+        (stored.received_at, stored.deadline(HOUR * 8))
+    };
+
+    assert_eq!(refusal(&desk, desk.now), None);
+    assert_eq!(refusal(&desk, desk.now.plus(HOUR)), Some("future"));
+
+    let first = START.minus(HOUR * 3);
+    desk.change(case, Change::Dated(first));
+    assert_eq!(arrival_and_deadline(&desk), (first, first.plus(HOUR * 8)));
+
+    desk.enter(case, &Paper::new("first", first));
+    assert_eq!(refusal(&desk, START), Some("conflict"));
+
+    // A correction has its own time of arrival, and leaves that of the first version alone.
+    let second = desk.now.minus(HOUR);
+    desk.correct(case);
+    desk.change(case, Change::Dated(second));
+    assert_eq!(arrival_and_deadline(&desk), (first, second.plus(HOUR * 8)));
 }
