@@ -516,6 +516,29 @@ mod tests {
     use super::*;
 
     #[test]
+    fn a_writer_that_stops_unexpectedly_fails_the_queued_calls_and_all_later_ones() {
+        let shared = SharedState::new(&DurableRecords::default(), 0, BTreeMap::new());
+        let (sender, answers) = std::sync::mpsc::channel();
+        let call = || {
+            let sender = sender.clone();
+            let on_done: crate::Completion =
+                Box::new(move |result| sender.send(result).expect("the test listens"));
+            let vote = PendingRecord::new(GroupId(1), Kind::Vote, 0, vec![0].into());
+            shared.submit(GroupId(1), on_done, |_| Ok(vec![vote]));
+        };
+        let has_failed = || matches!(answers.try_recv(), Ok(Err(WalError::WriterStopped)));
+
+        call();
+        assert!(answers.try_recv().is_err(), "the call is queued");
+
+        drop(PanicGuard(&shared));
+        assert!(has_failed());
+
+        call();
+        assert!(has_failed());
+    }
+
+    #[test]
     fn only_a_busy_log_waits_for_further_calls() {
         let shared = SharedState::new(&DurableRecords::default(), 0, BTreeMap::new());
         let call = |bytes: usize| {

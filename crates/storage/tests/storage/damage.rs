@@ -177,6 +177,29 @@ fn a_damaged_store_keeps_its_files_until_it_is_replaced() {
 }
 
 #[test]
+fn a_store_that_its_owner_marks_as_damaged_stays_so_until_it_is_replaced() {
+    let disk = SimulatedDisk::new(0);
+    let store = filled(&disk);
+    store.mark_damaged("commits were lost");
+
+    let damage = store.damage().expect("marked");
+    assert!(damage.contains("commits were lost"), "{damage}");
+    assert!(store.needs_replacement() && !store.clear_damage());
+    assert!(store.pin().is_err() && store.maintain().is_err());
+
+    let replaced = store.replace(
+        &FileList::default(),
+        |_| String::new(),
+        |put| put(SMALL, b"new", b"row"),
+    );
+    replaced.expect("replaced");
+    assert_eq!(store.damage(), None);
+
+    let new = vec![(b"new".to_vec(), b"row".to_vec())];
+    assert_eq!(read_all(&store).expect("sound"), [new, Vec::new()]);
+}
+
+#[test]
 fn a_table_is_mended_from_the_rows_of_its_lost_pages_alone() {
     let erased = vec![30; 20];
     let mut expected = rows();
@@ -234,6 +257,13 @@ fn a_table_is_mended_from_the_rows_of_its_lost_pages_alone() {
 
                 let mut fewer = corrections.clone();
                 assert!(fewer.pop_last().is_none() || !salvage.matches_lost_pages(&fewer));
+
+                // Only the number of rows shows a row that lies outside the lost pages.
+                assert_eq!(salvage.fits_lost_pages(&corrections), Ok(!had_erased_row));
+                let mut more = corrections.clone();
+                more.insert(vec![u8::MAX], Some(Vec::new()));
+                assert_eq!(salvage.fits_lost_pages(&more), Ok(false));
+
                 fetched.push(corrections.len());
                 if let Some(operations) = power_cut {
                     disk.fail_power_after(operations);
