@@ -94,3 +94,33 @@ impl LoggedCapsules {
         self.own.iter().any(|(period, _)| *period == kid)
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use bailiwick_envelope::Signature;
+    use bailiwick_types::{Digest, Role, Slot};
+
+    use super::*;
+
+    #[test]
+    fn only_a_members_own_statement_is_left_to_save_once_its_period_is_forgotten() {
+        let statement = CapsuleStatement {
+            hold: HoldId([1; 32]),
+            kid: KeyId([2; 32]),
+            role: Role::Workflow,
+            slot: Slot::new(1).expect("a slot"),
+            count: 3,
+            root: Digest::default(),
+            signature: Signature([0; 64]),
+        };
+
+        for is_own in [false, true] {
+            let mut capsules = LoggedCapsules::default();
+            capsules.keep_statement(&statement, is_own);
+            assert!(!capsules.is_empty());
+
+            capsules.forget_period(statement.kid);
+            assert_eq!(capsules.is_empty(), !is_own);
+        }
+    }
+}

@@ -608,7 +608,13 @@ fn holds_are_known_after_many_years() {
         lifecycle.hold(id).is_some().then_some(id)
     };
 
+    // A leaf that is not about keys leaves nothing to save.
+    fold(&mut lifecycle, NOON, LeafContent::Partitions { count: 2 });
+    assert!(lifecycle.is_empty());
+
     let extended = place(&mut lifecycle, 0, NOON).unwrap();
+    assert!(!lifecycle.is_empty());
+
     let change = PreservationChange {
         preservation: extended,
         phase: PreservationPhase::Extended,
