@@ -143,5 +143,10 @@ mod tests {
         assert!(!needs_call_by(&call, &name("mila")));
         let transcription = steps(Correction::Transcription(name("mila")));
         assert!(!needs_call_by(&transcription, &name("noah")));
+
+        let lines = ["a step of a later release".to_owned(), call[0].to_string()];
+        assert!(awaits_call_by(&lines, &name("noah")));
+        assert!(!awaits_call_by(&lines, &name("mila")));
+        assert!(!awaits_call_by(&lines[..1], &name("noah")));
     }
 }

@@ -113,4 +113,15 @@ mod tests {
             "a key is never overwritten"
         );
     }
+
+    #[test]
+    fn the_panels_public_key_belongs_to_its_private_key() {
+        let folder = tempfile::tempdir().unwrap();
+        let private = folder.path().join("panel.key");
+        let public = generate_panel_key(&private).unwrap();
+        assert!(generate_panel_key(&private).is_err(), "it exists already");
+
+        let key = DecapsulationKey::from_bytes(&read_secret(&private).unwrap());
+        assert_eq!(public, hex::encode(key.encapsulation_key().as_bytes()));
+    }
 }

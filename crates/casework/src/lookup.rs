@@ -297,4 +297,44 @@ mod tests {
         assert_eq!(reply.with_records, Some(vec![LOWER.to_owned()]));
         assert_eq!(reply.places.found, [germany()]);
     }
+
+    #[test]
+    fn the_schema_of_a_case_describes_the_approvers_additions() {
+        let mut schemas = Schemas::default();
+        let schema = CaseReply::schema(&mut schemas);
+        let components = schemas.into_components();
+        let faulty_field = |name: &str, value: Value| {
+            let property = schema["properties"].get(name).expect("a property");
+            bailiwick_api::schema::fault(property, &components, &value, name)
+                .map(|fault| fault.field)
+        };
+
+        let ends = json!([
+            {"doubtful_end": "2026-11-20T18:00Z", "doubtful_because": "theft"},
+            {"doubtful_end": "2026-11-20T18:00Z", "doubtful_because": "unmatched",
+             "ended_by": "2026-11-21T18:00Z"},
+        ]);
+        let doubts = Doubts {
+            ends: serde_json::from_value(ends).expect("doubtful ends"),
+            ..Doubts::default()
+        };
+        for (name, value) in [
+            ("doubts", json!(doubts)),
+            ("earlier_missing", json!([germany()])),
+            ("unasked", json!([germany()])),
+            ("is_unasked_unknown", json!(true)),
+            ("may_be_lost", json!(true)),
+            ("earlier_owner", json!(EarlierOwner::Yes)),
+            ("earlier_owner", json!(EarlierOwner::No)),
+            ("earlier_owner", json!(EarlierOwner::Unknown)),
+            ("mail", json!(MailNote::default())),
+        ] {
+            assert_eq!(faulty_field(name, value), None);
+        }
+
+        let mut incomplete = json!(doubts);
+        incomplete["ends"][0] = json!({"doubtful_because": "theft"});
+        let field = faulty_field("doubts", incomplete);
+        assert_eq!(field.as_deref(), Some("doubts.ends[0].doubtful_end"));
+    }
 }

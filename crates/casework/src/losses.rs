@@ -237,6 +237,8 @@ mod tests {
     use bailiwick_types::Minute;
 
     use super::*;
+    use crate::correspondence::OrderSaid;
+    use crate::entry::tests::ORDER;
 
     fn at(minute: u32) -> Timestamp {
         Minute(minute).start()
@@ -275,6 +277,36 @@ mod tests {
 
             // A search can find people in any partition.
             assert_eq!(inquiry.subjects.is_some(), target == "ada");
+        }
+    }
+
+    #[test]
+    fn only_an_order_for_later_logins_of_an_account_is_safe_from_a_loss() {
+        use Category::{Ip, Phone};
+
+        let losses = [Loss::new(at(100), Some(at(200)))];
+        let is_affected = |order: &OrderSaid| {
+            let inquiry = Inquiry {
+                asked_at: at(900),
+                ..Inquiry::of_order(order)
+            };
+            !inquiry.select(&losses, at(999)).is_empty()
+        };
+        assert!(is_affected(&OrderSaid::default()), "the scope is unknown");
+
+        for (kind, from, target, expected) in [
+            (Ip, 300, "ada", false),
+            (Ip, 150, "ada", true),
+            (Phone, 300, "ada", true),
+            (Ip, 300, "+491713920077", true),
+            (Ip, 300, "192.0.2.1", false),
+        ] {
+            let mut order = OrderSaid::of_kept(ORDER, []);
+            order.targets = vec![target.to_owned()];
+            let scope = order.scope.as_mut().expect("a valid order");
+            scope.subjects = order.targets.clone();
+            (scope.kinds, scope.from, scope.to) = ([kind].into(), at(from), at(from + 5));
+            assert_eq!(is_affected(&order), expected, "{kind} {from} {target}");
         }
     }
 }

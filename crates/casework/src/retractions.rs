@@ -324,7 +324,10 @@ mod tests {
     #[test]
     fn undoing_a_retraction_outdates_the_results_that_lacked_its_records() {
         let mut undone = retracted(Category::Ip, &[]);
+        assert!(undone.hide_records());
         (undone.0[0].phase, undone.0[0].undone_at) = (RetractionPhase::Undone, Some(day(23)));
+        assert!(!undone.hide_records());
+
         let outdated = [15, 21, 24]
             .map(|on| undone.outdated_at(&entered(on, Category::Ip), AnswerFacts::default()));
         assert_eq!(outdated, [None, Some(day(23)), None]);

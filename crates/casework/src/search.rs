@@ -458,6 +458,7 @@ impl Entry<'_> {
 
 #[cfg(test)]
 mod tests {
+    use bailiwick_api::moment::Moment;
     use bailiwick_client::TrustFile;
     use bailiwick_threshold::PseudonymKey;
 
@@ -668,5 +669,32 @@ mod tests {
             .collect();
         assert_eq!(asked, forms);
         assert_eq!(entered.document.accounts, ["+5531988887777"]);
+    }
+
+    #[test]
+    fn a_clerks_window_must_end_after_it_starts() {
+        let allowed = "\n[search]\nkinds = [\"phone\"]\nmax_minutes = 60\n";
+        let policy = Policy::parse(&format!("{POLICY}{allowed}")).expect("a policy");
+        let key = PseudonymKey::new(1, [1; 32]);
+        let at = |minute: u8| {
+            let text = format!("2026-11-20T18:{minute}:00Z");
+            Moment(Timestamp::parse_rfc3339(&text).expect("an instant"))
+        };
+
+        for (to, is_refused) in [(29, true), (30, true), (31, false)] {
+            let narrowed = |subject| EnterRequest {
+                from: Some(at(30)),
+                to: Some(at(to)),
+                ..ask(order(subject), Vec::new())
+            };
+            for entered in [
+                entry(&policy, &key).prepare(&narrowed("ada")),
+                entry(&policy, &key).prepare_search(&narrowed("+33612345678")),
+            ] {
+                let refusal = entered.err().map(|refusal| (refusal.code, refusal.field));
+                let expected = is_refused.then_some((RefusalCode::ManifestErrors, "to"));
+                assert_eq!(refusal, expected, "until minute {to}");
+            }
+        }
     }
 }

@@ -368,7 +368,9 @@ impl Inquiry {
 
 #[cfg(test)]
 mod tests {
+    use bailiwick_api::Refusal;
     use bailiwick_testkit::views::view_about;
+    use bailiwick_transport::Operation;
 
     use super::*;
     use crate::entry::tests::ORDER;
@@ -457,6 +459,32 @@ mod tests {
                 expected,
                 "{place} {account} {state}"
             );
+        }
+    }
+
+    /// A letter that skipped a jurisdiction during an outage could overlook a part of its order.
+    #[test]
+    fn only_a_lasting_refusal_lets_a_letter_skip_a_jurisdiction() {
+        let refused = |refusal| SendError::Failed(CallFailure::Refused(refusal));
+        let not_enrolled = refused(Refusal::Rejected {
+            code: RejectionCode::NotEnrolled,
+            message: String::new(),
+        });
+        let not_authorised = SendError::Failed(CallFailure::NotAuthorised(Operation::ReadOrder));
+        let timeout = SendError::Failed(CallFailure::Deadline {
+            outcome_unknown: false,
+            last: String::new(),
+        });
+
+        for (error, is_skipped) in [
+            (SendError::TooOld("the call".to_owned()), true),
+            (not_enrolled, true),
+            (not_authorised, true),
+            (timeout, false),
+            (refused(Refusal::Unavailable), false),
+            (refused(Refusal::Overloaded), false),
+        ] {
+            assert_eq!(is_out_of_reach(&error), is_skipped, "{error}");
         }
     }
 }

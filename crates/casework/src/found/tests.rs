@@ -227,6 +227,9 @@ fn several_matches_require_an_explicit_choice() {
     assert_eq!(subjects(&several, &[]), nobody);
     assert_eq!(subjects(&several, &["02020202"]), Ok(vec![2]));
     assert_eq!(subjects(&several, &["02"]), nobody, "too short to be sure");
+
+    assert!(!file(vec![searched(&[1]), searched(&[2])]).has_choice());
+    assert!(file(vec![searched(&[1]), several]).has_choice());
 }
 
 #[test]
@@ -456,4 +459,19 @@ fn both_forms_of_a_number_have_one_list_of_people() {
         found.choose_people(&[]),
         Err(FoundError::Choice(_))
     ));
+}
+
+#[test]
+fn a_person_who_fits_two_addresses_is_chosen_with_the_option_that_the_error_suggests() {
+    let addresses = ["203.0.113.7", "2001:db8::7"];
+    let results = addresses.map(|address| (address.to_owned(), searched(&[1, 2])));
+    let error = choice::of_target(&["01010101".to_owned()], addresses[0], &results)
+        .expect_err("the choice is ambiguous");
+    let failure = crate::correspondence::found::not_entered("found.json".as_ref(), error);
+    let options = "--person 01010101@203.0.113.7, --person 01010101@2001:db8::7";
+    assert!(failure.to_string().contains(options), "{failure}");
+
+    let choices = [choice_for("01010101", addresses[1])];
+    let chosen = addresses.map(|address| choice::of_target(&choices, address, &results));
+    assert_eq!(chosen, [Ok(Vec::new()), Ok(vec!["01010101".to_owned()])]);
 }

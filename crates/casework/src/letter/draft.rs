@@ -298,3 +298,55 @@ impl Content<'_> {
         }
     }
 }
+
+#[cfg(test)]
+mod tests {
+    #![allow(deprecated, reason = "these tests check the writers behind the gate")]
+    use bailiwick_testkit::views::view_about;
+    use bailiwick_types::{SubjectPseudonym, Timestamp};
+
+    use super::*;
+    use crate::holds::confirmation::preserved_until;
+
+    #[test]
+    fn a_refusal_has_the_clerks_sentences_and_its_form_says_until_when_a_hold_lasts() {
+        let mut view = view_about(&[SubjectPseudonym([1; 16])]);
+        view.state = RequestState::Refused;
+        view.refusal = Some(RefusalCode::Overbroad);
+
+        let language = Language::English;
+        let (order, coverage) = (OrderSaid::default(), Coverage::default());
+        let draft = || Draft {
+            heading: Heading {
+                sender: Vec::new(),
+                signatory: Vec::new(),
+                authority: "Amtsgericht".to_owned(),
+                reference: "2026/4711".to_owned(),
+                case: "01010101".to_owned(),
+                received_at: Timestamp(0),
+                written_at: Timestamp(0),
+            },
+            language,
+            reply: Reply::about(&view, language).expect("a refusal"),
+            order: &order,
+            view: Some(&view),
+            coverage: &coverage,
+            gaps: &[],
+            policies: &[],
+        };
+
+        let sentence = "Please name a shorter period.";
+        let letter = draft().letter_with(&[sentence.to_owned()]).text;
+        assert_eq!(letter.matches(sentence).count(), 1, "{letter}");
+
+        let form = |holds| draft().form_with(Certificate::Production, Some(sentence), holds);
+        let plain_form = draft().form(Certificate::Production, Some(sentence), false);
+        assert_eq!(form(Preserved::Unclear).text, plain_form.text);
+        assert_ne!(form(Preserved::No).text, plain_form.text);
+
+        let until = Timestamp::from_seconds(1_800_000_000);
+        let text = form(Preserved::Until(until)).text;
+        let explanation = format!("{sentence} {}", preserved_until(until, language));
+        assert!(text.contains(&explanation), "{text}");
+    }
+}

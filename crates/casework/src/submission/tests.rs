@@ -8,8 +8,10 @@ use bailiwick_client::intake::SealOrderError;
 use bailiwick_daemon::failure::{Failure, FailureKind};
 use bailiwick_envelope::SigningKey;
 use bailiwick_envelope::case::Awaited;
+use bailiwick_envelope::extensions::RequestProperties;
 use bailiwick_envelope::order::FILES_BYTES;
 use bailiwick_testkit::requests::in_review;
+use bailiwick_types::{Category, RequestState};
 
 use super::attachments::FileCounts;
 use super::*;
@@ -152,4 +154,39 @@ fn an_account_id_that_looks_like_a_national_number_or_an_address_gets_a_warning(
         matches!(warning, Some(Warning::DoubtfulAccounts(2))),
         "{warning:?}"
     );
+}
+
+#[test]
+fn a_file_that_does_not_fit_beside_the_earlier_ones_is_not_checked_for_a_seal() {
+    let files = [
+        vec![1; FILES_BYTES],
+        vec![2; FILES_BYTES / 2],
+        vec![3; FILES_BYTES / 2],
+        vec![4; 100],
+    ];
+    let small = small_files(&signed_order(), &files);
+    assert!(small.iter().eq([&files[1], &files[3]]));
+}
+
+#[test]
+fn only_a_request_for_nothing_but_a_disclosed_last_address_is_a_repeat() {
+    let ordinary = signed_order().request;
+    let mut last_address = ordinary.clone();
+    let mut properties = RequestProperties::under_keys(1);
+    properties.is_for_last_address = true;
+    properties.bind(&mut last_address, [1; 32]);
+
+    let mut with_number = last_address.clone();
+    let mut line = with_number.scope[0].clone();
+    line.categories = vec![Category::Phone];
+    with_number.scope.push(line);
+
+    let mut earlier = in_review(last_address.clone(), Awaited::Recipient);
+    assert!(!repeats_last_address(&last_address, None));
+    assert!(!repeats_last_address(&last_address, Some(&earlier)));
+
+    earlier.state = RequestState::Delivered;
+    assert!(repeats_last_address(&last_address, Some(&earlier)));
+    assert!(!repeats_last_address(&with_number, Some(&earlier)));
+    assert!(!repeats_last_address(&ordinary, Some(&earlier)));
 }

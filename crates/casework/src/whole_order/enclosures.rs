@@ -162,3 +162,45 @@ impl<'a> OrderLetter<'a> {
         handout.finish(files, list, certificate.transpose()?)
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use bailiwick_answer::pdf::text_of;
+    use bailiwick_testkit::views::view_about;
+    use bailiwick_threshold::PseudonymKey;
+
+    use super::*;
+    use crate::correspondence::OrderSaid;
+    use crate::correspondence::coverage::pseudonyms;
+    use crate::disclose::encryption::is_enveloped;
+    use crate::whole_order::tests::{outline, request};
+
+    #[test]
+    fn the_letter_is_encrypted_if_its_enclosures_have_a_certificate() {
+        let key = PseudonymKey::new(1, [1; 32]);
+        let order = OrderSaid {
+            targets: vec!["ada".to_owned()],
+            ..OrderSaid::default()
+        };
+        let requests = [request(view_about(&pseudonyms(&key, "ada")), &key)];
+        let outline = outline(&order, &requests, &[]);
+        let finish = |certificate| {
+            let letter = OrderLetter {
+                certificate,
+                ..OrderLetter::new(&outline)
+            };
+            letter.finish()
+        };
+
+        let (letter, is_encrypted) = finish(None).expect("a letter");
+        assert!(!is_encrypted);
+        assert!(text_of(&letter).expect("a PDF").contains("2026/4711"));
+
+        let court = rcgen::generate_simple_self_signed(["court.example".to_owned()]);
+        let certificate = court.expect("a certificate").cert.der().to_vec();
+        let (letter, is_encrypted) = finish(Some(certificate)).expect("a letter");
+        assert!(is_encrypted && is_enveloped(&letter));
+
+        assert!(finish(Some(b"damaged".to_vec())).is_err());
+    }
+}

@@ -17,7 +17,7 @@ use super::*;
 use crate::entry::tests::ORDER;
 use crate::reading::awaits_reading;
 
-fn request(view: RequestView, key: &PseudonymKey) -> OrderRequest<'_> {
+pub(super) fn request(view: RequestView, key: &PseudonymKey) -> OrderRequest<'_> {
     OrderRequest {
         is_unread: awaits_reading(&view, Timestamp(0)),
         view,
@@ -30,7 +30,7 @@ fn request(view: RequestView, key: &PseudonymKey) -> OrderRequest<'_> {
     }
 }
 
-fn outline(
+pub(super) fn outline(
     order: &OrderSaid,
     requests: &[OrderRequest<'_>],
     searches: &[SearchSummary],
@@ -626,4 +626,22 @@ fn a_search_denies_records_only_if_the_vaults_had_none_of_that_time() {
         let is_dated = outline.parts[0].searched_at.is_some();
         assert_eq!(is_dated, requests[0].view.state == NoData);
     }
+}
+
+#[test]
+fn only_a_complete_search_says_whom_a_number_means() {
+    let people = vec![SubjectPseudonym([1; 16])];
+    let found = (people.clone(), Matches::default());
+    let mut summary = SearchSummary {
+        request: RequestId([1; 32]),
+        is_whole: true,
+        people: [("+491713920077".to_owned(), found)].into(),
+        origins: BTreeMap::new(),
+    };
+    assert_eq!(summary.people_of("+49 171 3920077"), Some(people));
+    assert_eq!(summary.people_of("+491713920078"), None);
+    assert_eq!(summary.people_of("ada"), None);
+
+    summary.is_whole = false;
+    assert_eq!(summary.people_of("+491713920077"), None);
 }
