@@ -115,6 +115,8 @@ pub(crate) struct Desk {
     pub(crate) is_call_silent: Mutex<bool>,
     /// Every statement that was submitted.
     pub(crate) statements: Mutex<Vec<CaseStatement>>,
+    /// Whether it takes a statement without confirming it.
+    pub(crate) drops_confirmations: Mutex<bool>,
     /// Every decision of the rights panel.
     pub(crate) decisions: Mutex<Vec<PanelDecision>>,
 }
@@ -544,14 +546,15 @@ async fn signer(State(desk): State<Arc<Desk>>) -> Response {
     signer.map_or_else(none, |signer| Json(signer).into_response())
 }
 
-async fn state(
-    State(desk): State<Arc<Desk>>,
-    Json(sent): Json<SignedObject>,
-) -> Json<RequestDetail> {
+async fn state(State(desk): State<Arc<Desk>>, Json(sent): Json<SignedObject>) -> Response {
     let signed = hex::decode(sent.signed).expect("hexadecimal");
     let statement = CaseStatement::from_bytes(&signed).expect("a statement");
     desk.statements.lock().expect("unpoisoned").push(statement);
-    Json(request())
+
+    if *desk.drops_confirmations.lock().expect("unpoisoned") {
+        return StatusCode::SERVICE_UNAVAILABLE.into_response();
+    }
+    Json(request()).into_response()
 }
 
 async fn decide(

@@ -310,8 +310,9 @@ mod tests {
     use bailiwick_types::{Digest, Timestamp};
 
     use super::*;
+    use crate::pages::sign::TIMES;
     use crate::testing::desk::Desk;
-    use crate::testing::{World, name, request};
+    use crate::testing::{TICKET, World, name, request};
 
     const REQUEST: &str =
         "/requests/DE/0101010101010101010101010101010101010101010101010101010101010101";
@@ -377,6 +378,30 @@ mod tests {
 
         let logged = "Your statement is logged";
         assert!(world.get(REQUEST, &ada).await.text.contains(logged));
+    }
+
+    #[tokio::test]
+    async fn an_unconfirmed_statement_is_sent_again_without_a_second_signature() {
+        let desk = desk();
+        let world = World::at(&desk);
+        let ada = world.cookie();
+        let form = format!("{REQUEST}/state");
+        let fields = [("what", "notified")];
+        let page = world.upload(&form, &fields, &[], &ada).await;
+
+        *desk.drops_confirmations.lock().expect("unpoisoned") = true;
+        let page = world.sign_here(REQUEST, &page, &ada).await;
+        let again = format!("{REQUEST}/again");
+        assert!(page.text.contains(&again), "{}", page.text);
+
+        *desk.drops_confirmations.lock().expect("unpoisoned") = false;
+        let ticket = page.value(TICKET);
+        let fields = [("ticket", ticket.as_str())];
+        assert_eq!(world.post(&again, &fields, &ada).await.location(), REQUEST);
+
+        let taken = desk.statements.lock().expect("unpoisoned").clone();
+        assert_eq!(taken.len(), usize::from(TIMES) + 1);
+        assert!(taken.iter().all(|statement| *statement == taken[0]));
     }
 
     #[tokio::test]
