@@ -426,3 +426,6 @@ pub type PolicyRead = PolicyResult;
 #[doc(hidden)]
 #[deprecated(note = "use `RuleResult`")]
 pub type RuleRead = RuleResult;
+
+#[cfg(test)]
+mod tests;

@@ -291,3 +291,37 @@ async fn sleep_or_wait_forever(pause: Option<Duration>) {
         None => std::future::pending().await,
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use bailiwick_envelope::Canonical;
+    use bailiwick_envelope::leaf::{LeafContent, OpenedLeaf};
+    use bailiwick_testkit::parties::france;
+    use bailiwick_types::Timestamp;
+
+    use super::*;
+
+    /// Encodes a checkpoint event with one leaf of the given kind.
+    fn event_with_leaf(kind: u8) -> Vec<u8> {
+        let mut leaf = OpenedLeaf::new(Timestamp(1), LeafContent::Padding, &[1; 32], 0).to_bytes();
+
+        // The kind follows the time (12 bytes) and two lengths.
+        leaf[20] = kind;
+        codec::encode(&(0_u32, "a note", vec![leaf])).expect("encodes")
+    }
+
+    #[test]
+    fn an_undecodable_event_ends_the_stream_and_only_unknown_leaves_are_noted() {
+        let mut faults = StreamFaults::new(ShardId::home(france()));
+        for (event, noted) in [
+            (b"damaged".to_vec(), vec![]),
+            (event_with_leaf(200), vec![200]),
+            (event_with_leaf(200), vec![200]),
+            (event_with_leaf(201), vec![200, 201]),
+        ] {
+            let error = faults.undecodable_event_error(&event);
+            assert!(matches!(error, LinkError::Malformed), "{error}");
+            assert_eq!(faults.unreadable_kinds, BTreeSet::from_iter(noted));
+        }
+    }
+}

@@ -420,3 +420,31 @@ impl Member {
         Ok(kept_capsules)
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use bailiwick_api::Refusal;
+
+    use super::*;
+
+    /// Other failures end the stream, so that the approver looks for the leader again.
+    #[test]
+    fn a_hold_is_skipped_only_if_the_leader_would_refuse_it_again() {
+        for (error, is_lasting) in [
+            (
+                LinkError::Refused(Refusal::NotFound("the hold".to_owned())),
+                true,
+            ),
+            (LinkError::NotServed, true),
+            (
+                LinkError::Refused(Refusal::NotLeader { leader: None }),
+                false,
+            ),
+            (LinkError::Refused(Refusal::Overloaded), false),
+            (LinkError::Connection("closed".to_owned()), false),
+            (LinkError::Malformed, false),
+        ] {
+            assert_eq!(is_lasting_refusal(&error), is_lasting, "{error}");
+        }
+    }
+}

@@ -18,6 +18,8 @@ mod second_look;
 mod socket;
 #[cfg(test)]
 mod tests;
+#[cfg(test)]
+mod trust_tests;
 mod vault_calls;
 
 use std::collections::BTreeMap;

@@ -60,3 +60,38 @@ fn to_fault(error: SendError) -> Fault {
         .into(),
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use bailiwick_api::Refusal;
+    use bailiwick_calls::CallFailure;
+
+    use super::*;
+
+    #[test]
+    fn the_console_learns_why_the_reason_for_an_objection_was_not_sent() {
+        let unanswered = CallFailure::Deadline {
+            outcome_unknown: true,
+            last: "closed".to_owned(),
+        };
+        for (error, status, code) in [
+            (SendError::NotLogged, StatusCode::CONFLICT, "unsent"),
+            (SendError::NoKey, StatusCode::CONFLICT, "unsent"),
+            (
+                unanswered.into(),
+                StatusCode::SERVICE_UNAVAILABLE,
+                "outcome_unknown",
+            ),
+        ] {
+            let reason = error.to_string();
+            let Fault::Denied(denial) = to_fault(error) else {
+                panic!("the vaults have refused nothing: {reason}");
+            };
+            assert_eq!((denial.status(), &*denial.code), (status, code));
+            assert_eq!(denial.reason, reason);
+        }
+
+        let refused = to_fault(CallFailure::Refused(Refusal::Store).into());
+        assert!(matches!(refused, Fault::Refused(Refusal::Store)));
+    }
+}
