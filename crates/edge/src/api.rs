@@ -517,4 +517,17 @@ mod tests {
             assert_eq!(http_status(&result).as_u16(), expected, "{result:?}");
         }
     }
+
+    #[tokio::test]
+    async fn a_call_whose_work_is_cut_short_must_be_sent_again() -> anyhow::Result<()> {
+        let cut_short = || std::panic::resume_unwind(Box::new(()));
+        let outcome: Result<(), _> = compute(RECORDS_IN_PLACE + 1, cut_short).await;
+        let response = outcome.expect_err("the work has no result");
+        assert_eq!(response.status(), StatusCode::SERVICE_UNAVAILABLE);
+
+        let body = axum::body::to_bytes(response.into_body(), BODY_BYTES).await?;
+        let body: serde_json::Value = serde_json::from_slice(&body)?;
+        assert_eq!(body["error"]["code"], "stopping");
+        Ok(())
+    }
 }

@@ -429,3 +429,6 @@ impl Health for Edge {
         }
     }
 }
+
+#[cfg(test)]
+mod tests;

@@ -16,48 +16,21 @@ use bailiwick_threshold::{
     BlockRecord, DecapsulationKey, Identifier, Sealer, SessionParameters, open_searchable_session,
     pseudonym,
 };
-use bailiwick_transport::{TlsFiles, TlsIdentity};
 use bailiwick_types::{RecordId, Role, Slot, Threshold};
 
 use super::*;
-use crate::config::EdgeConfig;
 use crate::ingest::read_events;
-use crate::metrics::EdgeMetrics;
 use crate::number_rows::Translation;
+use crate::tests::start_edge;
 
 const RECORDS: usize = 1000;
 
 /// Starts an edge from the sample files, with searches in France. It knows no vault, and its
 /// background tasks never run.
 fn sample_edge(folder: &Path) -> anyhow::Result<Edge> {
-    let crates = Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
-    let mut config = EdgeConfig::load(&crates.join("../config/edge.toml"))?;
-    let trust = std::fs::read_to_string(crates.join("../config/trust.toml"))?;
-    config.trust = folder.join("trust.toml");
-    std::fs::write(&config.trust, trust.replace("# search = ", "search = "))?;
-
-    let key = folder.join("key");
-    bailiwick_daemon::files::write_secret(&key, &[7; 32])?;
-    config.pseudonym_keys = [(france(), key.clone())].into();
-    (config.signing_key, config.record_key) = (key, None);
-    config.data = folder.to_owned();
-    config.seeds.clear();
-    (config.conceal_addresses, config.conceal_numbers) = (false, false);
-
-    let fixtures = crates.join("client/tests/client/fixtures");
-    let files = TlsFiles {
-        certificate: fixtures.join("edge.pem"),
-        key: fixtures.join("edge.key.pem"),
-        authorities: fixtures.join("authorities.pem"),
-        families: Vec::new(),
-        revocations: None,
-    };
-    let tls = TlsIdentity::load(files, config.trust_domain.clone())?;
-
-    let metrics = EdgeMetrics::register(&mut prometheus_client::registry::Registry::default());
     let runtime = tokio::runtime::Builder::new_current_thread().build()?;
     let _entered = runtime.enter();
-    Edge::start(config, &tls, metrics)
+    start_edge(folder, Vec::new())
 }
 
 /// Opens a searchable session for two committees of three.
