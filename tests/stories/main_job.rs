@@ -36,6 +36,7 @@ mod comments;
 mod console;
 mod found;
 mod newcomer;
+mod other_places;
 
 static CLUSTER: Shared = Shared::prepared(Size::Full, console::prepare);
 /// All reviewers of the workflow committee, and all of the legal-review committee.

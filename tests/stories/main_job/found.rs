@@ -19,6 +19,7 @@ use bailiwick_types::{Jurisdiction, PeerRole, RequestId, RequestState, Timestamp
 use serde_json::{Value, json};
 
 use super::answers::Desk;
+use super::other_places::Clerk;
 
 /// The jurisdiction that allows searches.
 const SEARCHED: &str = "DE";
@@ -45,6 +46,16 @@ fn order() -> anyhow::Result<String> {
     Ok(order.to_string())
 }
 
+/// Returns a court's order for the user of an IP address, at a time of which there are no records.
+fn order_without_records() -> anyhow::Result<String> {
+    let mut order: Value = serde_json::from_str(&order()?)?;
+    order["reference"] = json!("2026/81");
+    order["scope"]["subjects"] = json!(["192.0.2.90"]);
+    order["scope"]["from"] = json!(ago(3000).to_string());
+    order["scope"]["to"] = json!(ago(2970).to_string());
+    Ok(order.to_string())
+}
+
 /// Waits until the approvers have checked the order of the request that the desk returned, and
 /// returns that request.
 async fn checked(cluster: &Running, entered: &Value) -> anyhow::Result<RequestView> {
@@ -68,12 +79,9 @@ pub(crate) async fn entered(cluster: &Running) -> anyhow::Result<()> {
         .await?;
 
     let key = read_signing_key(&cluster.stage.layout.key(OFFICER))?;
-    let package = json!(sign_order(
-        &order()?,
-        [7; 32],
-        &key,
-        bailiwick_client::now()
-    )?);
+    let sign = |order: &str| sign_order(order, [7; 32], &key, bailiwick_client::now());
+    let order = order()?;
+    let package = json!(sign(&order)?);
     let enter = json!({
         "package": package, "recipient": RECIPIENT, "findings": page("config/findings.json")?,
     });
@@ -82,12 +90,15 @@ pub(crate) async fn entered(cluster: &Running) -> anyhow::Result<()> {
     let port = cluster.stage.layout.ports().desk();
     let expected = ExpectedPeer::role(PeerRole::Intake);
     let mut team = HttpsClient::new(port, cluster.tls(BACKEND)?, expected);
-    let mut search = enter.clone();
-    search["search"] = json!(true);
+    let mut enter_search = enter.clone();
+    enter_search["search"] = json!(true);
 
-    let (status, entered) = team.json("POST", "/v1/requests/DE", &search).await?;
+    let (status, entered) = team.json("POST", "/v1/requests/DE", &enter_search).await?;
     ensure!(status == 200, "{entered}");
     let search = checked(cluster, &entered).await?;
+
+    let clerk = Clerk::new(cluster)?;
+    Box::pin(clerk.waits_for_search(&order, &search)).await?;
     example::approve(&cluster.stage.layout, &search)
         .await
         .map_err(failed)?;
@@ -119,5 +130,14 @@ pub(crate) async fn entered(cluster: &Running) -> anyhow::Result<()> {
 
     let request = checked(cluster, &entered).await?;
     ensure!(request.id != search.id, "the search is another request");
-    Ok(())
+    Box::pin(clerk.finds_other_part(&order, &search, &request)).await?;
+    Box::pin(clerk.waits_for_approvers(&request)).await?;
+
+    let without_records = order_without_records()?;
+    enter_search["package"] = json!(sign(&without_records)?);
+    let (status, entered) = team.json("POST", "/v1/requests/DE", &enter_search).await?;
+    ensure!(status == 200 && entered["count"] == 0, "{entered}");
+    Box::pin(clerk.relies_on_empty_search(&without_records)).await?;
+
+    Box::pin(clerk.finds_records_abroad(cluster)).await
 }
