@@ -319,6 +319,17 @@ mod tests {
         }
     }
 
+    #[test]
+    fn private_keys_are_equal_only_if_their_whole_seeds_are() {
+        let key = |last| {
+            let mut seed = [7; 32];
+            seed[31] = last;
+            PrivateKey::from_bytes(&seed).expect("a seed")
+        };
+        assert!(bool::from(key(0).ct_eq(&key(0))));
+        assert!(!bool::from(key(0).ct_eq(&key(1))));
+    }
+
     /// Attack: a low-order point forces the X25519 secret to be all zeros.
     #[test]
     fn a_point_of_low_order_is_refused() {
