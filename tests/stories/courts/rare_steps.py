@@ -13,6 +13,7 @@ import sys
 
 from browser import Browser
 from office import REVIEWERS, Office
+from rare_forms import check_forms
 from rare_options import SAMPLES, check_options, days_ago, sign, store_number
 from services import Json, Services, wait_for
 
@@ -199,6 +200,7 @@ def main(program: str, folder: str, origin: str) -> None:
         check_reading_at_once(services, case, request, other)
         check_nobody_found(office)
         check_deletion(office)
+        check_forms(office)
         check_restored_case(office, case, request)
         check_options(services)
     finally:
