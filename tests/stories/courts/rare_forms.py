@@ -124,6 +124,7 @@ def check_confirmation(office: Office, account: str) -> str:
     page = office.clerk.submit(page, f"/orders/{case}", typed_order("rare-22", account))
     page = office.clerk.submit(page, "/preserve", {})
     hold = re.search(r"/holds/DE/([0-9a-f]{64})", page.source)[1]
+    assert f"/holds/DE/{hold}" in Browser(office.clerk.origin, "anna").load("/holds").source
     services.run("anna", "hold", "agree", hold, "--jurisdiction", "DE", "--yes")
 
     def has_task() -> bool:
@@ -204,7 +205,7 @@ def check_letter_about_request(office: Office, request: str) -> None:
 
 
 def check_retraction_pages(office: Office, account: str) -> None:
-    """A clerk finds a retraction in the list, and sees its size, but cannot decide on it."""
+    """A clerk and a reviewer find a retraction in their lists. The clerk cannot decide on it."""
     services = office.services
     accounts = services.folder / "retracted.txt"
     accounts.write_text(f"{account}\n")
@@ -213,7 +214,9 @@ def check_retraction_pages(office: Office, account: str) -> None:
     retraction = shown(services, "intake-1", "retraction", "enter", *options)["retraction"]
 
     path = f"/retractions/DE/{retraction}"
-    assert f'{path}">A join was wrong<' in office.clerk.load("/retractions").source
+    for browser in (office.clerk, Browser(office.clerk.origin, "anna")):
+        assert f'{path}">A join was wrong<' in browser.load("/retractions").source
+
     page = office.clerk.load(path)
     assert "A join was wrong" in " ".join(page.words) and not page.form("/review"), page
     assert services.ask(f"/v1/retractions/DE/{retraction}")["records"] == 1
