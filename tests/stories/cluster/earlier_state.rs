@@ -4,8 +4,11 @@ use std::path::Path;
 use std::time::Duration;
 
 use anyhow::ensure;
+use bailiwick_devcluster::layout::SECOND_OPERATOR;
 use bailiwick_service::backup_key;
+use bailiwick_tests::joiner::done_as;
 use bailiwick_tests::{Running, Size, cluster_of, eventually, failed, rewrite};
+use bailiwick_types::Timestamp;
 use bailiwick_vault::backup::{SnapshotHeader, verify};
 use serde_json::json;
 
@@ -46,6 +49,52 @@ async fn wait_for_backup(desk: &Desk, records: u64) -> anyhow::Result<SnapshotHe
     .await
 }
 
+/// Only a rehearsal with `--record` leaves records: one for the directory, and one for FR.
+fn a_rehearsal_is_recorded(desk: &Desk, backup: &Path) -> anyhow::Result<()> {
+    ensure!(count_rehearsals(backup)? == 0);
+    rehearse(desk, "--record")?;
+    let recorded = count_rehearsals(backup)?;
+    ensure!(recorded == 2, "{recorded}");
+    Ok(())
+}
+
+fn count_rehearsals(folder: &Path) -> anyhow::Result<usize> {
+    let mut count = 0;
+    for entry in std::fs::read_dir(folder)? {
+        let entry = entry?;
+        if entry.file_type()?.is_dir() {
+            count += count_rehearsals(&entry.path())?;
+        } else if entry
+            .file_name()
+            .to_string_lossy()
+            .starts_with("rehearsal-")
+        {
+            count += 1;
+        }
+    }
+    Ok(count)
+}
+
+/// One operator can declare a loss, but it takes two to withdraw the declaration.
+async fn a_loss_is_declared_and_withdrawn(
+    running: &Running,
+    since: Timestamp,
+) -> anyhow::Result<()> {
+    let declared = done(running, &format!("operator lost --since {since} --yes")).await?;
+    ensure!(declared["state"] == "declared", "{declared}");
+
+    let withdraw = ["operator", "lost", "--withdraw", "--yes"];
+    for _ in 0..2 {
+        let alone = done(running, &withdraw.join(" ")).await?;
+        let state = alone["state"].as_str().unwrap_or_default();
+        ensure!(state.starts_with("waiting: another operator"), "{alone}");
+    }
+
+    let agreed = done_as(running, binary(), SECOND_OPERATOR, &withdraw).await?;
+    ensure!(agreed["state"] == "withdrawn", "{agreed}");
+    Ok(())
+}
+
 fn wipe_vaults(running: &mut Running) -> anyhow::Result<()> {
     for name in VAULTS.map(vault) {
         running.stage.kill(&name).map_err(failed)?;
@@ -74,6 +123,7 @@ async fn the_named_cluster_comes_back_as_it_was_at_the_given_time() -> anyhow::R
     tokio::time::sleep(Duration::from_secs(2)).await;
     put(&running, "late", 7).await?;
     wait_for_backup(&desk, 12).await?;
+    a_rehearsal_is_recorded(&desk, &running.root().join("backup"))?;
 
     // After the loss, somebody sets the empty vaults up as a new cluster by mistake.
     wipe_vaults(&mut running)?;
@@ -100,6 +150,8 @@ async fn the_named_cluster_comes_back_as_it_was_at_the_given_time() -> anyhow::R
     let restore = "bailiwick operator snapshot restore --config $CONFIG --nodes $NODES \
                    --backup-key ../backup.key --without-checkpoint --yes";
     desk.shell(restore)?.refused("give --cluster with one of")?;
+    desk.shell(&restore.replace("--nodes $NODES", ""))?
+        .refused("after the loss of all vaults, give --nodes")?;
     for number in VAULTS {
         desk.set("CONFIG", config(&running, number).display());
         desk.shell(&format!("{restore} {earlier}"))?.done()?;
@@ -114,5 +166,5 @@ async fn the_named_cluster_comes_back_as_it_was_at_the_given_time() -> anyhow::R
     })
     .await?;
     ensure!(kept == [5, 0], "{kept:?}");
-    Ok(())
+    a_loss_is_declared_and_withdrawn(&running, until).await
 }
