@@ -145,7 +145,7 @@ impl Vault {
 }
 
 /// Stores the record of a rehearsal again before it expires with the other objects.
-async fn keep_rehearsal(uploader: &Uploader, rehearsal: Rehearsal, now: u64) {
+pub(super) async fn keep_rehearsal(uploader: &Uploader, rehearsal: Rehearsal, now: u64) {
     let lifetime = u64::from(uploader.section.keep_days) * DAY_SECONDS;
     if now.saturating_sub(rehearsal.stored) < lifetime / 2 {
         return;

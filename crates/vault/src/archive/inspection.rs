@@ -204,7 +204,7 @@ pub(super) fn is_refusal(error: &anyhow::Error) -> bool {
     error.is::<LastingFault>()
 }
 
-fn is_bad_sector(error: &anyhow::Error) -> bool {
+pub(super) fn is_bad_sector(error: &anyhow::Error) -> bool {
     error
         .downcast_ref::<io::Error>()
         .and_then(io::Error::raw_os_error)

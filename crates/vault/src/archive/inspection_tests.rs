@@ -4,9 +4,10 @@ use std::path::{Path, PathBuf};
 
 use bytes::Bytes;
 
+use super::DAY_SECONDS;
 use super::chain::Chain;
-use super::checker::{note_findings, pause_after};
-use super::inspection::{Depth, Findings, Inspection};
+use super::checker::{keep_rehearsal, note_findings, pause_after};
+use super::inspection::{Depth, Findings, Inspection, is_bad_sector, is_refusal};
 use super::name::{ObjectName, Rehearsal};
 use super::objects::{PART_BYTES, Uploader};
 use super::progress::GroupBackup;
@@ -233,4 +234,52 @@ fn a_larger_backup_is_checked_less_often_but_twice_a_day() {
     assert_eq!(pause(2880, 0, Depth::Listing), 14 * 60);
     assert_eq!(pause(1_000_000, 0, Depth::Listing), 6 * 3600);
     assert_eq!(pause(50_000, 370 << 30, Depth::Reading), 12 * 3600);
+}
+
+#[tokio::test]
+async fn the_record_of_a_rehearsal_is_renewed_after_half_its_lifetime() -> anyhow::Result<()> {
+    let folder = tempfile::tempdir()?;
+    let (uploader, _) = uploader_in(folder.path());
+    let ObjectName { cluster, shard, .. } = base(1, NOW, 10);
+    let rehearsal = Rehearsal {
+        passed: NOW - 9,
+        stored: NOW,
+        cluster,
+        shard,
+    };
+    let due = NOW + u64::from(uploader.section.keep_days) * DAY_SECONDS / 2;
+
+    for early in [NOW - 1, due - 1] {
+        keep_rehearsal(&uploader, rehearsal, early).await;
+        assert!(stored_files(&uploader, folder.path()).await.is_empty());
+    }
+
+    keep_rehearsal(&uploader, rehearsal, due).await;
+    let renewed = Rehearsal {
+        stored: due,
+        ..rehearsal
+    };
+    assert_eq!(
+        stored_files(&uploader, folder.path()).await,
+        [folder.path().join(renewed.text(&uploader.key))]
+    );
+    Ok(())
+}
+
+#[tokio::test]
+async fn a_refusal_and_a_bad_sector_are_told_from_other_failures() -> anyhow::Result<()> {
+    let kind = |error: &anyhow::Error| (is_refusal(error), is_bad_sector(error));
+    let of_disk = |code| anyhow::Error::from(std::io::Error::from_raw_os_error(code));
+    let [unreadable_sector, too_many_files] = [5, 24].map(of_disk);
+    assert_eq!(kind(&unreadable_sector.context("a part")), (false, true));
+    assert_eq!(kind(&too_many_files), (false, false));
+
+    let folder = tempfile::tempdir()?;
+    let credentials = folder.path().join("credentials");
+    let target = start_bucket("eu", &credentials).await.0;
+    let wrong = "access_key_id = 'old'\nsecret_access_key = 'hush'";
+    std::fs::write(&credentials, wrong)?;
+    let refused = target.get("object").await.expect_err("wrong credentials");
+    assert_eq!(kind(&refused), (true, false), "{refused:#}");
+    Ok(())
 }

@@ -277,6 +277,35 @@ async fn a_backup_from_the_future_is_not_restored_unasked() {
     assert!(text.contains("the backup begins after"), "{text}");
 }
 
+#[tokio::test]
+async fn a_further_region_is_added_only_once() -> anyhow::Result<()> {
+    let folder = tempfile::tempdir()?;
+    let (uploader, key) = uploader_in(folder.path());
+    let section = |region: &str, target: &str| {
+        let path = folder.path().join("other.toml");
+        let place = format!("folder = '{target}'\nregion = '{region}'");
+        std::fs::write(&path, format!("[backup]\nkey = 'backup.writer'\n{place}\n"))?;
+        anyhow::Ok(BackupSection::load(&path)?)
+    };
+    let mut source = Source {
+        sections: vec![uploader.section.clone()],
+        key,
+        cluster: None,
+        until: None,
+    };
+
+    // A file cannot be listed, but the target of a known region is not even opened.
+    source.add_region(section("eu", "backup.key")?).await?;
+    assert_eq!(source.sections.len(), 1);
+
+    for _ in 0..2 {
+        source.add_region(section("us", ".")?).await?;
+    }
+    let regions = Vec::from_iter(source.sections.into_iter().map(|section| section.region));
+    assert_eq!(regions, [Some("eu".parse()?), Some("us".parse()?)]);
+    Ok(())
+}
+
 #[test]
 fn old_and_forbidden_files_expire_unless_they_are_the_last_copy() {
     let key = BackupKey::from_seed(&[1; 32]);

@@ -276,3 +276,27 @@ fn directory_rows(path: &Path, snapshot: &SnapshotReader) -> Result<MemoryStore,
     snapshot.for_each_row(|table, key, value| rows.put(table, key, value))?;
     Ok(rows)
 }
+
+#[cfg(test)]
+mod tests {
+    use bailiwick_storage::BackupEncoder;
+
+    use super::*;
+
+    #[test]
+    fn an_intact_file_with_a_foreign_header_is_refused_by_name() -> anyhow::Result<()> {
+        let folder = tempfile::tempdir()?;
+        let file = folder.path().join("FR.snapshot");
+        let (encoder, mut bytes) = BackupEncoder::begin(b"{}", 0)?;
+        bytes.extend(encoder.finish());
+        std::fs::write(&file, bytes)?;
+
+        let refused = verify(&file).expect_err("the header has no fields");
+        let VerifyError::Header { path, reason } = refused else {
+            anyhow::bail!("{refused}");
+        };
+        assert_eq!(path, file);
+        assert!(reason.starts_with("missing field"), "{reason}");
+        Ok(())
+    }
+}
