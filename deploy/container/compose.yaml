@@ -7,7 +7,7 @@
 name: bailiwick
 
 x-service: &service
-  image: bailiwick:1.6.0
+  image: bailiwick:1.7.0
   build:
     context: ../..
     dockerfile: deploy/container/Containerfile
